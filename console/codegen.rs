@@ -53,19 +53,19 @@ fn struct_type(name: &str, schema: &Value) -> String {
     for (key, property) in schema["properties"].as_object().unwrap_or(&empty) {
         out += &doc_comment(&property["description"], "    ");
         let field = snake_case(key);
-        let mut serde = Vec::new();
+        let mut serde_attributes = Vec::new();
         if field.trim_start_matches("r#") != key {
-            serde.push(format!("rename = \"{key}\""));
+            serde_attributes.push(format!("rename = \"{key}\""));
         }
-        let mut kind = rust_type(property);
+        let mut field_type = rust_type(property);
         if !required.contains(key.as_str()) {
-            serde.push("skip_serializing_if = \"Option::is_none\"".to_owned());
-            kind = format!("Option<{kind}>");
+            serde_attributes.push("skip_serializing_if = \"Option::is_none\"".to_owned());
+            field_type = format!("Option<{field_type}>");
         }
-        if !serde.is_empty() {
-            let _ = writeln!(out, "    #[serde({})]", serde.join(", "));
+        if !serde_attributes.is_empty() {
+            let _ = writeln!(out, "    #[serde({})]", serde_attributes.join(", "));
         }
-        let _ = writeln!(out, "    pub {field}: {kind},");
+        let _ = writeln!(out, "    pub {field}: {field_type},");
     }
     out + "}\n"
 }

@@ -37,7 +37,7 @@ impl Bare {
             socket.set_nonblocking(true)?;
             sockets.push(socket);
         }
-        let commands = control::lines();
+        let commands = control::stdin_lines();
         control::emit(&json!({ "at": "ready" }));
         let mut packet = [0x55; PACKET_LEN];
         packet[..2].copy_from_slice(&[0x80, 8]);

@@ -59,7 +59,7 @@ impl Bot {
         });
         control::emit(&json!({ "at": "ready" }));
         // Blocks only the main thread; the server runs on the worker.
-        for command in control::lines() {
+        for command in control::stdin_lines() {
             let Stats { streams, frames_sent, delays } = &mut *stats.lock();
             match command.as_str() {
                 "reset" => (*frames_sent, *delays) = Default::default(),

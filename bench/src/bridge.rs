@@ -58,7 +58,7 @@ struct Tracker {
     record_dir: Option<PathBuf>,
     /// The number of parties that have answered, per conversation.
     answered: Vec<AtomicU8>,
-    up: AtomicU32,
+    connected: AtomicU32,
     ended: AtomicU32,
     recorded: AtomicU32,
     lost_ms: AtomicU64,
@@ -85,7 +85,7 @@ impl Tracker {
         let legs: Vec<LegId> = (0..self.parties).map(|party| leg(number, party)).collect();
         for leg in &legs {
             let others = legs.iter().filter(|other| *other != leg).cloned().collect();
-            self.send(Command::Hear { leg: leg.clone(), sources: others });
+            self.send(Command::SetAudioSources { leg: leg.clone(), sources: others });
         }
         if let Some(dir) = &self.record_dir {
             self.send(Command::Record(Box::new(Recording {
@@ -109,7 +109,7 @@ impl EventSink for Tracker {
                 let answered = &self.answered[event.owner.0 as usize];
                 if answered.fetch_add(1, Ordering::Relaxed) + 1 == self.parties {
                     self.connect(event.owner.0);
-                    self.up.fetch_add(1, Ordering::Relaxed);
+                    self.connected.fetch_add(1, Ordering::Relaxed);
                     self.changed.notify_one();
                 }
             }
@@ -150,7 +150,7 @@ impl Bridge {
             parties: self.parties,
             record_dir: self.record.clone(),
             answered: (0..self.conversations).map(|_| AtomicU8::new(0)).collect(),
-            up: AtomicU32::new(0),
+            connected: AtomicU32::new(0),
             ended: AtomicU32::new(0),
             recorded: AtomicU32::new(0),
             lost_ms: AtomicU64::new(0),
@@ -167,9 +167,13 @@ impl Bridge {
             return Ok(());
         }
         self.dial(&tracker).await;
-        wait_until(&tracker, |tracker| tracker.up.load(Ordering::Relaxed) >= self.conversations)
-            .await;
-        control::emit(&json!({ "at": "up", "conversations": tracker.up.load(Ordering::Relaxed) }));
+        wait_until(&tracker, |tracker| {
+            tracker.connected.load(Ordering::Relaxed) >= self.conversations
+        })
+        .await;
+        control::emit(
+            &json!({ "at": "up", "conversations": tracker.connected.load(Ordering::Relaxed) }),
+        );
         if !wait_for_command(&mut commands, "end").await? {
             return Ok(());
         }
@@ -237,7 +241,7 @@ fn leg(number: u64, party: u8) -> LegId {
 fn stdin_commands() -> mpsc::UnboundedReceiver<String> {
     // Unbounded: the parent process decides how many lines there are.
     let (sender, receiver) = mpsc::unbounded_channel();
-    let lines = control::lines();
+    let lines = control::stdin_lines();
     std::thread::spawn(move || {
         for line in lines {
             if sender.send(line).is_err() {
@@ -248,14 +252,14 @@ fn stdin_commands() -> mpsc::UnboundedReceiver<String> {
     receiver
 }
 
-/// Waits for the command `wanted`. Returns false if standard input has closed.
+/// Waits for the command `expected`. Returns false if standard input has closed.
 async fn wait_for_command(
     commands: &mut mpsc::UnboundedReceiver<String>,
-    wanted: &str,
+    expected: &str,
 ) -> Result<bool> {
     match commands.recv().await {
-        Some(command) if command == wanted => Ok(true),
-        Some(other) => bail!("unknown order {other:?}; expected {wanted:?}"),
+        Some(command) if command == expected => Ok(true),
+        Some(other) => bail!("unknown order {other:?}; expected {expected:?}"),
         None => Ok(false),
     }
 }

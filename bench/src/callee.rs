@@ -62,7 +62,7 @@ pub(crate) fn configure_socket(socket: &UdpSocket) -> Result<()> {
 }
 
 fn listen(socket: &UdpSocket) -> Result<()> {
-    let commands = control::lines();
+    let commands = control::stdin_lines();
     let mut spacing = Spacing::new();
     let (mut echo, mut is_polling) = (true, false);
     let mut buffers = vec![[0; 2_048]; BATCH_SIZE];

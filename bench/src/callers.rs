@@ -37,7 +37,7 @@ impl Callers {
         control::emit(&json!({ "at": "ready" }));
         let (mut placed, epoch) = (0, Instant::now());
         // Blocks only the main thread; the carrier runs on the worker.
-        for command in control::lines() {
+        for command in control::stdin_lines() {
             if let Some(count) = command.strip_prefix("dial ") {
                 let indexes = placed..count.parse()?;
                 placed += indexes.len();

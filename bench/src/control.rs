@@ -7,7 +7,7 @@ use serde_json::Value;
 
 /// Reads the lines of standard input on a separate thread. The channel closes at end of input,
 /// which signals that the parent process has exited.
-pub(crate) fn lines() -> Receiver<String> {
+pub(crate) fn stdin_lines() -> Receiver<String> {
     let (sender, receiver) = channel();
     std::thread::spawn(move || {
         for line in std::io::stdin().lock().lines().map_while(Result::ok) {

@@ -76,7 +76,7 @@ impl Customer {
         let callbacks = callbacks::listen(self.receive).await?;
         let (sender, mut commands) = mpsc::channel(1);
         std::thread::spawn(move || {
-            let lines = control::lines();
+            let lines = control::stdin_lines();
             while let Ok(line) = lines.recv() {
                 if sender.blocking_send(line).is_err() {
                     break;
@@ -92,8 +92,8 @@ impl Customer {
             else {
                 anyhow::bail!("expected COUNT PER_S PREFIX WAIT, found {line:?}");
             };
-            let awaited = (wait == "callbacks").then_some(&*callbacks);
-            customer.run_load(count.parse()?, per_s.parse()?, prefix, awaited).await?;
+            let awaited_callbacks = (wait == "callbacks").then_some(&*callbacks);
+            customer.run_load(count.parse()?, per_s.parse()?, prefix, awaited_callbacks).await?;
         }
         Ok(())
     }
@@ -214,14 +214,14 @@ fn callback_counts(callbacks: &Callbacks) -> (usize, usize, usize) {
     )
 }
 
-/// Waits until `wanted` calls have a callback, or none arrives for [`CALLBACK_TIMEOUT`].
-async fn wait_for_callbacks(callbacks: &Callbacks, wanted: usize) {
-    let (mut last, mut since) = (callbacks.call_count(), Instant::now());
-    while last < wanted && since.elapsed() < CALLBACK_TIMEOUT {
+/// Waits until `expected` calls have a callback, or none arrives for [`CALLBACK_TIMEOUT`].
+async fn wait_for_callbacks(callbacks: &Callbacks, expected: usize) {
+    let (mut last_count, mut last_change_at) = (callbacks.call_count(), Instant::now());
+    while last_count < expected && last_change_at.elapsed() < CALLBACK_TIMEOUT {
         tokio::time::sleep(POLL_INTERVAL).await;
-        let now = callbacks.call_count();
-        if now != last {
-            (last, since) = (now, Instant::now());
+        let count = callbacks.call_count();
+        if count != last_count {
+            (last_count, last_change_at) = (count, Instant::now());
         }
     }
 }

@@ -129,7 +129,7 @@ impl Engine {
         let _ = tracker.prompt.set(Prompt::new("tone", Arc::clone(&samples), samples));
         let switch = Switch::start(self.config(), Arc::clone(&tracker) as _).await?;
         let _ = tracker.switch.set(switch.clone());
-        let commands = control::lines();
+        let commands = control::stdin_lines();
         control::emit(&json!({ "at": "ready" }));
         // Nothing else is running yet, so the blocked thread delays nothing.
         let go = tokio::task::spawn_blocking(move || (commands.recv(), commands));

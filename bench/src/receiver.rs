@@ -22,7 +22,7 @@ impl Receiver {
         let runtime =
             tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
         let callbacks = runtime.block_on(callbacks::listen(self.receive))?;
-        let (started, lines) = (Instant::now(), control::lines());
+        let (started, lines) = (Instant::now(), control::stdin_lines());
         control::emit(&json!({ "at": "ready" }));
         while lines.recv().is_ok() {
             control::emit(&json!({

@@ -41,7 +41,7 @@ impl Routing {
     pub(crate) fn run(self) -> Result<()> {
         let mut strategies = Vec::new();
         for strategy in STRATEGIES {
-            let (busy, free) = (self.all_busy(strategy)?, self.all_free(strategy)?);
+            let (busy, free) = (self.time_all_busy(strategy)?, self.time_all_free(strategy)?);
             strategies.push(json!({ "strategy": strategy, "all_busy": busy, "all_free": free }));
         }
         control::emit(&json!({ "at": "routed", "strategies": strategies }));
@@ -49,7 +49,7 @@ impl Routing {
     }
 
     /// An agent finishes a call and gets the next caller.
-    fn all_busy(&self, strategy: Strategy) -> Result<Value> {
+    fn time_all_busy(&self, strategy: Strategy) -> Result<Value> {
         let mut centre = Centre::new(strategy, self.agents)?;
         for _ in 0..self.agents {
             centre.enqueue("product");
@@ -65,7 +65,7 @@ impl Routing {
 
     /// No agent has the skill that the waiting callers need, so a new caller is found behind all
     /// of them, and the strategy ranks every agent.
-    fn all_free(&self, strategy: Strategy) -> Result<Value> {
+    fn time_all_free(&self, strategy: Strategy) -> Result<Value> {
         self.time(Centre::new(strategy, self.agents)?, "rare", |centre| {
             let elapsed = centre.enqueue("product");
             centre.answer()?;
@@ -162,7 +162,8 @@ impl Centre {
 
     fn hang_up(&mut self) -> Result<Duration> {
         let (id, agent) = self.talking.pop_front().context("no call is in progress")?;
-        let elapsed = self.step(&id, AcdRequest::Release(agent, Release::Talked { visit: None }));
+        let elapsed =
+            self.step(&id, AcdRequest::Release(agent, Release::Talked { queue_visit: None }));
         self.step(&id, AcdRequest::Ended);
         Ok(elapsed)
     }
@@ -176,8 +177,8 @@ mod tests {
     fn every_timed_step_routes_a_call() -> Result<()> {
         let routing = Routing { agents: 4, callers: 3, decisions: 10 };
         for strategy in STRATEGIES {
-            assert_eq!(routing.all_busy(strategy)?["count"], 10);
-            assert_eq!(routing.all_free(strategy)?["count"], 10);
+            assert_eq!(routing.time_all_busy(strategy)?["count"], 10);
+            assert_eq!(routing.time_all_free(strategy)?["count"], 10);
         }
         Ok(())
     }

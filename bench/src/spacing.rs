@@ -117,11 +117,11 @@ impl Spacing {
 
     /// Returns the lower edge of the bin that holds the quantile.
     fn quantile_ms(&self, quantile: f64) -> f64 {
-        let wanted = (self.gaps() as f64 * quantile).ceil() as u64;
+        let rank = (self.gaps() as f64 * quantile).ceil() as u64;
         let mut cumulative = 0;
         for (bin, count) in self.bins.iter().enumerate() {
             cumulative += count;
-            if cumulative >= wanted {
+            if cumulative >= rank {
                 return (bin as u64 * BIN_US) as f64 / 1_000.0;
             }
         }

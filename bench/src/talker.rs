@@ -58,7 +58,7 @@ struct Stats {
     sent: u64,
     round_trips: Latencies,
     returned: u64,
-    others: u64,
+    untimed_packets: u64,
 }
 
 impl Talker {
@@ -85,7 +85,7 @@ impl Talker {
 }
 
 fn handle_commands(shared: &Shared) -> Result<()> {
-    for command in control::lines() {
+    for command in control::stdin_lines() {
         match command.as_str() {
             "talk" => shared.is_talking.store(true, Ordering::Relaxed),
             "hush" => shared.is_talking.store(false, Ordering::Relaxed),
@@ -103,7 +103,7 @@ fn handle_commands(shared: &Shared) -> Result<()> {
                     "streams": streams,
                     "sent": stats.sent,
                     "returned": stats.returned,
-                    "others": stats.others,
+                    "others": stats.untimed_packets,
                     "round_trip_p50_ms": stats.round_trips.quantile_ms(0.5),
                     "round_trip_p90_ms": stats.round_trips.quantile_ms(0.9),
                     "round_trip_p99_ms": stats.round_trips.quantile_ms(0.99),
@@ -139,7 +139,7 @@ fn receive_loop(socket: &UdpSocket, shared: &Shared) {
                     stats.round_trips.add(Duration::from_nanos(round_trip_ns));
                 }
                 Some(_) => {}
-                None => stats.others += 1,
+                None => stats.untimed_packets += 1,
             }
         }
     }

@@ -22,8 +22,8 @@ pub fn is_english() -> bool {
 
 /// Applies the saved language, or else the browser's.
 pub fn init() {
-    let chosen = theme::load_pref(STORAGE_KEY);
-    let language = chosen.or_else(|| window().navigator().language()).unwrap_or_default();
+    let saved_language = theme::load_pref(STORAGE_KEY);
+    let language = saved_language.or_else(|| window().navigator().language()).unwrap_or_default();
     set(!language.starts_with("zh"));
 }
 

@@ -129,7 +129,7 @@ fn sync_from_location() {
     }
 }
 
-/// The path, tracked.
+/// The path. Tracked: the calling view or effect re-runs when it changes.
 pub fn path() -> String {
     ROUTER.get().map(|router| router.path.get()).unwrap_or_default()
 }

@@ -71,7 +71,7 @@ pub fn tab_storage() -> Option<web_sys::Storage> {
     window().session_storage().ok()?
 }
 
-/// The authentication state, tracked.
+/// The authentication state. Tracked: the calling view or effect re-runs when it changes.
 pub fn auth_state() -> AuthState {
     SESSION.get().map_or(AuthState::SignedOut, |session| session.auth_state.get())
 }

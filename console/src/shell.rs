@@ -13,37 +13,37 @@ use crate::{labels, phone, router};
 
 /// The root view. It re-renders when the language or the user changes.
 pub fn view() -> AnyView {
-    let data = RwSignal::new(0);
+    let language_changes = RwSignal::new(0);
     let auth_state = Memo::new(|_| session::auth_state());
     let is_welcome = Memo::new(|_| router::path() == "/welcome");
     let is_forgot_password = Memo::new(|_| router::path() == "/forgotten");
     let content = move || {
-        data.track();
+        language_changes.track();
         session::acting_account();
         if is_welcome.get() {
-            return view! { {preferences(data)}{pages::welcome()} }.into_any();
+            return view! { {preferences(language_changes)}{pages::welcome()} }.into_any();
         }
         match auth_state.get() {
             AuthState::Restoring => view! { <main class="door">{skeleton()}</main> }.into_any(),
             AuthState::SignedOut if is_forgot_password.get() => {
-                view! { {preferences(data)}{pages::forgot_password()} }.into_any()
+                view! { {preferences(language_changes)}{pages::forgot_password()} }.into_any()
             }
             AuthState::SignedOut => {
-                view! { {preferences(data)}{pages::sign_in()} }.into_any()
+                view! { {preferences(language_changes)}{pages::sign_in()} }.into_any()
             }
-            AuthState::SignedIn(me) => signed_in_layout(&me, data),
+            AuthState::SignedIn(me) => signed_in_layout(&me, language_changes),
         }
     };
     view! { {content}{toast_list()} }.into_any()
 }
 
-fn signed_in_layout(me: &Me, data: RwSignal<u32>) -> AnyView {
+fn signed_in_layout(me: &Me, language_changes: RwSignal<u32>) -> AnyView {
     let is_menu_open = RwSignal::new(false);
     let path = Memo::new(|_| router::path());
-    Effect::new(move |before: Option<String>| {
+    Effect::new(move |previous_path: Option<String>| {
         let path = path.get();
         is_menu_open.set(false);
-        if before.is_some_and(|before| before != path) {
+        if previous_path.is_some_and(|previous_path| previous_path != path) {
             // Focus the title so that screen readers announce the new page. If the title has not
             // loaded yet, focus the content rather than the navigation.
             request_animation_frame(|| {
@@ -74,7 +74,7 @@ fn signed_in_layout(me: &Me, data: RwSignal<u32>) -> AnyView {
                 <footer>
                     <a href=router::href(t("/docs?lang=zh", "/docs?lang=en")) target="_blank">{icon("docs")}{t("接口文档", "API reference")}</a>
                     {user_summary(me)}
-                    {preferences(data)}
+                    {preferences(language_changes)}
                 </footer>
             </div>
         </aside>
@@ -87,9 +87,9 @@ fn nav_link(entry: NavEntry, path: Memo<String>) -> AnyView {
     let address = entry.path;
     let aria_current = move || {
         let path = path.read();
-        let below =
+        let is_under_entry =
             path.strip_prefix(address).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
-        (if address == "/" { *path == "/" } else { below }).then_some("page")
+        (if address == "/" { *path == "/" } else { is_under_entry }).then_some("page")
     };
     view! { <a href=router::href(address) aria-current=aria_current>{icon(entry.icon)}{entry.name}</a> }
         .into_any()
@@ -129,16 +129,16 @@ fn user_summary(me: &Me) -> AnyView {
 }
 
 /// The language, theme and sign-out buttons.
-fn preferences(data: RwSignal<u32>) -> AnyView {
+fn preferences(language_changes: RwSignal<u32>) -> AnyView {
     let theme = move || match theme::current() {
         Theme::System => (icon("half"), t("外观：跟随系统", "Theme: system")),
         Theme::Light => (icon("sun"), t("外观：浅色", "Theme: light")),
         Theme::Dark => (icon("moon"), t("外观：深色", "Theme: dark")),
     };
-    let language = move |_| {
+    let toggle_language = move |_| {
         if router::confirm_leave() {
             lang::toggle();
-            data.update(|count| *count += 1);
+            language_changes.update(|count| *count += 1);
         }
     };
     let sign_out = (session::auth_state() != AuthState::SignedOut).then(|| {
@@ -146,7 +146,7 @@ fn preferences(data: RwSignal<u32>) -> AnyView {
     });
     view! {
         <div class="corner">
-            <button type="button" class="quiet" lang=t("en", "zh-CN") on:click=language>{t("English", "中文")}</button>
+            <button type="button" class="quiet" lang=t("en", "zh-CN") on:click=toggle_language>{t("English", "中文")}</button>
             <button type="button" class="quiet" title=move || theme().1 aria-label=move || theme().1 on:click=|_| theme::cycle()>{move || theme().0}</button>
             {sign_out}
         </div>
@@ -172,17 +172,17 @@ fn search() -> AnyView {
     on_cleanup(move || listener.remove());
     let on_submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
-        let wanted = field.get_untracked().map(|field| field.value()).unwrap_or_default();
-        let wanted = wanted.trim();
+        let search_text = field.get_untracked().map(|field| field.value()).unwrap_or_default();
+        let search_text = search_text.trim();
         if !router::confirm_leave() {
             return;
         }
-        if ["CV", "CA", "RQ"].iter().any(|kind| wanted.starts_with(kind)) {
-            router::navigate(&format!("/conversations/{}", router::encode_component(wanted)));
-        } else if !wanted.is_empty() {
+        if ["CV", "CA", "RQ"].iter().any(|kind| search_text.starts_with(kind)) {
+            router::navigate(&format!("/conversations/{}", router::encode_component(search_text)));
+        } else if !search_text.is_empty() {
             let filter =
-                if yunling_console_pure::is_phone_number(wanted) { "to" } else { "userData" };
-            router::navigate(&format!("/calls?{filter}={}", router::encode_component(wanted)));
+                if yunling_console_pure::is_phone_number(search_text) { "to" } else { "userData" };
+            router::navigate(&format!("/calls?{filter}={}", router::encode_component(search_text)));
         }
     };
     view! {

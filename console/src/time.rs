@@ -1,4 +1,4 @@
-//! Formats times in the account's zone, which the published interface also uses for its timestamps.
+//! Formats times in the account's zone, which the public API also uses for its timestamps.
 
 use std::cell::RefCell;
 use std::sync::OnceLock;
@@ -110,7 +110,7 @@ pub fn timestamp_opt(at: Option<&String>) -> AnyView {
     timestamp(at.map_or("", String::as_str))
 }
 
-/// Formats a timestamp of the published interface, `20261124140006`, as `11-24 14:00:06`.
+/// Formats a timestamp of the public API, `20261124140006`, as `11-24 14:00:06`.
 pub fn format_stamp(digits: &str) -> String {
     if digits.len() != 14 || !digits.is_ascii() {
         return digits.to_owned();

@@ -77,11 +77,11 @@ impl Target<'_> {
             outcomes.insert(self.try_one(input, &watchdog, &mut check));
         }
         let mutator = Mutator::new(self.dictionary, self.max_len);
-        let (started, mut tried) = (Instant::now(), 0u64);
+        let (started, mut input_count) = (Instant::now(), 0u64);
         while started.elapsed() < duration {
             let input = mutator.mutate(&pool, &mut rng);
             let outcome = self.try_one(&input, &watchdog, &mut check);
-            tried += 1;
+            input_count += 1;
             if outcomes.len() < MAX_OUTCOMES && outcomes.insert(outcome) {
                 if pool.len() < MAX_POOL_SIZE {
                     pool.push(input);
@@ -97,11 +97,11 @@ impl Target<'_> {
         }
         let _ignored = writeln!(
             std::io::stderr(),
-            "fuzz {}: {tried} inputs, {} outcomes",
+            "fuzz {}: {input_count} inputs, {} outcomes",
             self.name,
             outcomes.len()
         );
-        assert!(tried > 0, "no input was tried within {duration:?}");
+        assert!(input_count > 0, "no input was tried within {duration:?}");
     }
 
     fn replay<O: Hash>(&self, file: &PathBuf, check: &mut impl FnMut(&[u8]) -> O) {

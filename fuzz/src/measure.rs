@@ -20,9 +20,12 @@ pub struct Limits {
 impl Limits {
     /// Describes the limit that `cost` exceeds, if any.
     pub(crate) fn exceeded_by(&self, cost: Cost, input_len: usize) -> Option<String> {
-        let allowed = self.fixed_bytes + self.bytes_per_byte * input_len as u64;
-        if cost.peak_bytes > allowed {
-            return Some(format!("it allocated {} bytes at once of {allowed}", cost.peak_bytes));
+        let allowed_bytes = self.fixed_bytes + self.bytes_per_byte * input_len as u64;
+        if cost.peak_bytes > allowed_bytes {
+            return Some(format!(
+                "it allocated {} bytes at once of {allowed_bytes}",
+                cost.peak_bytes
+            ));
         }
         let cpu_ms = u64::try_from(cost.cpu.as_millis()).unwrap_or(u64::MAX);
         (cpu_ms > self.cpu_ms)

@@ -129,9 +129,9 @@ fn random_range(input: &[u8], rng: &mut Rng) -> (usize, usize) {
 /// Replaces a decimal number with a boundary value.
 fn mutate_number(input: &mut Vec<u8>, rng: &mut Rng) {
     let from = rng.usize(..=input.len());
-    let digit = |byte: &u8| byte.is_ascii_digit();
-    let Some(start) = input[from..].iter().position(digit).map(|at| from + at) else { return };
-    let length = input[start..].iter().take_while(|byte| digit(byte)).count();
+    let is_digit = |byte: &u8| byte.is_ascii_digit();
+    let Some(start) = input[from..].iter().position(is_digit).map(|at| from + at) else { return };
+    let length = input[start..].iter().take_while(|byte| is_digit(byte)).count();
     input.splice(start..start + length, pick(&BOUNDARY_NUMBERS, rng).bytes());
 }
 
@@ -154,8 +154,8 @@ fn mutate_line(input: &mut Vec<u8>, rng: &mut Rng) {
             // Folds the line or changes its ending.
             let ends: [&[u8]; 4] = [b"\r\n ", b"\n", b"\r", b""];
             let line = &mut lines[at];
-            let content = line.trim_ascii_end().len();
-            line.truncate(content);
+            let content_len = line.trim_ascii_end().len();
+            line.truncate(content_len);
             line.extend_from_slice(ends[rng.usize(..ends.len())]);
         }
     }

@@ -15,7 +15,7 @@ pub(crate) struct Watchdog {
 
 #[derive(Default)]
 struct State {
-    tried: u64,
+    input_count: u64,
     input: Vec<u8>,
     finished: bool,
 }
@@ -25,14 +25,14 @@ impl Watchdog {
         let state = Arc::new(Mutex::new(State::default()));
         let (watched, target) = (Arc::clone(&state), target.to_owned());
         thread::spawn(move || {
-            let mut seen = None;
+            let mut last_input_count = None;
             loop {
                 thread::sleep(TIMEOUT);
                 let state = watched.lock().unwrap_or_else(PoisonError::into_inner);
                 if state.finished {
                     return;
                 }
-                if seen == Some(state.tried) {
+                if last_input_count == Some(state.input_count) {
                     let file = crate::save_input(&target, &state.input);
                     let _ignored = writeln!(
                         std::io::stderr(),
@@ -41,7 +41,7 @@ impl Watchdog {
                     );
                     std::process::abort();
                 }
-                seen = Some(state.tried);
+                last_input_count = Some(state.input_count);
             }
         });
         Self { state }
@@ -50,7 +50,7 @@ impl Watchdog {
     /// Records the input that is about to be tried.
     pub(crate) fn record_input(&self, input: &[u8]) {
         let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
-        state.tried += 1;
+        state.input_count += 1;
         state.input.clear();
         state.input.extend_from_slice(input);
     }

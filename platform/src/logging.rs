@@ -27,19 +27,19 @@ pub(crate) fn init_with_traces(
     traces: Option<Traces>,
 ) -> anyhow::Result<Option<TraceExporter>> {
     let filter = env_filter(log)?;
-    let (result, export) = match traces {
+    let (result, exporter) = match traces {
         // Per-layer filters keep tracing independent of the log filter.
         Some(traces) => {
-            let (layer, export) = traces.split();
+            let (layer, exporter) = traces.split();
             let log_layer = fmt_layer(log).with_filter(filter);
-            (Registry::default().with(log_layer).with(layer).try_init(), Some(export))
+            (Registry::default().with(log_layer).with(layer).try_init(), Some(exporter))
         }
         // Use a global filter: a per-layer filter loses the line after each of sqlx's `enabled!`
         // checks (github.com/tokio-rs/tracing/issues/2519).
         None => (Registry::default().with(filter).with(fmt_layer(log)).try_init(), None),
     };
     result.map_err(|error| anyhow::anyhow!("cannot initialise logging: {error}"))?;
-    Ok(export)
+    Ok(exporter)
 }
 
 fn env_filter(log: &Log) -> anyhow::Result<EnvFilter> {

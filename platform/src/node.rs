@@ -51,7 +51,7 @@ const COMMAND_QUEUE_CAPACITY: usize = 8_192;
 
 pub(crate) struct Node {
     pub(crate) app: App,
-    pub(crate) watchers: EventBroadcaster,
+    pub(crate) broadcaster: EventBroadcaster,
     pub(crate) metrics: PrometheusHandle,
     pub(crate) switch: Option<Switch>,
     /// The router for engine events, held until [`Node::start_dialling`].
@@ -90,15 +90,15 @@ impl Node {
         let store = Store::open(&settings.database.url, settings.open_options(now))
             .await
             .context("database.url: cannot open the database")?;
-        let number = settings.node.0;
+        let node_number = settings.node.0;
         let until = now.plus_ms(NODE_LEASE_MS);
-        let lease = NodeLease::claim(&store, number, &settings.data_dir, now, until).await?;
+        let lease = NodeLease::claim(&store, node_number, &settings.data_dir, now, until).await?;
         lease.set_info(&roles.to_string(), env!("CARGO_PKG_VERSION"), now).await?;
         let lease = Arc::new(lease);
-        let id_generator = Arc::new(IdMint::open(&store, number, settings.zone.0, now).await?);
+        let id_generator = Arc::new(IdMint::open(&store, node_number, settings.zone.0, now).await?);
         let draining = CancellationToken::new();
         let wakers = Wakers::new(&store, roles, draining.clone());
-        let watchers = EventBroadcaster::default();
+        let broadcaster = EventBroadcaster::default();
         let app = App::assemble(AppParts {
             store,
             packs,
@@ -108,7 +108,7 @@ impl Node {
             ids: Arc::new(IdSource(Arc::clone(&id_generator))),
             random: Arc::new(SystemRandom),
             wake: Arc::new(wakers.clone()),
-            events: Arc::new(watchers.clone()),
+            events: Arc::new(broadcaster.clone()),
         })
         .await
         .context("cannot initialise the node")?;
@@ -136,7 +136,7 @@ impl Node {
         let stopping = CancellationToken::new();
         let mut node = Self {
             app,
-            watchers,
+            broadcaster,
             metrics,
             switch: None,
             event_router: None,
@@ -154,7 +154,7 @@ impl Node {
         if roles.calls {
             // This must precede the engine's start, when no recording can be live. Live and
             // abandoned recordings are otherwise indistinguishable.
-            settle_recordings(&node.app, &number.to_string()).await?;
+            settle_recordings(&node.app, &node_number.to_string()).await?;
             node.start_switch(sip_key).await?;
         }
         if roles.workers {
@@ -215,11 +215,11 @@ impl Node {
                 Arc::clone(&self.wakers.dispatcher),
             ));
         }
-        self.publish(|profile| profile.is_ready = true).await;
+        self.publish_profile(|profile| profile.is_ready = true).await;
     }
 
     /// Changes this node's profile. If the database is unavailable, a later refresh publishes it.
-    async fn publish(&self, change: impl FnOnce(&mut Profile)) {
+    async fn publish_profile(&self, change: impl FnOnce(&mut Profile)) {
         if let Some(cluster) = &self.cluster {
             cluster.update_profile(change);
             let _ = tokio::time::timeout(cluster::PROPAGATION_DELAY, cluster.refresh()).await;
@@ -288,7 +288,7 @@ impl Node {
     pub(crate) async fn stop(self, stop_server: impl Future<Output = ()>) {
         let drain_timeout = Duration::from_secs(u64::from(self.app.settings().calls.drain_s));
         self.draining.cancel();
-        self.publish(|profile| profile.is_draining = true).await;
+        self.publish_profile(|profile| profile.is_draining = true).await;
         if let Some(calls) = &self.calls {
             calls.hand_over().await;
         }
@@ -296,7 +296,7 @@ impl Node {
         if let Some(calls) = self.calls {
             calls.drain(drain_timeout).await;
         }
-        if self.app.nodes().is_some_and(|nodes| nodes.has_peers()) {
+        if self.app.nodes().is_some_and(|nodes| nodes.has_other_nodes()) {
             // Other nodes forward to this one until they see that it has left.
             tokio::time::sleep(cluster::PROPAGATION_DELAY).await;
         }

@@ -10,10 +10,10 @@ const MAX_REPORTED: usize = 20;
 /// Returns each placeholder in the configuration or the resources, as `location: host`.
 pub(crate) fn find(app: &App) -> Vec<String> {
     let (settings, directory) = (app.settings(), app.directory());
-    let mut found = Vec::new();
+    let mut placeholders = Vec::new();
     let mut check = |location: &str, host: &str| {
         if is_placeholder(host) {
-            found.push(format!("{location}: {host}"));
+            placeholders.push(format!("{location}: {host}"));
         }
     };
     check("http.public_url", &host_of(&settings.public_url()));
@@ -37,9 +37,9 @@ pub(crate) fn find(app: &App) -> Vec<String> {
             check(&format!("application {}", application.name), &host_of(url));
         }
     }
-    found.dedup();
-    found.truncate(MAX_REPORTED);
-    found
+    placeholders.dedup();
+    placeholders.truncate(MAX_REPORTED);
+    placeholders
 }
 
 pub(crate) fn host_of(url: &str) -> String {

@@ -29,19 +29,19 @@ pub(crate) struct Wakers {
 
 impl Wakers {
     pub(crate) fn new(store: &Store, roles: Roles, draining: CancellationToken) -> Self {
-        let others = NodeNotifier::from_store(store).map(|others| (Arc::new(others), roles));
-        Self { other_nodes: others, draining, ..Self::default() }
+        let notifier = NodeNotifier::from_store(store).map(|notifier| (Arc::new(notifier), roles));
+        Self { other_nodes: notifier, draining, ..Self::default() }
     }
 
     /// Sends and receives wake-ups between nodes, for the life of this node. Returns at once on
     /// SQLite.
     pub(crate) async fn relay(self) {
-        if let Some((others, _)) = &self.other_nodes {
-            others.run(|target| self.local(target).notify_one()).await;
+        if let Some((notifier, _)) = &self.other_nodes {
+            notifier.run(|target| self.local_waker(target).notify_one()).await;
         }
     }
 
-    fn local(&self, target: WakeTarget) -> &Notify {
+    fn local_waker(&self, target: WakeTarget) -> &Notify {
         match target {
             WakeTarget::Dispatcher => &self.dispatcher,
             WakeTarget::Deliveries => &self.deliveries,
@@ -49,16 +49,16 @@ impl Wakers {
     }
 
     /// Wakes the target. Other nodes are woken only if this node lacks the role or is draining.
-    /// Otherwise they would find no work, or take a click-to-call from the node that holds its
-    /// caller's line.
+    /// Otherwise they would find no work, or take a click-to-call from the node that has reserved
+    /// its caller's channel.
     fn wake(&self, target: WakeTarget) {
         match &self.other_nodes {
-            Some((others, roles)) if !roles.runs(target) => others.wake(target),
-            Some((others, _)) if self.draining.is_cancelled() => {
-                others.wake(target);
-                self.local(target).notify_one();
+            Some((notifier, roles)) if !roles.runs(target) => notifier.wake(target),
+            Some((notifier, _)) if self.draining.is_cancelled() => {
+                notifier.wake(target);
+                self.local_waker(target).notify_one();
             }
-            _ => self.local(target).notify_one(),
+            _ => self.local_waker(target).notify_one(),
         }
     }
 }

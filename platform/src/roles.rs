@@ -33,9 +33,9 @@ impl Roles {
 impl fmt::Display for Roles {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { api, calls, workers } = *self;
-        let named = [(api, "api"), (calls, "calls"), (workers, "workers")];
+        let roles = [(api, "api"), (calls, "calls"), (workers, "workers")];
         let names: Vec<&str> =
-            named.iter().filter(|(is_on, _)| *is_on).map(|role| role.1).collect();
+            roles.iter().filter(|(is_on, _)| *is_on).map(|role| role.1).collect();
         f.write_str(&names.join(","))
     }
 }
@@ -69,11 +69,11 @@ mod tests {
     fn parses_roles_and_names_unknown_ones() {
         assert_eq!("api,calls,workers".parse(), Ok(Roles::ALL));
         assert_eq!(Roles::ALL.to_string(), "api,calls,workers");
-        let some = "workers, api".parse();
-        assert_eq!(some, Ok(Roles { api: true, calls: false, workers: true }));
-        for (text, named) in [("api,dial", "\"dial\""), ("", "\"\"")] {
+        let subset = "workers, api".parse();
+        assert_eq!(subset, Ok(Roles { api: true, calls: false, workers: true }));
+        for (text, quoted_name) in [("api,dial", "\"dial\""), ("", "\"\"")] {
             let problem = text.parse::<Roles>().err().unwrap_or_default();
-            assert!(problem.contains(named), "{text:?}: {problem}");
+            assert!(problem.contains(quoted_name), "{text:?}: {problem}");
         }
     }
 }

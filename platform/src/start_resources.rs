@@ -24,17 +24,22 @@ pub(crate) async fn apply(app: &App) -> anyhow::Result<()> {
         return Ok(());
     }
     let files = documents::load(&app.settings().resources)?;
-    let Some(state) = ClusterState::from_store(app.store()) else {
+    let Some(cluster_state) = ClusterState::from_store(app.store()) else {
         return apply_files(app, &files).await;
     };
     let node = app.settings().node.0.to_string();
-    let applied =
-        state.read::<AppliedDigests>(std::slice::from_ref(&node)).await?.pop().unwrap_or_default();
+    let applied = cluster_state
+        .read::<AppliedDigests>(std::slice::from_ref(&node))
+        .await?
+        .pop()
+        .unwrap_or_default();
     let digests: Vec<String> = files.iter().map(|file| digest(app, file)).collect();
     let (unchanged, changed): (Vec<_>, Vec<_>) =
         files.into_iter().partition(|file| applied.value.0.contains(&digest(app, file)));
     apply_files(app, &changed).await?;
-    state.update(&node, |applied: &mut AppliedDigests| applied.0.clone_from(&digests)).await?;
+    cluster_state
+        .update(&node, |applied: &mut AppliedDigests| applied.0.clone_from(&digests))
+        .await?;
     if !unchanged.is_empty() {
         let plan = apply::plan(app, &unchanged, PlanOptions::default()).await?;
         if !plan.is_empty() {

@@ -26,7 +26,7 @@ const RESTART_DELAY: Duration = Duration::from_millis(100);
 /// Restarts failed tasks and tracks their health. Clones share state.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TaskSupervisor {
-    unhealthy: Arc<AtomicUsize>,
+    unhealthy_count: Arc<AtomicUsize>,
 }
 
 /// Counts one task as unhealthy until dropped.
@@ -41,7 +41,7 @@ impl Drop for UnhealthyGuard {
 impl TaskSupervisor {
     /// Whether all tasks are healthy.
     pub(crate) fn is_healthy(&self) -> bool {
-        self.unhealthy.load(Ordering::Acquire) == 0
+        self.unhealthy_count.load(Ordering::Acquire) == 0
     }
 
     /// Spawns `work`, and restarts it after each panic or `Err` until it returns `Ok`.
@@ -60,14 +60,14 @@ impl TaskSupervisor {
         let mut unhealthy_guard = None;
         loop {
             let mut running = pin!(AssertUnwindSafe(async { work().await }).catch_unwind());
-            let ended = match timeout(HEALTHY_AFTER, &mut running).await {
-                Ok(ended) => ended,
+            let result = match timeout(HEALTHY_AFTER, &mut running).await {
+                Ok(result) => result,
                 Err(_elapsed) => {
                     (faults, unhealthy_guard) = (0, None);
                     running.await
                 }
             };
-            let why = match ended {
+            let why = match result {
                 Ok(Ok(())) => return,
                 Ok(Err(why)) => why,
                 // The panic hook has printed the location.
@@ -89,8 +89,8 @@ impl TaskSupervisor {
     }
 
     fn mark_unhealthy(&self) -> UnhealthyGuard {
-        self.unhealthy.fetch_add(1, Ordering::AcqRel);
-        UnhealthyGuard(Arc::clone(&self.unhealthy))
+        self.unhealthy_count.fetch_add(1, Ordering::AcqRel);
+        UnhealthyGuard(Arc::clone(&self.unhealthy_count))
     }
 }
 

@@ -44,7 +44,7 @@ fn compare(path: &str, committed: &Value, code: &Value, drifts: &mut Vec<Drift>)
             for (key, value) in old {
                 let path = child_path(path, key);
                 match new.get(key) {
-                    Some(now) => compare(&path, value, now, drifts),
+                    Some(new_value) => compare(&path, value, new_value, drifts),
                     None => drifts.push(Drift { path, kind: DriftKind::OnlyCommitted }),
                 }
             }
@@ -56,7 +56,9 @@ fn compare(path: &str, committed: &Value, code: &Value, drifts: &mut Vec<Drift>)
             for index in 0..old.len().max(new.len()) {
                 let path = child_path(path, &index.to_string());
                 match (old.get(index), new.get(index)) {
-                    (Some(old_item), Some(now)) => compare(&path, old_item, now, drifts),
+                    (Some(old_item), Some(new_value)) => {
+                        compare(&path, old_item, new_value, drifts)
+                    }
                     (Some(_), None) => drifts.push(Drift { path, kind: DriftKind::OnlyCommitted }),
                     (None, _) => drifts.push(Drift { path, kind: DriftKind::OnlyInCode }),
                 }

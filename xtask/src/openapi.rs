@@ -17,7 +17,7 @@ pub(crate) const DESCRIPTION: &str = "openapi/openapi.json";
 const DOCUMENTS: &[(&str, &[&str])] =
     &[(DESCRIPTION, &["openapi"]), ("openapi/error-codes.json", &["openapi", "--error-codes"])];
 
-/// The limit applies per file.
+/// The maximum number of differences printed per file.
 const MAX_REPORTED_DRIFTS: usize = 40;
 
 /// Write or compare the generated documents.

@@ -45,9 +45,9 @@ impl Leg {
         let node = SocketAddr::new(field("c=IN IP4 ")?.parse()?, field("m=audio ")?.parse()?);
         let socket = self.bind()?;
         let (ip, port) = (self.address, socket.local_addr()?.port());
-        self.every_frame(move |leg, frame| {
-            let first = 0x8000_0000 | u32::from(PCMA) << 16 | frame & 0xffff;
-            let header = [first, frame * SAMPLES, port.into()].map(u32::to_be_bytes);
+        self.spawn_frame_loop(move |leg, frame| {
+            let first_word = 0x8000_0000 | u32::from(PCMA) << 16 | frame & 0xffff;
+            let header = [first_word, frame * SAMPLES, port.into()].map(u32::to_be_bytes);
             socket.send_to(&[header.as_flattened(), &AUDIO].concat(), node)?;
             let mut buffer = [0; 2_048];
             while let Ok(length) = socket.recv(&mut buffer) {
@@ -68,7 +68,7 @@ impl Leg {
             Rtc::builder().set_rtp_mode(true).enable_pcma(true, false).build(Instant::now());
         rtc.add_local_candidate(Candidate::host(socket.local_addr()?, "udp")?);
         let answer = rtc.sdp_api().accept_offer(SdpOffer::from_sdp_string(offer)?)?;
-        self.every_frame(move |leg, frame| {
+        self.spawn_frame_loop(move |leg, frame| {
             let now = Instant::now();
             if rtc.is_connected() {
                 let sequence = u64::from(frame).into();
@@ -112,7 +112,7 @@ impl Leg {
         self.frames_heard.fetch_add(bytes.ends_with(&AUDIO).into(), Ordering::Relaxed);
     }
 
-    fn every_frame(
+    fn spawn_frame_loop(
         self: Arc<Self>,
         mut on_frame: impl FnMut(&Self, u32) -> Result<()> + Send + 'static,
     ) {

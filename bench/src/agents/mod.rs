@@ -59,7 +59,7 @@ impl Agents {
         control::emit(&json!({ "at": "ready" }));
         let (mut agents, epoch) = (Vec::new(), Instant::now());
         // Blocks only the main thread; connections and media run on the worker.
-        for command in control::lines() {
+        for command in control::stdin_lines() {
             let reply = match command.split(' ').collect::<Vec<_>>()[..] {
                 ["login", number, token] => {
                     let leg = Arc::new(Leg::new(self.address, epoch, agents.len()));

@@ -79,9 +79,9 @@ impl Phone {
         };
         let (user, realm, nonce) = (&self.user, parameter("realm=")?, parameter("nonce=")?);
         let md5 = |text: String| format!("{:x}", Md5::digest(text));
-        let secret = md5(format!("{user}:{realm}:{password}"));
-        let request = md5(format!("REGISTER:sip:{domain}"));
-        let response = md5(format!("{secret}:{nonce}:00000001:bench:auth:{request}"));
+        let ha1 = md5(format!("{user}:{realm}:{password}"));
+        let ha2 = md5(format!("REGISTER:sip:{domain}"));
+        let response = md5(format!("{ha1}:{nonce}:00000001:bench:auth:{ha2}"));
         let authorization = format!(
             "Authorization: Digest username=\"{user}\", realm=\"{realm}\", nonce=\"{nonce}\", \
              uri=\"sip:{domain}\", response=\"{response}\", algorithm=MD5, qop=auth, \
@@ -122,11 +122,11 @@ impl Phone {
                 Some("ACK" | "") => continue,
                 _ => "",
             };
-            self.transport.send(self.ok(head, sdp)).await?;
+            self.transport.send(self.ok_response(head, sdp)).await?;
         }
     }
 
-    fn ok(&self, request: &str, sdp: &str) -> String {
+    fn ok_response(&self, request: &str, sdp: &str) -> String {
         let mut text = format!("SIP/2.0 200 OK\r\n{}\r\n", self.contact);
         for line in request.lines() {
             match line.split(':').next() {
@@ -135,7 +135,7 @@ impl Phone {
                 _ => {}
             }
         }
-        let kind = if sdp.is_empty() { "" } else { "Content-Type: application/sdp\r\n" };
-        format!("{text}{kind}Content-Length: {}\r\n\r\n{sdp}", sdp.len())
+        let content_type = if sdp.is_empty() { "" } else { "Content-Type: application/sdp\r\n" };
+        format!("{text}{content_type}Content-Length: {}\r\n\r\n{sdp}", sdp.len())
     }
 }

@@ -35,14 +35,14 @@ impl Captcha {
         let notice_task = tokio::spawn(
             Arc::clone(&customer).send_notices(Arc::clone(&stop), Arc::clone(&samples)),
         );
-        let (mut spans, mut accepted_ms) = (Vec::new(), Latencies::default());
+        let (mut spans, mut accept_latencies) = (Vec::new(), Latencies::default());
         for body in &bodies {
             tokio::time::sleep(PAUSE).await;
             let started = Instant::now();
             let response = customer.post_operation("BatchVoiceNotices", body).await?;
             ensure!(response["statusCode"] == "0", "a batch was refused: {response}");
             spans.push((started, Instant::now()));
-            accepted_ms.add(started.elapsed());
+            accept_latencies.add(started.elapsed());
             let id = response["requestid"].as_str().unwrap_or_default();
             customer.post(&format!("/api/v1/batches/{id}/pause"), &json!({})).await?;
         }
@@ -57,8 +57,8 @@ impl Captcha {
             "at": "measured",
             "batches": batches,
             "numbers": size,
-            "accepted_in_p50_ms": accepted_ms.quantile_ms(0.5),
-            "accepted_in_max_ms": accepted_ms.quantile_ms(1.0),
+            "accepted_in_p50_ms": accept_latencies.quantile_ms(0.5),
+            "accepted_in_max_ms": accept_latencies.quantile_ms(1.0),
             "notices": during_batch.count(),
             "p50_ms": during_batch.quantile_ms(0.5),
             "p99_ms": during_batch.quantile_ms(0.99),

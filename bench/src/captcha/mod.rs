@@ -1,5 +1,5 @@
-//! Measures the time from a captcha's request to its INVITE. The customer and the carrier share a
-//! process, so that one clock measures both ends.
+//! Measures the time from the request for a captcha (a verification code call) to its INVITE. The
+//! customer and the carrier share a process, so that one clock measures both ends.
 
 mod accepting;
 mod whole_batch;
@@ -73,10 +73,10 @@ pub(crate) struct Captcha {
 #[derive(Default)]
 struct CarrierLog {
     /// The time of the first INVITE to each number.
-    invited: HashMap<String, Instant>,
+    invited_at: HashMap<String, Instant>,
     batch_calls: usize,
     /// The time of the first BYE to each number.
-    ended: HashMap<String, Instant>,
+    ended_at: HashMap<String, Instant>,
 }
 
 impl Captcha {
@@ -108,7 +108,7 @@ impl Captcha {
             accepted_in_ms = Some(started.elapsed().as_millis() as u64);
             tokio::time::sleep(WARM_UP).await;
         }
-        let (mut requested, mut response_times) = (Vec::new(), Latencies::default());
+        let (mut requests, mut response_times) = (Vec::new(), Latencies::default());
         let (start, calls_before) = (Instant::now(), carrier_log.lock().batch_calls);
         for n in 0..self.captchas {
             let due = start + Duration::from_secs_f64(f64::from(n) / self.per_s);
@@ -119,17 +119,17 @@ impl Captcha {
             let response = self.post_operation("VoiceCaptchas", &body).await?;
             ensure!(response["statusCode"] == "0", "a captcha was refused: {response}");
             response_times.add(at.elapsed());
-            requested.push((to, at));
+            requests.push((to, at));
         }
         let batch_per_s = {
             let calls = carrier_log.lock().batch_calls - calls_before;
             calls as f64 / start.elapsed().as_secs_f64()
         };
         tokio::time::sleep(INVITE_TIMEOUT).await;
-        let (mut invites, mut missing) = (Latencies::default(), 0);
-        for (to, at) in requested {
-            match carrier_log.lock().invited.get(&to) {
-                Some(invited) => invites.add(invited.duration_since(at)),
+        let (mut invite_latencies, mut missing) = (Latencies::default(), 0);
+        for (to, at) in requests {
+            match carrier_log.lock().invited_at.get(&to) {
+                Some(invited_at) => invite_latencies.add(invited_at.duration_since(at)),
                 None => missing += 1,
             }
         }
@@ -141,9 +141,9 @@ impl Captcha {
             "captchas": self.captchas,
             "missing": missing,
             "answer_p99_ms": response_times.quantile_ms(0.99),
-            "p50_ms": invites.quantile_ms(0.5),
-            "p99_ms": invites.quantile_ms(0.99),
-            "max_ms": invites.quantile_ms(1.0),
+            "p50_ms": invite_latencies.quantile_ms(0.5),
+            "p99_ms": invite_latencies.quantile_ms(0.99),
+            "max_ms": invite_latencies.quantile_ms(1.0),
         }));
         Ok(())
     }
@@ -191,7 +191,7 @@ async fn run_carrier(socket: Arc<UdpSocket>, carrier_log: Arc<Mutex<CarrierLog>>
                     if !request.user.starts_with(CAPTCHA_PREFIX) {
                         carrier_log.batch_calls += 1;
                     }
-                    carrier_log.invited.entry(request.user.to_owned()).or_insert(at);
+                    carrier_log.invited_at.entry(request.user.to_owned()).or_insert(at);
                 }
                 let (ringing, response) =
                     (request.response(180, "Ringing", ""), request.ok_with_sdp(&socket));
@@ -206,7 +206,7 @@ async fn run_carrier(socket: Arc<UdpSocket>, carrier_log: Arc<Mutex<CarrierLog>>
             "ACK" => {}
             method => {
                 if let ("BYE", Some(callee)) = (method, request.callee()) {
-                    carrier_log.lock().ended.entry(callee.to_owned()).or_insert(at);
+                    carrier_log.lock().ended_at.entry(callee.to_owned()).or_insert(at);
                 }
                 let _ = socket.send_to(request.response(200, "OK", "").as_bytes(), from).await;
             }

@@ -19,7 +19,7 @@ impl Captcha {
     pub(super) async fn measure_whole_batch(
         self,
         callback_addr: SocketAddr,
-        seen: &Mutex<CarrierLog>,
+        carrier_log: &Mutex<CarrierLog>,
     ) -> Result<()> {
         let callbacks = callbacks::listen(callback_addr).await?;
         let numbers: Vec<String> = (0..self.batch).map(|n| format!("138{n:08}")).collect();
@@ -28,16 +28,17 @@ impl Captcha {
         ensure!(response["statusCode"] == "0", "the batch was refused: {response}");
 
         let mut pace = tokio::time::interval(Duration::from_secs_f64(1.0 / self.per_s));
-        let (mut requested, mut received, mut received_at) = (Vec::new(), 0, Instant::now());
-        while received < numbers.len() + requested.len() {
+        let (mut captcha_requests, mut received, mut received_at) = (Vec::new(), 0, Instant::now());
+        while received < numbers.len() + captcha_requests.len() {
             pace.tick().await;
-            let is_dialling = (1..numbers.len()).contains(&seen.lock().batch_calls);
-            if is_dialling && requested.len() < self.captchas as usize {
-                let (to, at) = (format!("{CAPTCHA_PREFIX}{:07}", requested.len()), Instant::now());
+            let is_dialling = (1..numbers.len()).contains(&carrier_log.lock().batch_calls);
+            if is_dialling && captcha_requests.len() < self.captchas as usize {
+                let (to, at) =
+                    (format!("{CAPTCHA_PREFIX}{:07}", captcha_requests.len()), Instant::now());
                 let body = json!({ "appid": self.appid, "to": to, "code": "1234" });
                 let response = self.post_operation("VoiceCaptchas", &body).await?;
                 ensure!(response["statusCode"] == "0", "a captcha was refused: {response}");
-                requested.push((to, at));
+                captcha_requests.push((to, at));
             }
             let count = callbacks.first_at.lock().len();
             if count > received {
@@ -46,30 +47,33 @@ impl Captcha {
             ensure!(received_at.elapsed() < CALLBACK_TIMEOUT, "callbacks stopped after {received}");
         }
 
-        let (seen, called_back) = (seen.lock(), callbacks.first_at.lock());
-        let (mut lags, mut invites) = (Latencies::default(), Latencies::default());
+        let (carrier_log, callback_times) = (carrier_log.lock(), callbacks.first_at.lock());
+        let (mut callback_lags, mut invite_latencies) =
+            (Latencies::default(), Latencies::default());
         for number in &numbers {
-            if let Some((ended, notified_at)) = seen.ended.get(number).zip(called_back.get(number))
+            if let Some((ended, notified_at)) =
+                carrier_log.ended_at.get(number).zip(callback_times.get(number))
             {
-                lags.add(notified_at.saturating_duration_since(*ended));
+                callback_lags.add(notified_at.saturating_duration_since(*ended));
             }
         }
-        for (to, at) in &requested {
-            invites.add(*seen.invited.get(to).context("a captcha was not dialled")? - *at);
+        for (to, at) in &captcha_requests {
+            invite_latencies
+                .add(*carrier_log.invited_at.get(to).context("a captcha was not dialled")? - *at);
         }
-        let first = numbers.iter().filter_map(|number| seen.invited.get(number)).min();
-        let last = numbers.iter().filter_map(|number| called_back.get(number)).max();
+        let first = numbers.iter().filter_map(|number| carrier_log.invited_at.get(number)).min();
+        let last = numbers.iter().filter_map(|number| callback_times.get(number)).max();
         let (first, last) = first.zip(last).context("the batch was not dialled")?;
         control::emit(&json!({
             "at": "measured",
             "calls": numbers.len(),
-            "completed": lags.count(),
+            "completed": callback_lags.count(),
             "calls_per_s": numbers.len() as f64 / (*last - *first).as_secs_f64(),
-            "callback_p50_ms": lags.quantile_ms(0.5),
-            "callback_p99_ms": lags.quantile_ms(0.99),
-            "captchas": requested.len(),
-            "captcha_p50_ms": invites.quantile_ms(0.5),
-            "captcha_p99_ms": invites.quantile_ms(0.99),
+            "callback_p50_ms": callback_lags.quantile_ms(0.5),
+            "callback_p99_ms": callback_lags.quantile_ms(0.99),
+            "captchas": captcha_requests.len(),
+            "captcha_p50_ms": invite_latencies.quantile_ms(0.5),
+            "captcha_p99_ms": invite_latencies.quantile_ms(0.99),
         }));
         Ok(())
     }

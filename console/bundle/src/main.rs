@@ -25,7 +25,7 @@ fn main() -> Result<()> {
     }
     fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
 
-    let (glue, wasm) = bind(wasm)?;
+    let (glue, wasm) = run_bindgen(wasm)?;
     let wasm = write_asset(out, "console.wasm", &wasm)?;
     let glue = write_asset(out, "console.js", glue.as_bytes())?;
     let style = write_asset(out, "console.css", &concat_styles(&console.join("style"))?)?;
@@ -46,8 +46,8 @@ fn main() -> Result<()> {
 }
 
 /// Runs wasm-bindgen and returns the JavaScript glue and the processed module.
-fn bind(wasm: &Path) -> Result<(String, Vec<u8>)> {
-    let mut bound = Bindgen::new()
+fn run_bindgen(wasm: &Path) -> Result<(String, Vec<u8>)> {
+    let mut output = Bindgen::new()
         .input_path(wasm)
         .out_name("console")
         .web(true)?
@@ -57,12 +57,12 @@ fn bind(wasm: &Path) -> Result<(String, Vec<u8>)> {
         .omit_default_module_path(true)
         .generate_output()
         .context("wasm-bindgen does not take the module")?;
-    let files =
-        bound.snippets().values().map(Vec::len).sum::<usize>() + bound.local_modules().len();
-    if files > 0 {
-        bail!("a library brings {files} JavaScript files of its own, which nobody serves");
+    let js_file_count =
+        output.snippets().values().map(Vec::len).sum::<usize>() + output.local_modules().len();
+    if js_file_count > 0 {
+        bail!("a library brings {js_file_count} JavaScript files of its own, which nobody serves");
     }
-    Ok((bound.js().to_owned(), bound.wasm_mut().emit_wasm()))
+    Ok((output.js().to_owned(), output.wasm_mut().emit_wasm()))
 }
 
 /// Concatenates all stylesheets in file name order.

@@ -21,15 +21,15 @@ pub fn diff_lines<'a>(old: &'a str, new: &'a str) -> Vec<(DiffLine, &'a str)> {
         let context = at.saturating_sub(CONTEXT_LINES)..(at + CONTEXT_LINES + 1).min(lines.len());
         lines[context].iter().any(|(line, _)| *line != DiffLine::Unchanged)
     };
-    let mut shown: Vec<(DiffLine, &str)> = Vec::new();
+    let mut visible_lines: Vec<(DiffLine, &str)> = Vec::new();
     for (at, line) in lines.iter().enumerate() {
         if is_near(at) {
-            shown.push(*line);
-        } else if shown.last().is_none_or(|(last, _)| *last != DiffLine::Elided) {
-            shown.push((DiffLine::Elided, ""));
+            visible_lines.push(*line);
+        } else if visible_lines.last().is_none_or(|(last, _)| *last != DiffLine::Elided) {
+            visible_lines.push((DiffLine::Elided, ""));
         }
     }
-    shown
+    visible_lines
 }
 
 fn full_diff<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<(DiffLine, &'a str)> {
@@ -49,37 +49,44 @@ fn full_diff<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<(DiffLine, &'a str)> {
 fn lcs_diff<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<(DiffLine, &'a str)> {
     let width = new.len() + 1;
     // The length of the longest common subsequence from each pair of positions onwards.
-    let mut common = Vec::new();
+    let mut lcs_lengths = Vec::new();
     if old.len() * new.len() <= MAX_PAIRS {
-        common = vec![0_u32; (old.len() + 1) * width];
-        for at in (0..old.len()).rev() {
-            for to in (0..new.len()).rev() {
-                let (down, right) = (common[(at + 1) * width + to], common[at * width + to + 1]);
-                common[at * width + to] = if old[at] == new[to] {
-                    common[(at + 1) * width + to + 1] + 1
+        lcs_lengths = vec![0_u32; (old.len() + 1) * width];
+        for old_index in (0..old.len()).rev() {
+            for new_index in (0..new.len()).rev() {
+                let (down, right) = (
+                    lcs_lengths[(old_index + 1) * width + new_index],
+                    lcs_lengths[old_index * width + new_index + 1],
+                );
+                lcs_lengths[old_index * width + new_index] = if old[old_index] == new[new_index] {
+                    lcs_lengths[(old_index + 1) * width + new_index + 1] + 1
                 } else {
                     down.max(right)
                 };
             }
         }
     }
-    let rest = |at: usize, to: usize| common.get(at * width + to).copied().unwrap_or_default();
-    let (mut at, mut to, mut lines) = (0, 0, Vec::new());
+    let lcs_length = |old_index: usize, new_index: usize| {
+        lcs_lengths.get(old_index * width + new_index).copied().unwrap_or_default()
+    };
+    let (mut old_index, mut new_index, mut lines) = (0, 0, Vec::new());
     loop {
-        match (old.get(at), new.get(to)) {
+        match (old.get(old_index), new.get(new_index)) {
             (Some(old_line), Some(new_line)) if old_line == new_line => {
                 lines.push((DiffLine::Unchanged, *old_line));
-                (at, to) = (at + 1, to + 1);
+                (old_index, new_index) = (old_index + 1, new_index + 1);
             }
             (Some(old_line), new_line)
-                if new_line.is_none() || rest(at + 1, to) >= rest(at, to + 1) =>
+                if new_line.is_none()
+                    || lcs_length(old_index + 1, new_index)
+                        >= lcs_length(old_index, new_index + 1) =>
             {
                 lines.push((DiffLine::Removed, *old_line));
-                at += 1;
+                old_index += 1;
             }
             (_, Some(new_line)) => {
                 lines.push((DiffLine::Added, *new_line));
-                to += 1;
+                new_index += 1;
             }
             _ => return lines,
         }

@@ -116,9 +116,9 @@ mod tests {
         let mut flow = sample("sales");
         delete_step(&mut flow, "sales");
         assert_eq!(flow.get("start"), None);
-        let left = |step| links(&flow["steps"][step]);
-        assert_eq!(left("menu"), [Link { field: "keys", key: Some("2"), to: "ask" }]);
-        assert_eq!(left("ask"), [Link { field: "next", key: None, to: "menu" }]);
+        let links_of = |step| links(&flow["steps"][step]);
+        assert_eq!(links_of("menu"), [Link { field: "keys", key: Some("2"), to: "ask" }]);
+        assert_eq!(links_of("ask"), [Link { field: "next", key: None, to: "menu" }]);
     }
 
     #[test]

@@ -16,15 +16,15 @@ pub fn tokenize(text: &str) -> Vec<(TokenKind, &str)> {
     let mut previous = '\n';
     while !rest.is_empty() {
         let (kind, length) = next_token(rest, previous);
-        let (found, remainder) = rest.split_at(length);
-        previous = found.chars().next_back().unwrap_or(previous);
+        let (token, remainder) = rest.split_at(length);
+        previous = token.chars().next_back().unwrap_or(previous);
         match tokens.last_mut() {
             // Merge adjacent plain tokens.
             Some((TokenKind::Plain, last)) if kind == TokenKind::Plain => {
                 let start = text.len() - rest.len() - last.len();
                 *last = &text[start..text.len() - remainder.len()];
             }
-            _ => tokens.push((kind, found)),
+            _ => tokens.push((kind, token)),
         }
         rest = remainder;
     }
@@ -47,13 +47,13 @@ fn next_token(rest: &str, previous: char) -> (TokenKind, usize) {
     }
     let word_len =
         rest.find(|ch: char| !ch.is_alphanumeric() && !"_-.".contains(ch)).unwrap_or(rest.len());
-    let found = &rest[..word_len];
+    let word = &rest[..word_len];
     // A YAML key is unquoted, and its colon is followed by whitespace or the end of the text.
     let is_yaml_key =
         is_key(word_len) && rest[word_len + 1..].chars().next().is_none_or(char::is_whitespace);
     if word_len > 0 && is_yaml_key {
         (TokenKind::Key, word_len)
-    } else if found.parse::<f64>().is_ok() {
+    } else if word.parse::<f64>().is_ok() {
         (TokenKind::Number, word_len)
     } else {
         (TokenKind::Plain, word_len.max(ch.len_utf8()))
@@ -115,7 +115,7 @@ mod tests {
         ] {
             assert_eq!(tokenize(document), expected, "{document}");
             assert_eq!(
-                tokenize(document).iter().map(|(_, kind)| *kind).collect::<String>(),
+                tokenize(document).iter().map(|(_, text)| *text).collect::<String>(),
                 document
             );
         }

@@ -9,7 +9,7 @@ pub const NODE_HEIGHT: f64 = 52.0;
 pub const LABEL_HEIGHT: f64 = 20.0;
 const MARGIN: f64 = 28.0;
 /// How far an edge from a node to itself extends to the right.
-const LOOP: f64 = 22.0;
+const SELF_LOOP_WIDTH: f64 = 22.0;
 
 pub type Point = (f64, f64);
 
@@ -56,8 +56,8 @@ pub fn layout(count: usize, edges: &[Edge]) -> Layout {
     let id = |node: usize| format!("n{node:05}");
     // Self-loops are drawn by this function, in extra space beside their node.
     let loop_width = |node: usize| {
-        let own = edges.iter().find(|edge| edge.from == node && edge.to == node);
-        own.map_or(0.0, |edge| LOOP + label_width(&edge.label))
+        let self_loop = edges.iter().find(|edge| edge.from == node && edge.to == node);
+        self_loop.map_or(0.0, |edge| SELF_LOOP_WIDTH + label_width(&edge.label))
     };
     let options = GraphOptions { directed: true, multigraph: true, compound: true };
     let mut graph = Graph::with_options(options);
@@ -102,7 +102,10 @@ pub fn layout(count: usize, edges: &[Edge]) -> Layout {
             }
             None => {
                 let (x, y) = (nodes[edge.from].0 + NODE_WIDTH / 2.0, nodes[edge.from].1);
-                (format!("M{x} {}c30 0 30 28 0 28", y - 14.0), (x + LOOP + half_label, y))
+                (
+                    format!("M{x} {}c30 0 30 28 0 28", y - 14.0),
+                    (x + SELF_LOOP_WIDTH + half_label, y),
+                )
             }
         };
         include((label.0 + half_label, label.1));

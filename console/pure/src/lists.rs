@@ -3,8 +3,8 @@
 /// Splits a template into literal segments, each with the `{name}` that follows it.
 fn segments(template: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
     template.split_inclusive('}').map(|part| {
-        let named = part.strip_suffix('}').and_then(|part| part.rsplit_once('{'));
-        named.map_or((part, None), |(text, name)| (text, Some(name.trim())))
+        let placeholder = part.strip_suffix('}').and_then(|part| part.rsplit_once('{'));
+        placeholder.map_or((part, None), |(text, name)| (text, Some(name.trim())))
     })
 }
 
@@ -12,7 +12,7 @@ fn segments(template: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
 pub fn columns<'a>(templates: impl Iterator<Item = &'a str>) -> Vec<String> {
     let mut names: Vec<String> = Vec::new();
     for name in templates.flat_map(segments).filter_map(|(_, name)| name) {
-        if !names.iter().any(|entries| entries == name) {
+        if !names.iter().any(|existing| existing == name) {
             names.push(name.to_owned());
         }
     }

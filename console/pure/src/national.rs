@@ -12,7 +12,7 @@ pub fn national(number: &str) -> String {
 
 #[test]
 fn only_landlines_get_a_leading_zero() {
-    for (stored, shown) in [
+    for (stored, displayed) in [
         ("+8613800100001", "13800100001"),
         ("+86138****0001", "138****0001"),
         ("+861080001001", "01080001001"),
@@ -21,6 +21,6 @@ fn only_landlines_get_a_leading_zero() {
         ("+12125550100", "0012125550100"),
         ("95588", "95588"),
     ] {
-        assert_eq!(national(stored), shown);
+        assert_eq!(national(stored), displayed);
     }
 }

@@ -21,11 +21,11 @@ pub fn traversal_order(map: &Map<String, Value>, first: &str) -> Vec<String> {
     order
 }
 
-fn collect_strings<'a>(value: &'a Value, found: &mut Vec<&'a str>) {
+fn collect_strings<'a>(value: &'a Value, strings: &mut Vec<&'a str>) {
     match value {
-        Value::String(text) => found.push(text),
-        Value::Array(items) => items.iter().for_each(|item| collect_strings(item, found)),
-        Value::Object(fields) => fields.values().for_each(|field| collect_strings(field, found)),
+        Value::String(text) => strings.push(text),
+        Value::Array(items) => items.iter().for_each(|item| collect_strings(item, strings)),
+        Value::Object(fields) => fields.values().for_each(|field| collect_strings(field, strings)),
         _ => {}
     }
 }

@@ -23,12 +23,12 @@ pub fn resource_name(file: &str, list: &str, field: &str) -> Option<String> {
 /// Returns the bare or quoted value that follows a key.
 fn scalar_after_key(rest: &str) -> Option<String> {
     let rest = rest.strip_prefix(':')?.trim_start_matches(' ');
-    let (ends, rest) = match rest.chars().next()? {
+    let (terminators, rest) = match rest.chars().next()? {
         '"' => ("\"", &rest[1..]),
         '\'' => ("'", &rest[1..]),
         _ => (",}#\n", rest),
     };
-    let value = rest.split(|ch: char| ends.contains(ch)).next()?.trim();
+    let value = rest.split(|ch: char| terminators.contains(ch)).next()?.trim();
     (!value.is_empty()).then(|| value.to_owned())
 }
 
@@ -38,7 +38,7 @@ mod tests {
 
     #[test]
     fn finds_the_resource_name_in_a_file() {
-        let found = |rest: &str| {
+        let name_in = |rest: &str| {
             let file =
                 format!("# name: no\nset: console\naccounts:\n- sid: a1\n  name: Demo\n  {rest}\n");
             resource_name(&file, "queues", "name")
@@ -53,7 +53,7 @@ mod tests {
             ("queues: []", None),
             ("agents:\n  - name: support", None),
         ] {
-            assert_eq!(found(rest).as_deref(), name, "{rest}");
+            assert_eq!(name_in(rest).as_deref(), name, "{rest}");
         }
     }
 }

@@ -26,7 +26,7 @@ mod tests {
     fn encoded_wav_can_be_read_back() {
         let file = encode_wav(&[0.0, 0.0, 2.0, -0.5], 48_000);
         assert_eq!(file.len(), 44 + 8);
-        let found = waveform_peaks(&file, 2).expect("it is a WAV");
-        assert!(found.len() == 1 && found[0][0] == 0.0 && found[0][1] > 0.99, "{found:?}");
+        let peaks = waveform_peaks(&file, 2).expect("it is a WAV");
+        assert!(peaks.len() == 1 && peaks[0][0] == 0.0 && peaks[0][1] > 0.99, "{peaks:?}");
     }
 }

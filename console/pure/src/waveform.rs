@@ -70,8 +70,8 @@ mod tests {
             Some(vec![vec![1.0, 0.0], vec![0.0, 0.5]])
         );
         for (format_tag, quiet, loud) in [(6, 0xd5, 0x2a), (7, 0xff, 0x00)] {
-            let found = waveform_peaks(&wav(format_tag, 1, &[quiet, loud]), 2);
-            let channel = &found.expect("it is a WAV")[0];
+            let peaks = waveform_peaks(&wav(format_tag, 1, &[quiet, loud]), 2);
+            let channel = &peaks.expect("it is a WAV")[0];
             assert!(channel[0] < 0.01 && channel[1] > 0.95, "{format_tag}: {channel:?}");
         }
         assert_eq!(waveform_peaks(b"RIFF", 2), None);

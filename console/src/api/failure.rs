@@ -41,7 +41,7 @@ impl Failure {
         Self { problem, ..Self::default() }
     }
 
-    /// Checks the code in an envelope of the published API, which returns HTTP 200 even on failure.
+    /// Checks the code in an envelope of the public API, which returns HTTP 200 even on failure.
     pub fn check_envelope(envelope: Envelope) -> Result<Envelope, Self> {
         if envelope.status_code == "0" {
             return Ok(envelope);
@@ -50,18 +50,18 @@ impl Failure {
         Err(Self::from_call_error(code, &envelope.statusmsg, envelope.error_detail))
     }
 
-    /// Builds a failure from an error of the published API. Its fixed English `message` is used
-    /// only to find the field.
+    /// Builds a failure from an error of the public API. Its fixed English `message` is used only
+    /// to find the field.
     pub fn from_call_error(error_code: String, message: &str, detail: Option<String>) -> Self {
         let detail = detail.unwrap_or_default();
         let is_path = |text: &str| text.bytes().all(|byte| byte.is_ascii_graphic());
-        let named = detail.split_once(": ").filter(|(path, _)| is_path(path));
+        let path_and_detail = detail.split_once(": ").filter(|(path, _)| is_path(path));
         let path = message.strip_prefix("invalid ").or_else(|| message.strip_prefix("missing "));
-        let path = path.or(named.map(|(path, _)| path));
+        let path = path.or(path_and_detail.map(|(path, _)| path));
         let problem = Problem {
             field: path.and_then(|path| path.split(['[', '.']).next()).map(str::to_owned),
             title: t("呼叫请求被拒绝", "Call request rejected").to_owned(),
-            detail: Some(named.map_or(detail.as_str(), |(_, rest)| rest).to_owned()),
+            detail: Some(path_and_detail.map_or(detail.as_str(), |(_, rest)| rest).to_owned()),
             error_code,
             ..Problem::default()
         };
@@ -80,9 +80,11 @@ impl Failure {
 
     /// Returns the message for a form field, if the problem concerns that field.
     pub fn field_message(&self, field: &str) -> Option<String> {
-        let named = self.problem.field.as_deref()?;
-        let last = named.rsplit(['.', '/']).next().unwrap_or(named);
-        let is_match = named == field || last == field || named.starts_with(&format!("{field}["));
+        let problem_field = self.problem.field.as_deref()?;
+        let last = problem_field.rsplit(['.', '/']).next().unwrap_or(problem_field);
+        let is_match = problem_field == field
+            || last == field
+            || problem_field.starts_with(&format!("{field}["));
         is_match.then(|| self.message())
     }
 

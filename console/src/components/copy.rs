@@ -12,7 +12,7 @@ use crate::lang::t;
 /// A button that copies a text.
 pub fn copy(text: &str) -> AnyView {
     let text = text.to_owned();
-    let press = move |click: MouseEvent| {
+    let on_click = move |click: MouseEvent| {
         // The button may be inside a link, which must not be followed.
         click.prevent_default();
         let button =
@@ -31,7 +31,7 @@ pub fn copy(text: &str) -> AnyView {
             }
         });
     };
-    view! { <button type="button" class="quiet copy" title=t("复制", "Copy") aria-label=t("复制", "Copy") on:click=press>{icon("copy")}</button> }
+    view! { <button type="button" class="quiet copy" title=t("复制", "Copy") aria-label=t("复制", "Copy") on:click=on_click>{icon("copy")}</button> }
         .into_any()
 }
 

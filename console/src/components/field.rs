@@ -1,5 +1,5 @@
 //! A form or filter field with its label, hint and API error. The DOM holds the input;
-//! [`super::Values`] reads it.
+//! [`super::FormValues`] reads it.
 
 use leptos::prelude::*;
 

@@ -43,7 +43,7 @@ where
     };
     let latest_key = StoredValue::new(String::new());
     // The URL whose response is shown.
-    let shown_url = StoredValue::new(String::new());
+    let displayed_url = StoredValue::new(String::new());
     Effect::new(move |_| {
         let generation = load.generation.get();
         let request = make_request();
@@ -63,7 +63,7 @@ where
             // On a transient failure, leave the current data visible and marked as busy, and retry.
             let has_value = matches!(*load.result.read_untracked(), Some(Ok(_)));
             if has_value
-                && shown_url.get_value() == url
+                && displayed_url.get_value() == url
                 && result.as_ref().is_err_and(Failure::is_transient)
             {
                 let retry = move || {
@@ -74,7 +74,7 @@ where
                 set_timeout(retry, RETRY_DELAY);
                 return;
             }
-            shown_url.set_value(url);
+            displayed_url.set_value(url);
             // An identical response is not re-rendered, which preserves the user's position in it.
             let result = Some(result);
             if *load.result.read_untracked() != result {
@@ -115,7 +115,8 @@ impl<T: Clone + Send + Sync + 'static> Load<T> {
         self
     }
 
-    /// Whether a response or a failure has arrived, tracked.
+    /// Whether a response or a failure has arrived. Tracked: the calling view or effect re-runs
+    /// when it changes.
     pub fn is_loaded(self) -> bool {
         self.result.with(Option::is_some)
     }

@@ -28,10 +28,10 @@ pub fn menu(icon_name: &'static str, title: &'static str, content: AnyView) -> A
         }
         close();
         // The focused item is now hidden, so focus the menu button.
-        let title =
+        let summary =
             node.get_untracked().and_then(|details| details.query_selector("summary").ok()?);
-        if let Some(title) = title.and_then(|title| title.dyn_into::<HtmlElement>().ok()) {
-            let _ = title.focus();
+        if let Some(summary) = summary.and_then(|summary| summary.dyn_into::<HtmlElement>().ok()) {
+            let _ = summary.focus();
         }
     };
     view! {

@@ -39,7 +39,7 @@ pub use mutation::{FormValues, Mutation, button, download, form, object_url, sav
 pub use pager::{cursor, filters, pager};
 pub use qr::qr;
 pub use speak::Speech;
-pub use table::{Column, column, column_with, facts, table};
+pub use table::{Column, column, column_with, description_list, table};
 pub use tabs::tabs;
 pub use toast::{toast, toast_list, toast_warnings};
 pub use unsaved::unsaved;
@@ -79,7 +79,7 @@ pub fn link(to: &str, icon_name: &'static str, text: &'static str) -> AnyView {
     view! { <a class="button" href=crate::router::href(to)>{icon(icon_name)}{text}</a> }.into_any()
 }
 
-/// A key metric in a `figures` row. With `to`, it links to the details.
+/// A key metric, for a row with the CSS class `figures`. With `to`, it links to the details.
 pub fn stat_card(
     to: Option<&'static str>,
     name: &'static str,

@@ -46,7 +46,7 @@ impl Mutation {
         });
     }
 
-    /// Whether the action is running, tracked.
+    /// Whether the action is running. Tracked: the calling view or effect re-runs when it changes.
     pub fn is_busy(self) -> bool {
         self.busy.get()
     }
@@ -65,12 +65,12 @@ impl Mutation {
     pub fn error_view(self) -> AnyView {
         (move || {
             let failure = self.failure.get()?;
-            let shown = failure.problem.field.as_deref().is_some_and(|field| {
+            let is_shown_at_field = failure.problem.field.as_deref().is_some_and(|field| {
                 let selector =
                     format!("[name=\"{}\"]", field.rsplit(['.', '/']).next().unwrap_or(field));
                 document().query_selector(&selector).is_ok_and(|found| found.is_some())
             });
-            (!shown).then(|| error_view(&failure, None))
+            (!is_shown_at_field).then(|| error_view(&failure, None))
         })
         .into_any()
     }

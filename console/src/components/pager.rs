@@ -21,23 +21,23 @@ pub fn pager(next: Option<String>) -> AnyView {
     // Untracked: otherwise the old rows would be re-rendered with the next page's number, and a
     // quick second click would skip a page.
     let cursors = untrack(|| router::query_param(PAGE_PARAM));
-    let number = if cursors.is_empty() { 1 } else { cursors.split(SEPARATOR).count() + 1 };
-    if number == 1 && next.is_none() {
+    let page_number = if cursors.is_empty() { 1 } else { cursors.split(SEPARATOR).count() + 1 };
+    if page_number == 1 && next.is_none() {
         return ().into_any();
     }
     let previous =
         cursors.rsplit_once(SEPARATOR).map_or(String::new(), |(previous, _)| previous.to_owned());
-    let following = next.as_ref().map(|next| {
+    let next_cursors = next.as_ref().map(|next| {
         if cursors.is_empty() { next.clone() } else { format!("{cursors}{SEPARATOR}{next}") }
     });
-    let at_end = following.is_none();
+    let at_end = next_cursors.is_none();
     view! {
         <nav class="pager" aria-label=t("翻页", "Pages")>
-            <button type="button" disabled=number == 1 on:click=move |_| router::set_query(&[(PAGE_PARAM, &previous)])>
+            <button type="button" disabled=page_number == 1 on:click=move |_| router::set_query(&[(PAGE_PARAM, &previous)])>
                 {icon("left")}{t("上一页", "Previous")}
             </button>
-            <span class="num" aria-live="polite">{t("第 ", "Page ")}{number}{t(" 页", "")}</span>
-            <button type="button" disabled=at_end on:click=move |_| router::set_query(&[(PAGE_PARAM, following.as_deref().unwrap_or_default())])>
+            <span class="num" aria-live="polite">{t("第 ", "Page ")}{page_number}{t(" 页", "")}</span>
+            <button type="button" disabled=at_end on:click=move |_| router::set_query(&[(PAGE_PARAM, next_cursors.as_deref().unwrap_or_default())])>
                 {t("下一页", "Next")}{icon("right")}
             </button>
         </nav>

@@ -48,9 +48,9 @@ impl Speech {
         };
         on_cleanup(revoke_audio);
         // The player must not offer audio of an earlier text.
-        let spoken = Memo::new(move |_| (self.text.get(), self.lang.get(), self.samples.get()));
+        let inputs = Memo::new(move |_| (self.text.get(), self.lang.get(), self.samples.get()));
         Effect::new(move |_| {
-            spoken.track();
+            inputs.track();
             revoke_audio();
         });
         let names = Memo::new(move |_| lists::columns(std::iter::once(self.text.get().as_str())));
@@ -64,10 +64,10 @@ impl Speech {
             view! { <input type="text" aria-label=label.clone() placeholder=label autocomplete="off" prop:value=value on:input=on_input/> }
         };
         let listen = move |_| {
-            let requested = spoken.get_untracked();
+            let requested_inputs = inputs.get_untracked();
             revoke_audio();
             mutation.run(self.request().bytes(), move |bytes| {
-                if spoken.try_get_untracked() == Some(requested) {
+                if inputs.try_get_untracked() == Some(requested_inputs) {
                     audio_url.set(Some(object_url(&bytes, "audio/wav")));
                 }
             });

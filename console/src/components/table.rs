@@ -51,9 +51,9 @@ pub fn table<R>(rows: &[R], columns: &[Column<R>], open: Option<fn(&R) -> String
 }
 
 /// Renders a description list of labelled values.
-pub fn facts(facts: Vec<(&'static str, AnyView)>) -> AnyView {
-    let facts = facts
+pub fn description_list(items: Vec<(&'static str, AnyView)>) -> AnyView {
+    let items = items
         .into_iter()
-        .map(|(name, fact)| view! { <div><dt>{name}</dt><dd>{fact}</dd></div> }.into_any());
-    view! { <dl class="facts">{facts.collect_view()}</dl> }.into_any()
+        .map(|(name, value)| view! { <div><dt>{name}</dt><dd>{value}</dd></div> }.into_any());
+    view! { <dl class="facts">{items.collect_view()}</dl> }.into_any()
 }

@@ -13,14 +13,14 @@ pub fn tabs(
     show: impl Fn(&str) -> AnyView + Send + Sync + 'static,
 ) -> AnyView {
     let first = tabs.first().map_or("", |(key, _)| *key);
-    let chosen = Memo::new(move |_| {
+    let selected_key = Memo::new(move |_| {
         let requested = router::query_param(PARAMETER);
         if requested.is_empty() { first.to_owned() } else { requested }
     });
     let buttons = tabs.into_iter().map(|(key, label)| {
-        let is_chosen = move || (*chosen.read() == key).to_string();
+        let is_chosen = move || (*selected_key.read() == key).to_string();
         let choose = move |_| {
-            if *chosen.read_untracked() != key && router::confirm_leave() {
+            if *selected_key.read_untracked() != key && router::confirm_leave() {
                 router::set_query(&[(PARAMETER, if key == first { "" } else { key })]);
             }
         };
@@ -28,7 +28,7 @@ pub fn tabs(
     });
     view! {
         <div class="tabs" role="tablist">{buttons.collect_view()}</div>
-        <div role="tabpanel">{move || show(&chosen.read())}</div>
+        <div role="tabpanel">{move || show(&selected_key.read())}</div>
     }
     .into_any()
 }

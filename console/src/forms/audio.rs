@@ -26,7 +26,7 @@ pub(super) fn picker(form: SchemaForm, at: &str, required: bool, default: &'stat
     let is_typed = RwSignal::new(name.get_untracked().is_some_and(|name| name.contains('{')));
     let at = StoredValue::new(at.to_owned());
     let value = move || json!(name.get_untracked());
-    let typed = move |example| {
+    let text_field = move |example| {
         let schema = json!({ "type": "string" });
         text_input(
             form,
@@ -46,15 +46,15 @@ pub(super) fn picker(form: SchemaForm, at: &str, required: bool, default: &'stat
         match kind.map(|kind| kind.get().unwrap_or_default()).as_deref() {
             None | Some("voice") => {}
             Some("text") => return super::speech::editor(form, &at.get_value(), required),
-            Some("money") => return typed("12.50"),
-            Some("time") => return typed("2026-01-05 09:30:00"),
-            Some(_) => return typed("123"),
+            Some("money") => return text_field("12.50"),
+            Some("time") => return text_field("2026-01-05 09:30:00"),
+            Some(_) => return text_field("123"),
         }
         let Some(application) = application.get().filter(|_| !is_typed.get()) else {
-            return typed("prompt1.wav");
+            return text_field("prompt1.wav");
         };
-        let library = application.clone();
-        let files = load(move || list_media(&library).param("limit", "500"));
+        let application_id = application.clone();
+        let files = load(move || list_media(&application_id).param("limit", "500"));
         let list = move || {
             let files = files.get().unwrap_or_default().media.into_iter();
             let other = (TYPE_A_NAME.to_owned(), t("输入文件名…", "Type a name…").to_owned());

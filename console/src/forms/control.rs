@@ -128,7 +128,7 @@ pub(super) fn text_input(
         Widget::DateTime => "datetime-local",
         _ => "text",
     };
-    let shown = match value {
+    let displayed_value = match value {
         Value::Null => String::new(),
         Value::String(text) if matches!(widget, Widget::DateTime) => {
             time::format_datetime(time::parse_ms(text)).replace(' ', "T").chars().take(16).collect()
@@ -137,7 +137,7 @@ pub(super) fn text_input(
         other => other.to_string(),
     };
     let pointer = at.to_owned();
-    let read = move |text: String| {
+    let store_input = move |text: String| {
         let text = text.trim();
         let value = match widget {
             _ if text.is_empty() => None,
@@ -149,7 +149,7 @@ pub(super) fn text_input(
     };
     let name = pure::field_path(at);
     if matches!(widget, Widget::TextArea) {
-        return view! { <textarea name=name prop:value=shown rows="4" spellcheck="false" required=required on:input=move |event| read(event_target_value(&event))></textarea> }.into_any();
+        return view! { <textarea name=name prop:value=displayed_value rows="4" spellcheck="false" required=required on:input=move |event| store_input(event_target_value(&event))></textarea> }.into_any();
     }
     let example = match widget {
         Widget::Example(example) => example,
@@ -170,9 +170,9 @@ pub(super) fn text_input(
     let pattern = matches!(widget, Widget::Time).then_some("([01][0-9]|2[0-4]):[0-5][0-9]");
     let autofill = if is_secret { "new-password" } else { "off" };
     view! {
-        <input type=kind class=class list=list name=name prop:value=shown required=required placeholder=example pattern=pattern
+        <input type=kind class=class list=list name=name prop:value=displayed_value required=required placeholder=example pattern=pattern
             min=schema["minimum"].as_u64() max=schema["maximum"].as_u64() autocomplete=autofill spellcheck="false"
-            on:input=move |event| read(event_target_value(&event))/>
+            on:input=move |event| store_input(event_target_value(&event))/>
         {values}
     }
     .into_any()
@@ -256,25 +256,25 @@ fn reference(
 
 pub(super) fn reference_options(resources: Option<super::ReferenceList>) -> Vec<(String, String)> {
     let resources = resources.unwrap_or_default().resources.into_iter();
-    let named = resources.map(|other| {
+    let options = resources.map(|resource| {
         let name =
-            ["name", "title"].iter().filter_map(|field| other.document.get(*field)?.as_str());
-        let name = name.filter(|name| *name != other.key).last().map(str::to_owned);
+            ["name", "title"].iter().filter_map(|field| resource.document.get(*field)?.as_str());
+        let name = name.filter(|name| *name != resource.key).last().map(str::to_owned);
         let label = match name {
-            Some(name) if other.key.len() > 20 => name,
-            Some(name) => format!("{name} · {}", other.key),
-            None => other.key.clone(),
+            Some(name) if resource.key.len() > 20 => name,
+            Some(name) => format!("{name} · {}", resource.key),
+            None => resource.key.clone(),
         };
-        (other.key, label)
+        (resource.key, label)
     });
-    named.collect()
+    options.collect()
 }
 
-/// The input for a map row's name. `taken` holds the names of the other rows.
+/// The input for a map row's name. `taken_names` holds the names of the other rows.
 pub(super) fn key_input(
     form: SchemaForm,
     key: String,
-    taken: Vec<String>,
+    taken_names: Vec<String>,
     widget: Widget,
     label: &'static str,
     rename: impl Fn(String) + Clone + Send + Sync + 'static,
@@ -283,13 +283,14 @@ pub(super) fn key_input(
         let resources = form.reference_list(collection);
         let dropdown = move || {
             let rename = rename.clone();
-            let mut free = reference_options(resources.get());
-            free.retain(|(name, _)| !taken.contains(name));
-            select(String::new(), &json!(key), free, true, "", rename)
+            let mut unused_options = reference_options(resources.get());
+            unused_options.retain(|(name, _)| !taken_names.contains(name));
+            select(String::new(), &json!(key), unused_options, true, "", rename)
         };
         return view! { <label><span class="unseen">{label}</span>{dropdown}</label> }.into_any();
     }
-    let error = (!key.is_empty() && taken.contains(&key)).then(|| t("名称重复", "Duplicate name"));
+    let error =
+        (!key.is_empty() && taken_names.contains(&key)).then(|| t("名称重复", "Duplicate name"));
     let message = error.map(|error| view! { <small class="wrong" role="alert">{error}</small> });
     // A pattern that never matches prevents the form from being submitted.
     view! { <label><span class="unseen">{label}</span><input type="text" required prop:value=key pattern=error.map(|_| "(?!)") title=error placeholder=label autocomplete="off" spellcheck="false" on:change=move |event| rename(event_target_value(&event))/></label>{message} }

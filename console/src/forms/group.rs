@@ -61,12 +61,12 @@ pub(super) fn fields(form: SchemaForm, name: &str, schema: &Value, at: &str) -> 
         );
         field_view(form, schema, FieldProps { default: specs::default(name, field), ..props })
     };
-    let shown = with_spec.chain(without_spec).filter(|(field, spec, _)| {
+    let visible_fields = with_spec.chain(without_spec).filter(|(field, spec, _)| {
         let is_create_only = !form.is_new && spec.is_some_and(|spec| spec.is_create_only);
         !is_create_only && !(at.is_empty() && form.hides(field))
     });
     let (advanced, common): (Vec<_>, Vec<_>) =
-        shown.partition(|(_, spec, _)| spec.is_some_and(|spec| spec.is_advanced));
+        visible_fields.partition(|(_, spec, _)| spec.is_some_and(|spec| spec.is_advanced));
     let common = common.into_iter().map(render).collect_view();
     if advanced.is_empty() {
         return common.into_any();
@@ -112,17 +112,17 @@ fn field_props(
 /// Renders a field of any type.
 pub(super) fn field_view(form: SchemaForm, schema: &Value, props: FieldProps) -> AnyView {
     let description = form.description.get_value();
-    let (name, found) = description.resolve(schema);
-    match found["type"].as_str() {
-        Some("object") if found["additionalProperties"].is_object() => {
-            map(form, &found["additionalProperties"], props)
+    let (name, resolved) = description.resolve(schema);
+    match resolved["type"].as_str() {
+        Some("object") if resolved["additionalProperties"].is_object() => {
+            map(form, &resolved["additionalProperties"], props)
         }
-        Some("object") => object(form, name, found, props),
-        Some("array") if !is_checkbox_list(&props, &found["items"], &description) => {
-            list(form, &found["items"], props)
+        Some("object") => object(form, name, resolved, props),
+        Some("array") if !is_checkbox_list(&props, &resolved["items"], &description) => {
+            list(form, &resolved["items"], props)
         }
-        None if found["oneOf"][0]["enum"].is_array() => preset_or_custom(form, found, props),
-        _ => control(form, found, props),
+        None if resolved["oneOf"][0]["enum"].is_array() => preset_or_custom(form, resolved, props),
+        _ => control(form, resolved, props),
     }
 }
 
@@ -132,7 +132,7 @@ fn preset_or_custom(form: SchemaForm, schema: &Value, props: FieldProps) -> AnyV
     let description = form.description.get_value();
     let (name, custom, custom_label) = match description.resolve(&schema["oneOf"][1]) {
         ("", inline) => ("DialPrefix", inline, t("加拨前缀", "With a dial prefix")),
-        (name, found) => (name, found, t("自定义", "Custom")),
+        (name, resolved) => (name, resolved, t("自定义", "Custom")),
     };
     let presets =
         schema["oneOf"][0]["enum"].as_array().into_iter().flatten().filter_map(enum_option);
@@ -168,7 +168,8 @@ fn object(form: SchemaForm, name: &str, schema: &Value, props: FieldProps) -> An
         let add = move |_| form.reshape(|document| pure::put(document, &at, Some(json!({}))));
         return unset_group(form, props, add);
     }
-    let remove_button = if props.required { ().into_any() } else { remove(form, props.at.clone()) };
+    let remove_button =
+        if props.required { ().into_any() } else { remove_button_for(form, props.at.clone()) };
     let body = view! { <div class="fields">{fields(form, name, schema, &props.at)}</div> };
     fieldset(form, props, remove_button, body.into_any())
 }
@@ -205,27 +206,27 @@ fn add_button(add: impl Fn(web_sys::MouseEvent) + Send + Sync + 'static) -> AnyV
 /// A list of items, with add and remove buttons.
 fn list(form: SchemaForm, schema: &Value, props: FieldProps) -> AnyView {
     let description = form.description.get_value();
-    let (name, found) = description.resolve(schema);
-    let is_object = found["type"] == "object";
+    let (name, resolved) = description.resolve(schema);
+    let is_object = resolved["type"] == "object";
     let count = form.read(&props.at).and_then(|list| Some(list.as_array()?.len())).unwrap_or(0);
     if count == 0 && props.needs_row && form.is_new {
-        form.put(&props.at, Some(json!([blank(found)])));
+        form.put(&props.at, Some(json!([blank(resolved)])));
         return list(form, schema, props);
     }
     let items = (0..count).map(|index| {
         let at = format!("{}/{index}", props.at);
         let body = if is_object {
-            view! { <div class="fields">{fields(form, name, found, &at)}</div> }.into_any()
+            view! { <div class="fields">{fields(form, name, resolved, &at)}</div> }.into_any()
         } else {
             let label = format!("{} {}", props.label, index + 1);
             let item = FieldProps::new(at.clone(), label, props.widget, props.needs_row);
-            view! { <div class="bare">{control(form, found, item)}</div> }.into_any()
+            view! { <div class="bare">{control(form, resolved, item)}</div> }.into_any()
         };
-        let remove_button = (count > 1 || !props.needs_row).then(|| remove(form, at));
+        let remove_button = (count > 1 || !props.needs_row).then(|| remove_button_for(form, at));
         view! { <li>{body}{remove_button}</li> }.into_any()
     });
     let items = items.collect_view();
-    let (at, blank) = (props.at.clone(), blank(found));
+    let (at, blank) = (props.at.clone(), blank(resolved));
     let add = move |_| {
         form.reshape(|document| {
             if document.pointer(&at).is_none_or(Value::is_null) {
@@ -245,8 +246,8 @@ fn list(form: SchemaForm, schema: &Value, props: FieldProps) -> AnyView {
 /// A map whose keys the user chooses.
 fn map(form: SchemaForm, schema: &Value, props: FieldProps) -> AnyView {
     let description = form.description.get_value();
-    let (name, found) = description.resolve(schema);
-    let is_object = found["type"] == "object";
+    let (name, resolved) = description.resolve(schema);
+    let is_object = resolved["type"] == "object";
     let (key_widget, value_widget) = specs::map_widgets(&props.at);
     let value = form.read(&props.at).unwrap_or_default();
     let first = if props.at == "/steps" { form.read("/start") } else { None };
@@ -265,26 +266,27 @@ fn map(form: SchemaForm, schema: &Value, props: FieldProps) -> AnyView {
             form.reshape(|document| pure::rename(document, &map, &from, &to));
         };
         let others = keys.iter().filter(|other| *other != key);
-        let taken = others.map(|other| pure::row_name(other).to_owned()).collect();
+        let taken_names = others.map(|other| pure::row_name(other).to_owned()).collect();
         let key = pure::row_name(key);
-        let named = super::control::key_input(
+        let name_input = super::control::key_input(
             form,
             key.to_owned(),
-            taken,
+            taken_names,
             key_widget,
             t("名称", "Name"),
             rename,
         );
         let body = if is_object {
-            view! { <div class="fields">{fields(form, name, found, &at)}</div> }.into_any()
+            view! { <div class="fields">{fields(form, name, resolved, &at)}</div> }.into_any()
         } else {
             let label = format!("{} {key}", props.label);
-            control(form, found, FieldProps::new(at.clone(), label, value_widget, true))
+            control(form, resolved, FieldProps::new(at.clone(), label, value_widget, true))
         };
-        view! { <li><div class="bare">{named}</div>{body}{remove(form, at)}</li> }.into_any()
+        view! { <li><div class="bare">{name_input}</div>{body}{remove_button_for(form, at)}</li> }
+            .into_any()
     });
     let rows = rows.collect_view();
-    let (at, blank) = (props.at.clone(), blank(found));
+    let (at, blank) = (props.at.clone(), blank(resolved));
     let add = move |_| {
         form.reshape(|document| {
             if document.pointer(&at).is_none_or(Value::is_null) {
@@ -329,24 +331,24 @@ fn one_of(form: SchemaForm, name: &str, properties: &Map<String, Value>, at: &st
     };
     let body = properties.get(&chosen).map(|schema| {
         let spec = field_specs.iter().find(|spec| spec.field == chosen);
-        let (inner, found) = description.resolve(schema);
+        let (inner, resolved) = description.resolve(schema);
         let at = format!("{at}/{chosen}");
-        if found["type"] == "object" {
-            return fields(form, inner, found, &at);
+        if resolved["type"] == "object" {
+            return fields(form, inner, resolved, &at);
         }
         let widget = spec.map_or(Widget::Auto, |spec| spec.widget);
         let label = spec.map_or_else(|| chosen.clone(), |spec| t(spec.zh, spec.en).to_owned());
-        control(form, found, FieldProps::new(at, label, widget, true))
+        control(form, resolved, FieldProps::new(at, label, widget, true))
     });
     let label = t("类型", "Type").to_owned();
     view! { {labelled(form, at.to_owned(), label, String::new(), true, select.into_any())}{body} }
         .into_any()
 }
 
-fn remove(form: SchemaForm, at: String) -> AnyView {
-    let press = move |_| form.reshape(|document| pure::remove(document, &at));
+fn remove_button_for(form: SchemaForm, at: String) -> AnyView {
+    let on_click = move |_| form.reshape(|document| pure::remove(document, &at));
     let label = t("移除", "Remove");
-    view! { <button type="button" class="quiet away" aria-label=label title=label on:click=press>{icon("cross")}</button> }
+    view! { <button type="button" class="quiet away" aria-label=label title=label on:click=on_click>{icon("cross")}</button> }
         .into_any()
 }
 

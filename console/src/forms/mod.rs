@@ -49,8 +49,8 @@ impl ApiDescription {
     /// Follows a schema's `$ref` and returns its name and target. An inline schema has an empty
     /// name.
     fn resolve<'a>(&'a self, schema: &'a Value) -> (&'a str, &'a Value) {
-        let named = schema["$ref"].as_str().or_else(|| schema["allOf"][0]["$ref"].as_str());
-        match named.and_then(|reference| reference.rsplit('/').next()) {
+        let reference = schema["$ref"].as_str().or_else(|| schema["allOf"][0]["$ref"].as_str());
+        match reference.and_then(|reference| reference.rsplit('/').next()) {
             Some(name) => (name, self.components.schemas.get(name).unwrap_or(&Value::Null)),
             None => ("", schema),
         }
@@ -123,7 +123,8 @@ impl SchemaForm {
         let description = self.description.get_value();
         let mut schema = description.components.schemas.get(name).cloned().unwrap_or_default();
         if let Some(Value::Object(properties)) = schema.get_mut("properties") {
-            properties.retain(|field, _| fields.split(' ').any(|wanted| wanted == field));
+            properties
+                .retain(|field, _| fields.split(' ').any(|listed_field| listed_field == field));
         }
         let fields = move || {
             self.revision.track();
@@ -143,8 +144,8 @@ impl SchemaForm {
         let fields = move || {
             self.revision.track();
             let description = self.description.get_value();
-            let (name, found) = description.resolve(&schema);
-            group::fields(self, name, found, &at)
+            let (name, resolved) = description.resolve(&schema);
+            group::fields(self, name, resolved, &at)
         };
         view! { <div class="sheet">{fields}</div> }.into_any()
     }

@@ -42,8 +42,8 @@ fn templates(form: SchemaForm, at: &str) -> AnyView {
     let (list, at) = (form.reference_list("message-templates"), StoredValue::new(at.to_owned()));
     let copy = move |event| {
         let name = event_target_value(&event);
-        let mut all = list.get_untracked().unwrap_or_default().resources.into_iter();
-        let Some(template) = all.find(|item| item.key == name) else { return };
+        let mut resources = list.get_untracked().unwrap_or_default().resources.into_iter();
+        let Some(template) = resources.find(|item| item.key == name) else { return };
         let (at, field) = (at.get_value(), |name: &str| template.document.get(name).cloned());
         form.reshape(|document| {
             pure::put(document, &at, field("text"));
@@ -51,10 +51,10 @@ fn templates(form: SchemaForm, at: &str) -> AnyView {
         });
     };
     (move || {
-        let found = super::control::reference_options(list.get());
+        let template_options = super::control::reference_options(list.get());
         let label = t("从模板复制…", "Copy from a template…");
-        (!found.is_empty()).then(|| {
-            let options = found.into_iter().map(|(name, title)| view! { <option value=name>{title}</option> });
+        (!template_options.is_empty()).then(|| {
+            let options = template_options.into_iter().map(|(name, title)| view! { <option value=name>{title}</option> });
             view! { <select aria-label=label on:change=copy><option value="" prop:selected=true>{label}</option>{options.collect_view()}</select> }
         })
     })

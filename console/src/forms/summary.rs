@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::SchemaForm;
 use super::control::reference_options;
 use super::specs::{self, Widget};
-use crate::components::facts;
+use crate::components::description_list;
 use crate::lang::t;
 use crate::{session, time};
 
@@ -15,10 +15,11 @@ impl SchemaForm {
     pub fn summary(self, schema: &'static str) -> AnyView {
         (move || {
             let (description, document) = (self.description.get_value(), self.document());
-            let found = description.components.schemas.get(schema).unwrap_or(&Value::Null);
-            let shown = specs::for_schema(schema).iter().filter(|spec| !self.hides(spec.field));
-            let shown = shown.filter_map(|spec| {
-                let field = &found["properties"][spec.field];
+            let document_schema =
+                description.components.schemas.get(schema).unwrap_or(&Value::Null);
+            let fields = specs::for_schema(schema).iter().filter(|spec| !self.hides(spec.field));
+            let fields = fields.filter_map(|spec| {
+                let field = &document_schema["properties"][spec.field];
                 let default =
                     if spec.is_advanced { "" } else { specs::default(schema, spec.field) };
                 let text = Some(self.format_value(field, spec.widget, &document[spec.field]))
@@ -26,7 +27,7 @@ impl SchemaForm {
                     .unwrap_or_else(|| specs::value_label(default).to_owned());
                 (!text.is_empty()).then(|| (t(spec.zh, spec.en), text.into_any()))
             });
-            view! { <div class="panel settings">{facts(shown.collect())}</div> }
+            view! { <div class="panel settings">{description_list(fields.collect())}</div> }
         })
         .into_any()
     }

@@ -16,7 +16,7 @@ use crate::router::query_param;
 use crate::{session, time};
 
 pub fn page() -> AnyView {
-    let found = load(|| {
+    let deliveries = load(|| {
         let request = list_callback_deliveries().param("limit", "50").param("cursor", &cursor());
         let choice = query_param("state");
         let (state, failing) = state_filter(&choice);
@@ -29,7 +29,7 @@ pub fn page() -> AnyView {
         view! {
             {super::test_event::button(None)}
             <button type="button" on:click=move |_| open.set(true)>{icon("again")}{t("批量重发", "Bulk resend")}</button>
-            {dialog(open, t("批量重发", "Bulk resend"), move || bulk_resend_form(open, found))}
+            {dialog(open, t("批量重发", "Bulk resend"), move || bulk_resend_form(open, deliveries))}
         }
     });
     let fields = vec![
@@ -55,7 +55,7 @@ pub fn page() -> AnyView {
         {page_header(t("回调", "Callbacks"), t("推送给业务系统的事件。", "Events sent to your callback URLs."), actions.into_any())}
         {undelivered_section()}
         {filters(fields)}
-        {listing(found, |page| (page.deliveries, page.next_cursor), columns, Some(|delivery| format!("/callbacks/{}", delivery.id)), empty_view)}
+        {listing(deliveries, |page| (page.deliveries, page.next_cursor), columns, Some(|delivery| format!("/callbacks/{}", delivery.id)), empty_view)}
     }
     .into_any()
 }
@@ -122,7 +122,7 @@ fn columns() -> Vec<Column<CallbackDelivery>> {
     ]
 }
 
-fn bulk_resend_form(open: RwSignal<bool>, found: Load<DeliveryPage>) -> AnyView {
+fn bulk_resend_form(open: RwSignal<bool>, deliveries: Load<DeliveryPage>) -> AnyView {
     let mutation = Mutation::new();
     let fields = view! {
         <p class="soft">{t("业务系统可根据 webhook-id 去重。", "Receivers can detect duplicates by webhook-id.")}</p>
@@ -133,7 +133,7 @@ fn bulk_resend_form(open: RwSignal<bool>, found: Load<DeliveryPage>) -> AnyView 
     form(mutation, fields.into_any(), t("重新发送", "Resend"), move |values: FormValues| {
         let choice = values.text("state");
         let (state, failing) = state_filter(&choice);
-        let wanted = ResendRequest {
+        let request = ResendRequest {
             conversation_id: None,
             failing: Some(failing),
             // Failing callbacks of any age, as in the list. Other states need a start time.
@@ -145,22 +145,22 @@ fn bulk_resend_form(open: RwSignal<bool>, found: Load<DeliveryPage>) -> AnyView 
                 .find(|state_option| state_option.as_str() == state),
             until: time::from_input(&values.text("until")),
         };
-        mutation.run(resend_callback_deliveries(&wanted).send(), move |done| {
+        mutation.run(resend_callback_deliveries(&request).send(), move |result| {
             open.set(false);
             toast(&format!(
                 "{}{}",
-                done.resent,
+                result.resent,
                 t(" 个回调正在重新发送", " callbacks queued for resending")
             ));
-            found.reload();
+            deliveries.reload();
         });
     })
 }
 
 /// One callback, with its attempts, its body and a resend button.
-pub fn detail_page(wanted: &str) -> AnyView {
-    let wanted = wanted.to_owned();
-    let delivery = load(move || get_callback_delivery(&wanted));
+pub fn detail_page(id: &str) -> AnyView {
+    let id = id.to_owned();
+    let delivery = load(move || get_callback_delivery(&id));
     delivery.show(|delivery| {
         let call = delivery.conversation_id.as_ref().map(|conversation| {
             link(&format!("/conversations/{conversation}"), "phone", t("通话详情", "Call details"))

@@ -15,20 +15,20 @@ use crate::lang::t;
 use crate::{session, time};
 
 pub fn page() -> AnyView {
-    let found = load(|| {
+    let list = load(|| {
         list_do_not_call()
             .param("limit", "50")
             .param("cursor", &cursor())
             .router_params(&["number"])
     });
     let can_edit = session::has_scope("notices:send");
-    let (adding, uploading) = (RwSignal::new(false), RwSignal::new(false));
+    let (is_add_open, is_upload_open) = (RwSignal::new(false), RwSignal::new(false));
     let actions = can_edit.then(|| {
         view! {
-            <button type="button" on:click=move |_| uploading.set(true)>{icon("export")}{t("导入号码", "Import numbers")}</button>
-            <button type="button" class="main" on:click=move |_| adding.set(true)>{icon("plus")}{t("添加号码", "Add a number")}</button>
-            {dialog(adding, t("添加号码", "Add a number"), move || add_form(adding, found))}
-            {dialog(uploading, t("导入号码", "Import numbers"), move || upload_form(found))}
+            <button type="button" on:click=move |_| is_upload_open.set(true)>{icon("export")}{t("导入号码", "Import numbers")}</button>
+            <button type="button" class="main" on:click=move |_| is_add_open.set(true)>{icon("plus")}{t("添加号码", "Add a number")}</button>
+            {dialog(is_add_open, t("添加号码", "Add a number"), move || add_form(is_add_open, list))}
+            {dialog(is_upload_open, t("导入号码", "Import numbers"), move || upload_form(list))}
         }
     });
     let empty_view = || {
@@ -45,12 +45,12 @@ pub fn page() -> AnyView {
     view! {
         {page_header(t("免打扰名单", "Do not call"), subtitle, actions.into_any())}
         {filters(vec![text("number", t("号码", "Number"))])}
-        {listing(found, |page| (page.numbers, page.next_cursor), move || columns(can_edit, found), None, empty_view)}
+        {listing(list, |page| (page.numbers, page.next_cursor), move || columns(can_edit, list), None, empty_view)}
     }
     .into_any()
 }
 
-fn columns(can_edit: bool, found: Load<DoNotCallPage>) -> Vec<Column<DoNotCall>> {
+fn columns(can_edit: bool, list: Load<DoNotCallPage>) -> Vec<Column<DoNotCall>> {
     vec![
         column(t("号码", "Number"), "num", |entry: &DoNotCall| entry.number.clone().into_any()),
         column(t("备注", "Note"), "wide", |entry| entry.note.clone().into_any()),
@@ -59,14 +59,14 @@ fn columns(can_edit: bool, found: Load<DoNotCallPage>) -> Vec<Column<DoNotCall>>
         column_with("", "", move |entry: &DoNotCall| {
             let number = entry.number.clone();
             let remove = move |mutation: Mutation| {
-                mutation.run(remove_do_not_call(&number).send(), move |()| found.reload());
+                mutation.run(remove_do_not_call(&number).send(), move |()| list.reload());
             };
             if can_edit { button("cross", t("移除", "Remove"), remove) } else { nothing() }
         }),
     ]
 }
 
-fn add_form(open: RwSignal<bool>, found: Load<DoNotCallPage>) -> AnyView {
+fn add_form(open: RwSignal<bool>, list: Load<DoNotCallPage>) -> AnyView {
     let mutation = Mutation::new();
     let fields = view! {
         {text("number", t("号码", "Number")).placeholder("13800100001").required().view(Some(mutation))}
@@ -76,15 +76,15 @@ fn add_form(open: RwSignal<bool>, found: Load<DoNotCallPage>) -> AnyView {
         let number = NewDoNotCall { number: values.text("number"), note: values.optional("note") };
         mutation.run(add_do_not_call(&number).send(), move |_| {
             open.set(false);
-            found.reload();
+            list.reload();
         });
     })
 }
 
-fn upload_form(found: Load<DoNotCallPage>) -> AnyView {
-    let (mutation, done) = (Mutation::new(), RwSignal::new(None::<UploadedDoNotCall>));
-    (move || match done.get() {
-        Some(done) => upload_summary(&done),
+fn upload_form(list: Load<DoNotCallPage>) -> AnyView {
+    let (mutation, summary) = (Mutation::new(), RwSignal::new(None::<UploadedDoNotCall>));
+    (move || match summary.get() {
+        Some(summary) => upload_summary(&summary),
         None => {
             let import = Import::new();
             let fields = view! {
@@ -95,8 +95,8 @@ fn upload_form(found: Load<DoNotCallPage>) -> AnyView {
                 let Some(request) = import.attach(upload_do_not_call()) else { return };
                 mutation.run(request.send(), move |uploaded| {
                     toast(t("已上传", "Uploaded"));
-                    done.set(Some(uploaded));
-                    found.reload();
+                    summary.set(Some(uploaded));
+                    list.reload();
                 });
             })
         }
@@ -104,10 +104,10 @@ fn upload_form(found: Load<DoNotCallPage>) -> AnyView {
     .into_any()
 }
 
-fn upload_summary(done: &UploadedDoNotCall) -> AnyView {
-    let reasons = import::rejected_table(&done.reasons);
+fn upload_summary(summary: &UploadedDoNotCall) -> AnyView {
+    let reasons = import::rejected_table(&summary.reasons);
     view! {
-        <p class="num">{done.added}{t(" 个新号码，", " new, ")}{done.known}{t(" 个已存在，", " already listed, ")}{done.duplicates}{t(" 个重复，", " duplicates, ")}{done.rejected}{t(" 行需要检查。", " rows to check.")}</p>
+        <p class="num">{summary.added}{t(" 个新号码，", " new, ")}{summary.known}{t(" 个已存在，", " already listed, ")}{summary.duplicates}{t(" 个重复，", " duplicates, ")}{summary.rejected}{t(" 行需要检查。", " rows to check.")}</p>
         {reasons}
     }
     .into_any()

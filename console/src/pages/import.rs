@@ -10,7 +10,8 @@ use yunling_console_pure::lists;
 use crate::api::Request;
 use crate::api::types::{ListPreview, PreviewColumn, PreviewRow, RejectedLine};
 use crate::components::{
-    Mutation, Tone, badge, column, column_with, facts, file, icon, load, nothing, save_file, table,
+    Mutation, Tone, badge, column, column_with, description_list, file, icon, load, nothing,
+    save_file, table,
 };
 use crate::lang::t;
 
@@ -32,18 +33,18 @@ pub struct Import {
 
 impl Import {
     pub fn new() -> Self {
-        let (pasted, found) = (RwSignal::default(), RwSignal::default());
-        Self { input: RwSignal::new_local(None), pasted, preview: found }
+        let (pasted, preview) = (RwSignal::default(), RwSignal::default());
+        Self { input: RwSignal::new_local(None), pasted, preview }
     }
 
     /// The list's field and preview. `columns` are those of the template besides the number, and
-    /// `texts` heads the preview's column beside the numbers.
+    /// `texts_title` heads the preview's column beside the numbers.
     pub fn view(
         self,
         mutation: Mutation,
         label: &'static str,
         columns: Vec<String>,
-        texts: &'static str,
+        texts_title: &'static str,
         preview_request: impl Fn() -> Request<ListPreview> + Send + Sync + 'static,
     ) -> AnyView {
         let is_pasting = RwSignal::new(false);
@@ -59,7 +60,7 @@ impl Import {
             view! { <button type="button" class="quiet" aria-pressed=move || (is_pasting.get() == mode).to_string() on:click=choose>{mode_label}</button> }
         });
         let columns = [vec![t("号码", "number").to_owned()], columns].concat();
-        let template = move |_| {
+        let download_template = move |_| {
             let name = t("号码表模板.csv", "contact-list-template.csv");
             save_file(name, lists::template(&columns).as_bytes(), "text/csv");
         };
@@ -68,9 +69,9 @@ impl Import {
         };
         let debounced = RwSignal::new(String::new());
         Effect::new(move |_| {
-            let now = self.pasted.get();
-            let delay = if now.is_empty() { Duration::ZERO } else { DEBOUNCE };
-            if let Ok(timer) = set_timeout_with_handle(move || debounced.set(now), delay) {
+            let text = self.pasted.get();
+            let delay = if text.is_empty() { Duration::ZERO } else { DEBOUNCE };
+            if let Ok(timer) = set_timeout_with_handle(move || debounced.set(text), delay) {
                 on_cleanup(move || timer.clear());
             }
         });
@@ -83,16 +84,16 @@ impl Import {
             let text = debounced.get();
             let Some(body) = body(file, &text) else { return nothing() };
             let request = preview_request().body(&body, "text/csv");
-            let found = load(move || request.clone());
+            let list_preview = load(move || request.clone());
             Effect::new(move |_| {
-                self.preview.set(found.get().filter(|_| *self.pasted.read() == text))
+                self.preview.set(list_preview.get().filter(|_| *self.pasted.read() == text))
             });
-            found.show(move |found| render(&found, texts))
+            list_preview.show(move |list_preview| render(&list_preview, texts_title))
         };
         view! {
             <div class="sources">
                 {modes.collect_view()}
-                <button type="button" class="quiet" on:click=template>{icon("export")}{t("下载模板", "Download template")}</button>
+                <button type="button" class="quiet" on:click=download_template>{icon("export")}{t("下载模板", "Download template")}</button>
             </div>
             {field}{preview}
         }
@@ -162,13 +163,14 @@ impl Import {
     pub fn progress(self, stored: impl Fn() -> Option<u32> + Send + Sync + 'static) -> AnyView {
         let label = t("正在导入", "Importing");
         let bar = move || {
-            let all = self.preview.get().map(|found| found.numbers);
-            let done = all.and(stored());
-            let count = match (done, all) {
-                (Some(done), Some(all)) => format!(" {done} / {all}"),
-                (_, all) => all.map(|all| format!(" ({all})")).unwrap_or_default(),
+            let total = self.preview.get().map(|preview| preview.numbers);
+            let done = total.and(stored());
+            let count = match (done, total) {
+                (Some(done), Some(total)) => format!(" {done} / {total}"),
+                (_, total) => total.map(|total| format!(" ({total})")).unwrap_or_default(),
             };
-            let (max, value) = (all.map(|all| all.to_string()), done.map(|done| done.to_string()));
+            let (max, value) =
+                (total.map(|total| total.to_string()), done.map(|done| done.to_string()));
             view! { <p class="soft num">{label}{count}</p><progress aria-label=label max=max value=value></progress> }
         };
         view! { <div class="progress">{bar}</div> }.into_any()
@@ -195,14 +197,14 @@ fn file_of(input: &HtmlInputElement) -> Option<web_sys::File> {
     input.files()?.get(0)
 }
 
-fn render(found: &ListPreview, texts: &'static str) -> AnyView {
+fn render(preview: &ListPreview, texts_title: &'static str) -> AnyView {
     let count = |count: u64| view! { <span class="num">{count}</span> }.into_any();
-    let counts = facts(vec![
-        (t("有效号码", "Valid numbers"), count(found.numbers)),
-        (t("重复", "Duplicates"), count(found.duplicates)),
-        (t("导入失败的行", "Rejected rows"), count(found.rejected)),
+    let counts = description_list(vec![
+        (t("有效号码", "Valid numbers"), count(preview.numbers)),
+        (t("重复", "Duplicates"), count(preview.duplicates)),
+        (t("导入失败的行", "Rejected rows"), count(preview.rejected)),
     ]);
-    let named = found
+    let column_badges = preview
         .columns
         .iter()
         .filter(|column_info| !column_info.name.is_empty())
@@ -210,15 +212,15 @@ fn render(found: &ListPreview, texts: &'static str) -> AnyView {
         .collect_view();
     let columns = vec![
         column(t("号码", "Number"), "num", |row: &PreviewRow| row.number.clone().into_any()),
-        column_with(texts, "wide", |row: &PreviewRow| row.texts.join(" · ").into_any()),
+        column_with(texts_title, "wide", |row: &PreviewRow| row.texts.join(" · ").into_any()),
     ];
-    let rows = (!found.rows.is_empty()).then(|| table(&found.rows, &columns, None));
-    let truncated = (found.rejected > found.reasons.len() as u64).then(|| {
+    let rows = (!preview.rows.is_empty()).then(|| table(&preview.rows, &columns, None));
+    let truncated = (preview.rejected > preview.reasons.len() as u64).then(|| {
         view! { <p class="soft">{t("仅显示前 100 行。", "Only the first 100 are shown.")}</p> }
     });
     view! {
         <section class="import" aria-label=t("导入预览", "Import preview")>
-            {counts}<p class="taken">{named}</p>{rows}{rejected_table(&found.reasons)}{truncated}
+            {counts}<p class="taken">{column_badges}</p>{rows}{rejected_table(&preview.reasons)}{truncated}
         </section>
     }
     .into_any()

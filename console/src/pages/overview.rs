@@ -31,8 +31,8 @@ pub fn page() -> AnyView {
 
 fn render(overview: Overview) -> AnyView {
     let Overview { live, hours, today, callbacks, lately: recent_failures } = overview;
-    let quiet = hours.iter().all(|hour| hour.calls == 0) && live.conversations == 0;
-    if quiet && recent_failures.is_empty() {
+    let has_no_calls = hours.iter().all(|hour| hour.calls == 0) && live.conversations == 0;
+    if has_no_calls && recent_failures.is_empty() {
         return empty_state(
             t("暂无通话数据", "No calls yet"),
             t(
@@ -42,10 +42,10 @@ fn render(overview: Overview) -> AnyView {
             test_call_link(t("发起测试呼叫", "Make a test call")),
         );
     }
-    let failing = !callbacks.failing.is_empty();
+    let has_failing_receivers = !callbacks.failing.is_empty();
     view! {
         {stats(&live, &today, &callbacks)}
-        {failing.then(|| failing_receivers(callbacks))}
+        {has_failing_receivers.then(|| failing_receivers(callbacks))}
         {chart(hours)}
         {failures(recent_failures)}
     }
@@ -53,12 +53,12 @@ fn render(overview: Overview) -> AnyView {
 }
 
 fn stats(live: &LiveLoad, today: &CallDay, callbacks: &CallbackHealth) -> AnyView {
-    let load = live.max_calls.filter(|max_calls| *max_calls > 0).map(|max_calls| {
+    let load_meter = live.max_calls.filter(|max_calls| *max_calls > 0).map(|max_calls| {
         let share = (live.calls as f64 / f64::from(max_calls)).min(1.0);
         let meter_label = format!("{} / {max_calls}", live.calls);
         view! { <meter min="0" max="1" high="0.9" optimum="0" value=share aria-label=meter_label></meter> }
     });
-    // A click-to-call is one call on two lines.
+    // A click-to-call is one call that uses two channels.
     let limit = live.max_calls.map(|max_calls| format!(" / {max_calls}")).unwrap_or_default();
     let limit = format!("{}{}{limit}", t("占用并发 ", "Lines in use: "), live.calls);
     let queued = (live.queued > 0).then(|| format!("{}{}", live.queued, t(" 个排队中", " queued")));
@@ -83,7 +83,7 @@ fn stats(live: &LiveLoad, today: &CallDay, callbacks: &CallbackHealth) -> AnyVie
     });
     view! {
         <div class="figures">
-            {stat_card(Some("/live"), t("正在通话", "Live calls"), live.conversations.to_string(), view! { {load}{limit}" "{queued} }.into_any())}
+            {stat_card(Some("/live"), t("正在通话", "Live calls"), live.conversations.to_string(), view! { {load_meter}{limit}" "{queued} }.into_any())}
             {stat_card(Some("/calls"), t("今日接通率", "Answer rate today"), rate, view! { {answered}{t(" 已接听", " answered")} }.into_any())}
             {stat_card(Some("/calls?result=0"), t("今日通话时长", "Talk time today"), talk_time, mean.into_any())}
             {pending}
@@ -103,10 +103,11 @@ fn failing_receivers(callbacks: CallbackHealth) -> AnyView {
         }
         .into_any()
     });
-    let all = link("/callbacks?state=failing", "", t("查看失败的回调", "View failed callbacks"));
+    let view_all_link =
+        link("/callbacks?state=failing", "", t("查看失败的回调", "View failed callbacks"));
     section(
         t("回调推送失败", "Callback delivery failures"),
-        view! { <ul class="panel lines">{lines.collect_view()}</ul>{all} }.into_any(),
+        view! { <ul class="panel lines">{lines.collect_view()}</ul>{view_all_link} }.into_any(),
     )
 }
 

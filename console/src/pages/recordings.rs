@@ -12,7 +12,7 @@ use crate::lang::t;
 use crate::time;
 
 pub fn page() -> AnyView {
-    let found = load(|| {
+    let recordings = load(|| {
         let request = list_recordings().param("limit", "50").param("cursor", &cursor());
         request.router_params(&["conversationId"]).router_time_params(&["since", "until"])
     });
@@ -34,7 +34,7 @@ pub fn page() -> AnyView {
     view! {
         {page_header(t("录音", "Recordings"), t("通话录音，按时间倒序排列。", "Call recordings, newest first."), nothing())}
         {filters(fields)}
-        {listing(found, |page| (page.recordings, page.next_cursor), columns, Some(|recording| format!("/conversations/{}", recording.conversation_id)), empty_view)}
+        {listing(recordings, |page| (page.recordings, page.next_cursor), columns, Some(|recording| format!("/conversations/{}", recording.conversation_id)), empty_view)}
     }
     .into_any()
 }

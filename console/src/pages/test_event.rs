@@ -8,21 +8,23 @@ use crate::api::types::{
     ApplicationResources, TestEventOutcome, TestEventRequest, TestEventResult, TestEventTarget,
 };
 use crate::components::{
-    FormValues, Mutation, Tone, badge, choice, dialog, facts, form, icon, json, load, nothing,
+    FormValues, Mutation, Tone, badge, choice, description_list, dialog, form, icon, json, load,
+    nothing,
 };
 use crate::lang::t;
 use crate::session;
 
 /// The button and its dialog, for one application or for any.
-pub fn button(only: Option<&str>) -> AnyView {
+pub fn button(only_application: Option<&str>) -> AnyView {
     if !session::has_scope("deliveries:resend") {
         return nothing();
     }
-    let (open, only) = (RwSignal::new(false), only.map(str::to_owned));
+    let (open, only_application) = (RwSignal::new(false), only_application.map(str::to_owned));
     let content = move || {
-        let only = only.clone();
-        load(|| list_applications().param("limit", "500"))
-            .show(move |found| send_form(&targets(found, only.as_deref())))
+        let only_application = only_application.clone();
+        load(|| list_applications().param("limit", "500")).show(move |applications| {
+            send_form(&targets(applications, only_application.as_deref()))
+        })
     };
     let title = t("发送测试事件", "Send test event");
     view! {
@@ -33,12 +35,15 @@ pub fn button(only: Option<&str>) -> AnyView {
 }
 
 /// The saved URLs, as `target appid` and a label.
-fn targets(found: ApplicationResources, only: Option<&str>) -> Vec<(String, String)> {
+fn targets(
+    applications: ApplicationResources,
+    only_application: Option<&str>,
+) -> Vec<(String, String)> {
     let mut targets = Vec::new();
-    for application in found
+    for application in applications
         .resources
         .into_iter()
-        .filter(|application| only.is_none_or(|key| key == application.key))
+        .filter(|application| only_application.is_none_or(|key| key == application.key))
     {
         let document = &application.document;
         let name =
@@ -82,15 +87,15 @@ fn send_form(targets: &[(String, String)]) -> AnyView {
         result.set(None);
         mutation.run(
             send_test_event(application, &TestEventRequest { target }).send(),
-            move |sent| {
-                let _ = result.try_set(Some(sent));
+            move |test_result| {
+                let _ = result.try_set(Some(test_result));
             },
         );
     })
 }
 
-fn response(sent: TestEventResult) -> AnyView {
-    let (tone, label, advice) = match sent.outcome {
+fn response(test_result: TestEventResult) -> AnyView {
+    let (tone, label, advice) = match test_result.outcome {
         TestEventOutcome::Delivered => (Tone::Good, t("已送达", "Delivered"), ""),
         TestEventOutcome::Rejected => (
             Tone::Bad,
@@ -117,7 +122,7 @@ fn response(sent: TestEventResult) -> AnyView {
             ),
         ),
     };
-    let attempt = sent.attempt;
+    let attempt = test_result.attempt;
     let status = attempt.status.map_or_else(|| "—".to_owned(), |status| status.to_string());
     let entries = vec![
         (t("结果", "Result"), badge(tone, label)),
@@ -132,10 +137,10 @@ fn response(sent: TestEventResult) -> AnyView {
     });
     view! {
         <div class="panel test-event">
-            <code>{sent.url}</code>{facts(entries)}
+            <code>{test_result.url}</code>{description_list(entries)}
             {(!advice.is_empty()).then(|| view! { <p>{advice}</p> })}
             {body}{error}
-            <details><summary>{t("请求内容", "Request body")}</summary>{json(&Value::String(sent.body))}</details>
+            <details><summary>{t("请求内容", "Request body")}</summary>{json(&Value::String(test_result.body))}</details>
         </div>
     }
     .into_any()

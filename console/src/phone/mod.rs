@@ -1,5 +1,5 @@
-//! The user's agent phone. It belongs to the browser tab, not to a page, so a call survives
-//! navigation. The phone bar is only a view of it.
+//! The user's agent phone, which runs on PhoneKit (the browser SDK). It belongs to the browser tab,
+//! not to a page, so a call survives navigation. The phone bar is only a view of it.
 
 mod kit;
 
@@ -103,7 +103,7 @@ impl Phone {
         }
         self.lang.set_value(lang);
         let result = start(lang).await;
-        remember(result.is_ok());
+        set_in_use(result.is_ok());
         self.connection.set(
             result.map_or_else(|failure| Connection::Failed(failure.into()), Connection::Connected),
         );
@@ -130,7 +130,7 @@ impl Phone {
         if self.connection.get_untracked() == Connection::Off {
             return;
         }
-        remember(false);
+        set_in_use(false);
         self.connection.set(Connection::Off);
         self.calls.set(Vec::new());
         self.is_busy.set(false);
@@ -146,7 +146,7 @@ impl Phone {
         }
     }
 
-    fn record(self, mut call: Call) {
+    fn record_call(self, mut call: Call) {
         let was_busy = self.is_busy.get_untracked();
         self.is_busy.set(call.call_state != "idle");
         call.was_connected = call.call_state == "connected";
@@ -165,7 +165,7 @@ impl Phone {
     }
 }
 
-fn remember(is_in_use: bool) {
+fn set_in_use(is_in_use: bool) {
     if let Some(storage) = session::tab_storage() {
         let _ = if is_in_use {
             storage.set_item(IN_USE_KEY, "yes")
@@ -175,14 +175,14 @@ fn remember(is_in_use: bool) {
     }
 }
 
-/// Returns the agent's number.
+/// Loads and initialises PhoneKit as the user's agent. Returns the agent's number.
 async fn start(lang: &str) -> Result<String, Failure> {
     let mut request = mint_agent_token();
     if let Some(home) = untrack(session::home_account) {
         request = request.in_account(&home);
     }
     let mut params = json!(request.send().await.map_err(explain)?);
-    kit::load(receive).await.map_err(|_| Failure::unreachable())?;
+    kit::load(handle_event).await.map_err(|_| Failure::unreachable())?;
     let agent = params["agentNo"].as_str().unwrap_or_default().to_owned();
     params["url"] = json!(router::base_url());
     params["lang"] = json!(lang);
@@ -194,8 +194,9 @@ async fn start(lang: &str) -> Result<String, Failure> {
 
 fn explain(mut failure: Failure) -> Failure {
     if failure.problem.status == 404 {
-        let (title, next) = not_linked();
-        (failure.problem.title, failure.problem.detail) = (title.to_owned(), Some(next.to_owned()));
+        let (title, advice) = not_linked();
+        (failure.problem.title, failure.problem.detail) =
+            (title.to_owned(), Some(advice.to_owned()));
     }
     failure
 }
@@ -211,10 +212,10 @@ pub fn not_linked() -> (&'static str, &'static str) {
     )
 }
 
-fn receive(name: &str, event: Value) {
+fn handle_event(name: &str, event: Value) {
     let phone = phone();
     match name {
-        "call" => phone.record(serde_json::from_value(event).unwrap_or_default()),
+        "call" => phone.record_call(serde_json::from_value(event).unwrap_or_default()),
         "status" => {
             phone.is_wrapping_up.set(event["pauseCause"] == "wrapup");
             phone.is_signed_in.set_value(event["workStatus"] != "");

@@ -48,7 +48,7 @@ pub struct AppParts {
     pub clock: Arc<dyn Clock>,
     pub ids: Arc<dyn Ids>,
     pub random: Arc<dyn Random>,
-    /// Wakes the dispatcher and the delivery lanes when rows become due.
+    /// Wakes the dispatcher and callback delivery when rows become due.
     pub wake: Arc<dyn Wake>,
     /// Publishes the events of live conversations.
     pub events: Arc<dyn Events>,
@@ -248,16 +248,16 @@ impl App {
     }
 
     async fn rebuild(&self) -> Result<(), StoreError> {
-        let fresh = directory::read(self).await?;
+        let new_directory = directory::read(self).await?;
         tracing::info!(
-            version = fresh.version(),
-            accounts = fresh.accounts().count(),
-            trunks = fresh.trunks().count(),
+            version = new_directory.version(),
+            accounts = new_directory.accounts().count(),
+            trunks = new_directory.trunks().count(),
             "configuration loaded"
         );
-        let version = fresh.version();
-        self.0.trunks.sync_config(&fresh, self.clock().now());
-        self.0.directory.store(Arc::new(fresh));
+        let version = new_directory.version();
+        self.0.trunks.sync_config(&new_directory, self.clock().now());
+        self.0.directory.store(Arc::new(new_directory));
         self.0.directory_version.send_replace(version);
         Ok(())
     }
@@ -276,8 +276,8 @@ impl App {
     /// # Errors
     /// The configuration cannot be read; the old snapshot stays active.
     pub async fn reload_if_changed(&self) -> Result<bool, StoreError> {
-        let stored = directory::stored_version(self).await?;
-        if stored == self.directory().version() {
+        let stored_version = directory::stored_version(self).await?;
+        if stored_version == self.directory().version() {
             return Ok(false);
         }
         self.reload().await.map(|()| true)
@@ -307,7 +307,7 @@ impl App {
         &*self.0.parts.random
     }
 
-    /// Wakes the dispatcher and the delivery lanes when rows become due.
+    /// Wakes the dispatcher and callback delivery when rows become due.
     pub fn wake(&self) -> &dyn Wake {
         &*self.0.parts.wake
     }
@@ -348,7 +348,7 @@ impl App {
 
     /// Connects the conversation runtime. Only the first call has an effect.
     pub fn set_conversations(&self, conversations: Arc<dyn Conversations>) {
-        // A process has one calls role.
+        // A process has only one `calls` role.
         let _ = self.0.conversations.set(conversations);
     }
 
@@ -438,12 +438,12 @@ impl App {
         let _ = self.0.nodes.set(nodes);
     }
 
-    /// Absent on SQLite.
+    /// The other nodes of the cluster. Absent on SQLite.
     pub fn nodes(&self) -> Option<&dyn Nodes> {
         self.0.nodes.get().map(|nodes| &**nodes)
     }
 
-    /// Absent in a process without the `calls` role.
+    /// The contact centre. Absent in a process without the `calls` role.
     pub fn centre(&self) -> Option<&dyn Centre> {
         self.0.centre.get().map(|centre| &**centre)
     }

@@ -19,7 +19,7 @@ pub struct AppError(Box<ErrorDetails>);
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ErrorDetails {
     pub code: ErrorCode,
-    /// The invalid field, as the caller wrote it (`contents[2].content`).
+    /// The invalid field, as the client wrote it (`contents[2].content`).
     pub field: Option<String>,
     /// The problem and what was expected, in English. For a platform fault, internal details go
     /// only to the log.

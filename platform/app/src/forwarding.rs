@@ -1,4 +1,5 @@
-//! Forwards a request to the node that owns its subject.
+//! Forwards a request to the node that runs its conversation or contact centre, or can dial its
+//! call.
 //!
 //! A use case authenticates and validates first, and then returns `CONVERSATION_ELSEWHERE` from one
 //! of these methods. The HTTP layer replaces that error with the other node's response.
@@ -24,7 +25,7 @@ impl App {
         account: &AccountId,
         conversation: &ConversationId,
     ) -> Result<(), AppError> {
-        if !self.has_peers() {
+        if !self.has_other_nodes() {
             return Ok(());
         }
         let rows =
@@ -63,15 +64,15 @@ impl App {
     ) -> Result<Option<String>, StoreError> {
         let Some(nodes) = self.nodes() else { return Ok(None) };
         let own_node = self.settings().node.0.to_string();
-        let other = nodes.centre_node(account, agent).await?.filter(|node| *node != own_node);
-        if let (None, Some(centre)) = (&other, self.centre()) {
+        let remote_node = nodes.centre_node(account, agent).await?.filter(|node| *node != own_node);
+        if let (None, Some(centre)) = (&remote_node, self.centre()) {
             centre.adopt(account).await?;
         }
-        Ok(other)
+        Ok(remote_node)
     }
 
-    pub(crate) fn has_peers(&self) -> bool {
-        self.nodes().is_some_and(|nodes| nodes.has_peers())
+    pub(crate) fn has_other_nodes(&self) -> bool {
+        self.nodes().is_some_and(|nodes| nodes.has_other_nodes())
     }
 }
 

@@ -1,9 +1,9 @@
 //! Yunling's use cases, grouped by feature. The API, the dispatcher and the workers all call them.
 //! They reach SIP, the network and the clock only through [`ports`].
 //!
-//! A use case is a function that takes the [`App`] and the caller, such as [`recordings::list`].
-//! The scope that it requires appears in its signature as [`Granted`]. A rejection is an
-//! [`AppError`] with a code from the error table.
+//! A use case is a function that takes the [`App`] and the authenticated client, such as
+//! [`recordings::list`]. The scope that it requires appears in its signature as [`Granted`]. A
+//! rejection is an [`AppError`] with a code from the error table.
 //!
 //! Each folder is one feature, except [`outbound`] and [`centre`], which group the features for
 //! outbound calls and the contact centre. Features import each other in one direction only, which

@@ -23,7 +23,7 @@ use yunling_store::centre::queue_calls::QueueCall;
 
 use crate::AppError;
 use crate::requests::click_spec::AddCallSpec;
-use crate::requests::gate::PartySpec;
+use crate::requests::policy_check::PartySpec;
 use crate::secrets::PlainSecret;
 
 /// The only source of time.
@@ -32,8 +32,8 @@ pub trait Clock: Send + Sync + 'static {
     fn now(&self) -> Micros;
 }
 
-/// Generates IDs in the published format (RESOLUTIONS.md, "identifiers"). A stored high-water mark
-/// prevents reuse.
+/// Generates IDs in the public API's format (docs/spec/RESOLUTIONS.md, "identifiers"). A stored
+/// high-water mark prevents reuse.
 pub trait Ids: Send + Sync + 'static {
     /// Generates a new ID of this kind.
     fn mint(&self, kind: IdKind) -> String;
@@ -152,9 +152,9 @@ pub enum SynthesisError {
 
 /// The conversations that run on this node. Absent in a process without the `calls` role.
 pub trait Conversations: Send + Sync + 'static {
-    /// Reserves a line for the caller of a click-to-call that is about to be stored. The
+    /// Reserves a channel for the caller of a click-to-call that is about to be stored. The
     /// conversation takes it over when it starts. If it does not start within a few seconds, the
-    /// line is released.
+    /// channel is released.
     ///
     /// # Errors
     /// [`Busy`]: nothing was reserved.
@@ -255,7 +255,7 @@ pub enum Busy {
     Paced(Micros),
     /// Every eligible trunk is down.
     TrunksDown,
-    /// The gate rejects the call.
+    /// The outbound policy rejects the call.
     Refused { code: ErrorCode },
 }
 
@@ -297,8 +297,8 @@ pub struct LiveLeg {
     pub call: CallId,
     /// The called number, in stored form.
     pub number: String,
-    /// The line number shown to the party, in stored form.
-    pub line: String,
+    /// The caller ID presented to the party, in stored form.
+    pub caller_id: String,
     /// The last reported status.
     pub status: CallStatus,
     /// When the leg was first dialled.
@@ -330,7 +330,7 @@ pub type PortFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 /// The other nodes of a cluster. Absent on SQLite.
 pub trait Nodes: Send + Sync + 'static {
     /// Whether any other node is running.
-    fn has_peers(&self) -> bool;
+    fn has_other_nodes(&self) -> bool;
     /// Forwards the current HTTP request to a node. Returns false if that is not possible.
     fn forward(&self, node: &str) -> bool;
     /// Returns another node that takes new calls.

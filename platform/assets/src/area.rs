@@ -32,8 +32,8 @@ impl Areas {
         let (mut blocks, mut text) = (vec![0; BLOCKS.len() * 2], String::new());
         file.read_exact(&mut blocks).ok()?;
         file.read_to_string(&mut text).ok()?;
-        let areas = text.lines().map(|position| {
-            let (code, name) = position.split_once(' ')?;
+        let areas = text.lines().map(|line| {
+            let (code, name) = line.split_once(' ')?;
             Some(Area { code: code.to_owned(), name: name.to_owned() })
         });
         Some(Self { blocks, areas: areas.collect::<Option<_>>()? })

@@ -144,7 +144,7 @@ struct Stream<'a> {
     decoder: Box<dyn AudioDecoder>,
     track: u32,
     /// The frame count that the file declares.
-    declared: Option<u64>,
+    declared_frames: Option<u64>,
 }
 
 impl<'a> Stream<'a> {
@@ -201,8 +201,8 @@ impl<'a> Stream<'a> {
             }
             AudioFormat::Wav => unreachable!("WAV has a reader of its own"),
         };
-        let (track, declared) = (track.id, track.num_frames);
-        Ok(Self { format, reader, decoder, track, declared })
+        let (track, declared_frames) = (track.id, track.num_frames);
+        Ok(Self { format, reader, decoder, track, declared_frames })
     }
 
     fn decode_all(
@@ -213,7 +213,7 @@ impl<'a> Stream<'a> {
     ) -> Result<(), AudioError> {
         let format = self.format;
         let Progress { mut info, mut frames, mut skipped_frames } = *progress;
-        let (before, mut empty) = (frames + skipped_frames, 0_u32);
+        let (frames_before, mut empty_packets) = (frames + skipped_frames, 0_u32);
         let mut samples: Vec<f32> = Vec::new();
         let at_ms = |frames: u64, info: &Option<StreamInfo>| {
             info.map_or(0, |info| frames * 1000 / u64::from(info.rate_hz))
@@ -229,24 +229,24 @@ impl<'a> Stream<'a> {
                 Err(error) => return Err(damaged(format, at_ms(frames, &info), error)),
             };
             if packet.track_id != self.track {
-                empty += 1;
-                if empty > MAX_EMPTY_PACKETS {
+                empty_packets += 1;
+                if empty_packets > MAX_EMPTY_PACKETS {
                     break;
                 }
                 continue;
             }
             let audio = match self.decoder.decode(&packet) {
                 Ok(audio) => audio,
-                Err(Error::DecodeError(_)) if empty < MAX_EMPTY_PACKETS => {
-                    empty += 1;
+                Err(Error::DecodeError(_)) if empty_packets < MAX_EMPTY_PACKETS => {
+                    empty_packets += 1;
                     skipped_frames += packet.dur.get();
                     continue;
                 }
                 Err(error) => return Err(damaged(format, at_ms(frames, &info), error)),
             };
             if audio.frames() == 0 {
-                empty += 1;
-                if empty > MAX_EMPTY_PACKETS {
+                empty_packets += 1;
+                if empty_packets > MAX_EMPTY_PACKETS {
                     return Err(damaged(
                         format,
                         at_ms(frames, &info),
@@ -255,19 +255,19 @@ impl<'a> Stream<'a> {
                 }
                 continue;
             }
-            empty = 0;
+            empty_packets = 0;
             let channels = audio.num_planes();
             let rate_hz = audio.spec().rate();
-            let known = match info {
-                Some(known) => known,
+            let stream_info = match info {
+                Some(stream_info) => stream_info,
                 None => {
                     let channels = AudioError::check_rate_and_channels(rate_hz, channels)?;
-                    let known = StreamInfo { format, rate_hz, channels };
-                    sink.begin(known);
-                    *info.insert(known)
+                    let stream_info = StreamInfo { format, rate_hz, channels };
+                    sink.begin(stream_info);
+                    *info.insert(stream_info)
                 }
             };
-            if (rate_hz, channels) != (known.rate_hz, usize::from(known.channels)) {
+            if (rate_hz, channels) != (stream_info.rate_hz, usize::from(stream_info.channels)) {
                 let reason = "the sample rate or channel count changes";
                 return Err(damaged(format, at_ms(frames, &info), reason));
             }
@@ -280,12 +280,12 @@ impl<'a> Stream<'a> {
             sink.write(&samples);
         }
         *progress = Progress { info, frames, skipped_frames };
-        info.map_or(Ok(()), |info| self.check_length(info, frames + skipped_frames - before))
+        info.map_or(Ok(()), |info| self.check_length(info, frames + skipped_frames - frames_before))
     }
 
     fn check_length(&self, info: StreamInfo, frames: u64) -> Result<(), AudioError> {
         let ms = |frames: u64| frames.saturating_mul(1000) / u64::from(info.rate_hz);
-        let (present, declared) = (ms(frames), self.declared.map(ms));
+        let (present, declared) = (ms(frames), self.declared_frames.map(ms));
         match declared.filter(|declared| present + LENGTH_TOLERANCE_MS < *declared) {
             Some(declared) => Err(AudioError::Truncated {
                 format: self.format.name(),

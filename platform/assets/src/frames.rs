@@ -63,25 +63,26 @@ impl Run {
 /// # Errors
 /// The file has no frame, ends inside one, or joins streams that do not match.
 pub(crate) fn split(format: AudioFormat, file: &[u8]) -> Result<Vec<Part>, AudioError> {
-    let header: fn(&[u8]) -> Option<Frame> =
+    let parse_header: fn(&[u8]) -> Option<Frame> =
         if format == AudioFormat::Aac { parse_adts_header } else { parse_mp3_header };
     let mut runs: Vec<Run> = Vec::new();
-    let (mut rest, mut skipped, mut in_sync) = (file, 0_u64, false);
+    let (mut rest, mut skipped_bytes, mut in_sync) = (file, 0_u64, false);
     while !rest.is_empty() {
-        if let Some(after) = after_tag(rest).filter(|_| skipped == 0) {
+        if let Some(after) = after_tag(rest).filter(|_| skipped_bytes == 0) {
             (rest, in_sync) = (after, false);
             continue;
         }
         let expected = runs.last().filter(|_| in_sync).map(|run| run.first.shape);
         // Other data can look like a header, so an unexpected one counts only if another follows.
-        let found = header(rest).filter(|frame| {
+        let found = parse_header(rest).filter(|frame| {
             expected == Some(frame.shape)
                 || rest.get(frame.bytes..).is_some_and(|next| {
-                    next.is_empty() || header(next).is_some_and(|next| next.shape == frame.shape)
+                    next.is_empty()
+                        || parse_header(next).is_some_and(|next| next.shape == frame.shape)
                 })
         });
         let Some(frame) = found else {
-            (rest, skipped, in_sync) = (&rest[1..], skipped + 1, false);
+            (rest, skipped_bytes, in_sync) = (&rest[1..], skipped_bytes + 1, false);
             continue;
         };
         if runs.last().is_some_and(|run| run.first.shape != frame.shape) || runs.len() > MAX_PARTS {
@@ -95,11 +96,11 @@ pub(crate) fn split(format: AudioFormat, file: &[u8]) -> Result<Vec<Part>, Audio
                 damaged_bytes: 0,
                 is_variable_rate: false,
             });
-            skipped = 0;
+            skipped_bytes = 0;
         }
         let run = runs.last_mut().expect("the first frame starts a run");
-        run.damaged_bytes += skipped;
-        let Some((whole, after)) = rest.split_at_checked(frame.bytes) else {
+        run.damaged_bytes += skipped_bytes;
+        let Some((frame_data, after)) = rest.split_at_checked(frame.bytes) else {
             // A declared length is checked after decoding. Cutting tools end a constant-rate file
             // at any byte, so that only gets a warning.
             if run.first.info.is_none() && run.is_variable_rate {
@@ -114,11 +115,11 @@ pub(crate) fn split(format: AudioFormat, file: &[u8]) -> Result<Vec<Part>, Audio
             run.damaged_bytes += frame.bytes as u64;
             break;
         };
-        run.bytes.extend_from_slice(whole);
+        run.bytes.extend_from_slice(frame_data);
         run.audio_frames += u64::from(frame.info.is_none());
         // Frames of one bit rate differ by a byte of padding.
         run.is_variable_rate |= frame.bytes.abs_diff(run.first.bytes) > 1;
-        (rest, skipped, in_sync) = (after, 0, true);
+        (rest, skipped_bytes, in_sync) = (after, 0, true);
     }
     if runs.is_empty() {
         let reason = "there is no audio track".to_owned();

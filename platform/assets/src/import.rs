@@ -56,9 +56,9 @@ pub struct ImportedAudio {
     /// The original channel count, 1 to 8. The channels are mixed to mono.
     pub channels: u16,
     /// The original loudness, measured at 8 kHz.
-    pub before: Loudness,
+    pub loudness_before: Loudness,
     /// The final loudness.
-    pub after: Loudness,
+    pub loudness_after: Loudness,
     /// The gain applied; 0 if none.
     pub gain_db: f32,
     /// Warnings for the file's owner. They never prevent playback.
@@ -172,7 +172,7 @@ pub fn import(bytes: &[u8], options: ImportOptions) -> Result<ImportedAudio, Aud
     let StreamInfo { format, rate_hz, channels } = decoded.info;
     let (mut samples, channels_cancel) = pipeline.finish();
 
-    let before = Loudness::measure(&samples);
+    let loudness_before = Loudness::measure(&samples);
     let mut warnings = Vec::new();
     let clipped_ms = pipeline.clipping.duration_ms(rate_hz);
     if clipped_ms > 0 {
@@ -195,13 +195,13 @@ pub fn import(bytes: &[u8], options: ImportOptions) -> Result<ImportedAudio, Aud
     }
 
     let mut gain_db = 0.0;
-    let mut after = before;
-    if options.level == LevelMode::Normalised && !before.is_silent() {
-        let adjustment = normalise(&mut samples, before);
+    let mut loudness_after = loudness_before;
+    if options.level == LevelMode::Normalised && !loudness_before.is_silent() {
+        let adjustment = normalise(&mut samples, loudness_before);
         gain_db = adjustment.gain_db;
-        after = Loudness::measure(&samples);
-        if gain_db >= MAX_GAIN_DB && after.integrated_lufs < TARGET_LUFS - TOLERANCE_DB {
-            warnings.push(ImportWarning::TooQuiet { lufs: after.integrated_lufs });
+        loudness_after = Loudness::measure(&samples);
+        if gain_db >= MAX_GAIN_DB && loudness_after.integrated_lufs < TARGET_LUFS - TOLERANCE_DB {
+            warnings.push(ImportWarning::TooQuiet { lufs: loudness_after.integrated_lufs });
         }
         if adjustment.limited_db > LIMITING_WARNING_DB {
             warnings.push(ImportWarning::Limited { db: adjustment.limited_db });
@@ -218,8 +218,8 @@ pub fn import(bytes: &[u8], options: ImportOptions) -> Result<ImportedAudio, Aud
         samples_8k,
         original_rate_hz: rate_hz,
         channels,
-        before,
-        after,
+        loudness_before,
+        loudness_after,
         gain_db,
         warnings,
     })
@@ -235,8 +235,8 @@ struct Pipeline {
 }
 
 impl Sink for Pipeline {
-    fn begin(&mut self, shape: StreamInfo) {
-        self.stages = Some((Mixdown::new(shape.channels), Resampler::from_rate(shape.rate_hz)));
+    fn begin(&mut self, info: StreamInfo) {
+        self.stages = Some((Mixdown::new(info.channels), Resampler::from_rate(info.rate_hz)));
     }
 
     fn write(&mut self, interleaved: &[f32]) {

@@ -72,12 +72,12 @@ pub(crate) struct LevelAdjustment {
     pub(crate) limited_db: f32,
 }
 
-/// Brings a recording with loudness `found` to the target, within `MAX_GAIN_DB`.
-pub(crate) fn normalise(samples_8k: &mut [f32], found: Loudness) -> LevelAdjustment {
-    if found.is_silent() {
+/// Brings a recording with loudness `measured` to the target, within `MAX_GAIN_DB`.
+pub(crate) fn normalise(samples_8k: &mut [f32], measured: Loudness) -> LevelAdjustment {
+    if measured.is_silent() {
         return LevelAdjustment { gain_db: 0.0, limited_db: 0.0 };
     }
-    let gain_db = (TARGET_LUFS - found.integrated_lufs).min(MAX_GAIN_DB);
+    let gain_db = (TARGET_LUFS - measured.integrated_lufs).min(MAX_GAIN_DB);
     let factor = gain(gain_db);
     samples_8k.iter_mut().for_each(|sample| *sample *= factor);
     LevelAdjustment { gain_db, limited_db: limit(samples_8k) }
@@ -86,14 +86,14 @@ pub(crate) fn normalise(samples_8k: &mut [f32], found: Loudness) -> LevelAdjustm
 /// Limits peaks to the ceiling, and returns the largest reduction in dB.
 fn limit(samples: &mut [f32]) -> f32 {
     let ceiling = gain(CEILING_DBTP);
-    let wanted: Vec<f32> =
+    let required_factors: Vec<f32> =
         peaks(samples).map(|peak| (ceiling / peak.max(ceiling)).min(1.0)).collect();
-    if wanted.iter().all(|factor| *factor >= 1.0) {
+    if required_factors.iter().all(|factor| *factor >= 1.0) {
         return 0.0;
     }
     // Take the minimum factor within the radius, then average over the same radius. At a peak,
     // every averaged value is at most the factor that the peak needs.
-    let lowest = sliding_min(&wanted, LIMITER_RADIUS_SAMPLES);
+    let lowest = sliding_min(&required_factors, LIMITER_RADIUS_SAMPLES);
     let mut min_factor = 1.0_f32;
     let mut sum: f64 =
         lowest.iter().take(LIMITER_RADIUS_SAMPLES).map(|factor| f64::from(*factor)).sum();
@@ -140,11 +140,11 @@ fn sliding_min(values: &[f32], radius: usize) -> Vec<f32> {
 fn peaks(samples: &[f32]) -> impl Iterator<Item = f32> {
     let rows = interpolation_taps();
     (0..samples.len()).map(move |n| {
-        let from_first = (HALF_TAPS - 1).saturating_sub(n);
+        let first_tap = (HALF_TAPS - 1).saturating_sub(n);
         let first = (n + 1).saturating_sub(HALF_TAPS);
-        let after = &samples[first..(n + 1 + HALF_TAPS).min(samples.len())];
+        let window = &samples[first..(n + 1 + HALF_TAPS).min(samples.len())];
         let interpolate = |row: &[f32; 2 * HALF_TAPS]| -> f32 {
-            row[from_first..].iter().zip(after).map(|(tap, sample)| tap * sample).sum::<f32>().abs()
+            row[first_tap..].iter().zip(window).map(|(tap, sample)| tap * sample).sum::<f32>().abs()
         };
         rows.iter().map(interpolate).fold(samples[n].abs(), f32::max)
     })

@@ -193,13 +193,13 @@ impl<'a> Loader<'a> {
     }
 
     fn phrases(&mut self, entries: &BTreeMap<String, FileEntry>) -> BTreeMap<String, EncodedAudio> {
-        let mut wanted: BTreeMap<String, FileEntry> = phrase::ALL
+        let mut phrase_entries: BTreeMap<String, FileEntry> = phrase::ALL
             .iter()
             .map(|&name| (name.to_owned(), default_entry("phrases", name)))
             .collect();
-        wanted.extend(entries.iter().map(|(name, entry)| (name.clone(), entry.clone())));
+        phrase_entries.extend(entries.iter().map(|(name, entry)| (name.clone(), entry.clone())));
         let mut phrases = BTreeMap::new();
-        for (name, entry) in wanted {
+        for (name, entry) in phrase_entries {
             if let Some(recording) = self.load_file(&format!("phrase {name}"), &entry) {
                 phrases.insert(name, recording);
             }

@@ -90,12 +90,12 @@ impl Resampler {
             let input = InterleavedSlice::new(chunk, 1, CHUNK).expect("one channel");
             let mut output =
                 InterleavedSlice::new_mut(&mut block, 1, capacity).expect("one channel");
-            let (_, written) =
+            let (_, written_samples) =
                 filter.process_into_buffer(&input, &mut output, None).expect("a full chunk");
-            let skipped = self.skip.min(written);
-            resampled.extend(block[skipped..written].iter().map(|sample| *sample as f32));
+            let skipped = self.skip.min(written_samples);
+            resampled.extend(block[skipped..written_samples].iter().map(|sample| *sample as f32));
             self.skip -= skipped;
-            self.outputs += (written - skipped) as u64;
+            self.outputs += (written_samples - skipped) as u64;
         }
         self.pending.drain(..self.pending.len() / CHUNK * CHUNK);
     }

@@ -50,16 +50,16 @@ impl std::fmt::Display for Source {
 
 fn read_inside(folder: &Path, file: &str) -> io::Result<Option<Cow<'static, [u8]>>> {
     let relative = Path::new(file);
-    let plain = |component| matches!(component, Component::Normal(_));
-    if file.is_empty() || !relative.components().all(plain) {
+    let is_normal = |component| matches!(component, Component::Normal(_));
+    if file.is_empty() || !relative.components().all(is_normal) {
         return Ok(None);
     }
-    let open = match File::open(folder.join(relative)) {
-        Ok(open) => open,
+    let handle = match File::open(folder.join(relative)) {
+        Ok(handle) => handle,
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
         Err(error) => return Err(error),
     };
     let mut bytes = Vec::new();
-    open.take(MAX_FILE_BYTES).read_to_end(&mut bytes)?;
+    handle.take(MAX_FILE_BYTES).read_to_end(&mut bytes)?;
     Ok(Some(Cow::Owned(bytes)))
 }

@@ -56,8 +56,8 @@ fn cadence(name: &str, on_ms: u32, off_ms: u32, repeats: usize) -> EncodedAudio 
 
 /// One note per beat, in semitones above the A below middle C. `None` is a rest.
 const MELODY: [Option<i32>; 32] = {
-    const fn n(step: i32) -> Option<i32> {
-        Some(step)
+    const fn n(semitones: i32) -> Option<i32> {
+        Some(semitones)
     }
     [
         n(3),
@@ -102,20 +102,20 @@ const A3_HZ: f64 = 220.0;
 fn melody(name: &str) -> EncodedAudio {
     let mut sound = vec![0.0_f32; samples_in(BEAT_MS) * MELODY.len()];
     for (beat, note) in MELODY.iter().enumerate() {
-        if let Some(step) = note {
-            pluck(&mut sound, samples_in(BEAT_MS) * beat, *step, 0.11, 1.1);
+        if let Some(semitones) = note {
+            pluck(&mut sound, samples_in(BEAT_MS) * beat, *semitones, 0.11, 1.1);
         }
     }
-    for (bar, step) in BASSES.iter().enumerate() {
-        pluck(&mut sound, samples_in(BEAT_MS) * bar * 4, *step, 0.08, 1.8);
+    for (bar, semitones) in BASSES.iter().enumerate() {
+        pluck(&mut sound, samples_in(BEAT_MS) * bar * 4, *semitones, 0.08, 1.8);
     }
     EncodedAudio::from_samples(name, &to_i16(&sound))
 }
 
 /// Adds a decaying plucked-string note. A tail past the end of `sound` wraps to the start.
-fn pluck(sound: &mut [f32], from: usize, step: i32, level: f64, decay_s: f64) {
+fn pluck(sound: &mut [f32], from: usize, semitones: i32, level: f64, decay_s: f64) {
     let rate = f64::from(TELEPHONE_RATE_HZ);
-    let hz = A3_HZ * (f64::from(step) / 12.0).exp2();
+    let hz = A3_HZ * (f64::from(semitones) / 12.0).exp2();
     let len = sound.len();
     for n in 0..(decay_s * 2.0 * rate) as usize {
         let at_s = n as f64 / rate;
@@ -141,15 +141,15 @@ mod tests {
     /// Returns the power at a frequency as a fraction of the total power (Goertzel).
     fn power_share_at(hz: f64, samples: &[i16]) -> f64 {
         let coefficient = 2.0 * (TAU * hz / f64::from(TELEPHONE_RATE_HZ)).cos();
-        let (mut last, mut before, mut all) = (0.0, 0.0, 0.0);
+        let (mut s1, mut s2, mut total_power) = (0.0, 0.0, 0.0);
         for sample in samples {
             let sample = f64::from(*sample);
-            let now = sample + coefficient * last - before;
-            (before, last) = (last, now);
-            all += sample * sample;
+            let s0 = sample + coefficient * s1 - s2;
+            (s2, s1) = (s1, s0);
+            total_power += sample * sample;
         }
-        let power = last * last + before * before - coefficient * last * before;
-        2.0 * power / (all * samples.len() as f64).max(1.0)
+        let power = s1 * s1 + s2 * s2 - coefficient * s1 * s2;
+        2.0 * power / (total_power * samples.len() as f64).max(1.0)
     }
 
     fn level(samples: &[i16]) -> f64 {

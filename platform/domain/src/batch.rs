@@ -27,7 +27,7 @@ pub enum BatchOutcome {
     Unanswered = 1,
     /// The call was dialled and failed (reason 2).
     Failed = 2,
-    /// The gate or a limit blocked the call.
+    /// The outbound policy or a limit blocked the call.
     Refused = 3,
     /// The entry is not a callable number.
     Invalid = 4,
@@ -85,12 +85,12 @@ pub struct Backlog {
 
 /// Returns how many numbers of each batch to queue now, at most `budget` in total. An account's
 /// running batches share its [`WINDOW`] equally, so that they progress together.
-pub fn shares(backlogs: &[Backlog], budget: u32) -> Vec<u32> {
+pub fn feed_counts(backlogs: &[Backlog], budget: u32) -> Vec<u32> {
     let mut running: HashMap<&AccountId, u32> = HashMap::new();
     for backlog in backlogs.iter().filter(|backlog| !backlog.is_cancelled) {
         *running.entry(&backlog.account).or_default() += 1;
     }
-    let wanted: Vec<u32> = backlogs
+    let demands: Vec<u32> = backlogs
         .iter()
         .map(|backlog| {
             let batch_count = running.get(&backlog.account).copied().unwrap_or(1).max(1);
@@ -102,22 +102,22 @@ pub fn shares(backlogs: &[Backlog], budget: u32) -> Vec<u32> {
             window.saturating_sub(backlog.queued).min(backlog.remaining)
         })
         .collect();
-    fair_shares(&wanted, budget)
+    fair_shares(&demands, budget)
 }
 
 /// Divides `total` fairly among the demands, satisfying the smallest first.
-fn fair_shares(wanted: &[u32], total: u32) -> Vec<u32> {
-    let mut given = vec![0; wanted.len()];
-    let mut by_size: Vec<usize> = (0..wanted.len()).collect();
-    by_size.sort_by_key(|index| wanted[*index]);
+fn fair_shares(demands: &[u32], total: u32) -> Vec<u32> {
+    let mut allocations = vec![0; demands.len()];
+    let mut by_size: Vec<usize> = (0..demands.len()).collect();
+    by_size.sort_by_key(|index| demands[*index]);
     let mut remaining = total;
     for (position, index) in by_size.iter().enumerate() {
-        let unserved = u32::try_from(wanted.len() - position).unwrap_or(u32::MAX);
-        let share = wanted[*index].min(remaining.div_ceil(unserved));
-        given[*index] = share;
+        let unserved = u32::try_from(demands.len() - position).unwrap_or(u32::MAX);
+        let share = demands[*index].min(remaining.div_ceil(unserved));
+        allocations[*index] = share;
         remaining -= share;
     }
-    given
+    allocations
 }
 
 /// A batch's rate of progress.
@@ -209,11 +209,11 @@ mod tests {
             ("none is left out", many, 10_000, vec![16; 64]),
         ];
         for (name, backlogs, budget, expected) in cases {
-            let mut shares = shares(&backlogs, budget);
+            let mut counts = feed_counts(&backlogs, budget);
             if name == "a turn has an end" {
-                shares[..2].sort_unstable_by(|a, b| b.cmp(a));
+                counts[..2].sort_unstable_by(|a, b| b.cmp(a));
             }
-            assert_eq!(shares, expected, "{name}");
+            assert_eq!(counts, expected, "{name}");
         }
     }
 

@@ -40,7 +40,7 @@ pub enum EventBody {
         /// The number to call.
         to: String,
     },
-    /// The gate allowed or refused the call.
+    /// The outbound policy allowed or refused the call.
     GateDecided {
         /// The deciding rule ([`crate::policy::Rule::name`]).
         rule: String,
@@ -55,7 +55,7 @@ pub enum EventBody {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         route: Option<String>,
     },
-    /// The call is waiting for a free line.
+    /// The call is waiting for a free channel.
     Queued {
         /// The limit that was reached.
         limit: String,
@@ -64,7 +64,7 @@ pub enum EventBody {
     Dialling {
         /// 0 for the first trunk tried.
         attempt: u8,
-        /// An index into the gate's trunks.
+        /// An index into the `trunks` of [`Self::GateDecided`].
         trunk: usize,
     },
     /// The trunk sent 100 Trying.
@@ -105,7 +105,7 @@ pub enum EventBody {
     },
     /// This trunk could not place the call; the next one is tried.
     TrunkFailed {
-        /// An index into the gate's trunks.
+        /// An index into the `trunks` of [`Self::GateDecided`].
         trunk: usize,
         termination: Termination,
     },
@@ -166,7 +166,7 @@ pub enum EventBody {
     #[serde(rename = "talk_finished")]
     #[strum(serialize = "talk_finished")]
     ConversationFinished {
-        /// The published `byeType`.
+        /// The public API's `byeType`.
         bye_type: ByeType,
         by: EndedBy,
     },
@@ -177,7 +177,7 @@ pub enum EventBody {
         /// 1 if not answered, 2 for any other failure, `None` if answered.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<u8>,
-        /// The published cause.
+        /// The cause, as the public API reports it.
         cause: CallCause,
         fault: Fault,
         /// The DTMF key that the callee pressed to confirm.
@@ -202,7 +202,7 @@ pub enum EventBody {
         /// The menu has an option for the key.
         is_valid: bool,
     },
-    /// The back end gave no usable reply.
+    /// The tenant's back end gave no usable reply to a flow's `ask` or `stream` step.
     AskFailed {
         why: String,
     },

@@ -1,4 +1,4 @@
-//! Identifiers: the published format, and opaque ID types.
+//! Identifiers: the public API's format, and opaque ID types.
 
 use std::fmt;
 use std::str::FromStr;
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Micros;
 
-/// The maximum length of an ID from a client (RESOLUTIONS, identifiers).
+/// The maximum length of an ID from a client (docs/spec/RESOLUTIONS.md, identifiers).
 pub const MAX_ID_CHARS: usize = 64;
 /// Sequence numbers wrap at seven digits. A node cannot generate 10 million IDs in one microsecond.
 const SEQUENCE_MODULUS: u32 = 10_000_000;
@@ -25,7 +25,7 @@ pub enum IdKind {
     Call,
     /// `RE`: a recording.
     Recording,
-    /// `EX`: a CDR export or its schedule. Not in the published interface.
+    /// `EX`: a CDR export or its schedule. An extension to the original API.
     Export,
     /// `MZ`: a media stream.
     Stream,
@@ -67,9 +67,9 @@ impl FromStr for NodeNumber {
     type Err = BadNodeNumber;
 
     fn from_str(s: &str) -> Result<Self, Self::Err> {
-        let digits = s.len() == 5 && s.bytes().all(|b| b.is_ascii_digit());
+        let is_five_digits = s.len() == 5 && s.bytes().all(|b| b.is_ascii_digit());
         match s.parse() {
-            Ok(number) if digits => Ok(Self(number)),
+            Ok(number) if is_five_digits => Ok(Self(number)),
             _ => Err(BadNodeNumber(s.chars().take(MAX_ID_CHARS).collect())),
         }
     }

@@ -1,8 +1,8 @@
 //! Yunling's business logic as pure code: no clock, randomness, I/O or runtime.
 //!
 //! Time is an argument ([`Micros`]), and state machines take events and return effects, so every
-//! rule of the published interface can be tested with a table or a script.
-//! `docs/spec/RESOLUTIONS.md` (cited as RESOLUTIONS) settles what the interface leaves open.
+//! rule of the public API can be tested with a table or a script. `docs/spec/RESOLUTIONS.md` (cited
+//! as docs/spec/RESOLUTIONS.md) settles what the API's specification leaves open.
 
 pub mod admission;
 pub mod batch;

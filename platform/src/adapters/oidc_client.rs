@@ -83,7 +83,7 @@ impl OidcClients {
         &self,
         provider: &'a OidcProvider,
     ) -> Result<OidcClient<'a>, AppError> {
-        let client = self.client().map_err(|error| unreachable(provider, &error))?;
+        let client = self.client().map_err(|error| unreachable_error(provider, &error))?;
         Ok(OidcClient { provider, client, cached: self.cache_entry(provider.name.as_str()) })
     }
 
@@ -104,13 +104,13 @@ impl OidcClients {
 
     fn cache_entry(&self, name: &str) -> Arc<CachedMetadata> {
         let mut cache = self.cache.lock();
-        if let Some(known) = cache.get(name).filter(|known| known.is_fresh()) {
-            return Arc::clone(known);
+        if let Some(entry) = cache.get(name).filter(|entry| entry.is_fresh()) {
+            return Arc::clone(entry);
         }
-        let fresh =
+        let new_entry =
             Arc::new(CachedMetadata { created_at: Instant::now(), metadata: OnceCell::new() });
-        cache.insert(name.to_owned(), Arc::clone(&fresh));
-        fresh
+        cache.insert(name.to_owned(), Arc::clone(&new_entry));
+        new_entry
     }
 }
 
@@ -191,32 +191,32 @@ impl OidcClient<'_> {
             || auth_methods.iter().any(|method| method == "client_secret_basic");
         match secret {
             Some(secret) if supports_basic => {
-                let escaped = |text: &str| byte_serialize(text.as_bytes()).collect::<String>();
-                request = request.basic_auth(escaped(id), Some(escaped(secret.expose())));
+                let escape = |text: &str| byte_serialize(text.as_bytes()).collect::<String>();
+                request = request.basic_auth(escape(id), Some(escape(secret.expose())));
             }
             Some(secret) => {
                 form.append_pair("client_id", id).append_pair("client_secret", secret.expose());
             }
             None => drop(form.append_pair("client_id", id)),
         }
-        let kind = "application/x-www-form-urlencoded";
-        Ok(request.header(CONTENT_TYPE, kind).body(form.finish()))
+        let content_type = "application/x-www-form-urlencoded";
+        Ok(request.header(CONTENT_TYPE, content_type).body(form.finish()))
     }
 
     async fn fetch_json<T: DeserializeOwned>(
         &self,
         request: RequestBuilder,
     ) -> Result<T, AppError> {
-        let failed = |error: &dyn std::fmt::Display| unreachable(self.provider, error);
+        let to_error = |error: &dyn std::fmt::Display| unreachable_error(self.provider, error);
         let request = request.header(ACCEPT, "application/json");
         let sent = request.send().await;
         let mut response =
-            sent.map_err(|error| failed(&format!("{:#}", anyhow::Error::new(error))))?;
+            sent.map_err(|error| to_error(&format!("{:#}", anyhow::Error::new(error))))?;
         let mut body = Vec::new();
-        while let Some(chunk) = response.chunk().await.map_err(|error| failed(&error))? {
+        while let Some(chunk) = response.chunk().await.map_err(|error| to_error(&error))? {
             body.extend_from_slice(&chunk);
             if body.len() > MAX_RESPONSE_BYTES {
-                return Err(failed(&"the provider's response is too large"));
+                return Err(to_error(&"the provider's response is too large"));
             }
         }
         let status = response.status();
@@ -226,17 +226,21 @@ impl OidcClient<'_> {
         ) && let Ok(error_response) = serde_json::from_slice::<ErrorResponse>(&body)
         {
             let description = error_response.error_description.as_deref();
-            return Err(refused(self.provider, &error_response.error, description));
+            return Err(refusal_error(self.provider, &error_response.error, description));
         }
         if !status.is_success() {
-            return Err(failed(&format!("{} returned {status}", response.url())));
+            return Err(to_error(&format!("{} returned {status}", response.url())));
         }
-        serde_json::from_slice(&body).map_err(|error| failed(&error))
+        serde_json::from_slice(&body).map_err(|error| to_error(&error))
     }
 }
 
-/// Logs a provider's `error` and `error_description`.
-pub(crate) fn refused(provider: &OidcProvider, error: &str, description: Option<&str>) -> AppError {
+/// Logs a provider's `error` and `error_description`, and returns `PROVIDER_REFUSED`.
+pub(crate) fn refusal_error(
+    provider: &OidcProvider,
+    error: &str,
+    description: Option<&str>,
+) -> AppError {
     let truncate = |text: &str| text.chars().take(MAX_LOGGED_ERROR_CHARS).collect::<String>();
     let (error, error_description) = (truncate(error), truncate(description.unwrap_or_default()));
     tracing::warn!(provider = %provider.name, ?error, ?error_description, "a sign-in provider refused a request");
@@ -244,7 +248,7 @@ pub(crate) fn refused(provider: &OidcProvider, error: &str, description: Option<
         .with_detail(format!("the provider returned {error:?}: {error_description:?}"))
 }
 
-fn unreachable(provider: &OidcProvider, error: &dyn std::fmt::Display) -> AppError {
+fn unreachable_error(provider: &OidcProvider, error: &dyn std::fmt::Display) -> AppError {
     tracing::warn!(provider = %provider.name, %error, "unexpected response from a sign-in provider");
     AppError::new(PROVIDER_UNREACHABLE).with_detail(error.to_string())
 }

@@ -36,20 +36,22 @@ impl Smtp {
             url.set_query(None);
         }
         let url = if mail.plaintext { url } else { require_tls(url) };
-        let mut server = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str())
+        let mut builder = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str())
             .context("mail.server: cannot be used")?;
         // lettre takes the URL's path as the greeting, if there is one.
         if url.path().len() <= 1 {
-            server = server.hello_name(ehlo_name(settings.http.public_url.as_deref(), &from.email));
+            builder =
+                builder.hello_name(ehlo_name(settings.http.public_url.as_deref(), &from.email));
         }
         if let Some(file) = &mail.ca_file {
             let tls = tls_with_ca_file(file, url.host_str().unwrap_or_default())
                 .with_context(|| format!("mail.ca_file {}", file.display()))?;
-            let is_wrapped = url.scheme() == "smtps";
-            server = server.tls(if is_wrapped { Tls::Wrapper(tls) } else { Tls::Required(tls) });
+            let is_implicit_tls = url.scheme() == "smtps";
+            builder =
+                builder.tls(if is_implicit_tls { Tls::Wrapper(tls) } else { Tls::Required(tls) });
         }
-        let server = server.build::<Tokio1Executor>();
-        Ok(Self { transport: server, from })
+        let builder = builder.build::<Tokio1Executor>();
+        Ok(Self { transport: builder, from })
     }
 
     /// Connects and logs in, without sending an email.
@@ -66,7 +68,7 @@ impl Smtp {
         }
     }
 
-    fn message(&self, email: &OutgoingEmail) -> anyhow::Result<Message> {
+    fn build_message(&self, email: &OutgoingEmail) -> anyhow::Result<Message> {
         let to = email.to.parse::<Address>().context("invalid email address")?;
         let id = format!("<{}@{}>", email.id, self.from.email.domain());
         let message = Message::builder()
@@ -103,16 +105,17 @@ fn tls_with_ca_file(file: &Path, host: &str) -> anyhow::Result<TlsParameters> {
 fn require_tls(mut server: Url) -> Url {
     let host = server.host_str().unwrap_or_default();
     let is_local = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback());
-    let starts_tls = server.scheme() == "smtp" && !is_local;
-    server.set_query(starts_tls.then_some("tls=required"));
+    let needs_starttls = server.scheme() == "smtp" && !is_local;
+    server.set_query(needs_starttls.then_some("tls=required"));
     server
 }
 
 impl Mailer for Smtp {
     fn send<'a>(&'a self, email: &'a OutgoingEmail) -> SendMailFuture<'a> {
         Box::pin(async move {
-            let message =
-                self.message(email).map_err(|error| MailError::Refused(format!("{error:#}")))?;
+            let message = self
+                .build_message(email)
+                .map_err(|error| MailError::Refused(format!("{error:#}")))?;
             self.transport.send(message).await.map(drop).map_err(|error| to_mail_error(&error))
         })
     }
@@ -194,8 +197,8 @@ mail: {{ {mail}, from: voice@example.com }}
             let mail = format!("server: \"smtp://{address}{path}?tls=required\", plaintext: true");
             let smtp = client(&mail, Path::new(".")).unwrap();
             let relay = async { first_command(listener.accept().await.unwrap().0).await };
-            let (signed_in, command) = tokio::join!(Box::pin(smtp.check_connection()), relay);
-            assert_eq!((signed_in, command), (Ok(()), format!("EHLO {expected}")));
+            let (result, command) = tokio::join!(Box::pin(smtp.check_connection()), relay);
+            assert_eq!((result, command), (Ok(()), format!("EHLO {expected}")));
         }
     }
 
@@ -222,10 +225,10 @@ mail: {{ {mail}, from: voice@example.com }}
                 }
             }
         });
-        let with = |keys: &str| client(&format!("{server}{keys}"), folder.path());
-        assert!(with("").unwrap().check_connection().await.is_err());
-        assert_eq!(with(", ca_file: ca.pem").unwrap().check_connection().await, Ok(()));
-        let error = with(", ca_file: empty.pem").err().unwrap();
+        let client_with = |keys: &str| client(&format!("{server}{keys}"), folder.path());
+        assert!(client_with("").unwrap().check_connection().await.is_err());
+        assert_eq!(client_with(", ca_file: ca.pem").unwrap().check_connection().await, Ok(()));
+        let error = client_with(", ca_file: empty.pem").err().unwrap();
         assert!(error.to_string().starts_with("mail.ca_file"), "{error:#}");
     }
 

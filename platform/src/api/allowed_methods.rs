@@ -19,8 +19,8 @@ pub(super) fn allow_header(path: &str) -> Option<HeaderValue> {
     static PATHS: LazyLock<Vec<PathMethods>> = LazyLock::new(|| parse_paths(&spec()));
     let segments: Vec<&str> = path.split('/').collect();
     // Literal segments take precedence over parameters.
-    let found = PATHS.iter().filter(|entry| entry.matches(&segments));
-    found
+    let matching_paths = PATHS.iter().filter(|entry| entry.matches(&segments));
+    matching_paths
         .max_by_key(|entry| entry.segments.iter().flatten().count())
         .map(|entry| entry.allow.clone())
 }
@@ -68,9 +68,9 @@ mod tests {
             ("/api/v1/do-not-call/", None),
             ("/api/v1/nothing", None),
         ] {
-            let found = allow_header(path);
+            let allow = allow_header(path);
             assert_eq!(
-                found.as_ref().map(|value| value.to_str().unwrap_or("?")),
+                allow.as_ref().map(|value| value.to_str().unwrap_or("?")),
                 methods,
                 "{path}"
             );

@@ -12,7 +12,7 @@ use yunling_domain::error_code::{BAD_PARAMETER, BODY_TOO_LARGE, MALFORMED_JSON};
 pub(super) const MAX_REQUEST_BYTES: usize = 64 * 1024;
 /// The time allowed for receiving a body.
 const BASE_TIMEOUT: Duration = Duration::from_secs(30);
-/// The upload rate of a slow office line. Larger size limits get extra time at this rate.
+/// The upload rate of a slow office connection. Larger size limits get extra time at this rate.
 const MIN_BYTES_PER_S: usize = 256 * 1024;
 
 /// Reads the whole body.
@@ -41,8 +41,8 @@ fn contains_nul(json: &[u8]) -> bool {
     let escape = b"\\u0000";
     // Scans back only from a match, so each run of backslashes is scanned at most once.
     json.windows(escape.len()).enumerate().any(|(at, window)| {
-        let backslash = |byte: &&u8| **byte == b'\\';
-        window == escape && json[..at].iter().rev().take_while(backslash).count() % 2 == 0
+        let is_backslash = |byte: &&u8| **byte == b'\\';
+        window == escape && json[..at].iter().rev().take_while(is_backslash).count() % 2 == 0
     })
 }
 
@@ -98,24 +98,24 @@ mod tests {
         sender.write_all(b"{}").await.unwrap();
         drop(sender);
         assert_eq!(read(Body::from_async_read(receiver), MAX_REQUEST_BYTES).await.unwrap(), b"{}");
-        let broken = Body::from_bytes_stream(futures_util::stream::iter([
+        let broken_body = Body::from_bytes_stream(futures_util::stream::iter([
             Ok(b"{".to_vec()),
             Err(io::Error::from(io::ErrorKind::ConnectionReset)),
         ]));
-        let error = read(broken, MAX_REQUEST_BYTES).await.unwrap_err();
+        let error = read(broken_body, MAX_REQUEST_BYTES).await.unwrap_err();
         assert!(error.detail.contains("failed to read"), "{error}");
     }
 
     #[test]
     fn detects_nul_but_not_an_escaped_backslash() {
-        for (json, found) in [
+        for (json, expected) in [
             (r#"{"a":"\u0000"}"#, true),
             (r#"{"a":"\\u0000"}"#, false),
             (r#"{"a":"\\\u0000"}"#, true),
             (r#"{"a":"u0000 \u0001"}"#, false),
             ("", false),
         ] {
-            assert_eq!(contains_nul(json.as_bytes()), found, "{json}");
+            assert_eq!(contains_nul(json.as_bytes()), expected, "{json}");
         }
     }
 

@@ -52,14 +52,14 @@ mod tests {
 
     #[tokio::test]
     async fn gzipped_response_has_content_encoding() {
-        for (accepted, encoding) in [("gzip", Some("gzip")), ("identity", None)] {
-            let request = Request::builder().header(ACCEPT_ENCODING, accepted).finish();
+        for (accept_encoding, encoding) in [("gzip", Some("gzip")), ("identity", None)] {
+            let request = Request::builder().header(ACCEPT_ENCODING, accept_encoding).finish();
             let response = script().get_response(request).await;
-            assert_eq!(response.header(CONTENT_ENCODING), encoding, "{accepted}");
-            assert_eq!(response.header(VARY), Some("accept-encoding"), "{accepted}");
+            assert_eq!(response.header(CONTENT_ENCODING), encoding, "{accept_encoding}");
+            assert_eq!(response.header(VARY), Some("accept-encoding"), "{accept_encoding}");
             let body = response.into_body().into_vec().await.expect("a body");
             let is_gzipped = body == *GZIPPED.as_ref().expect("it is packed");
-            assert_eq!(is_gzipped, encoding.is_some(), "{accepted}");
+            assert_eq!(is_gzipped, encoding.is_some(), "{accept_encoding}");
         }
     }
 
@@ -86,12 +86,16 @@ mod tests {
             assert!(guide.contains(&format!("| `{name}` | {en} | {zh} |")), "{name} in the guide");
             assert!(reasons.insert(name), "{name} twice");
         }
-        let returned = between("reason = ", ";\n");
-        let returned = returned.split(['?', ':']).filter_map(|part| {
+        let reported_reasons = between("reason = ", ";\n");
+        let reported_reasons = reported_reasons.split(['?', ':']).filter_map(|part| {
             let name = part.trim();
             name.strip_prefix('\'')?.strip_suffix('\'')
         });
-        assert_eq!(returned.collect::<BTreeSet<_>>(), reasons, "what is given, what has texts");
+        assert_eq!(
+            reported_reasons.collect::<BTreeSet<_>>(),
+            reasons,
+            "what is given, what has texts"
+        );
     }
 
     #[test]

@@ -92,7 +92,9 @@ impl ApiKind {
     ) -> Response {
         match (self, app) {
             (Self::ClickToCall, _) => ctc::fallback_response(&app_error).into_response(),
-            (Self::Voice, Some(app)) => voice::failure(app, &app_error).into_response(),
+            (Self::Voice, Some(app)) => {
+                voice::unhandled_error_response(app, &app_error).into_response()
+            }
             (Self::Voice | Self::Admin, _) => Problem(app_error).response(id, lang),
         }
     }

@@ -36,8 +36,12 @@ impl<'a> FromRequest<'a> for UserLanguage {
 
 /// Returns Chinese, unless `Accept-Language` lists another language first.
 pub(super) fn user_language(headers: &HeaderMap) -> Lang {
-    let wanted = headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok());
-    if wanted.is_none_or(|wanted| wanted.starts_with("zh")) { Lang::Zh } else { Lang::En }
+    let accept_language = headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok());
+    if accept_language.is_none_or(|accept_language| accept_language.starts_with("zh")) {
+        Lang::Zh
+    } else {
+        Lang::En
+    }
 }
 
 /// Extracts the language of a problem's title; see [`problem_language`].

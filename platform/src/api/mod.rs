@@ -1,4 +1,4 @@
-//! The HTTP APIs: the published surface under `/Accounts`, the admin API under `/api/v1`, and the
+//! The HTTP APIs: the published API under `/Accounts`, the admin API under `/api/v1`, and the
 //! OpenAPI document generated from both.
 
 mod admin;
@@ -46,7 +46,7 @@ use crate::http::RequestId;
 pub(crate) fn mount(
     routes: Route,
     app: App,
-    operator: OperatorToken,
+    operator_token: OperatorToken,
 ) -> impl Endpoint<Output = Response> + use<> {
     let operations = Arc::new(service().into_endpoint());
     routes
@@ -70,7 +70,7 @@ pub(crate) fn mount(
         .with(request_log::LogRequests(app.clone()))
         .before(fresh_config::refresh)
         .data(app)
-        .data(operator)
+        .data(operator_token)
 }
 
 /// Builds the response to a request whose handler panicked, in the format of the API that it was
@@ -80,7 +80,7 @@ pub(crate) fn internal_failure(app: &App, uri: &Uri, id: &RequestId, lang: Lang)
     if soft_version::is_click_to_call(uri) {
         ctc::fallback_response(&error).into_response()
     } else if soft_version::is_published(uri) {
-        voice::failure(app, &error).into_response()
+        voice::unhandled_error_response(app, &error).into_response()
     } else {
         admin::Problem(error).response(id, lang)
     }

@@ -131,7 +131,7 @@ mod tests {
             assert!(!reopened.matches(other), "{other:?}");
         }
         std::fs::set_permissions(&file, std::fs::Permissions::from_mode(0o644)).unwrap();
-        let exposed = OperatorToken::open(folder.path(), &SystemRandom).err().unwrap();
-        assert!(exposed.to_string().contains("chmod 600"), "{exposed}");
+        let error = OperatorToken::open(folder.path(), &SystemRandom).err().unwrap();
+        assert!(error.to_string().contains("chmod 600"), "{error}");
     }
 }

@@ -73,8 +73,8 @@ impl<E: Endpoint> Endpoint for LogRequestsEndpoint<E> {
     }
 }
 
-fn is_json(kind: Option<&str>) -> bool {
-    kind.is_none_or(|kind| kind.contains("json"))
+fn is_json(content_type: Option<&str>) -> bool {
+    content_type.is_none_or(|content_type| content_type.contains("json"))
 }
 
 /// Copies the start of a JSON body as the handler reads it.
@@ -98,8 +98,8 @@ fn capture_request_prefix(request: &mut Request, max_bytes: usize) -> BodyPrefix
 
 /// Returns the start of a JSON response, which is already in memory. Other bodies are not read.
 async fn response_prefix(response: &mut Response, max_bytes: usize) -> Vec<u8> {
-    let kind = response.header(CONTENT_TYPE);
-    if kind.is_none() || !is_json(kind) {
+    let content_type = response.header(CONTENT_TYPE);
+    if content_type.is_none() || !is_json(content_type) {
         return Vec::new();
     }
     let Ok(bytes) = response.take_body().into_bytes().await else { return Vec::new() };

@@ -1,5 +1,5 @@
 //! Responses of the published API. Success and failure both use HTTP 200, unless the application
-//! enables semantic statuses (RESOLUTIONS, HTTP status).
+//! enables semantic statuses (docs/spec/RESOLUTIONS.md, HTTP status).
 
 use poem::http::{HeaderName, StatusCode, header};
 use poem::{Error, IntoResponse, Response};

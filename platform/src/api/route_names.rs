@@ -14,10 +14,10 @@ pub(crate) fn route_name(pattern: &str) -> &str {
 
 fn names<T: OpenApi>(_: &OpenApiService<T, ()>) -> HashMap<String, String> {
     let paths = T::meta().into_iter().flat_map(|api| api.paths);
-    paths.map(|meta| (numbered(&meta.path), meta.path)).collect()
+    paths.map(|meta| (to_router_pattern(&meta.path), meta.path)).collect()
 }
 
-fn numbered(path: &str) -> String {
+fn to_router_pattern(path: &str) -> String {
     let mut parts: Vec<String> = path.split('/').map(str::to_owned).collect();
     for (index, part) in parts.iter_mut().filter(|part| part.starts_with('{')).enumerate() {
         *part = format!(":param{index}");

@@ -1,5 +1,5 @@
-//! The `/{SoftVersion}` prefix of voice paths (RESOLUTIONS, SoftVersion). It is stripped before
-//! routing, so the OpenAPI document lists each operation once.
+//! The `/{SoftVersion}` prefix of voice paths (docs/spec/RESOLUTIONS.md, SoftVersion). It is
+//! stripped before routing, so the OpenAPI document lists each operation once.
 
 use poem::http::Uri;
 use poem::http::uri::PathAndQuery;
@@ -99,9 +99,9 @@ mod tests {
         ];
         for (from, expected) in cases {
             let uri: Uri = from.parse().expect("a sound path");
-            let found = split_version(&uri).map(|(version, uri)| (version, uri.to_string()));
+            let actual = split_version(&uri).map(|(version, uri)| (version, uri.to_string()));
             let expected = expected.map(|(version, uri)| (version.to_owned(), uri.to_owned()));
-            assert_eq!(found, expected, "{from}");
+            assert_eq!(actual, expected, "{from}");
         }
     }
 }

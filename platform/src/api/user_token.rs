@@ -9,17 +9,17 @@ use yunling_app::auth::SignedIn;
 use yunling_app::{App, AppError};
 
 /// The security scheme's name in the OpenAPI document.
-pub(super) const SESSION: &str = "session";
+pub(super) const SESSION_SCHEME: &str = "session";
 
 /// Checks the access token in the `Authorization` header. Returns `None` if the header has no
 /// access token.
 pub(super) async fn authenticate(request: &Request) -> Option<Result<SignedIn, AppError>> {
-    let token = token(request.headers().get(AUTHORIZATION)?.to_str().ok()?)?;
+    let token = parse_access_token(request.headers().get(AUTHORIZATION)?.to_str().ok()?)?;
     Some(sign_in::authenticate(request.data::<App>()?, token).await)
 }
 
 /// Extracts a JWT. It has two dots, unlike our other bearer tokens.
-fn token(header: &str) -> Option<&str> {
+fn parse_access_token(header: &str) -> Option<&str> {
     let (scheme, token) = header.trim().split_once(char::is_whitespace)?;
     let token = token.trim();
     let is_jwt = scheme.eq_ignore_ascii_case("bearer") && token.matches('.').count() == 2;
@@ -40,7 +40,7 @@ pub(super) fn register_session(registry: &mut Registry) {
         flows: None,
         openid_connect_url: None,
     };
-    registry.create_security_scheme(SESSION, scheme);
+    registry.create_security_scheme(SESSION_SCHEME, scheme);
 }
 
 #[cfg(test)]
@@ -58,7 +58,7 @@ mod tests {
             ("a.b.c", None),
         ];
         for (header, expected) in cases {
-            assert_eq!(token(header), expected, "{header}");
+            assert_eq!(parse_access_token(header), expected, "{header}");
         }
     }
 }

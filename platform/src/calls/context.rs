@@ -12,7 +12,7 @@ use super::sip_trace::TraceWriter;
 use super::trunks::TrunkMonitor;
 use crate::calls::Hub;
 use crate::calls::dispatch::admission::Admission;
-use crate::calls::dispatch::gate::Gate;
+use crate::calls::dispatch::call_admission::CallAdmission;
 use crate::calls::dispatch::halted::HaltedBatches;
 use crate::calls::engine::client::EngineClient;
 use crate::calls::engine::event_router::EventRouter;
@@ -21,12 +21,12 @@ use crate::calls::runtime::ConversationRegistry;
 pub(crate) struct CallContext {
     pub(crate) app: App,
     pub(crate) engine: Arc<dyn Engine>,
-    pub(crate) routes: Arc<EventRouter>,
+    pub(crate) event_router: Arc<EventRouter>,
     pub(crate) admission: Arc<Admission>,
-    pub(crate) monitor: TrunkMonitor,
+    pub(crate) trunk_monitor: TrunkMonitor,
     /// Batches and campaigns that must not be dialled.
     pub(crate) halted: Arc<HaltedBatches>,
-    pub(crate) gate: Gate,
+    pub(crate) call_admission: CallAdmission,
     /// The conversations running on this node.
     pub(crate) conversations: Arc<ConversationRegistry>,
     /// Stores the SIP traces of ended conversations.

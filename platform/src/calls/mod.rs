@@ -18,7 +18,7 @@ pub(crate) use centre::Hub;
 pub(crate) use cluster::recovery::settle_recordings;
 use cluster::{commands, limits, recovery, takeover};
 use context::CallContext;
-use dispatch::{admission, dispatcher, gate, halted};
+use dispatch::{admission, call_admission, dispatcher, halted};
 pub(crate) use engine::event_router::EventRouter;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
@@ -46,7 +46,7 @@ pub(crate) struct Calls {
     dispatcher: tokio::task::JoinHandle<()>,
     recovery: tokio::task::JoinHandle<()>,
     trunk_supervisor: tokio::task::JoinHandle<()>,
-    commands: tokio::task::JoinHandle<()>,
+    command_watcher: tokio::task::JoinHandle<()>,
     feeds: tokio::task::JoinHandle<()>,
     halted_watcher: tokio::task::JoinHandle<()>,
     takeover: tokio::task::JoinHandle<()>,
@@ -62,7 +62,7 @@ impl Calls {
     pub(crate) fn start(
         app: App,
         engine: Arc<dyn Engine>,
-        routes: Arc<EventRouter>,
+        event_router: Arc<EventRouter>,
         node: NodeNumber,
         wake: Arc<Notify>,
     ) -> Self {
@@ -72,30 +72,30 @@ impl Calls {
         let admission = Arc::<admission::Admission>::default();
         app.trunks().set_load_source(Arc::clone(&admission) as _);
         let monitor = TrunkMonitor::new(app.clone());
-        routes.set_trunk_monitor(monitor.clone());
+        event_router.set_trunk_monitor(monitor.clone());
         let trunk_supervisor = tokio::spawn(trunks::sync_trunks(app.clone(), Arc::clone(&engine)));
         let halted = Arc::<halted::HaltedBatches>::default();
         let (traces, trace_writer) = sip_trace::TraceWriter::start(app.clone());
-        let gate = gate::Gate {
+        let call_admission = call_admission::CallAdmission {
             app: app.clone(),
             admission: Arc::clone(&admission),
             monitor: monitor.clone(),
             engine: Arc::clone(&engine),
         };
-        let conversations = Arc::new(runtime::ConversationRegistry::new(gate.clone()));
+        let conversations = Arc::new(runtime::ConversationRegistry::new(call_admission.clone()));
         app.set_conversations(Arc::clone(&conversations) as _);
-        let hub = Arc::clone(routes.hub(&app));
+        let hub = Arc::clone(event_router.hub(&app));
         let context = Arc::new(CallContext {
             hub: Arc::clone(&hub),
             running: running.clone(),
             app: app.clone(),
             traces,
             engine,
-            routes,
+            event_router,
             admission,
-            monitor,
+            trunk_monitor: monitor,
             halted: Arc::clone(&halted),
-            gate,
+            call_admission,
             conversations,
             node,
             closing: closing.clone(),
@@ -109,15 +109,15 @@ impl Calls {
         let (scan_done, ready) = tokio::sync::oneshot::channel();
         let commands_context = Arc::clone(&context);
         let commands = tokio::spawn(async move { commands::watch(&commands_context).await });
-        let shared = Arc::clone(&context);
+        let own_context = Arc::clone(&context);
         let centre = tokio::spawn(Hub::run(Arc::clone(&context)));
         let takeover = tokio::spawn(takeover::watch(Arc::clone(&context), draining.clone()));
         let limit_sharing = tokio::spawn(limits::watch(Arc::clone(&context)));
         let recovery = tokio::spawn(recover(context, scan_done));
-        let drained = draining.clone();
+        let dispatcher_draining = draining.clone();
         let dispatcher = tokio::spawn(async move {
             // Interrupted rows can be distinguished from new claims only before the first claim.
-            let ready = drained.run_until_cancelled(ready).await;
+            let ready = dispatcher_draining.run_until_cancelled(ready).await;
             if matches!(ready, Some(Ok(()))) {
                 dispatcher.run().await;
             }
@@ -131,7 +131,7 @@ impl Calls {
             dispatcher,
             recovery,
             trunk_supervisor,
-            commands,
+            command_watcher: commands,
             feeds,
             halted_watcher,
             takeover,
@@ -139,7 +139,7 @@ impl Calls {
             trace_writer,
             hub,
             centre,
-            context: shared,
+            context: own_context,
         }
     }
 
@@ -150,12 +150,12 @@ impl Calls {
 
     /// Moves the contact centres of a draining node, and their idle agents, to other nodes.
     pub(crate) async fn hand_over(&self) {
-        if self.context.app.nodes().is_some_and(|nodes| nodes.has_peers()) {
+        if self.context.app.nodes().is_some_and(|nodes| nodes.has_other_nodes()) {
             let _ = tokio::time::timeout(HANGUP_TIMEOUT, self.hub.sync_homes(&self.context)).await;
         }
     }
 
-    /// Stops claiming, waits up to `timeout` for calls to end, then hangs up the rest.
+    /// Stops claiming attempts, waits up to `timeout` for calls to end, then hangs up the rest.
     pub(crate) async fn drain(mut self, timeout: Duration) {
         self.draining.cancel();
         let _ = (&mut self.dispatcher).await;
@@ -176,7 +176,7 @@ impl Calls {
         self.limit_sharing.abort();
         self.trunk_supervisor.abort();
         self.halted_watcher.abort();
-        self.commands.abort();
+        self.command_watcher.abort();
         self.trace_writer.stop(FLUSH_TIMEOUT).await;
     }
 }
@@ -184,7 +184,7 @@ impl Calls {
 async fn recover(context: Arc<CallContext>, scan_done: tokio::sync::oneshot::Sender<()>) {
     let interrupted = loop {
         let scan = async {
-            limits::refresh_peers(&context);
+            limits::refresh_other_nodes(&context);
             context.halted.refresh(&context.app).await?;
             recovery::scan_orphans(&context).await
         };

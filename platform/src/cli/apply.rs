@@ -9,7 +9,7 @@ use yunling_app::config::documents;
 use yunling_app::config::settings::Settings;
 
 /// The file in the data directory that holds the node's generated operator token.
-const OPERATOR_TOKEN: &str = "operator.token";
+const OPERATOR_TOKEN_FILE: &str = "operator.token";
 const DEFAULT_SERVER: &str = "http://127.0.0.1:8080";
 
 /// Apply resource files to a running server.
@@ -164,7 +164,7 @@ fn check_server(url: &str) -> anyhow::Result<()> {
 }
 
 fn read_token(data: &Path) -> anyhow::Result<String> {
-    let file = data.join(OPERATOR_TOKEN);
+    let file = data.join(OPERATOR_TOKEN_FILE);
     let token = std::fs::read_to_string(&file).with_context(|| {
         format!(
             "cannot read {}: pass --config or --data, or set YUNLING_OPERATOR_TOKEN",
@@ -182,7 +182,7 @@ mod tests {
     #[test]
     fn a_tenant_token_in_the_environment_does_not_hide_the_token_file() {
         let data = tempfile::tempdir().unwrap();
-        std::fs::write(data.path().join(OPERATOR_TOKEN), "ylo_file\n").unwrap();
+        std::fs::write(data.path().join(OPERATOR_TOKEN_FILE), "ylo_file\n").unwrap();
         let remote = Some("https://voice.example.com");
         for (flag_token, server, env_token, expected) in [
             (None, None, None, "ylo_file"),

@@ -10,7 +10,7 @@ use yunling_assets::Packs;
 
 use super::serve::stop_signal;
 use crate::dev::inbox::Inbox;
-use crate::dev::network::{self, FakeNetwork};
+use crate::dev::network::{self, SimulatedCarrier};
 use crate::dev::{banner, demo, event_log};
 use crate::node::Node;
 use crate::roles::Roles;
@@ -46,7 +46,7 @@ impl Dev {
             ip if ip.is_unspecified() => format!("http://127.0.0.1:{}", address.port()),
             _ => format!("http://{address}"),
         };
-        let network = FakeNetwork::start(&self.data.join("heard")).await?;
+        let network = SimulatedCarrier::start(&self.data.join("heard")).await?;
         let packs = Packs::load(None)?;
         let inbox_url = format!("{url}/dev/inbox");
         let resources = demo::write(&self.data.join("demo"), &packs, network.address, &inbox_url)?;
@@ -61,7 +61,7 @@ impl Dev {
         let server = listener.serve(&node, Some(pages)).await?;
         node.start_dialling().await;
         println!("{}", banner::render(&url, lang));
-        tokio::spawn(event_log::print_events(node.watchers.clone(), lang, zone));
+        tokio::spawn(event_log::print_events(node.broadcaster.clone(), lang, zone));
         stop.cancelled().await;
         println!();
         node.stop(server.stop()).await;

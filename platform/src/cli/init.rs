@@ -99,8 +99,8 @@ impl Init {
              or --data for a separate installation"
         );
         let (password, password_text) = operator::new_password();
-        let caller = Operator::authenticated(operator::ACTOR);
-        users::create_operator(&app, &caller, &self.email, password).await?;
+        let principal = Operator::authenticated(operator::ACTOR);
+        users::create_operator(&app, &principal, &self.email, password).await?;
         operator::close(app).await;
 
         let file = self.config.path.display();

@@ -48,8 +48,8 @@ async fn plan(settings: &Settings) -> anyhow::Result<()> {
 }
 
 async fn apply(settings: &Settings) -> anyhow::Result<()> {
-    let copies = settings.migration_backups(SystemClock.now());
-    let before = Store::migrate(&settings.database.url, copies).await?;
+    let backups = settings.migration_backups(SystemClock.now());
+    let before = Store::migrate(&settings.database.url, backups).await?;
     for name in &before.pending {
         println!("applied {name}");
     }

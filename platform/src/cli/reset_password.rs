@@ -27,11 +27,11 @@ pub(super) struct ResetPassword {
 impl ResetPassword {
     pub(super) fn run(self) -> anyhow::Result<()> {
         let settings = self.config.load()?;
-        let key = settings.data_dir.join(Keyring::FILE_NAME);
+        let key_file = settings.data_dir.join(Keyring::FILE_NAME);
         ensure!(
-            key.exists(),
+            key_file.exists(),
             "cannot find {}: run this command as the server's user, or run `yunling init` first",
-            key.display()
+            key_file.display()
         );
         super::runtime()?.block_on(self.reset(&settings))
     }
@@ -40,12 +40,12 @@ impl ResetPassword {
         // A server of an older release may be running on this database.
         let options = OpenOptions { migrate: Migrate::Manual, ..OpenOptions::default() };
         let app = operator::open(settings, options).await?;
-        let (caller, email) = (Operator::authenticated(operator::ACTOR), &self.email);
+        let (principal, email) = (Operator::authenticated(operator::ACTOR), &self.email);
         let (password, password_text) = operator::new_password();
-        users::set_operator_password(&app, &caller, email, password).await?;
+        users::set_operator_password(&app, &principal, email, password).await?;
         println!("Operator: {email}\nPassword: {password_text}");
         if self.disable_2fa {
-            users::remove_operators_second_factor(&app, &caller, email.as_str()).await?;
+            users::remove_operators_second_factor(&app, &principal, email.as_str()).await?;
             println!("Two-factor authentication is off.");
         }
         let directory = app.directory();

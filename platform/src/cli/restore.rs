@@ -46,13 +46,13 @@ impl Restore {
             manifest.release,
             manifest.entries.len()
         );
-        if restored.held > 0 {
+        if restored.held_calls > 0 {
             println!(
                 "{} queued calls were closed as interrupted, because they may have been dialled since the backup",
-                restored.held
+                restored.held_calls
             );
         }
-        for dir in &restored.aside {
+        for dir in &restored.aside_dirs {
             println!("previous data: {}", dir.display());
         }
         if restored.key_is_missing {

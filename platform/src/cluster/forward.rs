@@ -47,11 +47,11 @@ pub(super) fn hops() -> u8 {
 
 /// Asks for the current request to be forwarded. Returns false if it cannot be.
 pub(super) fn request_forward(node: &str) -> bool {
-    let set = CURRENT.try_with(|(hops, next)| {
+    let is_accepted = CURRENT.try_with(|(hops, next)| {
         *next.borrow_mut() = Some(node.to_owned()).filter(|_| *hops < MAX_HOPS);
         *hops < MAX_HOPS
     });
-    set.unwrap_or(false)
+    is_accepted.unwrap_or(false)
 }
 
 pub(super) struct Client {
@@ -131,7 +131,8 @@ pub(crate) async fn middleware(
     inner: Arc<impl Endpoint>,
     mut request: Request,
 ) -> poem::Result<Response> {
-    let cluster = request.data::<Arc<Cluster>>().filter(|cluster| cluster.has_peers()).cloned();
+    let cluster =
+        request.data::<Arc<Cluster>>().filter(|cluster| cluster.has_other_nodes()).cloned();
     let Some(cluster) = cluster else {
         return Ok(inner.call(request).await?.into_response());
     };

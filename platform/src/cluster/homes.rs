@@ -49,36 +49,38 @@ impl Cluster {
         if self.is_own(node) {
             return self.profile.lock().has_centre;
         }
-        self.peers.read().get(node).is_some_and(|peer| {
-            !peer.is_dead() && peer.profile.as_ref().is_none_or(|profile| profile.has_centre)
+        self.other_nodes.read().get(node).is_some_and(|other| {
+            !other.is_dead() && other.profile.as_ref().is_none_or(|profile| profile.has_centre)
         })
     }
 
     /// The best node for a new home. Rendezvous hashing spreads accounts evenly.
-    pub(crate) fn candidate(&self, account: &AccountId) -> Option<String> {
+    pub(crate) fn home_candidate(&self, account: &AccountId) -> Option<String> {
         let own = self.profile.lock().clone();
         let own = (own.has_centre && !own.is_draining).then_some(&self.node);
-        let peers = self.peers.read();
-        let others = peers
+        let other_nodes = self.other_nodes.read();
+        let others = other_nodes
             .iter()
-            .filter(|peer| peer.available_profile().is_some_and(|available| available.has_centre));
+            .filter(|other| other.available_profile().is_some_and(|profile| profile.has_centre));
         let rank = |node: &&String| {
             let mut hasher = DefaultHasher::new();
             (account.as_str(), node).hash(&mut hasher);
             hasher.finish()
         };
-        others.map(|peer| &peer.node).chain(own).max_by_key(rank).cloned()
+        others.map(|other| &other.node).chain(own).max_by_key(rank).cloned()
     }
 
     /// Refreshes, and gives the account a home if it has none.
-    pub(crate) async fn assign(&self, account: &AccountId) -> Result<(), StoreError> {
+    pub(crate) async fn assign_home(&self, account: &AccountId) -> Result<(), StoreError> {
         self.refresh().await?;
-        let seen = self.homes.read().get(account.as_str()).cloned().unwrap_or_default().node;
-        let Some(node) = self.candidate(account).filter(|_| !self.can_be_home(&seen)) else {
+        let observed_home =
+            self.homes.read().get(account.as_str()).cloned().unwrap_or_default().node;
+        let Some(node) = self.home_candidate(account).filter(|_| !self.can_be_home(&observed_home))
+        else {
             return Ok(());
         };
         self.change_home(account, |home| {
-            if home.node == seen {
+            if home.node == observed_home {
                 home.node.clone_from(&node);
             }
         })

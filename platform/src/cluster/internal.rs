@@ -37,14 +37,14 @@ pub(crate) struct Datagram {
 impl Datagram {
     pub(crate) fn new(
         (account, agent): (AccountId, Option<String>),
-        request: &yunling_switch_contract::Unrouted<'_>,
+        request: &yunling_switch_contract::UnroutedRequest<'_>,
         bytes: &[u8],
     ) -> Self {
         Self {
             account,
             agent,
             call_id: request.call_id.to_owned(),
-            is_initial: request.purpose != yunling_switch_contract::Purpose::FollowUp,
+            is_initial: request.purpose != yunling_switch_contract::RequestKind::FollowUp,
             source: request.source,
             base64: STANDARD.encode(bytes),
         }

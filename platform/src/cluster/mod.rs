@@ -8,7 +8,7 @@ mod address;
 pub(crate) mod forward;
 mod homes;
 pub(crate) mod internal;
-mod peers;
+mod other_nodes;
 pub(crate) mod relay;
 
 use std::collections::HashMap;
@@ -26,8 +26,8 @@ use yunling_store::cluster::lease;
 
 pub(crate) use self::address::node_url;
 pub(crate) use self::homes::Home;
-use self::peers::Peers;
-pub(crate) use self::peers::Profile;
+use self::other_nodes::OtherNodes;
+pub(crate) use self::other_nodes::Profile;
 use crate::clock::SystemClock;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -40,7 +40,7 @@ pub(crate) struct Cluster {
     /// Identifies this run of the node. Anything held by an earlier run is void.
     pub(crate) process: String,
     profile: Mutex<Profile>,
-    peers: RwLock<Peers>,
+    other_nodes: RwLock<OtherNodes>,
     homes: RwLock<HashMap<String, Home>>,
     /// Keeps a slow read from replacing a later change in `homes`.
     refreshing: tokio::sync::Mutex<()>,
@@ -57,13 +57,13 @@ impl Cluster {
     ) -> anyhow::Result<Option<Arc<Self>>> {
         let Some(state) = ClusterState::from_store(app.store()) else { return Ok(None) };
         let node = app.settings().node.0.to_string();
-        let process = peers::process_name(&node, started_at);
+        let process = other_nodes::process_name(&node, started_at);
         let has_centre = has_calls && app.settings().calls.contact_centre;
         let profile =
             Profile { process: process.clone(), has_calls, has_centre, ..Profile::default() };
         let cluster = Arc::new(Self {
             state,
-            peers: RwLock::new(Peers::new(node.clone(), Instant::now())),
+            other_nodes: RwLock::new(OtherNodes::new(node.clone(), Instant::now())),
             node,
             process,
             profile: Mutex::new(profile),
@@ -83,7 +83,7 @@ impl Cluster {
             tokio::time::sleep(POLL_INTERVAL).await;
             if let Err(error) = self.refresh().await {
                 tracing::debug!(%error, "failed to read the cluster's state");
-            } else if self.peers.read().iter().any(peers::Peer::may_hold_locks) {
+            } else if self.other_nodes.read().iter().any(other_nodes::OtherNode::may_hold_locks) {
                 self.release_locks().await;
             }
         }
@@ -106,20 +106,23 @@ impl Cluster {
     }
 
     /// Publishes this node's profile if it has changed, and reads the other nodes' profiles and the
-    /// homes.
+    /// accounts' home nodes (which run their ACDs).
     pub(crate) async fn refresh(&self) -> Result<(), StoreError> {
         let _guard = self.refreshing.lock().await;
         // Read homes first, so that every node they name is in the leases read below.
         let homes = self.state.all::<Home>().await?;
         let profiles: HashMap<String, Profile> = self.state.all().await?.into_iter().collect();
-        let own = self.profile.lock().clone();
-        if profiles.get(&self.node) != Some(&own) {
-            self.state.update(&self.node, |stored: &mut Profile| stored.clone_from(&own)).await?;
+        let own_profile = self.profile.lock().clone();
+        if profiles.get(&self.node) != Some(&own_profile) {
+            self.state
+                .update(&self.node, |stored: &mut Profile| stored.clone_from(&own_profile))
+                .await?;
         }
         let rows =
-            tokio::time::timeout(peers::DEAD_AFTER, lease::list(self.state.connection())).await;
+            tokio::time::timeout(other_nodes::DEAD_AFTER, lease::list(self.state.connection()))
+                .await;
         let rows = rows.map_err(|_| StoreError::Statement("timed out".to_owned()))??;
-        self.peers.write().observe(rows, profiles, SystemClock.now(), Instant::now());
+        self.other_nodes.write().observe(rows, profiles, SystemClock.now(), Instant::now());
         *self.homes.write() = homes.into_iter().collect();
         Ok(())
     }
@@ -135,7 +138,7 @@ impl Cluster {
 
     /// Whether another node's heartbeat is current.
     pub(crate) fn is_live(&self, node: &str) -> bool {
-        self.peers.read().get(node).is_some_and(peers::Peer::is_live)
+        self.other_nodes.read().get(node).is_some_and(other_nodes::OtherNode::is_live)
     }
 
     pub(crate) fn is_draining(&self) -> bool {
@@ -144,30 +147,31 @@ impl Cluster {
 
     /// Whether the other nodes are about to treat this one as dead.
     pub(crate) fn is_cut_off(&self) -> bool {
-        self.peers.read().is_cut_off(Instant::now())
+        self.other_nodes.read().is_cut_off(Instant::now())
     }
 
     /// Returns the other nodes with the `calls` role, including dead ones until they are taken
     /// over.
     pub(crate) fn diallers(&self) -> Vec<Dialler> {
-        let peers = self.peers.read();
-        let diallers = peers.iter().filter(|peer| peer.has_calls_role()).map(|peer| Dialler {
-            node: peer.node.clone(),
-            process: peer.process.clone(),
-            is_live: peer.is_live(),
-            silent_for: peer.silent_for,
-        });
+        let other_nodes = self.other_nodes.read();
+        let diallers =
+            other_nodes.iter().filter(|other| other.has_calls_role()).map(|other| Dialler {
+                node: other.node.clone(),
+                process: other.process.clone(),
+                is_live: other.is_live(),
+                silent_for: other.silent_for,
+            });
         diallers.collect()
     }
 
     /// Whether a process had a lease and was not dead at the last refresh.
     pub(crate) fn may_be_running(&self, process: &str) -> bool {
-        process == self.process || self.peers.read().may_be_running(process)
+        process == self.process || self.other_nodes.read().may_be_running(process)
     }
 
     fn url(&self, node: &str) -> Option<String> {
-        let peers = self.peers.read();
-        peers.get(node).filter(|peer| peer.is_live())?.profile.as_ref()?.url.clone()
+        let other_nodes = self.other_nodes.read();
+        other_nodes.get(node).filter(|other| other.is_live())?.profile.as_ref()?.url.clone()
     }
 }
 
@@ -180,8 +184,8 @@ pub(crate) struct Dialler {
 }
 
 impl Nodes for Cluster {
-    fn has_peers(&self) -> bool {
-        self.peers.read().iter().any(peers::Peer::is_live)
+    fn has_other_nodes(&self) -> bool {
+        self.other_nodes.read().iter().any(other_nodes::OtherNode::is_live)
     }
 
     fn forward(&self, node: &str) -> bool {
@@ -189,16 +193,16 @@ impl Nodes for Cluster {
     }
 
     fn dialler(&self) -> Option<String> {
-        let peers = self.peers.read();
-        let available = peers
+        let other_nodes = self.other_nodes.read();
+        let profile = other_nodes
             .iter()
-            .filter(|peer| peer.available_profile().is_some_and(|available| available.has_calls));
-        available.min_by_key(|peer| peer.silent_for).map(|peer| peer.node.clone())
+            .filter(|other| other.available_profile().is_some_and(|profile| profile.has_calls));
+        profile.min_by_key(|other| other.silent_for).map(|other| other.node.clone())
     }
 
     fn knows_operator_token(&self, digest: &[u8]) -> bool {
-        let (peers, digest) = (self.peers.read(), hex::encode(digest));
-        let mut profiles = peers.iter().filter_map(|peer| peer.profile.as_ref());
+        let (other_nodes, digest) = (self.other_nodes.read(), hex::encode(digest));
+        let mut profiles = other_nodes.iter().filter_map(|other| other.profile.as_ref());
         profiles.any(|profile| profile.operator_token.as_ref() == Some(&digest))
     }
 
@@ -212,7 +216,7 @@ impl Nodes for Cluster {
             let is_current = |node: &String| self.is_own(node) || forward::hops() == 0;
             match self.serving_node(account, agent).filter(is_current) {
                 Some(node) if !self.is_cut_off() => Ok(Some(node)),
-                _ => self.assign(account).await.map(|()| self.serving_node(account, agent)),
+                _ => self.assign_home(account).await.map(|()| self.serving_node(account, agent)),
             }
         })
     }

@@ -157,7 +157,7 @@ async fn authenticate(
             let text = |field| Params(&params).text(field, MAX_ID_BYTES).ok().flatten();
             let [application, agent] =
                 ["appSid", "agentNo"].map(|name| text(name).unwrap_or_default());
-            match endpoint.server(application.trim(), agent.trim(), outgoing).await {
+            match endpoint.locate_server(application.trim(), agent.trim(), outgoing).await {
                 Ok(Server::Local(hub)) => {
                     Connection::open(hub, Params(&params), &handshake, &client, lang).await
                 }
@@ -186,7 +186,7 @@ struct Connection {
     session: AgentSession,
     subscription: Subscription,
     page: String,
-    encrypts: bool,
+    uses_number_token: bool,
     lang: Lang,
 }
 
@@ -205,7 +205,7 @@ impl Connection {
         lang: Lang,
     ) -> Result<(Self, Value), AppError> {
         hub.ready().await?;
-        let (page, encrypts) =
+        let (page, uses_number_token) =
             (params.required("page", MAX_ID_BYTES)?, params.flag("encryptNumber")?);
         if page.len() < 8
             || !page.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte))
@@ -225,7 +225,7 @@ impl Connection {
         )?;
         let session = session::authenticate(&hub.app, params, client).await?;
         let (subscription, view) = hub.connect(&session.agent, &page, resume)?;
-        let connection = Self { hub, session, subscription, page, encrypts, lang };
+        let connection = Self { hub, session, subscription, page, uses_number_token, lang };
         let data = connection.auth_reply_data(&view, &handshake.base_url);
         Ok((connection, data))
     }
@@ -266,7 +266,7 @@ impl Connection {
             data["wrapUpSeconds"] = json!(left_ms.div_ceil(1_000).to_string());
         }
         if let Some(event) = &snapshot.last_call {
-            data["lastCall"] = json!(event.data(self.encrypts).to_string());
+            data["lastCall"] = json!(event.data(self.uses_number_token).to_string());
         }
         if let Some(disposition) = &snapshot.last_disposition {
             data["lastDisposition"] = json!(disposition);
@@ -295,7 +295,7 @@ impl Connection {
                 biased;
                 event = self.subscription.events.recv() => {
                     let event = event?;
-                    let (seq, name, data) = (event.seq, event.name, event.data(self.encrypts));
+                    let (seq, name, data) = (event.seq, event.name, event.data(self.uses_number_token));
                     let frame = json!({ "type": "event", "seq": seq, "name": name, "data": data });
                     Message::Text(frame.to_string())
                 }

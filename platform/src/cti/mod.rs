@@ -69,7 +69,7 @@ impl Endpoint {
     }
 
     /// Finds the node that serves an agent, and repeats the handshake there if it is another.
-    async fn server(
+    async fn locate_server(
         &self,
         application: &str,
         agent: &str,

@@ -40,7 +40,8 @@ pub(super) async fn open(
         .filter(|account| account.routing.agents.contains_key(number.as_str()))
         .ok_or(StatusCode::FORBIDDEN)?;
     let socket = socket.protocols(["sip"]).config(socket_config());
-    let server = endpoint.server(&application, &number, Outgoing::from_request(request)).await;
+    let server =
+        endpoint.locate_server(&application, &number, Outgoing::from_request(request)).await;
     let hub = match server.map_err(|_| super::unavailable())? {
         Server::Local(hub) => hub,
         Server::Remote(cluster, relay) => {
@@ -57,27 +58,27 @@ pub(super) async fn open(
         application: ApplicationId::new(application),
         number: number.into(),
     };
-    let (phone, name) = (
+    let (phone, page_id) = (
         engine::PhoneId { account: account.id.as_str().into(), user: Arc::clone(&agent.number) },
         page.clone(),
     );
     let context = hub.ready().await.or(Err(StatusCode::SERVICE_UNAVAILABLE))?;
     let closed = hub.with_stream(&agent, |stream| {
-        stream.has_page(&name).then(|| stream.replace_sip_socket(&name))
+        stream.has_page(&page_id).then(|| stream.replace_sip_socket(&page_id))
     });
     let closed = closed.ok_or(StatusCode::FORBIDDEN)?;
-    let is_connected = move || hub.with_stream(&agent, |stream| stream.has_page(&name));
+    let is_connected = move || hub.with_stream(&agent, |stream| stream.has_page(&page_id));
     let remote = crate::http::client_address(request).zip(request.remote_addr().as_socket_addr());
     let remote =
         remote.map(|(ip, peer)| SocketAddr::new(ip, peer.port())).ok_or(StatusCode::FORBIDDEN)?;
     let (sender, mut outgoing) = mpsc::channel(MAX_QUEUED);
-    let opened = engine::WebSocket {
+    let websocket = engine::WebSocket {
         remote,
         phone,
         page,
         send: Box::new(move |text| sender.try_send(text).is_ok()),
     };
-    let input = context.engine.open_websocket(opened).ok_or(StatusCode::SERVICE_UNAVAILABLE)?;
+    let input = context.engine.open_websocket(websocket).ok_or(StatusCode::SERVICE_UNAVAILABLE)?;
     let upgraded = socket.on_upgrade(async move |mut socket| {
         let (mut ping, mut was_connected) = (tokio::time::interval(PING_INTERVAL), true);
         loop {

@@ -15,7 +15,7 @@ pub(crate) const ACCOUNT_SID: &str = "abcdefghijklmnopqrstuvwxyz012345";
 pub(crate) const ACCOUNT_TOKEN: &str = "0123456789abcdef0123456789abcdef";
 /// The sample application of the published document.
 pub(crate) const APPLICATION_SID: &str = "11111111111111111111111111111111";
-/// The sample line number of the published document.
+/// The sample caller ID of the published document.
 pub(crate) const CALLER_ID: &str = "01080001001";
 /// The signing secret of the demo application's callbacks.
 pub(crate) const WEBHOOK_SECRET: &str = "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3";

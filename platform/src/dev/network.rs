@@ -16,13 +16,13 @@ use super::demo::{TRUNK_PASSWORD, TRUNK_USER};
 const READY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The running simulated carrier. Killed on drop.
-pub(crate) struct FakeNetwork {
+pub(crate) struct SimulatedCarrier {
     /// Its SIP address.
     pub(crate) address: SocketAddr,
     _child: Child,
 }
 
-impl FakeNetwork {
+impl SimulatedCarrier {
     /// Starts the carrier. It records what each handset hears under `recordings_dir`.
     pub(crate) async fn start(recordings_dir: &Path) -> anyhow::Result<Self> {
         let address = free_port(5070)?;

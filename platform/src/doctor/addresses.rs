@@ -21,8 +21,8 @@ impl Reach {
     fn from_ip(ip: IpAddr) -> Self {
         let private = match ip.to_canonical() {
             IpAddr::V4(v4) => {
-                let shared = v4.octets()[0] == 100 && v4.octets()[1] & 0xC0 == 64;
-                v4.is_private() || v4.is_link_local() || shared
+                let is_carrier_grade_nat = v4.octets()[0] == 100 && v4.octets()[1] & 0xC0 == 64;
+                v4.is_private() || v4.is_link_local() || is_carrier_grade_nat
             }
             IpAddr::V6(v6) => v6.is_unique_local() || v6.is_unicast_link_local(),
         };
@@ -65,7 +65,7 @@ pub(super) async fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &m
         let reach = Reach::from_ip(ip);
         match &farthest {
             Some((trunk, trunk_reach)) if reach < *trunk_reach => {
-                let found = both!(
+                let finding = both!(
                     "通告地址为 {ip}，但线路 {trunk} 在其网络之外",
                     "the advertised address is {ip}, but the trunk {trunk} is outside its network"
                 );
@@ -74,9 +74,9 @@ pub(super) async fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &m
                     "behind NAT, set {key} to the public address; ignore this if a gateway or VPN is in between"
                 );
                 if reach == Reach::Loopback {
-                    report.fail(name, found, advice);
+                    report.fail(name, finding, advice);
                 } else {
-                    report.warn(name, found, advice);
+                    report.warn(name, finding, advice);
                 }
             }
             _ => report.ok(name, both!("通告地址为 {ip}", "the advertised address is {ip}")),

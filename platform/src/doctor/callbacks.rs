@@ -32,10 +32,13 @@ pub(super) async fn check(
         readings.extend(check_origin(settings, origin, report).await);
     }
     if origins.len() > MAX_ORIGINS {
-        let left = origins.len() - MAX_ORIGINS;
+        let unchecked = origins.len() - MAX_ORIGINS;
         report.skip(
             "callbacks",
-            both!("另有 {left} 个回调地址未检查", "{left} more callback URLs were not checked"),
+            both!(
+                "另有 {unchecked} 个回调地址未检查",
+                "{unchecked} more callback URLs were not checked"
+            ),
         );
     }
     readings
@@ -104,9 +107,9 @@ async fn check_origin(
                 certificates::check_der(name, certificate, CertificateOwner::Theirs, report);
             }
             let date = response.headers().get("date")?.to_str().ok()?;
-            let theirs = chrono::DateTime::parse_from_rfc2822(date).ok()?;
+            let server_time = chrono::DateTime::parse_from_rfc2822(date).ok()?;
             let now_s = SystemClock.now().0 / 1_000_000;
-            Some(ClockReading { source: host.to_owned(), ahead_s: theirs.timestamp() - now_s })
+            Some(ClockReading { source: host.to_owned(), ahead_s: server_time.timestamp() - now_s })
         }
         Err(error) => {
             let reason = if error.is_timeout() { "timeout".to_owned() } else { root_cause(&error) };

@@ -31,11 +31,11 @@ pub(super) fn check_sip(settings: &Settings, report: &mut Report) {
     let Some(files) = &settings.sip.tls else { return };
     let (name, file) = ("certificate sip.tls", files.certificate.display());
     let read = fs::read_to_string(&files.certificate).map_err(|error| error.to_string());
-    let found = read.and_then(|pem| {
+    let certificate = read.and_then(|pem| {
         first_pem_certificate(&pem)
             .ok_or_else(|| "no PEM certificate (-----BEGIN CERTIFICATE-----)".into())
     });
-    match found {
+    match certificate {
         Ok(der) => check_der(name, &der, CertificateOwner::Ours, report),
         Err(reason) => report.fail(
             name,
@@ -91,7 +91,7 @@ fn evaluate(
     let left_s = validity.until.and_utc().timestamp() - now_s;
     let left_days = left_s / DAY_S;
     let has_started = validity.from.and_utc().timestamp() <= now_s;
-    let (is_valid, found) = if left_s < 0 {
+    let (is_valid, finding) = if left_s < 0 {
         (false, both!("已于 {until} 过期", "expired on {until}"))
     } else if !has_started {
         (false, both!("{from} 起才有效", "not valid before {from}"))
@@ -101,11 +101,11 @@ fn evaluate(
         return report.ok(name, both!("有效期至 {until}", "valid until {until}"));
     };
     if is_valid {
-        report.warn(name, found, advice(owner));
+        report.warn(name, finding, advice(owner));
     } else if owner == CertificateOwner::Pinned {
-        report.ok(name, found);
+        report.ok(name, finding);
     } else {
-        report.fail(name, found, advice(owner));
+        report.fail(name, finding, advice(owner));
     }
 }
 

@@ -39,7 +39,7 @@ fn evaluate(readings: &[ClockReading], report: &mut Report) {
         return;
     }
     for ClockReading { source, ahead_s } in readings {
-        let found = both!(
+        let finding = both!(
             "{source} 的时钟比本机快 {ahead_s} 秒",
             "{source} is {ahead_s} s ahead of this machine"
         );
@@ -48,9 +48,9 @@ fn evaluate(readings: &[ClockReading], report: &mut Report) {
             "run an NTP client (chrony or systemd-timesyncd); if only one peer differs, its clock is wrong"
         );
         match ahead_s.abs() {
-            skew_s if skew_s <= TOLERANCE_S => report.ok("clock", found),
-            skew_s if skew_s <= MAX_SKEW_S => report.warn("clock", found, advice),
-            _ => report.fail("clock", found, advice),
+            skew_s if skew_s <= TOLERANCE_S => report.ok("clock", finding),
+            skew_s if skew_s <= MAX_SKEW_S => report.warn("clock", finding, advice),
+            _ => report.fail("clock", finding, advice),
         }
     }
 }
@@ -61,7 +61,7 @@ async fn read_database_clock(settings: &Settings) -> Option<ClockReading> {
         return None;
     }
     let store = Store::open(&settings.database.url, database::options()).await.ok()?;
-    let theirs = store.clock().await.ok().flatten();
+    let theirs = store.server_time().await.ok().flatten();
     let ours = SystemClock.now();
     store.close().await.ok()?;
     Some(ClockReading {

@@ -106,14 +106,14 @@ mod tests {
     #[test]
     fn warns_about_an_unsynchronised_clock() {
         let chronyc = |status: &str| format!("Stratum         : 3\nLeap status     : {status}\n");
-        let (normal, lost) = (chronyc("Normal"), chronyc("Not synchronised"));
+        let (normal, unsynchronised) = (chronyc("Normal"), chronyc("Not synchronised"));
         for (timedatectl, chronyc, verdict) in [
             ("yes\n", "", Verdict::Ok),
             ("no\n", "", Verdict::Warn),
             ("no\n", normal.as_str(), Verdict::Ok),
-            ("no\n", lost.as_str(), Verdict::Warn),
+            ("no\n", unsynchronised.as_str(), Verdict::Warn),
             ("", normal.as_str(), Verdict::Ok),
-            ("", lost.as_str(), Verdict::Warn),
+            ("", unsynchronised.as_str(), Verdict::Warn),
             ("", "506 Cannot talk to daemon\n", Verdict::Skip),
             ("", "", Verdict::Skip),
         ] {

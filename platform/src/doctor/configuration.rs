@@ -21,20 +21,20 @@ use crate::clock::SystemRandom;
 use crate::offline::build_app;
 
 /// The configuration, opened for reading.
-pub(super) struct Configured {
+pub(super) struct LoadedConfig {
     pub(super) app: App,
     /// The directory of a temporary database, if the node has none yet.
     temp_dir: Option<PathBuf>,
 }
 
-impl Configured {
+impl LoadedConfig {
     /// Returns the enabled trunks.
     pub(super) fn trunks(&self) -> Vec<Arc<Trunk>> {
         self.app.directory().trunks().filter(|trunk| trunk.enabled).cloned().collect()
     }
 
     /// Returns the applications' distinct callback URLs.
-    pub(super) fn urls(&self) -> Vec<Arc<str>> {
+    pub(super) fn callback_urls(&self) -> Vec<Arc<str>> {
         let directory = self.app.directory();
         let applications = directory.accounts().flat_map(|account| account.applications.values());
         let urls = applications.flat_map(|application| {
@@ -57,9 +57,9 @@ impl Configured {
     }
 }
 
-pub(super) async fn load(settings: &Settings, report: &mut Report) -> Option<Configured> {
-    let stored = Store::schema(&settings.database.url).await;
-    let is_current = stored.is_ok_and(|state| state.pending.is_empty());
+pub(super) async fn load(settings: &Settings, report: &mut Report) -> Option<LoadedConfig> {
+    let schema = Store::schema(&settings.database.url).await;
+    let is_current = schema.is_ok_and(|state| state.pending.is_empty());
     let has_key = settings.data_dir.join(Keyring::FILE_NAME).exists();
     let configured = if is_current && has_key {
         from_database(settings).await
@@ -68,8 +68,8 @@ pub(super) async fn load(settings: &Settings, report: &mut Report) -> Option<Con
     };
     match configured {
         Ok(configured) => {
-            let (trunks, urls) = (configured.trunks().len(), configured.urls().len());
-            let found = both!(
+            let (trunks, urls) = (configured.trunks().len(), configured.callback_urls().len());
+            let finding = both!(
                 "{trunks} 条启用的线路，{urls} 个回调地址",
                 "{trunks} trunks enabled, {urls} callback URLs"
             );
@@ -78,9 +78,9 @@ pub(super) async fn load(settings: &Settings, report: &mut Report) -> Option<Con
                     "在控制台或用 yunling apply 添加线路，否则无法外呼",
                     "add a trunk in the console or with yunling apply: calls require one"
                 );
-                report.warn("configuration", found, advice);
+                report.warn("configuration", finding, advice);
             } else {
-                report.ok("configuration", found);
+                report.ok("configuration", finding);
             }
             Some(configured)
         }
@@ -98,15 +98,15 @@ pub(super) async fn load(settings: &Settings, report: &mut Report) -> Option<Con
     }
 }
 
-async fn from_database(settings: &Settings) -> anyhow::Result<Configured> {
+async fn from_database(settings: &Settings) -> anyhow::Result<LoadedConfig> {
     let keyring = Keyring::open(&settings.data_dir, &SystemRandom)?;
     let store = Store::open(&settings.database.url, database::options()).await?;
     let app = build_app(settings, keyring, store).await?;
-    Ok(Configured { app, temp_dir: None })
+    Ok(LoadedConfig { app, temp_dir: None })
 }
 
 /// Applies the resource documents to a temporary database.
-async fn from_documents(settings: &Settings) -> anyhow::Result<Configured> {
+async fn from_documents(settings: &Settings) -> anyhow::Result<LoadedConfig> {
     let mut random = [0; 8];
     SystemRandom.fill(&mut random);
     let temp_dir = std::env::temp_dir().join(format!("yunling-doctor-{}", hex::encode(random)));
@@ -124,7 +124,7 @@ async fn from_documents(settings: &Settings) -> anyhow::Result<Configured> {
         anyhow::Ok(app)
     };
     match building.await {
-        Ok(app) => Ok(Configured { app, temp_dir: Some(temp_dir) }),
+        Ok(app) => Ok(LoadedConfig { app, temp_dir: Some(temp_dir) }),
         Err(error) => {
             let _ = std::fs::remove_dir_all(&temp_dir);
             Err(error)

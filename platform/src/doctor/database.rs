@@ -64,20 +64,21 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
     };
     let (applied, pending) = (state.applied.len(), state.pending.len());
     if applied == 0 {
-        let found = both!("尚未创建，启动时建表", "not created yet; the first start creates it");
-        report_pending(settings, &unmet, found, report);
+        let finding = both!("尚未创建，启动时建表", "not created yet; the first start creates it");
+        report_pending(settings, &unmet, finding, report);
         return;
     }
     if pending > 0 {
-        let found = both!("结构落后 {pending} 个迁移", "the schema is {pending} migrations behind");
-        report_pending(settings, &unmet, found, report);
+        let finding =
+            both!("结构落后 {pending} 个迁移", "the schema is {pending} migrations behind");
+        report_pending(settings, &unmet, finding, report);
         return;
     }
     // A failure to read them shows as missing rights above, or as a failed write below.
     if let Ok(pending @ 1..) = pending_job_migrations(url).await {
-        let found =
+        let finding =
             both!("任务表落后 {pending} 个迁移", "the job tables are {pending} migrations behind");
-        report_pending(settings, &unmet, found, report);
+        report_pending(settings, &unmet, finding, report);
     } else {
         report.ok(
             "database",
@@ -89,7 +90,7 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
     }
     match time_writes(url).await {
         Ok([median, slowest]) => {
-            let found = both!(
+            let finding = both!(
                 "提交延迟：中位 {median:.1?}，最慢 {slowest:.1?}",
                 "commit latency {median:.1?} (p50), {slowest:.1?} (max)"
             );
@@ -98,9 +99,9 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
                     "数据库或其磁盘过慢；见 disk_speed",
                     "the database or its disk is slow; see disk_speed"
                 );
-                report.warn("database_writes", found, advice);
+                report.warn("database_writes", finding, advice);
             } else {
-                report.ok("database_writes", found);
+                report.ok("database_writes", finding);
             }
         }
         Err(error) => report.fail(
@@ -143,18 +144,18 @@ fn report_missing_rights(statements: &[String], report: &mut Report) {
 fn report_pending(
     settings: &Settings,
     unmet: &UnmetPrerequisites,
-    found: super::Bilingual,
+    finding: super::Bilingual,
     report: &mut Report,
 ) {
     let owners = unmet.other_owners.join(", ");
     match settings.database.migrate {
         Migration::Automatic if owners.is_empty() => {
-            report.ok("database", found);
+            report.ok("database", finding);
             report_missing_rights(&unmet.to_migrate, report);
         }
         Migration::Automatic => report.fail(
             "database",
-            found,
+            finding,
             both!(
                 "以表的所有者（{owners}）身份执行 yunling migrate",
                 "run yunling migrate as the owner of the tables ({owners})"
@@ -162,7 +163,7 @@ fn report_pending(
         ),
         Migration::Manual => report.fail(
             "database",
-            found,
+            finding,
             both!(
                 "执行 yunling migrate --config …（database.migrate 为 manual）",
                 "run yunling migrate --config … (database.migrate is manual)"

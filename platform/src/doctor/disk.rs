@@ -27,22 +27,22 @@ const MAX_LATENCY: Duration = Duration::from_millis(200);
 
 pub(super) async fn check(settings: &Settings, report: &mut Report) {
     let dir = settings.data_dir.clone();
-    let shown = dir.display().to_string();
+    let display_path = dir.display().to_string();
     if !dir.is_dir() {
         let creatable = tokio::task::spawn_blocking(move || can_create(&dir)).await;
         match creatable {
             Ok(true) => report.ok(
                 "data_dir",
                 both!(
-                    "{shown}：尚不存在，首次启动时创建",
-                    "{shown}: not created yet; the first start creates it"
+                    "{display_path}：尚不存在，首次启动时创建",
+                    "{display_path}: not created yet; the first start creates it"
                 ),
             ),
             _ => report.fail(
                 "data_dir",
                 both!(
-                    "{shown}：不存在，也无法创建",
-                    "{shown}: does not exist and cannot be created"
+                    "{display_path}：不存在，也无法创建",
+                    "{display_path}: does not exist and cannot be created"
                 ),
                 both!(
                     "创建该目录并归节点的用户所有，或修改 data_dir",
@@ -55,12 +55,12 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
     let probe_dir = dir.clone();
     match tokio::task::spawn_blocking(move || time_writes(&probe_dir)).await {
         Ok(Ok([median, p99])) => {
-            report.ok("data_dir", both!("{shown}：可写", "{shown}: writable"));
+            report.ok("data_dir", both!("{display_path}：可写", "{display_path}: writable"));
             evaluate_speed(median, p99, report);
         }
         Ok(Err(error)) => report.fail(
             "data_dir",
-            both!("{shown}：不可写：{error}", "{shown}: not writable: {error}"),
+            both!("{display_path}：不可写：{error}", "{display_path}: not writable: {error}"),
             both!(
                 "检查目录属主、挂载方式和剩余空间",
                 "check its owner, mount options and free space"
@@ -110,7 +110,7 @@ fn time_writes(dir: &Path) -> io::Result<[Duration; 2]> {
 }
 
 fn evaluate_speed(median: Duration, p99: Duration, report: &mut Report) {
-    let found = both!(
+    let finding = both!(
         "小块写入并落盘：中位 {median:.1?}，p99 {p99:.1?}",
         "fsync latency {median:.1?} (p50), {p99:.1?} (p99)"
     );
@@ -119,11 +119,11 @@ fn evaluate_speed(median: Duration, p99: Duration, report: &mut Report) {
         "use a local SSD: network disks and disks without power-loss protection slow every commit"
     );
     if median > MAX_LATENCY {
-        report.fail("disk_speed", found, advice);
+        report.fail("disk_speed", finding, advice);
     } else if median > WARN_LATENCY || p99 > MAX_LATENCY {
-        report.warn("disk_speed", found, advice);
+        report.warn("disk_speed", finding, advice);
     } else {
-        report.ok("disk_speed", found);
+        report.ok("disk_speed", finding);
     }
 }
 
@@ -132,17 +132,17 @@ fn check_free_space(dir: &Path, report: &mut Report) {
         report.skip("disk_space", both!("无法得知（没有 df）", "unknown (df is not available)"));
         return;
     };
-    let found = both!("剩余 {mib} MiB", "{mib} MiB free");
+    let finding = both!("剩余 {mib} MiB", "{mib} MiB free");
     let advice = both!(
         "清理磁盘或扩容；磁盘满时节点停止受理呼叫",
         "free up disk space: a node with a full disk rejects calls"
     );
     if mib < MIN_FREE_MIB {
-        report.fail("disk_space", found, advice);
+        report.fail("disk_space", finding, advice);
     } else if mib < WARN_FREE_MIB {
-        report.warn("disk_space", found, advice);
+        report.warn("disk_space", finding, advice);
     } else {
-        report.ok("disk_space", found);
+        report.ok("disk_space", finding);
     }
 }
 
@@ -156,23 +156,23 @@ fn free_mib(dir: &Path) -> Option<u64> {
 
 fn check_key_file(dir: &Path, report: &mut Report) {
     let path = dir.join(Keyring::FILE_NAME);
-    let shown = path.display().to_string();
+    let display_path = path.display().to_string();
     match fs::metadata(&path) {
-        Ok(found) if found.permissions().mode() & 0o077 == 0 => {
+        Ok(metadata) if metadata.permissions().mode() & 0o077 == 0 => {
             report.ok(
                 "secret_key",
-                both!("{shown}：仅属主可读", "{shown}: readable only by its owner"),
+                both!("{display_path}：仅属主可读", "{display_path}: readable only by its owner"),
             );
         }
-        Ok(found) => {
-            let mode = found.permissions().mode() & 0o777;
+        Ok(metadata) => {
+            let mode = metadata.permissions().mode() & 0o777;
             report.fail(
                 "secret_key",
                 both!(
-                    "{shown}：权限 {mode:o}，其他用户可读",
-                    "{shown}: mode {mode:o}, readable by other users"
+                    "{display_path}：权限 {mode:o}，其他用户可读",
+                    "{display_path}: mode {mode:o}, readable by other users"
                 ),
-                both!("执行 chmod 600 {shown}", "chmod 600 {shown}"),
+                both!("执行 chmod 600 {display_path}", "chmod 600 {display_path}"),
             );
         }
         Err(error) if error.kind() == io::ErrorKind::NotFound => report.ok(
@@ -184,7 +184,7 @@ fn check_key_file(dir: &Path, report: &mut Report) {
         ),
         Err(error) => report.fail(
             "secret_key",
-            both!("{shown}：{error}", "{shown}: {error}"),
+            both!("{display_path}：{error}", "{display_path}: {error}"),
             both!("以节点的用户运行本命令", "run this as the node's user"),
         ),
     }

@@ -59,10 +59,10 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
     }
 }
 
-fn report_unavailable(report: &mut Report, found: Bilingual) {
+fn report_unavailable(report: &mut Report, finding: Bilingual) {
     let advice = both!(
         "检查 mail.server 的地址、端口和证书，以及防火墙；smtps:// 通常为 465，smtp:// 为 587",
         "check the address, port and certificate of mail.server, and the firewalls; smtps:// is usually 465, smtp:// 587"
     );
-    report.fail("mail", found, advice);
+    report.fail("mail", finding, advice);
 }

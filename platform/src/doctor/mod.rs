@@ -11,16 +11,16 @@ mod clock_sync;
 mod configuration;
 mod database;
 mod disk;
-mod echo;
-mod files;
 mod mail;
 mod object_store;
 mod oidc;
+mod open_files;
 mod ports;
 mod report;
 mod setup;
 mod speech;
 mod temp_engine;
+mod test_call;
 mod trunks;
 mod validity;
 
@@ -42,15 +42,16 @@ pub(crate) async fn run_checks(config: &Path) -> Report {
     if let Some(configured) = &configured {
         setup::check(&configured.app, &mut report).await;
     }
-    let trunks = configured.as_ref().map(configuration::Configured::trunks).unwrap_or_default();
+    let trunks = configured.as_ref().map(configuration::LoadedConfig::trunks).unwrap_or_default();
     let running = ports::check_sip(&settings, &mut report).await;
     ports::check_rtp(&settings, &trunks, &mut report);
-    files::check(&settings, &trunks, &mut report);
+    open_files::check(&settings, &trunks, &mut report);
     addresses::check(&settings, &trunks, &mut report).await;
     certificates::check_sip(&settings, &mut report);
     certificates::check_https(&settings, &mut report);
     trunks::check(&settings, &trunks, &mut report).await;
-    let urls = configured.as_ref().map(configuration::Configured::urls).unwrap_or_default();
+    let urls =
+        configured.as_ref().map(configuration::LoadedConfig::callback_urls).unwrap_or_default();
     let clock_readings = callbacks::check(&settings, &urls, &mut report).await;
     mail::check(&settings, &mut report).await;
     speech::check(&settings, &mut report).await;
@@ -58,7 +59,7 @@ pub(crate) async fn run_checks(config: &Path) -> Report {
     oidc::check(&settings, &mut report).await;
     clock_sync::check(&mut report).await;
     clock::check(&settings, &clock_readings, &mut report).await;
-    echo::check(&settings, running, &mut report).await;
+    test_call::check(&settings, running, &mut report).await;
     if let Some(configured) = configured {
         configured.close().await;
     }

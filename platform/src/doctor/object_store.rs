@@ -78,7 +78,7 @@ async fn read_back(s3: &S3, key: &str) -> anyhow::Result<()> {
 mod tests {
     use super::super::report::Verdict;
     use super::*;
-    use crate::adapters::object_store::mock::{KEY, serve, settings};
+    use crate::adapters::object_store::mock::{KEY_SETTINGS, serve, settings};
 
     #[tokio::test]
     async fn probe_detects_wrong_bucket_refused_key_and_retained_versions() {
@@ -93,7 +93,7 @@ mod tests {
             state.lock().is_versioned = true;
             state.lock().denied = vec![denied];
             let mut report = Report::default();
-            check(&settings(&endpoint, bucket, KEY), &mut report).await;
+            check(&settings(&endpoint, bucket, KEY_SETTINGS), &mut report).await;
             let result = &report.checks[0];
             assert!(result.verdict == verdict && result.found.en.contains(found), "{result:?}");
             assert_eq!(state.lock().versions.len(), left, "{result:?}");

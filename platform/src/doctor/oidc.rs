@@ -55,11 +55,11 @@ fn check_issuer(name: String, provider: &OidcProvider, metadata: &Metadata, repo
     } else {
         both!("将 oidc.issuer 设为 {actual}", "set oidc.issuer to {actual}")
     };
-    let found = both!(
+    let finding = both!(
         "服务返回的 issuer 是 {actual}，而配置的是 {configured}",
         "the provider's issuer is {actual}, but {configured} is configured"
     );
-    report.fail(name, found, advice);
+    report.fail(name, finding, advice);
 }
 
 #[cfg(test)]

@@ -91,19 +91,19 @@ async fn health_status(http: &Http) -> Option<u16> {
 pub(super) fn check_rtp(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Report) {
     let range = settings.rtp.ports.0;
     let pairs = range.pairs();
-    let wanted: u32 = trunks.iter().filter_map(|trunk| trunk.limits.max_calls).sum();
-    let found = both!(
-        "{range}：可容纳 {pairs} 路，线路并发合计 {wanted}",
-        "{range}: capacity for {pairs} calls, the trunks allow {wanted}"
+    let trunk_capacity: u32 = trunks.iter().filter_map(|trunk| trunk.limits.max_calls).sum();
+    let finding = both!(
+        "{range}：可容纳 {pairs} 路，线路并发合计 {trunk_capacity}",
+        "{range}: capacity for {pairs} calls, the trunks allow {trunk_capacity}"
     );
-    if wanted > pairs {
+    if trunk_capacity > pairs {
         let advice = both!(
-            "扩大 rtp.ports 到至少 {wanted} 对端口",
-            "widen rtp.ports to at least {wanted} port pairs"
+            "扩大 rtp.ports 到至少 {trunk_capacity} 对端口",
+            "widen rtp.ports to at least {trunk_capacity} port pairs"
         );
-        report.fail("rtp_ports", found, advice);
+        report.fail("rtp_ports", finding, advice);
     } else {
-        report.ok("rtp_ports", found);
+        report.ok("rtp_ports", finding);
     }
 
     let step = (u32::from(range.last - range.first) / SAMPLE_PORTS).max(2) & !1;

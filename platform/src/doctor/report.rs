@@ -80,16 +80,16 @@ pub(crate) struct Report {
 }
 
 impl Report {
-    pub(super) fn ok(&mut self, name: impl Into<String>, found: Bilingual) {
-        self.add(name, Verdict::Ok, found, None);
+    pub(super) fn ok(&mut self, name: impl Into<String>, finding: Bilingual) {
+        self.add(name, Verdict::Ok, finding, None);
     }
 
-    pub(super) fn warn(&mut self, name: impl Into<String>, found: Bilingual, advice: Bilingual) {
-        self.add(name, Verdict::Warn, found, Some(advice));
+    pub(super) fn warn(&mut self, name: impl Into<String>, finding: Bilingual, advice: Bilingual) {
+        self.add(name, Verdict::Warn, finding, Some(advice));
     }
 
-    pub(super) fn fail(&mut self, name: impl Into<String>, found: Bilingual, advice: Bilingual) {
-        self.add(name, Verdict::Fail, found, Some(advice));
+    pub(super) fn fail(&mut self, name: impl Into<String>, finding: Bilingual, advice: Bilingual) {
+        self.add(name, Verdict::Fail, finding, Some(advice));
     }
 
     /// Records a check that could not run.
@@ -101,10 +101,10 @@ impl Report {
         &mut self,
         name: impl Into<String>,
         verdict: Verdict,
-        found: Bilingual,
+        finding: Bilingual,
         advice: Option<Bilingual>,
     ) {
-        self.checks.push(Check { name: name.into(), verdict, found, advice });
+        self.checks.push(Check { name: name.into(), verdict, found: finding, advice });
     }
 
     /// Whether no check failed. Warnings do not count.
@@ -118,15 +118,15 @@ impl Report {
 
     /// Renders one line per check, and another for its advice.
     pub(crate) fn to_text(&self, language: Language) -> String {
-        let localise = |both: &Bilingual| match language {
-            Language::Zh => both.zh.clone(),
-            Language::En => both.en.clone(),
+        let localise = |message: &Bilingual| match language {
+            Language::Zh => message.zh.clone(),
+            Language::En => message.en.clone(),
         };
         let mut text = String::new();
         for check in &self.checks {
-            let (label, name, found) =
+            let (label, name, finding) =
                 (check.verdict.label(language), &check.name, localise(&check.found));
-            let _ = writeln!(text, "{label}  {name:<22} {found}");
+            let _ = writeln!(text, "{label}  {name:<22} {finding}");
             if let Some(advice) = &check.advice {
                 let _ = writeln!(text, "      → {}", localise(advice));
             }

@@ -33,11 +33,11 @@ pub(super) async fn check(app: &App, report: &mut Report) {
             both!("运行 yunling init 创建", "run yunling init to create one"),
         );
     }
-    let found = placeholders::find(app).join(", ");
-    if !found.is_empty() {
+    let sample_values = placeholders::find(app).join(", ");
+    if !sample_values.is_empty() {
         report.warn(
             "placeholders",
-            both!("仍在使用示例值：{found}", "sample values in use: {found}"),
+            both!("仍在使用示例值：{sample_values}", "sample values in use: {sample_values}"),
             both!("请改为实际地址", "replace them with your own addresses"),
         );
     }

@@ -48,11 +48,11 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
     }
     // A provider for one language is a valid choice.
     let is_down = failures.len() == Lang::ALL.len();
-    for found in failures {
+    for finding in failures {
         if is_down {
-            report.fail("speech", found, advice());
+            report.fail("speech", finding, advice());
         } else {
-            report.warn("speech", found, advice());
+            report.warn("speech", finding, advice());
         }
     }
 }

@@ -76,18 +76,18 @@ fn evaluate(trunk: &Trunk, result: Option<&TrunkEventKind>, report: &mut Report)
     );
     match result {
         Some(TrunkEventKind::Alive { sip_code, round_trip_ms }) => {
-            let found = both!(
+            let finding = both!(
                 "{host}{port} 经 {transport} 应答 {sip_code}，往返 {round_trip_ms:.1} ms",
                 "{host}{port} answers {sip_code} over {transport} in {round_trip_ms:.1} ms"
             );
             if *round_trip_ms > SLOW_MS {
                 report.warn(
                     name,
-                    found,
+                    finding,
                     both!("链路时延偏高，检查网络", "high latency: check the network"),
                 );
             } else {
-                report.ok(name, found);
+                report.ok(name, finding);
             }
         }
         Some(TrunkEventKind::ProbeFailed { sip_code: Some(code), text, .. }) => report.fail(

@@ -44,8 +44,8 @@ fn parse_entry(entry: &str) -> Option<IpAddr> {
     if let Ok(socket) = entry.parse::<SocketAddr>() {
         return Some(socket.ip());
     }
-    let bare = entry.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
-    bare.unwrap_or(entry).parse().ok()
+    let unbracketed = entry.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
+    unbracketed.unwrap_or(entry).parse().ok()
 }
 
 #[cfg(test)]

@@ -63,9 +63,9 @@ impl ClientDisconnect {
 
 impl<'a> FromRequest<'a> for ClientDisconnect {
     async fn from_request(request: &'a Request, _: &mut RequestBody) -> poem::Result<Self> {
-        let known = request.data::<Clients>().zip(request.remote_addr().as_socket_addr());
+        let lookup = request.data::<Clients>().zip(request.remote_addr().as_socket_addr());
         let disconnected =
-            known.and_then(|(clients, address)| clients.0.lock().get(address).cloned());
+            lookup.and_then(|(clients, address)| clients.0.lock().get(address).cloned());
         Ok(Self(disconnected.unwrap_or_default()))
     }
 }

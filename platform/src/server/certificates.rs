@@ -28,7 +28,7 @@ struct WatchedCertificate {
 
 /// Watches a node's certificates.
 pub(crate) struct CertificateWatcher {
-    hangup: Signal,
+    sighup: Signal,
     http: Option<WatchedCertificate>,
     sip: Option<WatchedCertificate>,
 }
@@ -39,7 +39,7 @@ impl CertificateWatcher {
     pub(crate) fn new(settings: &Settings) -> anyhow::Result<Self> {
         let (http, sip) = (settings.http.tls.as_ref(), settings.sip.tls.as_ref());
         Ok(Self {
-            hangup: signal(SignalKind::hangup()).context("cannot listen for SIGHUP")?,
+            sighup: signal(SignalKind::hangup()).context("cannot listen for SIGHUP")?,
             http: http.map(|tls| WatchedCertificate::new("http.tls", &tls.certificate, &tls.key)),
             sip: sip.map(|tls| WatchedCertificate::new("sip.tls", &tls.certificate, &tls.key)),
         })
@@ -53,7 +53,7 @@ impl CertificateWatcher {
         switch: Option<Switch>,
     ) {
         loop {
-            let is_forced = tokio::time::timeout(POLL_INTERVAL, self.hangup.recv()).await.is_ok();
+            let is_forced = tokio::time::timeout(POLL_INTERVAL, self.sighup.recv()).await.is_ok();
             if let (Some(watched), Some(tls), Some(files)) =
                 (&mut self.http, &tls, &settings.http.tls)
             {

@@ -46,7 +46,7 @@ fn page() -> Response {
 
 /// Serves the page for client-side routes. Requests that do not accept HTML get 404.
 fn fallback(request: Request) -> Result<Response> {
-    let wants_page = request.header(ACCEPT).is_some_and(|kinds| kinds.contains("text/html"));
+    let wants_page = request.header(ACCEPT).is_some_and(|accept| accept.contains("text/html"));
     let is_root = request.uri().path() == "/";
     if wants_page || is_root { Ok(page()) } else { Err(NotFoundError.into()) }
 }
@@ -142,9 +142,9 @@ mod tests {
     async fn assets_are_cacheable_and_served_in_every_encoding() {
         embed(small_console);
         let page = page().into_body().into_string().await.unwrap();
-        let named = page.split('"').filter(|part| part.starts_with("/assets/"));
-        assert_eq!(named.clone().count(), 1);
-        for name in named {
+        let asset_paths = page.split('"').filter(|part| part.starts_with("/assets/"));
+        assert_eq!(asset_paths.clone().count(), 1);
+        for name in asset_paths {
             let plain = fetch(name, "*/*", "identity").await;
             assert_eq!(plain.status(), StatusCode::OK, "{name}");
             assert!(plain.header(CACHE_CONTROL).unwrap().ends_with("immutable"));

@@ -26,7 +26,7 @@ pub(super) struct Health {
     draining: CancellationToken,
     /// The last probe's time and result. Cached because the endpoint is public and a probe is a
     /// write.
-    database: tokio::sync::Mutex<Option<(Instant, bool)>>,
+    last_probe: tokio::sync::Mutex<Option<(Instant, bool)>>,
 }
 
 impl Health {
@@ -35,7 +35,7 @@ impl Health {
     }
 
     fn new(app: App, switch: Option<Switch>, draining: CancellationToken) -> Self {
-        Self { app, switch, draining, database: tokio::sync::Mutex::default() }
+        Self { app, switch, draining, last_probe: tokio::sync::Mutex::default() }
     }
 
     /// Lists everything that prevents calls.
@@ -47,7 +47,7 @@ impl Health {
         if !self.database_is_writable().await {
             problems.push("database: writes fail; see the log".to_owned());
         }
-        if self.switch.as_ref().is_some_and(|switch| !switch.is_bound()) {
+        if self.switch.as_ref().is_some_and(|switch| !switch.is_healthy()) {
             problems.push("sip: a socket is no longer bound".to_owned());
         }
         problems
@@ -55,7 +55,7 @@ impl Health {
 
     /// Whether a write succeeds. Probes at most once per [`PROBE_INTERVAL`].
     async fn database_is_writable(&self) -> bool {
-        let mut cached = self.database.lock().await;
+        let mut cached = self.last_probe.lock().await;
         if let Some((at, writable)) = *cached
             && at.elapsed() < PROBE_INTERVAL
         {

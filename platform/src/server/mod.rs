@@ -4,9 +4,9 @@
 mod acceptor;
 mod certificates;
 mod console;
-mod guard;
 mod health;
 mod internal;
+mod middleware;
 mod observation;
 mod prefix;
 mod tls;
@@ -99,23 +99,25 @@ impl Listener {
 
     /// For a node without the `api` role: serves health, metrics and what other nodes forward.
     pub(crate) async fn serve_health(self, node: &Node) -> Server {
-        let health =
-            Arc::new(with_monitoring(Route::new(), node).with(guard::Guard(node.app.clone())));
+        let health = Arc::new(
+            with_monitoring(Route::new(), node)
+                .with(middleware::RequestMiddleware(node.app.clone())),
+        );
         if node.cluster.is_none() {
             return self.spawn(node, health.boxed());
         }
-        let (all, app) = (
+        let (full_api, app) = (
             self.build_endpoint(Route::new(), node, OperatorToken::none()).await,
             node.app.clone(),
         );
-        let chosen = all.around(move |all, request| {
+        let endpoint = full_api.around(move |full_api, request| {
             let (health, is_forwarded) =
                 (Arc::clone(&health), Forwarded::verify(&app, &request).is_some());
             async move {
-                if is_forwarded { all.call(request).await } else { health.call(request).await }
+                if is_forwarded { full_api.call(request).await } else { health.call(request).await }
             }
         });
-        self.spawn(node, chosen.boxed())
+        self.spawn(node, endpoint.boxed())
     }
 
     /// Adds everything but the console to the routes, and publishes this node's URL to the cluster.
@@ -138,7 +140,7 @@ impl Listener {
     /// Serves `http.metrics_listen`.
     pub(crate) fn serve_metrics(self, node: &Node) -> Server {
         let routes = with_metrics(with_health(Route::new(), node), node);
-        self.spawn(node, routes.with(guard::Guard(node.app.clone())).boxed())
+        self.spawn(node, routes.with(middleware::RequestMiddleware(node.app.clone())).boxed())
     }
 
     fn spawn(self, node: &Node, endpoint: BoxEndpoint<'static, Response>) -> Server {
@@ -182,7 +184,7 @@ pub(crate) fn endpoint(
     app: App,
     operator: OperatorToken,
 ) -> BoxEndpoint<'static, Response> {
-    api::mount(routes, app.clone(), operator).with(guard::Guard(app)).boxed()
+    api::mount(routes, app.clone(), operator).with(middleware::RequestMiddleware(app)).boxed()
 }
 
 impl Server {

@@ -22,7 +22,7 @@ pub(super) struct Observation {
 
 impl Observation {
     pub(super) fn begin(request: &Request) -> Self {
-        let method = METHODS.into_iter().find(|known| *known == request.method().as_str());
+        let method = METHODS.into_iter().find(|method| *method == request.method().as_str());
         let is_https = *request.scheme() == Scheme::HTTPS
             || request.header("x-forwarded-proto") == Some("https");
         let host = request.header(HOST).filter(|_| trace_context::is_enabled());

@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 
 use sea_orm::ConnectionTrait;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
-use yunling_store::attempts::{self, AttemptLane, NewAttempt};
+use yunling_store::attempts::{self, DialPriority, NewAttempt};
 use yunling_store::requests::{self, NewRequest};
-use yunling_store::{BULK_ROWS, Lane, OpenOptions, RequestKind, Store, StoreError};
+use yunling_store::{BULK_ROWS, OpenOptions, RequestKind, Store, StoreError, WritePriority};
 
-/// Numbers of concurrent callers. Each waits for its result before writing again.
-const CALLERS: [usize; 4] = [1, 8, 64, 512];
+/// Numbers of concurrent clients. Each waits for its result before writing again.
+const CLIENT_COUNTS: [usize; 4] = [1, 8, 64, 512];
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
@@ -22,9 +22,9 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let dir = dir.join(format!("yunling-throughput-{}", std::process::id()));
     let url = format!("sqlite://{}/bench.db", dir.display());
     let store = Store::open(&url, OpenOptions::default()).await?;
-    for callers in CALLERS {
-        measure_single_writes(&store, callers, Duration::from_secs(seconds), Work::Touch).await?;
-        measure_single_writes(&store, callers, Duration::from_secs(seconds), Work::Accept).await?;
+    for clients in CLIENT_COUNTS {
+        measure_single_writes(&store, clients, Duration::from_secs(seconds), Work::Touch).await?;
+        measure_single_writes(&store, clients, Duration::from_secs(seconds), Work::Accept).await?;
     }
     measure_bulk_writes(&store).await?;
     store.close().await?;
@@ -42,13 +42,13 @@ enum Work {
 
 async fn measure_single_writes(
     store: &Store,
-    callers: usize,
+    clients: usize,
     duration: Duration,
     work: Work,
 ) -> Result<(), Box<dyn std::error::Error>> {
     let started = Instant::now();
-    let tasks: Vec<_> = (0..callers)
-        .map(|caller| {
+    let tasks: Vec<_> = (0..clients)
+        .map(|client| {
             let store = store.clone();
             tokio::spawn(async move {
                 let mut waits = Vec::new();
@@ -57,7 +57,7 @@ async fn measure_single_writes(
                     match work {
                         Work::Touch => store.ping_writable().await?,
                         Work::Accept => {
-                            accept(&store, &format!("{callers}-{caller}-{}", waits.len())).await?;
+                            accept(&store, &format!("{clients}-{client}-{}", waits.len())).await?;
                         }
                     }
                     waits.push(sent_at.elapsed());
@@ -72,13 +72,13 @@ async fn measure_single_writes(
     }
     let elapsed = started.elapsed().as_secs_f64();
     waits.sort();
-    let at = |share: f64| waits[((waits.len() - 1) as f64 * share) as usize];
+    let percentile = |share: f64| waits[((waits.len() - 1) as f64 * share) as usize];
     println!(
-        "{work:?}, {callers} callers: {:.0} writes/s, waits p50 {:?} p99 {:?} max {:?}",
+        "{work:?}, {clients} callers: {:.0} writes/s, waits p50 {:?} p99 {:?} max {:?}",
         waits.len() as f64 / elapsed,
-        at(0.5),
-        at(0.99),
-        at(1.0),
+        percentile(0.5),
+        percentile(0.99),
+        percentile(1.0),
     );
     Ok(())
 }
@@ -88,7 +88,7 @@ async fn accept(store: &Store, name: &str) -> Result<(), StoreError> {
     let attempt = attempt(name, name);
     store
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 requests::insert(tx, &request).await?;
                 attempts::insert(tx, &[attempt]).await
@@ -102,7 +102,9 @@ async fn measure_bulk_writes(store: &Store) -> Result<(), Box<dyn std::error::Er
     let batch = request("batch");
     store
         .writer()
-        .write(Lane::Live, move |tx| Box::pin(async move { requests::insert(tx, &batch).await }))
+        .write(WritePriority::Live, move |tx| {
+            Box::pin(async move { requests::insert(tx, &batch).await })
+        })
         .await?;
     let rows: Vec<_> = (0..ROWS).map(|row| attempt(&format!("bulk-{row}"), "batch")).collect();
     let started = Instant::now();
@@ -163,9 +165,9 @@ fn attempt(name: &str, request: &str) -> NewAttempt {
         request_id: RequestId::new(format!("RQ{request}")),
         account: AccountId::new("abcdefghijklmnopqrstuvwxyz012345"),
         application: ApplicationId::new("11111111111111111111111111111111"),
-        lane: AttemptLane::Notice,
+        priority: DialPriority::Notice,
         to_number: "+8613800138000".to_owned(),
-        to_shown: "13800138000".to_owned(),
+        to_as_entered: "13800138000".to_owned(),
         from_number: Some("01080001001".to_owned()),
         due_at: Micros(1_790_000_000_000_000),
         deadline_at: Micros(1_790_000_030_000_000),

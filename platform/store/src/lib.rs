@@ -9,7 +9,7 @@
 //! ```text
 //! store
 //!     .writer()
-//!     .write(Lane::Live, move |tx| {
+//!     .write(WritePriority::Live, move |tx| {
 //!         Box::pin(async move {
 //!             requests::insert(tx, &request).await?;
 //!             attempts::insert(tx, &[attempt]).await
@@ -49,4 +49,4 @@ pub use db::store::{JobPool, Store};
 pub use migration::SchemaState;
 pub use requests::kind::RequestKind;
 pub use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction};
-pub use writer::{BULK_ROWS, BulkStopped, Lane, Merge, Urgency, Writer};
+pub use writer::{BULK_ROWS, BulkStopped, Merge, Urgency, WritePriority, Writer};

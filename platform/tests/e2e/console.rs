@@ -10,7 +10,7 @@ use std::process::Command;
 use serde_json::json;
 
 use crate::audio_notice::assert_hears_902;
-use crate::first_start::{EMAIL, Installation, printed_password, succeeds};
+use crate::first_start::{EMAIL, Installation, assert_succeeds, printed_password};
 use crate::support::audio::speech::command_provider;
 use crate::support::dev::Dev;
 use crate::support::node::Node;
@@ -90,7 +90,7 @@ fn a_text_is_heard_and_saved() {
 #[tokio::test]
 async fn the_checklist_leads_to_a_first_call() {
     let (installation, carrier) = (Installation::new(), Carrier::start(&[]).await);
-    let password = printed_password(&succeeds(&mut installation.init()));
+    let password = printed_password(&assert_succeeds(&mut installation.init()));
     let _server = installation.serve().await;
     let (url, trunk) =
         (format!("http://{}", installation.http()), format!("sip:{}", carrier.address()));

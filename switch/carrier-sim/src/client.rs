@@ -86,11 +86,11 @@ impl Client {
     }
 
     async fn exchange(&self, number: &str, command: &Command) -> io::Result<Message> {
-        let any: IpAddr = match self.simulator {
+        let bind_ip: IpAddr = match self.simulator {
             SocketAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
             SocketAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),
         };
-        let socket = UdpSocket::bind((any, 0)).await?;
+        let socket = UdpSocket::bind((bind_ip, 0)).await?;
         socket.connect(self.simulator).await?;
         let (local, clock) = (socket.local_addr()?, Clock::start());
         let id = format!("{:x}-{}", clock.unix_us(clock.now()), local.port());

@@ -28,13 +28,13 @@ impl Clock {
 
     /// The number of 8 kHz samples since the simulator started, shared by all handsets.
     pub(crate) fn samples(&self, at: Instant) -> u64 {
-        let since = at.saturating_duration_since(self.anchor).as_micros();
-        u64::try_from(since * u128::from(RATE_HZ) / 1_000_000).unwrap_or(u64::MAX)
+        let elapsed_us = at.saturating_duration_since(self.anchor).as_micros();
+        u64::try_from(elapsed_us * u128::from(RATE_HZ) / 1_000_000).unwrap_or(u64::MAX)
     }
 
     /// Microseconds since the Unix epoch, UTC.
     pub(crate) fn unix_us(&self, at: Instant) -> i64 {
-        let since = at.saturating_duration_since(self.anchor).as_micros();
-        self.anchor_us.saturating_add(i64::try_from(since).unwrap_or(i64::MAX))
+        let elapsed_us = at.saturating_duration_since(self.anchor).as_micros();
+        self.anchor_us.saturating_add(i64::try_from(elapsed_us).unwrap_or(i64::MAX))
     }
 }

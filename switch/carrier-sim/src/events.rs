@@ -134,7 +134,7 @@ pub(crate) enum Event {
         code: u16,
         direction: &'static str,
     },
-    /// The caller changed the session by re-INVITE or UPDATE.
+    /// The peer changed the session by re-INVITE or UPDATE.
     SessionChanged {
         method: String,
         direction: &'static str,
@@ -203,7 +203,7 @@ fn is_zero(count: &u64) -> bool {
 
 pub(crate) struct EventLog {
     clock: Clock,
-    lines: Option<SyncSender<Vec<u8>>>,
+    line_sender: Option<SyncSender<Vec<u8>>>,
     writer: Option<JoinHandle<()>>,
     dropped: u64,
 }
@@ -216,25 +216,25 @@ impl EventLog {
     /// If the file cannot be opened.
     pub(crate) fn open(target: Option<&Path>, clock: Clock) -> io::Result<Self> {
         let Some(target) = target else {
-            return Ok(Self { clock, lines: None, writer: None, dropped: 0 });
+            return Ok(Self { clock, line_sender: None, writer: None, dropped: 0 });
         };
         let mut out: Box<dyn Write + Send> = if target == Path::new("-") {
             Box::new(io::stdout())
         } else {
             Box::new(OpenOptions::new().create(true).append(true).open(target)?)
         };
-        let (lines, queue) = sync_channel::<Vec<u8>>(QUEUE_CAPACITY);
+        let (line_sender, queue) = sync_channel::<Vec<u8>>(QUEUE_CAPACITY);
         let writer = std::thread::Builder::new().name("events".into()).spawn(move || {
             for line in queue {
                 // Calls continue even if the reader has gone.
                 let _ = out.write_all(&line).and_then(|()| out.flush());
             }
         })?;
-        Ok(Self { clock, lines: Some(lines), writer: Some(writer), dropped: 0 })
+        Ok(Self { clock, line_sender: Some(line_sender), writer: Some(writer), dropped: 0 })
     }
 
     pub(crate) fn emit(&mut self, at: Instant, call_info: Option<&CallInfo>, event: &Event) {
-        let Some(lines) = &self.lines else { return };
+        let Some(line_sender) = &self.line_sender else { return };
         let line =
             Line { at_us: self.clock.unix_us(at), event, call_info, lines_dropped: self.dropped };
         let Ok(mut bytes) = serde_json::to_vec(&line) else {
@@ -242,7 +242,7 @@ impl EventLog {
             return;
         };
         bytes.push(b'\n');
-        match lines.try_send(bytes) {
+        match line_sender.try_send(bytes) {
             Ok(()) => self.dropped = 0,
             Err(_) => self.dropped += 1,
         }
@@ -250,7 +250,7 @@ impl EventLog {
 
     /// Blocks until every line is written.
     pub(crate) fn close(mut self) {
-        self.lines = None;
+        self.line_sender = None;
         if let Some(writer) = self.writer.take() {
             // If the writer panicked, there is nothing to wait for.
             let _ = writer.join();

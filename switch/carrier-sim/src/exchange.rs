@@ -85,12 +85,12 @@ impl Exchange {
     /// Advances every call.
     pub(crate) fn tick(&mut self, now: Instant) {
         let (calls, network) = (&mut self.calls, &mut self.network);
-        let before = calls.len();
+        let count_before = calls.len();
         calls.retain(|_, call| {
             call.tick(network, now);
             !call.can_remove(now)
         });
-        if calls.len() < before {
+        if calls.len() < count_before {
             self.invites.retain(|_, key| calls.contains_key(key));
         }
     }
@@ -197,7 +197,7 @@ impl Exchange {
             reply.push("Warning", &format!("399 carrier-sim {error:?}"));
             reply
         };
-        let status = |call: &mut Call| {
+        let status_reply = |call: &mut Call| {
             let mut reply = reply(200, "OK");
             let body = serde_json::to_vec(&call.status(now)).unwrap_or_default();
             reply.set_body("application/json", body);
@@ -216,14 +216,14 @@ impl Exchange {
             Ok(Command::Dial(dial)) => match Call::place(network, now, number, &dial) {
                 Ok(call) => {
                     let key = CallKey::Placed(call_id_and_tag(call.invite(), "From"));
-                    status(calls.entry(key).or_insert(call))
+                    status_reply(calls.entry(key).or_insert(call))
                 }
                 Err(error) => refusal(503, "Service Unavailable", &format!("no RTP port: {error}")),
             },
             Ok(command) => {
                 let number_calls = calls.values_mut().filter(|call| call.number() == number);
-                match number_calls.max_by_key(|call| (!call.has_ended(), call.arrived())) {
-                    Some(call) if command == Command::Status => status(call),
+                match number_calls.max_by_key(|call| (!call.has_ended(), call.started_at())) {
+                    Some(call) if command == Command::Status => status_reply(call),
                     Some(call) if !call.has_ended() => match call.execute(network, now, &command) {
                         Ok(()) => reply(200, "OK"),
                         Err(reason) => reply(480, reason),
@@ -236,15 +236,15 @@ impl Exchange {
 
     /// Returns the key of the call that a message belongs to.
     fn call_key(&self, message: &Message) -> CallKey {
-        let (ours, theirs) = match message.start {
+        let (local_header, remote_header) = match message.start {
             StartLine::Request { .. } => ("To", "From"),
             StartLine::Response { .. } => ("From", "To"),
         };
-        let placed = CallKey::Placed(call_id_and_tag(message, ours));
+        let placed = CallKey::Placed(call_id_and_tag(message, local_header));
         if self.calls.contains_key(&placed) {
             placed
         } else {
-            CallKey::Received(call_id_and_tag(message, theirs))
+            CallKey::Received(call_id_and_tag(message, remote_header))
         }
     }
 
@@ -257,7 +257,7 @@ impl Exchange {
     ) -> Option<Message> {
         let key = self.call_key(request);
         let network = &mut self.network;
-        let unknown =
+        let no_such_call =
             || Message::reply(request, 481, "Call/Transaction Does Not Exist", Some("none"));
         let ok = || Message::reply(request, 200, "OK", Some("none"));
         let in_dialog = request.header("To").and_then(address::tag).is_some();
@@ -272,14 +272,11 @@ impl Exchange {
                 ok()
             }
             ("UPDATE", Some(call)) => call.update_session(network, now, request),
-            ("BYE" | "INFO" | "UPDATE", None) => unknown(),
-            ("OPTIONS", None) if in_dialog => unknown(),
-            ("OPTIONS", in_call) => {
-                let mode = if in_call.is_some() {
-                    ResponseMode::Answer
-                } else {
-                    network.options.to_options
-                };
+            ("BYE" | "INFO" | "UPDATE", None) => no_such_call(),
+            ("OPTIONS", None) if in_dialog => no_such_call(),
+            ("OPTIONS", call) => {
+                let mode =
+                    if call.is_some() { ResponseMode::Answer } else { network.options.to_options };
                 let code = match mode {
                     ResponseMode::Answer => Some(200),
                     ResponseMode::Silent => None,

@@ -149,8 +149,8 @@ enum Stage {
     },
     Talking {
         since_ms: u64,
-        pressed: usize,
-        last_ms: u64,
+        keys_pressed: usize,
+        last_key_ms: u64,
     },
     /// The handset takes no further action by itself.
     Done,
@@ -183,8 +183,8 @@ impl Handset {
         match self.stage {
             Stage::Arrived => self.poll_arrived(at_ms),
             Stage::Ringing { since_ms } => self.poll_ringing(at_ms, at_ms.saturating_sub(since_ms)),
-            Stage::Talking { since_ms, pressed, last_ms } => {
-                self.poll_talking(at_ms, since_ms, pressed, last_ms, activity)
+            Stage::Talking { since_ms, keys_pressed, last_key_ms } => {
+                self.poll_talking(at_ms, since_ms, keys_pressed, last_key_ms, activity)
             }
             Stage::Done => None,
         }
@@ -226,7 +226,7 @@ impl Handset {
 
     /// Marks the call as answered.
     pub(crate) fn pick_up(&mut self, at_ms: u64) {
-        self.stage = Stage::Talking { since_ms: at_ms, pressed: 0, last_ms: at_ms };
+        self.stage = Stage::Talking { since_ms: at_ms, keys_pressed: 0, last_key_ms: at_ms };
     }
 
     fn poll_ringing(&mut self, at_ms: u64, rung_ms: u64) -> Option<Action> {
@@ -253,8 +253,8 @@ impl Handset {
         &mut self,
         at_ms: u64,
         since_ms: u64,
-        pressed: usize,
-        last_ms: u64,
+        keys_pressed: usize,
+        last_key_ms: u64,
         activity: VoiceActivity,
     ) -> Option<Action> {
         let Scenario::Answers(plan) = self.scenario else {
@@ -263,16 +263,20 @@ impl Handset {
         match plan.after_answer {
             AfterAnswer::Listens | AfterAnswer::Machine => None,
             AfterAnswer::Presses(keys) => {
-                let key = keys.chars().nth(pressed)?;
+                let key = keys.chars().nth(keys_pressed)?;
                 let due = match self.press_after_ms {
-                    Some(wait_ms) => at_ms >= last_ms + wait_ms,
+                    Some(wait_ms) => at_ms >= last_key_ms + wait_ms,
                     None => {
                         activity.speech_ms >= PROMPT_SPEECH_MS
                             && activity.silence_ms >= PROMPT_PAUSE_MS
                     }
                 };
                 due.then(|| {
-                    self.stage = Stage::Talking { since_ms, pressed: pressed + 1, last_ms: at_ms };
+                    self.stage = Stage::Talking {
+                        since_ms,
+                        keys_pressed: keys_pressed + 1,
+                        last_key_ms: at_ms,
+                    };
                     Action::Press(key)
                 })
             }
@@ -402,18 +406,18 @@ mod tests {
 
     #[test]
     fn a_number_follows_its_configured_behaviour() {
-        let waits = Behaviour { ring: RingMode::Progress, ..Behaviour::default() };
-        let first = |behaviour: Behaviour| {
+        let manual_answer = Behaviour { ring: RingMode::Progress, ..Behaviour::default() };
+        let actions_of = |behaviour: Behaviour| {
             let mut handset = Handset::new(Scenario::Configured(behaviour), None);
             let actions = (0..5_000).step_by(20).filter_map(|at_ms| {
                 handset.poll(at_ms, VoiceActivity::default()).map(|action| (at_ms, action))
             });
             actions.collect::<Vec<_>>()
         };
-        assert_eq!(first(waits), [(100, Action::Ring(RingMode::Progress))]);
-        let silent = Behaviour { ring: RingMode::Nothing, ring_ms: Some(400), ..waits };
-        assert_eq!(first(silent), [(500, Action::Answer { machine: false })]);
-        let mut handset = Handset::new(Scenario::Configured(waits), None);
+        assert_eq!(actions_of(manual_answer), [(100, Action::Ring(RingMode::Progress))]);
+        let no_ringing = Behaviour { ring: RingMode::Nothing, ring_ms: Some(400), ..manual_answer };
+        assert_eq!(actions_of(no_ringing), [(500, Action::Answer { machine: false })]);
+        let mut handset = Handset::new(Scenario::Configured(manual_answer), None);
         handset.pick_up(200);
         assert_eq!(handset.poll(300, VoiceActivity::default()), None, "it rings no more");
     }

@@ -12,7 +12,7 @@ pub enum Command {
     Play(Box<Play>),
     /// Stop a play. Does nothing if it is not the current one.
     StopPlay { leg: LegId, play: PlayId },
-    /// Replace a leg's listen set: the legs that it hears. Two legs that hear each other form a
+    /// Replace a leg's audio sources: the legs that it hears. Two legs that hear each other form a
     /// bridge, three form a conference, and a leg that only listens is a monitor.
     ///
     /// The listener must already have been dialled, and hears nothing until it is answered. A
@@ -21,14 +21,14 @@ pub enum Command {
     ///
     /// A source's DTMF is forwarded as telephone-events, or as tones if the listener's peer did not
     /// negotiate them.
-    Hear {
+    SetAudioSources {
         /// The listener.
         leg: LegId,
         /// The legs to hear. May be empty.
         sources: Vec<LegId>,
     },
-    /// Replace the taps of an answered leg. A tap may supply audio only to a leg that hears no
-    /// other leg.
+    /// Replace the taps (live audio streams to and from the platform) of an answered leg. A tap may
+    /// supply audio only to a leg that hears no other leg.
     Tap {
         leg: LegId,
         /// Empty removes all taps.
@@ -56,8 +56,9 @@ pub enum Command {
         /// Used for the Reason header and the logs.
         reason: HangUpReason,
     },
-    /// End a call left by an earlier process. Followed by exactly one [`crate::EventKind::Reaped`].
-    Reap {
+    /// End a call left by an earlier process. Followed by exactly one
+    /// [`crate::EventKind::OrphanEnded`].
+    EndOrphan {
         /// The orphaned leg.
         leg: LegId,
         /// Returned with the event.
@@ -75,8 +76,9 @@ pub enum Command {
     /// Call a phone, with the same events as `Dial`. If a SIP phone does not reply, the agent's
     /// next one is tried. Without a reachable binding, the leg ends as unreachable.
     DialPhone(Box<crate::DialPhone>),
-    /// Move a WebPhone leg, ringing or answered, to a new dialog with a page. The old dialog is
-    /// ended. Listen sets, plays and recordings stay. If it fails, an answered leg stays up.
+    /// Move a WebPhone leg, ringing or answered, to a new dialog with a browser page. The old
+    /// dialog is ended. Audio sources, plays and recordings stay. If it fails, an answered leg
+    /// stays up.
     Reconnect {
         leg: LegId,
         /// The page, which may be the current one.
@@ -117,7 +119,7 @@ impl Command {
             Self::DialPhone(dial) => &dial.leg,
             Self::Record(recording) => &recording.leg,
             Self::StopPlay { leg, .. }
-            | Self::Hear { leg, .. }
+            | Self::SetAudioSources { leg, .. }
             | Self::Tap { leg, .. }
             | Self::StopRecording { leg, .. }
             | Self::Acknowledge { leg }
@@ -129,7 +131,7 @@ impl Command {
             | Self::Identify { leg, .. }
             | Self::AwaitDtmf { leg, .. }
             | Self::HangUp { leg, .. }
-            | Self::Reap { leg, .. } => leg,
+            | Self::EndOrphan { leg, .. } => leg,
         }
     }
 }

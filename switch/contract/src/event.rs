@@ -1,7 +1,7 @@
 use std::time::Instant;
 
 use crate::{
-    Codec, DialogState, DtmfSource, LegId, Owner, PlayId, ReapOutcome, RecordingId, Termination,
+    Codec, DialogState, DtmfSource, LegId, OrphanOutcome, Owner, PlayId, RecordingId, Termination,
 };
 
 /// An event on a leg.
@@ -70,8 +70,8 @@ pub enum EventKind {
         /// All zero if no media flowed.
         stats: MediaStats,
     },
-    /// A `Reap` finished.
-    Reaped { outcome: ReapOutcome },
+    /// An `EndOrphan` command finished.
+    OrphanEnded { outcome: OrphanOutcome },
     /// A phone put the call on hold. Never sent for trunks.
     Held,
     /// A phone took the call off hold.

@@ -48,18 +48,18 @@ pub enum Source {
 }
 
 /// A request that belongs to no call of this engine, and may be meant for another node.
-pub struct Unrouted<'a> {
+pub struct UnroutedRequest<'a> {
     pub call_id: &'a str,
     pub source: SocketAddr,
-    pub purpose: Purpose,
+    pub purpose: RequestKind,
     /// Serialises the request as a datagram. `None` if it came on a connection, which cannot be
     /// handed over.
     pub datagram: Option<&'a dyn Fn() -> Vec<u8>>,
 }
 
-/// The kind of an [`Unrouted`] request. A phone is not authenticated yet.
+/// The kind of an [`UnroutedRequest`]. A phone is not authenticated yet.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Purpose {
+pub enum RequestKind {
     /// A phone's REGISTER.
     Register(PhoneId),
     /// A phone's INVITE.
@@ -75,9 +75,9 @@ pub enum Purpose {
     FollowUp,
 }
 
-/// The routing decision for an [`Unrouted`] request.
+/// The routing decision for an [`UnroutedRequest`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Routed {
+pub enum RouteDecision {
     /// This engine handles it.
     Here,
     /// Another node's engine handles it, through [`crate::Engine::inject`].

@@ -30,7 +30,9 @@ pub use command::{
     Command, Dial, DtmfSource, HangUpReason, MAX_FORWARDS, Play, PlayId, PlayItem, PlayMode,
 };
 pub use event::{Event, EventKind, Media, MediaStats, PlayEnd};
-pub use incoming::{Accept, Incoming, IncomingId, Purpose, Routed, Source, Unrouted};
+pub use incoming::{
+    Accept, Incoming, IncomingId, RequestKind, RouteDecision, Source, UnroutedRequest,
+};
 pub use peer::{
     Credentials, IdentityHeader, Peer, Refresher, ReliableProvisionals, SessionTimer, SrtpMode,
     TlsTrust, Transport,
@@ -39,7 +41,7 @@ pub use phone::{Binding, DialPhone, PhoneCredential, PhoneId, WebSocket, WebSock
 pub use port::PortReservation;
 pub use prompt::{Prompt, SAMPLE_RATE_HZ};
 pub use recording::{Recording, RecordingId};
-pub use recovery::{DialogOrigin, DialogState, Orphan, ReapOutcome};
+pub use recovery::{DialogOrigin, DialogState, Orphan, OrphanOutcome};
 pub use tap::{TAP_FRAME, Tap, TapTrack};
 pub use termination::{Termination, TerminationKind};
 pub use trace::{SipTrace, TraceDirection, TrunkTrace};
@@ -138,8 +140,8 @@ pub trait EventSink: Send + Sync + 'static {
     }
 
     /// Decides which node handles a request that belongs to no call here.
-    fn route(&self, _request: &Unrouted<'_>) -> Routed {
-        Routed::Here
+    fn route(&self, _request: &UnroutedRequest<'_>) -> RouteDecision {
+        RouteDecision::Here
     }
 
     /// Whether an account has this SID. Distinguishes a phone from a carrier at a trunk's address.

@@ -29,9 +29,9 @@ impl Prompt {
     /// Splits the audio at `ms` without copying it.
     pub fn split_at_ms(&self, ms: u32) -> (Self, Self) {
         let samples = ms as usize * (SAMPLE_RATE_HZ / 1_000) as usize;
-        let middle = (self.range.start + samples).min(self.range.end);
+        let split_point = (self.range.start + samples).min(self.range.end);
         let slice = |slice| Self { range: slice, ..self.clone() };
-        (slice(self.range.start..middle), slice(middle..self.range.end))
+        (slice(self.range.start..split_point), slice(split_point..self.range.end))
     }
 
     /// The prompt's name in logs and timelines.

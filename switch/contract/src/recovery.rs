@@ -49,7 +49,7 @@ pub enum Orphan {
 
 /// The result of ending an orphaned leg.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ReapOutcome {
+pub enum OrphanOutcome {
     /// The call had not been answered (487, or another final failure).
     NeverAnswered(Termination),
     /// The call had been answered, and has now been ended.

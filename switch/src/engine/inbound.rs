@@ -8,8 +8,8 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use yunling_switch_contract::{
-    Accept, IncomingId, MediaStats, Purpose, Routed, SessionTimer, Source, SrtpMode, Termination,
-    TerminationKind, Unrouted,
+    Accept, IncomingId, MediaStats, RequestKind, RouteDecision, SessionTimer, Source, SrtpMode,
+    Termination, TerminationKind, UnroutedRequest,
 };
 
 use super::leg::{self, Setup, sleep_until_deadline};
@@ -46,7 +46,7 @@ enum Decision {
 }
 
 /// An INVITE that has no leg yet.
-pub(super) struct Pending {
+pub(super) struct PendingInvite {
     pub server: InviteServer,
     pub inbox: Inbox,
     pub source: Source,
@@ -80,7 +80,7 @@ impl Inbound {
                 sip_code: Some(503),
                 ..Termination::new(TerminationKind::Cancelled)
             };
-            reporter.ended(termination, MediaStats::default());
+            reporter.report_end(termination, MediaStats::default());
         }
     }
 
@@ -90,9 +90,9 @@ impl Inbound {
     }
 
     fn decide(&self, id: IncomingId, decision: Decision) -> Result<(), Decision> {
-        let waiting = self.waiting.lock().remove(&id);
-        match waiting {
-            Some(waiting) => waiting.send(decision),
+        let decision_tx = self.waiting.lock().remove(&id);
+        match decision_tx {
+            Some(decision_tx) => decision_tx.send(decision),
             None => Err(decision),
         }
     }
@@ -101,15 +101,16 @@ impl Inbound {
 /// Handles a request that belongs to no call, or returns it to be refused.
 ///
 /// This runs in the socket's reader, so a CANCEL that follows an INVITE always finds its inbox.
-pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Option<Message> {
-    let source = request.source(back);
+pub(super) fn on_request(core: &Arc<Core>, request: Message, reply_to: Target) -> Option<Message> {
+    let source = request.source(reply_to);
     let identity = request.uri_of("From").and_then(Identity::parse);
     if let Some(identity) = &identity {
         core.registrar.on_message(&identity.phone, source);
     }
     match (request.cseq_method(), &identity) {
         (Method::Register, Some(identity)) => {
-            let request = route(core, request, source, Purpose::Register(identity.phone.clone()))?;
+            let request =
+                route(core, request, source, RequestKind::Register(identity.phone.clone()))?;
             let (Ok(status) | Err(status)) = core.registrar.register(&request, identity, source);
             respond(core, &request, source, &status);
             return None;
@@ -119,22 +120,22 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
                 && core.available_until.lock().is_some_and(|until| until <= Instant::now())
                 && !core.sources.matching(source).is_empty() =>
         {
-            respond(core, &request, back, &Status::new(503));
+            respond(core, &request, reply_to, &Status::new(503));
             return None;
         }
         // The platform places all calls of WebPhones.
         (Method::Invite, _) if request.to_tag().is_none() && !source.is_websocket() => {}
-        _ => return route(core, request, source, Purpose::FollowUp),
+        _ => return route(core, request, source, RequestKind::FollowUp),
     }
     let (trunks, policies): (Vec<_>, Vec<_>) = core.sources.matching(source).into_iter().unzip();
     let is_phone = |identity: &Identity| {
         trunks.is_empty() || !identity.is_ambiguous || core.sink.is_account(&identity.phone.account)
     };
     if let Some(identity) = identity.filter(is_phone) {
-        let request = route(core, request, source, Purpose::PhoneCall(identity.phone.clone()))?;
+        let request = route(core, request, source, RequestKind::PhoneCall(identity.phone.clone()))?;
         let authenticated = core.registrar.authenticate(&request, &identity, source);
         match authenticated.and_then(|_| screen(&request, SessionTimer::default(), SrtpMode::Off)) {
-            Ok(()) => offer(core, request, source, Source::Phone(identity.phone)),
+            Ok(()) => offer_to_platform(core, request, source, Source::Phone(identity.phone)),
             Err(status) => respond(core, &request, source, &status),
         }
         return None;
@@ -145,15 +146,20 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
         Some(Ok(())) => {
             let to_user = request.uri_of("To").map(user_of).unwrap_or_default();
             let users = [user_of(&request.request_uri()), to_user];
-            let purpose = Purpose::TrunkCall { trunks: trunks.clone(), users };
-            offer(core, route(core, request, source, purpose)?, back, Source::Trunks(trunks));
+            let purpose = RequestKind::TrunkCall { trunks: trunks.clone(), users };
+            offer_to_platform(
+                core,
+                route(core, request, source, purpose)?,
+                reply_to,
+                Source::Trunks(trunks),
+            );
         }
-        Some(Err(status)) => respond(core, &request, back, &status),
+        Some(Err(status)) => respond(core, &request, reply_to, &status),
         // A starting node does not know its trunks yet.
         None if !core.has_trunks.load(Ordering::Acquire)
             && core.available_until.lock().is_some() =>
         {
-            respond(core, &request, back, &Status::new(503));
+            respond(core, &request, reply_to, &Status::new(503));
         }
         None => return Some(request),
     }
@@ -161,53 +167,53 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
 }
 
 /// Returns the request unless it is for another node.
-fn route(core: &Core, request: Message, source: Target, purpose: Purpose) -> Option<Message> {
+fn route(core: &Core, request: Message, source: Target, purpose: RequestKind) -> Option<Message> {
     if source.is_websocket() {
         return Some(request);
     }
-    let write = || request.to_text(|_| None).into_bytes();
-    let routed = core.sink.route(&Unrouted {
+    let serialise = || request.to_text(|_| None).into_bytes();
+    let decision = core.sink.route(&UnroutedRequest {
         call_id: request.call_id(),
         source: source.address,
         purpose,
-        datagram: if source.is_reliable() { None } else { Some(&write) },
+        datagram: if source.is_reliable() { None } else { Some(&serialise) },
     });
-    if routed == Routed::Refused {
+    if decision == RouteDecision::Refused {
         respond(core, &request, source, &Status::new(503));
     }
-    (routed == Routed::Here).then_some(request)
+    (decision == RouteDecision::Here).then_some(request)
 }
 
 /// Responds without keeping state (RFC 3261 §8.2.7).
-fn respond(core: &Core, request: &Message, back: Target, status: &Status) {
+fn respond(core: &Core, request: &Message, reply_to: Target, status: &Status) {
     let response = Composer::standard_response(request, status.code, &core.ids.tag_for(request));
     core.inbound
         .sip_sender
-        .send_in_background(response.headers(&status.headers).finish(), Hop::ReplyTo(back));
+        .send_in_background(response.headers(&status.headers).finish(), Hop::ReplyTo(reply_to));
 }
 
-fn offer(core: &Arc<Core>, invite: Message, back: Target, source: Source) {
+fn offer_to_platform(core: &Arc<Core>, invite: Message, reply_to: Target, source: Source) {
     let slots = match source {
         Source::Trunks(_) => &core.inbound.trunk_slots,
         Source::Phone(_) => &core.inbound.phone_slots,
     };
     let slot = Arc::clone(slots).try_acquire_owned().ok();
     let Some(slot) = slot.filter(|_| !core.draining.load(Ordering::Acquire)) else {
-        return respond(core, &invite, back, &Status::new(503));
+        return respond(core, &invite, reply_to, &Status::new(503));
     };
     let inbox = Registry::open_inbound(&core.registry, invite.call_id(), invite.from_tag());
     let trace = core.tracer.follow_pending(&invite);
     let (tag, mut out) = (core.ids.tag_for(&invite), Vec::new());
-    let server = InviteServer::start(invite, back, tag, core.timers, &mut out);
-    let pending = Box::new(Pending { server, inbox, source, _trace: trace, _slot: slot });
+    let server = InviteServer::start(invite, reply_to, tag, core.timers, &mut out);
+    let pending = Box::new(PendingInvite { server, inbox, source, _trace: trace, _slot: slot });
     tokio::spawn(pending.run(Arc::clone(core), out, Instant::now()));
 }
 
-impl Pending {
+impl PendingInvite {
     async fn run(mut self: Box<Self>, core: Arc<Core>, mut out: Vec<Output>, arrived: Instant) {
         send(&core, &mut out).await;
         let id = IncomingId(core.inbound.next_id.fetch_add(1, Ordering::Relaxed));
-        let (sender, mut decided) = oneshot::channel();
+        let (sender, mut decision_rx) = oneshot::channel();
         core.inbound.waiting.lock().insert(id, sender);
         if !core.sink.incoming(self.server.to_incoming(id, self.source.clone(), arrived)) {
             core.inbound.refuse(id, 503);
@@ -215,7 +221,7 @@ impl Pending {
         let mut deadline = Some(arrived + core.timers.second * DECISION_TIMEOUT_S);
         let decision = loop {
             tokio::select! {
-                decision = &mut decided => break decision.unwrap_or(Decision::Refuse(503)),
+                decision = &mut decision_rx => break decision.unwrap_or(Decision::Refuse(503)),
                 () = self.step(&mut out) => send(&core, &mut out).await,
                 () = sleep_until_deadline(deadline) => {
                     deadline = None;
@@ -246,10 +252,10 @@ impl Pending {
     async fn step(&mut self, out: &mut Vec<Output>) {
         tokio::select! {
             Some(envelope) = self.inbox.recv() => {
-                let (message, back) = *envelope;
+                let (message, reply_to) = *envelope;
                 let is_phone = matches!(self.source, Source::Phone(_));
-                let back = if is_phone { message.source(back) } else { back };
-                self.server.on_message(&message, back, Instant::now(), out);
+                let reply_to = if is_phone { message.source(reply_to) } else { reply_to };
+                self.server.on_message(&message, reply_to, Instant::now(), out);
             }
             () = sleep_until_deadline(self.server.deadline()) => self.server.on_time(Instant::now(), out),
         }

@@ -11,7 +11,7 @@ use yunling_switch_contract::{
 use super::leg::Setup;
 use super::registry::{LegCommand, LegReceivers};
 use super::reporter::{LegReporter, deliver};
-use super::{Core, leg, reaper, stats};
+use super::{Core, leg, orphans, stats};
 
 /// Runs until every [`super::Switch`] is dropped.
 pub(super) fn run(core: &Arc<Core>, queue: mpsc::Receiver<Command>) {
@@ -59,7 +59,9 @@ fn dispatch(core: &Arc<Core>, command: Command) {
             send_to_leg(core, &play.leg, LegCommand::Play(play.play, play.items, play.mode));
         }
         Command::StopPlay { leg, play } => send_to_leg(core, &leg, LegCommand::StopPlay(play)),
-        Command::Hear { leg, sources } => send_to_leg(core, &leg, LegCommand::Hear(sources)),
+        Command::SetAudioSources { leg, sources } => {
+            send_to_leg(core, &leg, LegCommand::SetAudioSources(sources))
+        }
         Command::Tap { leg, taps } => send_to_leg(core, &leg, LegCommand::Tap(taps)),
         Command::Record(recording) => record(core, *recording),
         Command::StopRecording { owner, leg: _, recording } => {
@@ -68,9 +70,9 @@ fn dispatch(core: &Arc<Core>, command: Command) {
         Command::Acknowledge { leg } => send_to_leg(core, &leg, LegCommand::Acknowledge),
         Command::AwaitDtmf { leg, on } => send_to_leg(core, &leg, LegCommand::AwaitDtmf(on)),
         Command::HangUp { leg, reason } => core.registry.hang_up(&leg, reason),
-        Command::Reap { leg, owner, orphan } => {
+        Command::EndOrphan { leg, owner, orphan } => {
             let span = tracing::info_span!("orphan", id = %leg, owner = owner.0);
-            tokio::spawn(reaper::run(Arc::clone(core), leg, owner, *orphan).instrument(span));
+            tokio::spawn(orphans::run(Arc::clone(core), leg, owner, *orphan).instrument(span));
         }
     }
 }

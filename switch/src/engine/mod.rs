@@ -1,7 +1,8 @@
 //! Turns commands into legs, and reports their events.
 //!
 //! - `intake` dispatches commands to legs.
-//! - `leg` is a leg's task, and `reaper` an orphaned call's.
+//! - `inbound` admits new requests from trunks and phones.
+//! - `leg` is a leg's task, and `orphans` an orphaned call's.
 //! - `registry` tracks live legs and routes messages to them.
 //! - `out_of_dialog` responds to messages that match no call.
 //! - `sip_sender` sends messages to their next hop.
@@ -10,8 +11,8 @@
 mod inbound;
 mod intake;
 mod leg;
+mod orphans;
 mod out_of_dialog;
-mod reaper;
 mod registry;
 mod reporter;
 mod sip_sender;
@@ -42,7 +43,7 @@ use crate::sip::ids::IdSource;
 use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::timers::Timers;
 use crate::supervision::TaskSupervisor;
-use crate::trunks::{ServiceRoutes, Sources, TrunkContext, Trunks};
+use crate::trunks::{ServiceRoutes, TrunkContext, TrunkSources, Trunks};
 
 /// The limit on ACKs and responses waiting for DNS or a connection. It allows a few per leg on a
 /// busy node.
@@ -73,7 +74,7 @@ struct Core {
     phone_dialogs: leg::PhoneDialogs,
     certificate: Certificate,
     webrtc_address: Option<IpAddr>,
-    sources: Arc<Sources>,
+    sources: Arc<TrunkSources>,
     inbound: inbound::Inbound,
     tracer: Arc<Tracer>,
     /// Set when new calls are refused.
@@ -112,8 +113,8 @@ impl Switch {
         let (out_of_dialog_tx, out_of_dialog_rx) = out_of_dialog::queue();
         let supervisor = TaskSupervisor::default();
         let registry = Arc::new(Registry::new(config.timers.t1x64(), out_of_dialog_tx));
-        let routed = Arc::clone(&registry);
-        let sockets = StackConfig {
+        let router = Arc::clone(&registry);
+        let stack_config = StackConfig {
             listen: &config.sip_listen,
             tls: config.tls.as_ref(),
             dns: config.dns.as_deref(),
@@ -121,8 +122,8 @@ impl Switch {
             flood: config.flood,
             timers: &config.timers,
         };
-        let on_message = Box::new(move |message, back| routed.route(message, back));
-        let stack = Stack::bind(sockets, &supervisor, on_message).await?;
+        let on_message = Box::new(move |message, reply_to| router.route(message, reply_to));
+        let stack = Stack::bind(stack_config, &supervisor, on_message).await?;
         let stack = Arc::new(stack);
         let tracer = Tracer::new(Arc::clone(&sink), config.timers.t1x64());
         stack.set_observer(Arc::clone(&tracer) as _);
@@ -151,7 +152,7 @@ impl Switch {
             phone_dialogs: leg::PhoneDialogs::default(),
             certificate,
             webrtc_address: config.phones.webrtc_address,
-            sources: Sources::start(Arc::clone(&stack), config.timers, &supervisor),
+            sources: TrunkSources::start(Arc::clone(&stack), config.timers, &supervisor),
             inbound: inbound::Inbound::new(SipSender::new(
                 Arc::clone(&stack),
                 MAX_BACKGROUND_SENDS,
@@ -172,11 +173,11 @@ impl Switch {
             available_until: parking_lot::Mutex::default(),
         });
         let weak = Arc::downgrade(&core);
-        core.registry.on_request(Box::new(move |request, back| {
-            inbound::on_request(&weak.upgrade()?, request, back)
+        core.registry.set_request_handler(Box::new(move |request, reply_to| {
+            inbound::on_request(&weak.upgrade()?, request, reply_to)
         }));
         let registrar = Arc::downgrade(&core.registrar);
-        core.registry.on_keep_alive_reply(Box::new(move |response, source| {
+        core.registry.set_keep_alive_handler(Box::new(move |response, source| {
             if let Some(registrar) = registrar.upgrade() {
                 registrar.on_keep_alive_reply(response, source);
             }
@@ -187,7 +188,7 @@ impl Switch {
     }
 
     /// Whether the sockets are open and their tasks healthy, so that the engine can take calls.
-    pub fn is_bound(&self) -> bool {
+    pub fn is_healthy(&self) -> bool {
         !self.core.closed.load(Ordering::Acquire) && self.core.supervisor.is_healthy()
     }
 

@@ -70,10 +70,10 @@ pub(super) fn spawn_responder(
             while let Some(action) = sip_sender.while_open(queue.recv()).await.flatten() {
                 match action {
                     OutOfDialog::Resend(bytes, hop) => sip_sender.send_detached(bytes, hop).await,
-                    OutOfDialog::Respond(request, back) => {
-                        let trust = sip_sender.peer_trust(back.address.ip());
+                    OutOfDialog::Respond(request, reply_to) => {
+                        let trust = sip_sender.peer_trust(reply_to.address.ip());
                         if let Some(bytes) = stateless_response(&request, trust, tag_of(&request)) {
-                            sip_sender.send_detached(bytes, Hop::ReplyTo(back)).await;
+                            sip_sender.send_detached(bytes, Hop::ReplyTo(reply_to)).await;
                         }
                     }
                 }
@@ -134,7 +134,7 @@ mod tests {
         )
     }
 
-    fn spawn_responder(request: &str, trust: PeerTrust) -> Option<String> {
+    fn response_text(request: &str, trust: PeerTrust) -> Option<String> {
         let response = stateless_response(&Message::parse(request), trust, 0xABC)?;
         Some(String::from_utf8(response.to_vec()).unwrap())
     }
@@ -155,7 +155,7 @@ mod tests {
         ];
         for (method, tag, statuses) in rows {
             for (trust, status) in [Known, Unknown].into_iter().zip(statuses) {
-                let response = spawn_responder(&request(method, tag, ""), trust);
+                let response = response_text(&request(method, tag, ""), trust);
                 let code = response.map(|response| response[8..11].parse::<u16>().unwrap());
                 assert_eq!(code, status, "{method}{tag} {trust:?}");
             }
@@ -166,21 +166,21 @@ mod tests {
     fn unknown_peer_gets_a_minimal_response() {
         for method in ["OPTIONS", "INVITE", "REGISTER", "BYE"] {
             let request = request(method, "", "");
-            let response = spawn_responder(&request, Unknown).unwrap();
+            let response = response_text(&request, Unknown).unwrap();
             for revealing in ["Allow", "Server", "User-Agent", "Yunling", "Authenticate"] {
                 assert!(!response.contains(revealing), "{response}");
             }
             assert!(response.len() <= request.len() + 80, "{response}");
         }
         assert!(
-            spawn_responder(&request("INVITE", "", ""), Known).unwrap().contains("Allow: INVITE")
+            response_text(&request("INVITE", "", ""), Known).unwrap().contains("Allow: INVITE")
         );
     }
 
     #[test]
     fn unsupported_extensions_are_listed() {
         let response =
-            spawn_responder(&request("OPTIONS", "", "Require: a, b\r\n"), Unknown).unwrap();
+            response_text(&request("OPTIONS", "", "Require: a, b\r\n"), Unknown).unwrap();
         assert!(response.starts_with("SIP/2.0 420 "), "{response}");
         assert!(response.contains("\r\nUnsupported: a, b\r\n"), "{response}");
     }

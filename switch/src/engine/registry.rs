@@ -35,7 +35,7 @@ pub(crate) type Envelope = Box<(Message, Target)>;
 /// A command for a live leg. Hang-ups use [`HangUpLatch`] instead.
 pub(super) enum LegCommand {
     Play(PlayId, Vec<PlayItem>, PlayMode),
-    Hear(Vec<LegId>),
+    SetAudioSources(Vec<LegId>),
     Tap(Vec<Arc<dyn yunling_switch_contract::Tap>>),
     StopPlay(PlayId),
     AwaitDtmf(bool),
@@ -114,8 +114,8 @@ impl Drop for Inbox {
         );
         // Pass queued messages to the retransmit cache. No more can arrive.
         while let Ok(envelope) = self.messages.try_recv() {
-            let (message, back) = *envelope;
-            self.registry.route(message, back);
+            let (message, reply_to) = *envelope;
+            self.registry.route(message, reply_to);
         }
     }
 }
@@ -164,12 +164,12 @@ impl Registry {
     }
 
     /// Sets the handler of new requests. Only the first call has an effect.
-    pub(super) fn on_request(&self, handler: OnRequest) {
+    pub(super) fn set_request_handler(&self, handler: OnRequest) {
         self.on_request.get_or_init(|| handler);
     }
 
     /// Sets the handler of responses to keep-alives. Only the first call has an effect.
-    pub(super) fn on_keep_alive_reply(&self, handler: OnKeepAliveReply) {
+    pub(super) fn set_keep_alive_handler(&self, handler: OnKeepAliveReply) {
         self.on_keep_alive_reply.get_or_init(|| handler);
     }
 
@@ -244,13 +244,13 @@ impl Registry {
     pub(super) async fn wait_until_idle(&self, timeout: Duration) -> bool {
         let idle = async {
             loop {
-                let woken = self.idle.notified();
-                tokio::pin!(woken);
-                woken.as_mut().enable();
+                let notified = self.idle.notified();
+                tokio::pin!(notified);
+                notified.as_mut().enable();
                 if self.live_legs() == 0 {
                     return;
                 }
-                woken.await;
+                notified.await;
             }
         };
         tokio::time::timeout(timeout, idle).await.is_ok()
@@ -298,12 +298,12 @@ impl Registry {
     }
 
     /// Routes a message to its call, or to the out-of-dialog handlers.
-    pub(super) fn route(&self, message: Message, back: Target) -> Recipient {
+    pub(super) fn route(&self, message: Message, reply_to: Target) -> Recipient {
         let key = self.key_of(&message);
-        let (recipient, late) = match self.shard(&key).lock().get(&key) {
+        let (recipient, late_action) = match self.shard(&key).lock().get(&key) {
             Some(Route::Live(inbox)) => {
                 if let Err(mpsc::error::TrySendError::Full(_)) =
-                    inbox.try_send(Box::new((message, back)))
+                    inbox.try_send(Box::new((message, reply_to)))
                 {
                     metrics::counter!("switch_sip_dropped_total", "why" => "inbox").increment(1);
                 }
@@ -314,14 +314,14 @@ impl Registry {
             }
             None => (Recipient::Unmatched, LateAction::NoSuchCall),
         };
-        let action = match late {
+        let action = match late_action {
             LateAction::Resend(bytes, hop) => OutOfDialog::Resend(bytes, hop),
-            LateAction::ResendToSource(bytes) => OutOfDialog::Resend(bytes, Hop::ReplyTo(back)),
+            LateAction::ResendToSource(bytes) => OutOfDialog::Resend(bytes, Hop::ReplyTo(reply_to)),
             LateAction::Ignore => return recipient,
             LateAction::NoSuchCall => match message.start_line() {
                 StartLine::Response { .. } if message.call_id().starts_with(KEEP_ALIVE) => {
                     if let Some(handler) = self.on_keep_alive_reply.get() {
-                        handler(&message, message.source(back));
+                        handler(&message, message.source(reply_to));
                     }
                     return recipient;
                 }
@@ -331,7 +331,7 @@ impl Registry {
                 }
                 StartLine::Request(_) => {
                     let unhandled = match self.on_request.get() {
-                        Some(handler) => handler(message, back),
+                        Some(handler) => handler(message, reply_to),
                         None => Some(message),
                     };
                     let Some(message) = unhandled else { return recipient };
@@ -340,7 +340,7 @@ impl Registry {
                             .increment(1);
                         return recipient;
                     }
-                    OutOfDialog::Respond(Box::new(message), back)
+                    OutOfDialog::Respond(Box::new(message), reply_to)
                 }
             },
         };
@@ -375,7 +375,7 @@ impl Registry {
             };
             let Some((_, call_id)) = expired else { return };
             let mut routes = self.shard(&call_id).lock();
-            // The Call-ID may be live again, if an orphan is reaped twice.
+            // The Call-ID may be live again, if an orphan is ended twice.
             if matches!(routes.get(&call_id), Some(Route::Ended(_))) {
                 routes.remove(&call_id);
             }

@@ -4,12 +4,13 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use yunling_switch_contract::{
-    Event, EventKind, LegId, MediaStats, Owner, ReapOutcome, Termination, TerminationKind,
+    Event, EventKind, LegId, MediaStats, OrphanOutcome, Owner, Termination, TerminationKind,
 };
 
 use super::{Core, stats};
 
-/// Delivers a leg's events. If dropped before [`LegReporter::ended`], it reports an engine fault.
+/// Delivers a leg's events. If dropped before [`LegReporter::report_end`], it reports an engine
+/// fault.
 pub(super) struct LegReporter {
     core: Arc<Core>,
     pub leg: LegId,
@@ -40,7 +41,7 @@ impl LegReporter {
     }
 
     /// Delivers the last event. The leg's ID is free again when the sink receives it.
-    pub(super) fn ended(&mut self, termination: Termination, stats: MediaStats) {
+    pub(super) fn report_end(&mut self, termination: Termination, stats: MediaStats) {
         if std::mem::replace(&mut self.ended, true) {
             return;
         }
@@ -56,34 +57,34 @@ impl Drop for LegReporter {
     fn drop(&mut self) {
         let mut termination = Termination::new(TerminationKind::EngineFault);
         "the engine stopped before the leg ended".clone_into(&mut termination.text);
-        self.ended(termination, MediaStats::default());
+        self.report_end(termination, MediaStats::default());
     }
 }
 
-/// Guarantees exactly one `Reaped` event for an orphan.
-pub(super) struct ReapReporter {
+/// Guarantees exactly one `OrphanEnded` event for an orphan.
+pub(super) struct OrphanReporter {
     core: Arc<Core>,
     leg: LegId,
     owner: Owner,
     done: bool,
 }
 
-impl ReapReporter {
+impl OrphanReporter {
     pub(super) fn new(core: Arc<Core>, leg: LegId, owner: Owner) -> Self {
         Self { core, leg, owner, done: false }
     }
 
-    /// Delivers the `Reaped` event. Later calls do nothing.
-    pub(super) fn reaped(&mut self, outcome: ReapOutcome) {
+    /// Delivers the `OrphanEnded` event. Later calls do nothing.
+    pub(super) fn report_outcome(&mut self, outcome: OrphanOutcome) {
         if !std::mem::replace(&mut self.done, true) {
-            deliver(&self.core, &self.leg, self.owner, EventKind::Reaped { outcome });
+            deliver(&self.core, &self.leg, self.owner, EventKind::OrphanEnded { outcome });
         }
     }
 }
 
-impl Drop for ReapReporter {
+impl Drop for OrphanReporter {
     fn drop(&mut self) {
-        self.reaped(ReapOutcome::Unknown(Termination::new(TerminationKind::EngineFault)));
+        self.report_outcome(OrphanOutcome::Unknown(Termination::new(TerminationKind::EngineFault)));
     }
 }
 

@@ -14,7 +14,7 @@ use yunling_switch_contract::Transport;
 use super::out_of_dialog::PeerTrust;
 use crate::sip::call::Hop;
 use crate::sip::fields::UriParts;
-use crate::sip::stack::{LostToken, Stack, Target, Unreachable};
+use crate::sip::stack::{ConnectionLostToken, Stack, Target, Unreachable};
 
 pub(super) struct SipSender {
     stack: Arc<Stack>,
@@ -40,7 +40,11 @@ impl SipSender {
 
     /// Sends a message, waiting for DNS and a connection if needed. Returns a token that signals
     /// the loss of that connection.
-    pub(super) async fn send(&self, bytes: &[u8], hop: &Hop) -> Result<LostToken, Unreachable> {
+    pub(super) async fn send(
+        &self,
+        bytes: &[u8],
+        hop: &Hop,
+    ) -> Result<ConnectionLostToken, Unreachable> {
         let (uri, default_transport, fallback) = match hop {
             Hop::Known(target) => return self.stack.send(bytes, *target).await,
             Hop::ReplyTo(target) => {
@@ -51,7 +55,7 @@ impl SipSender {
         let error = match self.resolve(uri, default_transport, fallback).await {
             Ok(target) => match self.stack.send(bytes, target).await {
                 Err(error) if target != fallback => error,
-                sent => return sent,
+                result => return result,
             },
             Err(error) => error,
         };
@@ -96,13 +100,14 @@ impl SipSender {
     fn immediate_target(&self, hop: &Hop) -> Option<Target> {
         let target = match hop {
             Hop::Known(target) | Hop::ReplyTo(target) => *target,
-            Hop::Uri { uri, default_transport, fallback } => match address(uri, *default_transport)
-            {
-                Ok(destination) => {
-                    self.stack.resolve_cached(destination, *fallback)?.unwrap_or(*fallback)
+            Hop::Uri { uri, default_transport, fallback } => {
+                match uri_destination(uri, *default_transport) {
+                    Ok(destination) => {
+                        self.stack.resolve_cached(destination, *fallback)?.unwrap_or(*fallback)
+                    }
+                    Err(_) => *fallback,
                 }
-                Err(_) => *fallback,
-            },
+            }
         };
         self.stack.is_connected(&target).then_some(target)
     }
@@ -113,12 +118,12 @@ impl SipSender {
         default_transport: Transport,
         trunk: Target,
     ) -> Result<Target, Unreachable> {
-        self.stack.resolve(address(uri, default_transport)?, trunk).await
+        self.stack.resolve(uri_destination(uri, default_transport)?, trunk).await
     }
 }
 
 /// Host, port and transport of a URI (RFC 3263 §4.1).
-fn address(
+fn uri_destination(
     uri: &str,
     default_transport: Transport,
 ) -> Result<(&str, Option<u16>, Transport), Unreachable> {
@@ -126,8 +131,8 @@ fn address(
     Ok((parts.host, parts.port, parts.transport.unwrap_or(default_transport)))
 }
 
-fn log_failure<T>(sent: Result<T, Unreachable>) {
-    if let Err(error) = sent {
+fn log_failure<T>(result: Result<T, Unreachable>) {
+    if let Err(error) = result {
         tracing::debug!(%error, "failed to send a SIP message");
     }
 }
@@ -206,7 +211,7 @@ mod tests {
         let sender = SipSender::new(stack().await, 8);
         let ((trunk, trunk_addr), (peer, peer_addr)) = (socket().await, socket().await);
         let free = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let refused = free.local_addr().unwrap();
+        let closed_addr = free.local_addr().unwrap();
         drop(free);
         let rows = [
             (format!("sip:a@{peer_addr}"), &peer),
@@ -215,13 +220,13 @@ mod tests {
             ("tel:+8613800138000".to_owned(), &trunk),
             // No listener has this address family.
             ("sip:a@[::1]:5060".to_owned(), &trunk),
-            (format!("sip:a@{refused};transport=tcp"), &trunk),
+            (format!("sip:a@{closed_addr};transport=tcp"), &trunk),
         ];
-        for (number, (uri, expected)) in rows.iter().enumerate() {
+        for (index, (uri, expected)) in rows.iter().enumerate() {
             let hop = uri_hop(uri, trunk_addr);
-            sender.send(format!("{number} sent").as_bytes(), &hop).await.unwrap();
-            expect(expected, &format!("{number} sent")).await;
-            let bytes = format!("{number} unawaited");
+            sender.send(format!("{index} sent").as_bytes(), &hop).await.unwrap();
+            expect(expected, &format!("{index} sent")).await;
+            let bytes = format!("{index} unawaited");
             sender.send_best_effort(bytes.clone().into(), hop).await;
             expect(expected, &bytes).await;
         }
@@ -262,19 +267,19 @@ mod tests {
             SipSender::new(stack().await, out_of_dialog::MAX_BACKGROUND_SENDS),
         );
         let ((outside, outside_addr), (trunk, trunk_addr)) = (socket().await, socket().await);
-        let gone = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let closed_peer = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let options = Box::new(Message::parse(
             "OPTIONS sip:a@b SIP/2.0\r\nVia: SIP/2.0/UDP h;branch=1\r\nFrom: <sip:x@y>;tag=f\r\n\
              To: <sip:a@b>\r\nCall-ID: i\r\nCSeq: 7 OPTIONS\r\n\r\n",
         ));
-        let address = gone.local_addr().unwrap();
-        let back = Target { transport: Transport::Tcp, address, listener: 1 };
-        sender.send(OutOfDialog::Respond(options.clone(), back));
+        let address = closed_peer.local_addr().unwrap();
+        let reply_to = Target { transport: Transport::Tcp, address, listener: 1 };
+        sender.send(OutOfDialog::Respond(options.clone(), reply_to));
         sender.send(OutOfDialog::Resend("ACK".into(), uri_hop("sip:a@slow", trunk_addr)));
         sender.send(OutOfDialog::Respond(options, udp(outside_addr)));
         expect(&outside, "SIP/2.0 200 OK").await;
         assert!(trunk.try_recv(&mut [0; 10]).is_err(), "the answer came before the lookup's end");
         expect(&trunk, "ACK").await;
-        assert!(gone.accept().now_or_never().is_none(), "a connection was made to answer");
+        assert!(closed_peer.accept().now_or_never().is_none(), "a connection was made to answer");
     }
 }

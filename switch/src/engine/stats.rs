@@ -11,7 +11,7 @@ pub(super) fn leg_started() {
 
 pub(super) fn leg_ended(kind: TerminationKind) {
     metrics::gauge!("switch_legs_live").decrement(1);
-    metrics::counter!("switch_legs_total", "outcome" => outcome(kind)).increment(1);
+    metrics::counter!("switch_legs_total", "outcome" => outcome_label(kind)).increment(1);
 }
 
 /// Records the time from an INVITE to its first response.
@@ -43,7 +43,7 @@ pub(crate) fn foreign_challenge(source: SocketAddr) {
     metrics::counter!("switch_sip_dropped_total", "why" => "foreign_challenge").increment(1);
 }
 
-const fn outcome(kind: TerminationKind) -> &'static str {
+const fn outcome_label(kind: TerminationKind) -> &'static str {
     match kind {
         TerminationKind::Rejected => "rejected",
         TerminationKind::NoReply => "no_reply",

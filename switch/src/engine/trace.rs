@@ -44,14 +44,14 @@ struct Calls {
 }
 
 struct TracedCall {
-    subject: TraceSubject,
+    target: TraceTarget,
     /// Distinguishes a call from an earlier one with the same Call-ID.
     generation: u64,
 }
 
 /// The leg or trunk that a Call-ID belongs to.
 #[derive(Clone)]
-enum TraceSubject {
+enum TraceTarget {
     Leg {
         owner: Owner,
         leg: LegId,
@@ -76,7 +76,7 @@ impl Drop for TraceGuard {
         let call_id = std::mem::take(&mut self.call_id);
         let mut calls = self.tracer.calls.write();
         match calls.traced.get(&call_id).filter(|call| call.generation == self.generation) {
-            Some(TracedCall { subject: TraceSubject::Pending(_), .. }) => {
+            Some(TracedCall { target: TraceTarget::Pending(_), .. }) => {
                 calls.traced.remove(&call_id);
             }
             Some(_) => calls.expiring.push_back((expires, call_id, self.generation)),
@@ -99,9 +99,9 @@ impl Tracer {
         leg: &LegId,
         attempt: u8,
     ) -> Option<TraceGuard> {
-        let previous = self.calls.read().traced.get(call_id).map(|call| call.subject.clone());
-        let guard = self.begin(call_id, || TraceSubject::Leg { owner, leg: leg.clone(), attempt });
-        if let Some(TraceSubject::Pending(buffer)) = previous {
+        let previous = self.calls.read().traced.get(call_id).map(|call| call.target.clone());
+        let guard = self.begin(call_id, || TraceTarget::Leg { owner, leg: leg.clone(), attempt });
+        if let Some(TraceTarget::Pending(buffer)) = previous {
             let buffered = std::mem::take(&mut *buffer.lock());
             for (direction, arrival, message) in buffered {
                 self.emit(call_id, direction, arrival, || message);
@@ -112,7 +112,7 @@ impl Tracer {
 
     /// Buffers an INVITE and the next messages until [`Tracer::follow`] names their leg.
     pub(super) fn follow_pending(self: &Arc<Self>, invite: &Message) -> Option<TraceGuard> {
-        let guard = self.begin(invite.call_id(), || TraceSubject::Pending(Arc::default()))?;
+        let guard = self.begin(invite.call_id(), || TraceTarget::Pending(Arc::default()))?;
         self.received(invite, invite.path?);
         Some(guard)
     }
@@ -123,13 +123,13 @@ impl Tracer {
         call_id: &str,
         trunk: &Arc<str>,
     ) -> Option<TraceGuard> {
-        self.begin(call_id, || TraceSubject::Trunk(Arc::clone(trunk)))
+        self.begin(call_id, || TraceTarget::Trunk(Arc::clone(trunk)))
     }
 
     fn begin(
         self: &Arc<Self>,
         call_id: &str,
-        subject: impl FnOnce() -> TraceSubject,
+        target: impl FnOnce() -> TraceTarget,
     ) -> Option<TraceGuard> {
         if !self.sink.wants_trace() {
             return None;
@@ -138,7 +138,7 @@ impl Tracer {
         calls.remove_expired(Instant::now());
         calls.last_generation += 1;
         let generation = calls.last_generation;
-        calls.traced.insert(call_id.to_owned(), TracedCall { subject: subject(), generation });
+        calls.traced.insert(call_id.to_owned(), TracedCall { target: target(), generation });
         Some(TraceGuard { tracer: Arc::clone(self), call_id: call_id.to_owned(), generation })
     }
 
@@ -149,21 +149,21 @@ impl Tracer {
         (path, at): (MessagePath, Instant),
         text: impl FnOnce() -> Arc<str>,
     ) {
-        let subject = {
+        let target = {
             let calls = self.calls.read();
             let Some(call) = calls.traced.get(call_id) else { return };
-            call.subject.clone()
+            call.target.clone()
         };
         let MessagePath { transport, local, remote } = path;
         let message = text();
-        match subject {
-            TraceSubject::Pending(buffer) => {
+        match target {
+            TraceTarget::Pending(buffer) => {
                 let mut buffer = buffer.lock();
                 if buffer.len() < MAX_BUFFERED {
                     buffer.push((direction, (path, at), message));
                 }
             }
-            TraceSubject::Leg { owner, leg, attempt } => self.sink.trace(SipTrace {
+            TraceTarget::Leg { owner, leg, attempt } => self.sink.trace(SipTrace {
                 owner,
                 leg,
                 attempt,
@@ -174,7 +174,7 @@ impl Tracer {
                 remote,
                 message,
             }),
-            TraceSubject::Trunk(trunk) => {
+            TraceTarget::Trunk(trunk) => {
                 let trace = TrunkTrace { trunk, at, direction, local, remote, message };
                 self.sink.trunk_trace(trace);
             }
@@ -202,8 +202,8 @@ impl MessageObserver for Tracer {
         let redacted = || {
             let is_secret =
                 |name: &str| SECRET_HEADERS.iter().any(|item| item.eq_ignore_ascii_case(name));
-            let written = message.to_text(|name| is_secret(name).then_some(REDACTED));
-            without_keys(&written).into()
+            let text = message.to_text(|name| is_secret(name).then_some(REDACTED));
+            without_keys(&text).into()
         };
         let now = Instant::now();
         self.emit(message.call_id(), TraceDirection::Received, (path, now), redacted);
@@ -241,13 +241,13 @@ fn without_secrets(text: &str) -> Cow<'_, str> {
 
 /// Redacts the media keys in a session description (RFC 4568, RFC 8866 §5.12).
 fn without_keys(text: &str) -> Cow<'_, str> {
-    const KEYS: [&str; 2] = ["a=crypto:", "k="];
-    if !KEYS.iter().any(|key| text.contains(key)) {
+    const KEY_PREFIXES: [&str; 2] = ["a=crypto:", "k="];
+    if !KEY_PREFIXES.iter().any(|prefix| text.contains(prefix)) {
         return Cow::Borrowed(text);
     }
     let lines = text.split_inclusive('\n').map(|line| {
-        match KEYS.iter().find(|key| line.starts_with(**key)) {
-            Some(key) => Cow::Owned(format!("{key}{REDACTED}\r\n")),
+        match KEY_PREFIXES.iter().find(|prefix| line.starts_with(**prefix)) {
+            Some(prefix) => Cow::Owned(format!("{prefix}{REDACTED}\r\n")),
             None => Cow::Borrowed(line),
         }
     });
@@ -360,11 +360,11 @@ mod tests {
         for _ in 0..3 {
             drop(tracer.follow("i", Owner(1), &leg, 0));
         }
-        let again = tracer.follow("i", Owner(1), &leg, 0);
+        let live_guard = tracer.follow("i", Owner(1), &leg, 0);
         drop(tracer.follow("j", Owner(1), &leg, 0));
         tracer.calls.write().remove_expired(Instant::now());
         assert_eq!(tracer.calls.read().traced.len(), 1, "the one that is followed again");
-        drop(again);
+        drop(live_guard);
     }
 
     #[test]

@@ -17,7 +17,7 @@ use crate::sip::stack::Target as Address;
 use crate::sip::timers::Timers;
 
 /// Separates the messages of an input.
-const NEXT: u8 = 0x1E;
+const SEPARATOR: u8 = 0x1E;
 
 /// Separators that also trigger an event: the next timer, a hang-up, a send failure or a lost
 /// connection.
@@ -28,7 +28,7 @@ const CONNECTION_LOST: u8 = 0x01;
 
 /// Every kind of message that can fail to be sent.
 const PURPOSES: [Purpose; 5] =
-    [Purpose::Invite, Purpose::Cancel, Purpose::Bye, Purpose::Refresh, Purpose::Reply];
+    [Purpose::Invite, Purpose::Cancel, Purpose::Bye, Purpose::Refresh, Purpose::BestEffort];
 
 /// Fails to compile if `PURPOSES` misses a variant.
 const _: () = {
@@ -39,7 +39,7 @@ const _: () = {
             Purpose::Cancel => 1,
             Purpose::Bye => 2,
             Purpose::Refresh => 3,
-            Purpose::Reply => 4,
+            Purpose::BestEffort => 4,
         };
         assert!(index == at);
         at += 1;
@@ -65,7 +65,7 @@ struct FuzzedCall {
 impl FuzzedCall {
     /// Rings and answers the INVITE at the start of the input.
     fn answer(input: &[u8]) -> Option<Self> {
-        let invite = read(input.split(|byte| *byte == NEXT).next()?)?.ok()?;
+        let invite = read(input.split(|byte| *byte == SEPARATOR).next()?)?.ok()?;
         let trunk = Address { transport: Transport::Udp, address: super::source(), listener: 0 };
         let (now, timers, mut out) = (Instant::now(), Timers::default(), Vec::new());
         let server = InviteServer::start(invite, trunk, "t".into(), timers, &mut out);
@@ -130,14 +130,14 @@ impl FuzzedCall {
     }
 
     /// Checks and clears the pending outputs.
-    fn check_outputs(&mut self, bound: usize) {
+    fn check_outputs(&mut self, max_bytes: usize) {
         assert!(self.out.len() <= 64, "{} outputs of one event", self.out.len());
         for output in self.out.drain(..) {
             match output {
                 Output::Send(outgoing) => {
                     self.sent += 1;
                     assert_well_formed(&outgoing.bytes);
-                    assert!(outgoing.bytes.len() <= bound, "{} bytes", outgoing.bytes.len());
+                    assert!(outgoing.bytes.len() <= max_bytes, "{} bytes", outgoing.bytes.len());
                 }
                 Output::Ended(termination) => {
                     self.ended += 1;
@@ -167,8 +167,8 @@ impl FuzzedCall {
 
 /// Typical message sequences, as seeds for mutation.
 fn seeds() -> Vec<Vec<u8>> {
-    let line = FuzzedCall::dial();
-    let invite = line.invite();
+    let call = FuzzedCall::dial();
+    let invite = call.invite();
     let header = |name: &str| {
         let prefix = format!("{name}: ");
         invite.lines().find(|line| line.starts_with(&prefix)).unwrap().to_owned()
@@ -180,7 +180,7 @@ fn seeds() -> Vec<Vec<u8>> {
              Contact: <sip:b@10.0.0.1>\r\n{headers}\r\n{body}"
         )
     };
-    let swapped = |name: &str, value: &str| {
+    let swap_from_to = |name: &str, value: &str| {
         value.replacen(name, if name == "From" { "To" } else { "From" }, 1)
     };
     let request = |method: &str, cseq: u32, headers: &str, body: &str| {
@@ -188,8 +188,8 @@ fn seeds() -> Vec<Vec<u8>> {
             "{method} sip:2@10.0.0.9 SIP/2.0\r\nVia: SIP/2.0/UDP 10.0.0.1;branch=z9hG4bK{cseq}{method}\r\n\
              {};tag=b\r\n{}\r\n{call_id}\r\nCSeq: {cseq} {method}\r\nContact: <sip:b@10.0.0.1>\r\n\
              {headers}\r\n{body}",
-            swapped("To", &to),
-            swapped("From", &from),
+            swap_from_to("To", &to),
+            swap_from_to("From", &from),
         )
     };
     let sdp = "Content-Type: application/sdp\r\n";
@@ -302,20 +302,20 @@ fn fuzz_call(name: &'static str, seeds: Vec<Vec<u8>>, start: fn(&[u8]) -> Option
     };
     target.run(|input| {
         let mut fuzzed = start(input)?;
-        let bound = 8_192 + input.len() * 8;
-        fuzzed.check_outputs(bound);
+        let max_bytes = 8_192 + input.len() * 8;
+        fuzzed.check_outputs(max_bytes);
         let mut parsed = 0;
-        let is_break = |byte: &u8| {
-            matches!(*byte, NEXT | FIRE_TIMER | HANG_UP | SEND_FAILED | CONNECTION_LOST)
+        let is_separator = |byte: &u8| {
+            matches!(*byte, SEPARATOR | FIRE_TIMER | HANG_UP | SEND_FAILED | CONNECTION_LOST)
         };
-        for piece in input.split_inclusive(is_break) {
-            let (message, then) = match piece.split_last() {
-                Some((last, message)) if is_break(last) => (message, *last),
-                _ => (piece, NEXT),
+        for piece in input.split_inclusive(is_separator) {
+            let (message, separator) = match piece.split_last() {
+                Some((last, message)) if is_separator(last) => (message, *last),
+                _ => (piece, SEPARATOR),
             };
             parsed += usize::from(fuzzed.receive(message));
-            fuzzed.check_outputs(bound);
-            match then {
+            fuzzed.check_outputs(max_bytes);
+            match separator {
                 FIRE_TIMER => fuzzed.fire_timer(),
                 HANG_UP => {
                     fuzzed.call.on_hang_up(HangUpReason::Requested, fuzzed.now, &mut fuzzed.out)
@@ -328,23 +328,23 @@ fn fuzz_call(name: &'static str, seeds: Vec<Vec<u8>>, start: fn(&[u8]) -> Option
                 CONNECTION_LOST => fuzzed.call.on_connection_lost(fuzzed.now, &mut fuzzed.out),
                 _ => {}
             }
-            fuzzed.check_outputs(bound);
+            fuzzed.check_outputs(max_bytes);
         }
         let outcome =
             (parsed.min(7), fuzzed.sent.min(15), fuzzed.ended, fuzzed.call.depends_on_connection());
         fuzzed.call.on_hang_up(HangUpReason::Requested, fuzzed.now, &mut fuzzed.out);
-        fuzzed.check_outputs(bound);
+        fuzzed.check_outputs(max_bytes);
         for _ in 0..MAX_TIMERS {
             if fuzzed.call.is_finished() {
                 break;
             }
             fuzzed.fire_timer();
-            fuzzed.check_outputs(bound);
+            fuzzed.check_outputs(max_bytes);
         }
         assert!(fuzzed.call.is_finished(), "it does not end");
         assert_eq!(fuzzed.ended, 1, "it ends without saying so");
         let retransmit_cache = fuzzed.call.into_retransmit_cache();
-        for piece in input.split(|byte| *byte == NEXT) {
+        for piece in input.split(|byte| *byte == SEPARATOR) {
             if let Some(Ok(message)) = read(piece) {
                 let _late = retransmit_cache.on_message(&message);
             }

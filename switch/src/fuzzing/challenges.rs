@@ -55,8 +55,9 @@ fn any_challenge_yields_a_single_header_value() {
         let text = String::from_utf8_lossy(input);
         let values = || text.lines().map(|line| line.trim_matches('\r'));
         let Ok(challenge) = Challenge::strongest(values()) else { return (0, 0) };
-        let attempt = DigestInput { method: "INVITE", uri: "sip:a@b", nonce_count: 1, cnonce: "c" };
-        let authorization = challenge.authorization(&credentials, attempt);
+        let digest_input =
+            DigestInput { method: "INVITE", uri: "sip:a@b", nonce_count: 1, cnonce: "c" };
+        let authorization = challenge.authorization(&credentials, digest_input);
         assert!(
             authorization.starts_with("Digest username=\"u\\\"1\", realm=\""),
             "{authorization}"
@@ -78,7 +79,7 @@ fn any_challenge_yields_a_single_header_value() {
         assert!(!quoted, "{authorization}");
         assert_eq!(
             authorization,
-            challenge.authorization(&credentials, attempt),
+            challenge.authorization(&credentials, digest_input),
             "it is the same each time"
         );
         (1, authorization.matches(", ").count())

@@ -34,8 +34,8 @@ fn any_datagram_gets_at_most_one_well_formed_response() {
         Some(Err(reply)) => {
             // Each bare line feed grows to CRLF.
             let lines = datagram.iter().filter(|byte| **byte == b'\n').count();
-            let allowed = datagram.len() + lines + 80;
-            assert!(reply.len() <= allowed, "{} of {allowed}", reply.len());
+            let max_len = datagram.len() + lines + 80;
+            assert!(reply.len() <= max_len, "{} of {max_len}", reply.len());
             assert!(reply.starts_with(b"SIP/2.0 50"));
             (1, 0)
         }

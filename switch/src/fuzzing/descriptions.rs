@@ -60,15 +60,18 @@ fn any_offer_is_refused_or_gets_a_valid_answer() {
     };
     target.run(|input| {
         let text = String::from_utf8_lossy(input);
-        let mut ours = session();
-        let _offered = ours.offer();
-        let as_answer = accept_answer(&text, &ours);
-        if let Ok(agreement) = &as_answer {
-            assert!(matches!(agreement.ptime_ms, 10 | 20 | 30 | 40 | 50 | 60), "{agreement:?}");
-            assert!(agreement.telephone_event.is_none_or(|kind| kind < 128), "{agreement:?}");
+        let mut local_session = session();
+        let _offered = local_session.offer();
+        let as_answer = accept_answer(&text, &local_session);
+        if let Ok(negotiated) = &as_answer {
+            assert!(matches!(negotiated.ptime_ms, 10 | 20 | 30 | 40 | 50 | 60), "{negotiated:?}");
+            assert!(
+                negotiated.telephone_event.is_none_or(|payload_type| payload_type < 128),
+                "{negotiated:?}"
+            );
         }
-        match answer_offer(&text, &mut ours) {
-            Ok((agreement, answer)) => {
+        match answer_offer(&text, &mut local_session) {
+            Ok((negotiated, answer)) => {
                 assert!(answer.len() <= input.len() * 2 + 512, "{} bytes", answer.len());
                 assert!(
                     !answer.contains('\0') && !answer.replace("\r\n", "").contains(['\r', '\n'])
@@ -78,11 +81,11 @@ fn any_offer_is_refused_or_gets_a_valid_answer() {
                 let reparsed = reparsed.unwrap_or_else(|error| panic!("{error:?}: {answer}"));
                 assert_eq!(
                     (reparsed.codec, reparsed.remote),
-                    (agreement.codec, "10.0.0.9:20000".parse().unwrap())
+                    (negotiated.codec, "10.0.0.9:20000".parse().unwrap())
                 );
                 let sections = |text: &str| text.lines().filter(|l| l.starts_with("m=")).count();
                 assert_eq!(sections(&answer), sections(&text), "{answer}");
-                (2, usize::from(agreement.ptime_ms) + sections(&answer) * 100)
+                (2, usize::from(negotiated.ptime_ms) + sections(&answer) * 100)
             }
             Err(error) => (usize::from(as_answer.is_ok()), error as usize),
         }

@@ -89,7 +89,7 @@ fn source() -> SocketAddr {
 }
 
 fn read(datagram: &[u8]) -> Option<Result<Message, Vec<u8>>> {
-    stack::read(datagram, source())
+    stack::parse_datagram(datagram, source())
 }
 
 /// Asserts that the output is exactly one message, with correct line endings and no line injected
@@ -99,7 +99,7 @@ fn assert_well_formed(message: &[u8]) -> Vec<&str> {
     let (head, body) = message.split_at(end.expect("a message of ours has a head") + 4);
     let head = std::str::from_utf8(head).expect("a head of ours is text");
     let lines: Vec<&str> = head.trim_end_matches("\r\n").split("\r\n").collect();
-    let mut lengths = 0;
+    let mut content_length_count = 0;
     for line in &lines {
         assert!(!line.contains(['\r', '\n', '\0']), "a line within a line: {head:?}");
     }
@@ -108,10 +108,10 @@ fn assert_well_formed(message: &[u8]) -> Vec<&str> {
         let is_token = |c: char| c.is_ascii_alphanumeric() || c == '-';
         assert!(!name.is_empty() && name.chars().all(is_token), "no name: {line:?}");
         if name == "Content-Length" {
-            lengths += 1;
+            content_length_count += 1;
             assert_eq!(value.trim(), body.len().to_string(), "{head:?}");
         }
     }
-    assert_eq!(lengths, 1, "{head:?}");
+    assert_eq!(content_length_count, 1, "{head:?}");
     lines
 }

@@ -35,8 +35,8 @@ impl LegEvents {
         self.emit(EventKind::EarlyAudioStopped);
     }
 
-    pub(super) fn media_lost(&self, silent: Duration) {
-        let silent_ms = u64::try_from(silent.as_millis()).unwrap_or(u64::MAX);
+    pub(super) fn media_lost(&self, silence: Duration) {
+        let silent_ms = u64::try_from(silence.as_millis()).unwrap_or(u64::MAX);
         self.emit(EventKind::MediaLost { silent_ms });
     }
 

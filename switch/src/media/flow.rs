@@ -38,8 +38,8 @@ pub(super) struct Flow {
     /// Forwards other legs' packets to this leg's peer.
     pub(super) relay: Relay,
     pub(super) max_lateness: Duration,
-    /// [`super::leg::Due::skipped`] at the last frame.
-    skipped: Option<u64>,
+    /// [`super::leg::DueFrame::skipped_slots`] at the last frame.
+    skipped_slots: Option<u64>,
     /// The peer's audio. Created when another leg first hears it in a mix.
     pub(super) jitter_buffer: Option<Box<JitterBuffer>>,
     pub(super) silence: SilenceWatch,
@@ -64,7 +64,7 @@ impl Flow {
             answered: (params.phase == Phase::Answered).then_some((now, 0)),
             params,
             max_lateness: Duration::ZERO,
-            skipped: None,
+            skipped_slots: None,
             jitter_buffer: None,
             silence: SilenceWatch::default(),
             early_packet_at: None,
@@ -107,7 +107,7 @@ impl Flow {
 
     /// Advances the timestamp over the slots that the shard skipped since the last frame.
     pub(super) fn skip_slots(&mut self, skipped: u64) {
-        let slots = skipped - self.skipped.replace(skipped).unwrap_or(skipped);
+        let slots = skipped - self.skipped_slots.replace(skipped).unwrap_or(skipped);
         if slots > 0 {
             let samples = slots.saturating_mul(wheel::SLOT_MS * u64::from(SAMPLES_PER_MS));
             // Timestamps wrap at 2^32.
@@ -130,11 +130,11 @@ impl Flow {
         };
         // An SDP exchange also counts as activity, except from a browser, whose reconnection may
         // fail.
-        let plain = self.receiver.reception().received() + self.rtcp.received();
+        let rtp_and_rtcp_packets = self.receiver.reception().received() + self.rtcp.received();
         let (activity, timeout) = match &sockets.webrtc {
             Some(webrtc) if expect == Expect::Hold => (webrtc.received(), timeout),
             Some(webrtc) => (webrtc.received(), timeout.max(MIN_WEBRTC_SILENCE_TIMEOUT)),
-            None => (plain + self.silence.sdp_updates, timeout),
+            None => (rtp_and_rtcp_packets + self.silence.sdp_updates, timeout),
         };
         self.silence.check(activity, expect, timeout, now)
     }
@@ -148,8 +148,8 @@ impl Flow {
 
     /// Queues DTMF digits for the peer.
     pub(super) fn queue_dtmf(&mut self, digits: &str) {
-        let new = || Box::new(DtmfQueue::new(u32::from_be_bytes(random::bytes())));
-        let queue = self.dtmf.get_or_insert_with(new);
+        let new_queue = || Box::new(DtmfQueue::new(u32::from_be_bytes(random::bytes())));
+        let queue = self.dtmf.get_or_insert_with(new_queue);
         digits.chars().for_each(|digit| queue.push(digit));
     }
 
@@ -167,12 +167,12 @@ impl Flow {
     ) -> bool {
         let Some(queue) = &mut self.dtmf else { return false };
         let timestamp = self.sender.timestamp_at(now).unwrap_or(0);
-        let Some(key) = queue.next(timestamp, samples).filter(|_| self.params.send) else {
+        let Some(dtmf_packet) = queue.next(timestamp, samples).filter(|_| self.params.send) else {
             return false;
         };
         let mut batch = PacketBatch::default();
         batch.reset(true);
-        batch.push(&key.packet(), PayloadKind::Event, 0);
+        batch.push(&dtmf_packet.packet(), PayloadKind::Event, 0);
         let forward = |relay: &mut Relay, outlet: &mut Outlet<'_>| {
             batch.packets().any(|packet| relay.forward(packet, outlet, now))
         };
@@ -201,9 +201,10 @@ impl Flow {
         let foreign_packets = self.receiver.foreign() + self.rtcp.foreign();
         let reception = self.receiver.reception();
         let peer = self.rtcp.peer_stats();
-        let no_media = self.answered.is_some_and(|(at, before)| {
-            let in_flight = if before > 0 { EARLY_STRAGGLERS } else { 0 };
-            at.elapsed() >= MEDIA_EXPECTED_AFTER && reception.received() <= before + in_flight
+        let no_media = self.answered.is_some_and(|(answered_at, early_packets)| {
+            let in_flight = if early_packets > 0 { EARLY_STRAGGLERS } else { 0 };
+            answered_at.elapsed() >= MEDIA_EXPECTED_AFTER
+                && reception.received() <= early_packets + in_flight
         });
         MediaStats {
             no_media,

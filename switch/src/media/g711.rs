@@ -6,7 +6,7 @@ const ALAW: [i16; 256] = build_linear_table(Codec::Pcma);
 const ULAW: [i16; 256] = build_linear_table(Codec::Pcmu);
 
 /// The table from a law's codes to 16-bit samples.
-pub(super) const fn linear(codec: Codec) -> &'static [i16; 256] {
+pub(super) const fn decode_table(codec: Codec) -> &'static [i16; 256] {
     match codec {
         Codec::Pcma => &ALAW,
         Codec::Pcmu => &ULAW,
@@ -14,7 +14,7 @@ pub(super) const fn linear(codec: Codec) -> &'static [i16; 256] {
 }
 
 /// The table from one law's codes to the other's.
-pub(super) const fn translation(from: Codec, to: Codec) -> &'static [u8; 256] {
+pub(super) const fn translation_table(from: Codec, to: Codec) -> &'static [u8; 256] {
     const IDENTITY: [u8; 256] = build_translation(Codec::Pcma, Codec::Pcma);
     const TO_ULAW: [u8; 256] = build_translation(Codec::Pcma, Codec::Pcmu);
     const TO_ALAW: [u8; 256] = build_translation(Codec::Pcmu, Codec::Pcma);
@@ -114,16 +114,22 @@ mod tests {
     #[test]
     fn both_laws_agree_with_another_implementation() {
         let codes: Vec<u8> = (0..=255).collect();
-        assert_eq!(linear(Codec::Pcma)[..], audio_codec::pcma::PcmaDecoder::new().decode(&codes));
-        assert_eq!(linear(Codec::Pcmu)[..], audio_codec::pcmu::PcmuDecoder::new().decode(&codes));
+        assert_eq!(
+            decode_table(Codec::Pcma)[..],
+            audio_codec::pcma::PcmaDecoder::new().decode(&codes)
+        );
+        assert_eq!(
+            decode_table(Codec::Pcmu)[..],
+            audio_codec::pcmu::PcmuDecoder::new().decode(&codes)
+        );
     }
 
     #[test]
     fn every_code_round_trips() {
         for codec in [Codec::Pcma, Codec::Pcmu] {
             for code in 0..=255_u8 {
-                let sample = linear(codec)[usize::from(code)];
-                let again = linear(codec)[usize::from(encode(sample, codec))];
+                let sample = decode_table(codec)[usize::from(code)];
+                let again = decode_table(codec)[usize::from(encode(sample, codec))];
                 assert_eq!(again, sample, "{codec} {code:#x}");
             }
         }
@@ -133,31 +139,31 @@ mod tests {
     fn encoding_error_is_bounded() {
         for codec in [Codec::Pcma, Codec::Pcmu] {
             for sample in i16::MIN..=i16::MAX {
-                let decoded = i32::from(linear(codec)[usize::from(encode(sample, codec))]);
+                let decoded = i32::from(decode_table(codec)[usize::from(encode(sample, codec))]);
                 // Half the segment's largest step, plus any clipping beyond the loudest code.
-                let allowed =
+                let max_error =
                     i32::from(sample).abs() / 32 + 8 + (i32::from(sample).abs() - 32_124).max(0);
                 let error = (decoded - i32::from(sample)).abs();
-                assert!(error <= allowed, "{codec} {sample}: {decoded}");
+                assert!(error <= max_error, "{codec} {sample}: {decoded}");
             }
         }
     }
 
     #[test]
     fn translation_preserves_sample_values() {
-        let codes = translation(Codec::Pcma, Codec::Pcmu);
+        let codes = translation_table(Codec::Pcma, Codec::Pcmu);
         for code in 0..=255_u8 {
-            let alaw = i32::from(linear(Codec::Pcma)[usize::from(code)]);
-            let ulaw = i32::from(linear(Codec::Pcmu)[usize::from(codes[usize::from(code)])]);
+            let alaw = i32::from(decode_table(Codec::Pcma)[usize::from(code)]);
+            let ulaw = i32::from(decode_table(Codec::Pcmu)[usize::from(codes[usize::from(code)])]);
             assert!((alaw - ulaw).abs() <= alaw.abs() / 16 + 8, "{code:#x}: {alaw} {ulaw}");
         }
-        assert_eq!(translation(Codec::Pcmu, Codec::Pcmu)[7], 7);
+        assert_eq!(translation_table(Codec::Pcmu, Codec::Pcmu)[7], 7);
     }
 
     #[test]
     fn silence_is_silent() {
         for codec in [Codec::Pcma, Codec::Pcmu] {
-            assert!(linear(codec)[usize::from(codec.silence())].abs() <= 8, "{codec}");
+            assert!(decode_table(codec)[usize::from(codec.silence())].abs() <= 8, "{codec}");
         }
     }
 }

@@ -1,4 +1,5 @@
-//! The signalling side's handle to a leg's media, and the state that it shares with the shard.
+//! The signalling side's handle to a leg's media, and the state that it shares with the leg's shard
+//! (media thread).
 
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -32,8 +33,8 @@ pub(super) enum Command {
     Play(LegKey, PlayId, Vec<PlayItem>, PlayMode),
     /// Stop this play, if it is the current one.
     Stop(LegKey, PlayId),
-    /// Replace the leg's listen set.
-    Hear(LegKey, Vec<LegId>),
+    /// Replace the leg's audio sources.
+    SetAudioSources(LegKey, Vec<LegId>),
     Tap(LegKey, Vec<Arc<dyn Tap>>),
     /// Set whether DTMF is expected.
     AwaitDtmf(LegKey, bool),
@@ -153,7 +154,7 @@ impl MediaLeg {
     }
 
     /// The address and RTP port for our SDP. RTCP uses the next port.
-    pub(crate) fn local(&self) -> SocketAddr {
+    pub(crate) fn local_addr(&self) -> SocketAddr {
         self.local
     }
 
@@ -176,14 +177,14 @@ impl MediaLeg {
         self.send(Command::Stop(self.key, play));
     }
 
-    /// Replaces the leg's listen set. The sources must have the same owner, so that they are on the
-    /// same shard.
-    pub(crate) fn hear(&self, sources: Vec<LegId>) {
-        self.send(Command::Hear(self.key, sources));
+    /// Replaces the legs that this one hears. The sources must have the same owner, so that they
+    /// are on the same shard.
+    pub(crate) fn set_audio_sources(&self, sources: Vec<LegId>) {
+        self.send(Command::SetAudioSources(self.key, sources));
     }
 
     /// Replaces the leg's taps.
-    pub(crate) fn tap(&self, taps: Vec<Arc<dyn Tap>>) {
+    pub(crate) fn set_taps(&self, taps: Vec<Arc<dyn Tap>>) {
         self.send(Command::Tap(self.key, taps));
     }
 

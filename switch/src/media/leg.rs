@@ -1,4 +1,4 @@
-//! A leg on its shard: its plays and the frames that it sends.
+//! A leg on its shard (media thread): its plays and the frames that it sends.
 
 use std::net::UdpSocket;
 use std::sync::Arc;
@@ -38,7 +38,7 @@ const DEFAULT_FRAME_MS: u8 = 20;
 pub(super) struct DueFrame {
     pub(super) at: Instant,
     /// The number of slots that the shard has skipped since it started.
-    pub(super) skipped: u64,
+    pub(super) skipped_slots: u64,
     /// Whether another leg's packets are relayed to this one.
     pub(super) is_relayed: bool,
 }
@@ -107,7 +107,7 @@ impl Leg {
     ) -> bool {
         let previous = self.sockets.srtp.take();
         self.sockets.srtp = params.srtp.map(|keys| Srtp::new(keys, previous));
-        let first = match &mut self.flow {
+        let is_first = match &mut self.flow {
             Some(flow) => {
                 flow.update(params, now);
                 false
@@ -120,7 +120,7 @@ impl Leg {
             }
         };
         self.update_detector();
-        first
+        is_first
     }
 
     /// The time between frames, in slots of the wheel.
@@ -201,13 +201,13 @@ impl Leg {
         let is_forwarded = |meta: &PacketMeta| !dtmf_only || meta.kind == PayloadKind::Event;
         for packet in batch.packets().filter(|packet| is_forwarded(packet.0)) {
             if flow.relay.try_acquire(now) {
-                let on_sent = |was_sent| meter.relayed(was_sent);
+                let on_sent = |was_sent| meter.count_relayed(was_sent);
                 flow.with_relay(&mut self.sockets, buffer, on_sent, |relay, outlet| {
                     relay.forward(packet, outlet, now)
                 });
             } else {
                 flow.sender.omit(packet.0);
-                meter.relayed(false);
+                meter.count_relayed(false);
             }
         }
     }
@@ -228,7 +228,7 @@ impl Leg {
         self.update_detector();
     }
 
-    pub(super) fn tap(&mut self, taps: Vec<Arc<dyn Tap>>) {
+    pub(super) fn set_taps(&mut self, taps: Vec<Arc<dyn Tap>>) {
         self.taps = Taps::replace(self.taps.take(), taps);
     }
 
@@ -280,7 +280,7 @@ impl Leg {
         let samples = u16::from(flow.params.frame_ms()) * SAMPLES_PER_MS;
         let carries_dtmf = flow.has_dtmf() || flow.relay.is_sending_dtmf(due.at);
         if flow.params.send && (carries_dtmf || due.is_relayed && self.playout.is_none()) {
-            let on_sent = |was_sent| meter.relayed(was_sent);
+            let on_sent = |was_sent| meter.count_relayed(was_sent);
             flow.with_relay(&mut self.sockets, buffer, on_sent, |relay, outlet| {
                 relay.flush_if_idle(outlet, due.at);
             });
@@ -292,24 +292,24 @@ impl Leg {
         let (header, payload) = datagram.split_at_mut(header::HEADER_LEN);
 
         let mut filled = 0;
-        let mut finished = None;
+        let mut finished_play = None;
         // On hold, the play is paused and passes no mark.
         let can_advance = |playout: &&mut Playout| flow.params.send || playout.is_finished();
         if let Some(playout) = self.playout.as_mut().filter(can_advance) {
             let play = playout.play();
             filled = playout.fill(payload, codec, |mark| self.events.play_mark(play, mark));
-            finished = (filled == 0).then_some(play);
+            finished_play = (filled == 0).then_some(play);
         }
-        let is_playing = self.playout.is_some() && finished.is_none();
+        let is_playing = self.playout.is_some() && finished_play.is_none();
         if let Some(taps) = self.taps.as_mut().filter(|_| !is_playing && flow.params.send) {
             filled = taps.fill_frame(payload, codec);
         }
-        let mut overlay_finished = None;
+        let mut finished_overlay = None;
         let mut is_mixing = false;
         match background {
             Some(mix) if !is_playing && flow.is_answered() => {
                 is_mixing = true;
-                overlay_finished =
+                finished_overlay =
                     add_overlay(&mut self.overlay, codec, payload, mix, &self.events);
                 for (code, sum) in payload.iter_mut().zip(mix.iter()) {
                     *code = g711::encode(clip(*sum), codec);
@@ -318,19 +318,19 @@ impl Leg {
             _ => payload[filled..].fill(codec.silence()),
         }
 
-        flow.skip_slots(due.skipped);
-        let is_supplied = if is_mixing {
+        flow.skip_slots(due.skipped_slots);
+        let is_relay_sending = if is_mixing {
             flow.relay.is_sending_dtmf(due.at)
         } else {
             flow.relay.is_active(due.at) || flow.relay.awaits_audio(due.at)
         };
-        if sent_dtmf || (is_supplied && !is_playing && filled == 0 && !flow.has_dtmf()) {
+        if sent_dtmf || (is_relay_sending && !is_playing && filled == 0 && !flow.has_dtmf()) {
             // Send no frame: the peer is getting relayed packets or DTMF instead.
         } else if flow.may_send(due.at) {
             if let Some(taps) = &mut self.taps {
                 taps.on_sent(payload, codec);
             }
-            let rtp_header = flow.sender.next(flow.params.audio_type(), samples, due.at);
+            let rtp_header = flow.sender.next_header(flow.params.audio_type(), samples, due.at);
             header.copy_from_slice(&rtp_header.to_bytes());
             let was_sent = self.sockets.send_rtp(datagram, flow.receiver.peer());
             if was_sent {
@@ -338,7 +338,7 @@ impl Leg {
             }
             let lateness = due.at.elapsed();
             flow.max_lateness = flow.max_lateness.max(lateness);
-            meter.frame(was_sent, lateness);
+            meter.count_frame(was_sent, lateness);
         } else {
             flow.sender.skip_on_hold(u32::from(samples));
         }
@@ -350,11 +350,11 @@ impl Leg {
         } else if flow.rtcp.is_due(due.at) {
             flow.send_report(&mut self.sockets, due.at, false);
         }
-        if let Some(play) = finished {
+        if let Some(play) = finished_play {
             self.playout = None;
             self.events.play_finished(play, PlayEnd::Completed);
         }
-        if let Some(play) = overlay_finished {
+        if let Some(play) = finished_overlay {
             self.overlay = None;
             self.events.play_finished(play, PlayEnd::Completed);
         }
@@ -390,7 +390,7 @@ impl Leg {
     pub(super) fn check_silence(&mut self, timeout: Duration, now: Instant) {
         let flow = self.flow.as_mut();
         match flow.and_then(|flow| flow.check_silence(&self.sockets, timeout, now)) {
-            Some(Silence::Lost(silent)) => self.events.media_lost(silent),
+            Some(Silence::Lost(silence)) => self.events.media_lost(silence),
             Some(Silence::OnHold(since)) => self.end_guard.0.report_silent_hold(since),
             None => {}
         }
@@ -449,7 +449,7 @@ fn add_overlay(
     let overlay = overlay.as_mut()?;
     let play = overlay.play();
     let filled = overlay.fill(scratch, codec, |mark| events.play_mark(play, mark));
-    let linear = g711::linear(codec);
+    let linear = g711::decode_table(codec);
     for (sum, code) in mix.iter_mut().zip(&scratch[..filled]) {
         *sum += i32::from(linear[usize::from(*code)]);
     }

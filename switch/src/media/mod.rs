@@ -6,11 +6,12 @@
 //! [`MediaLeg`], and the shard's thread delivers events to the sink.
 //!
 //! Modules (those without I/O are marked as pure):
-//! - `shard` is the loop, `wheel` schedules each leg's next frame, and `leg` sends it.
-//! - `receiver` handles the RTP port, and `rtcp_session` the RTCP port.
-//! - `audio_routes` holds the listen sets. A single source goes through `relay` as its packets
-//!   arrive; several are mixed, each from its `jitter_buffer`.
-//! - `recordings` runs the recordings, which `stereo` mixes from one `track` per leg.
+//! - `shard` is the loop, and schedules each leg's next frame, which `leg` sends.
+//! - `rtp` handles RTP and RTCP, and `transport` the sockets that carry them.
+//! - `mixer` holds each leg's audio sources. A single source is relayed as its packets arrive;
+//!   several are mixed, each from its jitter buffer.
+//! - `dtmf` detects and generates DTMF.
+//! - `recordings` runs the stereo recordings.
 //! - `taps` copies audio to media streams.
 //!
 //! Behaviour:
@@ -20,7 +21,7 @@
 //! - While the peer holds the call (`send` is off), a play is paused and passes no mark.
 //! - In-band DTMF is detected while DTMF is expected, even if telephone-event was negotiated. A
 //!   digit that arrives in more than one way (tone, telephone-event or INFO) counts once
-//!   (`dtmf_dedup`), also for the leg's listeners.
+//!   (`dtmf::dedup`), also for the leg's listeners.
 //! - A shard that is less than 200 ms behind sends the overdue frames at once. Beyond that it
 //!   shifts its schedule: no sample of a play is lost, and RTP timestamps jump by the elapsed time.
 //! - Early media is received from the first SDP on. Until the answer, the peer is sent only an

@@ -49,7 +49,7 @@ pub(crate) struct MediaParams {
     /// Whether we accept the peer's media.
     pub(crate) receive: bool,
     /// The peer's allowed source addresses, from its SDP and its signalling.
-    pub(crate) allowed: Vec<IpAddr>,
+    pub(crate) allowed_sources: Vec<IpAddr>,
     pub(crate) latching: Latching,
     pub(crate) srtp: Option<SrtpKeys>,
 }
@@ -89,7 +89,7 @@ mod tests {
             ptime_ms,
             send: true,
             receive: true,
-            allowed: Vec::new(),
+            allowed_sources: Vec::new(),
             dynamic_type: None,
             latching: Latching::default(),
             srtp: None,

@@ -1,4 +1,4 @@
-//! Starts and stops the shards, and opens legs on them.
+//! Starts and stops the shards (media threads), and opens legs on them.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr, UdpSocket};
@@ -86,13 +86,13 @@ impl MediaPlane {
             affinity: Arc::default(),
             recorder: Mutex::new(Some(recorder)),
         };
-        for number in 0..shard_count(config.shards) {
-            plane.start_shard(number, link.clone()).map_err(MediaStartError::Shard)?;
+        for index in 0..shard_count(config.shards) {
+            plane.start_shard(index, link.clone()).map_err(MediaStartError::Shard)?;
         }
         Ok(plane)
     }
 
-    fn start_shard(&mut self, number: usize, recorder: RecorderLink) -> io::Result<()> {
+    fn start_shard(&mut self, index: usize, recorder: RecorderLink) -> io::Result<()> {
         let (commands, queue) = mpsc::channel(COMMAND_QUEUE_CAPACITY);
         let wake = EventFd::from_flags(EfdFlags::EFD_NONBLOCK | EfdFlags::EFD_CLOEXEC)?;
         let link =
@@ -101,8 +101,8 @@ impl MediaPlane {
         let (legs, stop) = (Arc::clone(&link.legs), Arc::clone(&self.stop));
         let silence_timeout = self.config.silence_timeout;
         let thread =
-            std::thread::Builder::new().name(format!("media-{number}")).spawn(move || {
-                Shard::new(number, queue, poll, legs, stop, recorder, silence_timeout).run()
+            std::thread::Builder::new().name(format!("media-{index}")).spawn(move || {
+                Shard::new(index, queue, poll, legs, stop, recorder, silence_timeout).run()
             })?;
         self.threads.get_mut().push(thread);
         self.shards.push(link);
@@ -151,10 +151,10 @@ impl MediaPlane {
 
     /// The running shard with the fewest legs.
     fn least_loaded_shard(&self) -> Option<usize> {
-        let running = |number: &usize| !self.shards[*number].commands.is_closed();
+        let running = |index: &usize| !self.shards[*index].commands.is_closed();
         (0..self.shards.len())
             .filter(running)
-            .min_by_key(|number| self.shards[*number].legs.load(Ordering::Relaxed))
+            .min_by_key(|index| self.shards[*index].legs.load(Ordering::Relaxed))
     }
 
     /// Starts a recording, or changes its legs. Returns false, with no effect, if the shard's queue

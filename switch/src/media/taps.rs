@@ -1,5 +1,5 @@
-//! Copies a leg's audio to its taps as continuous 20 ms µ-law frames, and reads the audio that they
-//! supply.
+//! Copies a leg's audio to its taps (the platform's media streams) as continuous 20 ms µ-law
+//! frames, and reads the audio that they supply.
 //!
 //! There is no jitter buffer, because a voice agent needs low latency more than even spacing.
 
@@ -29,7 +29,7 @@ struct Framer {
     /// The SSRC and timestamp that continue the last packet.
     expected: Option<(u32, u32)>,
     /// The time since the last audio, in samples.
-    idle: usize,
+    idle_samples: usize,
 }
 
 impl Taps {
@@ -43,32 +43,35 @@ impl Taps {
     }
 
     /// Copies packets that the peer sent, or that are relayed to it.
-    pub(super) fn on_packets(&mut self, track: TapTrack, converted: &PacketBatch) {
+    pub(super) fn on_packets(&mut self, track: TapTrack, batch: &PacketBatch) {
         let framer = match track {
             TapTrack::Inbound => &mut self.inbound,
             TapTrack::Outbound => &mut self.outbound,
         };
-        for (meta, payload) in converted.packets() {
-            framer.packet(meta, payload, &self.taps);
+        for (meta, payload) in batch.packets() {
+            framer.push_packet(meta, payload, &self.taps);
         }
     }
 
     /// Copies a frame that the leg itself produced.
     pub(super) fn on_sent(&mut self, payload: &[u8], codec: Codec) {
         self.outbound.expected = None;
-        self.outbound.audio(payload, codec, &self.taps);
+        self.outbound.push_audio(payload, codec, &self.taps);
     }
 
     /// Advances by one frame of the leg. Voice activity detection needs to hear the pauses.
     pub(super) fn tick(&mut self, samples: usize) {
         for framer in [&mut self.inbound, &mut self.outbound] {
-            framer.idle = framer.idle.saturating_add(samples);
-            if framer.idle > PAUSE_SAMPLES {
+            framer.idle_samples = framer.idle_samples.saturating_add(samples);
+            if framer.idle_samples > PAUSE_SAMPLES {
                 // The first time, this includes the wait.
-                let missing =
-                    if framer.idle - samples <= PAUSE_SAMPLES { PAUSE_SAMPLES } else { samples };
+                let missing = if framer.idle_samples - samples <= PAUSE_SAMPLES {
+                    PAUSE_SAMPLES
+                } else {
+                    samples
+                };
                 framer.expected = None;
-                framer.silence(missing, &self.taps);
+                framer.push_silence(missing, &self.taps);
             }
         }
     }
@@ -77,7 +80,7 @@ impl Taps {
     pub(super) fn fill_frame(&self, frame: &mut [u8], codec: Codec) -> usize {
         let mut lengths = self.taps.iter().map(|tap| tap.fill_frame(frame));
         let filled = lengths.find(|filled| *filled > 0).unwrap_or(0).min(frame.len());
-        let codes = g711::translation(Codec::Pcmu, codec);
+        let codes = g711::translation_table(Codec::Pcmu, codec);
         frame[..filled].iter_mut().for_each(|code| *code = codes[usize::from(*code)]);
         filled
     }
@@ -85,31 +88,31 @@ impl Taps {
 
 impl Framer {
     fn new(track: TapTrack) -> Self {
-        Self { track, frame: [0; TAP_FRAME], filled: 0, expected: None, idle: 0 }
+        Self { track, frame: [0; TAP_FRAME], filled: 0, expected: None, idle_samples: 0 }
     }
 
-    fn packet(&mut self, meta: &PacketMeta, payload: &[u8], taps: &[Arc<dyn Tap>]) {
+    fn push_packet(&mut self, meta: &PacketMeta, payload: &[u8], taps: &[Arc<dyn Tap>]) {
         let PayloadKind::Audio(codec) = meta.kind else { return };
         if let Some((_, expected)) = self.expected.filter(|(ssrc, _)| *ssrc == meta.ssrc) {
             let gap = meta.timestamp.wrapping_sub(expected).cast_signed();
             match usize::try_from(gap) {
-                Ok(lost @ ..=PAUSE_SAMPLES) => self.silence(lost, taps),
+                Ok(lost_samples @ ..=PAUSE_SAMPLES) => self.push_silence(lost_samples, taps),
                 // A peer whose timestamps advance slowly is still heard.
                 Err(_) if (-MAX_REORDER_SAMPLES..-(payload.len() as i32)).contains(&gap) => return,
                 _ => {}
             }
         }
         self.expected = Some((meta.ssrc, meta.timestamp.wrapping_add(payload.len() as u32)));
-        self.audio(payload, codec, taps);
+        self.push_audio(payload, codec, taps);
     }
 
-    fn audio(&mut self, payload: &[u8], codec: Codec, taps: &[Arc<dyn Tap>]) {
-        let codes = g711::translation(codec, Codec::Pcmu);
-        self.idle = 0;
+    fn push_audio(&mut self, payload: &[u8], codec: Codec, taps: &[Arc<dyn Tap>]) {
+        let codes = g711::translation_table(codec, Codec::Pcmu);
+        self.idle_samples = 0;
         self.push(payload.iter().map(|code| codes[usize::from(*code)]), taps);
     }
 
-    fn silence(&mut self, samples: usize, taps: &[Arc<dyn Tap>]) {
+    fn push_silence(&mut self, samples: usize, taps: &[Arc<dyn Tap>]) {
         self.push(std::iter::repeat_n(Codec::Pcmu.silence(), samples), taps);
     }
 
@@ -166,7 +169,7 @@ mod tests {
     fn receive(taps: &mut Taps, timestamp: u32, code: u8, samples: usize) {
         let mut meta = PacketMeta::for_test(1, 0, timestamp);
         meta.kind = PayloadKind::Audio(Codec::Pcmu);
-        taps.inbound.packet(&meta, &vec![code; samples], &taps.taps);
+        taps.inbound.push_packet(&meta, &vec![code; samples], &taps.taps);
     }
 
     #[test]
@@ -200,8 +203,10 @@ mod tests {
     fn speech_is_converted_to_the_codec_of_the_leg() {
         let mut frame = [0; 160];
         assert_eq!(tapped().1.fill_frame(&mut frame, Codec::Pcma), 100);
-        let (converted, original) =
-            (g711::linear(Codec::Pcma)[usize::from(frame[0])], g711::linear(Codec::Pcmu)[0x10]);
+        let (converted, original) = (
+            g711::decode_table(Codec::Pcma)[usize::from(frame[0])],
+            g711::decode_table(Codec::Pcmu)[0x10],
+        );
         assert!((converted - original).abs() < 1_024, "{converted} for {original}");
     }
 }

@@ -36,7 +36,7 @@ pub(crate) struct Authenticator {
     started: Instant,
     /// The last nonce's stamp: microseconds since the start, made unique.
     stamp: u64,
-    used: HashMap<PhoneId, BTreeMap<u64, LastUse>>,
+    used_nonces: HashMap<PhoneId, BTreeMap<u64, LastUse>>,
     /// When the failures of each (address, phone) pair expire.
     failures: HashMap<u64, Instant>,
 }
@@ -55,7 +55,7 @@ impl Authenticator {
             sha256,
             started: now,
             stamp: 0,
-            used: HashMap::new(),
+            used_nonces: HashMap::new(),
             failures: HashMap::new(),
         }
     }
@@ -81,22 +81,26 @@ impl Authenticator {
         let Some(stamp) = self.valid_stamp(authorization.nonce(), phone, ip, now) else {
             return Err(self.challenge(identity, source, true, now));
         };
-        let key = self.hasher.hash_one((phone, FloodSource::from(ip), source.is_websocket()));
-        let expires_at = self.failures.get(&key).map_or(now, |at| now.max(*at)) + FAILURE_INTERVAL;
+        let throttle_key =
+            self.hasher.hash_one((phone, FloodSource::from(ip), source.is_websocket()));
+        let expires_at =
+            self.failures.get(&throttle_key).map_or(now, |at| now.max(*at)) + FAILURE_INTERVAL;
         if expires_at > now + FAILURE_INTERVAL * FAILURE_BURST {
             return Err(Status::new(403));
         }
-        let proves =
+        let is_correct_password =
             |password: &str| authorization.verify(request.cseq_method().as_str(), password);
         if credentials.is_empty() {
             // Makes an unknown phone take about as long as a known one.
-            std::hint::black_box(proves(""));
+            std::hint::black_box(is_correct_password(""));
         }
-        let proven = credentials.iter().find(|credential| proves(&credential.password));
-        let Some(proven) = proven.filter(|_| identity.matches_username(&authorization.username))
+        let matching_credential =
+            credentials.iter().find(|credential| is_correct_password(&credential.password));
+        let Some(matching_credential) =
+            matching_credential.filter(|_| identity.matches_username(&authorization.username))
         else {
-            if self.failures.len() < MAX_THROTTLED || self.failures.contains_key(&key) {
-                self.failures.insert(key, expires_at);
+            if self.failures.len() < MAX_THROTTLED || self.failures.contains_key(&throttle_key) {
+                self.failures.insert(throttle_key, expires_at);
             }
             return Err(Status::new(403));
         };
@@ -108,18 +112,19 @@ impl Authenticator {
         ) {
             return Err(self.challenge(identity, source, true, now));
         }
-        Ok(proven.id.clone())
+        Ok(matching_credential.id.clone())
     }
 
     /// Removes expired nonces and failures.
     pub(crate) fn sweep(&mut self, now: Instant) {
         self.failures.retain(|_, at| *at > now);
-        self.used.retain(|_, used| used.values().any(|last| now <= last.at + NONCE_LIFETIME * 2));
+        self.used_nonces
+            .retain(|_, used| used.values().any(|last| now <= last.at + NONCE_LIFETIME * 2));
     }
 
     /// Records the use of a nonce and returns whether it is a replay.
     fn is_replay(&mut self, phone: &PhoneId, stamp: u64, current: LastUse) -> bool {
-        let used = self.used.entry(phone.clone()).or_default();
+        let used = self.used_nonces.entry(phone.clone()).or_default();
         if let Some(last) = used.get(&stamp).filter(|last| current.count <= last.count) {
             return current.request_hash != last.request_hash
                 || current.at >= last.at + RETRANSMISSION_WINDOW;

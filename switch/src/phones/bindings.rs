@@ -96,10 +96,10 @@ impl Bindings {
             }
             self.insert(contact);
         }
-        let listed =
+        let page_bindings =
             self.report(now).into_iter().rev().filter(|binding| binding.page.as_deref() == page);
-        Ok(listed.fold(Status::new(200), |ok, binding| {
-            ok.with_header(
+        Ok(page_bindings.fold(Status::new(200), |response, binding| {
+            response.with_header(
                 "Contact",
                 format_args!("<{}>;expires={}", binding.contact, binding.expires_s),
             )
@@ -134,7 +134,7 @@ impl Bindings {
             old.page == new.page
                 && (new.page.is_some() || old.uri == new.uri || old.flow == new.flow)
         };
-        let refreshed = self
+        let refreshed_index = self
             .contacts
             .iter()
             .position(|old| is_same(old) && old.registration.0 == new.registration.0);
@@ -145,14 +145,14 @@ impl Bindings {
         {
             self.contacts.remove(oldest);
         }
-        self.contacts.insert(refreshed.unwrap_or(usize::MAX).min(self.contacts.len()), new);
+        self.contacts.insert(refreshed_index.unwrap_or(usize::MAX).min(self.contacts.len()), new);
     }
 
     /// Removes contacts that expired or lost their connection. Returns whether there were any.
     pub(super) fn prune(&mut self, is_open: impl Fn(&Target) -> bool, now: Instant) -> bool {
-        let before = self.contacts.len();
+        let count_before = self.contacts.len();
         self.contacts.retain(|contact| now < contact.expires_at && is_open(&contact.flow));
-        self.contacts.len() < before
+        self.contacts.len() < count_before
     }
 
     /// Removes the contacts of a credential. Returns whether there were any.

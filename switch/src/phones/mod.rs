@@ -73,21 +73,21 @@ impl Registrar {
         source: Target,
     ) -> Result<String, Status> {
         let credentials = self.sink.phone_credentials(&identity.phone);
-        let checked = self.authenticator.lock().check(
+        let result = self.authenticator.lock().check(
             request,
             identity,
             source,
             &credentials,
             Instant::now(),
         );
-        match &checked {
+        match &result {
             Ok(_) if !source.is_websocket() => self.stack.mark_known(source.address.ip()),
             Err(Status { code: 403, .. }) => {
                 tracing::debug!(phone = ?identity.phone, from = %source.address, "wrong password");
             }
             Ok(_) | Err(_) => {}
         }
-        checked
+        result
     }
 
     /// Handles a REGISTER and returns its response.
@@ -105,15 +105,15 @@ impl Registrar {
         if request.uri_of("To").and_then(Identity::parse).is_none_or(|to| to.phone != *phone) {
             return Err(Status::new(403).with_warning("To and From must name the same phone"));
         }
-        if let Some(unknown) = options::unsupported(request.headers("Require"), &[]) {
-            return Err(Status::new(420).with_header("Unsupported", unknown));
+        if let Some(unsupported) = options::unsupported(request.headers("Require"), &[]) {
+            return Err(Status::new(420).with_header("Unsupported", unsupported));
         }
         let page = socket.as_ref().map(|socket| socket.page.as_str());
         let (mut phones, now) = (self.phones.lock(), Instant::now());
         let bindings = phones.entry(phone.clone()).or_insert_with(|| Bindings::new(self.second));
-        let ok = bindings.register(request, source, page, &credential, now)?;
+        let response = bindings.register(request, source, page, &credential, now)?;
         self.sink.bindings(phone, bindings.report(now));
-        Ok(ok)
+        Ok(response)
     }
 
     pub(crate) fn restore(&self, phone: &PhoneId, stored: Vec<Binding>) {

@@ -87,14 +87,14 @@ mod tests {
         let start = Instant::now();
         let (mut state, mut sent, mut changes) = (Reachability::registered(start), vec![], vec![]);
         for second in 1..=120 {
-            let (now, before) = (start + SECOND * second, state.is_reachable());
+            let (now, was_reachable) = (start + SECOND * second, state.is_reachable());
             if state.on_time(SECOND, now) {
                 sent.push(second);
                 if replies(second) {
                     state.on_keep_alive_reply(now);
                 }
             }
-            if state.is_reachable() != before {
+            if state.is_reachable() != was_reachable {
                 changes.push(second);
             }
         }

@@ -28,7 +28,7 @@ pub(super) struct WavFile {
     file: File,
     /// The final path.
     path: PathBuf,
-    unfinished: PathBuf,
+    unfinished_path: PathBuf,
 }
 
 impl WavFile {
@@ -52,14 +52,14 @@ impl WavFile {
             let _ = fs::remove_file(&unfinished);
             return Err(error);
         }
-        Ok(Self { file, path: path.to_owned(), unfinished })
+        Ok(Self { file, path: path.to_owned(), unfinished_path: unfinished })
     }
 
     /// Writes to the existing file `at` instead of the temporary path.
     #[cfg(test)]
     pub(super) fn for_test(at: &Path, path: &Path) -> Self {
         let file = OpenOptions::new().write(true).open(at).expect("it is there");
-        Self { file, path: path.to_owned(), unfinished: unfinished_path(path) }
+        Self { file, path: path.to_owned(), unfinished_path: unfinished_path(path) }
     }
 
     /// Appends interleaved stereo samples, left first. Samples after the first `final_len` are a
@@ -70,7 +70,7 @@ impl WavFile {
         self.file.seek_relative(-(size_of_val(&samples[final_len..]) as i64))
     }
 
-    /// Appends blocks of silence.
+    /// Appends silence. A block is one stereo sample pair.
     pub(super) fn append_silence(&mut self, blocks: u64) -> io::Result<()> {
         static ZEROS: [u8; 32_000] = [0; 32_000];
         let mut remaining = blocks * u64::from(BLOCK_BYTES);
@@ -85,7 +85,7 @@ impl WavFile {
     /// Finishes the file, renames it and syncs it to disk. Returns its size in bytes.
     pub(super) fn finish(mut self) -> io::Result<u64> {
         let length = finalize_header(&mut self.file)?;
-        fs::rename(&self.unfinished, &self.path)?;
+        fs::rename(&self.unfinished_path, &self.path)?;
         if let Some(folder) = self.path.parent() {
             File::open(folder)?.sync_all()?;
         }
@@ -111,23 +111,23 @@ fn unfinished_path(path: &Path) -> PathBuf {
 /// bytes.
 pub(super) fn finalize_header(file: &mut File) -> io::Result<u64> {
     let length = file.metadata()?.len().max(HEADER_LEN);
-    let data = length - HEADER_LEN;
-    let data = data - data % u64::from(BLOCK_BYTES);
-    file.set_len(HEADER_LEN + data)?;
+    let data_bytes = length - HEADER_LEN;
+    let data_bytes = data_bytes - data_bytes % u64::from(BLOCK_BYTES);
+    file.set_len(HEADER_LEN + data_bytes)?;
     file.seek(SeekFrom::Start(0))?;
     // If the length does not fit in a WAV header, readers fall back to the file size.
-    file.write_all(&header(u32::try_from(data).unwrap_or(u32::MAX - 36)))?;
+    file.write_all(&header(u32::try_from(data_bytes).unwrap_or(u32::MAX - 36)))?;
     file.sync_all()?;
-    Ok(HEADER_LEN + data)
+    Ok(HEADER_LEN + data_bytes)
 }
 
 /// Builds the RIFF header with a PCM `fmt ` chunk and the start of the `data` chunk.
-fn header(data: u32) -> [u8; HEADER_LEN as usize] {
+fn header(data_bytes: u32) -> [u8; HEADER_LEN as usize] {
     let mut header = [0; HEADER_LEN as usize];
     let bytes_per_s = SAMPLE_RATE_HZ * u32::from(BLOCK_BYTES);
     let parts: [&[u8]; 13] = [
         b"RIFF",
-        &(data.saturating_add(36)).to_le_bytes(),
+        &(data_bytes.saturating_add(36)).to_le_bytes(),
         b"WAVE",
         b"fmt ",
         &16_u32.to_le_bytes(),
@@ -138,7 +138,7 @@ fn header(data: u32) -> [u8; HEADER_LEN as usize] {
         &BLOCK_BYTES.to_le_bytes(),
         &(SAMPLE_BYTES * 8).to_le_bytes(),
         b"data",
-        &data.to_le_bytes(),
+        &data_bytes.to_le_bytes(),
     ];
     let mut at = 0;
     for part in parts {

@@ -1,4 +1,5 @@
-//! The recorder thread. It owns the files, so shards send it samples and never wait for the disk.
+//! The recorder thread. It owns the files, so shards (media threads) send it samples and never wait
+//! for the disk.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -30,7 +31,7 @@ pub(crate) enum RecorderCommand {
     /// Appends interleaved stereo samples, left first. The count is how many are final; the rest
     /// are a draft, which the next command overwrites.
     Samples(RecordingId, Vec<i16>, usize),
-    /// Appends this many blocks of silence in place of lost audio.
+    /// Appends this many stereo sample pairs of silence in place of lost audio.
     Silence(RecordingId, u64),
     /// Finishes the file. The number is the milliseconds of audio lost before reaching this thread.
     Finish(RecordingId, u64),

@@ -82,7 +82,7 @@ pub(crate) fn answer_offer(
         return Err(SdpError::NoAudio);
     }
     // Some gateways offer the audio twice, with and without SRTP.
-    let (chosen, format @ (codec, payload_type)) = description
+    let (audio_index, format @ (codec, payload_type)) = description
         .media
         .iter()
         .enumerate()
@@ -90,16 +90,17 @@ pub(crate) fn answer_offer(
         .filter_map(|(index, media)| Some((index, common_codec(media, session.codecs())?)))
         .min_by_key(|(index, _)| session.crypto.and(description.media[*index].crypto).is_none())
         .ok_or(SdpError::NoCommonCodec)?;
-    let mut negotiated = negotiate_media(&description.media[chosen], format, session)?;
+    let mut negotiated = negotiate_media(&description.media[audio_index], format, session)?;
     if negotiated.telephone_event.is_none() && session.has_offered {
-        negotiated.alt_telephone_event = unmapped_event_type(&description.media[chosen], session);
+        negotiated.alt_telephone_event =
+            unmapped_event_type(&description.media[audio_index], session);
     }
     let lines: Vec<AnswerLine<'_>> = description
         .media
         .iter()
         .enumerate()
         .map(|(index, media)| {
-            if index == chosen {
+            if index == audio_index {
                 AnswerLine::Audio {
                     protocol: media.protocol,
                     codec,
@@ -179,7 +180,7 @@ fn negotiate_media(
             .filter(|payload_type: &u8| *payload_type < 128)
     });
     // 0.0.0.0 is the legacy way to signal hold (RFC 3264 §8.4).
-    let held = address.is_unspecified();
+    let is_legacy_hold = address.is_unspecified();
     Ok(NegotiatedMedia {
         remote: SocketAddr::new(address, media.port),
         remote_rtcp: SocketAddr::new(rtcp_address.unwrap_or(address), rtcp_port),
@@ -188,7 +189,7 @@ fn negotiate_media(
         telephone_event,
         alt_telephone_event: None,
         ptime_ms: ptime(media),
-        send: media.direction.receives() && !held,
+        send: media.direction.receives() && !is_legacy_hold,
         receive: media.direction.sends(),
         srtp,
     })
@@ -197,9 +198,9 @@ fn negotiate_media(
 /// Returns the peer's ptime (default 20 ms), capped by its maxptime, clamped to 10–60 ms and
 /// rounded down to a multiple of 10.
 fn ptime(media: &Media<'_>) -> u8 {
-    let wanted = media.ptime_ms.unwrap_or(20);
+    let requested_ms = media.ptime_ms.unwrap_or(20);
     let limit = media.maxptime_ms.unwrap_or(u16::MAX);
-    let rounded = wanted.min(limit).clamp(10, 60) / 10 * 10;
+    let rounded = requested_ms.min(limit).clamp(10, 60) / 10 * 10;
     u8::try_from(rounded).unwrap_or(20)
 }
 
@@ -242,14 +243,14 @@ mod tests {
         let held = format!("{HEAD}m=audio 4000 RTP/AVP 8\r\na=sendonly\r\n");
         let (_, answer) = answer_offer(&held, &mut session).unwrap();
         assert!(answer.contains("o=- 7 2 IN"), "{answer}");
-        assert_eq!(session.current(), answer);
+        assert_eq!(session.current_description(), answer);
         assert_eq!(session.offer(), offer.replace("o=- 7 1 IN", "o=- 7 3 IN"));
     }
 
     /// Each row is an answer's media section and the expected result.
     #[test]
     fn negotiates_each_form_of_answer() {
-        let plain = NegotiatedMedia {
+        let base = NegotiatedMedia {
             remote: "10.0.0.1:4000".parse().unwrap(),
             remote_rtcp: "10.0.0.1:4001".parse().unwrap(),
             codec: Codec::Pcma,
@@ -262,14 +263,14 @@ mod tests {
             receive: true,
         };
         let rows: Vec<(&str, Result<NegotiatedMedia, SdpError>)> = vec![
-            ("m=audio 4000 RTP/AVP 8", Ok(plain)),
+            ("m=audio 4000 RTP/AVP 8", Ok(base)),
             (
                 "m=audio 4000 RTP/AVP 0 8 96\r\na=rtpmap:96 telephone-event/8000",
                 Ok(NegotiatedMedia {
                     codec: Codec::Pcmu,
                     telephone_event: Some(96),
                     alt_telephone_event: Some(101),
-                    ..plain
+                    ..base
                 }),
             ),
             (
@@ -277,7 +278,7 @@ mod tests {
                 Ok(NegotiatedMedia {
                     telephone_event: Some(100),
                     alt_telephone_event: Some(101),
-                    ..plain
+                    ..base
                 }),
             ),
             (
@@ -286,7 +287,7 @@ mod tests {
                 Ok(NegotiatedMedia {
                     telephone_event: Some(97),
                     alt_telephone_event: None,
-                    ..plain
+                    ..base
                 }),
             ),
             (
@@ -294,37 +295,37 @@ mod tests {
                 Ok(NegotiatedMedia {
                     telephone_event: Some(101),
                     alt_telephone_event: None,
-                    ..plain
+                    ..base
                 }),
             ),
             (
                 "m=audio 4000 RTP/AVP 8 101\r\na=rtpmap:101 telephone-event/16000",
-                Ok(NegotiatedMedia { alt_telephone_event: None, ..plain }),
+                Ok(NegotiatedMedia { alt_telephone_event: None, ..base }),
             ),
-            ("m=audio 4000 RTP/AVP 8\r\na=ptime:40", Ok(NegotiatedMedia { ptime_ms: 40, ..plain })),
+            ("m=audio 4000 RTP/AVP 8\r\na=ptime:40", Ok(NegotiatedMedia { ptime_ms: 40, ..base })),
             (
                 "m=audio 4000 RTP/AVP 8\r\na=ptime:40\r\na=maxptime:30",
-                Ok(NegotiatedMedia { ptime_ms: 30, ..plain }),
+                Ok(NegotiatedMedia { ptime_ms: 30, ..base }),
             ),
-            ("m=audio 4000 RTP/AVP 8\r\na=ptime:5", Ok(NegotiatedMedia { ptime_ms: 10, ..plain })),
-            ("m=audio 4000 RTP/AVP 8\r\na=ptime:0", Ok(plain)),
-            ("m=audio 4000 RTP/AVP 8\r\na=maxptime:200", Ok(plain)),
+            ("m=audio 4000 RTP/AVP 8\r\na=ptime:5", Ok(NegotiatedMedia { ptime_ms: 10, ..base })),
+            ("m=audio 4000 RTP/AVP 8\r\na=ptime:0", Ok(base)),
+            ("m=audio 4000 RTP/AVP 8\r\na=maxptime:200", Ok(base)),
             (
                 "m=audio 4000 RTP/AVP 8\r\nc=IN IP4 10.0.0.2\r\na=rtcp:53020 IN IP4 10.0.0.3",
                 Ok(NegotiatedMedia {
                     remote: "10.0.0.2:4000".parse().unwrap(),
                     remote_rtcp: "10.0.0.3:53020".parse().unwrap(),
-                    ..plain
+                    ..base
                 }),
             ),
             (
                 "m=audio 4000 RTP/AVP 8\r\na=recvonly",
-                Ok(NegotiatedMedia { receive: false, ..plain }),
+                Ok(NegotiatedMedia { receive: false, ..base }),
             ),
-            ("m=audio 4000 RTP/AVP 8\r\na=sendonly", Ok(NegotiatedMedia { send: false, ..plain })),
+            ("m=audio 4000 RTP/AVP 8\r\na=sendonly", Ok(NegotiatedMedia { send: false, ..base })),
             (
                 "m=audio 4000 RTP/AVP 8\r\na=inactive",
-                Ok(NegotiatedMedia { send: false, receive: false, ..plain }),
+                Ok(NegotiatedMedia { send: false, receive: false, ..base }),
             ),
             (
                 "m=audio 4000 RTP/AVP 8\r\nc=IN IP4 0.0.0.0",
@@ -332,15 +333,15 @@ mod tests {
                     remote: "0.0.0.0:4000".parse().unwrap(),
                     remote_rtcp: "0.0.0.0:4001".parse().unwrap(),
                     send: false,
-                    ..plain
+                    ..base
                 }),
             ),
-            ("m=video 6000 RTP/AVP 31\r\nm=audio 4000 RTP/AVP 8", Ok(plain)),
+            ("m=video 6000 RTP/AVP 31\r\nm=audio 4000 RTP/AVP 8", Ok(base)),
             (
                 "m=audio 4000 RTP/AVP 97\r\na=rtpmap:97 PCMA/8000",
-                Ok(NegotiatedMedia { dynamic_type: Some(97), ..plain }),
+                Ok(NegotiatedMedia { dynamic_type: Some(97), ..base }),
             ),
-            ("m=audio 4000 RTP/AVP 97 8\r\na=rtpmap:97 PCMA/16000", Ok(plain)),
+            ("m=audio 4000 RTP/AVP 97 8\r\na=rtpmap:97 PCMA/16000", Ok(base)),
             ("m=audio 0 RTP/AVP 8", Err(SdpError::NoAudio)),
             ("m=audio 4000 RTP/SAVP 8", Err(SdpError::NoAudio)),
             ("m=video 6000 RTP/AVP 31", Err(SdpError::NoAudio)),

@@ -55,7 +55,7 @@ impl Crypto {
         let (tag, suite) = (tokens.next()?.parse().ok()?, tokens.next()?);
         let suite = [Suite::Sha1_80, Suite::Sha1_32]
             .into_iter()
-            .find(|known| known.name().eq_ignore_ascii_case(suite))?;
+            .find(|candidate| candidate.name().eq_ignore_ascii_case(suite))?;
         let parameters = tokens.next()?.strip_prefix("inline:")?;
         if parameters.contains([':', ';'])
             || tokens.any(|token| !token.starts_with("WSH=") && token != "KDR=0")

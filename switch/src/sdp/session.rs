@@ -34,7 +34,7 @@ pub(crate) struct Session {
     pub(super) has_offered: bool,
     /// The streams that we rejected, before and after the audio. A later offer must repeat them
     /// (RFC 3264 §8).
-    rejected: [String; 2],
+    rejected_streams: [String; 2],
 }
 
 /// An `m=` line of an answer.
@@ -72,7 +72,7 @@ impl Session {
             requires_srtp: false,
             telephone_event: TELEPHONE_EVENT,
             has_offered: false,
-            rejected: Default::default(),
+            rejected_streams: Default::default(),
         }
     }
 
@@ -114,7 +114,7 @@ impl Session {
             None if self.requires_srtp => "RTP/SAVP",
             None => "RTP/AVP",
         };
-        text.push_str(&self.rejected[0]);
+        text.push_str(&self.rejected_streams[0]);
         let _infallible = write!(text, "m=audio {} {protocol}", self.local.port());
         for codec in &self.codecs {
             let _infallible = write!(text, " {}", codec.payload_type());
@@ -128,7 +128,7 @@ impl Session {
         text.push_str("a=ptime:20\r\na=sendrecv\r\n");
         text.extend(self.webrtc.as_ref().map(|local| local.attributes("actpass")));
         text.extend(self.crypto.as_ref().map(Crypto::line));
-        text.push_str(&self.rejected[1]);
+        text.push_str(&self.rejected_streams[1]);
         self.update_description(text)
     }
 
@@ -136,7 +136,7 @@ impl Session {
     pub(super) fn answer(&mut self, lines: &[AnswerLine<'_>]) -> String {
         let mut text = String::with_capacity(512);
         let mut side = 0;
-        self.rejected = Default::default();
+        self.rejected_streams = Default::default();
         for line in lines {
             match line {
                 AnswerLine::Audio {
@@ -173,7 +173,7 @@ impl Session {
                 AnswerLine::Rejected { kind, protocol, formats } => {
                     let line = format!("m={kind} 0 {protocol} {}\r\n", formats.join(" "));
                     text.push_str(&line);
-                    self.rejected[side].push_str(&line);
+                    self.rejected_streams[side].push_str(&line);
                 }
             }
         }
@@ -181,7 +181,7 @@ impl Session {
     }
 
     /// Returns our last description unchanged, for a re-INVITE that only refreshes the session.
-    pub(crate) fn current(&self) -> String {
+    pub(crate) fn current_description(&self) -> String {
         let ip = self.local.ip();
         let family = if ip.is_ipv4() { "IP4" } else { "IP6" };
         let ice = if self.webrtc.is_some() { "a=ice-lite\r\na=group:BUNDLE 0\r\n" } else { "" };
@@ -198,7 +198,7 @@ impl Session {
             self.version += 1;
             self.media = media;
         }
-        self.current()
+        self.current_description()
     }
 }
 

@@ -130,8 +130,8 @@ impl Authorizer {
         let challenge = Challenge::strongest(response.headers(header))?;
         let previous = self.challenges.iter().position(|cached| cached.challenger == challenger);
         // A repeated nonce means that the digest was wrong, even if the challenge claims `stale`.
-        let is_same_nonce =
-            previous.is_some_and(|at| self.challenges[at].challenge.nonce() == challenge.nonce());
+        let is_same_nonce = previous
+            .is_some_and(|index| self.challenges[index].challenge.nonce() == challenge.nonce());
         *tried = match *tried {
             TryState::Untried => TryState::Once,
             TryState::Once if challenge.stale && !is_same_nonce => TryState::WithFreshNonce,
@@ -142,9 +142,9 @@ impl Authorizer {
         match previous {
             // Continue the count: the same nonce with the same count looks like a replay (RFC 7616
             // §3.4).
-            Some(at) if is_same_nonce => self.challenges[at].challenge = challenge,
-            Some(at) => {
-                self.challenges[at] = CachedChallenge { challenger, challenge, nonce_count: 0 }
+            Some(index) if is_same_nonce => self.challenges[index].challenge = challenge,
+            Some(index) => {
+                self.challenges[index] = CachedChallenge { challenger, challenge, nonce_count: 0 }
             }
             None => self.challenges.push(CachedChallenge { challenger, challenge, nonce_count: 0 }),
         }
@@ -159,12 +159,13 @@ impl Authorizer {
             .iter_mut()
             .map(|cached| {
                 cached.nonce_count += 1;
-                let attempt = DigestInput { method, uri, nonce_count: cached.nonce_count, cnonce };
+                let digest_input =
+                    DigestInput { method, uri, nonce_count: cached.nonce_count, cnonce };
                 let name = match cached.challenger {
                     Challenger::Server => "Authorization",
                     Challenger::Proxy => "Proxy-Authorization",
                 };
-                (name, cached.challenge.authorization(credentials, attempt))
+                (name, cached.challenge.authorization(credentials, digest_input))
             })
             .collect()
     }

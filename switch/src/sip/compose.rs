@@ -44,11 +44,11 @@ impl Composer {
         for name in ["From", "Call-ID", "CSeq"] {
             composer.push(name, request.header(name).unwrap_or_default());
         }
-        let party = request.header("To").unwrap_or_default();
-        if status == 100 || NameAddr::parse(party).is_some_and(|request| request.tag().is_some()) {
-            composer.push("To", party);
+        let to_header = request.header("To").unwrap_or_default();
+        if status == 100 || NameAddr::parse(to_header).is_some_and(|to| to.tag().is_some()) {
+            composer.push("To", to_header);
         } else {
-            composer.push("To", format_args!("{party};tag={to_tag}"));
+            composer.push("To", format_args!("{to_header};tag={to_tag}"));
         }
         composer
     }

@@ -54,17 +54,17 @@ impl Dialog {
     }
 
     /// Creates the dialog of an inbound call (§12.1.1).
-    pub(crate) fn inbound(mut state: DialogState, ours: &Invite, trunk: Target) -> Self {
+    pub(crate) fn inbound(mut state: DialogState, invite: &Invite, trunk: Target) -> Self {
         // This state is reported with the answer, when the INVITE has its final response.
         if let Some(origin) = &mut state.origin {
             origin.invite = None;
         }
         Self {
             state,
-            ids: ours.ids.clone(),
-            local: ours.local.clone(),
+            ids: invite.ids.clone(),
+            local: invite.local.clone(),
             trunk,
-            domain: ours.domain.clone(),
+            domain: invite.domain.clone(),
         }
     }
 
@@ -110,8 +110,8 @@ impl Dialog {
     }
 
     /// Applies the Contact of a target refresh (§12.2).
-    pub(crate) fn refresh_target(&mut self, request: &Message) {
-        if let Some(contact) = request.contact() {
+    pub(crate) fn refresh_target(&mut self, message: &Message) {
+        if let Some(contact) = message.contact() {
             contact.clone_into(&mut self.state.remote_target);
         }
     }
@@ -119,8 +119,8 @@ impl Dialog {
     /// Returns the next hop for requests: the first route, or else the remote target. The trunk is
     /// the fallback if that cannot be resolved.
     pub(crate) fn hop(&self) -> Hop {
-        let next = UriParts::parse(self.next_hop()).map(|uri| uri.host);
-        if next
+        let next_host = UriParts::parse(self.next_hop()).map(|uri| uri.host);
+        if next_host
             .zip(self.domain.as_deref())
             .is_some_and(|(host, domain)| host.eq_ignore_ascii_case(domain))
         {

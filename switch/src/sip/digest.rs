@@ -83,7 +83,7 @@ impl Challenge {
         let mut best: Result<Self, ChallengeError> = Err(ChallengeError::Malformed);
         for challenge in values.map(Self::parse) {
             match (&best, &challenge) {
-                (Ok(found), Ok(other)) if other.hash <= found.hash => {}
+                (Ok(best_so_far), Ok(other)) if other.hash <= best_so_far.hash => {}
                 (Ok(_), Err(_)) | (Err(_), Err(ChallengeError::Malformed)) => {}
                 _ => best = challenge,
             }
@@ -118,13 +118,14 @@ impl Challenge {
                 _ => {}
             }
         }
-        let (hash, session) = match algorithm.as_deref().map(str::to_ascii_lowercase).as_deref() {
-            None | Some("md5") => (Hash::Md5, false),
-            Some("md5-sess") => (Hash::Md5, true),
-            Some("sha-256") => (Hash::Sha256, false),
-            Some("sha-256-sess") => (Hash::Sha256, true),
-            Some(_) => return Err(ChallengeError::Algorithm(algorithm.unwrap_or_default())),
-        };
+        let (hash, is_session_variant) =
+            match algorithm.as_deref().map(str::to_ascii_lowercase).as_deref() {
+                None | Some("md5") => (Hash::Md5, false),
+                Some("md5-sess") => (Hash::Md5, true),
+                Some("sha-256") => (Hash::Sha256, false),
+                Some("sha-256-sess") => (Hash::Sha256, true),
+                Some(_) => return Err(ChallengeError::Algorithm(algorithm.unwrap_or_default())),
+            };
         let offers_auth =
             |list: &str| list.split(',').any(|q| q.trim().eq_ignore_ascii_case("auth"));
         let qop_auth = match qop {
@@ -138,7 +139,7 @@ impl Challenge {
             opaque,
             algorithm,
             hash,
-            is_session_variant: session,
+            is_session_variant,
             qop_auth,
             stale,
         })
@@ -213,9 +214,10 @@ impl Authorization {
     pub(crate) fn parse(value: &str) -> Option<Self> {
         let challenge = Challenge::parse(value).ok()?;
         let (_, fields) = value.trim().split_once([' ', '\t'])?;
-        let field = |wanted: &str| {
+        let field = |field_name: &str| {
             let mut fields = split_unquoted(fields, b',').filter_map(|field| field.split_once('='));
-            let (_, value) = fields.find(|(name, _)| name.trim().eq_ignore_ascii_case(wanted))?;
+            let (_, value) =
+                fields.find(|(name, _)| name.trim().eq_ignore_ascii_case(field_name))?;
             Some(unescape(value.trim()))
         };
         Some(Self {
@@ -268,15 +270,15 @@ fn unescape(value: &str) -> String {
     text
 }
 
-fn push_quoted(to: &mut String, text: &str) {
-    to.push('"');
+fn push_quoted(out: &mut String, text: &str) {
+    out.push('"');
     for c in text.chars() {
         if matches!(c, '"' | '\\') {
-            to.push('\\');
+            out.push('\\');
         }
-        to.push(c);
+        out.push(c);
     }
-    to.push('"');
+    out.push('"');
 }
 
 #[cfg(test)]
@@ -342,9 +344,9 @@ mod tests {
         );
         assert!(!authorization.contains("algorithm"), "none was named: {authorization}");
 
-        let without = format!("Digest realm=\"testrealm@host.com\", nonce=\"{nonce}\"");
+        let without_qop = format!("Digest realm=\"testrealm@host.com\", nonce=\"{nonce}\"");
         let authorization =
-            Challenge::strongest([without.as_str()].into_iter()).unwrap().authorization(
+            Challenge::strongest([without_qop.as_str()].into_iter()).unwrap().authorization(
                 &Credentials { username: "Mufasa".into(), password: "CircleOfLife".into() },
                 input,
             );

@@ -79,7 +79,7 @@ pub(crate) struct Invite {
     /// URI of To.
     pub to_uri: String,
     /// User part of Contact.
-    pub user: String,
+    pub contact_user: String,
     /// The session timer to request, if any.
     pub session_timer: SessionTimer,
     /// Whether provisional responses are acknowledged.
@@ -110,11 +110,11 @@ impl Invite {
         let user = peer.from_user.as_deref().map_or_else(|| from.clone(), escape_user);
         let domain = peer.domain.as_deref().map(clean_host);
         let host = domain.as_deref().map_or_else(|| host_port(peer), bracketed);
-        let phone = if peer.user_phone { ";user=phone" } else { "" };
+        let user_phone_param = if peer.user_phone { ";user=phone" } else { "" };
         let from_domain = peer.from_domain.as_deref().map(clean_host).or(domain.clone());
         let our_host = bracketed(&from_domain.unwrap_or_else(|| local.advertised.ip().to_string()));
-        let from_uri = format!("sip:{user}@{our_host}{phone}");
-        let caller = format!("<sip:{from}@{our_host}{phone}>");
+        let from_uri = format!("sip:{user}@{our_host}{user_phone_param}");
+        let caller = format!("<sip:{from}@{our_host}{user_phone_param}>");
         let identity = match peer.identity {
             IdentityHeader::None => None,
             IdentityHeader::PAssertedIdentity => Some(("P-Asserted-Identity", caller)),
@@ -124,10 +124,13 @@ impl Invite {
         };
         Self {
             ids: ids.for_attempt(leg, attempt),
-            uri: format!("sip:{to}@{host}{phone}{}", transport_parameter(local.transport)),
-            to_uri: format!("sip:{to}@{host}{phone}"),
+            uri: format!(
+                "sip:{to}@{host}{user_phone_param}{}",
+                transport_parameter(local.transport)
+            ),
+            to_uri: format!("sip:{to}@{host}{user_phone_param}"),
             from_uri,
-            user,
+            contact_user: user,
             session_timer: peer.session_timer,
             reliable: peer.reliable,
             routes: Vec::new(),
@@ -152,7 +155,7 @@ impl Invite {
             uri: dialog.remote_target.clone(),
             from_uri: dialog.local_uri.clone(),
             to_uri: dialog.remote_uri.clone(),
-            user: escape_user(&user_of(&dialog.local_uri)),
+            contact_user: escape_user(&user_of(&dialog.local_uri)),
             session_timer: peer.map(|peer| peer.session_timer).unwrap_or_default(),
             reliable: peer.map(|peer| peer.reliable).unwrap_or_default(),
             routes: Vec::new(),
@@ -174,7 +177,7 @@ impl Invite {
         let from_uri = local.party_uri(&dial.from);
         Self {
             ids,
-            user: escape_user(&user_of(&from_uri)),
+            contact_user: escape_user(&user_of(&from_uri)),
             from_uri,
             to_uri: format!("sip:{}@{host}", escape_user(&dial.phone.user)),
             uri: contact,
@@ -230,7 +233,7 @@ impl Invite {
         let mut request = self
             .start_request(Method::Invite, cseq)
             .header("To", format_args!("<{}>", self.to_uri))
-            .header("Contact", self.local.contact(&self.user))
+            .header("Contact", self.local.contact(&self.contact_user))
             .header("Allow", self.allow())
             .optional_header("Supported", self.supported())
             .optional_header("Require", required)

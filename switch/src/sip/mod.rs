@@ -12,7 +12,7 @@ pub(crate) mod fields;
 pub(crate) mod ids;
 pub(crate) mod invite;
 mod limits;
-pub(crate) mod reap;
+pub(crate) mod orphans;
 pub(crate) mod stack;
 pub(crate) mod timers;
 pub(crate) mod transaction;

@@ -21,7 +21,7 @@ pub struct Timers {
     /// retransmission is due.
     pub ack_delay: Duration,
     /// How long an orphaned call's peer may take to respond after a restart: 5 s.
-    pub reap: Duration,
+    pub orphan_timeout: Duration,
     /// The length of one second, for headers that count seconds (Session-Expires, Retry-After) and
     /// for the waits between session refreshes. Tests shorten it, so that RFC 4028's minimum
     /// interval of 90 s passes quickly.
@@ -35,7 +35,7 @@ impl Timers {
     }
 
     /// The timeout of an in-dialog probe of a silent phone: 8 s.
-    pub(crate) fn probe(&self) -> Duration {
+    pub(crate) fn probe_timeout(&self) -> Duration {
         self.t1 * 16
     }
 }
@@ -48,7 +48,7 @@ impl Default for Timers {
             teardown: Duration::from_secs(4),
             connect: Duration::from_secs(4),
             ack_delay: Duration::ZERO,
-            reap: Duration::from_secs(5),
+            orphan_timeout: Duration::from_secs(5),
             second: Duration::from_secs(1),
         }
     }

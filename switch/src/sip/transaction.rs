@@ -33,7 +33,7 @@ struct Retransmission {
 
 impl ClientTransaction {
     /// Starts an INVITE transaction whose request was just sent.
-    pub(crate) fn is_invite(request: Bytes, reliable: bool, timers: &Timers, now: Instant) -> Self {
+    pub(crate) fn invite(request: Bytes, reliable: bool, timers: &Timers, now: Instant) -> Self {
         Self::new(request, true, reliable, timers, now)
     }
 
@@ -130,7 +130,7 @@ mod tests {
     fn retransmissions_follow_the_rfc() {
         let (timers, now) = (Timers::default(), Instant::now());
         let request = Bytes::from_static(b"x");
-        let invite = ClientTransaction::is_invite(request.clone(), false, &timers, now);
+        let invite = ClientTransaction::invite(request.clone(), false, &timers, now);
         assert_eq!(
             timer_times_ms(invite, &timers, now),
             [500, 1500, 3500, 7500, 15_500, 31_500, 32_000]
@@ -140,14 +140,14 @@ mod tests {
             timer_times_ms(bye, &timers, now),
             [500, 1500, 3500, 7500, 11_500, 15_500, 19_500, 23_500, 27_500, 31_500, 32_000]
         );
-        let stream = ClientTransaction::is_invite(request, true, &timers, now);
+        let stream = ClientTransaction::invite(request, true, &timers, now);
         assert_eq!(timer_times_ms(stream, &timers, now), [32_000]);
     }
 
     #[test]
     fn a_provisional_response_ends_an_invites_timers() {
         let (timers, now) = (Timers::default(), Instant::now());
-        let mut invite = ClientTransaction::is_invite(Bytes::new(), false, &timers, now);
+        let mut invite = ClientTransaction::invite(Bytes::new(), false, &timers, now);
         invite.on_provisional(&timers);
         assert_eq!(invite.deadline(), None);
         assert_eq!(invite.on_time(&timers, now + Duration::from_secs(99)), TimerAction::Wait);

@@ -79,7 +79,7 @@ impl RequestSeries {
         request: &Request,
         max_wait: Duration,
     ) -> ExchangeResult {
-        let (mut servers, mut has_reconnected, mut tries) = (0, false, AuthTries::default());
+        let (mut servers_tried, mut has_reconnected, mut tries) = (0, false, AuthTries::default());
         loop {
             let server = match context.stack.connect_trunk(peer, self.srv_seed).await {
                 Ok(server) => server,
@@ -95,10 +95,10 @@ impl RequestSeries {
             {
                 continue;
             }
-            servers += 1;
+            servers_tried += 1;
             if outcome.should_fail_over() {
                 context.stack.mark_failed(&server.target);
-                if servers < MAX_SERVERS
+                if servers_tried < MAX_SERVERS
                     && context.stack.has_healthy_server(peer, self.srv_seed).await
                 {
                     tries = AuthTries::default();

@@ -26,7 +26,7 @@ use futures_util::FutureExt as _;
 use monitor::StopSignal;
 use parking_lot::Mutex;
 pub(crate) use service_routes::ServiceRoutes;
-pub(crate) use sources::Sources;
+pub(crate) use sources::TrunkSources;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use yunling_switch_contract::{EventSink, TrunkPlan};
@@ -119,10 +119,10 @@ impl Trunks {
         }
         state.stopping.retain(|stopping| !stopping.finished.is_cancelled());
         let mut previous = std::mem::take(&mut state.running);
-        let mut changed: Vec<TrunkPlan> = Vec::new();
+        let mut to_start: Vec<TrunkPlan> = Vec::new();
         for plan in plans {
-            let is_changed = changed.iter().any(|other| other.name == plan.name);
-            if is_changed || state.running.contains_key(&plan.name) {
+            let is_already_listed = to_start.iter().any(|other| other.name == plan.name);
+            if is_already_listed || state.running.contains_key(&plan.name) {
                 tracing::error!(trunk = %plan.name, "duplicate trunk definition; using the first");
                 continue;
             }
@@ -136,16 +136,16 @@ impl Trunks {
                         monitor.stop.request_without_unregister();
                     }
                     state.stopping.push(monitor.request_stop());
-                    changed.push(plan);
+                    to_start.push(plan);
                 }
-                None => changed.push(plan),
+                None => to_start.push(plan),
             }
         }
-        for (_, finished) in previous {
-            state.stopping.push(finished.request_stop());
+        for (_, removed_monitor) in previous {
+            state.stopping.push(removed_monitor.request_stop());
         }
         // Start the new monitors only once all stopping ones are known.
-        for plan in changed {
+        for plan in to_start {
             let binding = binding(&plan);
             let predecessors: Vec<CancellationToken> = state
                 .stopping

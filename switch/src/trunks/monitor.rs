@@ -50,9 +50,9 @@ impl StopSignal {
 
 /// Monitors a trunk until `stop` is signalled.
 pub(super) async fn run(context: &TrunkContext, plan: &TrunkPlan, stop: &StopSignal) {
-    let registering = async {
+    let registration = async {
         match &plan.register {
-            Some(registering) => run_registration(context, plan, registering, stop).await,
+            Some(registration) => run_registration(context, plan, registration, stop).await,
             None => {
                 // The trunk may have been registered before its settings changed.
                 context.service_routes.remove(&plan.name);
@@ -61,16 +61,16 @@ pub(super) async fn run(context: &TrunkContext, plan: &TrunkPlan, stop: &StopSig
         }
     };
     // The loops run concurrently, so a slow registrar does not delay probes.
-    tokio::join!(registering, run_probes(context, plan, stop));
+    tokio::join!(registration, run_probes(context, plan, stop));
 }
 
 async fn run_registration(
     context: &TrunkContext,
     plan: &TrunkPlan,
-    registering: &RegistrationPlan,
+    registration_plan: &RegistrationPlan,
     stop: &StopSignal,
 ) {
-    let RegistrationPlan { user, expires_s } = registering;
+    let RegistrationPlan { user, expires_s } = registration_plan;
     let peer = &plan.peer;
     let second = context.timers.second;
     let mut series = RequestSeries::new(context, &plan.name, peer.credentials.clone());

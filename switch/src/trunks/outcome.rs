@@ -112,8 +112,8 @@ impl TrunkResponse {
 
 /// Whether two URIs name the same contact, ignoring parameters.
 fn is_same_contact(uri: &str, our_contact: &str) -> bool {
-    let bare = |uri: &str| uri.split(';').next().unwrap_or_default().to_ascii_lowercase();
-    bare(uri) == bare(our_contact)
+    let without_params = |uri: &str| uri.split(';').next().unwrap_or_default().to_ascii_lowercase();
+    without_params(uri) == without_params(our_contact)
 }
 
 /// Returns a random duration between two percentages of `base`.

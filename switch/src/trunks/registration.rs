@@ -165,11 +165,11 @@ impl Registration {
         now: Instant,
         random: u64,
     ) -> TrunkEventKind {
-        let doubled = MIN_RETRY_S.saturating_mul(1 << self.failures.min(10)).min(MAX_RETRY_S);
+        let backoff_s = MIN_RETRY_S.saturating_mul(1 << self.failures.min(10)).min(MAX_RETRY_S);
         self.failures += 1;
-        let wanted = retry_after_s.unwrap_or(0).min(MAX_RETRY_AFTER_S);
-        let delay = jitter(self.second * doubled, random, 75, 125).max(jitter(
-            self.second * wanted,
+        let min_delay_s = retry_after_s.unwrap_or(0).min(MAX_RETRY_AFTER_S);
+        let delay = jitter(self.second * backoff_s, random, 75, 125).max(jitter(
+            self.second * min_delay_s,
             random,
             100,
             110,
@@ -217,9 +217,10 @@ impl Registration {
             ),
             404 => format!("the registrar does not know the user {} ({phrase})", self.user),
             423 => {
-                let wanted = response.min_expires_s.map_or("more".to_owned(), |s| s.to_string());
+                let min_expires =
+                    response.min_expires_s.map_or("more".to_owned(), |s| s.to_string());
                 format!(
-                    "the registrar requires an expiry of {wanted} s and refuses {}",
+                    "the registrar requires an expiry of {min_expires} s and refuses {}",
                     self.requested_s
                 )
             }
@@ -406,21 +407,21 @@ mod tests {
         ) {
             let mut now = Instant::now();
             let mut registration = registration(now);
-            let mut at_once = 0;
-            for (code, number, other, random) in responses {
+            let mut immediate_retries = 0;
+            for (code, expiry_s, retry_after_s, random) in responses {
                 let outcome = Outcome::Responded(TrunkResponse {
-                    expires_s: number.map(|n| n % 100_000),
-                    min_expires_s: number,
-                    retry_after_s: other,
+                    expires_s: expiry_s.map(|n| n % 100_000),
+                    min_expires_s: expiry_s,
+                    retry_after_s,
                     ..response(code)
                 });
                 registration.on_outcome(&outcome, now, random);
                 let delay = registration.due() - now;
                 if delay < SECOND {
-                    at_once += 1;
-                    prop_assert!(at_once <= 1, "{outcome:?}");
+                    immediate_retries += 1;
+                    prop_assert!(immediate_retries <= 1, "{outcome:?}");
                 } else {
-                    at_once = 0;
+                    immediate_retries = 0;
                 }
                 prop_assert!(delay <= SECOND * 55_000, "{delay:?} {outcome:?}");
                 now += delay;

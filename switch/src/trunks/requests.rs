@@ -36,7 +36,7 @@ impl Request {
         let user = escape_user(user);
         Self {
             method: Method::Register,
-            uri: format!("sip:{domain}{}", transport(peer)),
+            uri: format!("sip:{domain}{}", transport_param(peer)),
             address_of_record: format!("sip:{user}@{domain}"),
             user,
             expires_s: Some(expires_s),
@@ -48,7 +48,7 @@ impl Request {
         let host = host_port(peer);
         Self {
             method: Method::Options,
-            uri: format!("sip:{host}{}", transport(peer)),
+            uri: format!("sip:{host}{}", transport_param(peer)),
             address_of_record: format!("sip:{host}"),
             user: String::new(),
             expires_s: None,
@@ -104,7 +104,7 @@ fn domain(peer: &Peer) -> String {
     }
 }
 
-fn transport(peer: &Peer) -> &'static str {
+fn transport_param(peer: &Peer) -> &'static str {
     match peer.transport {
         yunling_switch_contract::Transport::Udp => "",
         yunling_switch_contract::Transport::Tcp => ";transport=tcp",

@@ -21,7 +21,7 @@ const REFRESH_S: u32 = 5;
 const MAX_SERVERS: usize = 256;
 
 /// The addresses of all trunks. Names are resolved in advance, so an INVITE never waits for DNS.
-pub(crate) struct Sources {
+pub(crate) struct TrunkSources {
     stack: Arc<Stack>,
     entries: RwLock<Vec<Entry>>,
     changed: Notify,
@@ -40,7 +40,8 @@ impl Entry {
         self.servers.iter().map(|((ip, _), _)| IpNet::from(*ip)).chain(listed)
     }
 
-    /// A registrar keeps sending calls until our registration expires, even if DNS has moved on.
+    /// Stores the addresses from a lookup. Earlier ones stay for the registration's lifetime,
+    /// because a registrar keeps sending calls until it expires, even if DNS has moved on.
     fn update_servers(&mut self, servers: Vec<(IpAddr, u16)>, timers: Timers, now: Instant) {
         let retain_s = self.plan.register.as_ref().map_or(0, |register| register.expires_s);
         self.servers
@@ -50,7 +51,7 @@ impl Entry {
     }
 }
 
-impl Sources {
+impl TrunkSources {
     /// Starts the task that keeps names resolved until the sockets close.
     pub(crate) fn start(
         stack: Arc<Stack>,

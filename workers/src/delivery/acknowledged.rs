@@ -14,7 +14,7 @@ use super::record::AttemptRecord;
 #[derive(Debug, Clone)]
 pub(crate) struct AcknowledgedWrite {
     acknowledged: Acknowledged,
-    address: Destination,
+    destination: Destination,
     ended_at: Micros,
 }
 
@@ -28,7 +28,7 @@ impl AcknowledgedWrite {
                 version: record.version,
                 attempt: record.attempt.clone(),
             },
-            address: Destination::from_delivery(delivery),
+            destination: Destination::from_delivery(delivery),
             ended_at: record.ended_at,
         }
     }
@@ -45,14 +45,14 @@ impl Merge for AcknowledgedWrite {
         let mut accounts: HashMap<_, BTreeMap<&Destination, Micros>> = HashMap::new();
         for write in writes {
             accounts
-                .entry(&write.address.account)
+                .entry(&write.destination.account)
                 .or_default()
-                .insert(&write.address, write.ended_at);
+                .insert(&write.destination, write.ended_at);
         }
-        for (account, addresses) in accounts {
+        for (account, destinations) in accounts {
             if is_any_disabled(tx, account).await? {
-                for (address, now) in addresses {
-                    endpoint_status::enable(tx, address, now).await?;
+                for (destination, now) in destinations {
+                    endpoint_status::enable(tx, destination, now).await?;
                 }
             }
         }

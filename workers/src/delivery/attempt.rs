@@ -109,8 +109,8 @@ pub(super) async fn write(app: &App, record: &AttemptRecord) -> Result<Option<Mi
     written
 }
 
-/// Returns whether this round had the extra try. Returns false on a read error, which selects the
-/// longer wait.
+/// Returns whether this round of attempts had the extra try that follows a failure to connect.
+/// Returns false on a read error, which selects the longer wait.
 async fn had_extra_try(app: &App, delivery: &Delivery) -> bool {
     if delivery.tries == 0 {
         return false;
@@ -127,14 +127,14 @@ async fn had_extra_try(app: &App, delivery: &Delivery) -> bool {
 
 /// Holds back the other deliveries to this URL, which would get the same response.
 async fn hold_back_url(app: &App, delivery: &Delivery) {
-    let waiting =
+    let filter =
         PendingFilter { endpoint_id: delivery.endpoint_id, url: Some(delivery.event.url.clone()) };
-    match hold_back::hold_back_all(app, &waiting).await {
+    match hold_back::hold_back_all(app, &filter).await {
         Ok(held_back) => {
-            tracing::info!(endpoint = waiting.endpoint_id, held_back, "postponed callbacks");
+            tracing::info!(endpoint = filter.endpoint_id, held_back, "postponed callbacks");
         }
         Err(error) => {
-            tracing::warn!(endpoint = waiting.endpoint_id, %error, "failed to postpone some callbacks; attempting the rest");
+            tracing::warn!(endpoint = filter.endpoint_id, %error, "failed to postpone some callbacks; attempting the rest");
         }
     }
 }

@@ -45,9 +45,10 @@ impl ClaimedAhead {
 
     /// Returns the deliveries in `due` that are worth claiming ahead.
     pub(super) fn choose(&self, due: impl Iterator<Item = Delivery>) -> Vec<Delivery> {
-        let held: usize = self.waiting.values().map(|(_, deliveries)| deliveries.len()).sum();
+        let waiting_count: usize =
+            self.waiting.values().map(|(_, deliveries)| deliveries.len()).sum();
         let fast = due.filter(|delivery| self.fast.contains_key(&delivery.endpoint_id));
-        fast.take(CAPACITY.saturating_sub(held)).collect()
+        fast.take(CAPACITY.saturating_sub(waiting_count)).collect()
     }
 
     pub(super) fn add(&mut self, delivery: Delivery, now: Instant) {

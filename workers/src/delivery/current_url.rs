@@ -2,7 +2,7 @@
 
 use yunling_app::{App, callbacks};
 use yunling_store::deliveries::{self, Delivery};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 /// Updates the row and `delivery`. If the application has no such URL any more, the old one stays.
 pub(super) async fn refresh(app: &App, delivery: &mut Delivery) -> Result<(), StoreError> {
@@ -17,7 +17,7 @@ pub(super) async fn refresh(app: &App, delivery: &mut Delivery) -> Result<(), St
     delivery.endpoint_id = app
         .store()
         .writer()
-        .write_with_backpressure(Lane::Record, move |tx| {
+        .write_with_backpressure(WritePriority::Normal, move |tx| {
             Box::pin(async move { deliveries::set_url(tx, &account, &id, &url, now).await })
         })
         .await?;

@@ -1,4 +1,5 @@
-//! The task that polls the outbox, claims due deliveries and manages the lanes.
+//! The task that polls the outbox, claims due deliveries and manages the endpoint queues. A window
+//! is one read of due rows, covering a range of receivers.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -11,17 +12,18 @@ use yunling_app::App;
 use yunling_domain::Micros;
 use yunling_store::deliveries::Delivery;
 use yunling_store::deliveries::cross_tenant::{self, DueQuery};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use super::attempt::{self, AttemptResult};
 use super::claimed_ahead::{ClaimedAhead, FAST_MS};
-use super::lanes::Lanes;
+use super::endpoint_queues::EndpointQueues;
 use super::sender::Sender;
 use super::wakes::WakeTimers;
 use super::{DeliverySettings, claim_ms, millis};
 
-/// Rows read per receiver in one window. This exceeds a lane's width, because first attempts of one
-/// conversation are sent in sequence and must not hide another conversation's.
+/// Rows read per receiver in one window. This exceeds an endpoint's concurrency limit, because
+/// first attempts of one conversation are sent in sequence and must not hide another
+/// conversation's.
 const WINDOW_PER_ENDPOINT: u64 = 32;
 /// Rows read per receiver while any receiver is fast enough for [`ClaimedAhead`].
 const WINDOW_PER_FAST_ENDPOINT: u64 = 128;
@@ -41,7 +43,7 @@ const POLL_RETRY_MS: u64 = 1_000;
 pub(super) struct Deliverer {
     app: App,
     sender: Sender,
-    lanes: Lanes,
+    queues: EndpointQueues,
     ahead: ClaimedAhead,
     wakes: WakeTimers,
     running: JoinSet<AttemptResult>,
@@ -66,14 +68,14 @@ impl Deliverer {
     pub(super) fn new(
         app: App,
         sender: Sender,
-        lanes: Lanes,
+        queues: EndpointQueues,
         wakes: WakeTimers,
         settings: &DeliverySettings,
     ) -> Self {
         Self {
             app,
             sender,
-            lanes,
+            queues,
             wakes,
             running: JoinSet::new(),
             tasks: HashMap::new(),
@@ -104,9 +106,9 @@ impl Deliverer {
                         freed += 1;
                         self.finish(ended);
                     }
-                    let before = self.lanes.in_flight();
+                    let in_flight_before = self.queues.in_flight();
                     self.send_claimed_ahead().await;
-                    if !self.has_backlog || self.lanes.in_flight() >= before + freed {
+                    if !self.has_backlog || self.queues.in_flight() >= in_flight_before + freed {
                         continue;
                     }
                 }
@@ -128,9 +130,9 @@ impl Deliverer {
     }
 
     fn wake_at(&mut self) -> Instant {
-        let near = self.wakes.wait_ms(self.app.clock().now());
-        let near = near.map(|wait_ms| Instant::now() + millis(wait_ms));
-        near.into_iter().chain(self.ahead.expires_at()).fold(self.sweep_at, Instant::min)
+        let next_retry = self.wakes.wait_ms(self.app.clock().now());
+        let next_retry = next_retry.map(|wait_ms| Instant::now() + millis(wait_ms));
+        next_retry.into_iter().chain(self.ahead.expires_at()).fold(self.sweep_at, Instant::min)
     }
 
     /// Claims and sends the due deliveries that get a slot.
@@ -144,7 +146,7 @@ impl Deliverer {
         let from = self.cursor;
         let mut wrapped = from == 0;
         for _ in 0..MAX_WINDOWS_PER_POLL {
-            if !self.lanes.has_capacity() || self.unrecorded.len() >= MAX_UNRECORDED {
+            if !self.queues.has_capacity() || self.unrecorded.len() >= MAX_UNRECORDED {
                 self.has_backlog = true;
                 break;
             }
@@ -165,25 +167,25 @@ impl Deliverer {
     /// there are more.
     async fn poll_window(&mut self) -> Result<Option<i64>, StoreError> {
         let now = self.app.clock().now();
-        self.lanes.resume(now);
+        self.queues.resume(now);
         let per_endpoint =
             if self.ahead.is_any_fast() { WINDOW_PER_FAST_ENDPOINT } else { WINDOW_PER_ENDPOINT };
-        let wanted = DueQuery {
+        let query = DueQuery {
             now,
             per_endpoint,
             max_endpoints: WINDOW_ENDPOINTS,
             limit: WINDOW_ROWS,
             after_endpoint: self.cursor,
-            exclude_endpoints: [self.lanes.full_endpoints(), self.ahead.endpoints()].concat(),
-            exclude_accounts: self.lanes.full_accounts(),
+            exclude_endpoints: [self.queues.full_endpoints(), self.ahead.endpoints()].concat(),
+            exclude_accounts: self.queues.full_accounts(),
         };
-        let mut due = cross_tenant::due(self.app.store().reader(), &wanted).await?;
+        let mut due = cross_tenant::due(self.app.store().reader(), &query).await?;
         if !due.deliveries.is_empty() {
             // Another node may have changed the URL or the signing secret just now.
             self.app.refresh_in_cluster().await?;
         }
-        let may_be_more = !wanted.exclude_endpoints.is_empty()
-            || !wanted.exclude_accounts.is_empty()
+        let may_be_more = !query.exclude_endpoints.is_empty()
+            || !query.exclude_accounts.is_empty()
             || due.resume_after.is_some()
             || due.deliveries.len() as u64 >= per_endpoint;
         if !due.deliveries.is_empty() {
@@ -191,9 +193,10 @@ impl Deliverer {
             let unrecorded: HashSet<&String> = self.unrecorded.values().collect();
             due.deliveries.retain(|delivery| !unrecorded.contains(&delivery.event.id));
         }
-        let picked = self.lanes.pick(due.deliveries);
+        let picked = self.queues.pick(due.deliveries);
         let waiting = picked.rest.len();
-        let rest = picked.rest.into_iter().filter(|delivery| self.lanes.is_unconstrained(delivery));
+        let rest =
+            picked.rest.into_iter().filter(|delivery| self.queues.is_unconstrained(delivery));
         let ahead = self.ahead.choose(rest);
         self.has_backlog |= picked.has_backlog && ahead.len() < waiting || may_be_more;
         if !picked.ready.is_empty() || !ahead.is_empty() {
@@ -210,7 +213,7 @@ impl Deliverer {
         until: Micros,
     ) -> Result<(), StoreError> {
         let started_at = Instant::now();
-        let wanted: Vec<(String, i64)> = picked
+        let candidates: Vec<(String, i64)> = picked
             .iter()
             .chain(&ahead)
             .map(|delivery| (delivery.event.id.clone(), delivery.version))
@@ -219,32 +222,34 @@ impl Deliverer {
             .app
             .store()
             .writer()
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
-                    let read = wanted.iter().map(|(id, version)| (id.as_str(), *version));
-                    cross_tenant::claim(tx, &read.collect::<Vec<_>>(), until).await
+                    let versions = candidates.iter().map(|(id, version)| (id.as_str(), *version));
+                    cross_tenant::claim(tx, &versions.collect::<Vec<_>>(), until).await
                 })
             })
             .await;
-        let taken = match claimed {
-            Ok(taken) => taken,
+        let claimed_ids = match claimed {
+            Ok(claimed_ids) => claimed_ids,
             Err(error) => {
                 for delivery in &picked {
-                    self.lanes.release(&delivery.event.id, None);
+                    self.queues.release(&delivery.event.id, None);
                 }
                 self.has_backlog = true;
                 return Err(error);
             }
         };
         for delivery in picked {
-            if taken.contains(&delivery.event.id) {
+            if claimed_ids.contains(&delivery.event.id) {
                 self.send(delivery);
             } else {
                 // Another node claimed it first, or it has just been resent.
-                self.lanes.release(&delivery.event.id, None);
+                self.queues.release(&delivery.event.id, None);
             }
         }
-        for delivery in ahead.into_iter().filter(|delivery| taken.contains(&delivery.event.id)) {
+        for delivery in
+            ahead.into_iter().filter(|delivery| claimed_ids.contains(&delivery.event.id))
+        {
             self.ahead.add(delivery, started_at);
         }
         self.send_claimed_ahead().await;
@@ -258,7 +263,7 @@ impl Deliverer {
         let mut ready = Vec::new();
         for endpoint in self.ahead.endpoints() {
             self.ahead.offer(endpoint, |deliveries| {
-                let picked = self.lanes.pick(deliveries);
+                let picked = self.queues.pick(deliveries);
                 ready.extend(picked.ready);
                 picked.rest
             });
@@ -273,7 +278,7 @@ impl Deliverer {
             return;
         }
         self.has_backlog = true;
-        let releasing = self.app.store().writer().write(Lane::Live, move |tx| {
+        let releasing = self.app.store().writer().write(WritePriority::Live, move |tx| {
             Box::pin(async move { cross_tenant::release(tx, &unsent).await })
         });
         if let Err(error) = releasing.await {
@@ -297,7 +302,7 @@ impl Deliverer {
         let (id, endpoint) = self.tasks.remove(&task).unwrap_or_default();
         match ended {
             Ok((_, ended)) => {
-                self.lanes.release(&id, ended.responsive);
+                self.queues.release(&id, ended.responsive);
                 let latency_ms =
                     ended.acknowledged.as_ref().map(|record| record.attempt.latency_ms);
                 let is_fast = latency_ms.is_some_and(|ms| ms <= FAST_MS);
@@ -311,14 +316,14 @@ impl Deliverer {
                     self.unrecorded.insert(task.id(), id);
                 }
                 if let Some((endpoint, until)) = ended.pause {
-                    self.lanes.pause(endpoint, until);
+                    self.queues.pause(endpoint, until);
                 }
                 for (endpoint, at) in ended.retry.into_iter().chain(ended.pause) {
                     self.wakes.add(endpoint, at, self.app.clock().now());
                 }
             }
             Err(error) => {
-                self.lanes.release(&id, None);
+                self.queues.release(&id, None);
                 metrics::counter!("yunling_delivery_attempts_total", "outcome" => "panicked")
                     .increment(1);
                 tracing::error!(delivery = id, %error, "a callback attempt panicked; its claim will expire");
@@ -327,8 +332,8 @@ impl Deliverer {
     }
 
     fn update_gauges(&self) {
-        metrics::gauge!("yunling_deliveries_in_flight").set(self.lanes.in_flight() as f64);
-        metrics::gauge!("yunling_delivery_lanes_busy").set(self.lanes.busy_endpoints() as f64);
+        metrics::gauge!("yunling_deliveries_in_flight").set(self.queues.in_flight() as f64);
+        metrics::gauge!("yunling_delivery_lanes_busy").set(self.queues.busy_endpoints() as f64);
     }
 
     async fn shut_down(mut self) {

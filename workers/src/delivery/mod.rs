@@ -1,15 +1,15 @@
 //! Callback delivery. Due outbox rows are sent as signed POSTs and retried on a schedule, with one
-//! lane per endpoint. The rows hold the state, so anything lost in memory is recovered from them.
+//! queue per endpoint. The rows hold the state, so anything lost in memory is recovered from them.
 
 mod acknowledged;
 mod attempt;
 mod claimed_ahead;
 mod current_url;
 mod deliverer;
+mod endpoint_queues;
 pub(crate) mod endpoint_status;
 mod guard;
 pub(crate) mod hold_back;
-mod lanes;
 mod probe;
 mod record;
 mod resolver;
@@ -22,9 +22,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use deliverer::Deliverer;
+use endpoint_queues::{EndpointQueues, Limits};
 use guard::AddressGuard;
 pub use guard::callback_refusal;
-use lanes::{Lanes, Limits};
 pub use probe::{blocked_address, send_test_event};
 use sender::Sender;
 use tokio::sync::Notify;
@@ -93,12 +93,12 @@ impl Deliveries {
                 expected: "a TLS library that starts",
             }
         })?;
-        let lanes = Lanes::new(Limits {
+        let queues = EndpointQueues::new(Limits {
             total: at_least_one(callbacks.max_in_flight),
             per_endpoint: at_least_one(callbacks.max_in_flight_per_endpoint),
         });
         let stopping = CancellationToken::new();
-        let deliverer = Deliverer::new(app, sender, lanes, WakeTimers::new(wake_sender), settings);
+        let deliverer = Deliverer::new(app, sender, queues, WakeTimers::new(wake_sender), settings);
         let task = tokio::spawn(deliverer.run(wake, stopping.clone()));
         Ok(Self { stopping, task })
     }

@@ -8,7 +8,7 @@ use yunling_store::deliveries::Delivery;
 use yunling_store::deliveries::cross_tenant::{
     DeliveryAttempt, FailureAction, postpone, record_failure,
 };
-use yunling_store::{DatabaseTransaction, Lane, StoreError, Urgency};
+use yunling_store::{DatabaseTransaction, StoreError, Urgency, WritePriority};
 
 use super::acknowledged::AcknowledgedWrite;
 use super::endpoint_status;
@@ -65,10 +65,10 @@ fn next_attempt_at(record: &AttemptRecord) -> Option<Micros> {
 
 async fn write_once(app: &App, record: &AttemptRecord) -> Result<(), StoreError> {
     let writer = app.store().writer();
-    let after = match record.next {
+    let action = match record.next {
         NextStep::Delivered => {
             return writer
-                .merge(Lane::Record, Urgency::NextTick, AcknowledgedWrite::new(record))
+                .merge(WritePriority::Normal, Urgency::NextTick, AcknowledgedWrite::new(record))
                 .await;
         }
         NextStep::Retry(wait_ms) | NextStep::Postpone(wait_ms) => {
@@ -79,8 +79,8 @@ async fn write_once(app: &App, record: &AttemptRecord) -> Result<(), StoreError>
     };
     let record = record.clone();
     writer
-        .write_with_backpressure(Lane::Record, move |tx| {
-            Box::pin(async move { apply(tx, &record, after).await })
+        .write_with_backpressure(WritePriority::Normal, move |tx| {
+            Box::pin(async move { apply(tx, &record, action).await })
         })
         .await
 }
@@ -88,16 +88,16 @@ async fn write_once(app: &App, record: &AttemptRecord) -> Result<(), StoreError>
 async fn apply(
     tx: &DatabaseTransaction,
     record: &AttemptRecord,
-    after: FailureAction,
+    action: FailureAction,
 ) -> Result<(), StoreError> {
     let delivery = &record.delivery;
     let id = &delivery.event.id;
-    if let (NextStep::Postpone(_), FailureAction::Retry(next_at)) = (record.next, after) {
+    if let (NextStep::Postpone(_), FailureAction::Retry(next_at)) = (record.next, action) {
         return postpone(tx, id, record.version, next_at).await.map(drop);
     }
     // If the delivery changed meanwhile (resent, held back or claimed by another node), the attempt
     // is still stored and the change stands.
-    record_failure(tx, id, record.version, &record.attempt, after).await?;
+    record_failure(tx, id, record.version, &record.attempt, action).await?;
     if record.next == NextStep::Disable {
         let reason = "the receiver returned 410 Gone";
         endpoint_status::disable_url(tx, delivery, reason, record.ended_at).await?;

@@ -1,4 +1,4 @@
-//! The retry schedule for callbacks. Pure.
+//! The retry schedule for callbacks. A round is one pass of a delivery through the schedule. Pure.
 
 /// Delays before the second and later attempts. They add up to 75 h, which outlasts a weekend.
 const STEPS_S: [u32; 9] =

@@ -25,7 +25,7 @@ const MAX_STORED_BYTES: usize = 512;
 const MAX_READ_BYTES: usize = 4_096;
 /// Limits reading the response body. The status has already decided the outcome.
 const BODY_TIMEOUT: Duration = Duration::from_secs(2);
-/// Per receiver.
+/// The number of idle connections kept per receiver.
 const MAX_IDLE_CONNECTIONS: usize = 4;
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Error prefixes for attempts without a connection. The schedule finds them in the attempt log to
@@ -99,7 +99,7 @@ impl Sender {
         now: Micros,
     ) -> SendReport {
         let started_at = Instant::now();
-        let sent = match self.target(url, secrets) {
+        let sent = match self.checked_url(url, secrets) {
             Ok(url) => self.post(url, message, secrets.unwrap_or_default(), now).await,
             Err(refusal) => Err(refusal),
         };
@@ -118,7 +118,7 @@ impl Sender {
     }
 
     /// Returns the parsed URL if the callback can be signed and may be sent there.
-    pub(super) fn target(
+    pub(super) fn checked_url(
         &self,
         url: &str,
         secrets: Option<&[WebhookSecret]>,
@@ -139,13 +139,13 @@ impl Sender {
             return Err(format!("not sent: url: expected http or https, found {}", url.scheme()));
         }
         // The client does not pass IP literals to its resolver, so check them here.
-        let literal = match url.host() {
+        let verdict = match url.host() {
             Some(Host::Ipv4(address)) => self.guard.check(address.into()),
             Some(Host::Ipv6(address)) => self.guard.check(address.into()),
             Some(Host::Domain(_)) => Ok(()),
             None => return Err("not sent: url: the host is missing".to_owned()),
         };
-        literal.map(|()| url).map_err(|forbidden| format!("not sent: {forbidden}"))
+        verdict.map(|()| url).map_err(|forbidden| format!("not sent: {forbidden}"))
     }
 
     pub(super) async fn post(
@@ -250,8 +250,8 @@ async fn read_head(response: &mut Response) -> Option<String> {
             && let Ok(Some(chunk)) = response.chunk().await
         {
             read += chunk.len();
-            let wanted = MAX_STORED_BYTES - head.len();
-            head.extend_from_slice(&chunk[..chunk.len().min(wanted)]);
+            let room = MAX_STORED_BYTES - head.len();
+            head.extend_from_slice(&chunk[..chunk.len().min(room)]);
         }
     };
     // On timeout, keep the bytes read so far.

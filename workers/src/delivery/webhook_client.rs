@@ -1,4 +1,4 @@
-//! Signed requests whose response a caller waits for. Each is sent once and never stored.
+//! Signed requests whose response a live call waits for. Each is sent once and never stored.
 
 use std::time::Duration;
 
@@ -34,7 +34,7 @@ impl WebhookClient {
         now: Micros,
     ) -> Result<reqwest::Response, String> {
         let sender = self.0.as_ref()?;
-        let url = sender.target(url, Some(secrets)).map_err(|(_, error)| error)?;
+        let url = sender.checked_url(url, Some(secrets)).map_err(|(_, error)| error)?;
         sender.get((url, headers), id, secrets, now).await.map_err(|(_, error)| error)
     }
 
@@ -50,7 +50,7 @@ impl WebhookClient {
     ) -> Result<Vec<u8>, String> {
         let sender = self.0.as_ref()?;
         let exchange = async {
-            let url = sender.target(url, Some(secrets)).map_err(|(_, error)| error)?;
+            let url = sender.checked_url(url, Some(secrets)).map_err(|(_, error)| error)?;
             let mut response =
                 sender.post(url, message, secrets, now).await.map_err(|(_, error)| error)?;
             if !response.status().is_success() {

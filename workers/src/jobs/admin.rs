@@ -11,7 +11,7 @@ use yunling_domain::{AccountId, Micros};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::jobs::{self, JobStats};
-use yunling_store::{Lane, StoreError, Unavailability};
+use yunling_store::{StoreError, Unavailability, WritePriority};
 
 use super::context::JobContext;
 use super::depth::{self, QueueDepth};
@@ -61,11 +61,11 @@ pub async fn list_queues(app: &App, _operator: &Operator) -> Result<Vec<Queue>, 
 /// # Errors
 /// `NOT_FOUND` for an unknown queue, `NO_WORKERS`, or a database error.
 pub async fn run_now(app: &App, operator: &Operator, queue: &str) -> Result<(), AppError> {
-    let unknown = || {
+    let not_found = || {
         let names = JOB_KINDS.map(|kind| kind.queue).join(", ");
         AppError::new(NOT_FOUND).with_detail(format!("queue not found: expected one of {names}"))
     };
-    let kind = JobKind::find(queue).ok_or_else(unknown)?;
+    let kind = JobKind::find(queue).ok_or_else(not_found)?;
     push(app, kind, json!({})).await?;
     let entry = AuditEntry {
         at: app.clock().now(),
@@ -75,10 +75,9 @@ pub async fn run_now(app: &App, operator: &Operator, queue: &str) -> Result<(), 
         object: format!("job/{queue}"),
         detail: json!({}),
     };
-    let writing = app
-        .store()
-        .writer()
-        .write(Lane::Live, move |tx| Box::pin(async move { audit::append(tx, &entry).await }));
+    let writing = app.store().writer().write(WritePriority::Live, move |tx| {
+        Box::pin(async move { audit::append(tx, &entry).await })
+    });
     Ok(writing.await?)
 }
 
@@ -93,8 +92,8 @@ pub async fn retry_dead_letter(
 ) -> Result<(), AppError> {
     let failing = dead_letters::retry(app, operator, dead_letter_id).await?;
     // A queue from an earlier release has no worker.
-    match JobKind::find(&failing.work.queue) {
-        Some(kind) => push(app, kind, failing.work.payload).await,
+    match JobKind::find(&failing.job.queue) {
+        Some(kind) => push(app, kind, failing.job.payload).await,
         None => Ok(()),
     }
 }

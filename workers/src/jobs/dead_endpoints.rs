@@ -9,7 +9,7 @@ use yunling_domain::Micros;
 use yunling_store::deliveries::cross_tenant::PendingFilter;
 use yunling_store::deliveries::endpoints::Endpoint;
 use yunling_store::deliveries::{self, Delivery, DeliveryFilter, DeliveryState, endpoints};
-use yunling_store::{Lane, PageRequest, StoreError, TimeRange};
+use yunling_store::{PageRequest, StoreError, TimeRange, WritePriority};
 
 use super::context::JobContext;
 use super::worker::Job;
@@ -115,7 +115,7 @@ async fn disable(context: &JobContext, endpoint: Endpoint, now: Micros) -> Resul
         .app()
         .store()
         .writer()
-        .write_with_backpressure(Lane::Live, move |tx| {
+        .write_with_backpressure(WritePriority::Live, move |tx| {
             Box::pin(
                 async move { endpoint_status::disable_receiver(tx, &disabled, REASON, now).await },
             )
@@ -137,7 +137,7 @@ mod tests {
         let now = Micros(0).plus_ms(1_000 * DAY_MS);
         let ago = |hours: i64| Some(now.plus_ms(-hours * 3_600_000));
         let cases = [
-            // last acknowledged, given up since, failed lately, dead
+            // Last acknowledged, given up since, last failed, whether it is dead.
             (None, ago(121), ago(1), true),
             (ago(200), ago(130), ago(40), true),
             (ago(119), ago(121), ago(1), false),

@@ -9,13 +9,13 @@ use yunling_domain::Micros;
 use yunling_store::conversations::sip_traces;
 use yunling_store::deliveries::endpoints;
 use yunling_store::requests::{idempotency, trace_contexts};
-use yunling_store::{BULK_ROWS, DatabaseTransaction, JobPool, Lane, StoreError, attempts};
+use yunling_store::{BULK_ROWS, DatabaseTransaction, JobPool, StoreError, WritePriority, attempts};
 
 use super::context::JobContext;
 use super::worker::Job;
 use super::{postgres, sqlite};
 
-/// How long the response to an `Idempotency-Key` is retained (RESOLUTIONS.md).
+/// How long the response to an `Idempotency-Key` is retained (docs/spec/RESOLUTIONS.md).
 const IDEMPOTENCY_RETENTION_MS: i64 = 24 * 3_600 * 1_000;
 /// How long ended attempts and unreferenced endpoints are retained. Their call records stay.
 const WEEK_MS: i64 = 7 * DAY_MS;
@@ -73,14 +73,14 @@ impl Job for Retention {
     }
 }
 
-/// Deletes in bulk-lane batches, so that no call waits for it.
+/// Deletes in batches at bulk write priority, so that no call waits for it.
 async fn purge_idempotency(context: &JobContext, before: Micros) -> Result<u64, StoreError> {
     let mut purged = 0;
     loop {
         let limit = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
         let writer = context.app().store().writer();
         let deleted = writer
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move { idempotency::cross_tenant::purge(tx, before, limit).await })
             })
             .await?;
@@ -104,8 +104,9 @@ async fn purge_in_batches(
     loop {
         let limit = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
         let writer = context.app().store().writer();
-        let deleted =
-            writer.write_with_backpressure(Lane::Bulk, move |tx| purge(tx, before, limit)).await?;
+        let deleted = writer
+            .write_with_backpressure(WritePriority::Bulk, move |tx| purge(tx, before, limit))
+            .await?;
         purged += deleted;
         if deleted < u64::from(limit) {
             return Ok(purged);
@@ -124,7 +125,7 @@ async fn purge_attempts(context: &JobContext, before: Micros) -> Result<u64, Sto
         after_id = *last;
         purged += store
             .writer()
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move { attempts::cross_tenant::purge_ended(tx, &ids).await })
             })
             .await?;
@@ -137,7 +138,7 @@ async fn purge_endpoints(context: &JobContext, before: Micros) -> Result<u64, St
         let limit = ENDPOINTS_PER_BATCH;
         let writer = context.app().store().writer();
         let deleted = writer
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(
                     async move { endpoints::cross_tenant::purge_idle(tx, before, limit).await },
                 )

@@ -16,15 +16,16 @@ use crate::delivery::StoredWake;
 
 /// Jobs pushed in one transaction.
 const PUSH_LIMIT: usize = 256;
-/// The maximum number of deliveries whose outcome one job reports. The lane sends all that are due.
+/// The maximum number of deliveries whose outcome one job reports. The endpoint's queue sends all
+/// that are due.
 const REPORT_LIMIT: u64 = 32;
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Sends an endpoint's due callbacks through its lane and logs the outcome. A receiver's error does
-/// not fail the job: the delivery has its own retry schedule.
+/// Sends an endpoint's due callbacks through its queue and logs the outcome. A receiver's error
+/// does not fail the job: the delivery has its own retry schedule.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct RetryDeliveries {
-    /// `None` wakes all lanes.
+    /// `None` wakes all endpoint queues.
     endpoint: Option<i64>,
 }
 
@@ -55,7 +56,7 @@ impl Job for RetryDeliveries {
         let until = Instant::now() + timeout + CHECK_INTERVAL;
         let (mut delivered, mut failed, mut waiting) = (0, 0, 0);
         for delivery in &due {
-            match outcome(&context, delivery, until).await? {
+            match wait_for_attempt(&context, delivery, until).await? {
                 Some(DeliveryState::Delivered) => delivered += 1,
                 Some(_) => failed += 1,
                 None => waiting += 1,
@@ -70,7 +71,7 @@ impl Job for RetryDeliveries {
 
 /// Waits for the delivery's next attempt and returns the resulting state, or `None` on timeout or
 /// shutdown.
-async fn outcome(
+async fn wait_for_attempt(
     context: &JobContext,
     before: &Delivery,
     until: Instant,
@@ -79,7 +80,8 @@ async fn outcome(
         let found =
             deliveries::get(context.app().store().reader(), &before.account, &before.event.id)
                 .await?;
-        let tried = found.filter(|(now, _)| now.tries != before.tries || now.state != before.state);
+        let tried = found
+            .filter(|(current, _)| current.tries != before.tries || current.state != before.state);
         if tried.is_some() || Instant::now() >= until || context.stopping.is_cancelled() {
             return Ok(tried.map(|(delivery, _)| delivery.state));
         }

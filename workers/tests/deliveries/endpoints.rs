@@ -24,9 +24,9 @@ async fn a_410_disables_a_url_and_a_successful_resend_enables_it() {
     assert_eq!(world.delivery("2").await.0.state, DeliveryState::Disabled);
 
     receiver.respond_with(OK);
-    let caller = Operator::authenticated("test").in_account(AccountId::new(ACCOUNT));
+    let principal = Operator::authenticated("test").in_account(AccountId::new(ACCOUNT));
     let one = Resend::One("msg_1".to_owned());
-    callbacks::resend(&world.app, &caller, one, None).await.unwrap();
+    callbacks::resend(&world.app, &principal, one, None).await.unwrap();
     world.wait_delivered(&["1".to_owned()]).await;
     let endpoint = world.endpoint(&receiver.cdr_url()).await;
     assert_eq!(endpoint.disabled_at, None);
@@ -35,7 +35,7 @@ async fn a_410_disables_a_url_and_a_successful_resend_enables_it() {
     assert_eq!(actions, ["endpoint.enable", "endpoint.disable"]);
 
     let rest = Resend::Matching(DeliveryFilter::default());
-    let resent = callbacks::resend(&world.app, &caller, rest, None).await.unwrap();
+    let resent = callbacks::resend(&world.app, &principal, rest, None).await.unwrap();
     assert_eq!(resent.outcome, 1);
     world.wait_delivered(&["2".to_owned()]).await;
     assert_eq!(receiver.count(), 3);
@@ -59,9 +59,9 @@ async fn a_backlog_is_held_back_and_resent_in_batches() {
     assert_eq!(world.audit().await.len(), 1, "it was disabled once");
 
     receiver.respond_with(OK);
-    let caller = Operator::authenticated("test").in_account(AccountId::new(ACCOUNT));
+    let principal = Operator::authenticated("test").in_account(AccountId::new(ACCOUNT));
     let all = Resend::Matching(DeliveryFilter::default());
-    let resent = callbacks::resend(&world.app, &caller, all, None).await.unwrap();
+    let resent = callbacks::resend(&world.app, &principal, all, None).await.unwrap();
     assert_eq!(resent.outcome, BACKLOG as u64);
     until("all is delivered", async || in_state("1").await == BACKLOG as i64).await;
     assert!(world.endpoint(&receiver.cdr_url()).await.disabled_at.is_none());

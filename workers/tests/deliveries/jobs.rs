@@ -6,7 +6,7 @@ use yunling_store::cdrs::{CdrFilter, exports};
 use yunling_store::deliveries::DeliveryState;
 use yunling_store::requests::idempotency;
 use yunling_store::requests::idempotency::{IdempotencyKey, KeyState};
-use yunling_store::{JobPool, Lane};
+use yunling_store::{JobPool, WritePriority};
 use yunling_testkit::customer::{CustomerServer, OK, ResponseMode, SERVER_ERROR};
 use yunling_workers::Workers;
 
@@ -32,11 +32,11 @@ async fn workers_deliver_callbacks_and_run_jobs() {
         key: "k".to_owned(),
         route: "r".to_owned(),
     };
-    let reserved = key.clone();
+    let key_to_reserve = key.clone();
     let writer = world.app.store().writer();
     let old = LONG_AGO.plus_ms(-DAY_MS - 1);
-    let reserving = writer.write(Lane::Live, move |tx| {
-        Box::pin(async move { idempotency::reserve(tx, &reserved, "sha", old).await })
+    let reserving = writer.write(WritePriority::Live, move |tx| {
+        Box::pin(async move { idempotency::reserve(tx, &key_to_reserve, "sha", old).await })
     });
     assert_eq!(reserving.await.unwrap(), KeyState::New);
 
@@ -53,8 +53,8 @@ async fn workers_deliver_callbacks_and_run_jobs() {
     };
     let endpoint = world.delivery("1").await.0.endpoint_id;
     assert!(world.query_strings(payloads).await.contains(&format!(r#"{{"endpoint":{endpoint}}}"#)));
-    let known = idempotency::lookup(world.app.store().reader(), &key, "sha").await.unwrap();
-    assert_eq!(known, KeyState::New, "kept for 24 h and no longer");
+    let key_state = idempotency::lookup(world.app.store().reader(), &key, "sha").await.unwrap();
+    assert_eq!(key_state, KeyState::New, "kept for 24 h and no longer");
 
     receiver.respond_with(OK);
     world.clock.set(world.delivery("1").await.0.next_at);
@@ -186,7 +186,7 @@ async fn a_node_deletes_its_exports_though_another_one_gets_the_jobs() {
     };
     // Cancel the export so that it expires.
     let writer = world.app.store().writer();
-    let cancelled = writer.write(Lane::Live, move |tx| {
+    let cancelled = writer.write(WritePriority::Live, move |tx| {
         Box::pin(async move {
             exports::insert(tx, &export).await?;
             exports::cancel(tx, &export.account, &export.id, LONG_AGO).await

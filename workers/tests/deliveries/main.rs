@@ -3,9 +3,9 @@
 
 mod addresses;
 mod day;
+mod endpoint_queues;
 mod endpoints;
 mod jobs;
-mod lanes;
 mod responses;
 mod restarts;
 mod schedule;

@@ -27,12 +27,12 @@ async fn a_row_becomes_a_signed_post_and_a_recorded_attempt() {
     let post = &received[0];
     assert_eq!(post.path, "/cdr?key=1");
     assert_eq!(post.body, body.as_bytes());
-    let agent = concat!("Yunling/", env!("CARGO_PKG_VERSION"));
+    let user_agent = concat!("Yunling/", env!("CARGO_PKG_VERSION"));
     let expected = [
         ("webhook-id", "msg_1"),
         ("content-type", "application/json;charset=utf-8"),
         ("accept", "application/json"),
-        ("user-agent", agent),
+        ("user-agent", user_agent),
     ];
     for (name, value) in expected {
         assert_eq!(post.headers[name], value, "{name}");
@@ -186,22 +186,22 @@ async fn a_failed_connection_is_tried_again_after_a_second() {
     tokio::task::yield_now().await;
     let deliveries = world.start();
     world.enqueue(vec![world.event("1", &url)]).await;
-    let mut last_wait_ms = Vec::new();
+    let mut waits_ms = Vec::new();
     for count in 1..=3 {
         let (delivery, attempts) = world.wait_for_attempts("1", count).await;
         let error = attempts[count - 1].error.clone().unwrap_or_default();
         assert!(error.starts_with("no connection: "), "{error}");
-        last_wait_ms.push(delivery.next_at.ms_since(world.app.clock().now()));
+        waits_ms.push(delivery.next_at.ms_since(world.app.clock().now()));
         world.clock.set(delivery.next_at);
     }
-    for (wait_ms, min_ms) in last_wait_ms.into_iter().zip([1_000, 5_000, 300_000]) {
+    for (wait_ms, min_ms) in waits_ms.into_iter().zip([1_000, 5_000, 300_000]) {
         assert!((min_ms..=min_ms + min_ms / 10).contains(&wait_ms), "{wait_ms} for {min_ms}");
     }
     deliveries.stop().await;
 }
 
 #[tokio::test]
-async fn the_extra_try_after_a_failed_connection_takes_no_step() {
+async fn the_extra_try_after_a_failed_connection_does_not_advance_the_schedule() {
     let (world, receiver) =
         (World::open().await, CustomerServer::start_with(ResponseMode::Reset).await);
     let deliveries = world.start();
@@ -234,7 +234,7 @@ async fn nothing_is_sent_for_an_application_that_is_gone() {
 #[tokio::test]
 async fn an_unsignable_callback_is_postponed_without_using_an_attempt() {
     let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
-    let sealed = world.damage_secrets().await;
+    let original_docs = world.damage_secrets().await;
     let deliveries = world.start();
     world.enqueue(vec![world.event("1", &receiver.cdr_url())]).await;
     // More often than the maximum number of attempts.
@@ -250,7 +250,7 @@ async fn an_unsignable_callback_is_postponed_without_using_an_attempt() {
         world.clock.set(delivery.next_at);
     }
     assert_eq!(receiver.count(), 0);
-    world.restore_secrets(sealed).await;
+    world.restore_secrets(original_docs).await;
     until("it is delivered", async || {
         let (delivery, _) = world.delivery("1").await;
         world.clock.set(delivery.next_at.max(world.app.clock().now()));

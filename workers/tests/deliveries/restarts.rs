@@ -44,7 +44,7 @@ async fn events_queued_before_start_are_delivered() {
 }
 
 #[tokio::test]
-async fn two_deliverers_never_send_the_same_twice() {
+async fn two_deliverers_never_send_a_callback_twice() {
     let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
     let (one, other) = (world.start(), world.start());
     let ids: Vec<String> = (0..120).map(|n| n.to_string()).collect();

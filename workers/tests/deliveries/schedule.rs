@@ -31,9 +31,9 @@ async fn a_callback_fails_for_three_days_and_can_then_be_resent() {
     assert!((51..=56).contains(&hours[8]) && (75..=83).contains(&hours[9]), "{hours:?}");
 
     receiver.respond_with(OK);
-    let caller = Operator::authenticated("test").in_account(AccountId::new(ACCOUNT));
+    let principal = Operator::authenticated("test").in_account(AccountId::new(ACCOUNT));
     let one = Resend::One("msg_1".to_owned());
-    let resent = callbacks::resend(&world.app, &caller, one, None).await.unwrap();
+    let resent = callbacks::resend(&world.app, &principal, one, None).await.unwrap();
     assert_eq!(resent.outcome, 1);
     world.wait_delivered(&["1".to_owned()]).await;
     let (_, attempts) = world.delivery("1").await;

@@ -20,7 +20,7 @@ use yunling_store::db::test_database;
 use yunling_store::deliveries::cross_tenant::DeliveryAttempt;
 use yunling_store::deliveries::endpoints::Endpoint;
 use yunling_store::deliveries::{self, Delivery, DeliveryState, NewDelivery, endpoints};
-use yunling_store::{JobPool, Lane, PageRequest, TimeRange};
+use yunling_store::{JobPool, PageRequest, TimeRange, WritePriority};
 use yunling_workers::{Deliveries, DeliverySettings};
 
 pub(crate) const SECRET: &str = "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3";
@@ -138,7 +138,7 @@ impl World {
         self.app
             .store()
             .writer()
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     for event in &events {
                         deliveries::insert(tx, &AccountId::new(ACCOUNT), event).await?;

@@ -59,14 +59,14 @@ impl Ports {
 pub fn pairs(count: u16) -> RangeInclusive<u16> {
     /// This process's blocks, and how many ports of the last one are taken.
     static RESERVED: Mutex<(Vec<Ports>, u16)> = Mutex::new((Vec::new(), BLOCK_SIZE));
-    let wanted = count * 2;
-    assert!(wanted < BLOCK_SIZE, "a block has {BLOCK_SIZE} ports");
+    let port_count = count * 2;
+    assert!(port_count < BLOCK_SIZE, "a block has {BLOCK_SIZE} ports");
     let (blocks, taken) = &mut *RESERVED.lock().unwrap_or_else(PoisonError::into_inner);
-    if *taken + wanted >= BLOCK_SIZE {
+    if *taken + port_count >= BLOCK_SIZE {
         blocks.push(Ports::claim());
         *taken = 0;
     }
     let first = blocks.last().expect("a block was claimed above").first + *taken;
-    *taken += wanted;
-    first..=first + wanted - 1
+    *taken += port_count;
+    first..=first + port_count - 1
 }

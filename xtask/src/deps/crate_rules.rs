@@ -136,36 +136,44 @@ pub(crate) fn count() -> usize {
 /// Returns a message for each dependency that the rules forbid.
 pub(crate) fn violations(graph: &Graph) -> Vec<String> {
     let mut violations = Vec::new();
-    for (name, found) in &graph.members {
+    for (name, member) in &graph.members {
         let Some(rule) = CRATE_RULES.iter().find(|rule| rule.name == name) else {
             violations.push(format!(
                 "{name} is not in the table of crates: add it to xtask/src/deps/crate_rules.rs"
             ));
             continue;
         };
-        for used in found.dependencies.iter().filter(|used| graph.members.contains_key(*used)) {
-            if !rule.imports.contains(&used.as_str()) {
+        for dependency in
+            member.dependencies.iter().filter(|dependency| graph.members.contains_key(*dependency))
+        {
+            if !rule.imports.contains(&dependency.as_str()) {
                 violations.push(format!(
-                    "{name} imports {used}; it may import {}",
+                    "{name} imports {dependency}; it may import {}",
                     format_list(rule.imports)
                 ));
             }
         }
-        for used in found.dev_dependencies.iter().filter(|used| graph.members.contains_key(*used)) {
-            if !rule.imports.contains(&used.as_str()) && !rule.test_imports.contains(&used.as_str())
+        for dependency in member
+            .dev_dependencies
+            .iter()
+            .filter(|dependency| graph.members.contains_key(*dependency))
+        {
+            if !rule.imports.contains(&dependency.as_str())
+                && !rule.test_imports.contains(&dependency.as_str())
             {
-                violations
-                    .push(format!("the tests of {name} import {used}, which is not in the table"));
+                violations.push(format!(
+                    "the tests of {name} import {dependency}, which is not in the table"
+                ));
             }
         }
-        for banned in rule.never_links.iter().filter(|banned| found.linked.contains(**banned)) {
+        for banned in rule.never_links.iter().filter(|banned| member.linked.contains(**banned)) {
             violations.push(format!(
                 "{name} links {banned}, directly or through others: `cargo tree -p {name} -e normal -i {banned}` shows how"
             ));
         }
         for (library, owners) in LIBRARY_OWNERS {
-            let is_declared =
-                found.dependencies.contains(*library) || found.dev_dependencies.contains(*library);
+            let is_declared = member.dependencies.contains(*library)
+                || member.dev_dependencies.contains(*library);
             if is_declared && !owners.contains(&name.as_str()) {
                 violations.push(format!(
                     "{name} names {library} in its manifest; only {} may",

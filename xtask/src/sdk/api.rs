@@ -6,7 +6,7 @@ use anyhow::{Context, Result};
 use serde_json::{Map, Value};
 
 const SCHEMA_REF_PREFIX: &str = "#/components/schemas/";
-/// The path prefix and parameter in the published API that the client fills with its own account.
+/// The path prefix and parameter in the public API that the client fills with its own account.
 const OWN_ACCOUNT: (&str, &str) = ("/Accounts/", "accountSid");
 /// The client sets this header automatically, so that a retry has no second effect.
 const IDEMPOTENCY_KEY: &str = "Idempotency-Key";
@@ -78,9 +78,9 @@ pub(super) enum ResponseBody<'a> {
 
 impl<'a> Api<'a> {
     pub(super) fn parse(document: &'a Value) -> Result<Self> {
-        let named = members(&document["components"]["schemas"]);
+        let named_schemas = members(&document["components"]["schemas"]);
         let callbacks = members(&document["x-webhooks"]);
-        let schemas = named
+        let schemas = named_schemas
             .iter()
             .map(|(name, schema)| (type_name(name), schema))
             .chain(callbacks.iter().map(|(name, callback)| {
@@ -93,7 +93,7 @@ impl<'a> Api<'a> {
             for (method, operation) in
                 members(methods).iter().filter(|(_, item)| !needs_browser(item))
             {
-                let parsed = Operation::parse(path, method, operation, named)
+                let parsed = Operation::parse(path, method, operation, named_schemas)
                     .with_context(|| format!("{method} {path}"))?;
                 operations.push(parsed);
             }
@@ -110,9 +110,9 @@ impl<'a> Operation<'a> {
         operation: &'a Value,
         schemas: &'a Map<String, Value>,
     ) -> Result<Self> {
-        let declared: Vec<&Value> =
+        let declared_parameters: Vec<&Value> =
             operation["parameters"].as_array().into_iter().flatten().collect();
-        let parameters: Vec<Parameter<'_>> = declared
+        let parameters: Vec<Parameter<'_>> = declared_parameters
             .iter()
             .filter(|item| item["in"] != "path" && item["name"] != IDEMPOTENCY_KEY)
             .filter(|item| !PAGE_NUMBER_PARAMETERS.contains(&text(&item["name"])))
@@ -133,7 +133,9 @@ impl<'a> Operation<'a> {
             parameters,
             body: Body::parse(&operation["requestBody"]["content"]),
             response,
-            takes_idempotency_key: declared.iter().any(|item| item["name"] == IDEMPOTENCY_KEY),
+            takes_idempotency_key: declared_parameters
+                .iter()
+                .any(|item| item["name"] == IDEMPOTENCY_KEY),
             anonymous: operation["security"].as_array().is_none_or(Vec::is_empty),
         })
     }
@@ -148,7 +150,7 @@ impl<'a> Operation<'a> {
 }
 
 impl Parameter<'_> {
-    /// Returns whether a number is also accepted: the published API takes numbers as strings, and
+    /// Returns whether a number is also accepted: the public API takes numbers as strings, and
     /// `If-Match` takes an object's `version`.
     pub(super) fn accepts_numbers(&self) -> bool {
         let bounded = self.schema["type"] == "string" && !self.schema["maximum"].is_null();

@@ -1,8 +1,8 @@
 //! `cargo xtask sdk`: generates the part of the SDKs that derives from openapi/openapi.json. The
 //! rest of each SDK is written by hand.
 //!
-//! A general-purpose generator could not turn the published API's codes into errors, expose lists
-//! as iterators or fill in the account. This one also needs neither Java nor a network.
+//! A general-purpose generator could not turn the public API's codes into errors, expose lists as
+//! iterators or fill in the account. This one also needs neither Java nor a network.
 
 mod api;
 mod formatting;

@@ -29,10 +29,12 @@ pub(super) fn types(api: &Api<'_>) -> String {
     );
     // Subclasses and aliases must come after the classes that they refer to.
     let is_record = |schema: &Value| schema["properties"].is_object();
-    for wanted in [true, false] {
-        for (name, schema) in api.schemas.iter().filter(|(_, schema)| is_record(schema) == wanted) {
+    for is_record_pass in [true, false] {
+        for (name, schema) in
+            api.schemas.iter().filter(|(_, schema)| is_record(schema) == is_record_pass)
+        {
             out += "\n\n";
-            out += &if wanted {
+            out += &if is_record_pass {
                 typed_dict(name, schema, "TypedDict")
             } else {
                 alias_or_subclass(api, name, schema)

@@ -19,7 +19,7 @@ pub(super) fn types(api: &Api<'_>) -> String {
         out += "\n";
         out += &doc_comment(text(&schema["description"]), "");
         if schema["properties"].is_object() {
-            let _ = writeln!(out, "export interface {name} {}", object(schema, ""));
+            let _ = writeln!(out, "export interface {name} {}", object_type(schema, ""));
         } else {
             let _ = writeln!(out, "export type {name} = {};", type_of(schema, ""));
         }
@@ -204,7 +204,7 @@ fn type_of(schema: &Value, indent: &str) -> String {
             item if item.contains([' ', '\n']) => format!("Array<{item}>"),
             item => format!("{item}[]"),
         },
-        "object" if schema["properties"].is_object() => object(schema, indent),
+        "object" if schema["properties"].is_object() => object_type(schema, indent),
         "object" if schema["additionalProperties"].is_object() => {
             format!("Record<string, {}>", type_of(&schema["additionalProperties"], indent))
         }
@@ -219,7 +219,7 @@ fn is_type(schema: &Value) -> bool {
     ["$ref", "type", "enum", "anyOf", "oneOf", "allOf"].iter().any(|key| !schema[key].is_null())
 }
 
-fn object(schema: &Value, indent: &str) -> String {
+fn object_type(schema: &Value, indent: &str) -> String {
     let inner = format!("{indent}  ");
     let required: Vec<&str> =
         schema["required"].as_array().into_iter().flatten().map(text).collect();
@@ -227,13 +227,17 @@ fn object(schema: &Value, indent: &str) -> String {
     for (name, property) in members(&schema["properties"]) {
         out += &doc_comment(text(&property["description"]), &inner);
         let optional_marker = if required.contains(&name.as_str()) { "" } else { "?" };
-        let _ =
-            writeln!(out, "{inner}{}{optional_marker}: {};", key(name), type_of(property, &inner));
+        let _ = writeln!(
+            out,
+            "{inner}{}{optional_marker}: {};",
+            property_key(name),
+            type_of(property, &inner)
+        );
     }
     out + indent + "}"
 }
 
-fn key(name: &str) -> String {
+fn property_key(name: &str) -> String {
     let is_identifier = name.chars().all(|ch| ch.is_ascii_alphanumeric() || ch == '_');
     if is_identifier { name.to_owned() } else { format!("\"{name}\"") }
 }

@@ -56,17 +56,17 @@ impl Options {
         outcome.with_context(|| format!("the benchmark failed (logs: {})", tools.out_dir.display()))
     }
 
-    pub(crate) fn has(&self, part: char) -> bool {
+    pub(crate) fn includes_part(&self, part: char) -> bool {
         self.only.is_empty() || self.only.contains(&part.to_string())
     }
 
-    pub(crate) fn length(&self) -> RunLength {
+    pub(crate) fn run_length(&self) -> RunLength {
         if self.quick { RunLength::Quick } else { RunLength::Full }
     }
 
     /// How long a steady load is measured.
     pub(crate) fn window(&self) -> Duration {
-        Duration::from_secs(self.length().choose(10, 3))
+        Duration::from_secs(self.run_length().full_or_quick(10, 3))
     }
 }
 
@@ -114,15 +114,15 @@ impl Centre {
         Ok(((full - warm) / (count - warm_up) as f64, detail))
     }
 
-    /// The node's percentage of a core while every one of `peers` receives audio.
+    /// The node's percentage of a core while every leg of the `phones` process receives audio.
     pub(crate) fn cpu_percent(
         &self,
-        peers: &mut ChildProcess,
+        phones: &mut ChildProcess,
         window: Duration,
     ) -> Result<(f64, Value)> {
         let mut report = || -> Result<Vec<[f64; 2]>> {
-            peers.send_line("report")?;
-            Ok(serde_json::from_value(peers.wait_for("report", TIMEOUT)?["legs"].take())?)
+            phones.send_line("report")?;
+            Ok(serde_json::from_value(phones.wait_for("report", TIMEOUT)?["legs"].take())?)
         };
         let (first, before) = (report()?, self.node.usage()?);
         std::thread::sleep(window);

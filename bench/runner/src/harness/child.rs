@@ -40,7 +40,7 @@ impl ChildProcess {
             .spawn()
             .with_context(|| format!("cannot start {}", program.display()))?;
         let (input, output) = (child.stdin.take(), child.stdout.take());
-        let (sender, lines) = channel();
+        let (sender, messages) = channel();
         std::thread::spawn(move || {
             let Some(output) = output else { return };
             for line in BufReader::new(output).lines().map_while(Result::ok) {
@@ -51,7 +51,7 @@ impl ChildProcess {
                 }
             }
         });
-        Ok(Self { name: name.to_owned(), child, input, messages: lines })
+        Ok(Self { name: name.to_owned(), child, input, messages })
     }
 
     /// Starts the program and waits for its first message.
@@ -61,11 +61,11 @@ impl ChildProcess {
         arguments: impl IntoIterator<Item = A>,
         log: &Path,
     ) -> Result<Self> {
-        let started = Self::start(name, program, arguments, log)?;
-        started.next_message(Duration::from_secs(30)).with_context(|| {
+        let process = Self::start(name, program, arguments, log)?;
+        process.next_message(Duration::from_secs(30)).with_context(|| {
             format!("{name} did not begin; what it said is in {}", log.display())
         })?;
-        Ok(started)
+        Ok(process)
     }
 
     pub(crate) fn send_line(&mut self, line: &str) -> Result<()> {

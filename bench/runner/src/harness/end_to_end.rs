@@ -52,18 +52,21 @@ impl EndToEndBench<'_, '_> {
             NodeSetup { database, trunk: sipp.address, trunk_calls: None, prompt_s: load.prompt_s };
         let mut testbed = Testbed::start_cluster(self.tools, &setup, nodes)?;
         let before = testbed.usages()?;
-        let (requested, done) = run_load(&mut testbed, load, "13800")?;
-        ensure!(done["delivered"] == load.calls, "calls were not delivered: {requested} {done}");
+        let (request_stats, callback_stats) = run_load(&mut testbed, load, "13800")?;
+        ensure!(
+            callback_stats["delivered"] == load.calls,
+            "calls were not delivered: {request_stats} {callback_stats}"
+        );
         let after = testbed.usages()?;
         let cpu_s: Vec<f64> = after.iter().zip(&before).map(|(a, b)| (*a - *b).cpu_s()).collect();
         let detail = json!({
             "cpu_s": cpu_s,
             "rss_kb_before": before[0].rss_kb,
             "rss_kb_after": after[0].rss_kb,
-            "requested": requested,
-            "done": done,
+            "requested": request_stats,
+            "done": callback_stats,
             "heard": self.callees.media_stats()?,
-            "sipp": sipp.end()?.to_json(),
+            "sipp": sipp.stop()?.to_json(),
         });
         Ok((1_000.0 * cpu_s.iter().sum::<f64>() / f64::from(load.calls), detail))
     }
@@ -85,7 +88,7 @@ impl EndToEndBench<'_, '_> {
         self.callees.send_command("forget")?;
         let before = session.testbed.usage()?;
         session.attempts += 1;
-        let (requested, done) =
+        let (request_stats, callback_stats) =
             run_load(&mut session.testbed, load, &format!("138{:02}", session.attempts))?;
         let cpu = session.testbed.usage()? - before;
         let media_stats = self.callees.media_stats()?;
@@ -97,14 +100,14 @@ impl EndToEndBench<'_, '_> {
             "cpu_s_per_1000": 1_000.0 * cpu.cpu_s() / f64::from(load.calls),
             "cores": cpu.core_share(),
             "retransmissions": retransmissions,
-            "requested": requested,
-            "done": done,
+            "requested": request_stats,
+            "done": callback_stats,
             "heard": media_stats,
         });
         let mut engine_bench = EngineBench { tools: self.tools, callees: self.callees };
-        let is_clean = requested["accepted"] == load.calls
-            && done["delivered"] == load.calls
-            && done["took_s"].as_f64().is_some_and(|took_s| took_s <= max_duration_s)
+        let is_clean = request_stats["accepted"] == load.calls
+            && callback_stats["delivered"] == load.calls
+            && callback_stats["took_s"].as_f64().is_some_and(|took_s| took_s <= max_duration_s)
             && retransmissions == 0
             && media_stats["lost"] == 0
             && engine_bench.is_on_time(on_time_share(&media_stats), load, &mut detail)?;
@@ -114,8 +117,10 @@ impl EndToEndBench<'_, '_> {
 
 /// (f) Measures the requests accepted per second while the only trunk is full.
 pub(crate) fn measure_accept_rate(tools: &Tools, length: RunLength) -> Result<Row> {
-    let steps = length
-        .choose(&[250.0, 500.0, 750.0, 1_000.0, 1_250.0, 1_500.0, 2_000.0][..], &[500.0, 1_000.0]);
+    let steps = length.full_or_quick(
+        &[250.0, 500.0, 750.0, 1_000.0, 1_250.0, 1_500.0, 2_000.0][..],
+        &[500.0, 1_000.0],
+    );
     let setup = NodeSetup {
         database: None,
         trunk: unresponsive_address(),
@@ -123,33 +128,33 @@ pub(crate) fn measure_accept_rate(tools: &Tools, length: RunLength) -> Result<Ro
         prompt_s: 1.0,
     };
     let mut testbed = Testbed::start(tools, &setup)?;
-    let p99_ms = |requested: &Value| requested["p99_ms"].as_f64().unwrap_or(f64::NAN);
+    let p99_ms = |request_stats: &Value| request_stats["p99_ms"].as_f64().unwrap_or(f64::NAN);
     testbed.customer.send_line("200 40 13800 -")?;
-    let light = testbed.customer.wait_for("requested", TIMEOUT)?;
-    let limit_ms = MAX_RESPONSE_P99_MS.max(MAX_SLOWDOWN * p99_ms(&light));
+    let light_load_stats = testbed.customer.wait_for("requested", TIMEOUT)?;
+    let limit_ms = MAX_RESPONSE_P99_MS.max(MAX_SLOWDOWN * p99_ms(&light_load_stats));
     let mut tries = 0;
-    let (highest, tried) = find_highest_rate("requests", steps, |per_s| {
+    let (highest, attempts) = find_highest_rate("requests", steps, |per_s| {
         tries += 1;
-        let count = (per_s * length.choose(5.0, 3.0)) as u32;
+        let count = (per_s * length.full_or_quick(5.0, 3.0)) as u32;
         testbed.customer.send_line(&format!("{count} {per_s} 138{tries:02} -"))?;
         let before = testbed.usage()?;
-        let requested = testbed.customer.wait_for("requested", TIMEOUT)?;
+        let request_stats = testbed.customer.wait_for("requested", TIMEOUT)?;
         let cpu = testbed.usage()? - before;
-        let took_s = requested["took_s"].as_f64().unwrap_or(f64::INFINITY);
-        let is_clean = requested["accepted"] == count
-            && p99_ms(&requested) < limit_ms
+        let took_s = request_stats["took_s"].as_f64().unwrap_or(f64::INFINITY);
+        let is_clean = request_stats["accepted"] == count
+            && p99_ms(&request_stats) < limit_ms
             && f64::from(count) / took_s >= 0.95 * per_s;
-        Ok((is_clean, json!({ "cores": cpu.core_share(), "requested": requested })))
+        Ok((is_clean, json!({ "cores": cpu.core_share(), "requested": request_stats })))
     })?;
     let label =
         format!("requests accepted per second, 99 % within {limit_ms:.0} ms, dialling held");
-    Ok(Row::new('f', label, highest, tried).target(Target::AtLeast(1_000.0)))
+    Ok(Row::new('f', label, highest, attempts).target(Target::AtLeast(1_000.0)))
 }
 
 /// Sends the requests of a load. Returns the stats of the responses and of the callbacks.
 fn run_load(testbed: &mut Testbed, load: Load, prefix: &str) -> Result<(Value, Value)> {
     testbed.customer.send_line(&format!("{} {} {prefix} callbacks", load.calls, load.per_s))?;
-    let requested = testbed.customer.wait_for("requested", TIMEOUT)?;
-    let done = testbed.customer.wait_for("done", TIMEOUT)?;
-    Ok((requested, done))
+    let request_stats = testbed.customer.wait_for("requested", TIMEOUT)?;
+    let callback_stats = testbed.customer.wait_for("done", TIMEOUT)?;
+    Ok((request_stats, callback_stats))
 }

@@ -1,5 +1,6 @@
 //! The notice benchmarks that need only the engine: (a) cost, (c) rate, (d) spacing, (e) memory and
-//! (g) the machine's baseline.
+//! (g) the machine's baseline. The baseline is the *bare loop*, a program that only sends and
+//! receives the calls' RTP packets.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
@@ -52,7 +53,7 @@ pub(crate) struct Outcome {
     /// CPU time, usage and media stats while all calls were active. Only for steady runs.
     window: Option<(CpuTime, Usage, Value)>,
     after: Usage,
-    ended: Value,
+    engine_stats: Value,
     media_stats: Value,
     sipp_stats: SippStats,
     load: Load,
@@ -69,7 +70,7 @@ impl Outcome {
             "per_s": self.load.per_s,
             "prompt_s": self.load.prompt_s,
             "cpu_s": self.cpu.cpu_s(),
-            "engine": self.ended,
+            "engine": self.engine_stats,
             "heard": self.media_stats,
             "sipp": self.sipp_stats.to_json(),
         })
@@ -113,16 +114,16 @@ impl EngineBench<'_, '_> {
             let to = engine.usage()?;
             window = Some((to - from, to, self.callees.media_stats()?));
         }
-        let ended = engine.wait_for("ended", load.timeout())?;
+        let engine_stats = engine.wait_for("ended", load.timeout())?;
         let cpu = engine.usage()? - before;
         let media_stats = self.callees.media_stats()?;
-        let sipp_stats = sipp.end()?;
+        let sipp_stats = sipp.stop()?;
         if steady {
             std::thread::sleep(MEMORY_SETTLE_TIME);
         }
         let after = engine.usage()?;
         engine.stop(Duration::from_secs(5));
-        Ok(Outcome { cpu, before, window, after, ended, media_stats, sipp_stats, load })
+        Ok(Outcome { cpu, before, window, after, engine_stats, media_stats, sipp_stats, load })
     }
 
     /// (a) CPU seconds per 1,000 notices.
@@ -136,7 +137,7 @@ impl EngineBench<'_, '_> {
     pub(crate) fn attempt(&mut self, load: Load) -> Result<(bool, Value)> {
         let outcome = self.run(load, false)?;
         let mut detail = outcome.to_json();
-        let is_clean = outcome.ended["played"] == load.calls
+        let is_clean = outcome.engine_stats["played"] == load.calls
             && outcome.sipp_stats.retransmissions == 0
             && outcome.media_stats["lost"] == 0
             && self.is_on_time(on_time_share(&outcome.media_stats), load, &mut detail)?;
@@ -165,9 +166,9 @@ impl EngineBench<'_, '_> {
     pub(crate) fn concurrency(
         &mut self,
         length: RunLength,
-        wanted: ConcurrencyMetrics,
+        metrics: ConcurrencyMetrics,
     ) -> Result<Vec<Row>> {
-        let levels: &[u32] = match (wanted.spacing, length) {
+        let levels: &[u32] = match (metrics.spacing, length) {
             (false, _) => &[1_000],
             (true, RunLength::Quick) => &[100, 1_000],
             (true, RunLength::Full) => &[100, 500, 1_000, 2_000],
@@ -175,17 +176,23 @@ impl EngineBench<'_, '_> {
         let mut rows = Vec::new();
         for calls in levels {
             let outcome = self.run(concurrent_load(*calls), true)?;
-            let (cpu, full, media_stats) = outcome.window.as_ref().context("it was watched")?;
+            let (cpu, peak_usage, media_stats) =
+                outcome.window.as_ref().context("it was watched")?;
             let detail = json!({
                 "window": media_stats,
                 "whole": outcome.to_json(),
             });
-            let share = 100.0 * cpu.core_share();
+            let cpu_percent = 100.0 * cpu.core_share();
             let on_time = on_time_share(media_stats);
             let gap = |name: &str| media_stats[name].as_f64().unwrap_or(f64::NAN);
-            if wanted.spacing {
-                let (bare_share, bare) = self.bare_percent(*calls as usize, WINDOW)?;
-                rows.push(Row::new('d', format!("{calls} prompts: % of a core"), share, detail));
+            if metrics.spacing {
+                let (bare_cpu_percent, bare_detail) = self.bare_percent(*calls as usize, WINDOW)?;
+                rows.push(Row::new(
+                    'd',
+                    format!("{calls} prompts: % of a core"),
+                    cpu_percent,
+                    detail,
+                ));
                 let label = format!(
                     "{calls} prompts: % of packets within 20±2 ms (p50 {:.1}, p99 {:.1}, max {:.1} ms)",
                     gap("gap_p50_ms"),
@@ -193,25 +200,25 @@ impl EngineBench<'_, '_> {
                     gap("gap_max_ms"),
                 );
                 rows.push(Row::new('d', label, 100.0 * on_time, media_stats.clone()));
-                for (name, ratio, aim) in [
-                    ("CPU", share / bare_share, Target::AtMost(1.4)),
+                for (name, ratio, target) in [
+                    ("CPU", cpu_percent / bare_cpu_percent, Target::AtMost(1.4)),
                     (
                         "packets on time",
-                        on_time / on_time_share(&bare["heard"]),
+                        on_time / on_time_share(&bare_detail["heard"]),
                         Target::AtLeast(0.99),
                     ),
                 ] {
                     let label = format!("{calls} prompts: {name} ÷ bare loop");
-                    let row = Row::new('d', label, ratio, bare.clone());
-                    rows.push(if *calls == 1_000 { row.target(aim) } else { row });
+                    let row = Row::new('d', label, ratio, bare_detail.clone());
+                    rows.push(if *calls == 1_000 { row.target(target) } else { row });
                 }
             }
-            if wanted.memory && *calls == 1_000 {
+            if metrics.memory && *calls == 1_000 {
                 let kb = |usage: &Usage| usage.rss_kb as f64;
-                let kb_per_call = (kb(full) - kb(&outcome.before)) / f64::from(*calls);
+                let kb_per_call = (kb(peak_usage) - kb(&outcome.before)) / f64::from(*calls);
                 let detail = json!({
                     "before_kb": outcome.before.rss_kb,
-                    "full_kb": full.rss_kb,
+                    "full_kb": peak_usage.rss_kb,
                     "after_kb": outcome.after.rss_kb,
                 });
                 rows.push(
@@ -223,7 +230,7 @@ impl EngineBench<'_, '_> {
                 rows.push(Row::new('e', label, retained_mb, Value::Null));
             }
         }
-        if wanted.spacing && length == RunLength::Full {
+        if metrics.spacing && length == RunLength::Full {
             self.callees.set_echo(false)?;
             let outcome = self.run(concurrent_load(1_000), true);
             self.callees.set_echo(true)?;
@@ -255,15 +262,15 @@ impl EngineBench<'_, '_> {
         let log = self.tools.out_dir.join("bare.log");
         // An earlier stream's port may be reused.
         self.callees.send_command("forget")?;
-        let bare =
+        let bare_loop =
             ChildProcess::start_and_wait("the bare loop", &self.tools.bench, arguments, &log)?;
         std::thread::sleep(Duration::from_secs(1));
         self.callees.reset()?;
-        let before = bare.usage()?;
+        let before = bare_loop.usage()?;
         std::thread::sleep(window);
-        let cpu = bare.usage()? - before;
+        let cpu = bare_loop.usage()? - before;
         let media_stats = self.callees.media_stats()?;
-        bare.stop(Duration::from_secs(2));
+        bare_loop.stop(Duration::from_secs(2));
         Ok((100.0 * cpu.core_share(), json!({ "heard": media_stats })))
     }
 }

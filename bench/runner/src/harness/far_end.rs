@@ -168,7 +168,7 @@ impl<'a> FarEnd<'a> {
 
 impl SippServer {
     /// Stops sipp and returns its final stats.
-    pub(crate) fn end(mut self) -> Result<SippStats> {
+    pub(crate) fn stop(mut self) -> Result<SippStats> {
         self.sipp.wait_for_exit(SIPP_EXIT_TIMEOUT);
         self.sipp.kill();
         self.stats()

@@ -1,4 +1,5 @@
-//! What the scenarios share: the executables, the node under test, its peers and the results table.
+//! What the scenarios share: the executables, the node under test, the far end of its calls, the
+//! reference engine and the results table.
 
 pub(crate) mod api_client;
 pub(crate) mod centre;
@@ -8,7 +9,7 @@ pub(crate) mod engine_only;
 pub(crate) mod far_end;
 pub(crate) mod network;
 pub(crate) mod node;
-pub(crate) mod peer;
+pub(crate) mod reference_engine;
 pub(crate) mod relay;
 pub(crate) mod rounds;
 pub(crate) mod search;
@@ -31,7 +32,7 @@ pub(crate) enum RunLength {
 }
 
 impl RunLength {
-    pub(crate) fn choose<T>(self, full: T, quick: T) -> T {
+    pub(crate) fn full_or_quick<T>(self, full: T, quick: T) -> T {
         match self {
             Self::Full => full,
             Self::Quick => quick,

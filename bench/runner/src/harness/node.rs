@@ -210,7 +210,7 @@ fn settings(http: SocketAddr, sip: SocketAddr, setup: &NodeSetup<'_>) -> serde_j
             "queue_max_len": 10_000_000,
             "queue_max_wait": { "notices_s": 3_600 },
         },
-        // The engine alone and the peer play only the prompt.
+        // The engine alone and the reference engine play only the prompt.
         "speech": { "lead_in_ms": 0, "lead_out_ms": 0 },
         "resources": ["./tenant.yaml"],
         "log": { "filter": "warn" },

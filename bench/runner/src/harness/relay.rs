@@ -75,7 +75,8 @@ fn serve(client: TcpStream, server: SocketAddr, state: &Mutex<State>) -> io::Res
 fn forward(mut client: impl Read, mut server: &TcpStream, state: &Mutex<State>) -> io::Result<()> {
     // The startup message has no type.
     server.write_all(&read_sized(&mut client)?)?;
-    let (mut buffered, mut prepared, mut statement) = (Vec::new(), HashMap::new(), PING.to_owned());
+    let (mut buffered, mut prepared_statements, mut statement) =
+        (Vec::new(), HashMap::new(), PING.to_owned());
     loop {
         let mut kind = [0];
         client.read_exact(&mut kind)?;
@@ -84,10 +85,12 @@ fn forward(mut client: impl Read, mut server: &TcpStream, state: &Mutex<State>) 
         let (first, second) = (texts.next().unwrap_or_default(), texts.next().unwrap_or_default());
         match kind[0] {
             b'P' => {
-                prepared.insert(first.into_owned(), label(&second));
+                prepared_statements.insert(first.into_owned(), label(&second));
                 statement = "(prepare)".to_owned();
             }
-            b'B' => statement = prepared.get(second.as_ref()).cloned().unwrap_or_default(),
+            b'B' => {
+                statement = prepared_statements.get(second.as_ref()).cloned().unwrap_or_default()
+            }
             b'Q' => statement = label(&first),
             _ => {}
         }
@@ -97,8 +100,8 @@ fn forward(mut client: impl Read, mut server: &TcpStream, state: &Mutex<State>) 
         if matches!(kind[0], b'S' | b'Q' | b'p' | b'X') {
             let delay = {
                 let mut state = lock(state);
-                let sent = std::mem::replace(&mut statement, PING.to_owned());
-                *state.counts.entry(sent).or_default() += 1;
+                let sent_statement = std::mem::replace(&mut statement, PING.to_owned());
+                *state.counts.entry(sent_statement).or_default() += 1;
                 state.delay
             };
             std::thread::sleep(delay);

@@ -12,7 +12,7 @@ pub(crate) struct Row {
     /// The metric's name and unit.
     label: String,
     ours: f64,
-    peer: Option<f64>,
+    reference: Option<f64>,
     target: Option<Target>,
     /// The machine's load average just after the measurement.
     load_average: f64,
@@ -63,7 +63,7 @@ impl Row {
             part,
             label: label.into(),
             ours,
-            peer: None,
+            reference: None,
             target: None,
             load_average: load_average(),
             detail,
@@ -79,14 +79,14 @@ impl Row {
         self
     }
 
-    pub(crate) fn peer(mut self, peer: Option<f64>) -> Self {
-        self.peer = peer;
+    pub(crate) fn reference(mut self, reference: Option<f64>) -> Self {
+        self.reference = reference;
         self
     }
 
-    /// Returns how many times better our result is than the peer's.
+    /// Returns how many times better our result is than the reference engine's.
     fn ratio(&self) -> Option<f64> {
-        Some(self.target.unwrap_or(Target::AtMost(0.0)).times_better(self.ours, self.peer?))
+        Some(self.target.unwrap_or(Target::AtMost(0.0)).times_better(self.ours, self.reference?))
     }
 
     fn cells(&self) -> [String; 7] {
@@ -94,7 +94,7 @@ impl Row {
             self.part.to_string(),
             self.label.clone(),
             format_value(self.ours),
-            self.peer.map_or_else(String::new, format_value),
+            self.reference.map_or_else(String::new, format_value),
             self.ratio().map_or_else(String::new, |ratio| format!("{}×", format_value(ratio))),
             self.target.map_or_else(String::new, |target| {
                 let verdict = if target.is_met(self.ours) { "met" } else { "MISSED" };
@@ -109,7 +109,7 @@ impl Row {
             "part": self.part.to_string(),
             "what": self.label,
             "ours": self.ours,
-            "peer": self.peer,
+            "peer": self.reference,
             "times_better_than_peer": self.ratio(),
             "aim": self.target.map(Target::value),
             "aim_met": self.target.map(|target| target.is_met(self.ours)),
@@ -169,11 +169,12 @@ mod tests {
 
     #[test]
     fn row_compares_result_with_peer_and_target() {
-        let cost =
-            Row::new('a', "CPU", 2.5, Value::Null).target(Target::AtMost(2.7)).peer(Some(25.0));
+        let cost = Row::new('a', "CPU", 2.5, Value::Null)
+            .target(Target::AtMost(2.7))
+            .reference(Some(25.0));
         let rate = Row::new('c', "rate", 600.0, Value::Null)
             .target(Target::AtLeast(750.0))
-            .peer(Some(150.0));
+            .reference(Some(150.0));
         assert_eq!((cost.ratio(), rate.ratio()), (Some(10.0), Some(4.0)));
         let text = render(&[cost, rate]);
         let lines: Vec<&str> = text.lines().collect();

@@ -18,14 +18,14 @@ enum Phone {
 }
 
 pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
-    if options.has('a') {
-        let plain = measure_legs(tools, options, Phone::Sip, rows)?;
-        let ratio = measure_legs(tools, options, Phone::Web, rows)? / plain;
+    if options.includes_part('a') {
+        let plain_rtp_percent = measure_legs(tools, options, Phone::Sip, rows)?;
+        let ratio = measure_legs(tools, options, Phone::Web, rows)? / plain_rtp_percent;
         rows.push(
             Row::new('a', "WebRTC ÷ plain RTP", ratio, Value::Null).target(Target::AtMost(2.0)),
         );
     }
-    if options.has('b') || options.has('c') {
+    if options.includes_part('b') || options.includes_part('c') {
         measure_connected(tools, options, rows)?;
     }
     Ok(())
@@ -38,36 +38,36 @@ fn measure_legs(
     phone: Phone,
     rows: &mut Vec<Row>,
 ) -> Result<f64> {
-    let count = options.length().choose(100, 20);
+    let count = options.run_length().full_or_quick(100, 20);
     let label =
         format!("{count} {} legs", if phone == Phone::Web { "WebRTC" } else { "plain RTP" });
     log_progress(&label);
     let centre = Centre::start(tools, count)?;
     let mut agents = Agents::start(tools, &centre, phone)?;
     agents.sign_in(count)?;
-    agents.program.send_line("call")?;
-    agents.program.wait_for("talking", TIMEOUT)?;
+    agents.process.send_line("call")?;
+    agents.process.wait_for("talking", TIMEOUT)?;
     // Keeps the writes of call setup out of the window.
     std::thread::sleep(Duration::from_secs(1));
-    let (percent, detail) = centre.cpu_percent(&mut agents.program, options.window())?;
+    let (percent, detail) = centre.cpu_percent(&mut agents.process, options.window())?;
     rows.push(Row::new('a', format!("{label}: % of a core"), percent, detail));
     Ok(percent)
 }
 
 fn measure_connected(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
-    let count = options.length().choose(1_000, 100);
+    let count = options.run_length().full_or_quick(1_000, 100);
     log_progress(&format!("{count} connected agents"));
     let centre = Centre::start(tools, count)?;
     let mut agents = Agents::start(tools, &centre, Phone::Web)?;
     let (kb, detail) = centre.marginal_kb(count, |count| agents.sign_in(count))?;
-    if options.has('c') {
+    if options.includes_part('c') {
         rows.push(
             Row::new('c', "memory per idle agent: KB", kb, detail).target(Target::AtMost(100.0)),
         );
     }
-    if options.has('b') {
-        agents.program.send_line(&format!("events {}", 2 * count))?;
-        let latency = agents.program.wait_for("timed", TIMEOUT)?["latency"].take();
+    if options.includes_part('b') {
+        agents.process.send_line(&format!("events {}", 2 * count))?;
+        let latency = agents.process.wait_for("timed", TIMEOUT)?["latency"].take();
         let p99 = latency["p99_ms"].as_f64().context("p99_ms is missing")?;
         let label = format!("request to event, {count} agents: p99 ms");
         rows.push(Row::new('b', label, p99, latency).target(Target::AtMost(50.0)));
@@ -77,7 +77,7 @@ fn measure_connected(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> R
 
 /// The process that acts as the agents' pages and phones.
 struct Agents {
-    program: ChildProcess,
+    process: ChildProcess,
     logins: Vec<String>,
     signed_in: usize,
 }
@@ -98,20 +98,20 @@ impl Agents {
             command += &format!(" --sip {}", centre.node.sip);
         }
         let log = tools.out_dir.join("agents.log");
-        let program = ChildProcess::start_and_wait(
+        let process = ChildProcess::start_and_wait(
             "the agent client",
             &tools.bench,
             command.split(' '),
             &log,
         )?;
-        Ok(Self { program, logins, signed_in: 0 })
+        Ok(Self { process, logins, signed_in: 0 })
     }
 
     /// Signs in more agents, up to a total of `count`.
     fn sign_in(&mut self, count: usize) -> Result<()> {
         for login in &self.logins[self.signed_in..count] {
-            self.program.send_line(login)?;
-            self.program.wait_for("signed_in", TIMEOUT)?;
+            self.process.send_line(login)?;
+            self.process.wait_for("signed_in", TIMEOUT)?;
         }
         self.signed_in = count;
         Ok(())

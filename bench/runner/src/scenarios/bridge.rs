@@ -13,7 +13,7 @@ use xtask::workspace::Workspace;
 use crate::harness::child::ChildProcess;
 use crate::harness::engine_only::ENGINE_IP;
 use crate::harness::far_end::{Codec, FarEnd, MediaMode, free_udp};
-use crate::harness::peer::{Peer, PeerBridgeStats, Recorded};
+use crate::harness::reference_engine::{Recorded, ReferenceBridgeStats, ReferenceEngine};
 use crate::harness::table::{Row, Target};
 use crate::harness::{RunLength, Tools, finish, log_progress};
 
@@ -60,7 +60,7 @@ struct Measurement {
     round_trip_p50_ms: f64,
     round_trip_p99_ms: f64,
     /// Packets that the first parties sent and did not get back.
-    lost: f64,
+    lost_packets: f64,
     detail: Value,
 }
 
@@ -72,11 +72,11 @@ impl Load {
 
 impl Bridges {
     pub(super) fn run(self, workspace: &Workspace) -> Result<()> {
-        let chosen = if self.only.is_empty() { PARTS } else { &self.only };
-        if let Some(unknown) = chosen.iter().find(|part| !PARTS.contains(part)) {
+        let selected_parts = if self.only.is_empty() { PARTS } else { &self.only };
+        if let Some(unknown) = selected_parts.iter().find(|part| !PARTS.contains(part)) {
             bail!("--only: there is no part `{unknown}`; expected some of a,b,c,d,e,f");
         }
-        let parts: BTreeSet<char> = chosen.iter().copied().collect();
+        let parts: BTreeSet<char> = selected_parts.iter().copied().collect();
         provision::ensure(provision::BUILD)?;
         provision::ensure(provision::BENCH)?;
         let targets: &[&str] = if self.no_build { &[] } else { &["--bin", "yunling-bench"] };
@@ -91,11 +91,17 @@ impl Bridges {
     fn measure(&self, tools: &Tools, parts: &BTreeSet<char>, rows: &mut Vec<Row>) -> Result<()> {
         let length = if self.quick { RunLength::Quick } else { RunLength::Full };
         let has = |part: char| parts.contains(&part);
-        let peer =
-            self.peer.as_deref().map(|folder| Peer::start(folder, &tools.out_dir)).transpose()?;
-        // Each of the peer's runs comes just before ours with the same load.
-        let on_peer = |count, recorded| {
-            peer.as_ref().map(|peer| peer.measure_bridges(count, recorded)).transpose()
+        let reference = self
+            .peer
+            .as_deref()
+            .map(|folder| ReferenceEngine::start(folder, &tools.out_dir))
+            .transpose()?;
+        // Each of the reference engine's runs comes just before ours with the same load.
+        let on_reference = |count, recorded| {
+            reference
+                .as_ref()
+                .map(|reference| reference.measure_bridges(count, recorded))
+                .transpose()
         };
         let mut sides = Sides {
             tools,
@@ -104,24 +110,24 @@ impl Bridges {
         };
         if has('a') || has('e') {
             log_progress("(a) bridges");
-            let plain = on_peer(100, Recorded::No)?;
+            let reference_plain = on_reference(100, Recorded::No)?;
             let measurement = sides.run(Load::plain(100))?;
             if has('a') {
                 let label = "100 conversations, undecoded: % of a core";
-                rows.push(measurement.cost('a', label, plain));
-                rows.extend(measurement.peer_ratio('a', plain, 6.0));
+                rows.push(measurement.cost('a', label, reference_plain));
+                rows.extend(measurement.reference_ratio('a', reference_plain, 6.0));
             }
             if has('e') {
-                rows.push(measurement.round_trip(100, plain));
+                rows.push(measurement.round_trip(100, reference_plain));
             }
         }
         if has('b') {
             log_progress("(b) recordings");
-            let recorded = on_peer(100, Recorded::Yes)?;
+            let recorded = on_reference(100, Recorded::Yes)?;
             let measurement = sides.run(Load { recorded: Recorded::Yes, ..Load::plain(100) })?;
             let label = "100 conversations, recorded: % of a core";
             rows.push(measurement.cost('b', label, recorded));
-            rows.extend(measurement.peer_ratio('b', recorded, 7.5));
+            rows.extend(measurement.reference_ratio('b', recorded, 7.5));
         }
         if has('c') {
             log_progress("(c) A-law and µ-law");
@@ -137,9 +143,9 @@ impl Bridges {
         }
         if has('e') {
             log_progress("(e) the way through");
-            let peer_at_300 =
-                if length == RunLength::Full { on_peer(300, Recorded::No)? } else { None };
-            rows.push(sides.run(Load::plain(300))?.round_trip(300, peer_at_300));
+            let reference_at_300 =
+                if length == RunLength::Full { on_reference(300, Recorded::No)? } else { None };
+            rows.push(sides.run(Load::plain(300))?.round_trip(300, reference_at_300));
         }
         if has('f') {
             log_progress("(f) a thousand legs");
@@ -150,7 +156,7 @@ impl Bridges {
             );
             // Duplicates can make the loss negative.
             rows.push(
-                Row::new('f', label, measurement.lost.abs(), measurement.detail)
+                Row::new('f', label, measurement.lost_packets.abs(), measurement.detail)
                     .target(Target::AtMost(0.0)),
             );
         }
@@ -159,27 +165,32 @@ impl Bridges {
 }
 
 impl Measurement {
-    fn cost(&self, part: char, label: &str, peer: Option<PeerBridgeStats>) -> Row {
+    fn cost(&self, part: char, label: &str, reference: Option<ReferenceBridgeStats>) -> Row {
         Row::new(part, label, self.percent_per_100, self.detail.clone())
-            .peer(peer.map(|peer| peer.percent_per_100))
+            .reference(reference.map(|reference| reference.percent_per_100))
     }
 
-    fn peer_ratio(&self, part: char, peer: Option<PeerBridgeStats>, min_ratio: f64) -> Option<Row> {
-        let ratio = peer?.percent_per_100 / self.percent_per_100;
+    fn reference_ratio(
+        &self,
+        part: char,
+        reference: Option<ReferenceBridgeStats>,
+        min_ratio: f64,
+    ) -> Option<Row> {
+        let ratio = reference?.percent_per_100 / self.percent_per_100;
         Some(
             Row::new(part, "the peer's CPU ÷ ours", ratio, Value::Null)
                 .target(Target::AtLeast(min_ratio)),
         )
     }
 
-    fn round_trip(&self, conversations: u32, peer: Option<PeerBridgeStats>) -> Row {
+    fn round_trip(&self, conversations: u32, reference: Option<ReferenceBridgeStats>) -> Row {
         let label = format!(
             "{conversations} conversations: through the engine twice, ms, p99 (p50 {:.2})",
             self.round_trip_p50_ms
         );
         Row::new('e', label, self.round_trip_p99_ms, self.detail.clone())
             .target(Target::AtMost(1.0))
-            .peer(peer.map(|peer| peer.round_trip_p99_ms))
+            .reference(reference.map(|reference| reference.round_trip_p99_ms))
     }
 }
 
@@ -217,8 +228,8 @@ impl Sides<'_> {
         std::thread::sleep(DRAIN_TIME);
         let (caller_stats, callee_stats) =
             (self.callers.media_stats()?, self.callees.media_stats()?);
-        let ended = conversations.end()?;
-        let signalling = (callers.end()?.to_json(), callees.end()?.to_json());
+        let engine_stats = conversations.end()?;
+        let signalling = (callers.stop()?.to_json(), callees.stop()?.to_json());
         let _ = std::fs::remove_dir_all(&folder);
         ensure!(
             caller_stats["streams"] == load.conversations,
@@ -237,11 +248,11 @@ impl Sides<'_> {
             percent_per_100: 1e4 * cpu.core_share() / f64::from(load.conversations),
             round_trip_p50_ms: number(&caller_stats["round_trip_p50_ms"])?,
             round_trip_p99_ms: number(&caller_stats["round_trip_p99_ms"])?,
-            lost: number(&caller_stats["sent"])? - number(&caller_stats["returned"])?,
+            lost_packets: number(&caller_stats["sent"])? - number(&caller_stats["returned"])?,
             detail: json!({
                 "callers": caller_stats,
                 "callees": callee_stats,
-                "engine": ended,
+                "engine": engine_stats,
                 "sipp": [signalling.0, signalling.1],
             }),
         })
@@ -257,13 +268,13 @@ pub(super) struct Conversations {
 
 impl Conversations {
     /// Dials each first party at `callers` and the others at `callees`, and waits for all answers.
-    /// With `record`, conversation N is recorded to `N.wav` in that folder.
+    /// With `record_dir`, conversation N is recorded to `N.wav` in that folder.
     pub(super) fn start(
         tools: &Tools,
         (callers, callees): (&str, &str),
         count: u32,
         parties: u32,
-        record: Option<&Path>,
+        record_dir: Option<&Path>,
     ) -> Result<Self> {
         let mut arguments = vec![
             "bridge".to_owned(),
@@ -280,7 +291,7 @@ impl Conversations {
             "--parties".into(),
             parties.to_string(),
         ];
-        if let Some(folder) = record {
+        if let Some(folder) = record_dir {
             // Left by the last run.
             let _ = std::fs::remove_dir_all(folder);
             arguments.extend(["--record".into(), folder.to_string_lossy().into_owned()]);
@@ -291,18 +302,18 @@ impl Conversations {
         engine.send_line("go")?;
         let up = engine.wait_for("up", timeout)?;
         ensure!(up["conversations"] == count, "not all were answered: {up}");
-        Ok(Self { engine, recordings: record.map_or(0, |_| count), timeout })
+        Ok(Self { engine, recordings: record_dir.map_or(0, |_| count), timeout })
     }
 
     /// Hangs up and returns the engine's stats. Fails if a call or a recording failed.
     pub(super) fn end(mut self) -> Result<Value> {
         self.engine.send_line("end")?;
-        let ended = self.engine.wait_for("ended", self.timeout)?;
+        let stats = self.engine.wait_for("ended", self.timeout)?;
         self.engine.stop(Duration::from_secs(5));
-        let none_failed = ended["failures"].as_object().is_some_and(serde_json::Map::is_empty);
-        ensure!(none_failed, "something failed: {ended}");
-        let is_all_recorded = ended["recorded"] == self.recordings;
-        ensure!(is_all_recorded && ended["recording_lost_ms"] == 0, "recordings lost: {ended}");
-        Ok(ended)
+        let none_failed = stats["failures"].as_object().is_some_and(serde_json::Map::is_empty);
+        ensure!(none_failed, "something failed: {stats}");
+        let is_all_recorded = stats["recorded"] == self.recordings;
+        ensure!(is_all_recorded && stats["recording_lost_ms"] == 0, "recordings lost: {stats}");
+        Ok(stats)
     }
 }

@@ -1,5 +1,5 @@
-//! `bench captcha`: the time from a captcha's request to its INVITE, alone and while a batch runs
-//! at full speed.
+//! `bench captcha`: the time from the request for a captcha (a verification code call) to its
+//! INVITE, alone and while a batch runs at full speed.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::time::Duration;
@@ -15,7 +15,7 @@ use crate::harness::{NODE_AND_TOOLS, Tools, log_progress, machine_info};
 
 const CARRIER_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 2));
 /// The only trunk's capacity. With `PROMPT_S`, it allows about 80 new calls per second.
-const LINES: u32 = 200;
+const CHANNELS: u32 = 200;
 const PROMPT_S: f64 = 2.0;
 const TARGET_P99_MS: f64 = 100.0;
 const TIMEOUT: Duration = Duration::from_secs(300);
@@ -130,11 +130,15 @@ fn verdict(is_met: bool) -> &'static str {
 
 fn measure(tools: &Tools, batch: u32, extra_args: &[(&str, String)]) -> Result<Value> {
     let carrier = free_udp(CARRIER_IP)?;
-    let setup =
-        NodeSetup { database: None, trunk: carrier, trunk_calls: Some(LINES), prompt_s: PROMPT_S };
-    let node = Testbed::start(tools, &setup)?;
+    let setup = NodeSetup {
+        database: None,
+        trunk: carrier,
+        trunk_calls: Some(CHANNELS),
+        prompt_s: PROMPT_S,
+    };
+    let testbed = Testbed::start(tools, &setup)?;
     let mut arguments = vec!["captcha".to_owned()];
-    arguments.extend(node.api_args.iter().cloned());
+    arguments.extend(testbed.api_args.iter().cloned());
     let common_args = [("--carrier", carrier.to_string()), ("--batch", batch.to_string())];
     for (name, value) in common_args.iter().chain(extra_args) {
         arguments.extend([(*name).to_owned(), value.clone()]);

@@ -209,7 +209,7 @@ impl CdrBench<'_> {
         conditions: &[Filter],
         target_ms: f64,
     ) -> Result<Row> {
-        let (mut slowest, mut details) = (0.0_f64, Vec::new());
+        let (mut slowest_ms, mut details) = (0.0_f64, Vec::new());
         for (name, query) in conditions {
             let (mut took_ms, mut records) = (Vec::new(), 0);
             for sample in 0..SAMPLES {
@@ -219,19 +219,19 @@ impl CdrBench<'_> {
             }
             let first_ms = took_ms[0];
             took_ms.sort_by(f64::total_cmp);
-            slowest = slowest.max(took_ms[took_ms.len() - 1]);
+            slowest_ms = slowest_ms.max(took_ms[took_ms.len() - 1]);
             details.push(json!({
                 "conditions": name, "first_ms": first_ms, "p50_ms": took_ms[took_ms.len() / 2],
                 "max_ms": took_ms[took_ms.len() - 1], "records": records,
             }));
         }
         let label = format!("{}: first page by {label}, the slowest, ms", self.name);
-        Ok(Row::new(part, label, slowest, json!(details)).target(Target::AtMost(target_ms)))
+        Ok(Row::new(part, label, slowest_ms, json!(details)).target(Target::AtMost(target_ms)))
     }
 
     /// Compares the median time of a page 99% deep with that of the first page.
     fn deep_pages(&self) -> Result<Row> {
-        let (mut deepest, mut first_page_ms, mut details) = (0.0_f64, 0.0, Vec::new());
+        let (mut slowest_deep_ms, mut first_page_ms, mut details) = (0.0_f64, 0.0, Vec::new());
         for (name, query) in INDEXED.iter().filter(|(name, _)| PAGED.contains(name)) {
             let query = query(0);
             let (page, _) = self.page(&format!("{query}&until={DEEP_PAGE_TIME}"))?;
@@ -245,14 +245,14 @@ impl CdrBench<'_> {
                 anyhow::Ok(took_ms[took_ms.len() / 2])
             };
             let (first, deep) = (median(&query)?, median(&format!("{query}&cursor={cursor}"))?);
-            if deep >= deepest {
-                (deepest, first_page_ms) = (deep, first);
+            if deep >= slowest_deep_ms {
+                (slowest_deep_ms, first_page_ms) = (deep, first);
             }
             details.push(json!({ "conditions": name, "first_ms": first, "deep_ms": deep }));
         }
         let label =
             format!("{}: a page behind 99 % of the records (peer: the first), ms", self.name);
-        Ok(Row::new('c', label, deepest, json!(details)).peer(Some(first_page_ms)))
+        Ok(Row::new('c', label, slowest_deep_ms, json!(details)).reference(Some(first_page_ms)))
     }
 
     fn page(&self, query: &str) -> Result<(Value, f64)> {
@@ -318,7 +318,7 @@ impl CdrBench<'_> {
         // This target only sets the direction of the comparison: more is better.
         Ok(Row::new(part, label, per_s, detail)
             .target(Target::AtLeast(0.0))
-            .peer(Some(dumped_per_s)))
+            .reference(Some(dumped_per_s)))
     }
 }
 

@@ -26,43 +26,47 @@ pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> 
     provision::ensure(provision::BENCH)?;
     provision::ensure(&[provision::POSTGRES])?;
     let mut callees = FarEnd::start(tools)?;
-    if options.has('a') {
-        rows.extend(costs(&mut EndToEndBench { tools, callees: &mut callees }, options)?);
+    if options.includes_part('a') {
+        rows.extend(measure_costs(&mut EndToEndBench { tools, callees: &mut callees }, options)?);
     }
-    if options.has('b') {
+    if options.includes_part('b') {
         log_progress("(b) takeover");
-        rows.push(takeover(tools, &mut callees)?);
+        rows.push(measure_takeover(tools, &mut callees)?);
     }
     Ok(())
 }
 
-fn costs(bench: &mut EndToEndBench<'_, '_>, options: &Options) -> Result<Vec<Row>> {
-    let (concurrent, calls, rounds) = options.length().choose((300.0, 900, 3), (30.0, 45, 1));
+fn measure_costs(bench: &mut EndToEndBench<'_, '_>, options: &Options) -> Result<Vec<Row>> {
+    let (concurrent, calls, rounds) =
+        options.run_length().full_or_quick((300.0, 900, 3), (30.0, 45, 1));
     let full_load = Load::steady(concurrent, 8.0, calls);
     let third_of_load = Load::steady(concurrent / f64::from(NODES), 8.0, calls / u32::from(NODES));
-    let [mut one, mut three, mut light] = <[Series; 3]>::default();
+    let [mut one_node, mut three_nodes, mut one_node_light_load] = <[Series; 3]>::default();
     for round in 1..=rounds {
         log_progress(&format!("(a) costs, round {round} of {rounds}"));
         for (series, load, nodes) in [
-            (&mut one, full_load, 1),
-            (&mut three, full_load, NODES),
-            (&mut light, third_of_load, 1),
+            (&mut one_node, full_load, 1),
+            (&mut three_nodes, full_load, NODES),
+            (&mut one_node_light_load, third_of_load, 1),
         ] {
             let database = Server::start()?;
             series.add(bench.cost(load, Some(&database.url()), nodes)?);
         }
     }
-    let same_load = three.divided_by(&one).row('a', "three nodes ÷ one, same total load");
+    let same_load =
+        three_nodes.divided_by(&one_node).row('a', "three nodes ÷ one, same total load");
     let rows = [
-        one.row('a', "one node: CPU-s per 1,000 notices"),
-        three.row('a', "three nodes: CPU-s per 1,000 notices"),
+        one_node.row('a', "one node: CPU-s per 1,000 notices"),
+        three_nodes.row('a', "three nodes: CPU-s per 1,000 notices"),
         same_load.map(|row| row.target(Target::AtMost(1.15))),
-        three.divided_by(&light).row('a', "three nodes ÷ one, same load per node"),
+        three_nodes
+            .divided_by(&one_node_light_load)
+            .row('a', "three nodes ÷ one, same load per node"),
     ];
     Ok(rows.into_iter().flatten().collect())
 }
 
-fn takeover(tools: &Tools, callees: &mut FarEnd<'_>) -> Result<Row> {
+fn measure_takeover(tools: &Tools, callees: &mut FarEnd<'_>) -> Result<Row> {
     let database = Server::start()?;
     let url = database.url();
     let sipp = callees.answer(ORPHANED_CALLS)?;

@@ -19,30 +19,30 @@ use crate::harness::{Tools, log_progress};
 
 const CARRIER_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 2));
 const LATENCY: Duration = Duration::from_millis(2);
-/// Short calls and many lines make the node the bottleneck.
+/// Short calls and many channels make the node the bottleneck.
 const PROMPT_S: f64 = 0.2;
-const LINES: u32 = 1_000;
+const CHANNELS: u32 = 1_000;
 /// Allows about 50 calls per second.
-const FEW_LINES: u32 = 40;
+const FEW_CHANNELS: u32 = 40;
 const TIMEOUT: Duration = Duration::from_secs(600);
 
 pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
-    let numbers = options.length().choose(10_000, 1_000);
-    if options.has('a') || options.has('b') {
-        let node = RelayedNode::start(tools, LINES)?;
-        if options.has('a') {
-            compare(&node, numbers, options.length().choose(2, 1), rows)?;
+    let numbers = options.run_length().full_or_quick(10_000, 1_000);
+    if options.includes_part('a') || options.includes_part('b') {
+        let node = RelayedNode::start(tools, CHANNELS)?;
+        if options.includes_part('a') {
+            compare(&node, numbers, options.run_length().full_or_quick(2, 1), rows)?;
         }
-        if options.has('b') {
-            let result = node.batch(numbers, LATENCY, 10_000)?;
+        if options.includes_part('b') {
+            let result = node.run_batch(numbers, LATENCY, 10_000)?;
             let label = "captcha request to INVITE beside the batch with latency, p99, ms";
             rows.push(row('b', label, "captcha_p99_ms", &result).target(Target::AtMost(150.0)));
         }
     }
-    if options.has('c') {
+    if options.includes_part('c') {
         let result =
-            RelayedNode::start(tools, FEW_LINES)?.batch(numbers / 10, Duration::ZERO, 0)?;
-        let label = format!("round trips per call on {FEW_LINES} lines, polling included");
+            RelayedNode::start(tools, FEW_CHANNELS)?.run_batch(numbers / 10, Duration::ZERO, 0)?;
+        let label = format!("round trips per call on {FEW_CHANNELS} lines, polling included");
         rows.push(row('c', &label, "round_trips_per_call", &result).target(Target::AtMost(4.0)));
     }
     Ok(())
@@ -52,8 +52,8 @@ pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> 
 fn compare(node: &RelayedNode<'_>, numbers: u32, rounds: u32, rows: &mut Vec<Row>) -> Result<()> {
     let (mut without_latency, mut with_latency) = (Vec::new(), Vec::new());
     for _ in 0..rounds {
-        without_latency.push(node.batch(numbers, Duration::ZERO, 0)?);
-        with_latency.push(node.batch(numbers, LATENCY, 0)?);
+        without_latency.push(node.run_batch(numbers, Duration::ZERO, 0)?);
+        with_latency.push(node.run_batch(numbers, LATENCY, 0)?);
     }
     let mean = |runs: &[Value], name: &str| {
         runs.iter().map(|run| metric(run, name)).sum::<f64>() / f64::from(rounds)
@@ -100,17 +100,18 @@ struct RelayedNode<'a> {
 }
 
 impl<'a> RelayedNode<'a> {
-    fn start(tools: &'a Tools, lines: u32) -> Result<Self> {
+    fn start(tools: &'a Tools, channels: u32) -> Result<Self> {
         let server = postgres::Server::start()?;
-        let direct = server.url();
-        let address = direct.split(['@', '/']).nth(3).context("the server's URL has an address")?;
+        let direct_url = server.url();
+        let address =
+            direct_url.split(['@', '/']).nth(3).context("the server's URL has an address")?;
         let relay = Relay::start(address.parse()?)?;
-        let url = direct.replace(address, &relay.address.to_string()) + "?sslmode=disable";
+        let url = direct_url.replace(address, &relay.address.to_string()) + "?sslmode=disable";
         let (carrier, receiver) = (free_udp(CARRIER_IP)?, free_tcp(CUSTOMER_IP)?);
         let setup = NodeSetup {
             database: Some(&url),
             trunk: carrier,
-            trunk_calls: Some(lines),
+            trunk_calls: Some(channels),
             prompt_s: PROMPT_S,
         };
         let node = NodeProcess::start(tools, &setup, receiver)?;
@@ -118,7 +119,7 @@ impl<'a> RelayedNode<'a> {
     }
 
     /// Runs one batch to its last callback.
-    fn batch(&self, numbers: u32, latency: Duration, captchas: u32) -> Result<Value> {
+    fn run_batch(&self, numbers: u32, latency: Duration, captchas: u32) -> Result<Value> {
         log_progress(&format!("a batch of {numbers} with {} ms of latency", latency.as_millis()));
         let mut arguments = vec!["captcha".to_owned()];
         for (name, value) in [

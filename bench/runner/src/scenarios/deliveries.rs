@@ -57,7 +57,7 @@ impl Callbacks {
             arguments,
             &tools.out_dir.join("poster.log"),
         )?;
-        let bare = poster.wait_for("posted", TIMEOUT)?["per_s"].as_f64();
+        let bare_client_per_s = poster.wait_for("posted", TIMEOUT)?["per_s"].as_f64();
 
         log_progress("callbacks");
         let setup =
@@ -86,7 +86,7 @@ impl Callbacks {
         let label = "signed callbacks delivered (peer: a bare client's posts), per s";
         Ok(Row::new('a', label, received / took_s, detail)
             .target(Target::AtLeast(TARGET_PER_S))
-            .peer(bare))
+            .reference(bare_client_per_s))
     }
 }
 

@@ -10,7 +10,7 @@ use xtask::{postgres, provision};
 use crate::harness::end_to_end::{self, EndToEndBench};
 use crate::harness::engine_only::{ConcurrencyMetrics, EngineBench, Load};
 use crate::harness::far_end::FarEnd;
-use crate::harness::peer::Peer;
+use crate::harness::reference_engine::ReferenceEngine;
 use crate::harness::rounds::Series;
 use crate::harness::search::{RateSearch, find_highest_rate};
 use crate::harness::table::{Row, Target};
@@ -58,29 +58,31 @@ impl Notices {
         self.only.is_empty() || self.only.iter().any(|part| parts.contains(*part))
     }
 
-    fn length(&self) -> RunLength {
+    fn run_length(&self) -> RunLength {
         if self.quick { RunLength::Quick } else { RunLength::Full }
     }
 
     /// Keeps the rows measured so far if a part fails.
     fn measure(&self, tools: &Tools, rows: &mut Vec<Row>) -> Result<()> {
         let folder = self.peer.as_deref().filter(|_| self.has_any("abc"));
-        let peer = folder.map(|folder| Peer::start(folder, &tools.out_dir)).transpose()?;
+        let reference =
+            folder.map(|folder| ReferenceEngine::start(folder, &tools.out_dir)).transpose()?;
         let mut callees = FarEnd::start(tools)?;
         if self.has_any("abg") {
-            rows.extend(self.costs(tools, &mut callees, peer.as_ref())?);
+            rows.extend(self.measure_costs(tools, &mut callees, reference.as_ref())?);
         }
         if self.has_any("de") {
             log_progress("(d) packets, (e) memory");
-            let wanted =
+            let metrics =
                 ConcurrencyMetrics { spacing: self.has_any("d"), memory: self.has_any("e") };
             rows.extend(
-                EngineBench { tools, callees: &mut callees }.concurrency(self.length(), wanted)?,
+                EngineBench { tools, callees: &mut callees }
+                    .concurrency(self.run_length(), metrics)?,
             );
         }
         if self.has_any("c") {
-            rows.extend(self.rates(tools, &mut callees, peer.as_ref())?);
-            if self.length() == RunLength::Full {
+            rows.extend(self.measure_rates(tools, &mut callees, reference.as_ref())?);
+            if self.run_length() == RunLength::Full {
                 rows.extend(
                     self.rate_on_postgres(&mut EndToEndBench { tools, callees: &mut callees })?,
                 );
@@ -88,21 +90,21 @@ impl Notices {
         }
         if self.has_any("f") {
             log_progress("(f) requests accepted");
-            rows.push(end_to_end::measure_accept_rate(tools, self.length())?);
+            rows.push(end_to_end::measure_accept_rate(tools, self.run_length())?);
         }
         Ok(())
     }
 
     /// (a), (b), (g) CPU per notice.
-    fn costs<'a>(
+    fn measure_costs<'a>(
         &self,
         tools: &'a Tools,
         callees: &mut FarEnd<'a>,
-        peer: Option<&Peer>,
+        reference: Option<&ReferenceEngine>,
     ) -> Result<Vec<Row>> {
-        let load = Load::steady(300.0, 8.0, self.length().choose(1_000, 450));
-        let [mut bare, mut engine, mut end_to_end, mut other] = <[Series; 4]>::default();
-        let rounds = self.length().choose(3, 1);
+        let load = Load::steady(300.0, 8.0, self.run_length().full_or_quick(1_000, 450));
+        let [mut bare, mut engine, mut end_to_end, mut reference_costs] = <[Series; 4]>::default();
+        let rounds = self.run_length().full_or_quick(3, 1);
         for round in 1..=rounds {
             log_progress(&format!("(a), (b), (g) costs, round {round} of {rounds}"));
             bare.add(EngineBench { tools, callees }.bare_cost(load)?);
@@ -112,17 +114,17 @@ impl Notices {
             if self.has_any("b") {
                 end_to_end.add(EndToEndBench { tools, callees }.cost(load, None, 1)?);
             }
-            if let Some(peer) = peer.filter(|_| self.has_any("ab")) {
-                other.add(peer.cost(load)?);
+            if let Some(reference) = reference.filter(|_| self.has_any("ab")) {
+                reference_costs.add(reference.cost(load)?);
             }
         }
         let ratio =
             |series: Series, part, label, target| Some(series.row(part, label)?.target(target));
         let rows = [
             engine.row('a', "engine: CPU-s per 1,000 notices of 8 s"),
-            other.row('a', "peer: CPU-s per 1,000 notices"),
+            reference_costs.row('a', "peer: CPU-s per 1,000 notices"),
             ratio(engine.divided_by(&bare), 'a', "engine ÷ bare loop", Target::AtMost(1.35)),
-            other.divided_by(&engine).row('a', "peer ÷ engine"),
+            reference_costs.divided_by(&engine).row('a', "peer ÷ engine"),
             end_to_end.row('b', "request to callback: CPU-s per 1,000 notices"),
             ratio(
                 end_to_end.divided_by(&engine),
@@ -131,7 +133,7 @@ impl Notices {
                 Target::AtMost(1.4),
             ),
             ratio(
-                other.divided_by(&end_to_end),
+                reference_costs.divided_by(&end_to_end),
                 'b',
                 "peer ÷ request to callback",
                 Target::AtLeast(4.0),
@@ -142,32 +144,37 @@ impl Notices {
     }
 
     /// (c) Finds the highest clean rates. The searches alternate, one attempt each.
-    fn rates<'a>(
+    fn measure_rates<'a>(
         &self,
         tools: &'a Tools,
         callees: &mut FarEnd<'a>,
-        peer: Option<&Peer>,
+        reference: Option<&ReferenceEngine>,
     ) -> Result<Vec<Row>> {
         log_progress("(c) rates");
-        let length = self.length();
+        let length = self.run_length();
         let steps = [300.0, 450.0, 600.0, 750.0, 900.0, 1_050.0, 1_200.0];
-        let mut engine = RateSearch::new("engine", length.choose(&steps[..], &[300.0, 750.0]));
+        let mut engine =
+            RateSearch::new("engine", length.full_or_quick(&steps[..], &[300.0, 750.0]));
         let mut end_to_end = RateSearch::new("SQLite", self.end_to_end_rates());
-        let steps = length.choose(&[150.0, 200.0, 250.0, 300.0, 350.0, 425.0, 500.0][..], &[150.0]);
-        let mut other = RateSearch::new("peer", if peer.is_some() { steps } else { &[] });
-        let mut testbed = EndToEndBench { tools, callees }.start_for_rates(None)?;
-        while !(engine.is_finished() && end_to_end.is_finished() && other.is_finished()) {
+        let steps =
+            length.full_or_quick(&[150.0, 200.0, 250.0, 300.0, 350.0, 425.0, 500.0][..], &[150.0]);
+        let mut reference_search =
+            RateSearch::new("peer", if reference.is_some() { steps } else { &[] });
+        let mut session = EndToEndBench { tools, callees }.start_for_rates(None)?;
+        while !(engine.is_finished() && end_to_end.is_finished() && reference_search.is_finished())
+        {
             engine.step(|per_s| EngineBench { tools, callees }.attempt(self.burst(per_s)))?;
             end_to_end.step(|per_s| {
-                EndToEndBench { tools, callees }.attempt(&mut testbed, self.burst(per_s))
+                EndToEndBench { tools, callees }.attempt(&mut session, self.burst(per_s))
             })?;
-            if let Some(peer) = peer {
-                other.step(|per_s| {
-                    peer.attempt(self.burst(per_s), &mut EngineBench { tools, callees })
+            if let Some(reference) = reference {
+                reference_search.step(|per_s| {
+                    reference.attempt(self.burst(per_s), &mut EngineBench { tools, callees })
                 })?;
             }
         }
-        let (engine, end_to_end, other) = (engine.finish(), end_to_end.finish(), other.finish());
+        let (engine, end_to_end, reference_search) =
+            (engine.finish(), end_to_end.finish(), reference_search.finish());
         let ratio = |label, value, target| Row::new('c', label, value, Value::Null).target(target);
         let mut rows = vec![
             Row::new('c', "engine, 1 s prompt: clean notices per second", engine.0, engine.1),
@@ -177,11 +184,11 @@ impl Notices {
             let label = "request to callback ÷ engine";
             rows.push(ratio(label, end_to_end.0 / engine.0, Target::AtLeast(0.4)));
         }
-        if peer.is_some() {
-            rows.push(Row::new('c', "peer: per second", other.0, other.1));
+        if reference.is_some() {
+            rows.push(Row::new('c', "peer: per second", reference_search.0, reference_search.1));
         }
-        if other.0 > 0.0 {
-            rows.push(ratio("engine ÷ peer", engine.0 / other.0, Target::AtLeast(3.0)));
+        if reference_search.0 > 0.0 {
+            rows.push(ratio("engine ÷ peer", engine.0 / reference_search.0, Target::AtLeast(3.0)));
         }
         Ok(rows)
     }
@@ -200,9 +207,9 @@ impl Notices {
             eprintln!("  not measured: no --postgres, and no server is installed");
             return Ok(None);
         };
-        let mut testbed = end_to_end.start_for_rates(Some(&url))?;
+        let mut session = end_to_end.start_for_rates(Some(&url))?;
         let (highest, attempts) = find_highest_rate(name, self.end_to_end_rates(), |per_s| {
-            end_to_end.attempt(&mut testbed, self.burst(per_s))
+            end_to_end.attempt(&mut session, self.burst(per_s))
         })?;
         let label = format!("request to callback on {name}: per second");
         Ok(Some(Row::new('c', label, highest, attempts)))
@@ -210,11 +217,15 @@ impl Notices {
 
     fn end_to_end_rates(&self) -> &'static [f64] {
         const FULL: &[f64] = &[75.0, 150.0, 225.0, 300.0, 375.0, 450.0, 525.0, 600.0, 750.0];
-        self.length().choose(FULL, &[150.0, 300.0])
+        self.run_length().full_or_quick(FULL, &[150.0, 300.0])
     }
 
     /// Returns a few seconds of short notices at this rate.
     fn burst(&self, per_s: f64) -> Load {
-        Load { calls: (per_s * self.length().choose(6.0, 4.0)) as u32, per_s, prompt_s: 1.0 }
+        Load {
+            calls: (per_s * self.run_length().full_or_quick(6.0, 4.0)) as u32,
+            per_s,
+            prompt_s: 1.0,
+        }
     }
 }

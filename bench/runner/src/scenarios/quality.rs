@@ -11,7 +11,7 @@ use xtask::{packages, provision};
 use super::bridge::Conversations;
 use crate::harness::child::ChildProcess;
 use crate::harness::network::{FRAME_MS, Network};
-use crate::harness::peer::Peer;
+use crate::harness::reference_engine::ReferenceEngine;
 use crate::harness::rounds::Series;
 use crate::harness::table::{Row, Target};
 use crate::harness::{Tools, far_end, finish, log_progress};
@@ -26,8 +26,8 @@ const TAIL_FRAMES: u32 = 50;
 const MAX_MIXER_DELAY_MS: f64 = 60.0;
 /// A sender that is more than one frame late adds an impairment of its own.
 const MAX_SENDER_LATENESS_MS: f64 = FRAME_MS;
-/// With more concurrent calls, the peer's scores would reflect a shortage of CPU.
-const MAX_PEER_CALLS: usize = 8;
+/// With more concurrent calls, the reference engine's scores would reflect a shortage of CPU.
+const MAX_REFERENCE_CALLS: usize = 8;
 const TIMEOUT: Duration = Duration::from_secs(600);
 
 /// A network with its lowest acceptable PESQ scores.
@@ -104,16 +104,16 @@ impl Quality {
             )
         };
         let calls = self.calls();
-        let mut peer_scores = None;
+        let mut reference_scores = None;
         if let Some(from) = &self.peer {
-            let peer = Peer::start(from, &tools.out_dir)?;
-            let scores: &mut Scores = peer_scores.get_or_insert_default();
-            for calls in calls.chunks(MAX_PEER_CALLS) {
-                scores.append(on_peer(&peer, parties(calls)?, calls.len() as u32)?);
+            let reference = ReferenceEngine::start(from, &tools.out_dir)?;
+            let scores: &mut Scores = reference_scores.get_or_insert_default();
+            for calls in calls.chunks(MAX_REFERENCE_CALLS) {
+                scores.append(run_on_reference(&reference, parties(calls)?, calls.len() as u32)?);
             }
         }
-        let ours = on_engine(&tools, parties(&calls)?, calls.len() as u32)?;
-        finish(&tools, "quality", rows(&ours, peer_scores.as_ref())?)
+        let ours = run_on_engine(&tools, parties(&calls)?, calls.len() as u32)?;
+        finish(&tools, "quality", rows(&ours, reference_scores.as_ref())?)
     }
 
     /// Ordered by seed, then by case.
@@ -144,7 +144,7 @@ fn build_plan(root: &Path, calls: &[Value]) -> Value {
     })
 }
 
-fn on_engine(tools: &Tools, mut parties: Parties, calls: u32) -> Result<Scores> {
+fn run_on_engine(tools: &Tools, mut parties: Parties, calls: u32) -> Result<Scores> {
     log_progress(&format!("{calls} calls on the engine"));
     let folder = tools.out_dir.join("recordings");
     let sides = (parties.speakers.as_str(), parties.listeners.as_str());
@@ -154,17 +154,21 @@ fn on_engine(tools: &Tools, mut parties: Parties, calls: u32) -> Result<Scores> 
     parties.score(&folder, lateness_ms)
 }
 
-fn on_peer(peer: &Peer, mut parties: Parties, calls: u32) -> Result<Scores> {
+fn run_on_reference(
+    reference: &ReferenceEngine,
+    mut parties: Parties,
+    calls: u32,
+) -> Result<Scores> {
     log_progress(&format!("{calls} calls on the peer"));
-    let folder = peer.start_conferences((&parties.speakers, &parties.listeners), calls)?;
+    let folder = reference.start_conferences((&parties.speakers, &parties.listeners), calls)?;
     let lateness_ms = parties.send_speech()?;
-    peer.hang_up()?;
+    reference.hang_up()?;
     parties.score(&folder, lateness_ms)
 }
 
 /// The process that answers the calls, speaks, and computes the scores.
 struct Parties {
-    program: ChildProcess,
+    process: ChildProcess,
     log: PathBuf,
     speakers: String,
     listeners: String,
@@ -172,8 +176,8 @@ struct Parties {
 
 impl Parties {
     fn start(python: &Path, arguments: &[&Path], log: PathBuf) -> Result<Self> {
-        let program = ChildProcess::start("main.py", python, arguments, &log)?;
-        let mut parties = Self { program, log, speakers: String::new(), listeners: String::new() };
+        let process = ChildProcess::start("main.py", python, arguments, &log)?;
+        let mut parties = Self { process, log, speakers: String::new(), listeners: String::new() };
         let ready = parties.wait_for("ready")?;
         let address = |side: &str| ready[side].as_str().context("main.py named no address");
         parties.speakers = address("speakers")?.to_owned();
@@ -182,18 +186,18 @@ impl Parties {
     }
 
     fn wait_for(&self, step: &str) -> Result<Value> {
-        let line = self.program.wait_for(step, TIMEOUT);
+        let line = self.process.wait_for(step, TIMEOUT);
         line.with_context(|| format!("the parties failed; see {}", self.log.display()))
     }
 
     /// Sends the speech. Returns the worst lateness of a sent packet, in milliseconds.
     fn send_speech(&mut self) -> Result<f64> {
-        self.program.send_line("talk")?;
+        self.process.send_line("talk")?;
         self.wait_for("spoken")?["lateness_ms"].as_f64().context("main.py named no lateness")
     }
 
     fn score(mut self, recordings: &Path, lateness_ms: f64) -> Result<Scores> {
-        self.program.send_line(&recordings.to_string_lossy())?;
+        self.process.send_line(&recordings.to_string_lossy())?;
         let calls = serde_json::from_value(self.wait_for("scored")?["calls"].take())?;
         Ok(Scores { calls, lateness_ms })
     }
@@ -224,16 +228,17 @@ impl Scores {
     }
 }
 
-fn rows(ours: &Scores, peer: Option<&Scores>) -> Result<Vec<Row>> {
+fn rows(ours: &Scores, reference: Option<&Scores>) -> Result<Vec<Row>> {
     let mut rows = Vec::new();
     for (index, case) in CASES.iter().enumerate() {
         let row = |metric: &str, label: &str| {
             let series = ours.series(index, metric)?;
             let (low, high) = series.range();
             let label = format!("{}: {label} ({low:.2} to {high:.2})", case.name);
-            let peer = peer.map(|peer| peer.series(index, metric)).transpose()?;
+            let reference =
+                reference.map(|reference| reference.series(index, metric)).transpose()?;
             let row = series.row(case.part, &label).context("no call was scored")?;
-            anyhow::Ok(row.peer(peer.and_then(|peer| peer.median())))
+            anyhow::Ok(row.reference(reference.and_then(|reference| reference.median())))
         };
         rows.push(
             row("heard", "PESQ, third party")?.target(Target::AtLeast(case.min_listener_pesq)),
@@ -250,7 +255,7 @@ fn rows(ours: &Scores, peer: Option<&Scores>) -> Result<Vec<Row>> {
     rows.push(
         lateness
             .target(Target::AtMost(MAX_SENDER_LATENESS_MS))
-            .peer(peer.map(|scores| scores.lateness_ms)),
+            .reference(reference.map(|scores| scores.lateness_ms)),
     );
     Ok(rows)
 }

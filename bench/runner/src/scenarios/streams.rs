@@ -20,7 +20,7 @@ const WARM_UP: Duration = Duration::from_secs(2);
 
 pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
     provision::ensure(provision::BENCH)?;
-    let count: u32 = options.length().choose(100, 20);
+    let count: u32 = options.run_length().full_or_quick(100, 20);
     log_progress(&format!("{count} two-way streams"));
     let address = free_tcp(CUSTOMER_IP)?;
     let (arguments, log) =

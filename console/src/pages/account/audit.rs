@@ -6,8 +6,8 @@ use crate::api::Request;
 use crate::api::operations::{list_audit, list_requests, list_system_audit};
 use crate::api::types::{AuditEntry, AuditPage, LoggedRequest};
 use crate::components::{
-    Column, Tone, badge, choice, column, column_with, cursor, datetime, dialog, empty_state, facts,
-    filters, id_chip, json, listing, load, nothing, page_header, section, text,
+    Column, Tone, badge, choice, column, column_with, cursor, datetime, description_list, dialog,
+    empty_state, filters, id_chip, json, listing, load, nothing, page_header, section, text,
 };
 use crate::lang::t;
 use crate::time;
@@ -26,7 +26,7 @@ pub fn platform_page() -> AnyView {
 
 fn view(is_platform: bool) -> AnyView {
     let list: fn() -> Request<AuditPage> = if is_platform { list_system_audit } else { list_audit };
-    let found = load(move || {
+    let log = load(move || {
         let request = list().param("limit", "50").param("cursor", &cursor());
         request.router_params(FILTERS).router_time_params(&["since", "until"])
     });
@@ -44,7 +44,7 @@ fn view(is_platform: bool) -> AnyView {
     view! {
         {page_header(t("审计日志", "Audit log"), t("操作和变更记录。", "A history of changes."), nothing())}
         {filters(fields)}
-        {listing(found, |page| (page.entries, page.next_cursor), columns, None, empty_view)}
+        {listing(log, |page| (page.entries, page.next_cursor), columns, None, empty_view)}
     }
     .into_any()
 }
@@ -72,12 +72,12 @@ fn expandable(content: AnyView) -> AnyView {
 const REQUEST_FILTERS: &[&str] = &["path", "method", "status", "code", "requestId"];
 
 pub fn request_log_page() -> AnyView {
-    let found = load(|| {
+    let log = load(|| {
         let request = list_requests().param("limit", "50").param("cursor", &cursor());
         request.router_params(REQUEST_FILTERS).router_time_params(&["since", "until"])
     });
-    let (open, chosen) = (RwSignal::new(false), RwSignal::new(None::<LoggedRequest>));
-    let content = move || chosen.get().map_or_else(nothing, request_details);
+    let (open, selected_request) = (RwSignal::new(false), RwSignal::new(None::<LoggedRequest>));
+    let content = move || selected_request.get().map_or_else(nothing, request_details);
     let methods = ["GET", "POST", "PUT", "PATCH", "DELETE"].map(|method| (method, method));
     let methods: Vec<(&str, &str)> =
         std::iter::once(("", t("全部", "All"))).chain(methods).collect();
@@ -103,7 +103,7 @@ pub fn request_log_page() -> AnyView {
     view! {
         {page_header(t("请求日志", "Request log"), t("业务系统的接口调用记录。", "API requests from your systems."), nothing())}
         {filters(fields)}
-        {listing(found, |page| (page.requests, page.next_cursor), move || request_columns(open, chosen), None, empty_view)}
+        {listing(log, |page| (page.requests, page.next_cursor), move || request_columns(open, selected_request), None, empty_view)}
         {dialog(open, t("请求详情", "Request details"), content)}
     }
     .into_any()
@@ -111,14 +111,14 @@ pub fn request_log_page() -> AnyView {
 
 fn request_columns(
     open: RwSignal<bool>,
-    chosen: RwSignal<Option<LoggedRequest>>,
+    selected_request: RwSignal<Option<LoggedRequest>>,
 ) -> Vec<Column<LoggedRequest>> {
     vec![
         column(t("时间", "Time"), "num", |entry: &LoggedRequest| time::timestamp(&entry.at)),
         column_with(t("请求", "Request"), "", move |entry: &LoggedRequest| {
             let (line, request) = (format!("{} {}", entry.method, entry.path), entry.clone());
             let show = move |_| {
-                chosen.set(Some(request.clone()));
+                selected_request.set(Some(request.clone()));
                 open.set(true);
             };
             view! { <button type="button" class="quiet row" on:click=show><code class="clipped">{line}</code></button> }.into_any()
@@ -160,12 +160,12 @@ pub fn request_details(request: LoggedRequest) -> AnyView {
         body.filter(|body| !body.is_empty())
             .map(|body| section(title, json(&serde_json::Value::String(body))))
     };
-    view! { {facts(entries)}{body(t("请求", "Request"), request.request_body)}{body(t("响应", "Response"), request.response_body)} }
+    view! { {description_list(entries)}{body(t("请求", "Request"), request.request_body)}{body(t("响应", "Response"), request.response_body)} }
             .into_any()
 }
 
 fn response_badge(entry: &LoggedRequest) -> AnyView {
-    // The published API returns HTTP 200 and reports failure in its code.
+    // The public API returns HTTP 200 and reports failure in its code.
     let code = entry.code.clone().filter(|code| !code.trim_matches('0').is_empty());
     let tone = match entry.status {
         200..300 if code.is_none() => Tone::Good,

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::components::{copy, facts, nothing, section};
+use crate::components::{copy, description_list, nothing, section};
 use crate::lang::t;
 use crate::{router, session};
 
@@ -14,7 +14,7 @@ pub fn card(appid: Option<&str>) -> AnyView {
         ("AccountSid", copyable(&account)),
     ];
     entries.extend(appid.map(|appid| ("APPID", copyable(appid))));
-    let content = view! { <div class="panel credentials">{facts(entries)}</div> };
+    let content = view! { <div class="panel credentials">{description_list(entries)}</div> };
     section(t("接入信息", "API credentials"), content.into_any())
 }
 

@@ -15,7 +15,7 @@ use crate::{labels, session, time};
 pub fn page() -> AnyView {
     let keys = load(|| list_api_keys().param("limit", "50").param("cursor", &cursor()));
     let open = RwSignal::new(false);
-    let new = view! { <button type="button" class="main" on:click=move |_| open.set(true)>{icon("plus")}{t("新建密钥", "New key")}</button> };
+    let new_button = view! { <button type="button" class="main" on:click=move |_| open.set(true)>{icon("plus")}{t("新建密钥", "New key")}</button> };
     let empty_view = || {
         empty_state(
             t("还没有密钥", "No API keys yet"),
@@ -27,7 +27,7 @@ pub fn page() -> AnyView {
         )
     };
     view! {
-        {page_header(t("API 密钥", "API keys"), t("业务系统调用接口的凭证。", "Credentials for calling the API."), new.into_any())}
+        {page_header(t("API 密钥", "API keys"), t("业务系统调用接口的凭证。", "Credentials for calling the API."), new_button.into_any())}
         {dialog(open, t("新建密钥", "New key"), move || create_form(keys))}
         {listing(keys, |page| (page.api_keys, page.next_cursor), move || columns(keys), None, empty_view)}
         {super::credentials::card(None)}

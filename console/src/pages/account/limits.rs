@@ -59,21 +59,21 @@ pub fn defaults_page() -> AnyView {
         let uses_defaults = |account: &&AccountResource| {
             account.document.limits.is_none() && account.document.cdr_keep_days.is_none()
         };
-        let found = accounts.iter().find(uses_defaults).or(accounts.first());
-        found.map(|account| account.key.clone())
+        let source_account = accounts.iter().find(uses_defaults).or(accounts.first());
+        source_account.map(|account| account.key.clone())
     });
     let subtitle = t(
         "未单独设置限额的账号使用平台默认值。",
         "Accounts without custom limits use the platform defaults.",
     );
     let empty_view = || {
-        let next = t(
+        let advice = t(
             "创建账号后即可查看生效的默认值。",
             "Create an account to see the defaults that apply to it.",
         );
         empty_state(
             t("还没有账号", "No accounts yet"),
-            next,
+            advice,
             link("/accounts", "account", t("账号", "Accounts")),
         )
     };

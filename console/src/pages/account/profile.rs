@@ -10,8 +10,9 @@ use crate::api::types::{
     FirstCode, NewPassword, OwnPassword, RecoveryCodes, SecondFactor, Session, SessionList,
 };
 use crate::components::{
-    FormValues, Load, Mutation, Tone, badge, button, code, column, column_with, copy, facts, form,
-    id_chip, load, nothing, page_header, secret, section, table, text, toast,
+    FormValues, Load, Mutation, Tone, badge, button, code, column, column_with, copy,
+    description_list, form, id_chip, load, nothing, page_header, secret, section, table, text,
+    toast,
 };
 use crate::lang::t;
 use crate::{labels, session, time};
@@ -29,7 +30,7 @@ pub fn page() -> AnyView {
     entries.extend(sid.map(|sid| ("AccountSid", sid)));
     view! {
         {page_header(&me.name.unwrap_or(me.email), "", nothing())}
-        <div class="panel">{facts(entries)}</div>
+        <div class="panel">{description_list(entries)}</div>
         {section(t("两步验证", "Two-factor authentication"), load(get_me).show(|me| second_factor(me.second_factor)))}
         {section(t("密码", "Password"), password_form(email, session_list))}
         {section(t("登录设备", "Active sessions"), sessions(session_list))}
@@ -114,9 +115,10 @@ fn confirm_form(secret_setup: SecondFactor, stage: RwSignal<Stage>) -> AnyView {
         {text("code", t("6 位验证码", "6-digit code")).required().autocomplete("one-time-code").view(Some(mutation))}
     };
     form(mutation, fields.into_any(), t("确认", "Confirm"), move |values: FormValues| {
-        let first = FirstCode { code: values.text("code") };
-        mutation
-            .run(confirm_second_factor(&first).send(), move |codes| stage.set(Stage::Codes(codes)));
+        let first_code = FirstCode { code: values.text("code") };
+        mutation.run(confirm_second_factor(&first_code).send(), move |codes| {
+            stage.set(Stage::Codes(codes))
+        });
     })
 }
 
@@ -133,7 +135,7 @@ fn disable_form(stage: RwSignal<Stage>) -> AnyView {
 }
 
 fn sessions(session_list: Load<SessionList>) -> AnyView {
-    session_list.show(move |found| {
+    session_list.show(move |list| {
         let columns = vec![
             column(t("浏览器", "Browser"), "wide", |session: &Session| {
                 session.user_agent.clone().into_any()
@@ -151,15 +153,15 @@ fn sessions(session_list: Load<SessionList>) -> AnyView {
                 if session.current {
                     return badge(Tone::Good, t("当前设备", "Current session"));
                 }
-                let wanted = session.id.clone();
+                let id = session.id.clone();
                 button("out", t("退出", "Sign out"), move |mutation| {
-                    mutation.run(end_session(&wanted).send(), move |()| {
+                    mutation.run(end_session(&id).send(), move |()| {
                         toast(t("已退出", "Signed out"));
                         session_list.reload();
                     });
                 })
             }),
         ];
-        table(&found.sessions, &columns, None)
+        table(&list.sessions, &columns, None)
     })
 }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::api::operations::get_usage;
 use crate::api::types::{MonthlyUsage, UsageCounts};
 use crate::components::{
-    Bar, bar_chart, button, choice, column, empty_state, facts, filters, load, nothing,
+    Bar, bar_chart, button, choice, column, description_list, empty_state, filters, load, nothing,
     page_header, save_file, section, table,
 };
 use crate::lang::t;
@@ -19,21 +19,22 @@ const MONTHS: u32 = 13;
 type Row = (String, UsageCounts);
 
 pub fn page() -> AnyView {
-    let all = load(|| get_usage().router_params(&["month"]));
+    let unfiltered_usage = load(|| get_usage().router_params(&["month"]));
     let usage = load(|| get_usage().router_params(&["month", "application"]));
     // The applications that had calls, deleted ones included. A memo keeps the filters in place.
     let applications = Memo::new(move |_| {
-        let found = all.get().map(|month| month.applications).unwrap_or_default();
-        let mut named: Vec<(String, String)> = found
+        let month_applications =
+            unfiltered_usage.get().map(|month| month.applications).unwrap_or_default();
+        let mut id_name_pairs: Vec<(String, String)> = month_applications
             .into_iter()
             .filter(|item| !item.application.is_empty())
             .map(|item| (item.application.clone(), item.name.unwrap_or(item.application)))
             .collect();
-        let chosen = query_param("application");
-        if !chosen.is_empty() && named.iter().all(|(id, _)| *id != chosen) {
-            named.push((chosen.clone(), chosen));
+        let selected_id = query_param("application");
+        if !selected_id.is_empty() && id_name_pairs.iter().all(|(id, _)| *id != selected_id) {
+            id_name_pairs.push((selected_id.clone(), selected_id));
         }
-        named
+        id_name_pairs
     });
     let fields = move || {
         let options = |first: &str, others: Vec<(String, String)>, name, label| {
@@ -67,8 +68,8 @@ fn earlier_months() -> Vec<String> {
 fn render(month: MonthlyUsage) -> AnyView {
     let total = &month.total;
     if total.calls == 0 {
-        let next = t("请选择其他月份或应用。", "Select another month or application.");
-        return empty_state(t("该月没有通话", "No calls in this month"), next, nothing());
+        let advice = t("请选择其他月份或应用。", "Select another month or application.");
+        return empty_state(t("该月没有通话", "No calls in this month"), advice, nothing());
     }
     let stat_value = |value: String| view! { <strong class="num">{value}</strong> }.into_any();
     let entries = vec![
@@ -98,16 +99,16 @@ fn render(month: MonthlyUsage) -> AnyView {
     });
     let days = days.into_iter().rev().filter(|(_, usage)| *usage != UsageCounts::default());
     view! {
-        <div class="panel summary">{facts(entries)}{chart}</div>
-        {section(t("按应用", "By application"), rows(t("应用", "Application"), applications.collect()))}
-        {section(t("按通话类型", "By call type"), rows(t("类型", "Type"), kinds.collect()))}
+        <div class="panel summary">{description_list(entries)}{chart}</div>
+        {section(t("按应用", "By application"), usage_table(t("应用", "Application"), applications.collect()))}
+        {section(t("按通话类型", "By call type"), usage_table(t("类型", "Type"), kinds.collect()))}
         <section class="part"><header class="between"><h2>{t("每日用量", "Daily usage")}</h2>{download_button}</header>
-        {rows(t("日期", "Date"), days.collect())}</section>
+        {usage_table(t("日期", "Date"), days.collect())}</section>
     }
     .into_any()
 }
 
-fn rows(title: &'static str, rows: Vec<Row>) -> AnyView {
+fn usage_table(title: &'static str, rows: Vec<Row>) -> AnyView {
     let columns = vec![
         column(title, "", |(label, _): &Row| label.clone().into_any()),
         column(t("呼叫", "Calls"), "num", |(_, usage)| usage.calls.into_any()),

@@ -21,17 +21,17 @@ pub fn page() -> AnyView {
     let (users, invitations) = (load(list_users), load(list_invitations));
     let open = RwSignal::new(false);
     let invite = view! { <button type="button" class="main" on:click=move |_| open.set(true)>{icon("plus")}{t("邀请", "Invite")}</button> };
-    let chosen = RwSignal::new(None::<User>);
+    let selected_user = RwSignal::new(None::<User>);
     let is_editing = RwSignal::new(false);
-    Effect::new(move |_| is_editing.set(chosen.read().is_some()));
-    let files = link("/user-documents", "docs", "YAML");
+    Effect::new(move |_| is_editing.set(selected_user.read().is_some()));
+    let yaml_link = link("/user-documents", "docs", "YAML");
     view! {
-        {page_header(t("用户", "Users"), t("控制台用户及其角色。", "Console users and their roles."), view! { {files}{invite} }.into_any())}
+        {page_header(t("用户", "Users"), t("控制台用户及其角色。", "Console users and their roles."), view! { {yaml_link}{invite} }.into_any())}
         {dialog(open, t("邀请用户", "Invite user"), move || invite_form(invitations))}
         {dialog(is_editing, t("用户", "User"), move || {
-            chosen.get().map(|user| edit_form(user, is_editing, users)).into_any()
+            selected_user.get().map(|user| edit_form(user, is_editing, users)).into_any()
         })}
-        {listing(users, |list| (list.users, None), move || columns(chosen), None, nothing)}
+        {listing(users, |list| (list.users, None), move || columns(selected_user), None, nothing)}
         {invitations.show(move |list| if list.invitations.is_empty() { nothing() } else {
             section(t("待接受的邀请", "Pending invitations"), table(&list.invitations, &invitation_columns(invitations), None))
         })}
@@ -39,7 +39,7 @@ pub fn page() -> AnyView {
     .into_any()
 }
 
-fn columns(chosen: RwSignal<Option<User>>) -> Vec<Column<User>> {
+fn columns(selected_user: RwSignal<Option<User>>) -> Vec<Column<User>> {
     vec![
         column(t("邮箱", "Email"), "", |user: &User| user.email.clone().into_any()),
         column(t("姓名", "Name"), "", |user| user.name.clone().into_any()),
@@ -67,7 +67,7 @@ fn columns(chosen: RwSignal<Option<User>>) -> Vec<Column<User>> {
                 return nothing();
             }
             let user = user.clone();
-            view! { <button type="button" on:click=move |_| chosen.set(Some(user.clone()))>{icon("settings")}{t("编辑", "Edit")}</button> }.into_any()
+            view! { <button type="button" on:click=move |_| selected_user.set(Some(user.clone()))>{icon("settings")}{t("编辑", "Edit")}</button> }.into_any()
         }),
     ]
 }
@@ -101,8 +101,8 @@ const fn role_descriptions() -> (&'static str, &'static str) {
 }
 
 fn invite_form(invitations: Load<InvitationList>) -> AnyView {
-    let (mutation, sent) = (Mutation::new(), RwSignal::new(None::<(String, String)>));
-    (move || match sent.get() {
+    let (mutation, email_and_link) = (Mutation::new(), RwSignal::new(None::<(String, String)>));
+    (move || match email_and_link.get() {
         Some((email, url)) => shareable_link(&email, &url),
         None => {
             let (zh, en) = role_descriptions();
@@ -113,9 +113,9 @@ fn invite_form(invitations: Load<InvitationList>) -> AnyView {
             };
             form(mutation, fields.into_any(), t("邀请", "Invite"), move |values: FormValues| {
                 let Some(role) = parse_role(&values.text("role")) else { return };
-                let new = NewInvitation { email: values.text("email"), name: values.optional("name"), role };
-                mutation.run(invite_user(&new).send(), move |created| {
-                    sent.set(Some((created.email, created.url)));
+                let invitation = NewInvitation { email: values.text("email"), name: values.optional("name"), role };
+                mutation.run(invite_user(&invitation).send(), move |created| {
+                    email_and_link.set(Some((created.email, created.url)));
                     invitations.reload();
                 });
             })
@@ -127,14 +127,14 @@ fn invite_form(invitations: Load<InvitationList>) -> AnyView {
 /// Shows a link to pass on by hand, because not every installation sends email.
 fn shareable_link(email: &str, url: &str) -> AnyView {
     let options = load(|| get_sign_in_options().without_credential());
-    let mailed = move || {
+    let mail_note = move || {
         let sends_mail = options.get().is_some_and(|options| options.mail);
         sends_mail.then(|| view! { <p class="soft">{t("该链接也会通过邮件发送。", "The link is also sent by email.")}</p> })
     };
     view! {
         <p>{t("请将此链接发给 ", "Send this link to ")}<strong>{email.to_owned()}</strong>{t("。链接仅在有效期内可使用一次。", ". It can be used once, before it expires.")}</p>
         {code(url)}
-        {mailed}
+        {mail_note}
     }
     .into_any()
 }

@@ -18,11 +18,12 @@ pub fn sign_in() -> AnyView {
     document().set_title(t("登录 · 云铃", "Sign in · Yunling"));
     let mutation = Mutation::new();
     // Once shown, a field stays, because the next attempt needs it too.
-    let (code, accounts) = (RwSignal::new(false), RwSignal::new(Vec::<(String, String)>::new()));
+    let (needs_code, accounts) =
+        (RwSignal::new(false), RwSignal::new(Vec::<(String, String)>::new()));
     Effect::new(move |_| {
         let Some(failure) = mutation.failure() else { return };
         if failure.has_code("second_factor_required") {
-            code.set(true);
+            needs_code.set(true);
         }
         if failure.has_code("choose_account") {
             let choices: Choices = serde_json::from_str(&failure.body).unwrap_or_default();
@@ -36,7 +37,7 @@ pub fn sign_in() -> AnyView {
         let options: Vec<(&str, &str)> =
             accounts.iter().map(|(sid, name)| (sid.as_str(), name.as_str())).collect();
         view! {
-            {code.get().then(|| second_factor(mutation))}
+            {needs_code.get().then(|| second_factor(mutation))}
             {(!options.is_empty()).then(|| choice("account", t("账号", "Account"), &options).required().view(Some(mutation)))}
         }
         .into_any()
@@ -92,7 +93,7 @@ fn sso_error_code() -> String {
 /// Explains a failed single sign-on and its remedy.
 fn sso_error() -> AnyView {
     let code = sso_error_code();
-    let (title, next) = match code.as_str() {
+    let (title, advice) = match code.as_str() {
         "" => return nothing(),
         "provider_refused" => (
             t("单点登录未能验证您的身份", "Single sign-on could not verify your identity"),
@@ -117,7 +118,7 @@ fn sso_error() -> AnyView {
             ),
         ),
     };
-    let mut failure = Failure::new(title, next);
+    let mut failure = Failure::new(title, advice);
     failure.problem.code.clone_from(&code);
     failure.problem.error_code = code;
     error_view(&failure, None)
@@ -145,7 +146,7 @@ fn other_methods() -> AnyView {
         let providers = options.get().map(|options| options.oidc).unwrap_or_default();
         let links = providers.into_iter().map(|provider| {
             let path = router::href(&format!("/api/v1/oidc/{}/start", router::encode_component(&provider.name)));
-            let start = move || {
+            let start_url = move || {
                 let account = router::encode_component(account.read().trim());
                 if needs_account { format!("{path}?account={account}") } else { path.clone() }
             };
@@ -155,15 +156,15 @@ fn other_methods() -> AnyView {
                 }
                 session::expect_session();
             };
-            view! { <a class="button" href=start on:click=leave>{t("使用 ", "Continue with ")}{provider.title}</a> }.into_any()
+            view! { <a class="button" href=start_url on:click=leave>{t("使用 ", "Continue with ")}{provider.title}</a> }.into_any()
         });
         links.collect_view()
     };
-    let forgotten = move || {
+    let forgot_password_link = move || {
         let sends_mail = options.get().is_some_and(|options| options.mail);
         sends_mail.then(|| {
             view! { <a href=router::href("/forgotten")>{t("忘记密码？", "Forgot your password?")}</a> }
         })
     };
-    view! { <div class="ways">{account_field}{links}{forgotten}</div> }.into_any()
+    view! { <div class="ways">{account_field}{links}{forgot_password_link}</div> }.into_any()
 }

@@ -49,13 +49,13 @@ pub fn welcome() -> AnyView {
         };
         let token = token.clone();
         let send = move |values: FormValues| {
-            let accepted = Acceptance {
+            let acceptance = Acceptance {
                 token: token.clone(),
                 password: values.raw("password"),
                 name: values.optional("name"),
                 code: values.optional("code"),
             };
-            mutation.run(accept_link(&accepted).without_credential().send(), |signed_in| {
+            mutation.run(accept_link(&acceptance).without_credential().send(), |signed_in| {
                 // The browser's previous user may have switched to another account.
                 session::leave_account();
                 router::navigate("/");

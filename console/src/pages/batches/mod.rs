@@ -9,14 +9,14 @@ use super::campaigns::{pause_reason, progress, state_badge};
 use crate::api::operations::{cancel_batch, get_batch, list_batches, pause_batch, resume_batch};
 use crate::api::types::{Batch, BatchCounts};
 use crate::components::{
-    Column, Load, Slice, Tone, breakdown_bar, button, column, confirm, cursor, empty_state, facts,
-    id_chip, link, listing, load, nothing, page_header,
+    Column, Load, Slice, Tone, breakdown_bar, button, column, confirm, cursor, description_list,
+    empty_state, id_chip, link, listing, load, nothing, page_header,
 };
 use crate::lang::t;
 use crate::{session, time};
 
 pub fn page() -> AnyView {
-    let found = load(|| list_batches().param("limit", "50").param("cursor", &cursor())).poll(5);
+    let batches = load(|| list_batches().param("limit", "50").param("cursor", &cursor())).poll(5);
     let new_link = || {
         let link = || link("/batches/~new", "plus", t("新建批量通知", "New batch"));
         session::has_scope("notices:send").then(link).into_any()
@@ -35,7 +35,7 @@ pub fn page() -> AnyView {
         t("向多个号码发送的相同语音通知。", "The same voice notification, sent to many numbers.");
     view! {
         {page_header(t("批量通知", "Batches"), subtitle, new_link())}
-        {listing(found, |page| (page.batches, page.next_cursor), columns, Some(|batch| format!("/batches/{}", batch.request_id)), empty_view)}
+        {listing(batches, |page| (page.batches, page.next_cursor), columns, Some(|batch| format!("/batches/{}", batch.request_id)), empty_view)}
     }
     .into_any()
 }
@@ -62,10 +62,11 @@ fn done_count(batch: &Batch) -> u32 {
     batch.total.saturating_sub(batch.counts.waiting + batch.counts.in_progress)
 }
 
-pub fn detail_page(wanted: &str) -> AnyView {
-    let id = wanted.to_owned();
-    let wanted = id.clone();
-    let batch = load(move || get_batch(&wanted)).poll_while(2, |batch| batch.finished_at.is_none());
+pub fn detail_page(batch_id: &str) -> AnyView {
+    let id = batch_id.to_owned();
+    let batch_id = id.clone();
+    let batch =
+        load(move || get_batch(&batch_id)).poll_while(2, |batch| batch.finished_at.is_none());
     // The header depends only on the state. Re-rendering it for every count would close an open
     // confirmation dialog.
     let state = Memo::new(move |_| batch.get().map(|current| current.state));
@@ -90,7 +91,7 @@ fn render(batch: Batch) -> AnyView {
         (t("结束时间", "End time"), time::timestamp_opt(batch.finished_at.as_ref())),
         (t("请求 ID", "Request ID"), id_chip(&batch.request_id)),
     ];
-    view! { <div class="panel summary">{facts(entries)}{breakdown_bar(slices(&batch.counts))}</div> }.into_any()
+    view! { <div class="panel summary">{description_list(entries)}{breakdown_bar(slices(&batch.counts))}</div> }.into_any()
 }
 
 fn actions(id: &str, state: &str, batch: Load<Batch>) -> AnyView {

@@ -32,25 +32,26 @@ fn batch_form(description: Arc<ApiDescription>) -> AnyView {
     };
     let title = t("开始呼叫", "Start batch");
     let confirmation = move || {
-        let found = import.preview().unwrap_or_default();
+        let list_preview = import.preview().unwrap_or_default();
         let message = t("确认立即呼叫？号码总数：", "Start calling now? Numbers in the list: ");
-        let message = view! { <p>{message}{found.numbers}</p> }.into_any();
+        let message = view! { <p>{message}{list_preview.numbers}</p> }.into_any();
         form(Mutation::new(), message, title, move |_| {
             let mut batch = schema_form.document();
-            batch["to"] = found.to.clone().into();
+            batch["to"] = list_preview.to.clone().into();
             let account = session::account().unwrap_or_default();
             let request =
                 Request::<Envelope>::to("POST", &format!("/Accounts/{account}/BatchVoiceNotices"));
             // Errors appear beside their fields, behind the dialog.
             open.set(false);
-            let sent = async move { Failure::check_envelope(request.json(&batch).send().await?) };
-            mutation.run(sent, |response| {
+            let submission =
+                async move { Failure::check_envelope(request.json(&batch).send().await?) };
+            mutation.run(submission, |response| {
                 router::navigate(&format!("/batches/{}", response.requestid.unwrap_or_default()));
             });
         })
     };
     let review = move |_| match import.preview() {
-        Some(found) if found.numbers > 0 => open.set(true),
+        Some(list_preview) if list_preview.numbers > 0 => open.set(true),
         _ => toast(t("导入预览中还没有有效号码", "The preview shows no valid numbers yet")),
     };
     view! {

@@ -22,8 +22,9 @@ pub fn any_set() -> bool {
 }
 
 fn pairs(conditions: &Value) -> impl Iterator<Item = (&str, String)> {
-    let given = conditions.as_object().into_iter().flatten().filter(|(_, value)| !value.is_null());
-    given.map(|(name, value)| {
+    let set_conditions =
+        conditions.as_object().into_iter().flatten().filter(|(_, value)| !value.is_null());
+    set_conditions.map(|(name, value)| {
         (name.as_str(), value.as_str().map_or_else(|| value.to_string(), str::to_owned))
     })
 }

@@ -19,13 +19,15 @@ use crate::{router, time};
 /// The export button, with a dialog for the options and the progress.
 pub fn button(applications: Load<ApplicationResources>) -> AnyView {
     let open = RwSignal::new(false);
-    let exporting = RwSignal::new(None::<CdrExport>);
+    let current_export = RwSignal::new(None::<CdrExport>);
     let content = move || {
-        (move || exporting.get().map_or_else(|| export_form(exporting, applications), progress))
-            .into_any()
+        (move || {
+            current_export.get().map_or_else(|| export_form(current_export, applications), progress)
+        })
+        .into_any()
     };
     let open_dialog = move |_| {
-        exporting.set(None);
+        current_export.set(None);
         open.set(true);
     };
     view! {
@@ -36,7 +38,7 @@ pub fn button(applications: Load<ApplicationResources>) -> AnyView {
 }
 
 fn export_form(
-    exporting: RwSignal<Option<CdrExport>>,
+    current_export: RwSignal<Option<CdrExport>>,
     applications: Load<ApplicationResources>,
 ) -> AnyView {
     let mutation = Mutation::new();
@@ -46,9 +48,9 @@ fn export_form(
     let frequencies = [("", t("立即导出", "One-time")), ("again", t("定期导出", "Recurring"))];
     let choose = move |event| is_recurring.set(event_target_value(&event) == "again");
     // Preserves the selection when the field is re-rendered with different formats.
-    let chosen = RwSignal::new("xlsx".to_owned());
-    let save_format = move |event| chosen.set(event_target_value(&event));
-    let has_columns = Memo::new(move |_| is_table(&chosen.read()));
+    let selected_format = RwSignal::new("xlsx".to_owned());
+    let save_format = move |event| selected_format.set(event_target_value(&event));
+    let has_columns = Memo::new(move |_| is_table(&selected_format.read()));
     let raw = move || {
         let hint = t(
             "适合程序读取：列名和取值与 API 一致。",
@@ -62,17 +64,18 @@ fn export_form(
         <div on:change=save_format>{move || {
             let formats: Vec<_> = files.into_iter().chain(is_recurring.get().then_some(push)).collect();
             let format = choice("format", t("格式", "Format"), &formats).required();
-            format.value(&chosen.get_untracked()).view(Some(mutation))
+            format.value(&selected_format.get_untracked()).view(Some(mutation))
         }}</div>
         {move || has_columns.get().then(raw)}
         {move || is_recurring.get().then(|| schedule_fields(mutation))}
         {move || notify_field(applications, mutation)}
     };
     form(mutation, fields.into_any(), t("导出", "Export"), move |values: FormValues| {
-        let chosen = values.text("format");
-        let date_cells = (chosen == "xlsx").then_some(true);
+        let selected_format = values.text("format");
+        let date_cells = (selected_format == "xlsx").then_some(true);
         let language = if is_english() { CdrExportLanguage::En } else { CdrExportLanguage::Zh };
-        let language = (is_table(&chosen) && !values.is_checked("raw")).then_some(language);
+        let language =
+            (is_table(&selected_format) && !values.is_checked("raw")).then_some(language);
         let notify_application = values.optional("notifyApplication");
         if values.text("when") == "again" {
             // The schedule sets the period: each export covers the calls started since the previous
@@ -82,7 +85,10 @@ fn export_form(
                 conditions: Some(conditions),
                 cron: values.optional("cron"),
                 date_cells,
-                format: CdrExportFormat::ALL.iter().copied().find(|item| item.as_str() == chosen),
+                format: CdrExportFormat::ALL
+                    .iter()
+                    .copied()
+                    .find(|item| item.as_str() == selected_format),
                 language,
                 notify_application,
                 zone: values.optional("zone"),
@@ -91,12 +97,14 @@ fn export_form(
                 router::navigate("/exports?tab=scheduled");
             });
         } else {
-            let format = CdrFileFormat::ALL.iter().copied().find(|item| item.as_str() == chosen);
+            let format =
+                CdrFileFormat::ALL.iter().copied().find(|item| item.as_str() == selected_format);
             let conditions = Some(conditions::current());
             let body =
                 CdrExportOrder { conditions, date_cells, format, language, notify_application };
-            mutation
-                .run(create_cdr_export(&body).send(), move |export| exporting.set(Some(export)));
+            mutation.run(create_cdr_export(&body).send(), move |export| {
+                current_export.set(Some(export))
+            });
         }
     })
 }
@@ -107,15 +115,15 @@ fn is_table(format: &str) -> bool {
 
 /// Selects the application to notify when the file is ready, from those that have a CDR URL.
 fn notify_field(applications: Load<ApplicationResources>, mutation: Mutation) -> Option<AnyView> {
-    let found = applications.get().map(|found| found.resources).unwrap_or_default();
+    let list = applications.get().map(|list| list.resources).unwrap_or_default();
     let eligible: Vec<_> =
-        found.into_iter().filter(|item| item.document.cdr_url.is_some()).collect();
-    let named = eligible.iter().map(|item| {
+        list.into_iter().filter(|item| item.document.cdr_url.is_some()).collect();
+    let application_options = eligible.iter().map(|item| {
         let name = item.document.name.as_deref().filter(|name| !name.is_empty());
         (item.key.as_str(), name.unwrap_or(&item.key))
     });
     let options: Vec<_> =
-        std::iter::once(("", t("不通知", "Do not notify"))).chain(named).collect();
+        std::iter::once(("", t("不通知", "Do not notify"))).chain(application_options).collect();
     let hint = t(
         "导出完成后，向该应用的话单回调地址发送带签名的回调。",
         "Sends a signed callback to the application's CDR URL when the export completes.",
@@ -137,8 +145,8 @@ fn schedule_fields(mutation: Mutation) -> AnyView {
 }
 
 fn progress(export: CdrExport) -> AnyView {
-    let wanted = export.id;
-    let polled = load(move || get_cdr_export(&wanted)).poll_while(1, is_in_progress);
+    let id = export.id;
+    let polled = load(move || get_cdr_export(&id)).poll_while(1, is_in_progress);
     polled.show(move |export| {
         let records = view! { <p class="num"><strong>{export.records}</strong>{t(" 条话单，", " records, ")}{format_size(export.octets)}</p> };
         let at = export.reached_at.clone().filter(|_| is_in_progress(&export));

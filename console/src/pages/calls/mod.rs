@@ -19,7 +19,7 @@ use crate::pages::try_it::test_call_link;
 use crate::{router, time};
 
 pub fn page() -> AnyView {
-    let found =
+    let records =
         load(|| conditions::apply(list_cdrs().param("limit", "50").param("cursor", &cursor())));
     let applications = load(|| list_applications().param("limit", "100"));
     let hidden = columns::hidden();
@@ -29,11 +29,11 @@ pub fn page() -> AnyView {
         {searches::view()}
         // Wait for the applications: re-rendering when they arrive would lose the user's input.
         {move || applications.is_loaded().then(|| filters(conditions::fields(&application_names(applications.get()))))}
-        {found.show(move |page| {
+        {records.show(move |page| {
             if page.cdrs.is_empty() && page.next_cursor.is_none() {
                 return empty_view();
             }
-            let scanned = page.scanned_until.map(|until| view! {
+            let scan_note = page.scanned_until.map(|until| view! {
                 <p class="soft">
                     {t("本页已检索至 ", "Searched back to ")}{time::timestamp(&until)}
                     {t("，更早的记录请查看下一页。", ". Go to the next page for earlier records.")}
@@ -41,7 +41,7 @@ pub fn page() -> AnyView {
             });
             view! {
                 {table(&page.cdrs, &columns::visible(hidden), Some(|cdr| format!("/conversations/{}", cdr.conversation_sid)))}
-                {scanned}
+                {scan_note}
                 {pager(page.next_cursor)}
             }
             .into_any()
@@ -51,13 +51,16 @@ pub fn page() -> AnyView {
 }
 
 /// Returns each application's SID and its name, or the SID again if it has none.
-fn application_names(found: Option<ApplicationResources>) -> Vec<(String, String)> {
-    let named =
-        found.map(|found| found.resources).unwrap_or_default().into_iter().map(|application| {
+fn application_names(applications: Option<ApplicationResources>) -> Vec<(String, String)> {
+    let names = applications
+        .map(|applications| applications.resources)
+        .unwrap_or_default()
+        .into_iter()
+        .map(|application| {
             let name = application.document.name.filter(|name| !name.is_empty());
             (application.key.clone(), name.unwrap_or(application.key))
         });
-    named.collect()
+    names.collect()
 }
 
 fn empty_view() -> AnyView {

@@ -35,12 +35,12 @@ fn push_form(open: RwSignal<bool>) -> AnyView {
         {datetime("until", t("结束时间", "To")).view(Some(mutation))}
     };
     form(mutation, fields.into_any(), t("推送", "Push"), move |values: FormValues| {
-        let wanted = CdrPush {
+        let request = CdrPush {
             since: time::from_input(&values.text("since")),
             until: time::from_input(&values.text("until")),
             ..CdrPush::default()
         };
-        mutation.run(push_cdrs(&wanted).send(), move |_| {
+        mutation.run(push_cdrs(&request).send(), move |_| {
             open.set(false);
             toast(t(
                 "已开始推送，可在列表中查看进度",

@@ -23,13 +23,7 @@ pub fn view() -> AnyView {
             link("/calls", "list", t("话单", "Call records")),
         )
     };
-    listing(
-        schedules,
-        |found| (found.schedules, None),
-        move || columns(schedules),
-        None,
-        empty_view,
-    )
+    listing(schedules, |list| (list.schedules, None), move || columns(schedules), None, empty_view)
 }
 
 fn columns(schedules: Load<CdrExportSchedules>) -> Vec<Column<CdrExportSchedule>> {

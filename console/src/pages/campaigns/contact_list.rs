@@ -21,9 +21,9 @@ pub fn view(id: String, campaign: Load<Campaign>, revision: RwSignal<u32>) -> An
     let counts = move || {
         let progress = campaign.get()?.progress;
         (progress.total + progress.rejected > 0).then(|| {
-            let wanted = rejected_id.clone();
+            let campaign_id = rejected_id.clone();
             let download_rejected = (progress.rejected > 0).then(|| {
-                download("rejected.csv", t("下载导入失败的行", "Download rejected rows"), "text/csv", move || download_campaign_rejected(&wanted))
+                download("rejected.csv", t("下载导入失败的行", "Download rejected rows"), "text/csv", move || download_campaign_rejected(&campaign_id))
             });
             view! {
                 <p class="taken">{badge(Tone::Good, &format!("{}{}", progress.total, t(" 个号码", " numbers")))}
@@ -33,19 +33,20 @@ pub fn view(id: String, campaign: Load<Campaign>, revision: RwSignal<u32>) -> An
             }
         })
     };
-    let named =
+    let message_columns =
         campaign.get_untracked().map(|current| super::list_columns(&current)).unwrap_or_default();
-    let columns = [vec!["number".to_owned()], named.clone()].concat().join(",");
+    let columns = [vec!["number".to_owned()], message_columns.clone()].concat().join(",");
     let (import, preview_id, poll_id) = (Import::new(), id.clone(), id.clone());
     let (label, texts) = (t("号码表", "Contact list"), t("播报效果", "Spoken as"));
-    let field =
-        import.view(mutation, label, named, texts, move || preview_campaign_numbers(&preview_id));
+    let field = import.view(mutation, label, message_columns, texts, move || {
+        preview_campaign_numbers(&preview_id)
+    });
     // Polled apart from the page, which would be redrawn when the state becomes `loading`.
     let progress = move || {
         mutation.is_busy().then(|| {
             let id = poll_id.clone();
-            let now = load(move || get_campaign(&id)).poll(1);
-            import.progress(move || now.get()?.stored_numbers)
+            let polled_campaign = load(move || get_campaign(&id)).poll(1);
+            import.progress(move || polled_campaign.get()?.stored_numbers)
         })
     };
     let fields = view! {

@@ -6,16 +6,16 @@ use super::{SCOPE, contact_list, draft, plan, report, runs, settings, slices, st
 use crate::api::operations::{cancel_campaign, get_campaign, pause_campaign, resume_campaign};
 use crate::api::types::Campaign;
 use crate::components::{
-    Load, breakdown_bar, button, column, confirm, facts, link, load, nothing, page_header, table,
-    tabs,
+    Load, breakdown_bar, button, column, confirm, description_list, link, load, nothing,
+    page_header, table, tabs,
 };
 use crate::lang::t;
 use crate::{session, time};
 
 pub fn page(id: &str) -> AnyView {
     let id = id.to_owned();
-    let wanted = id.clone();
-    let campaign = load(move || get_campaign(&wanted)).poll_while(2, |current| {
+    let campaign_id = id.clone();
+    let campaign = load(move || get_campaign(&campaign_id)).poll_while(2, |current| {
         current.progress.state != "draft" && current.progress.finished_at.is_none()
     });
     // The header depends only on these. Re-rendering it for every count would close an open
@@ -65,7 +65,7 @@ fn progress_panel(current: Campaign) -> AnyView {
         (t("结束时间", "End time"), time::timestamp_opt(progress.finished_at.as_ref())),
     ];
     let strip = (progress.state != "draft").then(|| breakdown_bar(slices(&progress.counts)));
-    view! { <div class="panel summary">{facts(entries)}{strip}</div> }.into_any()
+    view! { <div class="panel summary">{description_list(entries)}{strip}</div> }.into_any()
 }
 
 /// The actions available in the campaign's current state.
@@ -79,26 +79,28 @@ fn actions(id: &str, state: &str, campaign: Load<Campaign>) -> AnyView {
                 "放弃后任务无法再启动，也不会呼叫任何号码。此操作无法撤销。",
                 "The campaign can no longer be started, and no number will be called. This cannot be undone.",
             );
-            cancel(t("放弃草稿", "Discard draft"), message, id, campaign)
+            cancel_button(t("放弃草稿", "Discard draft"), message, id, campaign)
         }
         "running" | "paused" => {
-            let wanted = id.to_owned();
+            let campaign_id = id.to_owned();
             let toggle = if state == "running" {
                 button("pause", t("暂停", "Pause"), move |mutation| {
-                    mutation
-                        .run(pause_campaign(&wanted).send(), move |updated| campaign.set(updated));
+                    mutation.run(pause_campaign(&campaign_id).send(), move |updated| {
+                        campaign.set(updated)
+                    });
                 })
             } else {
                 button("try", t("继续", "Resume"), move |mutation| {
-                    mutation
-                        .run(resume_campaign(&wanted).send(), move |updated| campaign.set(updated));
+                    mutation.run(resume_campaign(&campaign_id).send(), move |updated| {
+                        campaign.set(updated)
+                    });
                 })
             };
             let message = t(
                 "剩余号码将不再呼叫，进行中的通话不受影响。此操作无法撤销。",
                 "The remaining numbers will not be called. Calls in progress continue. This cannot be undone.",
             );
-            view! { {toggle}{cancel(t("取消任务", "Cancel campaign"), message, id, campaign)} }
+            view! { {toggle}{cancel_button(t("取消任务", "Cancel campaign"), message, id, campaign)} }
                 .into_any()
         }
         _ => nothing(),
@@ -107,7 +109,7 @@ fn actions(id: &str, state: &str, campaign: Load<Campaign>) -> AnyView {
     view! { {controls}{link(&address, "copy", t("复制任务", "Duplicate"))} }.into_any()
 }
 
-fn cancel(
+fn cancel_button(
     text: &'static str,
     message: &'static str,
     id: &str,
@@ -131,18 +133,18 @@ fn numbers(id: String, campaign: Load<Campaign>) -> AnyView {
         session::has_scope(SCOPE) && is_open && progress.run_of.is_none()
     });
     let revision = RwSignal::new(0_u32);
-    let wanted = id.clone();
+    let campaign_id = id.clone();
     let upload = move || {
         accepts_upload.get().then(|| {
-            let form = contact_list::view(wanted.clone(), campaign, revision);
+            let form = contact_list::view(campaign_id.clone(), campaign, revision);
             view! { <details class="more"><summary>{t("号码表", "Contact list")}</summary>{form}</details> }
         })
     };
-    let all = move || {
+    let numbers_table = move || {
         revision.track();
         super::numbers::view(id.clone())
     };
-    view! { {upload}{all} }.into_any()
+    view! { {upload}{numbers_table} }.into_any()
 }
 
 /// The settings, editable while the campaign is paused.

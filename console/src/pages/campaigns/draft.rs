@@ -45,12 +45,12 @@ fn settings(id: String, campaign: Load<Campaign>, revision: RwSignal<u32>) -> An
     };
     let toggle = session::has_scope(SCOPE)
         .then(|| view! { <button type="button" on:click=toggle>{label}</button> });
-    let saved = move || {
+    let on_save = move || {
         is_editing.set(false);
         revision.update(|count| *count += 1);
     };
     let content = move || match is_editing.get() {
-        true => settings::view(id.clone(), campaign, saved),
+        true => settings::view(id.clone(), campaign, on_save),
         false => settings::summary(campaign, "name contents queue flow"),
     };
     view! { <section class="part"><header class="between"><h2>{t("设置", "Settings")}</h2>{toggle}</header>{content}</section> }
@@ -86,7 +86,7 @@ fn start_button(id: String, campaign: Load<Campaign>) -> AnyView {
 /// The campaign's message, with its preview and test call.
 fn contents(campaign: Load<Campaign>) -> AnyView {
     let items = Memo::new(move |_| campaign.get().and_then(|current| current.definition.contents));
-    let queue = move || {
+    let destination = move || {
         let definition = campaign.get()?.definition;
         let (label, name) = match definition.flow {
             Some(flow) => (t("客户接听后进入流程 ", "Answered calls start in the flow "), flow),
@@ -109,5 +109,5 @@ fn contents(campaign: Load<Campaign>) -> AnyView {
     let preview = (has_message && session::has_scope(SCOPE)).then(|| {
         view! { <details class="more"><summary>{t("试听和测试呼叫", "Preview and test call")}</summary>{preview::view(campaign)}</details> }
     });
-    view! { {queue}{lines}{preview} }.into_any()
+    view! { {destination}{lines}{preview} }.into_any()
 }

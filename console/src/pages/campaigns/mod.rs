@@ -29,7 +29,8 @@ use crate::{session, time};
 const SCOPE: &str = "notices:send";
 
 pub fn page() -> AnyView {
-    let found = load(|| list_campaigns().param("limit", "50").param("cursor", &cursor())).poll(5);
+    let campaigns =
+        load(|| list_campaigns().param("limit", "50").param("cursor", &cursor())).poll(5);
     let new_link = || {
         if session::has_scope(SCOPE) {
             link("/campaigns/~new", "plus", t("新建任务", "New campaign"))
@@ -50,7 +51,7 @@ pub fn page() -> AnyView {
     let subtitle = t("按计划对号码表自动外呼。", "Scheduled outbound calls to a contact list.");
     view! {
         {page_header(t("外呼任务", "Campaigns"), subtitle, new_link())}
-        {listing(found, |page| (page.campaigns, page.next_cursor), columns, Some(|campaign| format!("/campaigns/{}", campaign.campaign_id)), empty_view)}
+        {listing(campaigns, |page| (page.campaigns, page.next_cursor), columns, Some(|campaign| format!("/campaigns/{}", campaign.campaign_id)), empty_view)}
     }
     .into_any()
 }
@@ -74,7 +75,7 @@ fn columns() -> Vec<Column<CampaignSummary>> {
     ]
 }
 
-/// The columns that its message takes from the contact list.
+/// The columns that a campaign's message takes from the contact list.
 fn list_columns(campaign: &Campaign) -> Vec<String> {
     let contents = campaign.definition.contents.iter().flatten();
     yunling_console_pure::lists::columns(contents.map(|item| item.content.as_str()))

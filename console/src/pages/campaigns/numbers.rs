@@ -15,7 +15,7 @@ const FILTERS: [&str; 2] = ["search", "status"];
 
 pub fn view(id: String) -> AnyView {
     let (list_id, link_id) = (id.clone(), id.clone());
-    let found = load(move || {
+    let numbers = load(move || {
         let request = list_campaign_numbers(&list_id).router_params(&FILTERS);
         request.param("limit", "50").param("after", &cursor())
     });
@@ -30,20 +30,22 @@ pub fn view(id: String) -> AnyView {
         if FILTERS.iter().all(|name| router::query_param(name).is_empty()) {
             return empty_state(t("没有号码", "No numbers"), "", nothing());
         }
-        let next = t("请调整或清除筛选条件。", "Change or clear the filters.");
-        empty_state(t("没有符合条件的号码", "No matching numbers"), next, nothing())
+        let advice = t("请调整或清除筛选条件。", "Change or clear the filters.");
+        empty_state(t("没有符合条件的号码", "No matching numbers"), advice, nothing())
     };
-    let all = download("numbers.csv", t("下载全部", "Download all"), "text/csv", move || {
-        download_campaign_numbers(&id)
-    });
+    let download_button =
+        download("numbers.csv", t("下载全部", "Download all"), "text/csv", move || {
+            download_campaign_numbers(&id)
+        });
     let list = listing(
-        found,
+        numbers,
         |page| (page.numbers, page.next_after.map(|after| after.to_string())),
         move || columns(link_id.clone()),
         None,
         empty_view,
     );
-    view! { <div class="between report-tools">{filters(fields)}{all}</div>{list} }.into_any()
+    view! { <div class="between report-tools">{filters(fields)}{download_button}</div>{list} }
+        .into_any()
 }
 
 fn columns(campaign: String) -> Vec<Column<CampaignNumber>> {

@@ -20,7 +20,7 @@ pub fn view(campaign: Load<Campaign>) -> AnyView {
     let columns = super::list_columns(&current);
     let sample: Sample =
         RwSignal::new(columns.iter().map(|name| (name.clone(), json!(""))).collect());
-    let (mutation, audio_url, call) =
+    let (mutation, audio_url, request_id) =
         (Mutation::new(), RwSignal::new(None::<String>), RwSignal::new(None::<String>));
     let revoke_audio = move || {
         if let Some(Some(address)) = audio_url.try_update(Option::take) {
@@ -65,13 +65,13 @@ pub fn view(campaign: Load<Campaign>) -> AnyView {
         let body = notice(&campaign, &sample.get_untracked(), &values.text("to"));
         let address = format!("/Accounts/{}/VoiceNotices", session::account().unwrap_or_default());
         let request = Request::<Envelope>::to("POST", &address).json(&body);
-        let sent = async move { Failure::check_envelope(request.send().await?) };
-        mutation.run(sent, move |response| call.set(response.requestid));
+        let submission = async move { Failure::check_envelope(request.send().await?) };
+        mutation.run(submission, move |response| request_id.set(response.requestid));
     };
     view! {
         <div class="try rehearsal">
             {form(mutation, fields.into_any(), t("测试呼叫", "Test call"), send)}
-            <div>{move || call.get().map(|id| timeline_view(&id))}</div>
+            <div>{move || request_id.get().map(|id| timeline_view(&id))}</div>
         </div>
     }
     .into_any()

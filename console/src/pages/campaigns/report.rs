@@ -4,13 +4,15 @@ use leptos::prelude::*;
 
 use crate::api::operations::{download_campaign_report, get_campaign_report};
 use crate::api::types::{Campaign, CampaignReport};
-use crate::components::{Bar, Load, bar_chart, download, empty_state, facts, load, nothing};
+use crate::components::{
+    Bar, Load, bar_chart, description_list, download, empty_state, load, nothing,
+};
 use crate::lang::t;
 use crate::time;
 
 pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
-    let wanted = id.clone();
-    let report = load(move || get_campaign_report(&wanted));
+    let campaign_id = id.clone();
+    let report = load(move || get_campaign_report(&campaign_id));
     // Reload when the campaign's call count changes.
     Effect::new(move |before: Option<u32>| {
         let calls = campaign.get().map_or(0, |current| current.progress.calls);
@@ -63,13 +65,13 @@ fn render(id: &str, report: CampaignReport) -> AnyView {
         let label = if at % step == 0 { start.replace(' ', "\u{a0}") } else { String::new() };
         Bar { label, tooltip, total: f64::from(hour.calls), filled: f64::from(hour.answered) }
     });
-    let wanted = id.to_owned();
+    let campaign_id = id.to_owned();
     let download_button =
         download("report.csv", t("下载 CSV", "Download CSV"), "text/csv", move || {
-            download_campaign_report(&wanted)
+            download_campaign_report(&campaign_id)
         });
     view! {
-        <div class="panel">{facts(entries)}</div>
+        <div class="panel">{description_list(entries)}</div>
         <section class="part"><header class="between"><h2>{t("每小时通话", "Calls per hour")}</h2>{download_button}</header>
         <div class="panel">{bar_chart(&caption, data.collect())}</div></section>
     }

@@ -16,8 +16,8 @@ pub fn is_recurring(campaign: Load<Campaign>) -> bool {
 
 /// The runs, newest first.
 pub fn view(id: String) -> AnyView {
-    let runs = move || list_campaigns().param("runOf", &id).param("limit", "50");
-    let found = load(move || runs().param("cursor", &cursor())).poll(5);
+    let runs_request = move || list_campaigns().param("runOf", &id).param("limit", "50");
+    let runs = load(move || runs_request().param("cursor", &cursor())).poll(5);
     let empty_view = || {
         empty_state(
             t("还没有执行记录", "No runs yet"),
@@ -29,7 +29,7 @@ pub fn view(id: String) -> AnyView {
         )
     };
     listing(
-        found,
+        runs,
         |page| (page.campaigns, page.next_cursor),
         columns,
         Some(|item: &CampaignSummary| {

@@ -39,11 +39,12 @@ pub fn view(
         let schema_form =
             SchemaForm::new(mutation, description, definition.clone(), FIXED_FIELDS, false);
         let is_changed = RwSignal::new(false);
-        let fixed = t(
+        let fixed_fields_note = t(
             "应用、播报内容和按键无法修改。如需修改，请复制任务。",
             "The application, message and keys are fixed. To change them, duplicate the campaign.",
         );
-        let fields = view! { <p class="soft">{fixed}</p>{schema_form.view("NewCampaign")} };
+        let fields =
+            view! { <p class="soft">{fixed_fields_note}</p>{schema_form.view("NewCampaign")} };
         let form = form(mutation, fields.into_any(), t("保存", "Save"), move |_| {
             let address = format!("/api/v1/campaigns/{id}");
             let mut definition = schema_form.document();
@@ -52,11 +53,11 @@ pub fn view(
                 definition["cdrUrl"] = "".into();
             }
             let request = Request::<Campaign>::to("PUT", &address).json(&definition);
-            mutation.run(request.send(), move |changed| {
+            mutation.run(request.send(), move |updated| {
                 toast(note);
-                crate::components::toast_warnings(changed.warnings.as_deref().unwrap_or_default());
+                crate::components::toast_warnings(updated.warnings.as_deref().unwrap_or_default());
                 is_changed.set(false);
-                campaign.set(changed);
+                campaign.set(updated);
                 on_save();
             });
         });

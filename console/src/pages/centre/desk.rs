@@ -6,8 +6,8 @@ use leptos::prelude::*;
 use serde_json::json;
 
 use crate::components::{
-    Column, Tone, badge, button, column, empty_state, error_view, facts, id_chip, link, nothing,
-    page_header, section, skeleton, table,
+    Column, Tone, badge, button, column, description_list, empty_state, error_view, id_chip, link,
+    nothing, page_header, section, skeleton, table,
 };
 use crate::lang::t;
 use crate::phone::{self, Call, Connection, phone};
@@ -36,10 +36,10 @@ pub fn page() -> AnyView {
 
 fn no_agent() -> AnyView {
     let can_edit = session::has_scope("settings:write");
-    let (title, next) = phone::not_linked();
+    let (title, advice) = phone::not_linked();
     empty_state(
         title,
-        next,
+        advice,
         if can_edit {
             link("/agents", "agent", t("管理坐席", "Manage agents"))
         } else {
@@ -50,11 +50,11 @@ fn no_agent() -> AnyView {
 
 fn calls(calls: &[Call]) -> AnyView {
     let Some(latest) = calls.first() else {
-        let next = t(
+        let advice = t(
             "在电话条上签入。来电或外呼时，这里会显示客户信息。",
             "Sign in on the phone bar. The customer's details appear here when a call starts.",
         );
-        return empty_state(t("还没有通话", "No calls yet"), next, nothing());
+        return empty_state(t("还没有通话", "No calls yet"), advice, nothing());
     };
     let title = if latest.call_state == "idle" {
         t("上一通电话", "Last call")
@@ -88,7 +88,7 @@ fn details(call: &Call) -> AnyView {
     let entries = entries
         .chain([(t("通话 ID", "Conversation ID"), id_chip(&call.conversation_sid))])
         .collect();
-    view! { <div class="panel">{facts(entries)}</div> }.into_any()
+    view! { <div class="panel">{description_list(entries)}</div> }.into_any()
 }
 
 fn number(call: &Call) -> String {

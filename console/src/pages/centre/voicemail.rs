@@ -17,14 +17,14 @@ use crate::{session, time};
 type Row = (Voicemail, RwSignal<bool>);
 
 pub fn page() -> AnyView {
-    let found = load(|| {
+    let voicemails = load(|| {
         list_voicemails()
             .param("limit", "50")
             .param("cursor", &cursor())
             .router_params(&["unheard"])
     });
     let unheard = RwSignal::new(0);
-    Effect::new(move |_| unheard.set(found.get().map_or(0, |page| page.unheard)));
+    Effect::new(move |_| unheard.set(voicemails.get().map_or(0, |page| page.unheard)));
     let rows = |page: VoicemailPage| {
         let row = |voicemail: &Voicemail| {
             (voicemail.clone(), RwSignal::new(voicemail.heard_at.is_some()))
@@ -32,25 +32,25 @@ pub fn page() -> AnyView {
         (page.voicemails.iter().map(row).collect(), page.next_cursor)
     };
     let empty_view = || {
-        let next = t(
+        let advice = t(
             "在语音导航中添加“留言”步骤，客户即可留言。",
             "Add a voicemail step to a flow to take messages.",
         );
-        empty_state(t("没有留言", "No voicemail"), next, nothing())
+        empty_state(t("没有留言", "No voicemail"), advice, nothing())
     };
     let states = [("", t("全部", "All")), ("true", t("未听", "Unheard"))];
     view! {
-        {page_header(t("语音留言", "Voicemail"), t("客户留言，按时间倒序排列。", "Messages from callers, newest first."), button("again", t("刷新", "Refresh"), move |_| found.reload()))}
+        {page_header(t("语音留言", "Voicemail"), t("客户留言，按时间倒序排列。", "Messages from callers, newest first."), button("again", t("刷新", "Refresh"), move |_| voicemails.reload()))}
         <div class="between">
             {filters(vec![choice("unheard", t("状态", "Status"), &states)])}
             <span class="soft num">{unheard}{t(" 条未听", " unheard")}</span>
         </div>
-        {listing(found, rows, move || columns(found, unheard), None, empty_view)}
+        {listing(voicemails, rows, move || columns(voicemails, unheard), None, empty_view)}
     }
     .into_any()
 }
 
-fn columns(found: Load<VoicemailPage>, unheard: RwSignal<i64>) -> Vec<Column<Row>> {
+fn columns(voicemails: Load<VoicemailPage>, unheard: RwSignal<i64>) -> Vec<Column<Row>> {
     vec![
         column(t("状态", "Status"), "", |&(_, heard): &Row| {
             let state = move || {
@@ -78,11 +78,11 @@ fn columns(found: Load<VoicemailPage>, unheard: RwSignal<i64>) -> Vec<Column<Row
         column(t("时长", "Duration"), "num", |(voicemail, _)| {
             time::format_duration(voicemail.duration_ms as f64 / 1_000.0).into_any()
         }),
-        column_with("", "", move |row| actions(row, found, unheard)),
+        column_with("", "", move |row| actions(row, voicemails, unheard)),
     ]
 }
 
-fn actions(row: &Row, found: Load<VoicemailPage>, unheard: RwSignal<i64>) -> AnyView {
+fn actions(row: &Row, voicemails: Load<VoicemailPage>, unheard: RwSignal<i64>) -> AnyView {
     let (id, heard, mutation) =
         (StoredValue::new(row.0.recording_id.clone()), row.1, Mutation::new());
     let mark = move |is_heard: bool| {
@@ -103,7 +103,7 @@ fn actions(row: &Row, found: Load<VoicemailPage>, unheard: RwSignal<i64>) -> Any
         confirm(t("删除", "Delete"), message, move |mutation, open| {
             mutation.run(delete_voicemail(&id.get_value()).send(), move |()| {
                 open.set(false);
-                found.reload();
+                voicemails.reload();
             });
         })
     });

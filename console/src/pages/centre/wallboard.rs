@@ -18,7 +18,7 @@ use crate::{labels, router, session, time};
 struct Actions {
     supervising: Mutation,
     is_confirming: RwSignal<bool>,
-    signing_out: RwSignal<String>,
+    agent_to_sign_out: RwSignal<String>,
 }
 
 pub fn page() -> AnyView {
@@ -28,7 +28,7 @@ pub fn page() -> AnyView {
     let actions = Actions {
         supervising: Mutation::new(),
         is_confirming: RwSignal::new(false),
-        signing_out: RwSignal::default(),
+        agent_to_sign_out: RwSignal::default(),
     };
     let names = Memo::new(move |_| {
         let queues = board.get().unwrap_or_default().queues;
@@ -42,13 +42,13 @@ pub fn page() -> AnyView {
     };
     let render = move |mut board: Wallboard| {
         if board.queues.is_empty() && board.agents.is_empty() {
-            let next = t(
+            let advice = t(
                 "创建队列和坐席后，这里会显示它们的实时状态。",
                 "Create queues and agents to see their live state.",
             );
             return empty_state(
                 t("还没有队列和坐席", "No queues or agents yet"),
-                next,
+                advice,
                 link("/queues", "queue", t("管理队列", "Manage queues")),
             );
         }
@@ -67,7 +67,7 @@ pub fn page() -> AnyView {
     view! {
         {page_header(t("实时监控", "Wallboard"), t("队列和坐席的实时状态，每 2 秒刷新。", "Live queues and agents, updated every 2 seconds."), nothing())}
         {filter}{board.show(render)}
-        {dialog(actions.is_confirming, t("强制签出", "Force sign-out"), move || sign_out(actions, board))}
+        {dialog(actions.is_confirming, t("强制签出", "Force sign-out"), move || sign_out_form(actions, board))}
     }
     .into_any()
 }
@@ -158,7 +158,7 @@ fn buttons(state: &AgentState, actions: Actions) -> AnyView {
     let (agent, mutation) = (state.agent_no.clone(), actions.supervising);
     if state.is_signed_in && state.conversation_id.is_none() {
         let open_confirmation = move |_| {
-            actions.signing_out.set(agent.clone());
+            actions.agent_to_sign_out.set(agent.clone());
             actions.is_confirming.set(true);
         };
         return view! { <button type="button" class="danger" on:click=open_confirmation>{t("强制签出", "Force sign-out")}</button> }.into_any();
@@ -182,8 +182,8 @@ fn buttons(state: &AgentState, actions: Actions) -> AnyView {
     view! { <span class="stack">{buttons}</span> }.into_any()
 }
 
-fn sign_out(actions: Actions, board: Load<Wallboard>) -> AnyView {
-    let (mutation, agent) = (Mutation::new(), actions.signing_out.get_untracked());
+fn sign_out_form(actions: Actions, board: Load<Wallboard>) -> AnyView {
+    let (mutation, agent) = (Mutation::new(), actions.agent_to_sign_out.get_untracked());
     let message = view! { <p>{t("将签出坐席 ", "This signs out agent ")}{agent.clone()}{t("，并记入审计日志。", " and is recorded in the audit log.")}</p> };
     form(mutation, message.into_any(), t("强制签出", "Force sign-out"), move |_| {
         let action = AgentAction { action: "logout".to_owned(), ..AgentAction::default() };

@@ -5,14 +5,16 @@ use serde_json::Value;
 
 use crate::api::operations::{get_callback_delivery, resend_callback_delivery};
 use crate::api::types::{CallbackAttempt, CallbackDelivery, DeliveryState};
-use crate::components::{Tone, badge, button, column, facts, id_chip, json, nothing, table, toast};
+use crate::components::{
+    Tone, badge, button, column, description_list, id_chip, json, nothing, table, toast,
+};
 use crate::lang::t;
 use crate::{session, time};
 
 /// Whether the callback has failed, is disabled or awaits a retry.
 pub fn is_failed(delivery: &CallbackDelivery) -> bool {
-    let refused = matches!(delivery.state, DeliveryState::Failed | DeliveryState::Disabled);
-    refused || (delivery.state == DeliveryState::Pending && delivery.tries > 0)
+    let has_stopped = matches!(delivery.state, DeliveryState::Failed | DeliveryState::Disabled);
+    has_stopped || (delivery.state == DeliveryState::Pending && delivery.tries > 0)
 }
 
 pub fn view(deliveries: Vec<CallbackDelivery>) -> AnyView {
@@ -21,18 +23,18 @@ pub fn view(deliveries: Vec<CallbackDelivery>) -> AnyView {
 
 /// A callback with its attempts, its body and a resend button.
 pub fn card(delivery: CallbackDelivery) -> AnyView {
-    let shown = RwSignal::new(delivery);
-    (move || render(shown)).into_any()
+    let current_delivery = RwSignal::new(delivery);
+    (move || render(current_delivery)).into_any()
 }
 
-fn render(shown: RwSignal<CallbackDelivery>) -> AnyView {
-    let delivery = shown.get();
-    let wanted = delivery.id.clone();
+fn render(current_delivery: RwSignal<CallbackDelivery>) -> AnyView {
+    let delivery = current_delivery.get();
+    let id = delivery.id.clone();
     let resend_button = session::has_scope("deliveries:resend").then(|| {
         button("again", t("重新发送", "Resend"), move |mutation| {
-            mutation.run(resend_and_wait(wanted.clone()), move |delivery| {
+            mutation.run(resend_and_wait(id.clone()), move |delivery| {
                 toast(t("已重新发送", "Resent"));
-                shown.set(delivery);
+                current_delivery.set(delivery);
             });
         })
     });
@@ -61,12 +63,13 @@ fn render(shown: RwSignal<CallbackDelivery>) -> AnyView {
             view! { <code>{excerpt}</code> }.into_any()
         }),
     ];
-    let tries = if attempts.is_empty() { nothing() } else { table(&attempts, &columns, None) };
+    let attempts_table =
+        if attempts.is_empty() { nothing() } else { table(&attempts, &columns, None) };
     view! {
         <article class="panel callback">
             <header><h3>{delivery.kind}</h3>{state(delivery.state, delivery.tries)}<span class="rest"></span>{resend_button}</header>
-            {facts(entries)}
-            {tries}
+            {description_list(entries)}
+            {attempts_table}
             <details><summary>{t("内容", "Body")}</summary>{json(&Value::String(delivery.body))}</details>
         </article>
     }
@@ -75,15 +78,15 @@ fn render(shown: RwSignal<CallbackDelivery>) -> AnyView {
 
 /// Resends a callback and polls briefly for the result. Resending resets `tries`, so a non-zero
 /// count means that the new attempt was made.
-async fn resend_and_wait(wanted: String) -> Result<CallbackDelivery, crate::api::Failure> {
-    resend_callback_delivery(&wanted).send().await?;
-    let mut delivery = get_callback_delivery(&wanted).send().await?;
+async fn resend_and_wait(id: String) -> Result<CallbackDelivery, crate::api::Failure> {
+    resend_callback_delivery(&id).send().await?;
+    let mut delivery = get_callback_delivery(&id).send().await?;
     for _ in 0..20 {
         if delivery.tries > 0 || delivery.state != DeliveryState::Pending {
             break;
         }
         time::sleep(250).await;
-        delivery = get_callback_delivery(&wanted).send().await?;
+        delivery = get_callback_delivery(&id).send().await?;
     }
     Ok(delivery)
 }

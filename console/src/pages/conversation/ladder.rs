@@ -11,7 +11,7 @@ use crate::lang::t;
 use crate::{theme, time};
 
 const LEFT: f64 = 72.0;
-/// The distance between two lanes, on wide and narrow screens.
+/// The distance between two columns, on wide and narrow screens.
 const GAP: f64 = 232.0;
 const NARROW_GAP: f64 = 128.0;
 const TOP: f64 = 44.0;
@@ -61,18 +61,18 @@ pub fn view(
     });
     // A missing trace is not an error: the call has not started, or it succeeded. A call that is
     // queued or runs on another node gives `not_found`.
-    let missing = Memo::new(move |_| {
+    let stage_without_trace = Memo::new(move |_| {
         let failure = sip.failure()?;
         let is_missing =
             failure.has_code("sip_trace_not_kept") || (!is_ended && failure.has_code("not_found"));
         is_missing.then(|| stage.get())
     });
-    let chosen = RwSignal::new(None::<usize>);
+    let selected_message = RwSignal::new(None::<usize>);
     let ladder = move || {
         let names = names.clone();
-        match missing.get() {
+        match stage_without_trace.get() {
             Some(stage) => empty_view(stage),
-            None => sip.show(move |sip| render(sip, &names, chosen)),
+            None => sip.show(move |sip| render(sip, &names, selected_message)),
         }
     };
     ladder.into_any()
@@ -80,7 +80,7 @@ pub fn view(
 
 /// Explains why there is no SIP trace.
 fn empty_view(stage: Stage) -> AnyView {
-    let (title, next) = match stage {
+    let (title, advice) = match stage {
         Stage::NotDialled => (
             t("还没有信令", "No signalling yet"),
             t("呼叫开始后显示信令。", "SIP messages appear when the call starts."),
@@ -100,27 +100,27 @@ fn empty_view(stage: Stage) -> AnyView {
             ),
         ),
     };
-    empty_state(title, next, nothing())
+    empty_state(title, advice, nothing())
 }
 
 fn render(
     sip: ConversationSip,
     names: &[&'static str],
-    chosen: RwSignal<Option<usize>>,
+    selected_message: RwSignal<Option<usize>>,
 ) -> AnyView {
     // With several parties, the first is left of the platform and the others are right of it.
     let parties = sip.legs.len().max(1);
-    let our_lane = if parties > 1 { 1 } else { 0 };
-    let lane = move |leg: usize| if leg >= our_lane { leg + 1 } else { leg };
+    let our_column = if parties > 1 { 1 } else { 0 };
+    let column = move |leg: usize| if leg >= our_column { leg + 1 } else { leg };
     let gap = if theme::is_narrow() { NARROW_GAP } else { GAP };
-    let x = move |lane: usize| LEFT + 60.0 + gap * lane as f64;
+    let x = move |column: usize| LEFT + 60.0 + gap * column as f64;
     let height = TOP + ROW * sip.messages.len() as f64 + 12.0;
     let width = x(parties) + 92.0;
     let messages = StoredValue::new(sip.messages.clone());
     let start_ms = sip.messages.first().map_or(0.0, |first| time::parse_ms(&first.at));
 
     let lines = (0..=parties).map(|at| {
-        let leg = (at != our_lane).then(|| if at > our_lane { at - 1 } else { at });
+        let leg = (at != our_column).then(|| if at > our_column { at - 1 } else { at });
         let (name, class) = match leg {
             None => (t("云铃", "Yunling"), "ours"),
             Some(leg) => (names.get(leg).copied().unwrap_or_default(), ""),
@@ -144,12 +144,12 @@ fn render(
     let arrows = sip.messages.iter().enumerate().map(|(at, message)| {
         let leg = sip.legs.iter().position(|leg| leg.call_id == message.leg).unwrap_or(0);
         let y = TOP + ROW * at as f64 + 18.0;
-        let (our_x, peer_x) = (x(our_lane), x(lane(leg)));
+        let (our_x, peer_x) = (x(our_column), x(column(leg)));
         let (from, to) = if message.direction == MessageDirection::Sent { (our_x, peer_x) } else { (peer_x, our_x) };
         let point = if to > from { -7.0 } else { 7.0 };
         let offset = (time::parse_ms(&message.at) - start_ms) / 1_000.0;
         let (label, aria_label) = (label(message), label(message));
-        let choose = move || chosen.update(|chosen| *chosen = (*chosen != Some(at)).then_some(at));
+        let choose = move || selected_message.update(|selected_message| *selected_message = (*selected_message != Some(at)).then_some(at));
         let press = move |press: web_sys::KeyboardEvent| {
             if matches!(press.key().as_str(), "Enter" | " ") {
                 press.prevent_default();
@@ -157,7 +157,7 @@ fn render(
             }
         };
         view! {
-            <g class=tone(message) class:chosen=move || chosen.get() == Some(at) role="button" tabindex="0" aria-label=aria_label
+            <g class=tone(message) class:chosen=move || selected_message.get() == Some(at) role="button" tabindex="0" aria-label=aria_label
                 on:click=move |_| choose() on:keydown=press>
                 <rect x="0" y=y - 18.0 width=width height=ROW/>
                 <text class="at" x="4" y=y + 3.0>{format!("+{offset:.3}")}</text>
@@ -168,8 +168,9 @@ fn render(
         .into_any()
     });
     let text = move || {
-        let message =
-            chosen.get().and_then(|at| messages.with_value(|messages| messages.get(at).cloned()));
+        let message = selected_message
+            .get()
+            .and_then(|at| messages.with_value(|messages| messages.get(at).cloned()));
         match message {
             Some(message) => code(&message.text),
             None => view! { <p class="soft">{t("点击消息查看完整内容。", "Select a message to view it.")}</p> }.into_any(),

@@ -14,14 +14,14 @@ pub fn names(legs: &[TimelineLeg]) -> Vec<&'static str> {
     legs.iter().map(name).collect()
 }
 
-/// The caller IDs shown to the parties of a click-to-call, or to an agent's customer.
+/// The caller IDs presented to the parties of a click-to-call, or to an agent's customer.
 pub fn caller_ids(kind: &str, legs: &[TimelineLeg]) -> Option<String> {
-    let dialled =
+    let dialled_legs =
         legs.iter().filter(|leg| kind == "click" || leg.role.as_deref() == Some("customer"));
-    let mut lines: Vec<String> =
-        dialled.filter_map(|leg| leg.line.as_deref().map(national)).collect();
-    lines.dedup();
-    (!lines.is_empty()).then(|| lines.join(", "))
+    let mut numbers: Vec<String> =
+        dialled_legs.filter_map(|leg| leg.line.as_deref().map(national)).collect();
+    numbers.dedup();
+    (!numbers.is_empty()).then(|| numbers.join(", "))
 }
 
 fn name(leg: &TimelineLeg) -> &'static str {
@@ -58,10 +58,13 @@ pub fn view(legs: &[TimelineLeg]) -> AnyView {
             view! { <span class="stack">{state(&leg.state, result)}{reason.map(|reason| view! { <span class="soft">{reason}</span> })}</span> }.into_any()
         }),
         column(t("振铃时长", "Ring time"), "num", |leg| {
-            between(leg.ring_at.as_ref(), leg.answered_at.as_ref().or(leg.ended_at.as_ref()))
+            duration_between(
+                leg.ring_at.as_ref(),
+                leg.answered_at.as_ref().or(leg.ended_at.as_ref()),
+            )
         }),
         column(t("通话时长", "Talk time"), "num", |leg| {
-            between(leg.answered_at.as_ref(), leg.ended_at.as_ref())
+            duration_between(leg.answered_at.as_ref(), leg.ended_at.as_ref())
         }),
         column(t("音质（MOS）", "Audio quality (MOS)"), "num", score),
         column(t("丢包率", "Packet loss"), "num", |leg| {
@@ -74,7 +77,7 @@ pub fn view(legs: &[TimelineLeg]) -> AnyView {
     table(legs, &columns, None)
 }
 
-fn between(from: Option<&String>, to: Option<&String>) -> AnyView {
+fn duration_between(from: Option<&String>, to: Option<&String>) -> AnyView {
     match (from, to) {
         (Some(from), Some(to)) => {
             time::format_duration((time::parse_ms(to) - time::parse_ms(from)) / 1_000.0).into_any()

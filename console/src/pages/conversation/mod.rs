@@ -22,7 +22,7 @@ use crate::api::types::{
 };
 use crate::api::{Failure, subscribe};
 use crate::components::{
-    Load, Tone, badge, facts, id_chip, load, nothing, page_header, section, tabs,
+    Load, Tone, badge, description_list, id_chip, load, nothing, page_header, section, tabs,
 };
 use crate::lang::{is_english, t};
 use crate::{labels, router, session, time};
@@ -31,14 +31,14 @@ use crate::{labels, router, session, time};
 const RECONNECT_DELAY: Duration = Duration::from_secs(2);
 
 /// The page for a conversation ID, call ID or request ID.
-pub fn page(wanted: &str) -> AnyView {
+pub fn page(id: &str) -> AnyView {
     let title = t("通话详情", "Call details");
-    view! { {page_header(title, "", id_chip(wanted))}{timeline_view(wanted)} }.into_any()
+    view! { {page_header(title, "", id_chip(id))}{timeline_view(id)} }.into_any()
 }
 
 /// A conversation without the page header. It updates live while the conversation is in progress.
-pub fn timeline_view(wanted: &str) -> AnyView {
-    let (wanted, load_id, request_id) = (wanted.to_owned(), wanted.to_owned(), wanted.to_owned());
+pub fn timeline_view(id: &str) -> AnyView {
+    let (id, load_id, request_id) = (id.to_owned(), id.to_owned(), id.to_owned());
     let timeline = load(move || get_timeline(&load_id));
     let live = LiveEvents {
         alive: StoredValue::new(()),
@@ -51,14 +51,14 @@ pub fn timeline_view(wanted: &str) -> AnyView {
     });
     Effect::new(move |_| {
         if is_live.get() {
-            live.subscribe(&wanted);
+            live.subscribe(&id);
         }
     });
     // A batch request has many conversations, so redirect to its call records.
-    let request = format!("/calls?requestId={}", router::encode_component(&request_id));
+    let call_records_url = format!("/calls?requestId={}", router::encode_component(&request_id));
     Effect::new(move |_| {
         if timeline.failure().is_some_and(|failure| failure.has_code("many_conversations")) {
-            router::replace(&request);
+            router::replace(&call_records_url);
         }
     });
     let hang_up = HangUp::new();
@@ -82,7 +82,7 @@ impl LiveEvents {
     /// Collects live events, and reloads the timeline when the stream ends, to get the final
     /// records. An interrupted stream is reopened from its start. Only one stream is open, because
     /// a second would duplicate events.
-    fn subscribe(self, wanted: &str) {
+    fn subscribe(self, id: &str) {
         if self.is_subscribed.get_value() {
             return;
         }
@@ -90,15 +90,17 @@ impl LiveEvents {
         let is_ended = Rc::new(Cell::new(false));
         let ended_flag = Rc::clone(&is_ended);
         self.events.set(Vec::new());
-        let event = move |name: &str, data: &str| {
-            let Ok(event) = serde_json::from_str::<ConversationTimelineEvent>(data) else { return };
+        let on_event = move |name: &str, data: &str| {
+            let Ok(on_event) = serde_json::from_str::<ConversationTimelineEvent>(data) else {
+                return;
+            };
             if name == "end" {
-                ended_flag.set(event.detail["reason"] == "ended");
+                ended_flag.set(on_event.detail["reason"] == "ended");
             } else {
-                self.events.update(|events| events.push(event));
+                self.events.update(|events| events.push(on_event));
             }
         };
-        let conversation_id = wanted.to_owned();
+        let conversation_id = id.to_owned();
         let on_end = move |_: Result<(), Failure>| {
             self.timeline.reload();
             if is_ended.get() {
@@ -112,7 +114,7 @@ impl LiveEvents {
             };
             set_timeout(resubscribe, RECONNECT_DELAY);
         };
-        subscribe(self.alive, follow_timeline(wanted), event, on_end);
+        subscribe(self.alive, follow_timeline(id), on_event, on_end);
     }
 }
 
@@ -124,13 +126,13 @@ fn render(
 ) -> AnyView {
     let ConversationTimeline { conversation, events, legs, recordings, deliveries } = timeline;
     let names = legs::names(&legs);
-    let loaded = events.clone();
-    let all = Signal::derive(move || {
+    let loaded_events = events.clone();
+    let all_events = Signal::derive(move || {
         let streamed = streamed.get();
-        if streamed.len() > loaded.len() { streamed } else { loaded.clone() }
+        if streamed.len() > loaded_events.len() { streamed } else { loaded_events.clone() }
     });
     let count = deliveries.len();
-    let failed = deliveries.iter().any(|delivery| callbacks::is_failed(delivery));
+    let has_failed_delivery = deliveries.iter().any(|delivery| callbacks::is_failed(delivery));
     let (conversation_id, request_id) = (conversation.id.clone(), conversation.request_id.clone());
     let caller_ids = legs::caller_ids(&conversation.kind, &legs);
     let legs = StoredValue::new(legs);
@@ -147,7 +149,11 @@ fn render(
     if count > 0 {
         views.push((
             "callbacks",
-            if failed { t("回调 ⚠", "Callbacks ⚠") } else { t("回调", "Callbacks") },
+            if has_failed_delivery {
+                t("回调 ⚠", "Callbacks ⚠")
+            } else {
+                t("回调", "Callbacks")
+            },
         ));
     }
     if session::has_scope("audit:read") && conversation.kind != "inbound" {
@@ -155,13 +161,13 @@ fn render(
     }
     let show = move |view: &str| match view {
         "sip" if can_read_numbers => {
-            ladder::view(&conversation_id, &names.get_value(), all, is_ended)
+            ladder::view(&conversation_id, &names.get_value(), all_events, is_ended)
         }
         "callbacks" => callbacks::view(deliveries.get_value()),
         "request" => request::view(&request_id),
         _ => view! {
             {recordings.get_value().into_iter().map(player::view).collect_view()}
-            {events::view(all, names.get_value())}
+            {events::view(all_events, names.get_value())}
             {section(t("通话各方", "Parties"), legs::view(&legs.read_value()))}
         }
         .into_any(),
@@ -211,8 +217,8 @@ fn summary(
     }
     entries.push((t("被叫", "Callee"), number(Some(conversation.to))));
     if conversation.kind != "inbound" {
-        let shown = if has_caller { caller_ids } else { conversation.from };
-        entries.push((t("显示号码", "Caller ID"), number(shown)));
+        let caller_id = if has_caller { caller_ids } else { conversation.from };
+        entries.push((t("显示号码", "Caller ID"), number(caller_id)));
     }
     entries.extend([
         (t("开始时间", "Start time"), time::timestamp(&conversation.started_at)),
@@ -222,7 +228,8 @@ fn summary(
     if let Some(text) = conversation.user_data.filter(|text| !text.is_empty()) {
         entries.push((t("用户数据", "User data"), text.into_any()));
     }
-    view! { <div class="panel summary call">{facts(entries)}{hang_up_button}</div> }.into_any()
+    view! { <div class="panel summary call">{description_list(entries)}{hang_up_button}</div> }
+        .into_any()
 }
 
 /// The badge for the state of a conversation or a leg.

@@ -34,9 +34,9 @@ pub fn view(recording: Recording) -> AnyView {
     }
     let (mutation, sound) = (Mutation::new(), RwSignal::new(None::<LoadedAudio>));
     let name = format!("{}.wav", recording.recording_id);
-    let wanted = recording.recording_id.clone();
+    let recording_id = recording.recording_id.clone();
     let fetch = move || {
-        let request = get_recording_audio(&wanted);
+        let request = get_recording_audio(&recording_id);
         mutation.run(async move { request.bytes().await }, move |bytes| {
             let url = wav_url(&bytes);
             let paths = waveform_peaks(&bytes, BINS).unwrap_or_default();
@@ -85,7 +85,7 @@ fn state(state: &str) -> AnyView {
 
 fn render(sound: LoadedAudio, name: String) -> AnyView {
     let audio = NodeRef::<html::Audio>::new();
-    let played = RwSignal::new(0.0);
+    let playhead_x = RwSignal::new(0.0);
     let height = HALF_HEIGHT * 2.0 * sound.paths.len() as f32;
     let width = BINS as f64;
     let seek = move |click: MouseEvent| {
@@ -102,7 +102,7 @@ fn render(sound: LoadedAudio, name: String) -> AnyView {
     };
     let on_time_update = move |_| {
         if let Some(audio) = audio.get_untracked().filter(|audio| audio.duration() > 0.0) {
-            played.set(audio.current_time() / audio.duration() * width);
+            playhead_x.set(audio.current_time() / audio.duration() * width);
         }
     };
     let channels = sound.paths.into_iter().enumerate().map(|(at, path)| {
@@ -113,7 +113,7 @@ fn render(sound: LoadedAudio, name: String) -> AnyView {
     view! {
         <svg class="wave" viewBox=format!("0 0 {width} {height}") preserveAspectRatio="none" aria-hidden="true" on:click=seek>
             {channels.collect_view()}
-            <line x1=move || played.get() x2=move || played.get() y1="0" y2=height/>
+            <line x1=move || playhead_x.get() x2=move || playhead_x.get() y1="0" y2=height/>
         </svg>
         <div class="controls">
             <audio node_ref=audio controls src=sound.url on:timeupdate=on_time_update></audio>

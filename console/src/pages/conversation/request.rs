@@ -7,10 +7,10 @@ use crate::components::{empty_state, load, nothing};
 use crate::lang::t;
 
 pub fn view(request_id: &str) -> AnyView {
-    let wanted = request_id.to_owned();
-    let found = load(move || list_requests().param("requestId", &wanted));
-    found.show(|found| {
-        let Some(request) = found.requests.into_iter().next() else {
+    let id = request_id.to_owned();
+    let log = load(move || list_requests().param("requestId", &id));
+    log.show(|log| {
+        let Some(request) = log.requests.into_iter().next() else {
             return empty_state(
                 t("请求日志中没有该请求", "Request not found in the log"),
                 t("日志到期后删除，且不包含外呼任务和控制台发起的通话。", "The log is retained for a limited time. It excludes calls from campaigns and the console."),

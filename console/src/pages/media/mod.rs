@@ -37,12 +37,12 @@ pub fn page() -> AnyView {
     let links = view! { {speech}{link("/media-documents", "docs", "YAML")} };
     view! {
         {page_header(t("语音文件", "Audio files"), subtitle, links.into_any())}
-        {applications.show(|found| {
-            let named: Vec<(String, String)> = found.resources.into_iter().map(|resource| {
+        {applications.show(|list| {
+            let id_name_pairs: Vec<(String, String)> = list.resources.into_iter().map(|resource| {
                 let name = resource.document.name.filter(|name| !name.is_empty());
                 (resource.key.clone(), name.unwrap_or(resource.key))
             }).collect();
-            let Some((first, _)) = named.first().cloned() else {
+            let Some((first, _)) = id_name_pairs.first().cloned() else {
                 return empty_state(
                     t("请先创建应用", "Create an application first"),
                     t("语音文件属于应用。", "Each audio file belongs to an application."),
@@ -52,7 +52,7 @@ pub fn page() -> AnyView {
             let application = Signal::derive(move || {
                 Some(query_param("application")).filter(|param| !param.is_empty()).unwrap_or_else(|| first.clone())
             });
-            library(&named, application)
+            library(&id_name_pairs, application)
         })}
         {voices::view()}
     }
@@ -62,15 +62,15 @@ pub fn page() -> AnyView {
 fn library(applications: &[(String, String)], application: Signal<String>) -> AnyView {
     let options: Vec<(&str, &str)> =
         applications.iter().map(|(sid, name)| (sid.as_str(), name.as_str())).collect();
-    let found = load(move || {
+    let files = load(move || {
         list_media(&application.get()).param("limit", "50").param("cursor", &cursor())
     });
     let can_edit = session::has_scope("media:write");
     let (open, speech_open) = (RwSignal::new(false), RwSignal::new(false));
     let title = t("语音合成", "Text to speech");
-    let saved = move || {
+    let on_save = move || {
         speech_open.set(false);
-        found.reload();
+        files.reload();
     };
     let add = can_edit.then(|| {
         view! {
@@ -78,8 +78,8 @@ fn library(applications: &[(String, String)], application: Signal<String>) -> An
                 <button type="button" on:click=move |_| speech_open.set(true)>{icon("media")}{title}</button>
                 <button type="button" class="main" on:click=move |_| open.set(true)>{icon("plus")}{t("添加", "Add")}</button>
             </span>
-            {dialog(speech_open, title, move || speech::view(application, saved))}
-            {dialog(open, t("添加语音文件", "Add audio file"), move || upload_form(application, open, found))}
+            {dialog(speech_open, title, move || speech::view(application, on_save))}
+            {dialog(open, t("添加语音文件", "Add audio file"), move || upload_form(application, open, files))}
         }
     });
     let empty_view = || {
@@ -92,15 +92,16 @@ fn library(applications: &[(String, String)], application: Signal<String>) -> An
             nothing(),
         )
     };
-    let chosen = filters(vec![choice("application", t("应用", "Application"), &options)]);
+    let application_filter =
+        filters(vec![choice("application", t("应用", "Application"), &options)]);
     view! {
-        <div class="between">{chosen}{add}</div>
-        {listing(found, |page| (page.media, page.next_cursor), move || columns(can_edit, found), None, empty_view)}
+        <div class="between">{application_filter}{add}</div>
+        {listing(files, |page| (page.media, page.next_cursor), move || columns(can_edit, files), None, empty_view)}
     }
     .into_any()
 }
 
-fn columns(can_edit: bool, found: Load<MediaPage>) -> Vec<Column<Media>> {
+fn columns(can_edit: bool, files: Load<MediaPage>) -> Vec<Column<Media>> {
     vec![
         column(t("名称", "Name"), "", |media: &Media| {
             view! { <code>{media.name.clone()}</code> }.into_any()
@@ -133,7 +134,7 @@ fn columns(can_edit: bool, found: Load<MediaPage>) -> Vec<Column<Media>> {
                 confirm(t("删除", "Delete"), message, move |mutation, open| {
                     mutation.run(delete_media(&delete_key.0, &delete_key.1).send(), move |()| {
                         open.set(false);
-                        found.reload();
+                        files.reload();
                     });
                 })
             });
@@ -149,7 +150,7 @@ fn columns(can_edit: bool, found: Load<MediaPage>) -> Vec<Column<Media>> {
 fn upload_form(
     application: Signal<String>,
     open: RwSignal<bool>,
-    found: Load<MediaPage>,
+    files: Load<MediaPage>,
 ) -> AnyView {
     let (mutation, recorded) = (Mutation::new(), RwSignal::new(None::<Vec<u8>>));
     let is_taken = RwSignal::new(false);
@@ -158,7 +159,7 @@ fn upload_form(
             .get()
             .then(|| checkbox("replace", t("替换同名文件", "Replace the existing file")).view(None))
     };
-    let chosen = move || {
+    let file_field = move || {
         recorded.get().is_none().then(|| {
             file("file", t("文件", "File"))
                 .hint(t(
@@ -169,7 +170,7 @@ fn upload_form(
         })
     };
     let fields = view! {
-        {chosen}
+        {file_field}
         {recorder::recorder(recorded)}
         {text("name", t("名称", "Name")).hint(t("在 contents 中引用的名称，默认为文件名。", "The name used in contents. Default: the file name.")).placeholder("prompt1.wav").view(Some(mutation))}
         {checkbox("normalise", t("响度标准化", "Normalise loudness")).value("true").view(Some(mutation))}
@@ -197,7 +198,7 @@ fn upload_form(
             request.header("If-None-Match", "*")
         };
         let request = request.body(&body, "application/octet-stream");
-        let sent = async move {
+        let submission = async move {
             match request.send().await {
                 Err(failure) if failure.has_code("media_exists") => {
                     let _ = is_taken.try_set(true);
@@ -209,9 +210,9 @@ fn upload_form(
                 other => other,
             }
         };
-        mutation.run(sent, move |_| {
+        mutation.run(submission, move |_| {
             open.set(false);
-            found.reload();
+            files.reload();
         });
     })
 }

@@ -28,12 +28,12 @@ enum Stage {
 /// The recorder. It stores the finished WAV in `recorded`.
 pub fn recorder(recorded: RwSignal<Option<Vec<u8>>>) -> AnyView {
     let stage = RwSignal::new(Stage::Idle);
-    let running = StoredValue::new_local(None::<MediaRecorder>);
+    let active_recorder = StoredValue::new_local(None::<MediaRecorder>);
     let start = move |_| {
         spawn_local(async move {
             match start_recording(stage, recorded).await {
                 Ok(recorder) => {
-                    if running.try_update_value(|slot| *slot = Some(recorder)).is_some() {
+                    if active_recorder.try_update_value(|slot| *slot = Some(recorder)).is_some() {
                         stage.set(Stage::Recording(time::now()));
                     }
                 }
@@ -42,7 +42,7 @@ pub fn recorder(recorded: RwSignal<Option<Vec<u8>>>) -> AnyView {
         });
     };
     let stop = move || {
-        running.try_update_value(|slot| {
+        active_recorder.try_update_value(|slot| {
             if let Some(recorder) = slot.take() {
                 let _ = recorder.stop();
                 release_microphone(&recorder.stream());

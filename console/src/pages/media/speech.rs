@@ -12,11 +12,11 @@ use crate::lang::t;
 use crate::router::{self, encode_component};
 use crate::session;
 
-/// Calls `saved` once an audio file is stored. A template opens its own page.
-pub fn view(application: Signal<String>, saved: impl Fn() + Copy + 'static) -> AnyView {
-    let (typed, lang) = (RwSignal::new(String::new()), RwSignal::new("zh".to_owned()));
+/// Calls `on_save` once an audio file is stored. A template opens its own page.
+pub fn view(application: Signal<String>, on_save: impl Fn() + Copy + 'static) -> AnyView {
+    let (typed_text, lang) = (RwSignal::new(String::new()), RwSignal::new("zh".to_owned()));
     let (mutation, is_template) = (Mutation::new(), RwSignal::new(false));
-    let speech = Speech::new(typed.into(), lang.into());
+    let speech = Speech::new(typed_text.into(), lang.into());
     let languages = [("zh", t("中文", "Chinese")), ("en", t("英文", "English"))];
     let mut kinds = vec![("file", t("语音文件", "Audio file"))];
     if session::has_scope("settings:write") {
@@ -42,7 +42,7 @@ pub fn view(application: Signal<String>, saved: impl Fn() + Copy + 'static) -> A
         name.view(Some(mutation))
     };
     let fields = view! {
-        <div class="spoken" on:input=move |event| typed.set(event_target_value(&event))>{text_field.view(Some(mutation))}</div>
+        <div class="spoken" on:input=move |event| typed_text.set(event_target_value(&event))>{text_field.view(Some(mutation))}</div>
         {speech.view()}
         <div class="pair">
             <div on:change=move |event| lang.set(event_target_value(&event))>{choice("lang", t("语言", "Language"), &languages).view(None)}</div>
@@ -71,6 +71,6 @@ pub fn view(application: Signal<String>, saved: impl Fn() + Copy + 'static) -> A
             };
             sent.map_err(explain_conflict)
         };
-        mutation.run(sent, move |_| saved());
+        mutation.run(sent, move |_| on_save());
     })
 }

@@ -43,9 +43,9 @@ pub fn view() -> AnyView {
     );
     let content = view! {
         <p class="soft">{subtitle}</p>
-        {packs.show(move |found| {
-            let off = (!found.text_to_speech).then(|| view! { <p class="soft">{no_provider}</p> });
-            view! { {off}{table(&found.prompt_packs, &columns(), None)} }.into_any()
+        {packs.show(move |list| {
+            let no_provider_note = (!list.text_to_speech).then(|| view! { <p class="soft">{no_provider}</p> });
+            view! { {no_provider_note}{table(&list.prompt_packs, &columns(), None)} }.into_any()
         })}
     };
     section(t("内置语音", "Built-in voices"), content.into_any())

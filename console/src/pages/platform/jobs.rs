@@ -34,18 +34,18 @@ fn titled_empty_state(title: &'static str) -> AnyView {
 }
 
 fn queues() -> AnyView {
-    let found = load(list_jobs).poll(3);
+    let list = load(list_jobs).poll(3);
     let empty_view = || titled_empty_state(t("暂无队列", "No queues"));
     listing(
-        found,
+        list,
         |page: JobQueues| (page.queues, None),
-        move || queue_columns(found),
+        move || queue_columns(list),
         None,
         empty_view,
     )
 }
 
-fn queue_columns(found: Load<JobQueues>) -> Vec<Column<JobQueue>> {
+fn queue_columns(list: Load<JobQueues>) -> Vec<Column<JobQueue>> {
     vec![
         column(t("队列", "Queue"), "mono", |queue: &JobQueue| queue.name.clone().into_any()),
         column(t("等待", "Waiting"), "num", |queue| match queue.oldest_waiting_s {
@@ -72,7 +72,7 @@ fn queue_columns(found: Load<JobQueues>) -> Vec<Column<JobQueue>> {
             button("try", t("立即运行", "Run now"), move |mutation| {
                 mutation.run(run_job(&name).send(), move |()| {
                     toast(t("已加入队列", "Job queued"));
-                    found.reload();
+                    list.reload();
                 });
             })
         }),
@@ -80,13 +80,13 @@ fn queue_columns(found: Load<JobQueues>) -> Vec<Column<JobQueue>> {
 }
 
 fn dead_letters() -> AnyView {
-    let found = load(|| list_dead_letters().param("limit", "50").param("cursor", &cursor()));
+    let list = load(|| list_dead_letters().param("limit", "50").param("cursor", &cursor()));
     let empty_view = || titled_empty_state(t("暂无死信", "No dead letters"));
     let rows = |page: DeadLetterPage| (page.dead_letters, page.next_cursor);
-    listing(found, rows, move || dead_letter_columns(found), None, empty_view)
+    listing(list, rows, move || dead_letter_columns(list), None, empty_view)
 }
 
-fn dead_letter_columns(found: Load<DeadLetterPage>) -> Vec<Column<DeadLetter>> {
+fn dead_letter_columns(list: Load<DeadLetterPage>) -> Vec<Column<DeadLetter>> {
     vec![
         column(t("失败时间", "Failed at"), "num", |job: &DeadLetter| time::timestamp(&job.at)),
         column(t("队列", "Queue"), "mono", |job| job.queue.clone().into_any()),
@@ -102,14 +102,14 @@ fn dead_letter_columns(found: Load<DeadLetterPage>) -> Vec<Column<DeadLetter>> {
         column_with("", "", move |job: &DeadLetter| {
             let (retry_id, delete_id) = (job.id.clone(), job.id.clone());
             let retry = button("again", t("重试", "Retry"), move |mutation| {
-                mutation.run(run_dead_letter(&retry_id).send(), move |()| found.reload());
+                mutation.run(run_dead_letter(&retry_id).send(), move |()| list.reload());
             });
             let message =
                 t("该任务将被删除，不再重试。", "The job is deleted and will not be retried.");
             let delete = confirm(t("删除", "Delete"), message, move |mutation, open| {
                 mutation.run(delete_dead_letter(&delete_id).send(), move |()| {
                     open.set(false);
-                    found.reload();
+                    list.reload();
                 });
             });
             view! { <span class="stack">{retry}{delete}</span> }.into_any()
@@ -118,7 +118,7 @@ fn dead_letter_columns(found: Load<DeadLetterPage>) -> Vec<Column<DeadLetter>> {
 }
 
 fn schedules() -> AnyView {
-    let found = load(|| list_job_schedules().param("limit", "50").param("cursor", &cursor()));
+    let list = load(|| list_job_schedules().param("limit", "50").param("cursor", &cursor()));
     let columns = || {
         vec![
             column(t("下次", "Next"), "num", |schedule: &JobSchedule| {
@@ -134,5 +134,5 @@ fn schedules() -> AnyView {
         ]
     };
     let empty_view = || titled_empty_state(t("暂无定时任务", "No scheduled jobs"));
-    listing(found, |page| (page.schedules, page.next_cursor), columns, None, empty_view)
+    listing(list, |page| (page.schedules, page.next_cursor), columns, None, empty_view)
 }

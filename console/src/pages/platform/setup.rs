@@ -74,8 +74,8 @@ fn with_account(trunks: crate::components::Load<TrunkList>, account: (String, St
         load(move || list_caller_ids().param("limit", "500").in_account(&sid.get_value()));
     let applications =
         load(move || list_applications().param("limit", "1").in_account(&sid.get_value()));
-    let answered = move || list_cdrs().param("result", "0").param("limit", "1");
-    let calls = load(move || answered().in_account(&sid.get_value()))
+    let answered_calls_request = move || list_cdrs().param("result", "0").param("limit", "1");
+    let calls = load(move || answered_calls_request().in_account(&sid.get_value()))
         .poll_while(2, |page| page.cdrs.is_empty());
     let progress = Memo::new(move |_| {
         let mut numbers = numbers.get()?.resources.into_iter();
@@ -113,7 +113,7 @@ fn steps(trunks: &TrunkList, account: Option<&(String, String)>, progress: &Prog
             switch_to(text, sid, name, format!("{path}{RETURN_QUERY}"))
         })
     };
-    let named = |name: &String| name.clone().into_any();
+    let name_view = |name: &String| name.clone().into_any();
     let steps = [
         Step {
             title: t("添加线路", "Add a trunk"),
@@ -130,7 +130,7 @@ fn steps(trunks: &TrunkList, account: Option<&(String, String)>, progress: &Prog
                 "每个客户一个账号，拥有独立的应用、号码和话单。",
                 "Each customer has an account with its own applications, numbers and call records.",
             ),
-            done: account.map(|(_, name)| named(name)),
+            done: account.map(|(_, name)| name_view(name)),
             action: open("/accounts/~new", t("创建账号", "Create account")),
         },
         Step {
@@ -139,7 +139,7 @@ fn steps(trunks: &TrunkList, account: Option<&(String, String)>, progress: &Prog
                 "被叫看到的号码，须是运营商在该线路上允许使用的号码。",
                 "The number that callees see. Your carrier must allow it on the trunk.",
             ),
-            done: progress.caller_id.as_ref().map(named),
+            done: progress.caller_id.as_ref().map(name_view),
             action: open_in_account("/caller-ids/~new", t("分配显示号码", "Assign caller ID")),
         },
         Step {
@@ -148,7 +148,7 @@ fn steps(trunks: &TrunkList, account: Option<&(String, String)>, progress: &Prog
                 "每次呼叫都属于一个应用。回调地址可以稍后填写。",
                 "Every call belongs to an application. You can add callback URLs later.",
             ),
-            done: progress.application.as_ref().map(named),
+            done: progress.application.as_ref().map(name_view),
             action: open_in_account("/applications/~new", t("创建应用", "Create application")),
         },
         Step {
@@ -167,11 +167,11 @@ fn steps(trunks: &TrunkList, account: Option<&(String, String)>, progress: &Prog
 /// The first enabled trunk, with a link to its diagnosis if it is down.
 fn trunk(trunks: &TrunkList) -> Option<AnyView> {
     let trunk = trunks.trunks.iter().find(|trunk| trunk.enabled)?;
-    let down = (trunk.state == TrunkState::Down).then(|| {
+    let down_link = (trunk.state == TrunkState::Down).then(|| {
         let to = router::href(&format!("/trunks/{}", router::encode_component(&trunk.name)));
         view! { <a href=to>{badge(Tone::Bad, t("线路故障，查看原因", "Trunk down: see why"))}</a> }
     });
-    Some(view! { {trunk.name.clone()}{down} }.into_any())
+    Some(view! { {trunk.name.clone()}{down_link} }.into_any())
 }
 
 fn render(steps: Vec<Step>) -> AnyView {
@@ -192,7 +192,7 @@ fn render(steps: Vec<Step>) -> AnyView {
         }
         .into_any()
     });
-    let end = next.is_none().then(|| {
+    let completion_note = next.is_none().then(|| {
         view! {
             <p class="begin" role="status">
                 {t("设置已完成。接下来可以邀请用户，或接入业务系统。", "Setup is complete. Next, invite users or integrate your system.")}
@@ -203,7 +203,7 @@ fn render(steps: Vec<Step>) -> AnyView {
     view! {
         <p class="far"><progress max=total value=done aria-label=t("进度", "Progress")></progress><span class="num">{done}" / "{total}</span></p>
         <ol class="checklist">{items.collect_view()}</ol>
-        {end}
+        {completion_note}
     }
     .into_any()
 }

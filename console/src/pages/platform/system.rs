@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use crate::api::operations::{get_system, remove_operator_second_factor};
 use crate::api::types::{NodeStatus, SystemStatus};
 use crate::components::{
-    FormValues, Mutation, Tone, badge, column, dialog, facts, form, icon, load, page_header,
-    section, table, text, toast,
+    FormValues, Mutation, Tone, badge, column, description_list, dialog, form, icon, load,
+    page_header, section, table, text, toast,
 };
 use crate::lang::t;
 use crate::time;
@@ -83,7 +83,7 @@ fn render(system: SystemStatus) -> AnyView {
         }),
     ];
     view! {
-        <div class="panel">{facts(entries)}</div>
+        <div class="panel">{description_list(entries)}</div>
         {section(t("节点", "Nodes"), table(&system.nodes, &columns, None))}
     }
     .into_any()

@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use crate::api::operations::{drain_trunk, get_trunk, list_trunks, resume_trunk};
 use crate::api::types::{Trunk, TrunkList, TrunkState};
 use crate::components::{
-    Column, Load, Tone, badge, button, column, column_with, empty_state, facts, link, listing,
-    load, nothing, page_header, section, table,
+    Column, Load, Tone, badge, button, column, column_with, description_list, empty_state, link,
+    listing, load, nothing, page_header, section, table,
 };
 use crate::lang::t;
 
@@ -41,7 +41,7 @@ fn columns(trunks: Load<TrunkList>) -> Vec<Column<Trunk>> {
         column(t("每秒呼叫", "CPS"), "num", |trunk| {
             load_meter(trunk.load.cps, trunk.load.max_cps)
         }),
-        column(t("接通率", "Answer rate"), "num", |trunk| rate(trunk).into_any()),
+        column(t("接通率", "Answer rate"), "num", |trunk| answer_rate(trunk).into_any()),
         column(t("往返时延", "Round-trip time"), "num", |trunk| round_trip(trunk).into_any()),
         column_with("", "", move |trunk: &Trunk| drain_button(trunk, move |_| trunks.reload())),
     ]
@@ -53,7 +53,7 @@ fn load_meter(current: u32, limit: Option<u32>) -> AnyView {
         .into_any()
 }
 
-fn rate(trunk: &Trunk) -> String {
+fn answer_rate(trunk: &Trunk) -> String {
     trunk.counts.asr.map_or_else(|| "—".to_owned(), |asr| format!("{:.1} %", asr * 100.0))
 }
 
@@ -75,15 +75,15 @@ fn state(trunk: &Trunk) -> AnyView {
 }
 
 /// A button that drains the trunk or resumes it.
-fn drain_button(trunk: &Trunk, done: impl Fn(Trunk) + Copy + 'static) -> AnyView {
+fn drain_button(trunk: &Trunk, on_success: impl Fn(Trunk) + Copy + 'static) -> AnyView {
     let name = trunk.name.clone();
     if trunk.draining {
         return button("try", t("恢复", "Resume"), move |mutation| {
-            mutation.run(resume_trunk(&name).send(), done);
+            mutation.run(resume_trunk(&name).send(), on_success);
         });
     }
     button("pause", t("停止新呼叫", "Drain"), move |mutation| {
-        mutation.run(drain_trunk(&name).send(), done);
+        mutation.run(drain_trunk(&name).send(), on_success);
     })
 }
 
@@ -106,7 +106,7 @@ fn render(trunk: Trunk, trunk_load: Load<Trunk>) -> AnyView {
         other => other,
     });
     let reason = reason.map(str::to_owned).or_else(|| trunk.detail.clone());
-    let registered = trunk.registration.clone().map(|registration| {
+    let registration_view = trunk.registration.clone().map(|registration| {
         let text = registration.text.unwrap_or_default();
         let tone = match registration.state.as_str() {
             "registered" => Tone::Good,
@@ -126,25 +126,25 @@ fn render(trunk: Trunk, trunk_load: Load<Trunk>) -> AnyView {
         ),
         (t("通话", "Calls"), load_meter(trunk.load.calls, trunk.load.max_calls)),
         (t("每秒呼叫", "CPS"), load_meter(trunk.load.cps, trunk.load.max_cps)),
-        (t("接通率", "Answer rate"), rate(&trunk).into_any()),
+        (t("接通率", "Answer rate"), answer_rate(&trunk).into_any()),
         (t("往返时延", "Round-trip time"), round_trip(&trunk).into_any()),
-        (t("注册", "Registration"), registered.unwrap_or_else(|| "—".into_any())),
+        (t("注册", "Registration"), registration_view.unwrap_or_else(|| "—".into_any())),
         (t("呼出", "Dialled"), trunk.counts.dialled.into_any()),
         (t("换线重拨", "Failovers"), trunk.counts.failed_over.into_any()),
         (t("跳过次数", "Skipped"), trunk.counts.skipped.into_any()),
     ];
-    let failed: Vec<(String, u64)> = trunk.counts.failed_by_code.into_iter().collect();
+    let failures: Vec<(String, u64)> = trunk.counts.failed_by_code.into_iter().collect();
     let columns = vec![
         column(t("SIP 状态", "SIP status"), "num", |(code, _): &(String, u64)| {
             code.clone().into_any()
         }),
         column(t("次数", "Count"), "num", |(_, count)| (*count).into_any()),
     ];
-    let failed = if failed.is_empty() {
+    let failures = if failures.is_empty() {
         nothing()
     } else {
-        section(t("未接通原因", "Failure reasons"), table(&failed, &columns, None))
+        section(t("未接通原因", "Failure reasons"), table(&failures, &columns, None))
     };
-    view! { {page_header(&trunk.name, "", actions.into_any())}<div class="panel">{facts(entries)}</div>{failed} }
+    view! { {page_header(&trunk.name, "", actions.into_any())}<div class="panel">{description_list(entries)}</div>{failures} }
         .into_any()
 }

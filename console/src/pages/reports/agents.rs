@@ -91,7 +91,7 @@ fn time_in(agent: &AgentSummary, activity: &str) -> AnyView {
 
 fn history(agent: String, since: String, until: String) -> AnyView {
     let title = format!("{}{agent}", t("状态记录：", "State history: "));
-    let found = load(move || {
+    let periods = load(move || {
         let request = list_agent_history(&agent).param("since", &since).param("until", &until);
         request.param("limit", "50").param("cursor", &cursor())
     });
@@ -111,7 +111,7 @@ fn history(agent: String, since: String, until: String) -> AnyView {
     };
     view! {
         <div class="between"><h2>{title}</h2><button type="button" on:click=|_| router::set_query(&[("agent", ""), ("page", "")])>{t("全部坐席", "All agents")}</button></div>
-        {listing(found, |page| (page.periods, page.next_cursor), columns, None, no_data)}
+        {listing(periods, |page| (page.periods, page.next_cursor), columns, None, no_data)}
     }
     .into_any()
 }

@@ -63,7 +63,7 @@ fn no_data() -> AnyView {
     )
 }
 
-/// A ratio from 0 to 1.
+/// Formats a ratio from 0 to 1 as a percentage.
 pub fn percent(ratio: Option<f64>) -> String {
     ratio.map_or_else(|| "—".to_owned(), |ratio| format!("{:.1} %", ratio * 100.0))
 }

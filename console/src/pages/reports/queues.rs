@@ -18,12 +18,12 @@ use crate::{router, theme, time};
 /// A label, its metrics and the service-level target in percent.
 type Row = (String, QueueMetrics, Option<u32>);
 
-fn filtered<T>(request: Request<T>) -> Request<T> {
+fn with_filters<T>(request: Request<T>) -> Request<T> {
     in_period(request).router_params(&["interval", "queue"])
 }
 
 pub fn view() -> AnyView {
-    let report = load(|| filtered(get_queue_report()));
+    let report = load(|| with_filters(get_queue_report()));
     let queues = load(|| list_queues().param("limit", "500"));
     let tools =
         move || {
@@ -41,7 +41,7 @@ pub fn view() -> AnyView {
                 choice("queue", t("队列", "Queue"), &options),
                 choice("interval", t("统计粒度", "Interval"), &intervals),
             ];
-            toolbar(fields, "queues.csv", || filtered(download_queue_report()))
+            toolbar(fields, "queues.csv", || with_filters(download_queue_report()))
         };
     view! { {tools}{report.show(render)} }.into_any()
 }
@@ -63,7 +63,11 @@ fn render(report: QueueReport) -> AnyView {
     let intervals = match &report.queues[..] {
         [queue] => {
             let rows = queue.intervals.iter().map(|item| {
-                (minute(time::parse_ms(&item.start)), item.metrics.clone(), queue.target_percent)
+                (
+                    format_minute(time::parse_ms(&item.start)),
+                    item.metrics.clone(),
+                    queue.target_percent,
+                )
             });
             Some(section(
                 t("分时段", "By interval"),
@@ -88,14 +92,14 @@ fn render(report: QueueReport) -> AnyView {
 }
 
 /// `2026-11-24 14:00`
-fn minute(ms: f64) -> String {
+fn format_minute(ms: f64) -> String {
     time::format_datetime(ms).chars().take(16).collect()
 }
 
 /// Offered and answered calls by local start time, including the empty intervals that the API omits.
 fn volumes(report: &QueueReport, interval: &str) -> BTreeMap<String, (i64, i64)> {
     let slot = |ms: f64| {
-        let time = minute(ms);
+        let time = format_minute(ms);
         let (hour, minutes) = time.split_once(':').unwrap_or_default();
         match interval {
             "day" => time.chars().take(10).collect(),
@@ -150,22 +154,22 @@ fn chart(report: &QueueReport) -> AnyView {
     .into_any()
 }
 
-fn columns(first: &'static str) -> Vec<Column<Row>> {
+fn columns(first_title: &'static str) -> Vec<Column<Row>> {
     vec![
-        column(first, "num", |row: &Row| row.0.clone().into_any()),
+        column(first_title, "num", |row: &Row| row.0.clone().into_any()),
         column(t("进线", "Offered"), "num", |row| row.1.offered.into_any()),
         column(t("接听", "Answered"), "num", |row| row.1.answered.into_any()),
         column(t("放弃", "Abandoned"), "num", |row| row.1.abandoned.into_any()),
         column(t("溢出", "Overflowed"), "num", |row| row.1.diverted.into_any()),
         column(t("预约回拨", "Call-backs"), "num", |row| row.1.call_backs.into_any()),
         column(t("服务水平", "Service level"), "num", |(_, metrics, target)| {
-            let shown = percent(metrics.service_level);
+            let level_text = percent(metrics.service_level);
             match metrics.service_level.zip(*target) {
                 Some((level, target)) if level < f64::from(target) / 100.0 => {
-                    badge(Tone::Warn, &shown)
+                    badge(Tone::Warn, &level_text)
                 }
-                Some(_) => badge(Tone::Good, &shown),
-                None => shown.into_any(),
+                Some(_) => badge(Tone::Good, &level_text),
+                None => level_text.into_any(),
             }
         }),
         column(t("放弃率", "Abandon rate"), "num", |row| percent(row.1.abandon_rate).into_any()),

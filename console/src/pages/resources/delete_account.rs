@@ -22,7 +22,7 @@ pub fn view(kind: ResourceKind, sid: &str, name: &str) -> AnyView {
 
 fn confirmation(kind: ResourceKind, sid: String, name: String, open: RwSignal<bool>) -> AnyView {
     let (mutation, is_confirmed) = (Mutation::new(), RwSignal::new(false));
-    let (expected, shown) = (name.clone(), sid.clone());
+    let (expected, displayed_sid) = (name.clone(), sid.clone());
     let compare = move |event: web_sys::Event| {
         is_confirmed.set(event_target_value(&event).trim() == expected.as_str());
     };
@@ -44,7 +44,7 @@ fn confirmation(kind: ResourceKind, sid: String, name: String, open: RwSignal<bo
     let field = text("confirmation", t("输入账号名称以确认", "Type the account name to confirm"));
     view! {
         <div class="form">
-            <p><strong>{name}</strong>" "<code>{shown}</code></p>
+            <p><strong>{name}</strong>" "<code>{displayed_sid}</code></p>
             <p>{message}</p>
             <div on:input=compare>{field.view(None)}</div>
         </div>

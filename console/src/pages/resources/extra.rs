@@ -55,8 +55,8 @@ pub fn secrets(kind: ResourceKind, key: &str, secrets: &Map<String, Value>) -> A
         return nothing();
     }
     // Loaded separately: reloading the whole resource would hide the new secret.
-    let (wanted, initial) = (key.to_owned(), secrets.clone());
-    let current = load(move || kind.item_request::<Resource>("GET", &wanted, ""));
+    let (resource_key, initial) = (key.to_owned(), secrets.clone());
+    let current = load(move || kind.item_request::<Resource>("GET", &resource_key, ""));
     let fingerprints = move || {
         let secrets = current.get().map_or_else(|| initial.clone(), |resource| resource.secrets);
         let lines = secrets.into_iter().map(|(name, info)| {

@@ -28,10 +28,10 @@ pub fn view(kind: ResourceKind, resource: Load<Resource>) -> AnyView {
         );
         let secrets = extra::secrets(kind, &current.key, &current.secrets);
         let fields = view! { <fieldset class="read-only" disabled=!can_edit>{schema_form.view(kind.schema)}</fieldset> };
-        let planned = RwSignal::new_local(None);
+        let pending_change = RwSignal::new_local(None);
         let send = move |_| {
             let request = kind.item_request("PUT", &key, "").json(&schema_form.document());
-            plan::request_plan(mutation, request, version, None, planned);
+            plan::request_plan(mutation, request, version, None, pending_change);
         };
         let form = if can_edit {
             unsaved(
@@ -41,7 +41,7 @@ pub fn view(kind: ResourceKind, resource: Load<Resource>) -> AnyView {
         } else {
             fields.into_any()
         };
-        view! { {form}{secrets}{plan::dialog(planned, resource)} }.into_any()
+        view! { {form}{secrets}{plan::dialog(pending_change, resource)} }.into_any()
     };
     forms::with_description(move |description| {
         let render = render.clone();
@@ -55,18 +55,18 @@ pub fn new(kind: ResourceKind) -> AnyView {
     // Preserves the input while another tab replaces the form.
     let draft = StoredValue::new(json!({}));
     let return_path = crate::pages::platform::setup::return_path();
-    let next = move |written: &WriteResult| {
+    let next_url = move |result: &WriteResult| {
         return_path.map_or_else(
-            || format!("/{}/{}", kind.path, encode_component(&written.resource.key)),
+            || format!("/{}/{}", kind.path, encode_component(&result.resource.key)),
             str::to_owned,
         )
     };
-    let done = move |written: WriteResult| {
-        if written.minted.is_empty() {
-            crate::components::toast_warnings(&written.warnings);
-            router::navigate(&next(&written));
+    let on_created = move |result: WriteResult| {
+        if result.minted.is_empty() {
+            crate::components::toast_warnings(&result.warnings);
+            router::navigate(&next_url(&result));
         } else {
-            created.set(Some(written));
+            created.set(Some(result));
         }
     };
     let render_form = move |description: Arc<ApiDescription>| {
@@ -77,7 +77,7 @@ pub fn new(kind: ResourceKind) -> AnyView {
         on_cleanup(move || draft.set_value(schema_form.document()));
         let form =
             form(mutation, schema_form.view(kind.schema), t("新建", "Create"), move |_| {
-                mutation.run(kind.create(&schema_form.document()).send(), done);
+                mutation.run(kind.create(&schema_form.document()).send(), on_created);
             });
         unsaved(RwSignal::new(false), form)
     };
@@ -87,8 +87,8 @@ pub fn new(kind: ResourceKind) -> AnyView {
             return forms::with_description(render_form);
         }
         tabs(kind.editors(), move |tab| match tab {
-            "diagram" if kind.is_flow() => flow::new(kind, done),
-            "yaml" => yaml::new(kind, done),
+            "diagram" if kind.is_flow() => flow::new(kind, on_created),
+            "yaml" => yaml::new(kind, on_created),
             _ => forms::with_description(render_form),
         })
     };
@@ -96,7 +96,7 @@ pub fn new(kind: ResourceKind) -> AnyView {
     view! {
         {page_header(&title, kind.description, nothing())}
         {move || match created.get() {
-            Some(written) => generated_secrets(&written, &next(&written)),
+            Some(result) => generated_secrets(&result, &next_url(&result)),
             None => editors(),
         }}
     }

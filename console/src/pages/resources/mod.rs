@@ -134,7 +134,7 @@ impl ResourceKind {
 /// The list page of a collection, or `None` if the path names no known kind.
 pub fn page(path: &str) -> Option<AnyView> {
     let kind = find_kind(path)?;
-    let found = load(move || {
+    let resources = load(move || {
         kind.collection_request::<Resources>("GET").param("limit", "50").param("cursor", &cursor())
     });
     let new_link = move || {
@@ -143,7 +143,7 @@ pub fn page(path: &str) -> Option<AnyView> {
         }
         link(&format!("/{}/~new", kind.path), "plus", t("新建", "New"))
     };
-    let next = match (kind.can_create(), kind.is_operator_assigned()) {
+    let advice = match (kind.can_create(), kind.is_operator_assigned()) {
         (true, _) => t("点击“新建”添加第一项。", "Select New to add the first one."),
         (false, true) => t(
             "号码由平台运营方分配。如需号码，请联系运营方。",
@@ -151,7 +151,7 @@ pub fn page(path: &str) -> Option<AnyView> {
         ),
         (false, false) => "",
     };
-    let empty_view = move || empty_state(t("暂无数据", "No items yet"), next, new_link());
+    let empty_view = move || empty_state(t("暂无数据", "No items yet"), advice, new_link());
     let rows = move |page: Resources| {
         let rows = page.resources.into_iter().map(|item| (kind.path, item));
         (rows.collect::<Vec<_>>(), page.next_cursor)
@@ -160,7 +160,7 @@ pub fn page(path: &str) -> Option<AnyView> {
         |(path, item)| format!("/{path}/{}", encode_component(&item.key));
     let list = view! {
         {page_header(kind.plural, kind.description, new_link())}
-        {listing(found, rows, move || columns(kind), Some(open), empty_view)}
+        {listing(resources, rows, move || columns(kind), Some(open), empty_view)}
     };
     Some(list.into_any())
 }
@@ -232,8 +232,8 @@ pub fn detail_page(path: &str, key: &str) -> Option<AnyView> {
     if key == "~new" {
         return Some(form::new(kind));
     }
-    let (key, wanted) = (key.to_owned(), key.to_owned());
-    let resource = load(move || kind.item_request::<Resource>("GET", &wanted, ""));
+    let (key, resource_key) = (key.to_owned(), key.to_owned());
+    let resource = load(move || kind.item_request::<Resource>("GET", &resource_key, ""));
     let header = move |item: Resource| {
         let title = ["title", "name"].iter().find_map(|field| item.document.get(*field)?.as_str());
         let title = title.filter(|title| !title.is_empty()).unwrap_or(&item.key).to_owned();

@@ -49,7 +49,7 @@ pub fn request_plan(
     request: Request<WriteResult>,
     version: i64,
     files: Option<(String, String)>,
-    planned: PendingSignal,
+    pending_change: PendingSignal,
 ) {
     let request = request.header("If-Match", &format!("\"{version}\""));
     let plan_request = request.clone().with_response_type::<Changes>().param("plan", "true");
@@ -57,30 +57,30 @@ pub fn request_plan(
         if changes.changes.is_empty() && changes.problems.is_empty() {
             toast(t("没有更改", "No changes"));
         } else {
-            planned.set(Some(PendingChange { changes, files, request }));
+            pending_change.set(Some(PendingChange { changes, files, request }));
         }
     });
 }
 
 /// The dialog that shows the changes and saves them.
-pub fn dialog(planned: PendingSignal, resource: Load<Resource>) -> AnyView {
+pub fn dialog(pending_change: PendingSignal, resource: Load<Resource>) -> AnyView {
     let open = RwSignal::new(false);
-    Effect::new(move |_| open.set(planned.read().is_some()));
+    Effect::new(move |_| open.set(pending_change.read().is_some()));
     Effect::new(move |_| {
-        if !open.get() && planned.read_untracked().is_some() {
-            planned.set(None);
+        if !open.get() && pending_change.read_untracked().is_some() {
+            pending_change.set(None);
         }
     });
     let content = move || {
-        let Some(PendingChange { changes, files, request }) = planned.get() else {
+        let Some(PendingChange { changes, files, request }) = pending_change.get() else {
             return nothing();
         };
         let mutation = Mutation::new();
         let save = move |_| {
-            mutation.run(request.clone().send(), move |done| {
+            mutation.run(request.clone().send(), move |result| {
                 toast(t("已保存", "Saved"));
-                planned.set(None);
-                resource.set(done.resource);
+                pending_change.set(None);
+                resource.set(result.resource);
             });
         };
         let has_problems = !changes.problems.is_empty();
@@ -106,7 +106,7 @@ pub fn dialog(planned: PendingSignal, resource: Load<Resource>) -> AnyView {
             {files.map(|(old, new)| diff_view(&old, &new))}
             {mutation.error_view()}
             <footer>
-                <button type="button" on:click=move |_| planned.set(None)>{t("返回", "Back")}</button>
+                <button type="button" on:click=move |_| pending_change.set(None)>{t("返回", "Back")}</button>
                 <button type="button" class="main" disabled=move || has_problems || mutation.is_busy() on:click=save>{t("保存", "Save")}</button>
             </footer>
         }
@@ -147,12 +147,12 @@ fn value_cell(change: &Change, value: Option<&Value>) -> AnyView {
 }
 
 /// Shows newly generated secrets once, with a link to continue.
-pub fn generated_secrets(written: &WriteResult, next_url: &str) -> AnyView {
-    let secrets = written.minted.iter().map(|generated| {
+pub fn generated_secrets(result: &WriteResult, next_url: &str) -> AnyView {
+    let secrets = result.minted.iter().map(|generated| {
         view! { <div><dt>{generated.name.clone()}</dt><dd><code>{generated.secret.clone()}</code>{copy(&generated.secret)}</dd></div> }.into_any()
     });
     view! {
-        {warnings(&written.warnings)}
+        {warnings(&result.warnings)}
         <section class="panel once" role="status">
             <p>{t("请立即复制并妥善保存以下内容，之后不再显示。", "Copy these values now. They will not be shown again.")}</p>
             <dl>{secrets.collect_view()}</dl>

@@ -14,12 +14,13 @@ use crate::session;
 
 pub fn view(kind: ResourceKind, key: String, resource: Load<Resource>) -> AnyView {
     let (reading, text) = (Mutation::new(), RwSignal::new(None::<String>));
-    let wanted = key.clone();
+    let resource_key = key.clone();
     // Reload when the resource changes.
     Effect::new(move |_| {
         if resource.get().is_some() {
-            let request =
-                kind.item_request::<Raw>("GET", &wanted, "").header("Accept", "application/yaml");
+            let request = kind
+                .item_request::<Raw>("GET", &resource_key, "")
+                .header("Accept", "application/yaml");
             reading.run(async move { request.bytes().await }, move |bytes| {
                 text.set(Some(String::from_utf8_lossy(&bytes).into_owned()));
             });
@@ -35,7 +36,7 @@ pub fn view(kind: ResourceKind, key: String, resource: Load<Resource>) -> AnyVie
 
 fn editor(kind: ResourceKind, key: &str, resource: Load<Resource>, text: &str) -> AnyView {
     let mutation = Mutation::new();
-    let planned = RwSignal::new_local(None);
+    let pending_change = RwSignal::new_local(None);
     let (key, file, original) = (key.to_owned(), format!("{key}.yaml"), text.to_owned());
     let before = original.clone();
     let lines = text.lines().count().clamp(12, 40) as u32;
@@ -46,7 +47,13 @@ fn editor(kind: ResourceKind, key: &str, resource: Load<Resource>, text: &str) -
         let yaml = values.raw("yaml").replace("\r\n", "\n");
         let request =
             kind.item_request("PUT", &key, "").body(&yaml.as_str().into(), "application/yaml");
-        plan::request_plan(mutation, request, version, Some((before.clone(), yaml)), planned);
+        plan::request_plan(
+            mutation,
+            request,
+            version,
+            Some((before.clone(), yaml)),
+            pending_change,
+        );
     };
     let can_edit = resource.get_untracked().is_some_and(|current| kind.can_edit_resource(&current));
     let content = if can_edit {
@@ -60,13 +67,13 @@ fn editor(kind: ResourceKind, key: &str, resource: Load<Resource>, text: &str) -
     view! {
         <div class="yaml">{content}
         <button type="button" on:click=move |_| save_file(&file, original.as_bytes(), "application/yaml")>{t("下载", "Download")}</button></div>
-        {plan::dialog(planned, resource)}
+        {plan::dialog(pending_change, resource)}
     }
     .into_any()
 }
 
-/// Creates a resource with the name given in the file, and passes the result to `done`.
-pub fn new(kind: ResourceKind, done: impl Fn(WriteResult) + Copy + 'static) -> AnyView {
+/// Creates a resource with the name given in the file, and passes the result to `on_created`.
+pub fn new(kind: ResourceKind, on_created: impl Fn(WriteResult) + Copy + 'static) -> AnyView {
     let mutation = Mutation::new();
     let (list, blank) = template(kind);
     let hint = t(
@@ -86,7 +93,8 @@ pub fn new(kind: ResourceKind, done: impl Fn(WriteResult) + Copy + 'static) -> A
             };
             let request =
                 kind.item_request::<WriteResult>("PUT", &name, "").header("If-None-Match", "*");
-            mutation.run(request.body(&yaml.as_str().into(), "application/yaml").send(), done);
+            mutation
+                .run(request.body(&yaml.as_str().into(), "application/yaml").send(), on_created);
         },
     );
     unsaved(RwSignal::new(false), form)

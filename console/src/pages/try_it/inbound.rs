@@ -27,9 +27,13 @@ pub struct Demo {
 pub fn demo() -> RwSignal<Option<Demo>> {
     let demo = RwSignal::new(None);
     let find = async {
-        let found: Demo = Request::to("GET", "/dev/crm.json").send().await.ok()?;
-        let own = list_applications().param("limit", "100").send().await.ok()?;
-        own.resources.iter().any(|application| application.key == found.app_sid).then_some(found)
+        let server_demo: Demo = Request::to("GET", "/dev/crm.json").send().await.ok()?;
+        let applications = list_applications().param("limit", "100").send().await.ok()?;
+        applications
+            .resources
+            .iter()
+            .any(|application| application.key == server_demo.app_sid)
+            .then_some(server_demo)
     };
     if session::has_scope("calls:dial") && session::has_scope("settings:read") {
         spawn_local(async move { drop(demo.try_set(find.await)) });

@@ -35,8 +35,8 @@ impl CallKind {
 
     fn from_query() -> Self {
         let (all, requested) = (Self::available(), router::query_param("call"));
-        let found = all.iter().find(|(_, param, _)| *param == requested).or(all.first());
-        found.map_or(Self::Click, |(call_kind, ..)| *call_kind)
+        let selected = all.iter().find(|(_, param, _)| *param == requested).or(all.first());
+        selected.map_or(Self::Click, |(call_kind, ..)| *call_kind)
     }
 }
 
@@ -106,10 +106,10 @@ fn layout(call_kind: Memo<CallKind>, options: FormOptions, last_call: LastCall) 
             })
         }
     };
-    let chosen = Signal::derive(move || hotline.read().is_none().then(|| call_kind.get()));
+    let selected_kind = Signal::derive(move || hotline.read().is_none().then(|| call_kind.get()));
     view! {
         <div class="try">
-            <div>{move || chooser(chosen, demo.read().is_some())}{form}</div>
+            <div>{move || chooser(selected_kind, demo.read().is_some())}{form}</div>
             <div class="shown" aria-live="polite">{move || outcome::view(last_call)}</div>
         </div>
     }

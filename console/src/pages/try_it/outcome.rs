@@ -76,20 +76,20 @@ pub fn view(last_call: LastCall) -> AnyView {
         };
         return view! { <div class="empty"><p>{note}</p></div> }.into_any();
     }
-    let shown = if can_read_calls {
+    let content = if can_read_calls {
         timeline_view(&call_id)
     } else {
-        dialled(last_call.application.get(), call_id)
+        dialled_view(last_call.application.get(), call_id)
     };
     view! {
-        {shown}
+        {content}
         <details class="curl"><summary>{t("等效的 curl 命令", "Equivalent curl command")}</summary>{code(&curl)}</details>
     }
     .into_any()
 }
 
 /// The view for an agent, whose role cannot read the timeline: a confirmation and a hang-up button.
-fn dialled(application: String, conversation: String) -> AnyView {
+fn dialled_view(application: String, conversation: String) -> AnyView {
     let id_view = id_chip(&conversation);
     let end = button("cross", t("结束通话", "End call"), move |mutation| {
         let account = session::account().unwrap_or_default();

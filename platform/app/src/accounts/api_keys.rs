@@ -11,7 +11,7 @@ use yunling_domain::error_code::{
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::credentials::{Credential, CredentialKind};
 use yunling_store::accounts::{audit, credentials};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use crate::auth::{Granted, ManageKeys, Scope};
 use crate::config::directory::AllowedAddresses;
@@ -38,20 +38,20 @@ pub struct MintedKey {
 ///
 /// # Errors
 /// `MISSING_PARAMETER` without a scope; `BAD_PARAMETER` for the label or an address;
-/// `SCOPE_MISSING` or `ADDRESS_NOT_ALLOWED` for a scope or address that the caller lacks;
+/// `SCOPE_MISSING` or `ADDRESS_NOT_ALLOWED` for a scope or address that the client lacks;
 /// `CONFLICT` if the account has 100 active keys; `Idempotency-Key` errors.
 pub async fn mint_api_key(
     app: &App,
-    caller: &Granted<ManageKeys>,
+    principal: &Granted<ManageKeys>,
     label: &str,
     scopes: &BTreeSet<Scope>,
     addresses: &[String],
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<MintedKey>, AppError> {
     let to_key = |(id, key): (String, String)| MintedKey { id, key: PlainSecret::new(key) };
-    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
-    if let Some(earlier) = repeatable.find_replay().await? {
-        return Ok(earlier.map(to_key));
+    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    if let Some(replay) = idempotent_request.find_replay().await? {
+        return Ok(replay.map(to_key));
     }
     let label = label.trim();
     if label.is_empty() || label.chars().count() > MAX_LABEL_CHARS {
@@ -64,7 +64,7 @@ pub async fn mint_api_key(
     if scopes.is_empty() {
         return Err(AppError::field(MISSING_PARAMETER, "scopes", "missing scopes"));
     }
-    if let Some(missing) = scopes.iter().find(|scope| !caller.scopes().includes(**scope)) {
+    if let Some(missing) = scopes.iter().find(|scope| !principal.scopes().includes(**scope)) {
         return Err(AppError::field(
             SCOPE_MISSING,
             "scopes",
@@ -72,7 +72,7 @@ pub async fn mint_api_key(
         ));
     }
     let addresses =
-        AllowedAddresses::for_new_key(&app.directory(), caller.credential(), addresses)?
+        AllowedAddresses::for_new_key(&app.directory(), principal.credential(), addresses)?
             .to_strings();
     let now = app.clock().now();
     let key = ApiKey::mint(app.random());
@@ -81,7 +81,7 @@ pub async fn mint_api_key(
     let id = format!("key_{}", hex::encode(id));
     let credential = Credential {
         id: id.clone(),
-        account: caller.account().clone(),
+        account: principal.account().clone(),
         kind: CredentialKind::ApiKey,
         hash: app.keyring().hash_token(&key).as_bytes().to_vec(),
         label: label.to_owned(),
@@ -93,17 +93,17 @@ pub async fn mint_api_key(
     };
     let entry = AuditEntry {
         at: now,
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: "api_key.mint".to_owned(),
         object: format!("api_key/{id}"),
         detail: json!({ "label": label, "scopes": scopes, "allowedAddresses": addresses }),
     };
-    let minted = repeatable
+    let minted = idempotent_request
         .write((id, key.expose().to_owned()), move |tx| {
             Box::pin(async move {
-                let active = credentials::count_valid_keys(tx, &credential.account).await?;
-                if active >= MAX_ACTIVE_KEYS {
+                let active_count = credentials::count_valid_keys(tx, &credential.account).await?;
+                if active_count >= MAX_ACTIVE_KEYS {
                     // Fails the write, so that nothing is stored under the idempotency key either.
                     return Err(StoreError::Conflict("too many API keys".to_owned()));
                 }
@@ -129,25 +129,25 @@ fn too_many_keys() -> AppError {
 /// `NOT_FOUND` if the account has no such key. The account token does not count as a key.
 pub async fn revoke_api_key(
     app: &App,
-    caller: &Granted<ManageKeys>,
+    principal: &Granted<ManageKeys>,
     id: &str,
 ) -> Result<(), AppError> {
-    if !credentials::has_key(app.store().reader(), caller.account(), id).await? {
+    if !credentials::has_key(app.store().reader(), principal.account(), id).await? {
         return Err(AppError::new(NOT_FOUND).with_detail("API key not found"));
     }
     let now = app.clock().now();
-    let (account, id) = (caller.account().clone(), id.to_owned());
+    let (account, id) = (principal.account().clone(), id.to_owned());
     let entry = AuditEntry {
         at: now,
         account: account.clone(),
-        actor: caller.actor().to_owned(),
+        actor: principal.actor().to_owned(),
         action: "api_key.revoke".to_owned(),
         object: format!("api_key/{id}"),
         detail: serde_json::json!({}),
     };
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 credentials::revoke(tx, &account, &id, now).await?;
                 audit::append(tx, &entry).await
@@ -176,15 +176,21 @@ mod tests {
             credential: "key_1".into(),
             scopes: Scopes::Only([Scope::ManageKeys, Scope::ReadCalls].into()),
         };
-        let caller = key.grant::<ManageKeys>().unwrap();
-        let error =
-            super::mint_api_key(&world.app, &caller, "x", &[Scope::SendNotices].into(), &[], None)
-                .await
-                .unwrap_err();
+        let principal = key.grant::<ManageKeys>().unwrap();
+        let error = super::mint_api_key(
+            &world.app,
+            &principal,
+            "x",
+            &[Scope::SendNotices].into(),
+            &[],
+            None,
+        )
+        .await
+        .unwrap_err();
         assert_eq!((error.code.name, error.field.as_deref()), ("scope_missing", Some("scopes")));
         assert!(error.detail.contains("notices:send"), "{error}");
         assert!(
-            super::mint_api_key(&world.app, &caller, "x", &[Scope::ReadCalls].into(), &[], None)
+            super::mint_api_key(&world.app, &principal, "x", &[Scope::ReadCalls].into(), &[], None)
                 .await
                 .is_ok()
         );
@@ -193,33 +199,35 @@ mod tests {
     #[tokio::test]
     async fn an_account_has_a_hundred_valid_keys_at_most() {
         let world = World::open().await;
-        let (app, caller) = (&world.app, world.caller());
+        let (app, principal) = (&world.app, world.principal());
         let scopes = [Scope::ReadCalls].into();
         let first =
-            super::mint_api_key(app, &caller, "x", &scopes, &[], None).await.unwrap().outcome;
+            super::mint_api_key(app, &principal, "x", &scopes, &[], None).await.unwrap().outcome;
         for _ in 1..MAX_ACTIVE_KEYS {
-            super::mint_api_key(app, &caller, "x", &scopes, &[], None).await.unwrap();
+            super::mint_api_key(app, &principal, "x", &scopes, &[], None).await.unwrap();
         }
-        let error = super::mint_api_key(app, &caller, "x", &scopes, &[], None).await.unwrap_err();
+        let error =
+            super::mint_api_key(app, &principal, "x", &scopes, &[], None).await.unwrap_err();
         assert_eq!(error.code, CONFLICT);
         assert!(error.detail.contains("revoke one first"), "{error}");
-        accounts::revoke_api_key(app, &caller, &first.id).await.unwrap();
-        assert!(super::mint_api_key(app, &caller, "x", &scopes, &[], None).await.is_ok());
+        accounts::revoke_api_key(app, &principal, &first.id).await.unwrap();
+        assert!(super::mint_api_key(app, &principal, "x", &scopes, &[], None).await.is_ok());
     }
 
     #[tokio::test]
     async fn returns_the_key_even_if_reload_fails() {
         let world = World::open().await;
-        let (app, caller) = (&world.app, world.caller());
+        let (app, principal) = (&world.app, world.principal());
         // This release cannot load such a row, so the reload after the commit fails.
         let insert_unreadable = "INSERT INTO credential (id, account_sid, kind, hash, label, scopes, created_at) \
                        VALUES ('s', 'other', 'robot', x'00', '', '[]', 0)";
         world.execute(insert_unreadable).await;
         assert!(app.reload().await.is_err());
-        let minted = super::mint_api_key(app, &caller, "x", &[Scope::ReadCalls].into(), &[], None)
-            .await
-            .unwrap()
-            .outcome;
+        let minted =
+            super::mint_api_key(app, &principal, "x", &[Scope::ReadCalls].into(), &[], None)
+                .await
+                .unwrap()
+                .outcome;
         let hash = app.keyring().hash_token(&minted.key);
         assert!(app.directory().credential(&hash).is_none());
         let report = world.apply("set: more\naccounts: [{ sid: fourth }]\n").await.unwrap();

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use yunling_domain::error_code::{
     ACCOUNT_MISMATCH, INTERNAL, SCOPE_MISSING, TOKEN_EXPIRED, UNAUTHORIZED, UNKNOWN_APPLICATION,
 };
-use yunling_domain::requests::click_parameter::user_data;
+use yunling_domain::requests::click_parameter::validate_user_data;
 use yunling_domain::{AccountId, ApplicationId, Micros};
 
 use crate::auth::{AuthFailure, Dial, Granted, PageGrant, Principal, Scope, Scopes};
@@ -101,29 +101,29 @@ pub(crate) fn agent_stamp(directory: &Directory, account: &AccountId, number: &s
 /// for the platform operator, whose tokens could not be revoked; `Idempotency-Key` errors.
 pub async fn mint(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     application: &ApplicationId,
     request: &BrowserTokenRequest,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<BrowserToken>, AppError> {
-    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
-    if let Some(earlier) = repeatable.find_replay().await? {
-        return Ok(earlier);
+    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    if let Some(replay) = idempotent_request.find_replay().await? {
+        return Ok(replay);
     }
-    repeatable.store_outcome(sign(app, caller, application, request)?).await
+    idempotent_request.store_outcome(sign(app, principal, application, request)?).await
 }
 
 fn sign(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     application: &ApplicationId,
     request: &BrowserTokenRequest,
 ) -> Result<BrowserToken, AppError> {
     let directory = app.directory();
-    if directory.application(caller.account(), application).is_none() {
+    if directory.application(principal.account(), application).is_none() {
         return Err(AppError::new(UNKNOWN_APPLICATION));
     }
-    let credential = caller.credential().ok_or_else(|| {
+    let credential = principal.credential().ok_or_else(|| {
         AppError::new(SCOPE_MISSING).with_detail("expected the account's token or an API key of it")
     })?;
     let ttl_s = request.ttl_s.unwrap_or(DEFAULT_TTL_S);
@@ -132,11 +132,12 @@ fn sign(
     }
     if let Some(number) = &request.agent_no {
         let agent = directory
-            .account(caller.account())
+            .account(principal.account())
             .and_then(|account| account.routing.agents.get(number.as_str()));
-        let user = agent.and_then(|agent| directory.user(caller.account(), agent.user.as_ref()?));
+        let user =
+            agent.and_then(|agent| directory.user(principal.account(), agent.user.as_ref()?));
         if user.is_some_and(|user| user.role.supervises()) {
-            caller.scopes().ensure_can_listen()?;
+            principal.scopes().ensure_can_listen()?;
         }
         if !agent.is_some_and(|agent| agent.works_for(application)) {
             return Err(bad_field("agentNo", "expected an agent of this application".to_owned()));
@@ -144,8 +145,12 @@ fn sign(
     }
     let from =
         request.caller.as_deref().map(|text| parse_dialable_number("caller", text)).transpose()?;
-    let user_data =
-        request.user_data.as_deref().map(user_data).transpose().map_err(parameter_error)?;
+    let user_data = request
+        .user_data
+        .as_deref()
+        .map(validate_user_data)
+        .transpose()
+        .map_err(parameter_error)?;
     let subject = match &request.subject {
         Some(subject) => validate_subject(subject)?,
         None => {
@@ -156,7 +161,7 @@ fn sign(
     };
     let expires_at = app.clock().now().plus_ms(i64::from(ttl_s) * 1_000);
     let claims = Claims {
-        account: caller.account().to_string(),
+        account: principal.account().to_string(),
         application: application.to_string(),
         credential: credential.to_owned(),
         subject: subject.clone(),
@@ -167,7 +172,7 @@ fn sign(
         agent_stamp: request
             .agent_no
             .as_ref()
-            .map(|number| agent_stamp(&directory, caller.account(), number)),
+            .map(|number| agent_stamp(&directory, principal.account(), number)),
     };
     let claims = serde_json::to_vec(&claims).map_err(|error| {
         tracing::error!(%error, "failed to serialise a browser token's claims");
@@ -200,17 +205,17 @@ pub fn authenticate(
     path_account: &str,
     path_application: &str,
 ) -> Result<(Principal, PageGrant), AppError> {
-    let unknown =
+    let invalid_token =
         || AppError::new(UNAUTHORIZED).with_detail("the browser token is invalid or expired");
-    let claims = verify(app, token).ok_or_else(unknown)?;
+    let claims = verify(app, token).ok_or_else(invalid_token)?;
     if app.clock().now().second() >= claims.expires_s {
         return Err(AppError::new(TOKEN_EXPIRED));
     }
     let (directory, id) = (app.directory(), AccountId::new(claims.account));
     if !directory.has_credential(&id, &claims.credential) {
-        return Err(unknown());
+        return Err(invalid_token());
     }
-    let account = directory.account(&id).ok_or_else(unknown)?;
+    let account = directory.account(&id).ok_or_else(invalid_token)?;
     if path_account != id.as_str() {
         return Err(AppError::new(ACCOUNT_MISMATCH)
             .with_detail("the account in the path does not match the browser token"));
@@ -265,7 +270,7 @@ mod tests {
     use crate::auth::{ManageKeys, authenticate_basic};
     use crate::testing::fakes::{ACCOUNT, APPID, World};
 
-    fn caller_with_key(world: &World, key: &str) -> Granted<Dial> {
+    fn principal_with_key(world: &World, key: &str) -> Granted<Dial> {
         let login = base64::engine::general_purpose::STANDARD.encode(format!("{ACCOUNT}:{key}"));
         let header = format!("Basic {login}");
         let principal = authenticate_basic(&world.app, Some(&header), ACCOUNT, None).unwrap();
@@ -275,11 +280,11 @@ mod tests {
     #[tokio::test]
     async fn token_grants_its_claims_until_expired_or_revoked() {
         let world = World::open().await;
-        let manager: Granted<ManageKeys> = world.caller();
+        let manager: Granted<ManageKeys> = world.principal();
         let scopes = [Scope::Dial].into();
         let key = accounts::mint_api_key(&world.app, &manager, "crm", &scopes, &[], None).await;
         let key = key.unwrap().outcome;
-        let caller = caller_with_key(&world, key.key.expose());
+        let issuer = principal_with_key(&world, key.key.expose());
         let application = ApplicationId::new(APPID);
         let request = BrowserTokenRequest {
             subject: Some("agent 7".into()),
@@ -288,7 +293,7 @@ mod tests {
             ttl_s: Some(60),
             agent_no: None,
         };
-        let minted = sign(&world.app, &caller, &application, &request).unwrap();
+        let minted = sign(&world.app, &issuer, &application, &request).unwrap();
         assert!(minted.token.starts_with(PREFIX) && minted.token.len() < 500, "{minted:?}");
 
         let authenticate = |token: &str| authenticate(&world.app, token, ACCOUNT, APPID);
@@ -315,9 +320,9 @@ mod tests {
         assert_eq!(authenticate(&minted.token).unwrap_err().code, TOKEN_EXPIRED);
 
         let fresh =
-            sign(&world.app, &caller, &application, &BrowserTokenRequest::default()).unwrap();
+            sign(&world.app, &issuer, &application, &BrowserTokenRequest::default()).unwrap();
         let other =
-            sign(&world.app, &caller, &application, &BrowserTokenRequest::default()).unwrap();
+            sign(&world.app, &issuer, &application, &BrowserTokenRequest::default()).unwrap();
         assert_ne!(fresh.subject, other.subject, "nobody else's conversations");
         accounts::revoke_api_key(&world.app, &manager, &key.id).await.unwrap();
         assert_eq!(authenticate(&fresh.token).unwrap_err().code, UNAUTHORIZED);
@@ -326,11 +331,11 @@ mod tests {
     #[tokio::test]
     async fn invalid_requests_name_the_field() {
         let world = World::open().await;
-        let manager: Granted<ManageKeys> = world.caller();
+        let manager: Granted<ManageKeys> = world.principal();
         let scopes = [Scope::Dial].into();
         let key = accounts::mint_api_key(&world.app, &manager, "crm", &scopes, &[], None).await;
         let key = key.unwrap().outcome;
-        let caller = caller_with_key(&world, key.key.expose());
+        let issuer = principal_with_key(&world, key.key.expose());
         let application = ApplicationId::new(APPID);
         let cases = [
             (
@@ -363,15 +368,15 @@ mod tests {
             ),
         ];
         for (request, field, code) in cases {
-            let error = sign(&world.app, &caller, &application, &request).unwrap_err();
+            let error = sign(&world.app, &issuer, &application, &request).unwrap_err();
             assert_eq!((error.field.as_deref(), error.code), (Some(field), code));
         }
         let unknown_application = ApplicationId::new("no");
         let error =
-            sign(&world.app, &caller, &unknown_application, &BrowserTokenRequest::default())
+            sign(&world.app, &issuer, &unknown_application, &BrowserTokenRequest::default())
                 .unwrap_err();
         assert_eq!(error.code, UNKNOWN_APPLICATION);
-        let operator = world.caller::<Dial>();
+        let operator = world.principal::<Dial>();
         let error =
             sign(&world.app, &operator, &application, &BrowserTokenRequest::default()).unwrap_err();
         assert_eq!(error.code, SCOPE_MISSING);

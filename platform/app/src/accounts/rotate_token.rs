@@ -5,7 +5,7 @@
 use serde_json::json;
 use yunling_domain::error_code::{INTERNAL, NOT_FOUND, SCOPE_MISSING};
 use yunling_domain::{AccountId, Micros};
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::credentials::CredentialKind;
 use yunling_store::accounts::{audit, credentials};
@@ -25,13 +25,13 @@ use crate::{App, AppError};
 /// exist; `CONFLICT` on a concurrent change to the account.
 pub async fn rotate_token(
     app: &App,
-    caller: &Granted<ManageKeys>,
+    principal: &Granted<ManageKeys>,
 ) -> Result<PlainSecret, AppError> {
-    if *caller.scopes() != Scopes::All {
+    if *principal.scopes() != Scopes::All {
         return Err(AppError::new(SCOPE_MISSING)
             .with_detail("requires the account token: an API key cannot rotate it"));
     }
-    let account = caller.account();
+    let account = principal.account();
     let kind = ResourceKind::Account;
     let row =
         resources::get(app.store().reader(), kind.as_str(), account.as_str(), account.as_str())
@@ -51,7 +51,7 @@ pub async fn rotate_token(
     let entry = AuditEntry {
         at: now,
         account: account.clone(),
-        actor: caller.actor().to_owned(),
+        actor: principal.actor().to_owned(),
         action: "account_token.rotate".to_owned(),
         object: format!("account/{account}"),
         detail: json!({ "fingerprint": fingerprint }),
@@ -70,7 +70,7 @@ pub async fn rotate_token(
     };
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 resources::upsert(tx, &resource, Some(version), now).await?;
                 credentials::revoke_tokens(tx, &credential.account, now).await?;
@@ -124,9 +124,9 @@ mod tests {
         };
         let first = PlainSecret::new(TOKEN);
         assert_eq!(account_of(&first).as_deref(), Some(ACCOUNT));
-        let second = rotate_token(&world.app, &world.caller()).await.unwrap();
+        let second = rotate_token(&world.app, &world.principal()).await.unwrap();
         assert_eq!((account_of(&first), account_of(&second).as_deref()), (None, Some(ACCOUNT)));
-        let third = rotate_token(&world.app, &world.caller()).await.unwrap();
+        let third = rotate_token(&world.app, &world.principal()).await.unwrap();
         assert_eq!((account_of(&second), account_of(&third).as_deref()), (None, Some(ACCOUNT)));
 
         assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "an initial value only");

@@ -5,7 +5,7 @@
 use serde_json::json;
 use yunling_domain::ApplicationId;
 use yunling_domain::error_code::{CONFLICT, INTERNAL, NOT_FOUND};
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::config::resources;
@@ -32,11 +32,11 @@ pub enum RotationStep {
 /// or on a concurrent change to the application.
 pub async fn rotate_webhook_secret(
     app: &App,
-    caller: &Granted<ManageKeys>,
+    principal: &Granted<ManageKeys>,
     application: &ApplicationId,
     step: RotationStep,
 ) -> Result<Option<PlainSecret>, AppError> {
-    let account = caller.account();
+    let account = principal.account();
     let kind = ResourceKind::Application;
     let row =
         resources::get(app.store().reader(), kind.as_str(), account.as_str(), application.as_str())
@@ -44,7 +44,7 @@ pub async fn rotate_webhook_secret(
             .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("application not found"))?;
     let version = row.version;
     let mut doc = parse_doc(row)?;
-    let fresh = match step {
+    let new_secret = match step {
         RotationStep::Begin => Some(begin(app, &mut doc)?),
         RotationStep::Finish => {
             finish(&mut doc);
@@ -55,7 +55,7 @@ pub async fn rotate_webhook_secret(
     let entry = AuditEntry {
         at: now,
         account: account.clone(),
-        actor: caller.actor().to_owned(),
+        actor: principal.actor().to_owned(),
         action: match step {
             RotationStep::Begin => "webhook_secret.rotate".to_owned(),
             RotationStep::Finish => "webhook_secret.retire".to_owned(),
@@ -73,7 +73,7 @@ pub async fn rotate_webhook_secret(
     };
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 resources::upsert(tx, &resource, Some(version), now).await?;
                 audit::append(tx, &entry).await
@@ -81,7 +81,7 @@ pub async fn rotate_webhook_secret(
         })
         .await?;
     app.reload_after_commit().await;
-    Ok(fresh)
+    Ok(new_secret)
 }
 
 fn parse_doc(row: Resource) -> Result<StoredDoc, AppError> {
@@ -101,16 +101,16 @@ fn begin(app: &App, doc: &mut StoredDoc) -> Result<PlainSecret, AppError> {
         let detail = "a rotation is already in progress: finish it first";
         return Err(AppError::new(CONFLICT).with_detail(detail));
     }
-    let fresh = WebhookSecret::mint(app.random()).to_plain();
+    let new_secret = WebhookSecret::mint(app.random()).to_plain();
     let seal_context = seal_context(doc.kind, &doc.account, &doc.key, SecretName::WebhookSecret);
     let sealed = SealedSecret {
-        sealed: app.keyring().seal(&seal_context, &fresh, app.random()),
-        fingerprint: app.keyring().fingerprint(&fresh),
+        sealed: app.keyring().seal(&seal_context, &new_secret, app.random()),
+        fingerprint: app.keyring().fingerprint(&new_secret),
         since: app.clock().now(),
     };
     active.insert(0, sealed);
     doc.secrets.insert(SecretName::WebhookSecret, StoredSecret::Sealed { active });
-    Ok(fresh)
+    Ok(new_secret)
 }
 
 fn finish(doc: &mut StoredDoc) {
@@ -141,25 +141,27 @@ mod tests {
     #[tokio::test]
     async fn two_secrets_are_active_while_one_is_rotated_and_the_file_does_not_undo_it() {
         let world = World::open().await;
-        let (app, caller, appid) = (&world.app, world.caller(), ApplicationId::new(APPID));
+        let (app, principal, appid) = (&world.app, world.principal(), ApplicationId::new(APPID));
         let first = keys(&world)[0].clone();
-        let fresh = super::rotate_webhook_secret(app, &caller, &appid, RotationStep::Begin)
+        let new_secret = super::rotate_webhook_secret(app, &principal, &appid, RotationStep::Begin)
             .await
             .unwrap()
             .unwrap();
-        assert_eq!(keys(&world), [fresh.expose(), &first]);
-        let error = super::rotate_webhook_secret(app, &caller, &appid, RotationStep::Begin)
+        assert_eq!(keys(&world), [new_secret.expose(), &first]);
+        let error = super::rotate_webhook_secret(app, &principal, &appid, RotationStep::Begin)
             .await
             .unwrap_err();
         assert_eq!(error.code, CONFLICT);
         assert_eq!(
-            super::rotate_webhook_secret(app, &caller, &appid, RotationStep::Finish).await.unwrap(),
+            super::rotate_webhook_secret(app, &principal, &appid, RotationStep::Finish)
+                .await
+                .unwrap(),
             None
         );
-        assert_eq!(keys(&world), [fresh.expose()]);
+        assert_eq!(keys(&world), [new_secret.expose()]);
 
         assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "an initial value only");
-        assert_eq!(keys(&world), [fresh.expose()]);
+        assert_eq!(keys(&world), [new_secret.expose()]);
         let other = crate::Operator::authenticated("test")
             .in_account::<ManageKeys>(AccountId::new("other"));
         let error = super::rotate_webhook_secret(app, &other, &appid, RotationStep::Begin)

@@ -1,4 +1,4 @@
-//! Selects the account in which a caller acts: its own, or a sub-account.
+//! Selects the account in which a client acts: its own, or a sub-account.
 
 use yunling_domain::AccountId;
 use yunling_domain::error_code::{ACCOUNT_MISMATCH, ACCOUNT_SUSPENDED};
@@ -7,7 +7,7 @@ use super::{Granted, Principal, Scope, ScopeKind, Scopes};
 use crate::AppError;
 use crate::config::directory::Directory;
 
-/// Resolves the requested account for a caller of the account `own`.
+/// Resolves the requested account for a client of the account `own`.
 ///
 /// # Errors
 /// `ACCOUNT_MISMATCH` unless it is `own`, or a sub-account and `scopes` include `accounts:manage`;
@@ -37,10 +37,10 @@ pub(super) fn account_mismatch() -> AppError {
 }
 
 impl Principal {
-    /// Grants scope `S` in the requested account, or else in the caller's own.
+    /// Grants scope `S` in the requested account, or else in the client's own.
     ///
     /// # Errors
-    /// `SCOPE_MISSING` for an API key without this scope; `ACCOUNT_MISMATCH` if the caller may not
+    /// `SCOPE_MISSING` for an API key without this scope; `ACCOUNT_MISMATCH` if the client may not
     /// act in the account; `ACCOUNT_SUSPENDED`.
     pub fn grant_in<S: ScopeKind>(
         &self,

@@ -1,4 +1,4 @@
-//! RFC 7617 Basic authorization for the published API (RESOLUTIONS.md, "authorization"):
+//! RFC 7617 Basic authorization for the public API (docs/spec/RESOLUTIONS.md, "authorization"):
 //! `AccountSid:AccountToken`, where an API key may replace the token.
 
 use std::net::IpAddr;
@@ -24,7 +24,7 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
     GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent),
 );
 
-/// An authentication failure. The published API reports all of them as `-1`.
+/// An authentication failure. The public API reports all of them as `-1`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum AuthFailure {
     /// No `Authorization` header.
@@ -121,8 +121,9 @@ pub(crate) fn parse_basic(header: &str) -> Option<(String, PlainSecret)> {
 /// Returns the account and credential ID of a token or API key.
 pub(crate) fn find_credential(app: &App, token: &PlainSecret) -> Option<(AccountId, String)> {
     let directory = app.directory();
-    let found = app.keyring().all_hashes(token).find_map(|hash| directory.credential(&hash))?;
-    Some((found.account.clone(), found.id.to_string()))
+    let credential =
+        app.keyring().all_hashes(token).find_map(|hash| directory.credential(&hash))?;
+    Some((credential.account.clone(), credential.id.to_string()))
 }
 
 /// Trims spaces around the scheme and both halves. The scheme is case-insensitive.
@@ -216,7 +217,7 @@ mod tests {
         let world = World::open().await;
         let scopes = [Scope::SendNotices].into();
         let minted =
-            accounts::mint_api_key(&world.app, &world.caller(), "ci", &scopes, &[], None).await;
+            accounts::mint_api_key(&world.app, &world.principal(), "ci", &scopes, &[], None).await;
         let minted = minted.unwrap().outcome;
         let login = header(ACCOUNT, minted.key.expose());
         let principal = authenticate(&world, &login, ACCOUNT).unwrap();
@@ -226,7 +227,7 @@ mod tests {
         let foreign = header("other", minted.key.expose());
         assert_eq!(authenticate(&world, &foreign, "other"), Err(AuthFailure::Unknown));
 
-        accounts::revoke_api_key(&world.app, &world.caller(), &minted.id).await.unwrap();
+        accounts::revoke_api_key(&world.app, &world.principal(), &minted.id).await.unwrap();
         assert_eq!(authenticate(&world, &login, ACCOUNT), Err(AuthFailure::Unknown));
         let other =
             Operator::authenticated("test").in_account::<ManageKeys>(AccountId::new("other"));
@@ -239,8 +240,9 @@ mod tests {
         let world = World::open().await;
         let scopes = [Scope::SendNotices, Scope::ManageKeys].into();
         let office = ["203.0.113.0/24".to_owned()];
-        let own = world.caller();
-        let key = accounts::mint_api_key(&world.app, &own, "office", &scopes, &office, None).await;
+        let principal = world.principal();
+        let key =
+            accounts::mint_api_key(&world.app, &principal, "office", &scopes, &office, None).await;
         let login = header(ACCOUNT, key.unwrap().outcome.key.expose());
         let from = |address: Option<&str>| {
             let address = address.map(|address| address.parse().unwrap());
@@ -251,12 +253,13 @@ mod tests {
         assert!(error.detail.ends_with("do not include 198.51.100.7"), "{error}");
         assert_eq!(from(None), Err(AuthFailure::AddressNotAllowed(None)));
 
-        let caller = from(Some("203.0.113.9")).unwrap().grant::<ManageKeys>().unwrap();
+        let office_key = from(Some("203.0.113.9")).unwrap().grant::<ManageKeys>().unwrap();
         let desk = ["203.0.113.9".to_owned()];
         let cases: [(&[String], bool); 3] = [(&desk, true), (&office, true), (&[], false)];
         for (addresses, is_minted) in cases {
             let minted =
-                accounts::mint_api_key(&world.app, &caller, "x", &scopes, addresses, None).await;
+                accounts::mint_api_key(&world.app, &office_key, "x", &scopes, addresses, None)
+                    .await;
             assert_eq!(minted.is_ok(), is_minted, "{addresses:?}");
         }
     }

@@ -1,4 +1,4 @@
-//! Authenticated callers and their permissions. Scopes are types: a use case that takes
+//! Authenticated clients and their permissions. Scopes are types: a use case that takes
 //! `&Granted<SendNotices>` cannot be called without that scope.
 
 mod account_selection;
@@ -23,7 +23,7 @@ pub use crate::config::scope::{
     UnknownScope, WriteMedia, WriteSettings,
 };
 
-/// An authenticated caller, acting for one account.
+/// An authenticated client, acting for one account.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Principal {
     pub account: AccountId,
@@ -102,7 +102,7 @@ impl Scopes {
 }
 
 impl Principal {
-    /// Grants scope `S` in the caller's own account.
+    /// Grants scope `S` in the client's own account.
     ///
     /// # Errors
     /// `SCOPE_MISSING` for an API key without this scope.
@@ -129,7 +129,7 @@ impl Principal {
     }
 }
 
-/// Proof that a caller has scope `S` in one account.
+/// Proof that a client has scope `S` in one account.
 pub struct Granted<S: ScopeKind> {
     account: AccountId,
     actor: Arc<str>,
@@ -145,7 +145,7 @@ impl<S: ScopeKind> Granted<S> {
         &self.account
     }
 
-    /// The caller's name in audit rows.
+    /// The client's name in audit rows.
     pub fn actor(&self) -> &str {
         &self.actor
     }
@@ -155,7 +155,7 @@ impl<S: ScopeKind> Granted<S> {
         self.credential.as_deref()
     }
 
-    /// The signed-in user, if the caller is one.
+    /// The signed-in user, if the client is one.
     pub fn user(&self) -> Option<&SignedIn> {
         self.user.as_ref()
     }
@@ -165,12 +165,12 @@ impl<S: ScopeKind> Granted<S> {
         self.user().filter(|_| !self.scopes.includes(Scope::ReadCalls))
     }
 
-    /// Whether the caller is the platform operator, who may also change operator-only settings.
+    /// Whether the client is the platform operator, who may also change operator-only settings.
     pub fn is_operator(&self) -> bool {
         self.is_operator
     }
 
-    /// All of the caller's scopes, which limit what it can grant to others.
+    /// All of the client's scopes, which limit what it can grant to others.
     pub fn scopes(&self) -> &Scopes {
         &self.scopes
     }
@@ -192,12 +192,13 @@ pub struct PageGrant {
     /// The credential that minted the token. Revoking it invalidates the token.
     pub credential: String,
     pub expires_at: Micros,
-    /// The caller of every conversation, in stored form. `None` lets the page choose.
+    /// The calling party of every conversation, in stored form. `None` lets the page choose.
     pub caller: Option<String>,
     /// The `userData` of every conversation. `None` lets the page choose.
     pub user_data: Option<String>,
     /// The agent that the page may sign in as.
     pub agent_no: Option<String>,
-    /// That agent's stamp when the token was minted.
+    /// A digest of that agent's password and user when the token was minted. If it changes, the
+    /// token is revoked.
     pub agent_stamp: Option<String>,
 }

@@ -14,11 +14,11 @@ use crate::{App, AppError};
 /// `NOT_FOUND`, also for another account's delivery.
 pub async fn get(
     app: &App,
-    caller: &Granted<ReadDeliveries>,
+    principal: &Granted<ReadDeliveries>,
     id: &str,
 ) -> Result<(Delivery, Vec<DeliveryAttempt>), AppError> {
-    let found = deliveries::get(app.store().reader(), caller.account(), id).await?;
-    found.ok_or_else(|| {
+    let delivery = deliveries::get(app.store().reader(), principal.account(), id).await?;
+    delivery.ok_or_else(|| {
         AppError::new(NOT_FOUND).with_detail(format!("callback delivery {id} not found"))
     })
 }
@@ -29,9 +29,9 @@ pub async fn get(
 /// `BAD_PARAMETER` for an invalid cursor.
 pub async fn list(
     app: &App,
-    caller: &Granted<ReadDeliveries>,
+    principal: &Granted<ReadDeliveries>,
     filter: &DeliveryFilter,
     page: &PageRequest,
 ) -> Result<Page<Delivery>, AppError> {
-    Ok(deliveries::list(app.store().reader(), caller.account(), filter, page).await?)
+    Ok(deliveries::list(app.store().reader(), principal.account(), filter, page).await?)
 }

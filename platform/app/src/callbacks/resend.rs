@@ -5,7 +5,7 @@ use yunling_domain::{AccountId, Micros};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::deliveries::{self, DeliveryFilter, Resend};
-use yunling_store::{BULK_ROWS, Cursor, Lane, StoreError};
+use yunling_store::{BULK_ROWS, Cursor, StoreError, WritePriority};
 
 use crate::auth::{Granted, ResendDeliveries};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
@@ -22,16 +22,16 @@ const ROUTE: &str = "resendCallbackDeliveries";
 /// `NOT_FOUND` if the account has no such delivery; `Idempotency-Key` errors.
 pub async fn resend(
     app: &App,
-    caller: &Granted<ResendDeliveries>,
+    principal: &Granted<ResendDeliveries>,
     selection: Resend,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<u64>, AppError> {
-    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
-    if let Some(earlier) = repeatable.find_replay().await? {
-        return Ok(earlier);
+    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    if let Some(replay) = idempotent_request.find_replay().await? {
+        return Ok(replay);
     }
     let now = app.clock().now();
-    let account = caller.account().clone();
+    let account = principal.account().clone();
     let (object, filter) = match &selection {
         Resend::One(id) => (format!("delivery/{id}"), json!({})),
         Resend::Matching(filter) => {
@@ -49,7 +49,7 @@ pub async fn resend(
     let mut entry = AuditEntry {
         at: now,
         account: account.clone(),
-        actor: caller.actor().to_owned(),
+        actor: principal.actor().to_owned(),
         action: "delivery.resend".to_owned(),
         object,
         detail: filter,
@@ -68,13 +68,13 @@ pub async fn resend(
             entry.detail["resent"] = json!(resent);
             app.store()
                 .writer()
-                .write(Lane::Live, move |tx| {
+                .write(WritePriority::Live, move |tx| {
                     Box::pin(async move { audit::append(tx, &entry).await })
                 })
                 .await?;
         }
         outcome?;
-        repeatable.store_outcome(resent).await
+        idempotent_request.store_outcome(resent).await
     });
     resending.await.map_err(|error| StoreError::Panicked(error.to_string()))?
 }
@@ -88,7 +88,7 @@ async fn resend_one(
     let account = account.clone();
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move { deliveries::resend_one(tx, &account, &id, now).await })
         })
         .await?;
@@ -115,15 +115,20 @@ async fn resend_matching(
     let mut after: Option<Cursor> = None;
     loop {
         let chunk_size = BULK_ROWS as u64;
-        let chunk =
-            deliveries::resendable(store.reader(), account, &filter, after.as_ref(), chunk_size)
-                .await?;
+        let chunk = deliveries::list_resendable(
+            store.reader(),
+            account,
+            &filter,
+            after.as_ref(),
+            chunk_size,
+        )
+        .await?;
         let Some(last) = chunk.last().cloned() else { return Ok(()) };
         let ids: Vec<String> = chunk.into_iter().map(|delivery| delivery.id).collect();
         let (account, filter) = (account.clone(), filter.clone());
         *resent += store
             .writer()
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(
                     async move { deliveries::resend_many(tx, &account, &filter, &ids, now).await },
                 )

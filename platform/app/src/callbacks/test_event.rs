@@ -3,7 +3,7 @@
 use serde_json::json;
 use yunling_domain::ApplicationId;
 use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND};
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::deliveries::UrlSource;
@@ -32,11 +32,11 @@ pub struct TestEvent {
 /// `NOT_FOUND` for an unknown application; `BAD_PARAMETER` if it has no such URL.
 pub async fn prepare(
     app: &App,
-    caller: &Granted<ResendDeliveries>,
+    principal: &Granted<ResendDeliveries>,
     id: &ApplicationId,
     source: UrlSource,
 ) -> Result<TestEvent, AppError> {
-    let (account, directory) = (caller.account(), app.directory());
+    let (account, directory) = (principal.account(), app.directory());
     let application = directory
         .application(account, id)
         .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("application not found"))?;
@@ -56,14 +56,16 @@ pub async fn prepare(
     let entry = AuditEntry {
         at: app.clock().now(),
         account: account.clone(),
-        actor: caller.actor().to_owned(),
+        actor: principal.actor().to_owned(),
         action: "delivery.test".to_owned(),
         object: format!("application/{id}"),
         detail: json!({ "target": field }),
     };
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| Box::pin(async move { audit::append(tx, &entry).await }))
+        .write(WritePriority::Live, move |tx| {
+            Box::pin(async move { audit::append(tx, &entry).await })
+        })
         .await?;
     Ok(event)
 }

@@ -34,17 +34,17 @@ pub(crate) fn store(
     explicit: Option<String>,
     application: &Application,
 ) {
-    let (url, inherited) = keys(source);
+    let (url_key, inherited_key) = keys(source);
     if explicit.is_none() {
-        urls[inherited] = true.into();
+        urls[inherited_key] = true.into();
     }
-    urls[url] = explicit.as_deref().or(application_url(application, source)).into();
+    urls[url_key] = explicit.as_deref().or(application_url(application, source)).into();
 }
 
 /// Returns the URL that the request itself gave.
 pub(crate) fn explicit(urls: &Value, source: UrlSource) -> Option<String> {
-    let (url, inherited) = keys(source);
-    urls[url].as_str().filter(|_| urls[inherited] != true).map(str::to_owned)
+    let (url_key, inherited_key) = keys(source);
+    urls[url_key].as_str().filter(|_| urls[inherited_key] != true).map(str::to_owned)
 }
 
 /// Returns the current URL of a request's callback, with its source if it is inherited.

@@ -1,9 +1,10 @@
-//! Builds published CDRs from rows, a page at a time, in a few queries regardless of the page size.
+//! Builds the public API's CDRs from rows, a page at a time, in a few queries regardless of the
+//! page size.
 
 use std::collections::{BTreeSet, HashMap};
 
 use yunling_domain::conversation::ByeType;
-use yunling_domain::records::cdr::{CdrEnding, CdrFacts, CdrLegFacts, CdrObject};
+use yunling_domain::records::cdr::{CdrEnding, CdrInput, CdrLegInput, CdrObject};
 use yunling_domain::{AccountId, CallId, ConversationId, RequestId};
 use yunling_store::cdrs::calls;
 use yunling_store::cdrs::calls::Cdr;
@@ -27,8 +28,8 @@ pub(crate) struct Visibility {
 }
 
 impl Visibility {
-    pub(crate) fn for_caller(caller: &Granted<ReadCalls>) -> Self {
-        Self::for_scopes(caller.scopes())
+    pub(crate) fn for_principal(principal: &Granted<ReadCalls>) -> Self {
+        Self::for_scopes(principal.scopes())
     }
 
     pub(crate) fn for_scopes(scopes: &Scopes) -> Self {
@@ -51,7 +52,7 @@ pub(crate) struct CdrDetails {
     reasons: HashMap<String, (String, String)>,
     recordings: HashMap<ConversationId, Recording>,
     /// The caller's call of each masked conversation.
-    masked: HashMap<ConversationId, CallId>,
+    caller_call_if_masked: HashMap<ConversationId, CallId>,
     user_data: HashMap<RequestId, String>,
     /// The user data of campaign calls whose list rows have their own.
     own_user_data: HashMap<CallId, String>,
@@ -83,16 +84,16 @@ pub(crate) fn build_records(
     let compose = |row: &Cdr| {
         let conversation = &row.conversation_id;
         let legs = details.legs.get(conversation).map_or(std::slice::from_ref(row), Vec::as_slice);
-        let caller_only = details.masked.get(conversation);
+        let unmasked_call = details.caller_call_if_masked.get(conversation);
         let numbers: Vec<(String, String)> = legs
             .iter()
             .map(|leg| {
-                let is_hidden = caller_only.is_some_and(|caller| *caller != leg.call_id);
+                let is_hidden = unmasked_call.is_some_and(|caller| *caller != leg.call_id);
                 let to = match is_hidden {
                     true => number_privacy::mask_stored(&leg.to_number),
                     false => national(&leg.to_number),
                 };
-                let from = match caller_only.is_some() && leg.is_inbound() {
+                let from = match unmasked_call.is_some() && leg.is_inbound() {
                     true => number_privacy::mask_stored(&leg.from_number),
                     false => national(&leg.from_number),
                 };
@@ -109,7 +110,7 @@ pub(crate) fn build_records(
             by: reasons.map_or("", |(by, _)| by),
             hangup_reason: reasons.map_or("", |(_, reason)| reason),
         });
-        let record = CdrObject::new(&CdrFacts {
+        let record = CdrObject::new(&CdrInput {
             account: account.as_str(),
             application: row.application.as_str(),
             conversation: conversation.as_str(),
@@ -132,7 +133,7 @@ pub(crate) fn build_records(
                 .iter()
                 .zip(&numbers)
                 .map(|(leg, (from, to))| {
-                    leg_facts(leg, from, to, details.dispositions.get(conversation))
+                    leg_input(leg, from, to, details.dispositions.get(conversation))
                 })
                 .collect(),
             zone,
@@ -142,8 +143,8 @@ pub(crate) fn build_records(
     rows.iter().map(compose).collect()
 }
 
-/// Whether the callee answered, which decides a multi-leg conversation's result (RESOLUTIONS,
-/// byeType).
+/// Whether the callee answered, which decides a multi-leg conversation's result
+/// (docs/spec/RESOLUTIONS.md, byeType).
 pub(crate) const fn callee_answered(bye_type: ByeType) -> bool {
     match bye_type {
         ByeType::CallerNotAnswered | ByeType::CallerLeftEarly | ByeType::CalleeNotAnswered => false,
@@ -152,14 +153,14 @@ pub(crate) const fn callee_answered(bye_type: ByeType) -> bool {
 }
 
 /// Returns a leg's fields for a record. `from` and `to` are already masked for the reader.
-pub(crate) fn leg_facts<'a>(
+pub(crate) fn leg_input<'a>(
     leg: &'a Cdr,
     from: &'a str,
     to: &'a str,
     dispositions: Option<&'a Dispositions>,
-) -> CdrLegFacts<'a> {
+) -> CdrLegInput<'a> {
     let answered_by = leg.agent.as_ref().filter(|_| leg.answered_at.is_some());
-    CdrLegFacts {
+    CdrLegInput {
         seq: leg.leg,
         call: leg.call_id.as_str(),
         from,
@@ -227,11 +228,11 @@ pub(crate) async fn load_details(
     let reasons = conversation_ends::reasons(reader, account, &ids).await?;
     details.reasons = reasons.into_iter().map(|(id, by, reason)| (id, (by, reason))).collect();
     if visibility.recordings {
-        let found =
+        let recordings =
             yunling_store::conversations::recordings::for_conversations(reader, account, &ids)
                 .await?;
         // Reversed, so that the first recording of each conversation stays in the map.
-        details.recordings = found
+        details.recordings = recordings
             .into_iter()
             .rev()
             .map(|recording| (recording.initial.conversation.clone(), recording))
@@ -239,7 +240,7 @@ pub(crate) async fn load_details(
     }
     if !visibility.numbers {
         let masked = conversation_starts::list_masked(reader, account, &multi_leg).await?;
-        details.masked =
+        details.caller_call_if_masked =
             masked.into_iter().map(|start| (start.conversation, start.caller_call)).collect();
     }
     Ok(details)

@@ -1,7 +1,7 @@
 //! Adds ended calls to the overview's counts, and deletes old counts.
 
 use yunling_store::cdrs::call_counts::cross_tenant::{purge, roll_up};
-use yunling_store::{BULK_ROWS, Lane, StoreError};
+use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use crate::App;
 
@@ -17,7 +17,7 @@ pub async fn count(app: &App) -> Result<u64, StoreError> {
     let mut counted = 0;
     loop {
         let added = writer
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move { roll_up(tx, max_rows).await })
             })
             .await?;
@@ -28,7 +28,7 @@ pub async fn count(app: &App) -> Result<u64, StoreError> {
     }
     let before = app.clock().now().plus_days(-RETENTION_DAYS);
     writer
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move { purge(tx, before, max_rows).await })
         })
         .await?;

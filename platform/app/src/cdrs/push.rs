@@ -10,10 +10,10 @@ use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::cdrs::calls::Cdr;
 use yunling_store::deliveries::{self, NewDelivery};
-use yunling_store::{Lane, RequestKind, StoreError};
+use yunling_store::{RequestKind, StoreError, WritePriority};
 
 use super::compose::Visibility;
-use super::exports::{MAX_RECORDS, batch, by_application, push_url};
+use super::exports::{MAX_RECORDS, batch_callback, by_application, push_url};
 use super::query::{find_first_leg, record_not_found};
 use crate::auth::{Granted, ResendDeliveries};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
@@ -32,18 +32,18 @@ pub type PushedIds = Vec<String>;
 /// `NOT_FOUND`; `NO_CDR_URL` if there is still no URL.
 pub async fn push_one(
     app: &App,
-    caller: &Granted<ResendDeliveries>,
+    principal: &Granted<ResendDeliveries>,
     id: &str,
 ) -> Result<PushedIds, AppError> {
-    let account = caller.account();
+    let account = principal.account();
     let row = find_first_leg(app, account, id).await?.ok_or_else(|| record_not_found(id))?;
     let webhook_id = original_webhook_id(&row);
     let (tenant, resend_id, now) = (account.clone(), webhook_id.clone(), app.clock().now());
-    let entry = audit_entry(app, caller, format!("delivery/{webhook_id}"), 1);
+    let entry = audit_entry(app, principal, format!("delivery/{webhook_id}"), 1);
     let resent = app
         .store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 deliveries::resend_one(tx, &tenant, &resend_id, now).await?;
                 audit::append(tx, &entry).await
@@ -56,8 +56,8 @@ pub async fn push_one(
             Ok(vec![webhook_id])
         }
         Err(StoreError::NotFound(_)) => {
-            let unrepeatable = IdempotentRequest::new(app, caller, ROUTE, None);
-            Ok(push_rows(app, caller, vec![row], unrepeatable).await?.outcome)
+            let request_without_key = IdempotentRequest::new(app, principal, ROUTE, None);
+            Ok(push_rows(app, principal, vec![row], request_without_key).await?.outcome)
         }
         Err(error) => Err(error.into()),
     }
@@ -71,13 +71,13 @@ pub async fn push_one(
 /// pushed.
 pub async fn push_many(
     app: &App,
-    caller: &Granted<ResendDeliveries>,
+    principal: &Granted<ResendDeliveries>,
     ids: &[String],
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<PushedIds>, AppError> {
-    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
-    if let Some(earlier) = repeatable.find_replay().await? {
-        return Ok(earlier);
+    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    if let Some(replay) = idempotent_request.find_replay().await? {
+        return Ok(replay);
     }
     if ids.is_empty() {
         return Err(AppError::field(MISSING_PARAMETER, "ids", "expected at least one record"));
@@ -86,16 +86,16 @@ pub async fn push_many(
         let detail = format!("expected at most {MAX_RECORDS} records, found {}", ids.len());
         return Err(AppError::field(BAD_PARAMETER, "ids", detail));
     }
-    let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
+    let (mut rows, mut seen_conversations) = (Vec::new(), BTreeSet::new());
     for id in ids {
-        let row = find_first_leg(app, caller.account(), id).await?;
+        let row = find_first_leg(app, principal.account(), id).await?;
         let row = row.ok_or_else(|| record_not_found(id))?;
         // Two call IDs may refer to the same conversation.
-        if seen.insert(row.conversation_id.clone()) {
-            found.push(row);
+        if seen_conversations.insert(row.conversation_id.clone()) {
+            rows.push(row);
         }
     }
-    push_rows(app, caller, found, repeatable).await
+    push_rows(app, principal, rows, idempotent_request).await
 }
 
 /// Returns the `webhook-id` under which a record was sent when its conversation ended.
@@ -117,21 +117,21 @@ fn original_webhook_id(row: &Cdr) -> String {
 
 async fn push_rows(
     app: &App,
-    caller: &Granted<ResendDeliveries>,
+    principal: &Granted<ResendDeliveries>,
     rows: Vec<Cdr>,
-    repeatable: IdempotentRequest,
+    idempotent_request: IdempotentRequest,
 ) -> Result<IdempotentOutcome<PushedIds>, AppError> {
-    let (account, now) = (caller.account().clone(), app.clock().now());
+    let (account, now) = (principal.account().clone(), app.clock().now());
     let records = cdrs::compose(app, &account, Visibility::CALLBACK, &rows).await?;
     let mut callbacks: Vec<NewDelivery> = Vec::new();
     for (application, records) in by_application(&records) {
         let url = require_push_url(app, &account, &application)?;
         let id = format!("msg_{}", app.ids().mint(IdKind::Export));
-        callbacks.push(batch(id, application, url, &records, now));
+        callbacks.push(batch_callback(id, application, url, &records, now));
     }
     let ids: PushedIds = callbacks.iter().map(|callback| callback.id.clone()).collect();
-    let entry = audit_entry(app, caller, "cdr/*".to_owned(), rows.len());
-    let pushed = repeatable
+    let entry = audit_entry(app, principal, "cdr/*".to_owned(), rows.len());
+    let pushed = idempotent_request
         .write(ids, move |tx| {
             Box::pin(async move {
                 for callback in &callbacks {
@@ -158,14 +158,14 @@ fn require_push_url(
 
 fn audit_entry(
     app: &App,
-    caller: &Granted<ResendDeliveries>,
+    principal: &Granted<ResendDeliveries>,
     object: String,
     records: usize,
 ) -> AuditEntry {
     AuditEntry {
         at: app.clock().now(),
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: "cdr.push".to_owned(),
         object,
         detail: json!({ "records": records }),

@@ -18,10 +18,15 @@ use crate::{App, AppError, cdrs};
 ///
 /// # Errors
 /// `NOT_FOUND` if the account has no such conversation, or it has not ended.
-pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<CdrObject, AppError> {
-    let account = caller.account();
+pub async fn get(
+    app: &App,
+    principal: &Granted<ReadCalls>,
+    id: &str,
+) -> Result<CdrObject, AppError> {
+    let account = principal.account();
     let row = find_first_leg(app, account, id).await?.ok_or_else(|| record_not_found(id))?;
-    let composed = cdrs::compose(app, account, Visibility::for_caller(caller), &[row]).await?;
+    let composed =
+        cdrs::compose(app, account, Visibility::for_principal(principal), &[row]).await?;
     composed.into_iter().next().ok_or_else(|| record_not_found(id))
 }
 
@@ -60,19 +65,19 @@ pub enum CallView {
 /// `NOT_FOUND`, also for another account's call.
 pub async fn get_call(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &CallId,
 ) -> Result<CallView, AppError> {
     let reader = app.store().reader();
     // The order matters: a call that ends between the two reads is found by the second.
-    let attempt = attempts::for_call(reader, caller.account(), id).await?;
-    if let Some(mut record) = calls::get(reader, caller.account(), id).await? {
-        number_privacy::mask_cdrs(app, caller, std::slice::from_mut(&mut record)).await?;
+    let attempt = attempts::for_call(reader, principal.account(), id).await?;
+    if let Some(mut record) = calls::get(reader, principal.account(), id).await? {
+        number_privacy::mask_cdrs(app, principal, std::slice::from_mut(&mut record)).await?;
         return Ok(CallView::Ended(Box::new(record)));
     }
     match attempt {
         Some(mut attempt) => {
-            number_privacy::mask_attempt(app, caller, &mut attempt).await?;
+            number_privacy::mask_attempt(app, principal, &mut attempt).await?;
             Ok(CallView::Live(Box::new(attempt)))
         }
         None => Err(AppError::new(NOT_FOUND).with_detail(format!("call {id} not found"))),
@@ -85,16 +90,16 @@ pub async fn get_call(
 /// `NOT_FOUND` if it has not ended, or belongs to another account.
 pub async fn get_event_log(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &ConversationId,
 ) -> Result<Vec<ConversationEvent>, AppError> {
-    let found = conversations::get(app.store().reader(), caller.account(), id).await?;
-    let conversation = found.ok_or_else(|| {
+    let row = conversations::get(app.store().reader(), principal.account(), id).await?;
+    let conversation = row.ok_or_else(|| {
         AppError::new(NOT_FOUND)
             .with_detail(format!("conversation {id} was not found or has not ended"))
     })?;
     let mut events: Vec<ConversationEvent> = conversation.event_log.unpack()?;
-    if number_privacy::is_masked(app, caller, id).await? {
+    if number_privacy::is_masked(app, principal, id).await? {
         number_privacy::mask_events(&mut events);
     }
     Ok(events)
@@ -106,13 +111,16 @@ pub async fn get_event_log(
 /// `BAD_PARAMETER` for an invalid cursor.
 pub async fn list_calls(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     filter: &CallFilter,
     page: &PageRequest,
 ) -> Result<Page<Cdr>, AppError> {
-    let filter =
-        CallFilter { masked_numbers: !number_privacy::can_see_numbers(caller), ..filter.clone() };
-    let mut found = calls::list(app.store().reader(), caller.account(), &filter, page).await?;
-    number_privacy::mask_cdrs(app, caller, &mut found.rows).await?;
-    Ok(found)
+    let filter = CallFilter {
+        masked_numbers: !number_privacy::can_see_numbers(principal),
+        ..filter.clone()
+    };
+    let mut calls_page =
+        calls::list(app.store().reader(), principal.account(), &filter, page).await?;
+    number_privacy::mask_cdrs(app, principal, &mut calls_page.rows).await?;
+    Ok(calls_page)
 }

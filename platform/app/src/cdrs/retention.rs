@@ -5,7 +5,7 @@ use yunling_domain::{AccountId, Micros};
 use yunling_store::accounts::credentials::cross_tenant::deleted_accounts;
 use yunling_store::cdrs::cross_tenant;
 use yunling_store::centre::retention;
-use yunling_store::{Cursor, Lane, StoreError};
+use yunling_store::{Cursor, StoreError, WritePriority};
 
 use crate::App;
 
@@ -39,8 +39,8 @@ pub(crate) async fn cutoffs(app: &App) -> Result<Vec<(AccountId, Micros)>, Store
     let mut cutoffs: Vec<_> =
         configured.map(|(account, days)| (account.clone(), before(days))).collect();
     let default_cutoff = before(app.settings().recordings.keep_days);
-    let deleted = deleted_accounts(app.store().reader(), default_cutoff).await?;
-    cutoffs.extend(deleted.into_iter().map(|account| (account, default_cutoff)));
+    let deleted_ids = deleted_accounts(app.store().reader(), default_cutoff).await?;
+    cutoffs.extend(deleted_ids.into_iter().map(|account| (account, default_cutoff)));
     Ok(cutoffs)
 }
 
@@ -58,7 +58,7 @@ async fn expire_account(app: &App, account: &AccountId, before: Micros) -> Resul
         deleted += app
             .store()
             .writer()
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move { cross_tenant::purge(tx, &account, &expired).await })
             })
             .await?;
@@ -75,11 +75,12 @@ async fn purge_callbacks(app: &App, account: &AccountId, before: Micros) -> Resu
     let max_rows = u32::try_from(yunling_store::BULK_ROWS).unwrap_or(u32::MAX);
     loop {
         let tenant = account.clone();
-        let purging = app.store().writer().write_with_backpressure(Lane::Bulk, move |tx| {
-            Box::pin(
-                async move { cross_tenant::purge_callbacks(tx, &tenant, before, max_rows).await },
-            )
-        });
+        let purging =
+            app.store().writer().write_with_backpressure(WritePriority::Bulk, move |tx| {
+                Box::pin(async move {
+                    cross_tenant::purge_callbacks(tx, &tenant, before, max_rows).await
+                })
+            });
         if purging.await? < u64::from(max_rows) {
             return Ok(());
         }
@@ -90,9 +91,10 @@ async fn purge_centre(app: &App, account: &AccountId, before: Micros) -> Result<
     let max_rows = u32::try_from(yunling_store::BULK_ROWS).unwrap_or(u32::MAX);
     loop {
         let tenant = account.clone();
-        let purging = app.store().writer().write_with_backpressure(Lane::Bulk, move |tx| {
-            Box::pin(async move { retention::purge(tx, &tenant, before, max_rows).await })
-        });
+        let purging =
+            app.store().writer().write_with_backpressure(WritePriority::Bulk, move |tx| {
+                Box::pin(async move { retention::purge(tx, &tenant, before, max_rows).await })
+            });
         if purging.await? < u64::from(max_rows) {
             return Ok(());
         }

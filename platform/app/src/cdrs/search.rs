@@ -30,7 +30,7 @@ pub struct CdrPage {
 /// `BAD_PARAMETER` if the offset is too large.
 pub async fn search(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     filter: &CdrFilter,
     page: &PageRequest,
     skip: Option<u64>,
@@ -41,19 +41,19 @@ pub async fn search(
         );
         return Err(AppError::field(BAD_PARAMETER, "pageNo", expected));
     }
-    let visibility = Visibility::for_caller(caller);
+    let visibility = Visibility::for_principal(principal);
     let filter = CdrFilter { masked_numbers: !visibility.numbers, ..filter.clone() };
-    let account = caller.account();
-    let found = match skip {
+    let account = principal.account();
+    let search_page = match skip {
         None => scan_in_steps(app, account, &filter, page, &ScanBudget::PER_PAGE).await?,
         Some(skip) => {
             let (after, limit) = (page.after.as_ref(), page.limit.into());
-            let part = SearchWindow { after, limit, skip, max_scanned_rows: MAX_SCANNED_ROWS };
-            cdrs::find(app.store().reader(), account, &filter, &part).await?
+            let window = SearchWindow { after, limit, skip, max_scanned_rows: MAX_SCANNED_ROWS };
+            cdrs::find(app.store().reader(), account, &filter, &window).await?
         }
     };
-    let records = crate::cdrs::compose(app, account, visibility, &found.rows).await?;
-    Ok(CdrPage { records, next: found.next, scanned_until: found.scanned_until })
+    let records = crate::cdrs::compose(app, account, visibility, &search_page.rows).await?;
+    Ok(CdrPage { records, next: search_page.next, scanned_until: search_page.scanned_until })
 }
 
 /// Limits the scan for one page when a condition has no index.
@@ -86,23 +86,23 @@ async fn scan_in_steps(
     let (mut after, mut rows) = (page.after.clone(), Vec::new());
     loop {
         let limit = u64::from(page.limit).saturating_sub(rows.len() as u64);
-        let part = SearchWindow {
+        let window = SearchWindow {
             after: after.as_ref(),
             limit,
             skip: 0,
             max_scanned_rows: step.min(remaining),
         };
         let step_started = app.clock().now();
-        let mut found = cdrs::find(app.store().reader(), account, filter, &part).await?;
-        rows.append(&mut found.rows);
+        let mut search_page = cdrs::find(app.store().reader(), account, filter, &window).await?;
+        rows.append(&mut search_page.rows);
         remaining = remaining.saturating_sub(step);
         let now = app.clock().now();
         let is_spent = remaining == 0 || now.ms_since(started) >= budget.max_ms;
         // Without `scanned_until`, the page is full or no rows are left.
-        if found.scanned_until.is_none() || is_spent {
-            return Ok(SearchPage { rows, ..found });
+        if search_page.scanned_until.is_none() || is_spent {
+            return Ok(SearchPage { rows, ..search_page });
         }
-        after = found.next;
+        after = search_page.next;
         if now.ms_since(step_started) <= QUICK_STEP_MS {
             step = (step * 2).min(MAX_STEP_ROWS);
         }
@@ -141,9 +141,10 @@ mod tests {
         for (filter, rows, ms, count, scanned_until) in cases {
             let budget = ScanBudget { max_rows: rows, max_ms: ms, first_step_rows: 2 };
             let page = PageRequest { after: None, limit: 5 };
-            let found = scan_in_steps(&world.app, &account, filter, &page, &budget).await.unwrap();
+            let search_page =
+                scan_in_steps(&world.app, &account, filter, &page, &budget).await.unwrap();
             assert_eq!(
-                (found.rows.len(), found.scanned_until),
+                (search_page.rows.len(), search_page.scanned_until),
                 (count, scanned_until.map(Micros)),
                 "{filter:?} {rows} {ms}"
             );

@@ -7,7 +7,7 @@ use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::centre::voicemails::{self, Voicemail};
 use yunling_store::conversations::recordings;
 use yunling_store::conversations::recordings::{Recording, RecordingState};
-use yunling_store::{Lane, Page, PageRequest};
+use yunling_store::{Page, PageRequest, WritePriority};
 
 use crate::auth::{ReadRecordings, Scope, WriteSettings};
 use crate::recordings::voicemail_callback::display_caller;
@@ -22,8 +22,8 @@ pub struct InboxMessage {
 }
 
 impl InboxMessage {
-    fn masked_for(mut self, caller: &Granted<ReadRecordings>) -> Self {
-        if !caller.scopes().includes(Scope::ReadNumbers) {
+    fn masked_for(mut self, principal: &Granted<ReadRecordings>) -> Self {
+        if !principal.scopes().includes(Scope::ReadNumbers) {
             self.voicemail.origin.caller = display_caller(&self.voicemail.origin);
         }
         self
@@ -33,11 +33,11 @@ impl InboxMessage {
 /// Returns a page of messages, newest first, and the account's unheard count.
 pub async fn list(
     app: &App,
-    caller: &Granted<ReadRecordings>,
+    principal: &Granted<ReadRecordings>,
     only_unheard: bool,
     page: &PageRequest,
 ) -> Result<(Page<InboxMessage>, i64), AppError> {
-    let (reader, account) = (app.store().reader(), caller.account());
+    let (reader, account) = (app.store().reader(), principal.account());
     let Page { rows, next } = voicemails::list(reader, account, only_unheard, page).await?;
     let conversations: Vec<_> = rows.iter().map(|row| row.origin.conversation.clone()).collect();
     let audio = recordings::for_conversations(reader, account, &conversations).await?;
@@ -46,7 +46,7 @@ pub async fn list(
         .filter_map(|voicemail| {
             let recording =
                 audio.iter().find(|candidate| candidate.initial.id == voicemail.id)?.clone();
-            Some(InboxMessage { voicemail, recording }.masked_for(caller))
+            Some(InboxMessage { voicemail, recording }.masked_for(principal))
         })
         .collect();
     Ok((Page { rows, next }, voicemails::count_unheard(reader, account).await?))
@@ -55,34 +55,34 @@ pub async fn list(
 /// Marks a message as heard or unheard. Marking it again preserves the original time.
 pub async fn set_heard(
     app: &App,
-    caller: &Granted<ReadRecordings>,
+    principal: &Granted<ReadRecordings>,
     id: RecordingId,
     is_heard: bool,
 ) -> Result<InboxMessage, AppError> {
-    let account = caller.account().clone();
+    let account = principal.account().clone();
     let mut message = find(app, &account, &id).await?;
     let at = is_heard.then(|| message.voicemail.heard_at.unwrap_or_else(|| app.clock().now()));
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move { voicemails::set_heard(tx, &account, &id, at).await })
         })
         .await?;
     message.voicemail.heard_at = at;
-    Ok(message.masked_for(caller))
+    Ok(message.masked_for(principal))
 }
 
 /// Deletes a message and its audio.
 pub async fn delete(
     app: &App,
-    caller: &Granted<WriteSettings>,
+    principal: &Granted<WriteSettings>,
     id: &RecordingId,
 ) -> Result<(), AppError> {
-    let InboxMessage { recording, .. } = find(app, caller.account(), id).await?;
+    let InboxMessage { recording, .. } = find(app, principal.account(), id).await?;
     let entry = AuditEntry {
         at: app.clock().now(),
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: "voicemail.delete".to_owned(),
         object: format!("voicemail/{id}"),
         detail: json!({ "conversationId": recording.initial.conversation.as_str() }),

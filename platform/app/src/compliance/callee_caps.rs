@@ -6,38 +6,39 @@ use std::collections::HashMap;
 
 use chrono_tz::Tz;
 use yunling_domain::campaign::{Caps, PastCall, Zones};
-use yunling_domain::policy::CalleeFacts;
+use yunling_domain::policy::CalleeDetails;
 use yunling_domain::{AccountId, CallId, Micros, Number};
 use yunling_store::campaigns::cross_tenant::{lock_callees, past_calls};
 use yunling_store::cdrs::calls;
 use yunling_store::compliance::do_not_call;
 use yunling_store::{
-    ConnectionTrait, DatabaseTransaction, Lane, Merge, RequestKind, StoreError, Urgency, attempts,
+    ConnectionTrait, DatabaseTransaction, Merge, RequestKind, StoreError, Urgency, WritePriority,
+    attempts,
 };
 
 use crate::App;
 use crate::config::directory::Account;
 
-/// Returns the callee's do-not-call and cap status for the gate. Calls that the callee requested
-/// are exempt.
+/// Returns the callee's do-not-call and cap status for the outbound policy check. Calls that the
+/// callee requested are exempt.
 ///
 /// # Errors
 /// The database read fails.
-pub async fn callee_facts(
+pub async fn callee_details(
     app: &App,
     account: &Account,
     kind: RequestKind,
     to: &Number,
     now: Micros,
-) -> Result<CalleeFacts, StoreError> {
+) -> Result<CalleeDetails, StoreError> {
     if !kind.is_unsolicited() {
-        return Ok(CalleeFacts::default());
+        return Ok(CalleeDetails::default());
     }
     let (to, cap) = (to.stored(), CapCheck::new(account, kind, to));
     let query = CalleeQuery { account: account.id.clone(), to, cap, now };
     if kind == RequestKind::Batch {
-        // The writer merges the queries of all calls in a tick.
-        return app.store().writer().merge(Lane::Live, Urgency::NextTick, query).await;
+        // The writer merges the queries of all calls in one tick (its batching interval).
+        return app.store().writer().merge(WritePriority::Live, Urgency::NextTick, query).await;
     }
     Ok(run_queries(app.store().reader(), &[query]).await?.pop().unwrap_or_default())
 }
@@ -51,12 +52,12 @@ struct CalleeQuery {
 }
 
 impl Merge for CalleeQuery {
-    type Output = CalleeFacts;
+    type Output = CalleeDetails;
 
     async fn write_all(
         tx: &DatabaseTransaction,
         queries: &[Self],
-    ) -> Result<Vec<CalleeFacts>, StoreError> {
+    ) -> Result<Vec<CalleeDetails>, StoreError> {
         run_queries(tx, queries).await
     }
 }
@@ -64,7 +65,7 @@ impl Merge for CalleeQuery {
 async fn run_queries(
     connection: &impl ConnectionTrait,
     queries: &[CalleeQuery],
-) -> Result<Vec<CalleeFacts>, StoreError> {
+) -> Result<Vec<CalleeDetails>, StoreError> {
     let mut callees: HashMap<&AccountId, Vec<&str>> = HashMap::new();
     let mut checks = Vec::new();
     for query in queries {
@@ -76,11 +77,11 @@ async fn run_queries(
         listed.insert(account, do_not_call::find_listed(connection, account, &callees).await?);
     }
     let capped = caps_reached(connection, &checks).await?;
-    let facts = queries.iter().zip(capped).map(|(query, is_capped)| CalleeFacts {
+    let details = queries.iter().zip(capped).map(|(query, is_capped)| CalleeDetails {
         is_listed: listed[&query.account].contains(&query.to),
         is_capped,
     });
-    Ok(facts.collect())
+    Ok(details.collect())
 }
 
 /// Returns the account's unsolicited calls to these callees since `since`: ended, in progress, or

@@ -39,31 +39,38 @@ pub async fn choose(
 ) -> Result<Option<Number>, StoreError> {
     let Some(rules) = account.caller_id_pools.get(pool) else { return Ok(None) };
     let (reader, now) = (app.store().reader(), app.clock().now());
-    let mut lines = allowed_lines(application, rules);
-    let mut last = None;
+    let mut candidates = allowed_caller_ids(application, rules);
+    let mut last_call = None;
     if rules.sticky {
         let since = now.plus_days(-STICKY_DAYS);
-        last = caller_ids::last_shown(reader, &account.id, &rules.numbers, &to.stored(), since)
-            .await?;
+        last_call = caller_ids::last_call_from_any(
+            reader,
+            &account.id,
+            &rules.numbers,
+            &to.stored(),
+            since,
+        )
+        .await?;
     }
     let area = rules.local_presence.then(|| area::code_of(to)).flatten();
-    let call = PoolCall { account, pool, rules, to, area, last, now };
+    let call = PoolCall { account, pool, rules, to, area, last_call, now };
     // Only the chosen number's history is read, so the usual cost is one query for any pool size.
     let chosen = loop {
-        let Some(index) = app.rotation().next(&call, &mut lines) else {
-            lines = allowed_lines(application, rules);
-            break app.rotation().next(&call, &mut lines);
+        let Some(index) = app.rotation().next(&call, &mut candidates) else {
+            candidates = allowed_caller_ids(application, rules);
+            break app.rotation().next(&call, &mut candidates);
         };
         let Some(rest) = rules.rest else { break Some(index) };
-        let line = &mut lines[index];
+        let candidate = &mut candidates[index];
         let calls =
-            caller_ids::latest_calls(reader, &account.id, &line.number, rest.over_calls).await?;
-        line.rests_until = rest.rests_until(&calls).filter(|until| *until > now);
-        if line.rests_until.is_none() {
+            caller_ids::latest_calls(reader, &account.id, &candidate.number, rest.over_calls)
+                .await?;
+        candidate.rests_until = rest.rests_until(&calls).filter(|until| *until > now);
+        if candidate.rests_until.is_none() {
             break Some(index);
         }
     };
-    Ok(chosen.and_then(|index| Number::parse_dialable(&lines[index].number).ok()))
+    Ok(chosen.and_then(|index| Number::parse_dialable(&candidates[index].number).ok()))
 }
 
 /// Reads the pool field that may replace the caller-ID field `field`: `fromPool` for `from`.
@@ -92,8 +99,8 @@ pub(crate) fn check(
 ) -> Result<Number, AppError> {
     let rules = account.caller_id_pools.get(pool);
     let rules = rules.ok_or_else(|| bad_field(field, "caller ID pool not found"))?;
-    let first = allowed_lines(application, rules).into_iter().next();
-    first.and_then(|line| Number::parse_dialable(&line.number).ok()).ok_or_else(|| {
+    let first = allowed_caller_ids(application, rules).into_iter().next();
+    first.and_then(|candidate| Number::parse_dialable(&candidate.number).ok()).ok_or_else(|| {
         let detail = "the application is not allowed to use any caller ID in this pool";
         AppError::field(CALLER_ID_NOT_FOR_APPLICATION, field, detail)
     })
@@ -112,7 +119,7 @@ pub(crate) async fn choose_requested(
     Ok(Box::pin(choose(app, account, application, pool, to)).await?)
 }
 
-fn allowed_lines(application: &Application, rules: &CallerIdRules) -> Vec<PoolCallerId> {
+fn allowed_caller_ids(application: &Application, rules: &CallerIdRules) -> Vec<PoolCallerId> {
     let ids = application.caller_ids.iter().filter(|id| id.allowed_for_application);
     let ids: HashSet<String> = ids.map(|id| id.number.stored()).collect();
     let numbers = rules.numbers.iter().filter(|number| ids.contains(*number));
@@ -127,13 +134,13 @@ struct PoolCall<'a> {
     rules: &'a CallerIdRules,
     to: &'a Number,
     area: Option<&'a str>,
-    last: Option<PastCall>,
+    last_call: Option<PastCall>,
     now: Micros,
 }
 
 impl Rotation {
-    /// Returns the index of the line to use, and moves it to the back of the rotation.
-    fn next(&self, call: &PoolCall<'_>, lines: &mut [PoolCallerId]) -> Option<usize> {
+    /// Returns the index of the caller ID to use, and moves it to the back of the rotation.
+    fn next(&self, call: &PoolCall<'_>, candidates: &mut [PoolCallerId]) -> Option<usize> {
         let mut accounts = self.0.lock();
         let pools = accounts.entry(call.account.id.clone()).or_default();
         pools.retain(|name, _| call.account.caller_id_pools.contains_key(name));
@@ -143,14 +150,20 @@ impl Rotation {
         }
         // Use positions, not call totals: a new or rested number must not take every call until it
         // catches up.
-        for line in &mut *lines {
-            line.calls = last_used.get(&line.number).copied().unwrap_or_default();
+        for candidate in &mut *candidates {
+            candidate.calls = last_used.get(&candidate.number).copied().unwrap_or_default();
         }
-        let choice =
-            call.rules.choose(lines, call.to, call.area, call.last.as_slice(), None, call.now);
+        let choice = call.rules.choose(
+            candidates,
+            call.to,
+            call.area,
+            call.last_call.as_slice(),
+            None,
+            call.now,
+        );
         let CallerIdChoice::Use(Some(number)) = choice else { return None };
         let position = last_used.values().max().map_or(1, |last| last + 1);
         last_used.insert(number.to_owned(), position);
-        lines.iter().position(|line| line.number == number)
+        candidates.iter().position(|candidate| candidate.number == number)
     }
 }

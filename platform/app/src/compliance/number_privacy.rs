@@ -19,8 +19,8 @@ use crate::auth::{Granted, ReadCalls, Scope};
 use crate::{App, AppError};
 
 /// Whether the client may see unmasked numbers.
-pub(crate) fn can_see_numbers(caller: &Granted<ReadCalls>) -> bool {
-    caller.scopes().includes(Scope::ReadNumbers)
+pub(crate) fn can_see_numbers(principal: &Granted<ReadCalls>) -> bool {
+    principal.scopes().includes(Scope::ReadNumbers)
 }
 
 /// Returns the masked form of a stored number.
@@ -34,14 +34,14 @@ pub(crate) fn mask_stored(stored: &str) -> String {
 /// The database read fails.
 pub(crate) async fn mask_cdrs(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     records: &mut [Cdr],
 ) -> Result<(), StoreError> {
     let multi_leg = records
         .iter()
         .filter(|record| record.kind == RequestKind::Click || record.bye_type.is_some());
     let conversations = multi_leg.map(|record| record.conversation_id.clone()).collect();
-    for start in masked_conversations(app, caller, conversations).await? {
+    for start in masked_conversations(app, principal, conversations).await? {
         for record in records.iter_mut().filter(|leg| leg.conversation_id == start.conversation) {
             if record.call_id != start.caller_call {
                 record.to_number = mask_stored(&record.to_number);
@@ -60,11 +60,11 @@ pub(crate) async fn mask_cdrs(
 /// The database read fails.
 pub(crate) async fn mask_attempt(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     attempt: &mut Attempt,
 ) -> Result<(), StoreError> {
     let conversations = [attempt.queued.conversation_id.clone()].into();
-    for start in masked_conversations(app, caller, conversations).await? {
+    for start in masked_conversations(app, principal, conversations).await? {
         let queued = &mut attempt.queued;
         if queued
             .info
@@ -74,8 +74,8 @@ pub(crate) async fn mask_attempt(
             queued.from_number = queued.from_number.as_deref().map(mask_stored);
         }
         if queued.call_id != start.caller_call {
-            (queued.to_number, queued.to_shown) =
-                (mask_stored(&queued.to_number), masked(&queued.to_shown));
+            (queued.to_number, queued.to_as_entered) =
+                (mask_stored(&queued.to_number), masked(&queued.to_as_entered));
         }
     }
     Ok(())
@@ -93,10 +93,10 @@ pub(crate) fn mask_events(events: &mut [ConversationEvent]) {
 }
 
 /// Masks the numbers in a request that the client may not see.
-pub(crate) fn mask_request(caller: &Granted<ReadCalls>, request: &mut Request) {
+pub(crate) fn mask_request(principal: &Granted<ReadCalls>, request: &mut Request) {
     let accepted = &mut request.accepted;
     let is_masked = accepted.spec.get("masked").and_then(serde_json::Value::as_bool) == Some(true);
-    if is_masked && !can_see_numbers(caller) {
+    if is_masked && !can_see_numbers(principal) {
         if accepted.kind == RequestKind::Inbound {
             accepted.from_number = accepted.from_number.as_deref().map(mask_stored);
         } else {
@@ -111,10 +111,10 @@ pub(crate) fn mask_request(caller: &Granted<ReadCalls>, request: &mut Request) {
 /// `SCOPE_MISSING`.
 pub(crate) async fn refuse_if_masked(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     conversation: &ConversationId,
 ) -> Result<(), AppError> {
-    if is_masked(app, caller, conversation).await? {
+    if is_masked(app, principal, conversation).await? {
         let detail = "the numbers are masked: the API key lacks the scope numbers:read";
         return Err(AppError::new(yunling_domain::error_code::SCOPE_MISSING).with_detail(detail));
     }
@@ -127,10 +127,10 @@ pub(crate) async fn refuse_if_masked(
 /// The database read fails.
 pub(crate) async fn is_masked(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     conversation: &ConversationId,
 ) -> Result<bool, StoreError> {
-    let found = masked_conversations(app, caller, [conversation.clone()].into()).await?;
+    let found = masked_conversations(app, principal, [conversation.clone()].into()).await?;
     Ok(!found.is_empty())
 }
 
@@ -140,13 +140,13 @@ pub(crate) async fn is_masked(
 /// The database read fails.
 pub(crate) async fn masked_conversations(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     conversations: BTreeSet<ConversationId>,
 ) -> Result<Vec<ConversationStart>, StoreError> {
-    if can_see_numbers(caller) {
+    if can_see_numbers(principal) {
         return Ok(Vec::new());
     }
-    let account: &AccountId = caller.account();
+    let account: &AccountId = principal.account();
     conversation_starts::list_masked(app.store().reader(), account, &conversations).await
 }
 

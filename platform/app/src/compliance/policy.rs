@@ -32,9 +32,12 @@ pub struct PolicyRule {
 ///
 /// # Errors
 /// `NOT_FOUND` if the account has just been deleted.
-pub fn get_policy(app: &App, caller: &Granted<ReadSettings>) -> Result<Vec<PolicyRule>, AppError> {
+pub fn get_policy(
+    app: &App,
+    principal: &Granted<ReadSettings>,
+) -> Result<Vec<PolicyRule>, AppError> {
     let directory = app.directory();
-    let account = directory.account(caller.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
+    let account = directory.account(principal.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
     let settings = app.settings();
     let calls = &settings.calls;
     let account_rule = |name, value: Option<u32>| PolicyRule {

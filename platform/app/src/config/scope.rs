@@ -87,8 +87,8 @@ impl FromStr for Scope {
     type Err = UnknownScope;
 
     fn from_str(text: &str) -> Result<Self, UnknownScope> {
-        let known = Self::ALL.iter().copied().find(|scope| scope.as_str() == text);
-        known.ok_or_else(|| UnknownScope { found: text.chars().take(64).collect() })
+        let scope = Self::ALL.iter().copied().find(|scope| scope.as_str() == text);
+        scope.ok_or_else(|| UnknownScope { found: text.chars().take(64).collect() })
     }
 }
 

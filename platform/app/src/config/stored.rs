@@ -132,7 +132,7 @@ impl StoredDoc {
     ) -> Result<Self, UnreadableRow> {
         let unreadable =
             |problem: String| UnreadableRow { kind: kind.to_owned(), key: key.clone(), problem };
-        let known =
+        let resource_kind =
             ResourceKind::from_stored(kind).ok_or_else(|| unreadable("unknown kind".to_owned()))?;
         let Value::Object(mut fields) = doc else {
             return Err(unreadable("the document is not an object".to_owned()));
@@ -148,7 +148,7 @@ impl StoredDoc {
             None => None,
         };
         let owner = owner.parse().unwrap_or(Owner::Console);
-        Ok(Self { kind: known, account, key, fields, secrets, applied, owner })
+        Ok(Self { kind: resource_kind, account, key, fields, secrets, applied, owner })
     }
 
     pub(crate) fn fingerprints(&self) -> BTreeMap<SecretName, Fingerprint> {

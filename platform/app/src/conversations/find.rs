@@ -74,11 +74,11 @@ pub(crate) async fn require_local(app: &App, start: &ConversationStart) -> Resul
     let this_node = app.settings().node.0.to_string();
     let attempts =
         attempts::for_request(app.store().reader(), &start.account, &start.request).await?;
-    let under_way = |attempt: &&attempts::Attempt| attempt.state != AttemptState::Ended;
-    let other = attempts
+    let is_unfinished = |attempt: &&attempts::Attempt| attempt.state != AttemptState::Ended;
+    let other_node = attempts
         .iter()
-        .filter(under_way)
+        .filter(is_unfinished)
         .filter_map(|attempt| attempt.node.as_deref())
         .find(|node| *node != this_node);
-    other.map_or(Ok(()), |node| Err(elsewhere(node)))
+    other_node.map_or(Ok(()), |node| Err(elsewhere(node)))
 }

@@ -58,7 +58,7 @@ impl StopReason {
 /// A subscription to one conversation's events.
 pub struct Follower {
     app: App,
-    caller: Granted<ReadCalls>,
+    principal: Granted<ReadCalls>,
     conversation: ConversationId,
     page: Option<PageGrant>,
     /// `None` if this process publishes no live events.
@@ -85,21 +85,21 @@ pub struct Follower {
 /// `TOO_MANY_STREAMS`.
 pub async fn follow(
     app: &App,
-    caller: Granted<ReadCalls>,
+    principal: Granted<ReadCalls>,
     conversation: ConversationId,
     page: Option<PageGrant>,
 ) -> Result<Option<Follower>, AppError> {
-    let permit = event_streams::acquire(app, caller.account(), &conversation)?;
+    let permit = event_streams::acquire(app, principal.account(), &conversation)?;
     let expires = page.as_ref().map(|page| {
         let left_ms = page.expires_at.ms_since(app.clock().now());
         Instant::now() + Duration::from_millis(u64::try_from(left_ms).unwrap_or(0))
     });
     // Subscribe before the first poll, so that no event is missed between the two.
     let live_events = app.events().subscribe();
-    let is_masked = number_privacy::is_masked(app, &caller, &conversation).await?;
+    let is_masked = number_privacy::is_masked(app, &principal, &conversation).await?;
     let mut follower = Follower {
         app: app.clone(),
-        caller,
+        principal,
         conversation,
         page,
         live_events,
@@ -113,8 +113,8 @@ pub async fn follow(
         cdr_deadline: None,
         is_finished: false,
     };
-    let is_known = follower.poll().await?;
-    Ok(is_known.then_some(follower))
+    let has_log = follower.poll().await?;
+    Ok(has_log.then_some(follower))
 }
 
 /// Starts following an application's click-to-call conversation, restricted to `page` if it is
@@ -124,19 +124,19 @@ pub async fn follow(
 /// `UNKNOWN_APPLICATION`, `NOT_FOUND`; `TOO_MANY_STREAMS`.
 pub async fn follow_click_to_call(
     app: &App,
-    caller: Granted<ReadCalls>,
+    principal: Granted<ReadCalls>,
     application: &ApplicationId,
     conversation: ConversationId,
     page: Option<PageGrant>,
 ) -> Result<Follower, AppError> {
-    find::find_click_to_call(app, caller.account(), application, &conversation, page.as_ref())
+    find::find_click_to_call(app, principal.account(), application, &conversation, page.as_ref())
         .await?;
-    follow(app, caller, conversation, page).await?.ok_or_else(|| AppError::new(NOT_FOUND))
+    follow(app, principal, conversation, page).await?.ok_or_else(|| AppError::new(NOT_FOUND))
 }
 
 impl Follower {
-    pub(crate) fn caller(&self) -> &Granted<ReadCalls> {
-        &self.caller
+    pub(crate) fn principal(&self) -> &Granted<ReadCalls> {
+        &self.principal
     }
 
     pub(crate) fn conversation(&self) -> &ConversationId {
@@ -164,8 +164,8 @@ impl Follower {
 
     /// Whether the client's credential would still be accepted for a new stream.
     async fn is_credential_valid(&self) -> Result<bool, StoreError> {
-        let account = self.caller.account();
-        if let Some(user) = self.caller.user() {
+        let account = self.principal.account();
+        if let Some(user) = self.principal.user() {
             let user = sign_in::revalidate(&self.app, user).await?;
             let directory = self.app.directory();
             return Ok(user.is_some_and(|user| {
@@ -175,7 +175,7 @@ impl Follower {
         let directory = self.app.directory();
         let credential = match &self.page {
             Some(page) => Some(page.credential.as_str()),
-            None => self.caller.credential(),
+            None => self.principal.credential(),
         };
         // A platform operator presents no account credential.
         Ok(credential.is_none_or(|credential| {
@@ -216,7 +216,7 @@ impl Follower {
             Err(error) => Err(error),
         };
         match polled {
-            Ok(is_known) => self.is_finished |= !is_known,
+            Ok(has_log) => self.is_finished |= !has_log,
             Err(error) => {
                 tracing::debug!(%error, "stopped following a conversation");
                 self.is_finished = true;
@@ -226,7 +226,7 @@ impl Follower {
 
     /// Queues the event log's new events. Returns false if the conversation has no log.
     async fn poll(&mut self) -> Result<bool, StoreError> {
-        let account = self.caller.account();
+        let account = self.principal.account();
         let event_log = timeline::read_event_log(&self.app, account, &self.conversation).await?;
         let Some(event_log) = event_log else { return Ok(false) };
         for event in event_log.events {
@@ -238,7 +238,7 @@ impl Follower {
         self.is_finished |= event_log.is_ended || is_late;
         let interval = match self.cdr_deadline {
             Some(_) => FINAL_POLL_INTERVAL,
-            None if !event_log.is_local && self.app.has_peers() => REMOTE_POLL_INTERVAL,
+            None if !event_log.is_local && self.app.has_other_nodes() => REMOTE_POLL_INTERVAL,
             None => POLL_INTERVAL,
         };
         self.poll_at = Instant::now() + interval;

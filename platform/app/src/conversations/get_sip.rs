@@ -28,13 +28,13 @@ pub enum Viewer {
 /// not stored; `SCOPE_MISSING` if a tenant's client may not see its numbers.
 pub async fn get_sip(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &ConversationId,
     viewer: Viewer,
 ) -> Result<SipTrace, AppError> {
-    let (reader, account) = (app.store().reader(), caller.account());
+    let (reader, account) = (app.store().reader(), principal.account());
     if viewer == Viewer::Tenant {
-        number_privacy::refuse_if_masked(app, caller, id).await?;
+        number_privacy::refuse_if_masked(app, principal, id).await?;
     }
     app.forward_to_conversation(account, id).await?;
     // Read memory first: a trace is stored before it is removed from memory.
@@ -71,10 +71,10 @@ pub async fn get_sip(
 /// The database read fails.
 pub async fn has_stored_trace(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &ConversationId,
 ) -> Result<bool, AppError> {
-    Ok(sip_traces::exists(app.store().reader(), caller.account(), id).await?)
+    Ok(sip_traces::exists(app.store().reader(), principal.account(), id).await?)
 }
 
 fn missing_trace_reason(app: &App) -> String {

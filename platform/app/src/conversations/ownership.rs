@@ -21,10 +21,10 @@ pub(crate) fn not_own_call() -> AppError {
 /// `SCOPE_MISSING`.
 pub(crate) async fn require_own_call(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     start: &ConversationStart,
 ) -> Result<(), AppError> {
-    let Some(user) = caller.limited_user() else { return Ok(()) };
+    let Some(user) = principal.limited_user() else { return Ok(()) };
     let (reader, email) = (app.store().reader(), &*user.user.email);
     let legs =
         attempts::for_conversation(reader, &start.account, &start.request, &start.conversation)

@@ -1,12 +1,12 @@
 //! Status callbacks for click-to-call conversations: one for each state of each leg.
 
-use yunling_domain::conversation::{CallStatus, StatusCallback, StatusFacts};
+use yunling_domain::conversation::{CallStatus, StatusCallback, StatusCallbackInput};
 use yunling_domain::numbers::masked;
 use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros};
 use yunling_store::deliveries::{self, NewDelivery, UrlSource};
 use yunling_store::requests::Request;
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use crate::compliance::number_privacy::national;
 use crate::{App, callbacks};
@@ -30,18 +30,18 @@ pub struct StatusTarget {
 pub struct LegStatus {
     pub call: CallId,
     /// The caller ID, in stored form.
-    pub line: String,
+    pub caller_id: String,
     /// The called number, as callbacks show it.
-    pub shown: String,
+    pub number_as_entered: String,
     /// Whether this is a called party, whose number may be masked.
     pub is_called: bool,
     pub status: CallStatus,
     pub at: Micros,
     /// Set on `completed` only.
     pub cause: Option<CallCause>,
-    /// Additive `hangupReason`; on `completed` only.
+    /// `hangupReason`, an extension to the original API; on `completed` only.
     pub hangup_reason: Option<&'static str>,
-    /// Additive `sipCode`.
+    /// `sipCode`, an extension to the original API.
     pub sip_code: Option<u16>,
     /// The position among the conversation's callbacks.
     pub seq: u32,
@@ -95,7 +95,7 @@ pub async fn queue_status(
     let account = target.account.clone();
     let writer = app.store().writer();
     let written = writer
-        .write_with_backpressure(Lane::Live, move |tx| {
+        .write_with_backpressure(WritePriority::Live, move |tx| {
             Box::pin(async move { deliveries::insert(tx, &account, &delivery).await })
         })
         .await;
@@ -114,16 +114,16 @@ fn delivery(app: &App, target: &StatusTarget, leg: &LegStatus, due_at: Micros) -
     let directory = app.directory();
     let account = directory.account(&target.account);
     let to = match target.is_masked && leg.is_called {
-        true => masked(&leg.shown),
-        false => leg.shown.clone(),
+        true => masked(&leg.number_as_entered),
+        false => leg.number_as_entered.clone(),
     };
     // An agent's keypad leg is inbound too, but its `from` is not a customer.
     let is_customer = target.kind == yunling_store::RequestKind::Inbound && !leg.is_called;
     let from = match target.is_masked && leg.is_inbound && is_customer {
-        true => masked(&national(&leg.line)),
-        false => national(&leg.line),
+        true => masked(&national(&leg.caller_id)),
+        false => national(&leg.caller_id),
     };
-    let body = StatusCallback::new(&StatusFacts {
+    let body = StatusCallback::new(&StatusCallbackInput {
         conversation: target.conversation.as_str(),
         call: leg.call.as_str(),
         api_version: &target.api_version,

@@ -12,7 +12,7 @@ use yunling_domain::stream::{
 use yunling_domain::{ConversationId, IdKind};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
-use yunling_store::{Lane, attempts};
+use yunling_store::{WritePriority, attempts};
 
 use super::timeline::read_event_log;
 use crate::auth::{Dial, Granted, Scope};
@@ -28,17 +28,18 @@ use crate::{App, AppError};
 /// for an invalid field or an unreachable server.
 pub async fn start(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     conversation: &ConversationId,
     params: Params<'_>,
     max_s: Option<u32>,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<String>, AppError> {
     // A stream reveals as much as a recording.
-    require_scope(caller, Scope::ReadRecordings)?;
-    locate(app, caller, conversation).await?;
-    let repeatable = IdempotentRequest::new(app, caller, "startMediaStream", idempotency);
-    if let Some(earlier) = repeatable.find_replay().await? {
+    require_scope(principal, Scope::ReadRecordings)?;
+    forward_to_owning_node(app, principal, conversation).await?;
+    let idempotent_request =
+        IdempotentRequest::new(app, principal, "startMediaStream", idempotency);
+    if let Some(earlier) = idempotent_request.find_replay().await? {
         return Ok(earlier);
     }
     let url = params.required("url", 2_048)?.parse::<StreamUrl>();
@@ -50,14 +51,14 @@ pub async fn start(
         wait_s: DEFAULT_CONNECT_TIMEOUT_S,
     };
     let otherwise = params.nested_destination("otherwise")?;
-    check_destination(app, caller, "otherwise", otherwise.as_ref())?;
+    check_destination(app, principal, "otherwise", otherwise.as_ref())?;
     let id = app.ids().mint(IdKind::Stream);
     // The path and query may hold a token.
     let origin = url::Url::parse(&spec.url).map(|url| url.origin().ascii_serialization());
     let entry = AuditEntry {
         at: app.clock().now(),
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: "conversation.stream".to_owned(),
         object: format!("conversation/{conversation}"),
         detail: json!({ "stream": id, "server": origin.ok(), "listenOnly": spec.listen_only }),
@@ -65,7 +66,9 @@ pub async fn start(
     // Written first, so that no call is listened to without a record.
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| Box::pin(async move { audit::append(tx, &entry).await }))
+        .write(WritePriority::Live, move |tx| {
+            Box::pin(async move { audit::append(tx, &entry).await })
+        })
         .await?;
     let request = StreamRequest {
         id: id.clone(),
@@ -73,8 +76,8 @@ pub async fn start(
         max_s: max_s.unwrap_or(DEFAULT_MAX_DURATION_S),
         otherwise,
     };
-    send(app, caller, conversation, Command::StartStream(Box::new(request))).await?;
-    repeatable.store_outcome(id).await
+    send(app, principal, conversation, Command::StartStream(Box::new(request))).await?;
+    idempotent_request.store_outcome(id).await
 }
 
 /// Ends a stream. `params` describe the handover.
@@ -83,19 +86,19 @@ pub async fn start(
 /// As for [`start`].
 pub async fn stop(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     conversation: &ConversationId,
     stream: String,
     params: Params<'_>,
 ) -> Result<(), AppError> {
-    locate(app, caller, conversation).await?;
+    forward_to_owning_node(app, principal, conversation).await?;
     let handover = ivr::Reply::from_fields(params)?;
-    check_destination(app, caller, "to", handover.to.as_ref())?;
-    send(app, caller, conversation, Command::StopStream(stream, Box::new(handover))).await
+    check_destination(app, principal, "to", handover.to.as_ref())?;
+    send(app, principal, conversation, Command::StopStream(stream, Box::new(handover))).await
 }
 
-fn require_scope(caller: &Granted<Dial>, scope: Scope) -> Result<(), AppError> {
-    if caller.scopes().includes(scope) {
+fn require_scope(principal: &Granted<Dial>, scope: Scope) -> Result<(), AppError> {
+    if principal.scopes().includes(scope) {
         return Ok(());
     }
     let detail = format!("media streams require the scope {}", scope.as_str());
@@ -103,14 +106,14 @@ fn require_scope(caller: &Granted<Dial>, scope: Scope) -> Result<(), AppError> {
 }
 
 /// Checks that the conversation is the account's, and forwards the request to its node.
-async fn locate(
+async fn forward_to_owning_node(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     conversation: &ConversationId,
 ) -> Result<(), AppError> {
     // Agents may dial, but must not control their colleagues' calls.
-    require_scope(caller, Scope::ReadCalls)?;
-    let account = caller.account();
+    require_scope(principal, Scope::ReadCalls)?;
+    let account = principal.account();
     let rows = attempts::for_live_conversation(app.store().reader(), account, conversation).await?;
     if rows.is_empty() && read_event_log(app, account, conversation).await?.is_none() {
         let detail = format!("conversation {conversation} not found");
@@ -121,13 +124,13 @@ async fn locate(
 
 fn check_destination(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     field: &str,
     to: Option<&Destination>,
 ) -> Result<(), AppError> {
     let directory = app.directory();
     let exists = |to| {
-        directory.account(caller.account()).is_some_and(|account| account.routing.contains(to))
+        directory.account(principal.account()).is_some_and(|account| account.routing.contains(to))
     };
     if to.is_none_or(exists) {
         return Ok(());
@@ -137,12 +140,12 @@ fn check_destination(
 
 async fn send(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     conversation: &ConversationId,
     command: Command,
 ) -> Result<(), AppError> {
     let sent = match app.conversations() {
-        Some(conversations) => conversations.send(caller.account(), conversation, command).await,
+        Some(conversations) => conversations.send(principal.account(), conversation, command).await,
         None => Err(CommandError::Unknown),
     };
     let conflict = |detail: String| AppError::new(CONFLICT).with_detail(detail);

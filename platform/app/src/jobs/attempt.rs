@@ -2,7 +2,7 @@
 
 use yunling_domain::Micros;
 use yunling_store::jobs::{self, JobFailure, JobInfo, JobOutcome, Run};
-use yunling_store::{ConnectionTrait, Lane, StoreError};
+use yunling_store::{ConnectionTrait, StoreError, WritePriority};
 
 use super::failure_policy::{self, FailureKind};
 use crate::App;
@@ -48,14 +48,14 @@ pub enum AttemptError {
 ///
 /// # Errors
 /// [`AttemptError`].
-pub async fn attempt<T, F>(app: &App, work: JobInfo, job: F) -> Result<T, AttemptError>
+pub async fn attempt<T, F>(app: &App, info: JobInfo, job: F) -> Result<T, AttemptError>
 where
     T: Send + 'static,
     F: Future<Output = Result<T, JobError>> + Send + 'static,
 {
     let run = Run {
         id: new_job_id(app),
-        work,
+        job: info,
         node: app.settings().node.0.to_string(),
         started_at: app.clock().now(),
     };
@@ -99,9 +99,9 @@ where
 /// Records the start of a run. Returns false if the job is on hold.
 async fn record_start(app: &App, run: &Run) -> Result<bool, StoreError> {
     let run = run.clone();
-    let writing = app.store().writer().write(Lane::Live, move |tx| {
+    let writing = app.store().writer().write(WritePriority::Live, move |tx| {
         Box::pin(async move {
-            if jobs::find(tx, &run.work)
+            if jobs::find(tx, &run.job)
                 .await?
                 .is_some_and(|previous| failure_policy::is_held(&previous))
             {
@@ -114,24 +114,24 @@ async fn record_start(app: &App, run: &Run) -> Result<bool, StoreError> {
 }
 
 /// Records the end of a run and returns the number of consecutive failures. If the write fails,
-/// [`recover_lost_runs`](super::settle_lost) cleans up later.
+/// [`recover_lost_runs`](super::recover_lost_runs) cleans up later.
 async fn record_end(app: &App, run: &Run, failure: Option<(FailureKind, String)>) -> u32 {
-    let (ended, id, now) = (run.clone(), new_job_id(app), app.clock().now());
+    let (ended_run, id, now) = (run.clone(), new_job_id(app), app.clock().now());
     let recorded = app
         .store()
         .writer()
-        .write_with_backpressure(Lane::Live, move |tx| {
-            Box::pin(async move { record_result(tx, &ended, id, failure, now).await })
+        .write_with_backpressure(WritePriority::Live, move |tx| {
+            Box::pin(async move { record_result(tx, &ended_run, id, failure, now).await })
         })
         .await;
     match recorded {
         Ok(None) => 0,
-        Ok(Some(failing)) => {
-            report_dead_letter(&failing);
-            failing.attempts
+        Ok(Some(failure_record)) => {
+            report_dead_letter(&failure_record);
+            failure_record.attempts
         }
         Err(error) => {
-            tracing::warn!(queue = run.work.queue, %error, "failed to record a job's result");
+            tracing::warn!(queue = run.job.queue, %error, "failed to record a job's result");
             1
         }
     }
@@ -154,29 +154,29 @@ pub(super) async fn record_result(
         duration_ms: now.ms_since(run.started_at).max(0),
         error: failure.as_ref().map(|(_, error)| error.clone()),
     };
-    jobs::record_outcome(tx, (&run.work.queue, &run.node), &outcome).await?;
+    jobs::record_outcome(tx, (&run.job.queue, &run.node), &outcome).await?;
     let Some(failure) = failure else {
-        jobs::clear(tx, &run.work).await?;
+        jobs::clear(tx, &run.job).await?;
         return Ok(None);
     };
-    let previous = jobs::find(tx, &run.work).await?;
-    let failing = failure_policy::add_failure(previous, id, run.work.clone(), failure, now);
-    jobs::put(tx, &failing).await?;
-    Ok(Some(failing))
+    let previous = jobs::find(tx, &run.job).await?;
+    let failure_record = failure_policy::add_failure(previous, id, run.job.clone(), failure, now);
+    jobs::put(tx, &failure_record).await?;
+    Ok(Some(failure_record))
 }
 
 /// Logs and counts a dead letter, once.
-pub(super) fn report_dead_letter(failing: &JobFailure) {
-    if failing.given_up_at != Some(failing.at) {
+pub(super) fn report_dead_letter(failure_record: &JobFailure) {
+    if failure_record.given_up_at != Some(failure_record.at) {
         return;
     }
-    let queue = failing.work.queue.clone();
+    let queue = failure_record.job.queue.clone();
     tracing::error!(
         queue,
-        payload = %failing.work.payload,
-        attempts = failing.attempts,
-        held = failure_policy::is_held(failing),
-        error = failing.error,
+        payload = %failure_record.job.payload,
+        attempts = failure_record.attempts,
+        held = failure_policy::is_held(failure_record),
+        error = failure_record.error,
         "a job failed permanently: see GET /api/v1/jobs/dead-letters"
     );
     metrics::counter!("yunling_jobs_given_up_total", "queue" => queue).increment(1);

@@ -21,8 +21,8 @@ pub(crate) enum FailureKind {
 }
 
 /// Whether the job is on hold until an operator retries it.
-pub fn is_held(failing: &JobFailure) -> bool {
-    failing.crashes >= HOLD_AFTER_CRASHES && !runs_continuously(&failing.work)
+pub fn is_held(record: &JobFailure) -> bool {
+    record.crashes >= HOLD_AFTER_CRASHES && !runs_continuously(&record.job)
 }
 
 /// Any crash interrupts these jobs, so a crash is no evidence against them. Each export is counted
@@ -44,10 +44,10 @@ pub(crate) fn add_failure(
     now: Micros,
 ) -> JobFailure {
     // If the job has made progress, the earlier failures do not count against it.
-    let previous = previous.filter(|previous| previous.work.checkpoint == work.checkpoint);
-    let mut failing = previous.unwrap_or_else(|| JobFailure {
+    let previous = previous.filter(|previous| previous.job.checkpoint == work.checkpoint);
+    let mut record = previous.unwrap_or_else(|| JobFailure {
         id,
-        work: work.clone(),
+        job: work.clone(),
         attempts: 0,
         crashes: 0,
         error: String::new(),
@@ -55,23 +55,23 @@ pub(crate) fn add_failure(
         at: now,
         given_up_at: None,
     });
-    failing.attempts = failing.attempts.saturating_add(1);
-    failing.crashes += u32::from(failure == FailureKind::Crash);
-    failing.error = error;
-    failing.at = now;
-    let is_exhausted = failing.attempts >= GIVE_UP_AFTER_ATTEMPTS
-        && now.ms_since(failing.since) >= GIVE_UP_AFTER_MS;
-    if failure == FailureKind::Permanent || is_exhausted || is_held(&failing) {
-        failing.given_up_at = failing.given_up_at.or(Some(now));
+    record.attempts = record.attempts.saturating_add(1);
+    record.crashes += u32::from(failure == FailureKind::Crash);
+    record.error = error;
+    record.at = now;
+    let is_exhausted =
+        record.attempts >= GIVE_UP_AFTER_ATTEMPTS && now.ms_since(record.since) >= GIVE_UP_AFTER_MS;
+    if failure == FailureKind::Permanent || is_exhausted || is_held(&record) {
+        record.given_up_at = record.given_up_at.or(Some(now));
     }
-    failing
+    record
 }
 
 /// Prepares a dead letter for a retry. One more failure makes it a dead letter again.
-pub(crate) fn reset_for_retry(mut failing: JobFailure) -> JobFailure {
-    failing.crashes = failing.crashes.min(HOLD_AFTER_CRASHES - 1);
-    failing.given_up_at = None;
-    failing
+pub(crate) fn reset_for_retry(mut record: JobFailure) -> JobFailure {
+    record.crashes = record.crashes.min(HOLD_AFTER_CRASHES - 1);
+    record.given_up_at = None;
+    record
 }
 
 #[cfg(test)]
@@ -80,17 +80,17 @@ mod tests {
 
     use super::*;
 
-    fn work(mark: &str) -> JobInfo {
+    fn work(checkpoint: &str) -> JobInfo {
         JobInfo {
             queue: "q".to_owned(),
             subject: "s".to_owned(),
             payload: json!({}),
-            checkpoint: mark.to_owned(),
+            checkpoint: checkpoint.to_owned(),
         }
     }
 
-    /// Each case lists failures as (kind, minute, progress mark), then the expected (attempts,
-    /// given up, held).
+    /// Each case lists failures as (kind, minute, checkpoint), then the expected (attempts, given
+    /// up, held).
     #[test]
     fn job_is_given_up_after_repeated_failures_and_held_after_crashes() {
         use FailureKind::{Crash, Permanent, Transient};
@@ -119,10 +119,10 @@ mod tests {
         ];
         for (failures, (attempts, given_up, held)) in cases {
             let mut record = None;
-            for (failure, minute, mark) in failures {
+            for (failure, minute, checkpoint) in failures {
                 let now = Micros(0).plus_ms(minute * 60_000);
                 let failure = (*failure, "it broke".to_owned());
-                record = Some(add_failure(record, "x".to_owned(), work(mark), failure, now));
+                record = Some(add_failure(record, "x".to_owned(), work(checkpoint), failure, now));
             }
             let found = record.map(|failing| {
                 (failing.attempts, failing.given_up_at.is_some(), is_held(&failing))

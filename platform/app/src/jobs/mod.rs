@@ -22,7 +22,7 @@ use crate::{App, AppError, Operator};
 
 /// The queue that exports are listed under.
 pub const EXPORTS_QUEUE: &str = "exports";
-/// The queue of jobs that feed batches.
+/// The queue of jobs that feed batches: they queue each batch's next numbers for the dispatcher.
 pub const BATCHES_QUEUE: &str = "feed_batches";
 /// The queue of jobs that feed campaigns.
 pub const CAMPAIGNS_QUEUE: &str = "feed_campaigns";

@@ -1,7 +1,7 @@
 //! Cleans up job runs whose end was never recorded.
 
 use yunling_store::jobs::{self, Run};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use super::attempt::{new_job_id, record_result, report_dead_letter};
 use super::failure_policy::FailureKind;
@@ -43,15 +43,15 @@ pub async fn recover_lost_runs(app: &App) -> Result<usize, StoreError> {
 /// # Errors
 /// The database cannot be written.
 pub async fn release_runs(app: &App) -> Result<(), StoreError> {
-    let dropped: Vec<String> = app.running_jobs().run_ids.lock().drain().collect();
-    delete_runs(app, dropped).await
+    let abandoned_runs: Vec<String> = app.running_jobs().run_ids.lock().drain().collect();
+    delete_runs(app, abandoned_runs).await
 }
 
 async fn delete_runs(app: &App, ids: Vec<String>) -> Result<(), StoreError> {
     if ids.is_empty() {
         return Ok(());
     }
-    let writing = app.store().writer().write_with_backpressure(Lane::Live, move |tx| {
+    let writing = app.store().writer().write_with_backpressure(WritePriority::Live, move |tx| {
         Box::pin(async move {
             for id in &ids {
                 jobs::end(tx, id).await?;
@@ -67,19 +67,20 @@ async fn record_crashes(app: &App, orphaned: Vec<Run>) -> Result<usize, StoreErr
     for run in orphaned {
         let id = new_job_id(app);
         tracing::warn!(
-            queue = run.work.queue,
-            payload = %run.work.payload,
+            queue = run.job.queue,
+            payload = %run.job.payload,
             node = run.node,
             "taking over a job from a stopped process"
         );
-        let writing = app.store().writer().write_with_backpressure(Lane::Live, move |tx| {
-            Box::pin(async move {
-                let error = format!("node {} stopped while the job was running", run.node);
-                record_result(tx, &run, id, Some((FailureKind::Crash, error)), now).await
-            })
-        });
-        if let Some(failing) = writing.await? {
-            report_dead_letter(&failing);
+        let writing =
+            app.store().writer().write_with_backpressure(WritePriority::Live, move |tx| {
+                Box::pin(async move {
+                    let error = format!("node {} stopped while the job was running", run.node);
+                    record_result(tx, &run, id, Some((FailureKind::Crash, error)), now).await
+                })
+            });
+        if let Some(failure_record) = writing.await? {
+            report_dead_letter(&failure_record);
         }
     }
     Ok(count)

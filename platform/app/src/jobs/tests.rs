@@ -14,12 +14,12 @@ use crate::cdrs::exports;
 use crate::system::dead_letters::{delete, list, retry};
 use crate::testing::fakes::{TENANT, World};
 
-fn work(mark: &str) -> JobInfo {
+fn work(checkpoint: &str) -> JobInfo {
     JobInfo {
         queue: "counting".to_owned(),
         subject: "7".to_owned(),
         payload: json!({ "id": "7" }),
-        checkpoint: mark.to_owned(),
+        checkpoint: checkpoint.to_owned(),
     }
 }
 
@@ -38,8 +38,8 @@ async fn fail(world: &World) -> Result<(), AttemptError> {
 }
 
 /// Simulates a crash during a job, whose end is never recorded, and then a restart.
-async fn crash(world: &World, mark: &str) {
-    let (app, work) = (world.app.clone(), work(mark));
+async fn crash(world: &World, checkpoint: &str) {
+    let (app, work) = (world.app.clone(), work(checkpoint));
     let task = tokio::spawn(async move {
         let _ = attempt(&app, work, std::future::pending::<Result<(), JobError>>()).await;
     });
@@ -66,7 +66,7 @@ async fn repeated_failures_create_a_dead_letter_and_success_clears_it() {
     assert!(matches!(panicked, Err(AttemptError::Panicked { attempts: 5 })), "{panicked:?}");
     let dead_letter = dead_letters(&world).await.remove(0);
     assert_eq!((dead_letter.attempts, dead_letter.error.as_str()), (5, "the job panicked"));
-    assert_eq!((&dead_letter.work.payload, is_held(&dead_letter)), (&json!({ "id": "7" }), false));
+    assert_eq!((&dead_letter.job.payload, is_held(&dead_letter)), (&json!({ "id": "7" }), false));
 
     attempt(&world.app, work(""), async { Ok(()) }).await.unwrap();
     assert!(dead_letters(&world).await.is_empty(), "it went well");
@@ -109,8 +109,8 @@ async fn crashing_job_is_held_until_an_operator_retries_it() {
 #[tokio::test]
 async fn crashes_do_not_accumulate_when_the_job_progresses() {
     let world = World::open().await;
-    for mark in ["0", "100", "200", "300", "400"] {
-        crash(&world, mark).await;
+    for checkpoint in ["0", "100", "200", "300", "400"] {
+        crash(&world, checkpoint).await;
     }
     assert!(dead_letters(&world).await.is_empty());
 }
@@ -163,13 +163,13 @@ async fn failed_export_is_written_when_its_dead_letter_is_retried() {
     let tenant = TENANT
         .replace("name: demo\n", "name: demo\n        cdr_url: \"http://127.0.0.1:9000/cdr\"\n");
     world.apply(&tenant).await.unwrap();
-    let caller = world.caller::<ReadCalls>();
+    let principal = world.principal::<ReadCalls>();
     // Both the failure and the later success send a callback.
-    let order = exports::ExportRequest {
+    let request = exports::ExportRequest {
         notify_application: Some(ApplicationId::new("1".repeat(32))),
         ..exports::ExportRequest::new(ExportFormat::Csv, CdrFilter::default())
     };
-    let export = exports::order(&world.app, &caller, order, None);
+    let export = exports::order(&world.app, &principal, request, None);
     let id = export.await.unwrap().outcome.request.id;
     // A file blocks the export directory's path.
     let folder = world.app.settings().exports.folder().to_owned();
@@ -177,13 +177,13 @@ async fn failed_export_is_written_when_its_dead_letter_is_retried() {
     std::fs::write(&folder, "").unwrap();
     world.clock.advance_ms(25 * 3_600 * 1_000);
     exports::write_due(&world.app, &exports::ExportPace::default()).await.unwrap();
-    let state = async || exports::get(&world.app, &caller, &id).await.unwrap().state;
+    let state = async || exports::get(&world.app, &principal, &id).await.unwrap().state;
     assert_eq!(state().await, ExportState::Running, "it waited long, and fails for the first time");
     world.clock.advance_ms(25 * 3_600 * 1_000);
     exports::write_due(&world.app, &exports::ExportPace::default()).await.unwrap();
     assert_eq!(state().await, ExportState::Failed);
     let dead_letter = dead_letters(&world).await.remove(0);
-    assert_eq!(dead_letter.work.payload, json!({ "exportId": id }));
+    assert_eq!(dead_letter.job.payload, json!({ "exportId": id }));
 
     std::fs::remove_file(&folder).unwrap();
     retry(&world.app, &operator(), &dead_letter.id).await.unwrap();
@@ -195,14 +195,14 @@ async fn failed_export_is_written_when_its_dead_letter_is_retried() {
 #[tokio::test]
 async fn schedules_are_ordered_by_next_run() {
     let world = World::open().await;
-    let caller = world.caller::<ReadCalls>();
+    let principal = world.principal::<ReadCalls>();
     for cron in ["0 2 * * *", "0 1 * * *", "0 3 * * *"] {
-        let order = exports::ExportScheduleRequest {
+        let request = exports::ExportScheduleRequest {
             cron: cron.to_owned(),
             zone: None,
             export: exports::ExportRequest::new(ExportFormat::Csv, CdrFilter::default()),
         };
-        exports::add_schedule(&world.app, &caller, order, None).await.unwrap();
+        exports::add_schedule(&world.app, &principal, request, None).await.unwrap();
     }
     let (mut crons, mut page) = (Vec::new(), PageRequest { after: None, limit: 2 });
     loop {

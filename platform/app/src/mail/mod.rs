@@ -16,7 +16,7 @@ use tokio::task::JoinSet;
 use yunling_domain::Micros;
 use yunling_store::accounts::emails;
 use yunling_store::accounts::emails::QueuedEmail;
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use crate::App;
 use crate::ports::{MailError, Mailer, OutgoingEmail};
@@ -70,7 +70,9 @@ pub(crate) async fn enqueue(app: &App, email: &OutgoingEmail, expires_at: Micros
     };
     let writer = app.store().writer();
     let stored = writer
-        .write(Lane::Live, move |tx| Box::pin(async move { emails::insert(tx, &row).await }))
+        .write(WritePriority::Live, move |tx| {
+            Box::pin(async move { emails::insert(tx, &row).await })
+        })
         .await;
     match stored {
         Ok(()) => app.mail_outbox().wake.notify_one(),
@@ -116,7 +118,7 @@ async fn send(app: App, mailer: Arc<dyn Mailer>, row: QueuedEmail) -> Result<(),
     let (writer, now) = (app.store().writer(), app.clock().now());
     let (to_claim, retry_at) = (row.clone(), now.plus_ms(retry_delay_ms(row.tries)));
     let is_claimed = writer
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move { emails::claim(tx, &to_claim, retry_at).await })
         })
         .await?;
@@ -132,7 +134,7 @@ async fn send(app: App, mailer: Arc<dyn Mailer>, row: QueuedEmail) -> Result<(),
         Err(error) => tracing::error!(id = %row.id, %error, "failed to send an email"),
     }
     writer
-        .write_with_backpressure(Lane::Live, move |tx| {
+        .write_with_backpressure(WritePriority::Live, move |tx| {
             Box::pin(async move { emails::delete(tx, &row.id).await })
         })
         .await

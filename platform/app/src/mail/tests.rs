@@ -35,10 +35,10 @@ fn busy() -> Result<(), MailError> {
 
 async fn invite_by_email(world: &World) -> IssuedLink {
     world.app.set_mailer(FakeMailServer::with_responses(Vec::new()));
-    let caller = world.caller();
-    let link = invite(&world.app, &caller, "li@example.com", Role::Agent, None, None).await;
+    let principal = world.principal();
+    let link = invite(&world.app, &principal, "li@example.com", Role::Agent, None, None).await;
     let link = link.unwrap();
-    mail_link(&world.app, &caller, InvitationPurpose::Invitation, &link, Lang::En).await;
+    mail_link(&world.app, &principal, InvitationPurpose::Invitation, &link, Lang::En).await;
     link.outcome
 }
 
@@ -54,7 +54,7 @@ async fn poll_through_retries(world: &World, app: &App, server: &Arc<FakeMailSer
 #[tokio::test]
 async fn temporary_failure_is_retried_but_rejection_is_not() {
     let refused = || Err(MailError::Refused("no such mailbox".to_owned()));
-    for (responses, left) in [
+    for (responses, unused_responses) in [
         (vec![Ok(()), Ok(()), busy(), busy()], 1),
         (vec![Ok(()), refused(), busy()], 1),
         (vec![Ok(()), busy(), busy(), busy(), busy(), busy()], 1),
@@ -62,7 +62,7 @@ async fn temporary_failure_is_retried_but_rejection_is_not() {
         let (world, server) = (World::open().await, FakeMailServer::with_responses(responses));
         invite_by_email(&world).await;
         poll_through_retries(&world, &world.app, &server).await;
-        assert_eq!(server.responses.lock().len(), left);
+        assert_eq!(server.responses.lock().len(), unused_responses);
     }
 }
 
@@ -75,22 +75,22 @@ async fn sealed_email_survives_restart_and_expires_with_its_link() {
     assert_eq!(rows.len(), 1);
     assert!(!rows[0].sealed.contains("li@example.com"), "{rows:?}");
 
-    let next = world.reopen_with_keyring(keyring()).await.unwrap();
+    let restarted = world.reopen_with_keyring(keyring()).await.unwrap();
     let server = FakeMailServer::with_responses(vec![Ok(()), busy()]);
-    poll_through_retries(&world, &next, &server).await;
+    poll_through_retries(&world, &restarted, &server).await;
     let sent = server.emails.lock().clone();
     assert_eq!(sent.len(), 2, "the second try is the last");
     assert_eq!(sent[1].to, "li@example.com");
     assert!(sent[1].text.expose().contains(&link.url));
 
     let link = invite_by_email(&world).await;
-    withdraw(&world.app, &world.caller(), &link.id).await.unwrap();
-    poll_through_retries(&world, &next, &server).await;
+    withdraw(&world.app, &world.principal(), &link.id).await.unwrap();
+    poll_through_retries(&world, &restarted, &server).await;
     assert_eq!(server.emails.lock().len(), 2, "a link that was withdrawn is not sent");
 
     invite_by_email(&world).await;
     world.clock.advance_ms(7 * 86_400_000);
-    poll_through_retries(&world, &next, &server).await;
+    poll_through_retries(&world, &restarted, &server).await;
     assert_eq!(server.emails.lock().len(), 2, "nor one that has run out");
 }
 
@@ -103,8 +103,8 @@ async fn an_alert_is_retried_and_mailed_once_a_day() {
         let recipients = vec!["li@example.com".to_owned()];
         alerts::raise(&world.app, "topic".to_owned(), recipients, "subject", "text");
     };
-    for (passed_ms, tries) in [(0, 1), (0, 1), (60_000, 2), (60_000, 2), (86_400_000, 3)] {
-        world.clock.advance_ms(passed_ms);
+    for (elapsed_ms, tries) in [(0, 1), (0, 1), (60_000, 2), (60_000, 2), (86_400_000, 3)] {
+        world.clock.advance_ms(elapsed_ms);
         raise();
         alerts::send_next(&world.app, &*server).await;
         assert_eq!(server.emails.lock().len(), tries);

@@ -88,7 +88,7 @@ pub struct MediaWarning {
 
 impl MediaReport {
     fn new(bytes: usize, imported: &ImportedAudio) -> Self {
-        let Loudness { integrated_lufs, true_peak_dbtp } = imported.after;
+        let Loudness { integrated_lufs, true_peak_dbtp } = imported.loudness_after;
         let round_to_tenth = |value: f32| (f64::from(value) * 10.0).round() / 10.0;
         let warnings = imported.warnings.iter().map(|warning| MediaWarning {
             code: warning.code().to_owned(),
@@ -99,7 +99,7 @@ impl MediaReport {
             bytes: bytes as u64,
             rate_hz: imported.original_rate_hz,
             channels: imported.channels,
-            lufs_before: round_to_tenth(imported.before.integrated_lufs),
+            lufs_before: round_to_tenth(imported.loudness_before.integrated_lufs),
             lufs_after: round_to_tenth(integrated_lufs),
             true_peak_dbtp: round_to_tenth(true_peak_dbtp),
             warnings: warnings.collect(),

@@ -42,11 +42,11 @@ pub struct MediaView {
 /// `UNKNOWN_APPLICATION` or `NOT_FOUND` if the account has no such application or file.
 pub async fn get(
     app: &App,
-    caller: &Granted<ReadMedia>,
+    principal: &Granted<ReadMedia>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<MediaView, AppError> {
-    let (row, doc) = load_resource(app, caller, application, name).await?;
+    let (row, doc) = load_resource(app, principal, application, name).await?;
     let details = media_blobs::load_info(app.store().reader(), vec![doc.stored_name()]).await?;
     Ok(MediaView::new(application, row, doc, &details))
 }
@@ -57,23 +57,23 @@ pub async fn get(
 /// As [`get()`].
 async fn load_blob(
     app: &App,
-    caller: &Granted<ReadMedia>,
+    principal: &Granted<ReadMedia>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<MediaBlob, AppError> {
-    let (_, doc) = load_resource(app, caller, application, name).await?;
+    let (_, doc) = load_resource(app, principal, application, name).await?;
     media_blobs::get(app.store().reader(), &doc.stored_name()).await?.ok_or_else(not_found)
 }
 
 pub(crate) async fn load_resource<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
+    principal: &Granted<S>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<(Resource, MediaDoc), AppError> {
-    require_application(app, caller, application)?;
+    require_application(app, principal, application)?;
     let key = resource_key(application, name);
-    let account = caller.account().as_str();
+    let account = principal.account().as_str();
     let kind = ResourceKind::Media.as_str();
     let row = resources::get(app.store().reader(), kind, account, &key).await?;
     row.and_then(parse_row).ok_or_else(not_found)
@@ -96,10 +96,10 @@ pub(crate) fn resource_key(application: &ApplicationId, name: &str) -> String {
 
 pub(crate) fn require_application<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
+    principal: &Granted<S>,
     application: &ApplicationId,
 ) -> Result<(), AppError> {
-    match app.directory().application(caller.account(), application) {
+    match app.directory().application(principal.account(), application) {
         Some(_) => Ok(()),
         None => Err(AppError::new(UNKNOWN_APPLICATION)),
     }
@@ -139,13 +139,13 @@ impl MediaView {
 /// `UNKNOWN_APPLICATION` if the account has no such application.
 pub async fn list(
     app: &App,
-    caller: &Granted<ReadMedia>,
+    principal: &Granted<ReadMedia>,
     application: &ApplicationId,
     page: &PageRequest,
 ) -> Result<Page<MediaView>, AppError> {
     let directory = app.directory();
     let library = &directory
-        .application(caller.account(), application)
+        .application(principal.account(), application)
         .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?
         .media;
     let limit = page.limit.clamp(1, MAX_PAGE_SIZE) as usize;
@@ -156,7 +156,7 @@ pub async fn list(
 
     let keys = page_names.iter().map(|name| resource_key(application, name)).collect();
     let reader = app.store().reader();
-    let (kind, account) = (ResourceKind::Media.as_str(), caller.account().as_str());
+    let (kind, account) = (ResourceKind::Media.as_str(), principal.account().as_str());
     let rows = resources::get_many(reader, kind, account, keys).await?;
     let mut found: Vec<_> = rows.into_iter().filter_map(parse_row).collect();
     found.sort_by(|(_, a), (_, b)| a.name.as_str().cmp(b.name.as_str()));
@@ -176,11 +176,11 @@ pub async fn list(
 /// `UNKNOWN_APPLICATION` or `NOT_FOUND` if the account has no such application or file.
 pub async fn preview(
     app: &App,
-    caller: &Granted<ReadMedia>,
+    principal: &Granted<ReadMedia>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<Vec<u8>, AppError> {
-    Ok(preview_wav(&load_blob(app, caller, application, name).await?.alaw))
+    Ok(preview_wav(&load_blob(app, principal, application, name).await?.alaw))
 }
 
 /// Returns the file as it was uploaded.
@@ -189,9 +189,9 @@ pub async fn preview(
 /// As [`preview()`].
 pub async fn get_original(
     app: &App,
-    caller: &Granted<ReadMedia>,
+    principal: &Granted<ReadMedia>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<Vec<u8>, AppError> {
-    Ok(load_blob(app, caller, application, name).await?.original)
+    Ok(load_blob(app, principal, application, name).await?.original)
 }

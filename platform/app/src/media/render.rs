@@ -78,10 +78,10 @@ pub async fn render(
 pub fn prepend_code_intro(app: &App, spec: &NoticeSpec, rendered: &mut RenderedNotice) {
     let lang = spec.contents.first().map_or(Lang::default(), |(_, lang)| *lang);
     if let Some(phrase) = app.packs().get(lang).phrase(phrase::CODE_IS) {
-        let mut introduced = vec![Piece::Audio(phrase.clone())];
-        push_pause(&mut introduced, app.settings().speech.gap_ms);
-        introduced.append(&mut rendered.contents);
-        rendered.contents = introduced;
+        let mut pieces = vec![Piece::Audio(phrase.clone())];
+        push_pause(&mut pieces, app.settings().speech.gap_ms);
+        pieces.append(&mut rendered.contents);
+        rendered.contents = pieces;
     }
 }
 
@@ -253,12 +253,12 @@ mod tests {
         );
         assert!(rendered.finish_voice.is_empty());
 
-        let keyed = NoticeSpec {
+        let spec_with_key = NoticeSpec {
             finish_key: Some("1".parse().unwrap()),
             finish_voice: Some("prompt3.wav".to_owned()),
             ..spec(vec![voice("prompt1.wav")], 3)
         };
-        let rendered = render(&world.app, application, &keyed).await.unwrap();
+        let rendered = render(&world.app, application, &spec_with_key).await.unwrap();
         assert_eq!(describe(&rendered.contents), ["mark 1", "prompt1.wav"]);
         assert_eq!(describe(&rendered.finish_voice), ["prompt3.wav"]);
         let Piece::Audio(encoded) = &rendered.contents[1] else { panic!("a recording") };

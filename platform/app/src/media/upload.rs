@@ -12,7 +12,7 @@ use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::config::resources::{NewResource, Resource};
 use yunling_store::config::{media_blobs, resources};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use super::query::MediaView;
 use crate::auth::{Granted, WriteMedia};
@@ -54,16 +54,16 @@ pub enum UploadOutcome {
 /// too many files.
 pub async fn upload(
     app: &App,
-    caller: &Granted<WriteMedia>,
+    principal: &Granted<WriteMedia>,
     upload: Upload,
 ) -> Result<UploadOutcome, AppError> {
-    media::query::require_application(app, caller, &upload.application)?;
+    media::query::require_application(app, principal, &upload.application)?;
     let name: MediaName = upload
         .name
         .parse()
         .map_err(|problem: String| AppError::field(BAD_PARAMETER, "mediaName", problem))?;
     let key = media::query::resource_key(&upload.application, name.as_str());
-    let (kind, account) = (ResourceKind::Media.as_str(), caller.account().as_str().to_owned());
+    let (kind, account) = (ResourceKind::Media.as_str(), principal.account().as_str().to_owned());
     let doc = MediaDoc {
         name: Parsed(name),
         sha256: media_blobs::content_hash(&upload.bytes),
@@ -72,21 +72,21 @@ pub async fn upload(
     let stored_name = doc.stored_name();
 
     for _ in 0..MAX_TRIES {
-        let before = resources::get(app.store().reader(), kind, &account, &key).await?;
-        check_precondition(upload.condition, before.as_ref())?;
-        if before.is_none() && !caller.is_operator() {
+        let existing = resources::get(app.store().reader(), kind, &account, &key).await?;
+        check_precondition(upload.condition, existing.as_ref())?;
+        if existing.is_none() && !principal.is_operator() {
             check_quota(app, ResourceKind::Media, &account).await?;
         }
         if !media_blobs::exists(app.store().reader(), &stored_name).await? {
             store_audio(app, &stored_name, &upload).await?;
         }
         let now = app.clock().now();
-        let is_unchanged = before.as_ref().is_some_and(|row| has_fields(&row.doc, &doc));
+        let is_unchanged = existing.as_ref().is_some_and(|row| has_fields(&row.doc, &doc));
         if !is_unchanged {
-            let new = new_row(&account, &key, &doc, before.as_ref());
-            let entry = audit_entry(caller, &new, before.as_ref(), now);
-            let expected = before.as_ref().map_or(0, |row| row.version);
-            if !commit(app, new, entry, expected, stored_name.clone(), now).await? {
+            let new = new_row(&account, &key, &doc, existing.as_ref());
+            let entry = audit_entry(principal, &new, existing.as_ref(), now);
+            let expected_version = existing.as_ref().map_or(0, |row| row.version);
+            if !commit(app, new, entry, expected_version, stored_name.clone(), now).await? {
                 continue;
             }
             app.reload_after_commit().await;
@@ -98,7 +98,7 @@ pub async fn upload(
             return Err(concurrent_change());
         };
         let view = MediaView::new(&upload.application, row, doc, &details);
-        return Ok(match before {
+        return Ok(match existing {
             None => UploadOutcome::Created(view),
             Some(_) => UploadOutcome::Replaced(view),
         });
@@ -110,8 +110,11 @@ fn concurrent_change() -> AppError {
     AppError::new(CONFLICT).with_detail("the audio file is being changed by another request")
 }
 
-fn check_precondition(condition: Precondition, before: Option<&Resource>) -> Result<(), AppError> {
-    match (condition, before) {
+fn check_precondition(
+    condition: Precondition,
+    existing: Option<&Resource>,
+) -> Result<(), AppError> {
+    match (condition, existing) {
         (Precondition::Unconditional, _)
         | (Precondition::MustNotExist, None)
         | (Precondition::MustExist, Some(_)) => Ok(()),
@@ -123,15 +126,17 @@ fn check_precondition(condition: Precondition, before: Option<&Resource>) -> Res
                 row.version
             ),
         )),
-        (Precondition::Version(expected), Some(row)) if row.version == expected => Ok(()),
+        (Precondition::Version(expected_version), Some(row)) if row.version == expected_version => {
+            Ok(())
+        }
         (Precondition::MustExist, None) => {
             let detail = "there is no audio file with this name to replace";
             Err(AppError::field(CONFLICT, "If-Match", detail))
         }
-        (Precondition::Version(expected), found) => {
+        (Precondition::Version(expected_version), found) => {
             let found = found.map_or("none".to_owned(), |row| format!("version {}", row.version));
             let detail = format!(
-                "expected version {expected}, found {found}: reload the audio file and try again"
+                "expected version {expected_version}, found {found}: reload the audio file and try again"
             );
             Err(AppError::field(CONFLICT, "If-Match", detail))
         }
@@ -149,7 +154,7 @@ async fn store_audio(app: &App, stored_name: &str, upload: &Upload) -> Result<()
     let stored_name = stored_name.to_owned();
     app.store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move { media_blobs::put(tx, &stored_name, blob).await })
         })
         .await?;
@@ -158,51 +163,51 @@ async fn store_audio(app: &App, stored_name: &str, upload: &Upload) -> Result<()
 
 /// Builds the new row. A file set retains ownership: its next `apply` sees the change made here and
 /// preserves it.
-fn new_row(account: &str, key: &str, doc: &MediaDoc, before: Option<&Resource>) -> NewResource {
+fn new_row(account: &str, key: &str, doc: &MediaDoc, existing: Option<&Resource>) -> NewResource {
     NewResource {
         kind: ResourceKind::Media.as_str().to_owned(),
         account_sid: account.to_owned(),
         key: key.to_owned(),
         doc: Value::Object(fields(doc)),
-        applied: before.and_then(|row| row.applied.clone()),
-        owner: before.map_or_else(|| Owner::Console.to_string(), |row| row.owner.clone()),
+        applied: existing.and_then(|row| row.applied.clone()),
+        owner: existing.map_or_else(|| Owner::Console.to_string(), |row| row.owner.clone()),
     }
 }
 
 fn audit_entry(
-    caller: &Granted<WriteMedia>,
+    principal: &Granted<WriteMedia>,
     new: &NewResource,
-    before: Option<&Resource>,
+    existing: Option<&Resource>,
     now: Micros,
 ) -> AuditEntry {
-    let action = if before.is_some() { "resource.update" } else { "resource.create" };
-    let sha256_before = before.map(|row| row.doc["sha256"].clone());
+    let action = if existing.is_some() { "resource.update" } else { "resource.create" };
+    let sha256_before = existing.map(|row| row.doc["sha256"].clone());
     AuditEntry {
         at: now,
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: action.to_owned(),
         object: format!("{}/{}", ResourceKind::Media, new.key),
         detail: json!({ "sha256": new.doc["sha256"], "before": sha256_before }),
     }
 }
 
-/// Writes the row if its version is still `expected` and its audio still exists. Otherwise writes
-/// nothing and returns false.
+/// Writes the row if its version is still `expected_version` and its audio still exists. Otherwise
+/// writes nothing and returns false.
 async fn commit(
     app: &App,
     new: NewResource,
     entry: AuditEntry,
-    expected: i64,
+    expected_version: i64,
     stored_name: String,
     now: Micros,
 ) -> Result<bool, AppError> {
     let written = app
         .store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
-                resources::upsert(tx, &new, Some(expected), now).await?;
+                resources::upsert(tx, &new, Some(expected_version), now).await?;
                 // From here on, the row that `upsert` updated blocks sweeps.
                 if !media_blobs::exists(tx, &stored_name).await? {
                     return Err(StoreError::Conflict(
@@ -229,7 +234,7 @@ pub(crate) async fn sweep_unused_audio(app: &App, now: Micros) {
     let swept = app
         .store()
         .writer()
-        .write(Lane::Bulk, move |tx| {
+        .write(WritePriority::Bulk, move |tx| {
             Box::pin(async move {
                 // Blocks uploads until this transaction ends.
                 resources::bump_config_version(tx).await?;

@@ -23,7 +23,7 @@ pub async fn segment_audio(
     last_minute: Option<&str>,
     segment: Segment,
 ) -> Vec<Piece> {
-    let named = match segment {
+    let file_name = match segment {
         Segment::Greeting => names.greet.as_deref(),
         Segment::RingbackVoice => names.ringback.as_deref(),
         Segment::FailVoice => names.fail.as_deref(),
@@ -32,7 +32,7 @@ pub async fn segment_audio(
         Segment::LastMinute => last_minute,
         _ => None,
     };
-    if let Some(name) = named {
+    if let Some(name) = file_name {
         match render_file(app, application, name).await {
             Ok(piece) => return vec![piece],
             Err(error) => tracing::warn!(
@@ -45,17 +45,17 @@ pub async fn segment_audio(
 }
 
 fn default_audio(app: &App, segment: Segment) -> Option<EncodedAudio> {
-    let spoken = |name| app.packs().get(LANG).phrase(name).cloned();
+    let pack_phrase = |name| app.packs().get(LANG).phrase(name).cloned();
     match segment {
         Segment::RingbackTone | Segment::RingbackVoice => Some(tones::ringback()),
         Segment::BusyTone => Some(tones::busy()),
-        Segment::FailVoice => spoken(phrase::NO_ANSWER).or_else(|| Some(tones::busy())),
+        Segment::FailVoice => pack_phrase(phrase::NO_ANSWER).or_else(|| Some(tones::busy())),
         Segment::Beep => Some(tones::beep()),
-        Segment::AgentsBusy => spoken(phrase::AGENTS_BUSY),
-        Segment::Closed => spoken(phrase::CLOSED),
-        Segment::CallBackPromised => spoken(phrase::CALL_BACK_PROMISED),
+        Segment::AgentsBusy => pack_phrase(phrase::AGENTS_BUSY),
+        Segment::Closed => pack_phrase(phrase::CLOSED),
+        Segment::CallBackPromised => pack_phrase(phrase::CALL_BACK_PROMISED),
         Segment::QueueMusic | Segment::HoldMusic => Some(tones::hold_music()),
-        Segment::LastMinute => spoken(phrase::ONE_MINUTE_LEFT),
+        Segment::LastMinute => pack_phrase(phrase::ONE_MINUTE_LEFT),
         Segment::Greeting
         | Segment::Prompt
         | Segment::CallerVoice

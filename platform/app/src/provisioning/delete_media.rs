@@ -9,7 +9,7 @@ use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::config::resources;
 use yunling_store::requests::{self, LiveWindow, Request};
-use yunling_store::{Lane, RequestKind};
+use yunling_store::{RequestKind, WritePriority};
 
 use super::apply;
 use crate::auth::{Granted, WriteMedia};
@@ -33,41 +33,41 @@ const PAGE_SIZE: u64 = 200;
 /// manages it and would restore it.
 pub async fn delete_media(
     app: &App,
-    caller: &Granted<WriteMedia>,
+    principal: &Granted<WriteMedia>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<(), AppError> {
-    let (row, _) = media::query::load_resource(app, caller, application, name).await?;
+    let (row, _) = media::query::load_resource(app, principal, application, name).await?;
     if let Ok(Owner::Set(set)) = row.owner.parse() {
         return Err(AppError::new(CONFLICT).with_detail(format!(
             "this audio file is managed by the file set {set}: remove it from the file and apply with --prune"
         )));
     }
-    let removal = (ResourceKind::Media, caller.account().as_str(), row.key.as_str());
+    let removal = (ResourceKind::Media, principal.account().as_str(), row.key.as_str());
     if let Some(referrer) = apply::plan_removal(app, removal).await?.in_use_by() {
         let detail = format!("this audio file is used by {referrer}");
         return Err(AppError::field(MEDIA_IN_USE, "mediaName", detail));
     }
     let now = app.clock().now();
-    let users = requests_using(app, caller, application, name).await?;
-    if !users.is_empty() {
-        return Err(in_use_error(&users));
+    let request_ids = requests_using(app, principal, application, name).await?;
+    if !request_ids.is_empty() {
+        return Err(in_use_error(&request_ids));
     }
     let entry = AuditEntry {
         at: now,
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: "resource.delete".to_owned(),
         object: format!("{}/{}", ResourceKind::Media, row.key),
         detail: json!({ "sha256": row.doc["sha256"] }),
     };
     let (account, application, name) =
-        (caller.account().clone(), application.clone(), name.to_owned());
+        (principal.account().clone(), application.clone(), name.to_owned());
     let window = LiveWindow { after: None, accepted_since: Some(now) };
     let outcome = app
         .store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 let stored = resources::get(tx, &row.kind, &row.account_sid, &row.key).await?;
                 if stored.is_none_or(|stored| stored.version != row.version) {
@@ -75,10 +75,11 @@ pub async fn delete_media(
                 }
                 let accepted =
                     requests::list_live(tx, &account, &application, &window, PAGE_SIZE).await?;
-                let users = accepted.iter().filter(|request| uses_file(request, &name));
-                let users: Vec<_> = users.map(|request| request.accepted.id.clone()).collect();
-                if !users.is_empty() {
-                    return Ok(DeleteOutcome::InUse(users));
+                let request_ids = accepted.iter().filter(|request| uses_file(request, &name));
+                let request_ids: Vec<_> =
+                    request_ids.map(|request| request.accepted.id.clone()).collect();
+                if !request_ids.is_empty() {
+                    return Ok(DeleteOutcome::InUse(request_ids));
                 }
                 resources::delete(tx, &row.kind, &row.account_sid, &row.key).await?;
                 audit::append(tx, &entry).await?;
@@ -92,7 +93,7 @@ pub async fn delete_media(
             sweep_unused_audio(app, now).await;
             Ok(())
         }
-        DeleteOutcome::InUse(users) => Err(in_use_error(&users)),
+        DeleteOutcome::InUse(request_ids) => Err(in_use_error(&request_ids)),
         DeleteOutcome::Changed => Err(AppError::new(CONFLICT)
             .with_detail("this audio file was just changed or deleted by another request")),
     }
@@ -111,21 +112,22 @@ enum DeleteOutcome {
 /// error message lists.
 async fn requests_using(
     app: &App,
-    caller: &Granted<WriteMedia>,
+    principal: &Granted<WriteMedia>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<Vec<RequestId>, AppError> {
-    let (mut window, mut users) = (LiveWindow::default(), Vec::new());
-    while users.len() <= MAX_LISTED_REQUESTS {
+    let (mut window, mut request_ids) = (LiveWindow::default(), Vec::new());
+    while request_ids.len() <= MAX_LISTED_REQUESTS {
         let reader = app.store().reader();
         let page =
-            requests::list_live(reader, caller.account(), application, &window, PAGE_SIZE).await?;
+            requests::list_live(reader, principal.account(), application, &window, PAGE_SIZE)
+                .await?;
         let Some(last) = page.last() else { break };
         window.after = Some(last.accepted.id.clone());
         let found = page.iter().filter(|request| uses_file(request, name));
-        users.extend(found.map(|request| request.accepted.id.clone()));
+        request_ids.extend(found.map(|request| request.accepted.id.clone()));
     }
-    Ok(users)
+    Ok(request_ids)
 }
 
 /// Whether a request's contents refer to the file. An unreadable request is assumed to.
@@ -153,10 +155,10 @@ fn uses_file(request: &Request, name: &str) -> bool {
     in_contents || spec.finish_voice.as_deref() == Some(name)
 }
 
-fn in_use_error(users: &[RequestId]) -> AppError {
-    let listed = users.iter().take(MAX_LISTED_REQUESTS).map(RequestId::as_str);
+fn in_use_error(request_ids: &[RequestId]) -> AppError {
+    let listed = request_ids.iter().take(MAX_LISTED_REQUESTS).map(RequestId::as_str);
     let listed = listed.collect::<Vec<_>>().join(", ");
-    let rest = if users.len() > MAX_LISTED_REQUESTS { ", …" } else { "" };
+    let rest = if request_ids.len() > MAX_LISTED_REQUESTS { ", …" } else { "" };
     AppError::field(
         MEDIA_IN_USE,
         "mediaName",

@@ -1,10 +1,10 @@
 use std::path::{Path, PathBuf};
 
 use yunling_domain::{AccountId, ApplicationId, ConversationId, IdKind, Micros, RecordingId};
-use yunling_store::centre::voicemails::{self, NewVoicemail};
+use yunling_store::centre::voicemails::{self, VoicemailOrigin};
 use yunling_store::conversations::recordings;
 use yunling_store::conversations::recordings::NewRecording;
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use crate::App;
 
@@ -45,11 +45,11 @@ pub async fn begin(
     account: &AccountId,
     application: &ApplicationId,
     conversation: &ConversationId,
-    voicemail: Option<NewVoicemail>,
+    voicemail: Option<VoicemailOrigin>,
 ) -> Result<RecordingTarget, BeginRecordingError> {
     let now = app.clock().now();
     let recording = RecordingId::new(app.ids().mint(IdKind::Recording));
-    let zone = app.directory().account(account).map_or(app.settings().zone.0, |known| known.zone);
+    let zone = app.directory().account(account).map_or(app.settings().zone.0, |config| config.zone);
     let node = app.settings().node.0.to_string();
     let key = storage_key(&node, &recording, now, zone);
     let settings = &app.settings().recordings;
@@ -73,7 +73,7 @@ pub async fn begin(
     };
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 if let Some(voicemail) = voicemail {
                     voicemails::insert(tx, &new.account, &new.id, voicemail, now).await?;
@@ -93,7 +93,7 @@ pub async fn begin(
 pub async fn discard(app: &App, account: &AccountId, id: &RecordingId) -> Result<(), StoreError> {
     app.recording_context().mark_ended(id);
     let (account, id) = (account.clone(), id.clone());
-    let discarded = app.store().writer().write_with_backpressure(Lane::Live, move |tx| {
+    let discarded = app.store().writer().write_with_backpressure(WritePriority::Live, move |tx| {
         Box::pin(async move {
             voicemails::delete(tx, &account, &id).await?;
             recordings::discard(tx, &account, &id).await
@@ -102,7 +102,8 @@ pub async fn discard(app: &App, account: &AccountId, id: &RecordingId) -> Result
     discarded.await
 }
 
-/// `{node}/{day}/{RE…}_D_2_{stamp}.wav`, as in the published sample: two channels, one per side.
+/// `{node}/{day}/{RE…}_D_2_{stamp}.wav`, as in the API specification's sample: two channels, one
+/// per side.
 fn storage_key(node: &str, recording: &RecordingId, at: Micros, zone: chrono_tz::Tz) -> String {
     let stamp = at.stamp14(zone);
     format!("{node}/{}/{recording}_D_2_{stamp}.wav", &stamp[..8])

@@ -7,7 +7,7 @@ use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::centre::voicemails;
 use yunling_store::conversations::recordings;
 use yunling_store::conversations::recordings::{Recording, RecordingLocation, cross_tenant};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use crate::ports::ObjectError;
 use crate::{App, AppError};
@@ -33,11 +33,11 @@ pub async fn expire(app: &App, location: RecordingLocation) -> Result<u64, Store
         }
     }
     let max_days = retentions.iter().map(|(_, _, days)| *days).max().unwrap_or(0).max(default_days);
-    let before = |days: u32| now.plus_days(-i64::from(days));
-    let mut deleted = delete_before(app, location, before(max_days), None).await?;
+    let cutoff = |days: u32| now.plus_days(-i64::from(days));
+    let mut deleted = delete_before(app, location, cutoff(max_days), None).await?;
     for (account, application, days) in retentions.iter().filter(|(_, _, days)| *days < max_days) {
         deleted +=
-            delete_before(app, location, before(*days), Some((account, application))).await?;
+            delete_before(app, location, cutoff(*days), Some((account, application))).await?;
     }
     Ok(deleted)
 }
@@ -101,7 +101,7 @@ async fn record_deletion(
     let now = app.clock().now();
     app.store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move {
                 voicemails::delete(tx, &account, &id).await?;
                 if let Some(entry) = entry {

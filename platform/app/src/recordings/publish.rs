@@ -4,7 +4,7 @@ use yunling_store::centre::voicemails::{self, Voicemail};
 use yunling_store::conversations::recordings;
 use yunling_store::conversations::recordings::{Recording, RecordingEnd, RecordingState};
 use yunling_store::deliveries::{self, NewDelivery, UrlSource};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use super::{link, upload};
 use crate::App;
@@ -69,28 +69,28 @@ pub async fn publish(
         ..recording
     };
     let voicemail = voicemails::get(app.store().reader(), account, id).await?;
-    let events = build_callbacks(app, &ended, voicemail.as_ref()).unwrap_or_default();
-    let has_events = !events.is_empty();
-    let (tenant, recording_id) = (account.clone(), id.clone());
+    let callbacks = build_callbacks(app, &ended, voicemail.as_ref()).unwrap_or_default();
+    let has_callbacks = !callbacks.is_empty();
+    let (account_id, recording_id) = (account.clone(), id.clone());
     let is_first = app
         .store()
         .writer()
-        .write_with_backpressure(Lane::Live, move |tx| {
+        .write_with_backpressure(WritePriority::Live, move |tx| {
             Box::pin(async move {
-                let is_first = recordings::end(tx, &tenant, &recording_id, &end).await?;
+                let is_first = recordings::end(tx, &account_id, &recording_id, &end).await?;
                 if is_first {
-                    for delivery in &events {
-                        deliveries::insert(tx, &tenant, delivery).await?;
+                    for delivery in &callbacks {
+                        deliveries::insert(tx, &account_id, delivery).await?;
                     }
                     if end.bytes == 0 {
-                        voicemails::delete(tx, &tenant, &recording_id).await?;
+                        voicemails::delete(tx, &account_id, &recording_id).await?;
                     }
                 }
                 Ok::<_, StoreError>(is_first)
             })
         })
         .await?;
-    if is_first && has_events {
+    if is_first && has_callbacks {
         app.wake().deliveries();
     }
     if is_first && ended.state == RecordingState::Ready {

@@ -15,10 +15,10 @@ use crate::{App, AppError};
 /// `NOT_FOUND`, also for another account's recording.
 pub async fn get(
     app: &App,
-    caller: &Granted<ReadRecordings>,
+    principal: &Granted<ReadRecordings>,
     id: &RecordingId,
 ) -> Result<Recording, AppError> {
-    let found = recordings::get(app.store().reader(), caller.account(), id).await?;
+    let found = recordings::get(app.store().reader(), principal.account(), id).await?;
     found.ok_or_else(|| not_found(id))
 }
 
@@ -42,9 +42,9 @@ fn not_found(id: &RecordingId) -> AppError {
 /// `BAD_PARAMETER` for an invalid cursor.
 pub async fn list(
     app: &App,
-    caller: &Granted<ReadRecordings>,
+    principal: &Granted<ReadRecordings>,
     filter: &RecordingFilter,
     page: &PageRequest,
 ) -> Result<Page<Recording>, AppError> {
-    Ok(recordings::list(app.store().reader(), caller.account(), filter, page).await?)
+    Ok(recordings::list(app.store().reader(), principal.account(), filter, page).await?)
 }

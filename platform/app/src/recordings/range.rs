@@ -36,10 +36,10 @@ fn parse_range(header: &str) -> Option<(Option<u64>, Option<u64>)> {
     }
     let (first, last) = ranges.trim().split_once('-')?;
     let position = |text: &str| {
-        let digits = text.bytes().all(|byte| byte.is_ascii_digit());
+        let is_digits = text.bytes().all(|byte| byte.is_ascii_digit());
         match text {
             "" => Some(None),
-            text if digits => Some(Some(text.parse().unwrap_or(u64::MAX))),
+            text if is_digits => Some(Some(text.parse().unwrap_or(u64::MAX))),
             _ => None,
         }
     };

@@ -52,7 +52,7 @@ pub async fn recover_after_crash(
 /// The database cannot be read or written.
 pub async fn recover_unpublished(app: &App) -> Result<u64, StoreError> {
     let node = app.settings().node.0.to_string();
-    let (reader, before) = (app.store().reader(), app.clock().now().plus_ms(-GRACE_PERIOD_MS));
+    let (reader, cutoff) = (app.store().reader(), app.clock().now().plus_ms(-GRACE_PERIOD_MS));
     let mut recovered = 0;
     for recording in cross_tenant::unfinished(reader, &node).await? {
         let info = &recording.initial;
@@ -61,7 +61,7 @@ pub async fn recover_unpublished(app: &App) -> Result<u64, StoreError> {
         }
         let conversation =
             conversation_ends::get(reader, &info.account, &info.conversation).await?;
-        if conversation.is_none_or(|conversation| conversation.ended_at > before) {
+        if conversation.is_none_or(|conversation| conversation.ended_at > cutoff) {
             continue;
         }
         let path = app.settings().recordings.folder().join(&info.key);

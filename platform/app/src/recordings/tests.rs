@@ -19,7 +19,7 @@ use yunling_store::deliveries::{self, DeliveryFilter};
 use super::*;
 use crate::auth::Dial;
 use crate::conversations;
-use crate::conversations::finish::{ConversationFacts, LegRecord};
+use crate::conversations::finish::{ConversationDetails, LegRecord};
 use crate::outbound::click_to_call;
 use crate::outbound::click_to_call::submit::ClickRequest;
 use crate::ports::{ByteStream, ObjectError, ObjectFuture, ObjectStorage};
@@ -131,10 +131,11 @@ async fn recording_name_matches_the_sample_and_one_callback_is_sent() {
     std::fs::write(&target.file, [7; 100]).unwrap();
     let end = RecordingOutcome { duration_ms: 13_600, bytes: 100, lost_ms: 0, failure: None };
     for _ in 0..2 {
-        let facts = publish(&world.app, &account(), &target.recording, end.clone()).await.unwrap();
-        let facts = facts.unwrap();
-        assert_eq!(facts.duration_s, Some(14), "rounded");
-        let url = facts.url.unwrap();
+        let summary =
+            publish(&world.app, &account(), &target.recording, end.clone()).await.unwrap();
+        let summary = summary.unwrap();
+        assert_eq!(summary.duration_s, Some(14), "rounded");
+        let url = summary.url.unwrap();
         let base = format!("http://127.0.0.1:8080/record/{key}?expires=");
         assert!(url.starts_with(&base), "{url}");
     }
@@ -169,11 +170,11 @@ async fn links_expire_and_reject_tampering() {
     assert_eq!(check(&path, &expires, &signature), Ok(recording.initial.id.clone()));
     let later = (expires.parse::<i64>().unwrap() + 1).to_string();
     let other_path = path.replace("_D_2_", "_D_1_");
-    let swapped: String = signature.chars().rev().collect();
+    let reversed_signature: String = signature.chars().rev().collect();
     for (path, expires, signature) in [
         (other_path.as_str(), expires.as_str(), signature.as_str()),
         (&path, &later, &signature),
-        (&path, &expires, &swapped),
+        (&path, &expires, &reversed_signature),
         (&path, &expires, ""),
         (&path, &expires, "%%"),
         (&path, "soon", &signature),
@@ -188,9 +189,9 @@ async fn links_expire_and_reject_tampering() {
     world.clock.advance_ms(1);
     assert_eq!(check(&path, &expires, &signature).unwrap_err().code, LINK_EXPIRED);
 
-    let short = TENANT
+    let short_link_config = TENANT
         .replace("        name: demo\n", "        name: demo\n        recording_link_s: 60\n");
-    world.apply(&short).await.unwrap();
+    world.apply(&short_link_config).await.unwrap();
     let (path, expires, signature) = link_parts(&signed_url(&world.app, &recording));
     world.clock.advance_ms(60_000);
     assert_eq!(check(&path, &expires, &signature).unwrap_err().code, LINK_EXPIRED);
@@ -244,13 +245,13 @@ async fn pending_files_are_uploaded_and_a_removed_file_is_reported_once() {
     assert_eq!(upload_pending(&world.app).await.unwrap(), 202);
     assert_eq!(bucket.files.lock().len(), 202);
     let reader = world.app.store().reader();
-    let now = rows::get(reader, &account(), &removed.initial.id).await.unwrap().unwrap();
+    let reloaded = rows::get(reader, &account(), &removed.initial.id).await.unwrap().unwrap();
     assert_eq!(
-        (now.state, now.failure.as_deref()),
+        (reloaded.state, reloaded.failure.as_deref()),
         (RecordingState::Deleted, Some("the recording file was removed"))
     );
-    assert_eq!(now.deleted_at, Some(world.app.clock().now()));
-    assert_eq!(open(&world.app, &now, None).await.unwrap_err().code, RECORDING_DELETED);
+    assert_eq!(reloaded.deleted_at, Some(world.app.clock().now()));
+    assert_eq!(open(&world.app, &reloaded, None).await.unwrap_err().code, RECORDING_DELETED);
     let node = world.app.settings().node.0.to_string();
     let on_disk = rows::cross_tenant::on_disk(reader, &node, None, 10);
     assert_eq!(on_disk.await.unwrap(), [], "nothing is tried again");
@@ -318,12 +319,12 @@ async fn recordings_are_recovered_after_a_crash() {
 }
 
 /// Submits a click-to-call request, and returns the details needed to finish it.
-async fn submit_click_to_call(world: &World) -> ConversationFacts {
+async fn submit_click_to_call(world: &World) -> ConversationDetails {
     let body = br#"{"action":"click2call","caller":"13800100001","callee":"13800100002"}"#;
     let request = ClickRequest::from_body(None, body).unwrap();
-    let (caller, application) = (world.caller::<Dial>(), ApplicationId::new(APPID));
-    let metadata = click_to_call::submit::Envelope::default();
-    let submitted = click_to_call::submit(&world.app, &caller, &application, &request, metadata);
+    let (principal, application) = (world.principal::<Dial>(), ApplicationId::new(APPID));
+    let metadata = click_to_call::submit::ClickMetadata::default();
+    let submitted = click_to_call::submit(&world.app, &principal, &application, &request, metadata);
     let request = submitted.await.unwrap().request;
     let rows =
         yunling_store::attempts::for_request(world.app.store().reader(), &account(), &request)
@@ -336,7 +337,7 @@ async fn submit_click_to_call(world: &World) -> ConversationFacts {
         Fault::Callee,
     );
     let ending = Ending { bye_type: ByeType::CallerNotAnswered, by: EndedBy::Caller };
-    ConversationFacts::new(
+    ConversationDetails::new(
         attempt,
         Summary::MultiLeg { ending, hangup_reason: "rejected" },
         vec![leg],
@@ -350,10 +351,10 @@ async fn recording_whose_end_was_not_stored_is_recovered() {
     let mut world = World::open().await;
     let mut started = Vec::new();
     for _ in 0..4 {
-        let facts = submit_click_to_call(&world).await;
+        let details = submit_click_to_call(&world).await;
         started.push((
-            begin_recording(&world, facts.attempt.queued.conversation_id.as_str()).await,
-            facts,
+            begin_recording(&world, details.attempt.queued.conversation_id.as_str()).await,
+            details,
         ));
     }
     let [(whole, _), (unfinished, _), (missing, _), (talking, _)] = started.as_slice() else {
@@ -363,16 +364,16 @@ async fn recording_whose_end_was_not_stored_is_recovered() {
     let part = format!("{}.part", unfinished.file.display());
     std::fs::write(part, [0; 44 + 32_000]).unwrap();
     std::fs::write(&talking.file, [0; 44 + 32_000]).unwrap();
-    for (_, facts) in &started[..3] {
-        assert!(conversations::finish(&world.app, facts, &[]).await.unwrap());
+    for (_, details) in &started[..3] {
+        assert!(conversations::finish(&world.app, details, &[]).await.unwrap());
     }
     world.clock.advance_ms(59_000);
     let settings = world.app.settings().clone();
     let restarted = world.reopen_with_settings(settings).await;
-    let writing = std::mem::replace(&mut world.app, restarted);
+    let original_app = std::mem::replace(&mut world.app, restarted);
     assert_eq!(recover_unpublished(&world.app).await.unwrap(), 0, "its last words may still come");
     world.clock.advance_ms(2_000);
-    assert_eq!(recover_unpublished(&writing).await.unwrap(), 0, "its engine may write them");
+    assert_eq!(recover_unpublished(&original_app).await.unwrap(), 0, "its engine may write them");
     assert_eq!(recover_unpublished(&world.app).await.unwrap(), 2);
     assert_eq!(recover_unpublished(&world.app).await.unwrap(), 0, "once");
     let whole = row(&world, whole).await;
@@ -415,9 +416,9 @@ async fn files_expire_by_application_retention_and_rows_stay() {
     let path = world.app.settings().recordings.folder().join(&recording.initial.key);
     world.clock.advance_ms(29 * DAY_MS);
     assert_eq!(expire(&world.app, RecordingLocation::Disk).await.unwrap(), 0, "180 days are usual");
-    let month = TENANT
+    let month_retention_config = TENANT
         .replace("        name: demo\n", "        name: demo\n        recording_keep_days: 30\n");
-    world.apply(&month).await.unwrap();
+    world.apply(&month_retention_config).await.unwrap();
     assert_eq!(expire(&world.app, RecordingLocation::Disk).await.unwrap(), 0);
     let fresh = publish_recording(&world, "CV2").await;
     world.clock.advance_ms(DAY_MS + 1);

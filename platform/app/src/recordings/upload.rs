@@ -5,7 +5,7 @@ use yunling_domain::{Micros, RecordingId};
 use yunling_store::centre::voicemails;
 use yunling_store::conversations::recordings;
 use yunling_store::conversations::recordings::{Recording, RecordingLocation, cross_tenant};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use crate::App;
 use crate::ports::{ObjectError, ObjectStorage};
@@ -68,7 +68,7 @@ pub async fn upload_recording(
     let is_retained = app
         .store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move {
                 recordings::mark_moved(tx, &account, &id, RecordingLocation::ObjectStore).await
             })
@@ -103,7 +103,7 @@ async fn handle_missing_file(
     let is_missing = app
         .store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move {
                 let is_missing = recordings::mark_missing(
                     tx,
@@ -161,9 +161,10 @@ pub async fn upload_pending(app: &App) -> Result<u64, StoreError> {
         return Ok(0);
     }
     let node = app.settings().node.0.to_string();
-    let (mut uploaded, mut failed, mut last_seen) = (0, 0, None::<(Micros, RecordingId)>);
+    let (mut uploaded, mut consecutive_failures, mut last_seen) =
+        (0, 0, None::<(Micros, RecordingId)>);
     let mut without_folder = 0_u64;
-    'account_slots: loop {
+    'pages: loop {
         let after = last_seen.as_ref().map(|(at, id)| (*at, id));
         let page = cross_tenant::on_disk(app.store().reader(), &node, after, PAGE_SIZE).await?;
         let Some(last) = page.last() else { break };
@@ -172,7 +173,7 @@ pub async fn upload_pending(app: &App) -> Result<u64, StoreError> {
             match upload_recording(app, recording).await {
                 Ok(is_uploaded) => {
                     uploaded += u64::from(is_uploaded);
-                    failed = 0;
+                    consecutive_failures = 0;
                 }
                 // A missing directory is not the object store's fault. These are logged together
                 // below.
@@ -181,9 +182,9 @@ pub async fn upload_pending(app: &App) -> Result<u64, StoreError> {
                     report_failure(recording, &error);
                     // An object store failure repeats for the next file; a failure caused by one
                     // file does not.
-                    failed += 1;
-                    if failed == MAX_CONSECUTIVE_FAILURES {
-                        break 'account_slots;
+                    consecutive_failures += 1;
+                    if consecutive_failures == MAX_CONSECUTIVE_FAILURES {
+                        break 'pages;
                     }
                 }
             }

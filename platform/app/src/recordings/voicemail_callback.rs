@@ -2,14 +2,14 @@
 
 use serde_json::Value;
 use yunling_domain::numbers::masked;
-use yunling_store::centre::voicemails::{NewVoicemail, Voicemail};
+use yunling_store::centre::voicemails::{Voicemail, VoicemailOrigin};
 use yunling_store::deliveries::NewDelivery;
 
 const KIND: &str = "voicemail.received";
 
 /// Derived from the ID of `recording.ready`, so that each message has one event.
-pub(crate) fn callback_id(ready: &str) -> String {
-    format!("{ready}_voicemail")
+pub(crate) fn callback_id(ready_id: &str) -> String {
+    format!("{ready_id}_voicemail")
 }
 
 /// Extends a recording's `recording.ready` callback, whose body is `body`, with the message's origin.
@@ -33,7 +33,7 @@ pub(crate) fn build_callback(
 }
 
 /// The caller's number as shown without `numbers:read`.
-pub(crate) fn display_caller(origin: &NewVoicemail) -> String {
+pub(crate) fn display_caller(origin: &VoicemailOrigin) -> String {
     if origin.is_masked && !origin.caller.is_empty() {
         masked(&origin.caller)
     } else {

@@ -1,4 +1,4 @@
-//! Enforces an account's queue limit per lane. Queue lengths are counted in the database
+//! Enforces an account's queue limit per dial priority. Queue lengths are counted in the database
 //! periodically, not per request, because a count costs more as the queue grows.
 
 use std::collections::HashMap;
@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use parking_lot::Mutex;
 use yunling_domain::error_code::QUEUE_FULL;
 use yunling_domain::{AccountId, Micros};
-use yunling_store::attempts::{self, AttemptLane};
+use yunling_store::attempts::{self, DialPriority};
 
 use crate::config::directory::Account;
 use crate::{App, AppError};
@@ -18,9 +18,9 @@ const COUNT_TTL_MS: i64 = 1_000;
 /// query each time.
 const FULL_COUNT_TTL_MS: i64 = 50;
 
-/// An account and a lane. Each lane has its own capacity, so that notices and batches cannot crowd
-/// out a captcha.
-type QueueKey = (AccountId, AttemptLane);
+/// An account and a dial priority. Each priority has its own capacity, so that notices and batches
+/// cannot crowd out a captcha.
+type QueueKey = (AccountId, DialPriority);
 
 /// The cached length of each queue.
 #[derive(Debug, Default)]
@@ -120,23 +120,23 @@ impl QueueCapacity {
     }
 }
 
-/// Reserves capacity for `calls` in one of the account's lanes.
+/// Reserves capacity for `calls` in the account's queue for one dial priority.
 ///
 /// # Errors
 /// `QUEUE_FULL` with a retry delay, or the database cannot be read.
 pub(crate) async fn reserve<'a>(
     app: &'a App,
-    (account, lane): (&Account, AttemptLane),
+    (account, priority): (&Account, DialPriority),
     (calls, mode): (u64, ReserveMode),
     now: Micros,
     retry_after_s: u32,
 ) -> Result<QueueReservation<'a>, AppError> {
     let limit = u64::from(account.queue_max_len);
-    let (capacity, queue) = (app.queue_capacity(), (account.id.clone(), lane));
+    let (capacity, queue) = (app.queue_capacity(), (account.id.clone(), priority));
     let is_reserved = mode == ReserveMode::Immediate;
     let mut availability = capacity.try_reserve(&queue, (calls, is_reserved), limit, now);
     if availability == Availability::Stale {
-        let waiting = attempts::queue_len(app.store().reader(), &account.id, lane).await?;
+        let waiting = attempts::queue_len(app.store().reader(), &account.id, priority).await?;
         capacity.set_count(&queue, waiting, now);
         availability = capacity.try_reserve(&queue, (calls, is_reserved), limit, now);
     }
@@ -161,7 +161,7 @@ mod tests {
     use super::*;
 
     fn notices_of(account: &str) -> QueueKey {
-        (AccountId::new(account), AttemptLane::Notice)
+        (AccountId::new(account), DialPriority::Notice)
     }
 
     #[test]
@@ -185,7 +185,7 @@ mod tests {
         capacity.set_count(&queue, 0, at(100));
         assert_eq!(reserve_at(1, 99 + COUNT_TTL_MS), Availability::Available(at(100)));
         assert_eq!(reserve_at(1, 100 + COUNT_TTL_MS), Availability::Stale);
-        for other in [notices_of("b"), (queue.0, AttemptLane::Captcha)] {
+        for other in [notices_of("b"), (queue.0, DialPriority::Captcha)] {
             assert_eq!(
                 capacity.try_reserve(&other, (1, true), 3, at(100)),
                 Availability::Stale,
@@ -209,7 +209,7 @@ mod tests {
             (true, false, true, 5),
             (false, true, true, 5),
         ];
-        for (is_reserved, committed, recounted, left) in rows {
+        for (is_reserved, committed, recounted, expected_count) in rows {
             capacity.set_count(&queue, 0, now);
             let availability = capacity.try_reserve(&queue, (1, is_reserved), 3, now);
             assert_eq!(availability, Availability::Available(now));
@@ -228,7 +228,7 @@ mod tests {
             } else {
                 drop(reservation);
             }
-            assert_eq!(waiting(), Some(left), "{is_reserved} {committed} {recounted}");
+            assert_eq!(waiting(), Some(expected_count), "{is_reserved} {committed} {recounted}");
         }
     }
 }

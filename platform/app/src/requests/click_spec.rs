@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use yunling_domain::conversation::{RecordMode, Ringback};
 
-use super::gate::PartySpec;
+use super::policy_check::PartySpec;
 
 /// A click2call request as stored, with all defaults resolved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,7 +22,8 @@ pub struct ClickSpec {
     pub max_duration_s: Option<u32>,
     /// `lastMinVoice`, by its name in the application's media library.
     pub last_minute_voice: Option<String>,
-    /// Additive `maskedCallee`: masks the called parties' numbers wherever they are shown.
+    /// `maskedCallee`, an extension to the original API: masks the called parties' numbers wherever
+    /// they are shown.
     #[serde(default)]
     pub masked: bool,
     /// The subject of the browser token that made the request, who may read and cancel it. `None`

@@ -21,8 +21,8 @@ impl Precondition {
     ///
     /// # Errors
     /// `ALREADY_EXISTS`, `NOT_FOUND` or `CONFLICT`, with the header's name.
-    pub fn check(self, found: Option<i64>) -> Result<(), AppError> {
-        match (self, found) {
+    pub fn check(self, stored_version: Option<i64>) -> Result<(), AppError> {
+        match (self, stored_version) {
             (Self::Unconditional, _) | (Self::MustNotExist, None) | (Self::MustExist, Some(_)) => {
                 Ok(())
             }
@@ -34,11 +34,13 @@ impl Precondition {
                 ),
             )),
             (Self::MustExist | Self::Version(_), None) => Err(AppError::new(NOT_FOUND)),
-            (Self::Version(expected), Some(found)) if expected == found => Ok(()),
-            (Self::Version(expected), Some(found)) => Err(AppError::field(
+            (Self::Version(expected), Some(stored_version)) if expected == stored_version => Ok(()),
+            (Self::Version(expected), Some(stored_version)) => Err(AppError::field(
                 CONFLICT,
                 "If-Match",
-                format!("expected version {expected}, found version {found}: reload and try again"),
+                format!(
+                    "expected version {expected}, found version {stored_version}: reload and try again"
+                ),
             )),
         }
     }

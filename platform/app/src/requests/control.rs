@@ -7,7 +7,7 @@ use yunling_domain::{AccountId, RequestId};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::transition::{self, RunState, Transition};
-use yunling_store::{DatabaseTransaction, Lane, StoreError};
+use yunling_store::{DatabaseTransaction, StoreError, WritePriority};
 
 use crate::auth::{Granted, SendNotices};
 use crate::{App, AppError};
@@ -18,7 +18,7 @@ type WriteFuture<'t, S> =
 /// Commits `write` together with its audit entry, and wakes the dispatcher.
 pub(crate) async fn apply<S: RunState>(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     id: &RequestId,
     action: &str,
     write: impl for<'t> FnOnce(&'t DatabaseTransaction) -> WriteFuture<'t, S> + Send + 'static,
@@ -26,22 +26,22 @@ pub(crate) async fn apply<S: RunState>(
     let noun = S::TABLE;
     let entry = AuditEntry {
         at: app.clock().now(),
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: action.to_owned(),
         object: format!("{noun}/{id}"),
         detail: serde_json::json!({}),
     };
-    let changed = app.store().writer().write(Lane::Live, move |tx| {
+    let transition = app.store().writer().write(WritePriority::Live, move |tx| {
         Box::pin(async move {
-            let changed = write(tx).await?;
-            if changed == Some(Transition::Applied) {
+            let transition = write(tx).await?;
+            if transition == Some(Transition::Applied) {
                 audit::append(tx, &entry).await?;
             }
-            Ok(changed)
+            Ok(transition)
         })
     });
-    let (code, detail) = match changed.await? {
+    let (code, detail) = match transition.await? {
         None => (NOT_FOUND, format!("{noun} {id} not found")),
         Some(Transition::NotAllowedIn(state)) => {
             (CONFLICT, format!("the {noun} is {}", state.name()))
@@ -74,7 +74,7 @@ pub(crate) async fn pause_for<S: RunState>(
         detail: serde_json::json!({ "reason": reason }),
     };
     let request = id.clone();
-    let paused = app.store().writer().write(Lane::Live, move |tx| {
+    let paused = app.store().writer().write(WritePriority::Live, move |tx| {
         Box::pin(async move {
             let is_paused = pause(tx).await? == Some(Transition::Applied);
             if is_paused {

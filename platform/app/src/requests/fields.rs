@@ -1,6 +1,6 @@
-//! Lenient parsing of the published requests' fields. Any JSON scalar counts as its text, and `""`
-//! and `null` as absent (RESOLUTIONS.md, "Everywhere"). Other values are marked as such, so that
-//! the error names the field instead of rejecting the whole body.
+//! Lenient parsing of the public API's request fields. Any JSON scalar counts as its text, and `""`
+//! and `null` as absent (docs/spec/RESOLUTIONS.md, "Everywhere"). Other values are marked as such,
+//! so that the error names the field instead of rejecting the whole body.
 
 use std::fmt::Display;
 
@@ -89,8 +89,8 @@ pub(crate) fn optional<'a>(field: &str, text: &'a FieldText) -> Result<Option<&'
     }
 }
 
-/// Parses a notice's destination. Emergency numbers pass, so that the gate can reject them with a
-/// specific error.
+/// Parses a notice's destination. Emergency numbers pass, so that the outbound policy can reject
+/// them with a specific error.
 pub(crate) fn parse_voice_number(field: &str, text: &str) -> Result<Number, AppError> {
     match Number::parse_dialable(text) {
         Ok(number) if number.class() == NumberClass::Emergency => Ok(number),
@@ -126,7 +126,7 @@ pub(crate) fn require_media(
     if application.media.contains_key(name) {
         return Ok(());
     }
-    let shown: String = name.chars().take(128).collect();
-    let detail = format!("the application's media library has no file {shown:?}");
+    let truncated_name: String = name.chars().take(128).collect();
+    let detail = format!("the application's media library has no file {truncated_name:?}");
     Err(AppError::field(UNKNOWN_MEDIA, field, detail))
 }

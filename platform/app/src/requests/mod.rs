@@ -6,11 +6,11 @@ pub mod click_spec;
 pub mod condition;
 pub(crate) mod control;
 pub mod fields;
-pub mod gate;
 pub mod idempotency;
 pub mod json_body;
 pub mod list_text;
 pub mod multipart;
+pub mod policy_check;
 pub(crate) mod store_call;
 pub mod trace_context;
 

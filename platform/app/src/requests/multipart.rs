@@ -20,10 +20,11 @@ pub(super) fn delimiter(body: &[u8]) -> Option<&[u8]> {
 /// # Errors
 /// `BAD_PARAMETER` for a form that is incomplete or has no single file.
 pub fn extract_file(body: &[u8]) -> Result<&[u8], AppError> {
-    let Some(first) = delimiter(body) else { return Ok(body) };
+    let Some(first_line) = delimiter(body) else { return Ok(body) };
     let invalid = || bad_field("body", "expected a complete multipart form with exactly one file");
-    let delimiter = [&b"\r\n"[..], first].concat();
-    let (mut rest, mut parts, mut files, mut found) = (&body[first.len()..], 0, 0, &body[..0]);
+    let delimiter = [&b"\r\n"[..], first_line].concat();
+    let (mut rest, mut parts, mut files, mut file_content) =
+        (&body[first_line.len()..], 0, 0, &body[..0]);
     while !rest.starts_with(b"--") {
         let part = &rest[..find(rest, &delimiter).ok_or_else(invalid)?];
         rest = &rest[part.len() + delimiter.len()..];
@@ -32,10 +33,10 @@ pub fn extract_file(body: &[u8]) -> Result<&[u8], AppError> {
         parts += 1;
         files += usize::from(is_file);
         if is_file || parts == 1 {
-            found = &content[4..];
+            file_content = &content[4..];
         }
     }
-    if files == 1 || parts == 1 { Ok(found) } else { Err(invalid()) }
+    if files == 1 || parts == 1 { Ok(file_content) } else { Err(invalid()) }
 }
 
 fn find(bytes: &[u8], wanted: &[u8]) -> Option<usize> {

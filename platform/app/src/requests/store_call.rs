@@ -8,7 +8,7 @@ use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::requests::NewRequest;
 use yunling_store::requests::idempotency::{KeyState, StoredResponse, store_response};
 use yunling_store::requests::trace_contexts::cross_tenant::insert;
-use yunling_store::{Lane, StoreError, attempts, requests};
+use yunling_store::{StoreError, WritePriority, attempts, requests};
 
 use super::idempotency;
 use crate::{App, AppError};
@@ -37,12 +37,13 @@ pub(crate) async fn store_call<T: DeserializeOwned>(
     let CallRows { request, attempt, conversation_start, traceparent, idempotent_response } = rows;
     let now = request.created_at;
     // This node has reserved the click-to-call's first channel, so no other should claim the row.
-    let pinned = (conversation_start.is_some() && app.conversations().is_some() && app.has_peers())
-        .then(|| (attempt.call_id.clone(), app.settings().node.0.to_string()));
+    let node_pin =
+        (conversation_start.is_some() && app.conversations().is_some() && app.has_other_nodes())
+            .then(|| (attempt.call_id.clone(), app.settings().node.0.to_string()));
     let key_state = attempt
-        .lane
+        .priority
         .writer(app.store())
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 let key_state = store_response(tx, idempotent_response.as_ref(), now).await?;
                 if key_state != KeyState::New {
@@ -53,7 +54,7 @@ pub(crate) async fn store_call<T: DeserializeOwned>(
                     conversation_starts::insert(tx, conversation_start).await?;
                 }
                 attempts::insert(tx, &[attempt]).await?;
-                if let Some((call, node)) = &pinned {
+                if let Some((call, node)) = &node_pin {
                     attempts::pin(tx, &request.account, call, node).await?;
                 }
                 if let Some(traceparent) = &traceparent {

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use yunling_store::db::key_checks;
-use yunling_store::{Lane, Store, StoreError};
+use yunling_store::{Store, StoreError, WritePriority};
 
 use crate::secrets::Keyring;
 
@@ -24,13 +24,15 @@ pub(crate) enum KeyCheck {
 /// # Errors
 /// The database cannot be read or written.
 pub(crate) async fn check_key(store: &Store, keyring: &Keyring) -> Result<KeyCheck, StoreError> {
-    let (known, held) = (key_checks::load(store.reader()).await?, keyring.check_values());
-    let result = compare_keys(&known, &held);
-    let new_keys: Vec<_> = held.into_iter().filter(|(id, _)| !known.contains_key(id)).collect();
+    let (stored_checks, keyring_checks) =
+        (key_checks::load(store.reader()).await?, keyring.check_values());
+    let result = compare_keys(&stored_checks, &keyring_checks);
+    let new_keys: Vec<_> =
+        keyring_checks.into_iter().filter(|(id, _)| !stored_checks.contains_key(id)).collect();
     if result == KeyCheck::Match && !new_keys.is_empty() {
         store
             .writer()
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 let new_keys = new_keys.clone();
                 Box::pin(async move {
                     for (id, check) in &new_keys {
@@ -46,14 +48,18 @@ pub(crate) async fn check_key(store: &Store, keyring: &Keyring) -> Result<KeyChe
 
 /// A new database accepts any keys. Otherwise the keyring must hold one known key, and no different
 /// key under a known name. A rotation passes because it adds the new key before removing the old.
-fn compare_keys(known: &BTreeMap<String, i64>, held: &[(String, i64)]) -> KeyCheck {
-    let stored_check = |id: &String| known.get(id).copied();
-    let conflicting =
-        held.iter().find(|(id, check)| stored_check(id).is_some_and(|stored| stored != *check));
-    let shared = held.iter().any(|(id, check)| stored_check(id) == Some(*check));
-    match (conflicting, known.keys().next()) {
+fn compare_keys(
+    stored_checks: &BTreeMap<String, i64>,
+    keyring_checks: &[(String, i64)],
+) -> KeyCheck {
+    let stored_check = |id: &String| stored_checks.get(id).copied();
+    let conflicting = keyring_checks
+        .iter()
+        .find(|(id, check)| stored_check(id).is_some_and(|stored| stored != *check));
+    let has_common_key = keyring_checks.iter().any(|(id, check)| stored_check(id) == Some(*check));
+    match (conflicting, stored_checks.keys().next()) {
         (Some((id, _)), _) => KeyCheck::Mismatch { expected: id.clone() },
-        (None, Some(id)) if !shared => KeyCheck::Mismatch { expected: id.clone() },
+        (None, Some(id)) if !has_common_key => KeyCheck::Mismatch { expected: id.clone() },
         (None, _) => KeyCheck::Match,
     }
 }

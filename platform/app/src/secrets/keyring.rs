@@ -158,16 +158,16 @@ impl Key {
     /// Derives a separate key for each use.
     fn derive(id: &str, master: &[u8; KEY_BYTES]) -> Self {
         let master = hmac::Key::new(hmac::HMAC_SHA256, master);
-        let sub = |purpose: &str| hmac::sign(&master, purpose.as_bytes());
+        let subkey = |purpose: &str| hmac::sign(&master, purpose.as_bytes());
         let mut sealing = [0; KEY_BYTES];
-        sealing.copy_from_slice(sub("yunling seal 1").as_ref());
+        sealing.copy_from_slice(subkey("yunling seal 1").as_ref());
         Self {
             id: id.to_owned(),
             sealing,
-            hashing: hmac::Key::new(hmac::HMAC_SHA256, sub("yunling hash 1").as_ref()),
+            hashing: hmac::Key::new(hmac::HMAC_SHA256, subkey("yunling hash 1").as_ref()),
             fingerprinting: hmac::Key::new(
                 hmac::HMAC_SHA256,
-                sub("yunling fingerprint 1").as_ref(),
+                subkey("yunling fingerprint 1").as_ref(),
             ),
         }
     }
@@ -203,9 +203,9 @@ fn write_private(path: &Path, text: &str) -> std::io::Result<()> {
 #[cfg(unix)]
 fn refuse_exposed(path: &Path, file: &str) -> Result<(), KeyFileError> {
     use std::os::unix::fs::PermissionsExt;
-    let found = std::fs::metadata(path)
+    let metadata = std::fs::metadata(path)
         .map_err(|error| KeyFileError::Io { file: file.to_owned(), error })?;
-    let mode = found.permissions().mode() & 0o777;
+    let mode = metadata.permissions().mode() & 0o777;
     if mode & 0o077 == 0 {
         Ok(())
     } else {

@@ -42,8 +42,8 @@ impl PasswordHash {
         let Some((params, salt, hash)) = self.parts() else {
             return false;
         };
-        let found = compute(params, password, &salt);
-        aws_lc_rs::constant_time::verify_slices_are_equal(&found, &hash).is_ok()
+        let computed_hash = compute(params, password, &salt);
+        aws_lc_rs::constant_time::verify_slices_are_equal(&computed_hash, &hash).is_ok()
     }
 
     /// Returns a hash that no password matches, and that takes as long to verify as a real one.

@@ -74,11 +74,11 @@ impl Keyring {
         let (nonce, text) = payload.split_at_checked(NONCE_LEN).ok_or(UnsealError::Damaged)?;
         let nonce = Nonce::try_assume_unique_for_key(nonce).map_err(|_| UnsealError::Damaged)?;
         let mut text = text.to_vec();
-        let opened = cipher(&key.sealing)
+        let plaintext = cipher(&key.sealing)
             .open_in_place(nonce, Aad::from(context.as_bytes()), &mut text)
             .map_err(|_| UnsealError::Damaged)?;
-        let opened = std::str::from_utf8(opened).map_err(|_| UnsealError::Damaged)?;
-        Ok(PlainSecret::new(opened))
+        let plaintext = std::str::from_utf8(plaintext).map_err(|_| UnsealError::Damaged)?;
+        Ok(PlainSecret::new(plaintext))
     }
 }
 

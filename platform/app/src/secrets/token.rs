@@ -56,7 +56,7 @@ impl ApiKey {
         PlainSecret::new(format!("{}{}", Self::PREFIX, BASE64URL.encode(bytes)))
     }
 
-    /// Generates an account token in the published format: 32 hex digits, 128 bits.
+    /// Generates an account token in the public API's format: 32 hex digits, 128 bits.
     pub fn mint_account_token(random: &dyn Random) -> PlainSecret {
         let mut bytes = [0; 16];
         random.fill(&mut bytes);

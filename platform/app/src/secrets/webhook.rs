@@ -43,8 +43,8 @@ impl FromStr for WebhookSecret {
     type Err = WebhookSecretError;
 
     fn from_str(text: &str) -> Result<Self, WebhookSecretError> {
-        let digits = text.trim().strip_prefix(PREFIX).ok_or(WebhookSecretError)?;
-        let bytes = BASE64.decode(digits).map_err(|_| WebhookSecretError)?;
+        let encoded = text.trim().strip_prefix(PREFIX).ok_or(WebhookSecretError)?;
+        let bytes = BASE64.decode(encoded).map_err(|_| WebhookSecretError)?;
         if (24..=64).contains(&bytes.len()) { Ok(Self(bytes)) } else { Err(WebhookSecretError) }
     }
 }

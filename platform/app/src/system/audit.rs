@@ -14,11 +14,11 @@ use crate::{App, AppError, Operator};
 /// `BAD_PARAMETER` for an invalid cursor.
 pub async fn list_audit(
     app: &App,
-    caller: &Granted<ReadAudit>,
+    principal: &Granted<ReadAudit>,
     filter: &AuditFilter,
     page: &PageRequest,
 ) -> Result<Page<StoredAuditEntry>, AppError> {
-    Ok(audit::search(app.store().reader(), caller.account(), filter, page).await?)
+    Ok(audit::search(app.store().reader(), principal.account(), filter, page).await?)
 }
 
 /// Returns one page of matching entries, for one account or for all accounts and the platform.

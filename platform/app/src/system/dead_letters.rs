@@ -6,7 +6,7 @@ use yunling_domain::{AccountId, Micros};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::jobs::{self, JobFailure};
-use yunling_store::{Lane, Page, PageRequest};
+use yunling_store::{Page, PageRequest, WritePriority};
 
 use crate::cdrs::exports;
 use crate::jobs::failure_policy;
@@ -35,9 +35,9 @@ pub async fn retry(app: &App, operator: &Operator, id: &str) -> Result<JobFailur
     let retried = dead_letter.clone();
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
-                exports::reopen(tx, &retried.work, now).await?;
+                exports::reopen(tx, &retried.job, now).await?;
                 jobs::put(tx, &failure_policy::reset_for_retry(retried)).await?;
                 audit::append(tx, &entry).await
             })
@@ -55,9 +55,9 @@ pub async fn delete(app: &App, operator: &Operator, id: &str) -> Result<(), AppE
     let entry = audit_entry(operator, "job.forget", &dead_letter, app.clock().now());
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
-                jobs::clear(tx, &dead_letter.work).await?;
+                jobs::clear(tx, &dead_letter.job).await?;
                 audit::append(tx, &entry).await
             })
         })
@@ -81,7 +81,7 @@ fn audit_entry(
         account: AccountId::new(""),
         actor: operator.actor().to_owned(),
         action: action.to_owned(),
-        object: format!("job/{}", dead_letter.work.queue),
-        detail: json!({ "payload": dead_letter.work.payload, "error": dead_letter.error }),
+        object: format!("job/{}", dead_letter.job.queue),
+        detail: json!({ "payload": dead_letter.job.payload, "error": dead_letter.error }),
     }
 }

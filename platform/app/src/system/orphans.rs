@@ -2,7 +2,7 @@
 //! them, and they are never deleted unless they end.
 
 use yunling_store::accounts::deleted_accounts::cross_tenant::cancel_unfinished;
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use crate::App;
 
@@ -20,7 +20,7 @@ pub async fn cancel_orphans(app: &App) -> Result<u64, StoreError> {
         let count = app
             .store()
             .writer()
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move { cancel_unfinished(tx, now, MAX_PER_TRANSACTION).await })
             })
             .await?;

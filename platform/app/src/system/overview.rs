@@ -61,33 +61,36 @@ pub struct RecentFailure {
 /// The database cannot be read.
 pub async fn get_overview(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     hours: u32,
 ) -> Result<Overview, AppError> {
-    let (reader, account) = (app.store().reader(), caller.account());
-    let known = app.directory();
-    let known = known.account(account);
-    let zone = known.map_or(app.settings().zone.0, |account| account.zone);
+    let (reader, account) = (app.store().reader(), principal.account());
+    let account_config = app.directory();
+    let account_config = account_config.account(account);
+    let zone = account_config.map_or(app.settings().zone.0, |account| account.zone);
     let now = app.clock().now();
     let back_ms = i64::from(hours.clamp(1, MAX_HOURS) - 1) * HOUR_MS;
-    let (first, today) = (now.plus_ms(-back_ms).hour_start(zone), now.day_start(zone));
-    let range = TimeRange { from: Some(first.min(today)), to: None };
+    let (first_hour, today) = (now.plus_ms(-back_ms).hour_start(zone), now.day_start(zone));
+    let range = TimeRange { from: Some(first_hour.min(today)), to: None };
     let counts = call_counts::list(reader, account, range).await?;
-    let (pending, failing) = match caller.scopes().includes(Scope::ReadDeliveries) {
+    let (pending, failing) = match principal.scopes().includes(Scope::ReadDeliveries) {
         true => {
             let pending = deliveries::count_pending(reader, account, MAX_PENDING).await?;
-            (Some(pending), deliveries::failing_urls(app.store().reader(), caller.account()).await?)
+            (
+                Some(pending),
+                deliveries::failing_urls(app.store().reader(), principal.account()).await?,
+            )
         }
         false => (None, Vec::new()),
     };
     Ok(Overview {
         live: attempts::account_load(reader, account).await?,
-        max_calls: known.and_then(|account| account.limits.max_calls),
-        hours: by_hour(&counts, first, now, zone),
+        max_calls: account_config.and_then(|account| account.limits.max_calls),
+        hours: by_hour(&counts, first_hour, now, zone),
         today: sum(today, counts.iter().filter(|count| count.at >= today)),
         pending,
         failing,
-        recent_failures: recent_failures(app, caller).await?,
+        recent_failures: recent_failures(app, principal).await?,
     })
 }
 
@@ -121,11 +124,11 @@ fn sum<'a>(at: Micros, counts: impl Iterator<Item = &'a CallCount>) -> CallCount
 
 async fn recent_failures(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
 ) -> Result<Vec<RecentFailure>, AppError> {
     let filter = CallFilter { result: Some(1), customers_only: true, ..CallFilter::default() };
     let page = PageRequest { limit: MAX_LEGS_READ, after: None };
-    let legs = cdrs::list_calls(app, caller, &filter, &page).await?.rows;
+    let legs = cdrs::list_calls(app, principal, &filter, &page).await?.rows;
     let mut seen = HashSet::new();
     let failed = legs.into_iter().filter(|leg| seen.insert(leg.conversation_id.clone()));
     Ok(failed.map(to_recent_failure).take(MAX_RECENT_FAILURES).collect())
@@ -157,13 +160,13 @@ mod tests {
     #[test]
     fn hours_are_whole_in_the_accounts_zone_and_none_is_left_out() {
         let quarter = |n: i64, calls| CallCount {
-            at: Micros(n * call_counts::QUARTER_US),
+            at: Micros(n * call_counts::QUARTER_HOUR_US),
             calls,
             answered: 1,
             talk_s: 10,
         };
         let counts = [quarter(1, 5), quarter(2, 7), quarter(5, 1), quarter(10, 2)];
-        let first = Micros(2 * call_counts::QUARTER_US);
+        let first = Micros(2 * call_counts::QUARTER_HOUR_US);
         let hours =
             by_hour(&counts, first, first.plus_ms(2 * HOUR_MS + 1), chrono_tz::Asia::Kolkata);
         let calls: Vec<_> = hours.iter().map(|hour| (hour.calls, hour.answered)).collect();

@@ -8,7 +8,7 @@ use crate::{App, AppError, Operator};
 
 #[derive(Debug, Clone)]
 pub struct PlatformStatus {
-    /// Every node that holds a lease on its number, including dead ones.
+    /// Every node that holds a lease on its node number, including dead ones.
     pub nodes: Vec<NodeRow>,
     /// `sqlite` or `postgresql`.
     pub database: &'static str,

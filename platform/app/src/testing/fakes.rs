@@ -84,7 +84,7 @@ impl World {
     pub(crate) async fn execute(&self, sql: &'static str) {
         use yunling_store::ConnectionTrait as _;
         let writer = self.app.store().writer();
-        let done = writer.write(yunling_store::Lane::Live, move |tx| {
+        let done = writer.write(yunling_store::WritePriority::Live, move |tx| {
             Box::pin(async move { Ok(tx.execute_unprepared(sql).await.map(drop)?) })
         });
         done.await.expect("a sound statement");
@@ -128,17 +128,25 @@ impl World {
     /// Reports unresponsive calls until the trunk is down.
     pub(crate) fn trunk_down(&self, trunk: &str) {
         while !self.app.trunks().known_down().contains(trunk) {
-            self.app.trunks().record_fact(trunk, TrunkObservation::CallSilent, self.clock.now());
+            self.app.trunks().record_observation(
+                trunk,
+                TrunkObservation::CallSilent,
+                self.clock.now(),
+            );
         }
     }
 
     /// Reports a response from the trunk.
     pub(crate) fn trunk_up(&self, trunk: &str) {
-        self.app.trunks().record_fact(trunk, TrunkObservation::CallResponded, self.clock.now());
+        self.app.trunks().record_observation(
+            trunk,
+            TrunkObservation::CallResponded,
+            self.clock.now(),
+        );
     }
 
-    /// Returns a caller with scope `S` in the sample account.
-    pub(crate) fn caller<S: ScopeKind>(&self) -> Granted<S> {
+    /// Returns a principal with scope `S` in the sample account.
+    pub(crate) fn principal<S: ScopeKind>(&self) -> Granted<S> {
         Operator::authenticated("test").in_account(AccountId::new(ACCOUNT))
     }
 }

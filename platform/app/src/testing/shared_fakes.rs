@@ -109,7 +109,7 @@ impl Clock for FakeClock {
     }
 }
 
-/// Generates IDs 1, 2, 3… in the published format.
+/// Generates IDs 1, 2, 3… in the public API's format.
 #[derive(Debug, Default)]
 struct CountingIds {
     next: AtomicU32,

@@ -47,11 +47,11 @@ impl TrunkCounters {
 
     pub(super) fn record_dialled(&mut self, now: Micros) {
         self.counts.dialled += 1;
-        let number = now.0.div_euclid(SLOT_US);
-        let index = usize::try_from(number.rem_euclid(SLOTS as i64)).unwrap_or(0);
+        let slot_number = now.0.div_euclid(SLOT_US);
+        let index = usize::try_from(slot_number.rem_euclid(SLOTS as i64)).unwrap_or(0);
         let slot = &mut self.slots[index];
-        if slot.0 != number {
-            *slot = (number, 0);
+        if slot.0 != slot_number {
+            *slot = (slot_number, 0);
         }
         slot.1 += 1;
     }
@@ -67,7 +67,8 @@ impl TrunkCounters {
     pub(super) fn cps(&self, now: Micros) -> u32 {
         let newest = now.0.div_euclid(SLOT_US);
         let oldest = newest - SLOTS as i64 + 1;
-        let recent = self.slots.iter().filter(|(number, _)| (oldest..=newest).contains(number));
+        let recent =
+            self.slots.iter().filter(|(slot_number, _)| (oldest..=newest).contains(slot_number));
         recent.map(|(_, calls)| calls).sum()
     }
 }

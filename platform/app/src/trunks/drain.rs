@@ -2,7 +2,7 @@
 //! and applies to every node until the trunk is resumed.
 
 use yunling_domain::AccountId;
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::cluster::trunk_states;
@@ -42,7 +42,7 @@ pub async fn drain(
     };
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 let changed = match change {
                     DrainAction::Drain => trunk_states::drain(tx, &draining).await?,

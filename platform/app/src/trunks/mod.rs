@@ -1,5 +1,5 @@
-//! This node's in-memory view of its trunks: health, load and call results. The gate reads it for
-//! every call.
+//! This node's in-memory view of its trunks: health, load and call results. The outbound policy
+//! reads it for every call.
 
 mod counts;
 pub mod drain;
@@ -76,8 +76,8 @@ impl Trunks {
         let mut entries = self.entries.lock();
         let mut previous = std::mem::take(&mut *entries);
         for trunk in directory.trunks().filter(|trunk| trunk.enabled) {
-            let known = previous.remove(&trunk.name);
-            let (old, counters) = match known {
+            let previous_entry = previous.remove(&trunk.name);
+            let (old, counters) = match previous_entry {
                 Some(TrunkEntry { trunk: old, health, messages, counters }) => {
                     (Some((old, health, messages)), counters)
                 }
@@ -112,21 +112,21 @@ impl Trunks {
 
     /// Updates a trunk's health, and returns its state change, if any. Ignores trunks that are no
     /// longer configured.
-    pub fn record_fact(
+    pub fn record_observation(
         &self,
         trunk: &str,
-        fact: TrunkObservation,
+        observation: TrunkObservation,
         now: Micros,
     ) -> Option<TrunkStateChange> {
         let mut entries = self.entries.lock();
         let entry = entries.get_mut(trunk)?;
-        let took_calls = entry.health.accepts_calls();
-        let changed = entry.health.observe(now, fact);
+        let was_accepting_calls = entry.health.accepts_calls();
+        let changed = entry.health.observe(now, observation);
         let state_change = changed.then(|| TrunkStateChange {
             trunk: Arc::clone(&entry.trunk.name),
             status: entry.health.status().clone(),
         });
-        if changed || entry.health.accepts_calls() != took_calls {
+        if changed || entry.health.accepts_calls() != was_accepting_calls {
             self.publish(&entries);
         }
         state_change
@@ -212,9 +212,9 @@ impl Trunks {
 
     fn publish(&self, entries: &BTreeMap<Arc<str>, TrunkEntry>) {
         let draining = self.draining.load();
-        let names = |is_excluded: &dyn Fn(&TrunkHealth) -> bool| {
-            let is_excluded = entries.values().filter(|entry| is_excluded(&entry.health));
-            let names = is_excluded.map(|entry| entry.trunk.name.to_string());
+        let names = |excluded: &dyn Fn(&TrunkHealth) -> bool| {
+            let excluded = entries.values().filter(|entry| excluded(&entry.health));
+            let names = excluded.map(|entry| entry.trunk.name.to_string());
             Arc::new(names.chain(draining.iter().cloned()).collect::<BTreeSet<_>>())
         };
         self.down.store(names(&|health| health.status().state == TrunkState::Down));

@@ -4,18 +4,19 @@ use super::*;
 use crate::testing::fakes::World;
 
 #[tokio::test]
-async fn trunk_health_reaches_the_gate_and_survives_unrelated_changes() {
+async fn trunk_health_reaches_the_outbound_policy_and_survives_unrelated_changes() {
     let world = World::open().await;
     let (trunks, now) = (world.app.trunks(), world.app.clock().now());
     assert!(trunks.known_down().is_empty() && trunks.unavailable().is_empty());
     for _ in 0..4 {
-        assert_eq!(trunks.record_fact("carrier-a", TrunkObservation::CallSilent, now), None);
+        assert_eq!(trunks.record_observation("carrier-a", TrunkObservation::CallSilent, now), None);
     }
-    let state_change = trunks.record_fact("carrier-a", TrunkObservation::CallSilent, now).unwrap();
+    let state_change =
+        trunks.record_observation("carrier-a", TrunkObservation::CallSilent, now).unwrap();
     assert_eq!((&*state_change.trunk, state_change.status.state), ("carrier-a", TrunkState::Down));
     trunks.record_dialled("carrier-a", now);
     trunks.record_failed("carrier-a", "no_reply");
-    assert_eq!(trunks.record_fact("no such trunk", TrunkObservation::CallSilent, now), None);
+    assert_eq!(trunks.record_observation("no such trunk", TrunkObservation::CallSilent, now), None);
     assert!(trunks.snapshot("no such trunk", now).is_none());
 
     // Another account's change rebuilds the directory.
@@ -34,7 +35,9 @@ async fn trunk_health_reaches_the_gate_and_survives_unrelated_changes() {
     world.apply(&registers).await.unwrap();
     assert!(trunks.known_down().is_empty(), "it is not known yet");
     assert_eq!(Vec::from_iter(trunks.unavailable().iter().map(String::as_str)), ["carrier-b"]);
-    trunks.record_fact("carrier-b", TrunkObservation::Registered { expires_s: 60 }, now).unwrap();
+    trunks
+        .record_observation("carrier-b", TrunkObservation::Registered { expires_s: 60 }, now)
+        .unwrap();
     assert!(trunks.unavailable().is_empty());
     let later = now.plus_ms(60_000);
     let state_change = trunks.tick(later);

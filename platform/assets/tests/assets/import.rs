@@ -95,20 +95,20 @@ fn loudness_is_normalised_or_warned_about() {
         (0.0, -120.0, 0.0, &["silent"]),
         (3.0, 6.5, -26.5, &["clipped"]),
     ];
-    for (amplitude, lufs, gain_db, names) in cases {
+    for (amplitude, lufs, gain_db, expected_codes) in cases {
         let file = tone(16_000, 1, 32, true, amplitude);
         let imported = import_default(&file).unwrap();
-        let found = imported.before.integrated_lufs;
+        let found = imported.loudness_before.integrated_lufs;
         assert!((found - lufs).abs() < 0.3, "{amplitude}: {found}");
         assert!((imported.gain_db - gain_db).abs() < 0.3, "{amplitude}: {}", imported.gain_db);
         let codes: Vec<&str> = imported.warnings.iter().map(ImportWarning::code).collect();
-        assert_eq!(codes, names, "{amplitude}");
+        assert_eq!(codes, expected_codes, "{amplitude}");
 
         let options = ImportOptions { level: LevelMode::Unchanged, ..ImportOptions::default() };
         let unchanged = import(&file, options).unwrap();
         assert_eq!(
-            (unchanged.gain_db, unchanged.before, unchanged.after),
-            (0.0, imported.before, unchanged.before)
+            (unchanged.gain_db, unchanged.loudness_before, unchanged.loudness_after),
+            (0.0, imported.loudness_before, unchanged.loudness_before)
         );
     }
 }
@@ -121,7 +121,7 @@ fn a_loud_peak_does_not_prevent_normalisation() {
     samples[8000] = 0.8;
     let imported = import_default(&wav(3, 1, 16_000, 32, &float_bytes(&samples))).unwrap();
     assert!(imported.gain_db > 14.0, "{}", imported.gain_db);
-    assert!(imported.after.true_peak_dbtp < -0.7, "{:?}", imported.after);
+    assert!(imported.loudness_after.true_peak_dbtp < -0.7, "{:?}", imported.loudness_after);
     assert!(
         matches!(imported.warnings[..], [ImportWarning::Limited { .. }]),
         "{:?}",
@@ -187,12 +187,13 @@ fn every_format_decodes_to_the_same_audio() {
         let imported = import_default(file).unwrap();
         let shape = (imported.format, imported.original_rate_hz, imported.channels);
         assert_eq!(shape, (format, rate_hz, channels), "{name}");
-        let longer_ms = imported.duration_ms.abs_diff(original.duration_ms);
-        assert!(longer_ms <= 60, "{name}: {} ms", imported.duration_ms);
+        let difference_ms = imported.duration_ms.abs_diff(original.duration_ms);
+        assert!(difference_ms <= 60, "{name}: {} ms", imported.duration_ms);
         let correlation = correlation(&original.samples_8k, &imported.samples_8k);
         assert!(correlation > 0.97, "{name}: {correlation:.3}");
-        let louder = imported.after.integrated_lufs - original.after.integrated_lufs;
-        assert!(louder.abs() < 0.5, "{name}: {louder} dB louder");
+        let difference_db =
+            imported.loudness_after.integrated_lufs - original.loudness_after.integrated_lufs;
+        assert!(difference_db.abs() < 0.5, "{name}: {difference_db} dB louder");
     }
 }
 
@@ -327,34 +328,34 @@ fn imports_companded_files() {
         assert!(rest_db < -50.0, "{rest_db}");
         // Re-encoding yields the same codes.
         let again: &ImportedAudio = &imported;
-        let same = if format == 6 { &again.alaw } else { &again.ulaw };
-        assert_eq!(&same[..], &data[..]);
+        let reencoded = if format == 6 { &again.alaw } else { &again.ulaw };
+        assert_eq!(&reencoded[..], &data[..]);
     }
 }
 
 #[test]
 fn accepts_streamed_lengths_and_unknown_chunks() {
-    let good = tone(8000, 1, 16, false, TARGET_AMPLITUDE);
-    let at = good.windows(4).position(|four| four == b"data").unwrap();
+    let valid_file = tone(8000, 1, 16, false, TARGET_AMPLITUDE);
+    let at = valid_file.windows(4).position(|four| four == b"data").unwrap();
 
-    let mut streamed = good.clone();
+    let mut streamed = valid_file.clone();
     streamed[at + 4..at + 8].copy_from_slice(&u32::MAX.to_le_bytes());
     assert_eq!(import_default(&streamed).unwrap().duration_ms, 1000);
 
-    let mut with_list = good[..at].to_vec();
+    let mut with_list = valid_file[..at].to_vec();
     with_list.extend_from_slice(b"LIST\x03\0\0\0abc\0");
-    with_list.extend_from_slice(&good[at..]);
+    with_list.extend_from_slice(&valid_file[at..]);
     with_list.extend_from_slice(b"junk\xFF\xFF\xFF\x7Fafter the data nothing matters");
     assert_eq!(import_default(&with_list).unwrap().duration_ms, 1000);
 }
 
 #[test]
 fn bad_files_are_refused_with_the_reason() {
-    let good = tone(8000, 1, 16, false, TARGET_AMPLITUDE);
-    let at = good.windows(4).position(|four| four == b"data").unwrap();
-    let mut data_first = good[..12].to_vec();
-    data_first.extend_from_slice(&good[at..]);
-    let mut bad_align = good.clone();
+    let valid_file = tone(8000, 1, 16, false, TARGET_AMPLITUDE);
+    let at = valid_file.windows(4).position(|four| four == b"data").unwrap();
+    let mut data_first = valid_file[..12].to_vec();
+    data_first.extend_from_slice(&valid_file[at..]);
+    let mut bad_align = valid_file.clone();
     bad_align[32] = 7;
     let extensible = [&wav(0xFFFE, 1, 8000, 16, &[0; 4])[..]].concat();
     let long = vec![0_u8; 601 * 8000];
@@ -369,11 +370,11 @@ fn bad_files_are_refused_with_the_reason() {
     let cases: Vec<(&str, Vec<u8>, AudioError)> = vec![
         ("nothing", vec![], AudioError::EmptyFile),
         ("four bytes", b"RIFF".to_vec(), AudioError::NotWav),
-        ("header only", good[..12].to_vec(), AudioError::MissingChunk("fmt ")),
-        ("no data chunk", good[..at].to_vec(), AudioError::MissingChunk("data")),
+        ("header only", valid_file[..12].to_vec(), AudioError::MissingChunk("fmt ")),
+        ("no data chunk", valid_file[..at].to_vec(), AudioError::MissingChunk("data")),
         ("data before fmt", data_first, AudioError::MissingChunk("fmt ")),
-        ("short fmt", good[..26].to_vec(), truncated("fmt chunk", 16, 6)),
-        ("truncated", good[..at + 108].to_vec(), truncated("data", 16_000, 100)),
+        ("short fmt", valid_file[..26].to_vec(), truncated("fmt chunk", 16, 6)),
+        ("truncated", valid_file[..at + 108].to_vec(), truncated("data", 16_000, 100)),
         ("no samples", wav(1, 1, 8000, 16, &[]), AudioError::NoSamples),
         ("half a sample", wav(1, 1, 8000, 16, &[1]), AudioError::NoSamples),
         ("no channels", wav(1, 0, 8000, 16, &[0; 8]), AudioError::UnsupportedChannels(0)),
@@ -418,7 +419,7 @@ fn non_finite_floats_are_silence() {
     let samples = [f32::NAN, f32::INFINITY, f32::NEG_INFINITY, 1e30, -1e30, 0.1];
     let data = float_bytes(&samples.repeat(1000));
     let imported = import_default(&wav(3, 1, 8000, 32, &data)).unwrap();
-    assert!(imported.after.integrated_lufs.is_finite() && imported.gain_db.is_finite());
+    assert!(imported.loudness_after.integrated_lufs.is_finite() && imported.gain_db.is_finite());
 }
 
 proptest! {

@@ -1,6 +1,6 @@
 //! Tests of prompt packs and audio import.
 
-mod hostile;
+mod fuzzing;
 mod import;
 mod packs;
-mod whole;
+mod real_files;

@@ -198,11 +198,11 @@ fn invalid_manifests_are_rejected() {
 fn pieces(kind: Kind, value: &str, pack: &Pack) -> Vec<String> {
     let tokens = say(kind, value, pack.lang(), &Settings::default()).unwrap();
     let pieces = speak(&tokens, pack).unwrap();
-    let shown = pieces.iter().map(|piece| match piece {
+    let labels = pieces.iter().map(|piece| match piece {
         Piece::Play(recording) => recording.name.to_string(),
         Piece::Silence { ms } => ms.to_string(),
     });
-    shown.collect()
+    labels.collect()
 }
 
 #[test]
@@ -250,8 +250,8 @@ fn variants_are_chosen_by_position() {
     assert_ne!(audio(UnitPosition::Mid), audio(UnitPosition::End));
 
     let tokens = say(Kind::Digits, "11", Lang::Zh, &Settings::default()).unwrap();
-    let spoken = speak(&tokens, zh).unwrap();
-    let recordings: Vec<_> = spoken
+    let spoken_pieces = speak(&tokens, zh).unwrap();
+    let recordings: Vec<_> = spoken_pieces
         .iter()
         .filter_map(|piece| match piece {
             Piece::Play(recording) => Some(recording.alaw.clone()),

@@ -1,5 +1,6 @@
-//! Shares one limit exactly between nodes. Each node leases channels and call starts from a stored
-//! ledger: in blocks while there are plenty, and one at a time near the limit.
+//! Shares one limit exactly between nodes. Each node leases channels (concurrent calls) and call
+//! starts (tokens of the call rate) from a stored ledger: in blocks while there are plenty, and one
+//! at a time near the limit.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +31,8 @@ pub struct Ledger {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Entry {
     /// The node never has more calls than this.
-    lines: u32,
+    #[serde(rename = "lines")]
+    channels: u32,
     has_spare: bool,
     is_waiting: bool,
 }
@@ -47,8 +49,8 @@ impl Ledger {
     }
 
     /// Returns the total of leased channels.
-    pub fn lines(&self) -> u32 {
-        self.entries.values().fold(0, |sum, entry| sum.saturating_add(entry.lines))
+    pub fn channels(&self) -> u32 {
+        self.entries.values().fold(0, |sum, entry| sum.saturating_add(entry.channels))
     }
 }
 
@@ -56,19 +58,19 @@ impl Ledger {
 #[derive(Debug, Clone, Default)]
 pub struct Lease {
     /// The channel count recorded in the ledger.
-    lines: u32,
+    channels: u32,
     /// Leased channels that are not in use.
     spare: u32,
     /// Released channels beyond this many spare ones go back to the ledger.
     max_spare: u32,
-    elsewhere: u32,
+    on_other_nodes: u32,
     starts: u32,
     starts_until: Micros,
     /// Starts used from the last grant.
     started: u32,
     wants_start: bool,
     paced_until: Micros,
-    wants_line_until: Micros,
+    wants_channel_until: Micros,
     watched_until: Micros,
     full_until: Micros,
     active_until: Micros,
@@ -106,7 +108,7 @@ pub struct LeaseContext<'a> {
 pub struct Grant {
     entry: Entry,
     max_spare: u32,
-    elsewhere: u32,
+    on_other_nodes: u32,
     is_full: bool,
     starts: u32,
     paced_until: Micros,
@@ -117,13 +119,13 @@ impl Lease {
     ///
     /// # Errors
     /// [`Shortage`].
-    pub fn check_line(&mut self, limits: Limits, now: Micros) -> Result<(), Shortage> {
+    pub fn check_channel(&mut self, limits: Limits, now: Micros) -> Result<(), Shortage> {
         if limits.max_calls.is_none() || self.spare > 0 {
             // The call may still have to wait for another limit's lease.
-            self.wants_line_until = self.wants_line_until.max(now.plus_ms(HOLD_MS));
+            self.wants_channel_until = self.wants_channel_until.max(now.plus_ms(HOLD_MS));
             return Ok(());
         }
-        self.wants_line_until = now.plus_ms(REQUEST_TTL_MS);
+        self.wants_channel_until = now.plus_ms(REQUEST_TTL_MS);
         Err(if now < self.full_until {
             Shortage::Wait(Wait::ForRelease)
         } else {
@@ -151,7 +153,7 @@ impl Lease {
         self.spare = self.spare.saturating_sub(1);
         self.starts = self.starts.saturating_sub(1);
         self.started = self.started.saturating_add(1);
-        (self.wants_line_until, self.active_until) = (now, now.plus_ms(ACTIVE_MS));
+        (self.wants_channel_until, self.active_until) = (now, now.plus_ms(ACTIVE_MS));
     }
 
     /// Ends a call. Returns whether its channel should go back to the ledger at once.
@@ -162,19 +164,19 @@ impl Lease {
     }
 
     /// The channels that other nodes held at the last sync.
-    pub fn elsewhere(&self) -> u32 {
-        self.elsewhere
+    pub fn on_other_nodes(&self) -> u32 {
+        self.on_other_nodes
     }
 
-    /// Keeps [`Self::elsewhere`] current for a call that waits for it to fall.
+    /// Keeps [`Self::on_other_nodes`] current for a call that waits for it to fall.
     pub fn watch(&mut self, now: Micros) {
         self.watched_until = now.plus_ms(REQUEST_TTL_MS);
     }
 
     /// Whether the ledger needs to be consulted.
     pub fn is_due(&self, limits: Limits, in_use: u32, now: Micros) -> bool {
-        let has_changes = self.spare > 0 || self.lines != in_use || self.is_listed_as_waiting;
-        let is_requested = now < self.wants_line_until.max(self.watched_until);
+        let has_changes = self.spare > 0 || self.channels != in_use || self.is_listed_as_waiting;
+        let is_requested = now < self.wants_channel_until.max(self.watched_until);
         self.wants_start || (limits.max_calls.is_some() && (has_changes || is_requested))
     }
 
@@ -184,50 +186,50 @@ impl Lease {
         let mut grant = Grant::default();
         if let Some(limit) = context.limits.max_calls {
             ledger.entries.remove(context.process);
-            grant = self.plan_lines(ledger, limit, context);
+            grant = self.plan_channels(ledger, limit, context);
             ledger.entries.insert(context.process.to_owned(), grant.entry);
         }
-        self.spare = self.spare.min(grant.entry.lines.saturating_sub(context.in_use));
+        self.spare = self.spare.min(grant.entry.channels.saturating_sub(context.in_use));
         self.max_spare = self.max_spare.min(grant.max_spare);
         if let (true, Some(cps @ 1..)) = (self.wants_start, context.limits.max_cps) {
             let (interval, burst) = (interval_us(cps), i64::from((cps / BURST_DIVISOR).max(1)));
             let now = context.now.0 + context.clock_offset_us;
-            let owed = (ledger.full_at.0 - now).max(0);
+            let debt_us = (ledger.full_at.0 - now).max(0);
             let is_busy = context.now < self.starts_until;
-            let wanted = if is_busy { i64::from(self.started.max(1)) * 2 } else { 1 };
-            let starts = ((burst * interval - owed) / interval).clamp(0, wanted);
+            let wanted_starts = if is_busy { i64::from(self.started.max(1)) * 2 } else { 1 };
+            let starts = ((burst * interval - debt_us) / interval).clamp(0, wanted_starts);
             if starts == 0 {
-                grant.paced_until = Micros(context.now.0 + owed - (burst - 1) * interval);
+                grant.paced_until = Micros(context.now.0 + debt_us - (burst - 1) * interval);
             } else {
-                ledger.full_at = Micros(now + owed + starts * interval);
+                ledger.full_at = Micros(now + debt_us + starts * interval);
             }
             grant.starts = u32::try_from(starts).unwrap_or_default();
         }
         grant
     }
 
-    fn plan_lines(&self, others: &Ledger, limit: u32, context: &LeaseContext<'_>) -> Grant {
+    fn plan_channels(&self, others: &Ledger, limit: u32, context: &LeaseContext<'_>) -> Grant {
         let LeaseContext { in_use, unlisted, now, .. } = *context;
-        let elsewhere = others.lines().saturating_add(unlisted);
-        let free = limit.saturating_sub(elsewhere.saturating_add(in_use));
+        let on_other_nodes = others.channels().saturating_add(unlisted);
+        let free = limit.saturating_sub(on_other_nodes.saturating_add(in_use));
         let nodes = u32::try_from(others.entries.len()).unwrap_or(u32::MAX).saturating_add(1);
-        let is_wanted = now < self.wants_line_until;
+        let is_wanted = now < self.wants_channel_until;
         let is_active = is_wanted || now < self.active_until;
         let target_spare = if is_active { (free / nodes / 8).min(MAX_SPARE) } else { 0 };
-        // The last free channel goes to the waiting node that has fewer.
+        // The last free channel goes to a waiting node that holds fewer channels.
         let yields = free == 1
             && self.spare == 0
-            && others.entries.values().any(|other| other.is_waiting && other.lines < in_use);
+            && others.entries.values().any(|other| other.is_waiting && other.channels < in_use);
         let needed = u32::from(is_wanted && !yields).min(free);
         // A lease near the target is left unchanged, which saves a write.
-        let current_spare = self.lines.saturating_sub(in_use);
+        let current_spare = self.channels.saturating_sub(in_use);
         let is_near_target = (target_spare.div_ceil(2)..=target_spare * 2).contains(&current_spare);
         let spare = if is_near_target { current_spare } else { target_spare }.max(needed);
         let is_waiting = is_wanted && spare == 0;
         Grant {
-            entry: Entry { lines: in_use + spare, has_spare: spare > 0, is_waiting },
+            entry: Entry { channels: in_use + spare, has_spare: spare > 0, is_waiting },
             max_spare: target_spare * 2,
-            elsewhere,
+            on_other_nodes,
             is_full: free == 0 && !others.entries.values().any(|other| other.has_spare),
             ..Grant::default()
         }
@@ -235,13 +237,14 @@ impl Lease {
 
     /// Applies a grant whose ledger was stored. Returns whether a waiting call may start now.
     pub fn commit(&mut self, grant: Grant, in_use: u32, now: Micros) -> bool {
-        let before = (self.spare, self.elsewhere);
-        self.spare = grant.entry.lines.saturating_sub(in_use);
-        (self.lines, self.max_spare) = (grant.entry.lines, grant.max_spare);
-        (self.elsewhere, self.is_listed_as_waiting) = (grant.elsewhere, grant.entry.is_waiting);
+        let before = (self.spare, self.on_other_nodes);
+        self.spare = grant.entry.channels.saturating_sub(in_use);
+        (self.channels, self.max_spare) = (grant.entry.channels, grant.max_spare);
+        (self.on_other_nodes, self.is_listed_as_waiting) =
+            (grant.on_other_nodes, grant.entry.is_waiting);
         self.full_until = if grant.is_full { now.plus_ms(FULL_TTL_MS) } else { now };
         if self.spare > 0 {
-            self.wants_line_until = self.wants_line_until.min(now.plus_ms(HOLD_MS));
+            self.wants_channel_until = self.wants_channel_until.min(now.plus_ms(HOLD_MS));
         }
         if grant.starts > 0 {
             (self.starts, self.started) = (grant.starts, 0);
@@ -249,11 +252,11 @@ impl Lease {
         }
         self.paced_until = self.paced_until.max(grant.paced_until);
         self.wants_start = false;
-        self.spare > before.0 || self.elsewhere < before.1 || grant.starts > 0
+        self.spare > before.0 || self.on_other_nodes < before.1 || grant.starts > 0
     }
 
     /// Notes that the ledger may hold a plan whose write was not confirmed.
     pub fn mark_uncertain(&mut self) {
-        (self.lines, self.spare, self.max_spare) = (u32::MAX, 0, 0);
+        (self.channels, self.spare, self.max_spare) = (u32::MAX, 0, 0);
     }
 }

@@ -1,5 +1,7 @@
-//! Concurrency and call-rate limits for accounts and trunks. The dispatcher owns the gauges, takes
-//! a permit from all that apply in one step, and releases it when the call ends.
+//! Concurrency and call-rate limits for accounts and trunks. A *gauge* tracks the usage of one
+//! account or trunk, and a *permit* is one call's claim on it: a channel and a call start. The
+//! dispatcher owns the gauges, takes a permit from all that apply in one step, and releases it when
+//! the call ends.
 
 mod lease;
 
@@ -98,8 +100,8 @@ impl Gauge {
             None => Ok(()),
             Some(0) => Err(Wait::ForRelease),
             Some(cps) => {
-                let from = next_token_at(self.full_at, cps);
-                if now >= from { Ok(()) } else { Err(Wait::Until(from)) }
+                let token_at = next_token_at(self.full_at, cps);
+                if now >= token_at { Ok(()) } else { Err(Wait::Until(token_at)) }
             }
         }
     }

@@ -216,7 +216,7 @@ impl Nodes {
 
     fn take(&mut self, node: usize, ms: i64) -> Result<(), Shortage> {
         let (lease, in_use) = &mut self.nodes[node];
-        lease.check_line(self.limits, at_ms(ms))?;
+        lease.check_channel(self.limits, at_ms(ms))?;
         lease.check_rate(self.limits, at_ms(ms))?;
         lease.take(at_ms(ms));
         *in_use += 1;
@@ -259,7 +259,7 @@ fn nodes_share_exactly_the_limit_wherever_calls_start() {
 }
 
 #[test]
-fn lines_of_a_node_without_a_lease_are_not_taken() {
+fn channels_of_a_node_without_a_lease_are_not_taken() {
     for (unlisted, expected) in [(3, Ok(())), (4, Err(Shortage::Wait(Wait::ForRelease)))] {
         let mut nodes = Nodes::new(limits(Some(4), None), 1);
         assert_eq!(nodes.take(0, 0), Err(Shortage::Leasing));
@@ -269,7 +269,7 @@ fn lines_of_a_node_without_a_lease_are_not_taken() {
 }
 
 #[test]
-fn a_freed_line_goes_to_the_waiting_node_that_has_fewer() {
+fn a_freed_channel_goes_to_the_waiting_node_that_holds_fewer() {
     let mut nodes = Nodes::new(limits(Some(3), None), 2);
     (0..3).for_each(|_| assert_eq!(nodes.call(0, 0), Ok(())));
     assert_eq!(nodes.call(1, 100), Err(Shortage::Wait(Wait::ForRelease)));
@@ -310,7 +310,7 @@ proptest! {
                 _ => _ = nodes.take(node, ms),
             }
             let in_use: u32 = nodes.nodes.iter().map(|node| node.1).sum();
-            prop_assert!(in_use <= nodes.ledger.lines() && nodes.ledger.lines() <= limit);
+            prop_assert!(in_use <= nodes.ledger.channels() && nodes.ledger.channels() <= limit);
         }
     }
 }

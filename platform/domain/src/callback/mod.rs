@@ -1,4 +1,4 @@
-//! The published result callback of notices and captchas.
+//! The public API's result callback for notices and captchas.
 
 use chrono_tz::Tz;
 use serde::Serialize;
@@ -17,13 +17,13 @@ pub enum ResultKind {
 
 /// The inputs to one number's result callback.
 #[derive(Debug, Clone)]
-pub struct ResultFacts<'a> {
+pub struct ResultCallbackInput<'a> {
     pub kind: ResultKind,
     pub request_id: &'a str,
     /// `None` if the number was never dialled.
     pub call_id: Option<&'a str>,
     pub app_id: &'a str,
-    /// The called number, as formatted by [`crate::numbers::echo`].
+    /// The called number, as formatted by [`crate::numbers::display_entry`].
     pub to: &'a str,
     /// When dialling started, or when it was decided not to dial.
     pub started_at: Micros,
@@ -67,28 +67,28 @@ pub struct ResultCallback {
 }
 
 impl ResultCallback {
-    /// Builds the body (RESOLUTIONS, result callback).
-    pub fn new(facts: &ResultFacts<'_>) -> Self {
-        let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(facts.zone)).unwrap_or_default();
+    /// Builds the body (docs/spec/RESOLUTIONS.md, result callback).
+    pub fn new(input: &ResultCallbackInput<'_>) -> Self {
+        let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(input.zone)).unwrap_or_default();
         let text = |text: Option<&str>| text.unwrap_or_default().to_owned();
-        let answertime = stamp(facts.answered_at);
-        let reason = facts.reason.filter(|_| facts.answered_at.is_none());
-        let input_key = facts.input_key.map(String::from).unwrap_or_default();
+        let answertime = stamp(input.answered_at);
+        let reason = input.reason.filter(|_| input.answered_at.is_none());
+        let input_key = input.input_key.map(String::from).unwrap_or_default();
         Self {
-            requestid: facts.request_id.to_owned(),
-            callid: text(facts.call_id),
-            appid: facts.app_id.to_owned(),
-            to: facts.to.to_owned(),
-            starttime: stamp(Some(facts.started_at)),
-            ringtime: stamp(facts.ring_at),
-            answerime: facts.answerime.then(|| answertime.clone()),
+            requestid: input.request_id.to_owned(),
+            callid: text(input.call_id),
+            appid: input.app_id.to_owned(),
+            to: input.to.to_owned(),
+            starttime: stamp(Some(input.started_at)),
+            ringtime: stamp(input.ring_at),
+            answerime: input.answerime.then(|| answertime.clone()),
             answertime,
-            endtime: stamp(Some(facts.ended_at)),
-            duration: duration_s(facts.answered_at, facts.ended_at).to_string(),
-            result: if facts.answered_at.is_some() { "0" } else { "1" }.to_owned(),
+            endtime: stamp(Some(input.ended_at)),
+            duration: duration_s(input.answered_at, input.ended_at).to_string(),
+            result: if input.answered_at.is_some() { "0" } else { "1" }.to_owned(),
             reason: reason.map(|reason| reason.to_string()).unwrap_or_default(),
-            userdata: text(facts.userdata),
-            inputkey: (facts.kind == ResultKind::Notice).then_some(input_key),
+            userdata: text(input.userdata),
+            inputkey: (input.kind == ResultKind::Notice).then_some(input_key),
         }
     }
 
@@ -105,8 +105,8 @@ pub fn duration_s(answered_at: Option<Micros>, ended_at: Micros) -> i64 {
 }
 
 /// Returns the body as a JSON value. Use [`ResultCallback::to_json`] for the published field order.
-pub fn result_callback(facts: &ResultFacts<'_>) -> Value {
-    serde_json::to_value(ResultCallback::new(facts)).expect("a struct of strings is always JSON")
+pub fn result_callback(input: &ResultCallbackInput<'_>) -> Value {
+    serde_json::to_value(ResultCallback::new(input)).expect("a struct of strings is always JSON")
 }
 
 #[cfg(test)]

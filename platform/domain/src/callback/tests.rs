@@ -3,8 +3,8 @@ use super::*;
 /// 2019-01-01 11:01:01.999 in Shanghai.
 const START: Micros = Micros(1_546_311_661_999_000);
 
-fn answered() -> ResultFacts<'static> {
-    ResultFacts {
+fn answered() -> ResultCallbackInput<'static> {
+    ResultCallbackInput {
         kind: ResultKind::Notice,
         request_id: "RQ10000201901011101010000000000001",
         call_id: Some("CA10000201901011101010000000000001"),
@@ -30,25 +30,27 @@ fn an_answered_notice() {
 
 #[test]
 fn answerime_typo_is_sent_when_enabled() {
-    let facts = ResultFacts { answerime: true, userdata: None, input_key: None, ..answered() };
-    insta::assert_snapshot!(ResultCallback::new(&facts).to_json(), @r#"{"requestid":"RQ10000201901011101010000000000001","callid":"CA10000201901011101010000000000001","appid":"11111111111111111111111111111111","to":"13800100001","starttime":"20190101110101","ringtime":"20190101110103","answertime":"20190101110110","answerime":"20190101110110","endtime":"20190101110121","duration":"11","result":"0","reason":"","userdata":"","inputkey":""}"#);
+    let input =
+        ResultCallbackInput { answerime: true, userdata: None, input_key: None, ..answered() };
+    insta::assert_snapshot!(ResultCallback::new(&input).to_json(), @r#"{"requestid":"RQ10000201901011101010000000000001","callid":"CA10000201901011101010000000000001","appid":"11111111111111111111111111111111","to":"13800100001","starttime":"20190101110101","ringtime":"20190101110103","answertime":"20190101110110","answerime":"20190101110110","endtime":"20190101110121","duration":"11","result":"0","reason":"","userdata":"","inputkey":""}"#);
 }
 
 #[test]
 fn a_captcha_has_no_inputkey() {
-    let facts = ResultFacts { kind: ResultKind::Captcha, ..answered() };
-    insta::assert_snapshot!(ResultCallback::new(&facts).to_json(), @r#"{"requestid":"RQ10000201901011101010000000000001","callid":"CA10000201901011101010000000000001","appid":"11111111111111111111111111111111","to":"13800100001","starttime":"20190101110101","ringtime":"20190101110103","answertime":"20190101110110","endtime":"20190101110121","duration":"11","result":"0","reason":"","userdata":"ud"}"#);
+    let input = ResultCallbackInput { kind: ResultKind::Captcha, ..answered() };
+    insta::assert_snapshot!(ResultCallback::new(&input).to_json(), @r#"{"requestid":"RQ10000201901011101010000000000001","callid":"CA10000201901011101010000000000001","appid":"11111111111111111111111111111111","to":"13800100001","starttime":"20190101110101","ringtime":"20190101110103","answertime":"20190101110110","endtime":"20190101110121","duration":"11","result":"0","reason":"","userdata":"ud"}"#);
 }
 
 #[test]
 fn rung_but_not_answered() {
-    let facts = ResultFacts { answered_at: None, reason: Some(1), input_key: None, ..answered() };
-    insta::assert_snapshot!(ResultCallback::new(&facts).to_json(), @r#"{"requestid":"RQ10000201901011101010000000000001","callid":"CA10000201901011101010000000000001","appid":"11111111111111111111111111111111","to":"13800100001","starttime":"20190101110101","ringtime":"20190101110103","answertime":"","endtime":"20190101110121","duration":"0","result":"1","reason":"1","userdata":"ud","inputkey":""}"#);
+    let input =
+        ResultCallbackInput { answered_at: None, reason: Some(1), input_key: None, ..answered() };
+    insta::assert_snapshot!(ResultCallback::new(&input).to_json(), @r#"{"requestid":"RQ10000201901011101010000000000001","callid":"CA10000201901011101010000000000001","appid":"11111111111111111111111111111111","to":"13800100001","starttime":"20190101110101","ringtime":"20190101110103","answertime":"","endtime":"20190101110121","duration":"0","result":"1","reason":"1","userdata":"ud","inputkey":""}"#);
 }
 
 #[test]
 fn never_dialled() {
-    let facts = ResultFacts {
+    let input = ResultCallbackInput {
         call_id: None,
         ring_at: None,
         answered_at: None,
@@ -57,14 +59,14 @@ fn never_dialled() {
         input_key: None,
         ..answered()
     };
-    insta::assert_snapshot!(ResultCallback::new(&facts).to_json(), @r#"{"requestid":"RQ10000201901011101010000000000001","callid":"","appid":"11111111111111111111111111111111","to":"13800100001","starttime":"20190101110101","ringtime":"","answertime":"","endtime":"20190101110101","duration":"0","result":"1","reason":"2","userdata":"ud","inputkey":""}"#);
+    insta::assert_snapshot!(ResultCallback::new(&input).to_json(), @r#"{"requestid":"RQ10000201901011101010000000000001","callid":"","appid":"11111111111111111111111111111111","to":"13800100001","starttime":"20190101110101","ringtime":"","answertime":"","endtime":"20190101110101","duration":"0","result":"1","reason":"2","userdata":"ud","inputkey":""}"#);
 }
 
 #[test]
 fn all_values_are_strings_and_match_the_json_text() {
-    let facts = answered();
-    let value = result_callback(&facts);
-    let text: Result<Value, _> = serde_json::from_str(&ResultCallback::new(&facts).to_json());
+    let input = answered();
+    let value = result_callback(&input);
+    let text: Result<Value, _> = serde_json::from_str(&ResultCallback::new(&input).to_json());
     assert_eq!(text.ok().as_ref(), Some(&value));
     let fields = value.as_object().expect("the body is an object");
     assert_eq!(fields.len(), 13);
@@ -73,8 +75,8 @@ fn all_values_are_strings_and_match_the_json_text() {
 
 #[test]
 fn result_0_has_no_reason() {
-    let facts = ResultFacts { reason: Some(2), ..answered() };
-    let value = result_callback(&facts);
+    let input = ResultCallbackInput { reason: Some(2), ..answered() };
+    let value = result_callback(&input);
     assert_eq!((&value["result"], &value["reason"]), (&"0".into(), &"".into()));
 }
 

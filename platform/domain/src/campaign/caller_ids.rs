@@ -103,47 +103,49 @@ impl CallerIdRules {
             return CallerIdChoice::Use(None);
         }
         let available: Vec<&PoolCallerId> =
-            pool.iter().filter(|line| line.is_available(at)).collect();
+            pool.iter().filter(|caller_id| caller_id.is_available(at)).collect();
         if available.is_empty() {
-            let soonest = pool.iter().filter_map(|line| line.rests_until).min();
+            let soonest = pool.iter().filter_map(|caller_id| caller_id.rests_until).min();
             // Every caller ID is resting, so `soonest` is set.
             return CallerIdChoice::AllResting(soonest.unwrap_or(at));
         }
-        let others = prefer(available, |line| Some(line.number.as_str()) != avoid);
+        let eligible = prefer(available, |caller_id| Some(caller_id.number.as_str()) != avoid);
         if self.sticky {
             let last = past.iter().filter(|call| call.from.is_some()).max_by_key(|call| call.at);
             let last = last.and_then(|call| call.from.as_deref());
-            if let Some(same) = others.iter().find(|line| Some(line.number.as_str()) == last) {
-                return CallerIdChoice::Use(Some(&same.number));
+            if let Some(previous) =
+                eligible.iter().find(|caller_id| Some(caller_id.number.as_str()) == last)
+            {
+                return CallerIdChoice::Use(Some(&previous.number));
             }
         }
         let candidates = match area.or_else(|| area_of(to)).filter(|_| self.local_presence) {
-            Some(area) => prefer(others, |line| has_area(line, area)),
-            None => others,
+            Some(area) => prefer(eligible, |caller_id| has_area(caller_id, area)),
+            None => eligible,
         };
         let chosen = if self.rotate {
-            candidates.into_iter().min_by_key(|line| line.calls)
+            candidates.into_iter().min_by_key(|caller_id| caller_id.calls)
         } else {
             candidates.into_iter().next()
         };
-        CallerIdChoice::Use(chosen.map(|line| line.number.as_str()))
+        CallerIdChoice::Use(chosen.map(|caller_id| caller_id.number.as_str()))
     }
 }
 
 /// Returns the preferred caller IDs, or all if none is preferred.
 fn prefer(
-    lines: Vec<&PoolCallerId>,
+    caller_ids: Vec<&PoolCallerId>,
     is_preferred: impl Fn(&PoolCallerId) -> bool,
 ) -> Vec<&PoolCallerId> {
-    if lines.iter().any(|line| is_preferred(line)) {
-        lines.into_iter().filter(|line| is_preferred(line)).collect()
+    if caller_ids.iter().any(|caller_id| is_preferred(caller_id)) {
+        caller_ids.into_iter().filter(|caller_id| is_preferred(caller_id)).collect()
     } else {
-        lines
+        caller_ids
     }
 }
 
-fn has_area(line: &PoolCallerId, area: &str) -> bool {
-    Number::parse_dialable(&line.number).is_ok_and(|number| area_of(&number) == Some(area))
+fn has_area(caller_id: &PoolCallerId, area: &str) -> bool {
+    Number::parse_dialable(&caller_id.number).is_ok_and(|number| area_of(&number) == Some(area))
 }
 
 /// Returns a mainland landline's area code: 010, 02x or four digits. A mobile number has none.
@@ -169,11 +171,11 @@ mod tests {
         Micros(n * 60_000_000)
     }
 
-    fn line(number: &str, calls: u64) -> PoolCallerId {
+    fn pool_entry(number: &str, calls: u64) -> PoolCallerId {
         PoolCallerId { number: number.to_owned(), calls, rests_until: None }
     }
 
-    fn lines() -> CallerIdRules {
+    fn default_rules() -> CallerIdRules {
         CallerIdRules {
             numbers: Vec::new(),
             rotate: true,
@@ -185,7 +187,7 @@ mod tests {
 
     /// Returns the chosen caller ID, or the minute when the first becomes available.
     fn choose_caller_id(
-        lines: &CallerIdRules,
+        rules: &CallerIdRules,
         pool: &[PoolCallerId],
         to: &str,
         area: Option<&str>,
@@ -197,37 +199,66 @@ mod tests {
             .map(|from| PastCall { at: minutes(1), from: Some(from.to_owned()) })
             .into_iter()
             .collect();
-        match lines.choose(pool, &to, area, &past, avoid, minutes(100)) {
+        match rules.choose(pool, &to, area, &past, avoid, minutes(100)) {
             CallerIdChoice::Use(number) => Ok(number.map(str::to_owned)),
             CallerIdChoice::AllResting(at) => Err(at.0 / 60_000_000),
         }
     }
 
     #[test]
-    fn the_caller_id_that_fits_best_is_shown() {
-        let pool = [line(BEIJING, 5), line(SHANGHAI, 3), line(HANGZHOU, 4)];
+    fn chooses_the_best_fitting_caller_id() {
+        let pool = [pool_entry(BEIJING, 5), pool_entry(SHANGHAI, 3), pool_entry(HANGZHOU, 4)];
         let mobile = "13800100001";
-        let off = CallerIdRules { rotate: false, sticky: false, local_presence: false, ..lines() };
+        let off = CallerIdRules {
+            rotate: false,
+            sticky: false,
+            local_presence: false,
+            ..default_rules()
+        };
         // (name, rules, callee, area, last caller ID, avoid, expected)
         let cases = [
             ("in order", &off, mobile, None, None, None, BEIJING),
             ("not the one before", &off, mobile, None, None, Some(BEIJING), SHANGHAI),
-            ("in turns", &lines(), mobile, None, None, None, SHANGHAI),
-            ("the same as before", &lines(), mobile, None, Some(BEIJING), None, BEIJING),
-            ("not the same", &lines(), mobile, None, Some(BEIJING), Some(BEIJING), SHANGHAI),
-            ("one that it has no more", &lines(), mobile, None, Some("+8620"), None, SHANGHAI),
-            ("of the callee's area", &lines(), "057112345678", None, None, None, HANGZHOU),
-            ("of the area in the list", &lines(), mobile, Some("010"), None, None, BEIJING),
-            ("of no area that it has", &lines(), "02012345678", None, None, None, SHANGHAI),
-            ("another one first", &lines(), "02112345678", None, None, Some(SHANGHAI), HANGZHOU),
+            ("in turns", &default_rules(), mobile, None, None, None, SHANGHAI),
+            ("the same as before", &default_rules(), mobile, None, Some(BEIJING), None, BEIJING),
+            (
+                "not the same",
+                &default_rules(),
+                mobile,
+                None,
+                Some(BEIJING),
+                Some(BEIJING),
+                SHANGHAI,
+            ),
+            (
+                "one that it has no more",
+                &default_rules(),
+                mobile,
+                None,
+                Some("+8620"),
+                None,
+                SHANGHAI,
+            ),
+            ("of the callee's area", &default_rules(), "057112345678", None, None, None, HANGZHOU),
+            ("of the area in the list", &default_rules(), mobile, Some("010"), None, None, BEIJING),
+            ("of no area that it has", &default_rules(), "02012345678", None, None, None, SHANGHAI),
+            (
+                "another one first",
+                &default_rules(),
+                "02112345678",
+                None,
+                None,
+                Some(SHANGHAI),
+                HANGZHOU,
+            ),
         ];
         for (name, rules, to, area, last, avoid, expected) in cases {
             let found = choose_caller_id(rules, &pool, to, area, last, avoid);
             assert_eq!(found, Ok(Some(expected.to_owned())), "{name}");
         }
-        assert_eq!(choose_caller_id(&lines(), &[], mobile, None, None, None), Ok(None));
-        let alone = [line(BEIJING, 0)];
-        let found = choose_caller_id(&lines(), &alone, mobile, None, None, Some(BEIJING));
+        assert_eq!(choose_caller_id(&default_rules(), &[], mobile, None, None, None), Ok(None));
+        let alone = [pool_entry(BEIJING, 0)];
+        let found = choose_caller_id(&default_rules(), &alone, mobile, None, None, Some(BEIJING));
         assert_eq!(found, Ok(Some(BEIJING.to_owned())), "there is no other");
     }
 
@@ -235,15 +266,19 @@ mod tests {
     fn resting_caller_id_is_not_used() {
         let rests = |number: &str, until| PoolCallerId {
             rests_until: Some(minutes(until)),
-            ..line(number, 0)
+            ..pool_entry(number, 0)
         };
-        let pool = [rests(BEIJING, 130), line(SHANGHAI, 9)];
-        let found = choose_caller_id(&lines(), &pool, "13800100001", None, Some(BEIJING), None);
+        let pool = [rests(BEIJING, 130), pool_entry(SHANGHAI, 9)];
+        let found =
+            choose_caller_id(&default_rules(), &pool, "13800100001", None, Some(BEIJING), None);
         assert_eq!(found, Ok(Some(SHANGHAI.to_owned())));
         let pool = [rests(BEIJING, 130), rests(SHANGHAI, 120)];
-        assert_eq!(choose_caller_id(&lines(), &pool, "13800100001", None, None, None), Err(120));
+        assert_eq!(
+            choose_caller_id(&default_rules(), &pool, "13800100001", None, None, None),
+            Err(120)
+        );
         let pool = [rests(BEIJING, 100)];
-        let found = choose_caller_id(&lines(), &pool, "13800100001", None, None, None);
+        let found = choose_caller_id(&default_rules(), &pool, "13800100001", None, None, None);
         assert_eq!(found, Ok(Some(BEIJING.to_owned())), "its rest is over");
     }
 

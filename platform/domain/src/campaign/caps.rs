@@ -64,10 +64,10 @@ impl Caps {
         let days = calls.iter().map(|call| local(zone, call.at).date());
         if let Some(cap) = self.a_week {
             let monday = week_start(today);
-            let next = add_days(monday, 7);
-            let count = days.clone().filter(|day| (monday..next).contains(day)).count();
+            let next_monday = add_days(monday, 7);
+            let count = days.clone().filter(|day| (monday..next_monday).contains(day)).count();
             if count >= cap as usize {
-                return Some(Capped::Week(midnight(zone, next)));
+                return Some(Capped::Week(midnight(zone, next_monday)));
             }
         }
         if let Some(cap) = self.a_day

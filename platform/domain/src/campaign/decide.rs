@@ -122,18 +122,18 @@ impl Rule {
 
 /// Decides whether to call one number. After [`Decision::Later`], the same inputs give
 /// [`Decision::Call`] at the returned time, unless more than [`MAX_PASSES`] were needed.
-pub fn decide(rules: &Rules, facts: &DecisionInput<'_>, now: Micros) -> Decision {
-    if facts.do_not_call {
+pub fn decide(rules: &Rules, input: &DecisionInput<'_>, now: Micros) -> Decision {
+    if input.do_not_call {
         return Decision::Never { rule: Rule::DoNotCall };
     }
-    let zone = rules.zones.zone_for(facts.to);
+    let zone = rules.zones.zone_for(input.to);
     let mut at = now;
     let mut rule = Rule::RetryPause;
-    if facts.not_before > at {
-        at = facts.not_before;
+    if input.not_before > at {
+        at = input.not_before;
     }
     for _ in 0..MAX_PASSES {
-        match rules.caps.reached(zone, facts.past, at) {
+        match rules.caps.reached(zone, input.past, at) {
             Some(Capped::Week(until)) if until > at => (at, rule) = (until, Rule::WeekCap),
             Some(Capped::Day(until)) if until > at => (at, rule) = (until, Rule::DayCap),
             Some(_) | None => {}
@@ -154,7 +154,7 @@ pub fn decide(rules: &Rules, facts: &DecisionInput<'_>, now: Micros) -> Decision
             Opening::Open { until } => until,
         };
         let chosen =
-            rules.caller_ids.choose(facts.pool, facts.to, facts.area, facts.past, facts.avoid, at);
+            rules.caller_ids.choose(input.pool, input.to, input.area, input.past, input.avoid, at);
         match chosen {
             CallerIdChoice::AllResting(available_at) if available_at > at => {
                 (at, rule) = (available_at, Rule::CallerIdsRest);
@@ -189,7 +189,7 @@ mod tests {
         Number::parse_dialable("13800100001").unwrap()
     }
 
-    fn facts<'a>(
+    fn input<'a>(
         to: &'a Number,
         past: &'a [PastCall],
         pool: &'a [PoolCallerId],
@@ -208,7 +208,7 @@ mod tests {
     #[test]
     fn reports_the_deciding_rule() {
         let to = callee();
-        let line = |until: Option<&str>| PoolCallerId {
+        let caller_id = |until: Option<&str>| PoolCallerId {
             number: "+861080001001".to_owned(),
             calls: 0,
             rests_until: until.map(at),
@@ -223,9 +223,9 @@ mod tests {
         let mut ending = basic_rules();
         ending.schedule.ends_at = Some(at("2026-11-24T19:00:00+08:00"));
 
-        let up = [line(None)];
-        let resting = [line(Some("2026-11-24T14:00:00+08:00"))];
-        let resting_long = [line(Some("2026-11-24T21:00:00+08:00"))];
+        let available = [caller_id(None)];
+        let resting = [caller_id(Some("2026-11-24T14:00:00+08:00"))];
+        let resting_long = [caller_id(Some("2026-11-24T21:00:00+08:00"))];
         let none: [PastCall; 0] = [];
         let once = called(&today);
         let twice = called(&["2026-11-23T09:30:00+08:00", today[0]]);
@@ -236,72 +236,75 @@ mod tests {
             (
                 "nothing against it",
                 basic_rules(),
-                facts(&to, &none, &up),
+                input(&to, &none, &available),
                 Decision::Call { from: from.clone(), until: evening },
             ),
             (
                 "the application's caller ID",
                 basic_rules(),
-                facts(&to, &none, &[]),
+                input(&to, &none, &[]),
                 Decision::Call { from: None, until: evening },
             ),
             (
                 "the list",
                 basic_rules(),
-                DecisionInput { do_not_call: true, ..facts(&to, &none, &up) },
+                DecisionInput { do_not_call: true, ..input(&to, &none, &available) },
                 Decision::Never { rule: Rule::DoNotCall },
             ),
             (
                 "a retry later today",
                 basic_rules(),
-                DecisionInput { not_before: noon.plus_ms(60_000), ..facts(&to, &none, &up) },
+                DecisionInput { not_before: noon.plus_ms(60_000), ..input(&to, &none, &available) },
                 later("2026-11-24T12:01:00+08:00", Rule::RetryPause),
             ),
             (
                 "a retry in the night",
                 basic_rules(),
-                DecisionInput { not_before: noon.plus_ms(9 * 3_600_000), ..facts(&to, &none, &up) },
+                DecisionInput {
+                    not_before: noon.plus_ms(9 * 3_600_000),
+                    ..input(&to, &none, &available)
+                },
                 later("2026-11-25T09:00:00+08:00", Rule::CallingWindow),
             ),
             (
                 "the cap of the day",
                 capped.clone(),
-                facts(&to, &once, &up),
+                input(&to, &once, &available),
                 later("2026-11-25T09:00:00+08:00", Rule::DayCap),
             ),
             (
                 "the cap of the week",
                 capped,
-                facts(&to, &twice, &up),
+                input(&to, &twice, &available),
                 later("2026-11-30T09:00:00+08:00", Rule::WeekCap),
             ),
             (
                 "a rest",
                 basic_rules(),
-                facts(&to, &none, &resting),
+                input(&to, &none, &resting),
                 later("2026-11-24T14:00:00+08:00", Rule::CallerIdsRest),
             ),
             (
                 "a rest into the night",
                 basic_rules(),
-                facts(&to, &none, &resting_long),
+                input(&to, &none, &resting_long),
                 later("2026-11-25T09:00:00+08:00", Rule::CallingWindow),
             ),
             (
                 "a rest beyond the end",
                 ending.clone(),
-                facts(&to, &none, &resting_long),
+                input(&to, &none, &resting_long),
                 Decision::Never { rule: Rule::ScheduleOver },
             ),
             (
                 "the end before the hours'",
                 ending,
-                facts(&to, &none, &up),
+                input(&to, &none, &available),
                 Decision::Call { from, until: at("2026-11-24T19:00:00+08:00") },
             ),
         ];
-        for (name, rules, facts, expected) in cases {
-            assert_eq!(decide(&rules, &facts, noon), expected, "{name}");
+        for (name, rules, input, expected) in cases {
+            assert_eq!(decide(&rules, &input, noon), expected, "{name}");
         }
     }
 
@@ -309,15 +312,15 @@ mod tests {
     fn rule_names_are_distinct() {
         for &rule in Rule::VARIANTS {
             assert_eq!(Rule::by_name(rule.name()), Some(rule));
-            // Only the do-not-call rule is shared with the gate.
-            let is_gate_rule = crate::policy::Rule::by_name(rule.name()).is_some();
-            assert_eq!(is_gate_rule, rule == Rule::DoNotCall, "{rule:?}");
+            // Only the do-not-call rule is shared with the outbound policy.
+            let is_policy_rule = crate::policy::Rule::by_name(rule.name()).is_some();
+            assert_eq!(is_policy_rule, rule == Rule::DoNotCall, "{rule:?}");
         }
         let names: Vec<_> = Rule::VARIANTS.iter().map(|rule| rule.name()).collect();
         insta::assert_snapshot!(names.join(" "), @"do_not_call schedule_over not_started retry_pause day_cap week_cap calling_window caller_ids_rest");
     }
 
-    fn any_facts() -> impl Strategy<Value = (Vec<i64>, Option<i64>, i64, Option<u32>, Option<u32>)>
+    fn any_input() -> impl Strategy<Value = (Vec<i64>, Option<i64>, i64, Option<u32>, Option<u32>)>
     {
         (
             prop::collection::vec(-8 * 24 * 60..0_i64, 0..6),
@@ -334,7 +337,7 @@ mod tests {
         #[test]
         fn deferred_calls_happen_and_obey_the_rules(
             second in 1_700_000_000_i64..1_800_000_000,
-            (past, rest, not_before, a_day, a_week) in any_facts(),
+            (past, rest, not_before, a_day, a_week) in any_input(),
         ) {
             let minutes = |n: i64| n * 60_000;
             let now = Micros(second * 1_000_000);
@@ -353,16 +356,16 @@ mod tests {
                 caller_ids: CallerIdRules { rotate: true, ..basic_rules().caller_ids },
                 ..basic_rules()
             };
-            let facts =
-                DecisionInput { not_before: now.plus_ms(minutes(not_before)), ..facts(&to, &past, &pool) };
-            let called_at = match decide(&rules, &facts, now) {
+            let input =
+                DecisionInput { not_before: now.plus_ms(minutes(not_before)), ..input(&to, &past, &pool) };
+            let called_at = match decide(&rules, &input, now) {
                 Decision::Call { until, .. } => {
                     prop_assert!(until > now);
                     now
                 }
                 Decision::Later { at, .. } => {
                     prop_assert!(at > now);
-                    match decide(&rules, &facts, at) {
+                    match decide(&rules, &input, at) {
                         Decision::Call { .. } => at,
                         other => return Err(TestCaseError::fail(format!("{other:?}"))),
                     }
@@ -371,7 +374,7 @@ mod tests {
                     return Err(TestCaseError::fail(format!("{rule:?}")));
                 }
             };
-            prop_assert!(called_at >= facts.not_before);
+            prop_assert!(called_at >= input.not_before);
             prop_assert!(pool[0].rests_until.is_none_or(|until| until <= called_at));
             let zone = chrono_tz::Tz::Asia__Shanghai;
             prop_assert!(rules.caps.reached(zone, &past, called_at).is_none());

@@ -8,7 +8,7 @@ use crate::Micros;
 
 /// The inputs to a finished campaign's callback.
 #[derive(Debug, Clone)]
-pub struct FinishedFacts<'a> {
+pub struct FinishedCallbackInput<'a> {
     pub id: &'a str,
     /// The recurring campaign, if this is one of its runs.
     pub run_of: Option<&'a str>,
@@ -66,20 +66,20 @@ struct Counts {
 }
 
 impl FinishedCallback {
-    pub fn new(facts: &FinishedFacts<'_>) -> Self {
+    pub fn new(input: &FinishedCallbackInput<'_>) -> Self {
         let format_time = |at: Micros| at.rfc3339(chrono_tz::UTC);
-        let count = |result: NumberResult| facts.results[result as usize];
+        let count = |result: NumberResult| input.results[result as usize];
         Self {
-            campaign_id: facts.id.to_owned(),
-            run_of: facts.run_of.map(str::to_owned),
-            name: facts.name.to_owned(),
-            appid: facts.application.to_owned(),
-            state: facts.state.to_owned(),
-            started_at: facts.started_at.map(format_time),
-            finished_at: format_time(facts.finished_at),
-            total: facts.total,
-            calls: facts.calls,
-            talk_s: facts.talk_s,
+            campaign_id: input.id.to_owned(),
+            run_of: input.run_of.map(str::to_owned),
+            name: input.name.to_owned(),
+            appid: input.application.to_owned(),
+            state: input.state.to_owned(),
+            started_at: input.started_at.map(format_time),
+            finished_at: format_time(input.finished_at),
+            total: input.total,
+            calls: input.calls,
+            talk_s: input.talk_s,
             counts: Counts {
                 confirmed: count(NumberResult::Confirmed),
                 answered: count(NumberResult::Answered),
@@ -91,7 +91,7 @@ impl FinishedCallback {
                 refused: count(NumberResult::Refused),
                 cancelled: count(NumberResult::Cancelled),
             },
-            userdata: facts.userdata.unwrap_or_default().to_owned(),
+            userdata: input.userdata.unwrap_or_default().to_owned(),
         }
     }
 
@@ -111,7 +111,7 @@ mod tests {
 
     #[test]
     fn body_matches_the_api_description() {
-        let facts = FinishedFacts {
+        let input = FinishedCallbackInput {
             id: "RQ1",
             run_of: None,
             name: "spring",
@@ -126,7 +126,7 @@ mod tests {
             userdata: None,
         };
         insta::assert_snapshot!(
-            FinishedCallback::new(&facts).to_json(),
+            FinishedCallback::new(&input).to_json(),
             @r#"{"campaignId":"RQ1","name":"spring","appid":"11","state":"finished","startedAt":"2026-11-24T06:00:00.000000Z","finishedAt":"2026-11-24T07:00:00.000000Z","total":45,"calls":50,"talkS":600,"counts":{"confirmed":1,"answered":2,"busy":3,"noAnswer":4,"declined":5,"noSuchNumber":6,"failed":7,"refused":8,"cancelled":9},"userdata":""}"#
         );
     }

@@ -11,9 +11,9 @@ mod decide;
 mod finished;
 #[cfg(test)]
 mod month_simulation;
+mod number_list;
 mod result;
 mod retry;
-mod roster;
 mod rules;
 mod schedule;
 mod split_amount;
@@ -25,12 +25,13 @@ pub use caller_ids::{CallerIdCall, CallerIdChoice, CallerIdRules, PoolCallerId, 
 pub use caps::{Caps, PastCall};
 pub use contents::{CampaignContents, ContentTemplate, FillError, Variables};
 pub use decide::{Decision, DecisionInput, Rule, decide};
-pub use finished::{FinishedCallback, FinishedFacts};
-pub use result::{CallFacts, CallResult, NumberResult};
-pub use retry::{Retry, RetryCounts, RetryOn, RetryRule};
-pub use roster::{
-    Columns, Entry, REJECTED_HEADERS, RejectedRow, Roster, RosterError, read as read_roster,
+pub use finished::{FinishedCallback, FinishedCallbackInput};
+pub use number_list::{
+    Columns, Entry, NumberList, NumberListError, REJECTED_HEADERS, RejectedRow,
+    read as read_number_list,
 };
+pub use result::{CallDetails, CallResult, NumberResult};
+pub use retry::{Retry, RetryCounts, RetryOn, RetryRule};
 pub use rules::{RuleProblem, Rules};
 pub(crate) use schedule::midnight;
 pub use schedule::{Opening, Schedule, Window};

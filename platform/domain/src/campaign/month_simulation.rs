@@ -177,7 +177,7 @@ fn a_month_of_calls_obeys_every_rule() {
         let pool: Vec<PoolCallerId> =
             CALLER_IDS.iter().map(|number| histories[number].to_pool_entry(number, rest)).collect();
         let callee = &mut callees[index];
-        let facts = DecisionInput {
+        let input = DecisionInput {
             to: &callee.number,
             area: None,
             do_not_call: callee.listed_at.is_some_and(|listed| listed <= now),
@@ -186,7 +186,7 @@ fn a_month_of_calls_obeys_every_rule() {
             past: &callee.past,
             pool: &pool,
         };
-        match decide(&rules, &facts, now) {
+        match decide(&rules, &input, now) {
             Decision::Never { rule } => callee.end = Some((now, Err(rule))),
             Decision::Later { at, rule } => {
                 assert!(at > now, "{rule:?} leads nowhere");
@@ -273,10 +273,10 @@ fn assert_call_allowed(
     let same_week = |call: &&PastCall| local(callee.zone, call.at).date().iso_week() == week;
     assert!(callee.past.iter().filter(same_day).count() < 2, "{context}: beyond the day's cap");
     assert!(callee.past.iter().filter(same_week).count() < 3, "{context}: beyond the week's cap");
-    let line = pool.iter().find(|line| line.number == from).unwrap();
-    assert!(line.rests_until.is_none_or(|until| until <= now), "{context}: {from} rests");
-    let has_other = pool
-        .iter()
-        .any(|line| line.number != from && line.rests_until.is_none_or(|until| until <= now));
+    let caller_id = pool.iter().find(|caller_id| caller_id.number == from).unwrap();
+    assert!(caller_id.rests_until.is_none_or(|until| until <= now), "{context}: {from} rests");
+    let has_other = pool.iter().any(|caller_id| {
+        caller_id.number != from && caller_id.rests_until.is_none_or(|until| until <= now)
+    });
     assert!(callee.avoid.as_deref() != Some(from) || !has_other, "{context}: the same caller ID");
 }

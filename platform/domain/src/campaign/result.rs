@@ -23,7 +23,7 @@ pub enum CallResult {
     NoSuchNumber = 5,
     /// The carrier or this platform could not connect the call.
     Failed = 6,
-    /// A gate rule refused the call.
+    /// The outbound policy refused the call.
     Refused = 7,
     /// Not dialled for a temporary reason, so the number is requeued.
     PutBack = 8,
@@ -35,7 +35,7 @@ pub enum CallResult {
 
 /// The final state of a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct CallFacts<'a> {
+pub struct CallDetails<'a> {
     pub answered: bool,
     /// The callee pressed the confirmation key.
     pub confirmed: bool,
@@ -85,14 +85,14 @@ impl CallResult {
         Self::Lost,
     ];
 
-    pub fn from_facts(facts: &CallFacts<'_>) -> Self {
-        if !facts.dialled {
-            let is_permanent = facts.rule.is_some_and(|rule| PERMANENT_RULES.contains(&rule));
+    pub fn from_details(details: &CallDetails<'_>) -> Self {
+        if !details.dialled {
+            let is_permanent = details.rule.is_some_and(|rule| PERMANENT_RULES.contains(&rule));
             return if is_permanent { Self::Refused } else { Self::PutBack };
         }
-        let is_platform_fault = facts.fault == Fault::Platform;
-        if facts.answered {
-            return match (facts.confirmed, is_platform_fault) {
+        let is_platform_fault = details.fault == Fault::Platform;
+        if details.answered {
+            return match (details.confirmed, is_platform_fault) {
                 (true, _) => Self::Confirmed,
                 (false, true) => Self::BrokenOff,
                 (false, false) => Self::Answered,
@@ -102,10 +102,10 @@ impl CallResult {
         // failure response, or an INVITE that was never sent, proves that the call was not
         // answered.
         let unanswered = [EndKind::Rejected, EndKind::Cancelled, EndKind::NoCapacity];
-        if is_platform_fault && !facts.end.is_some_and(|end| unanswered.contains(&end)) {
+        if is_platform_fault && !details.end.is_some_and(|end| unanswered.contains(&end)) {
             return Self::Lost;
         }
-        match (facts.reason, facts.q850, facts.sip_code, facts.fault) {
+        match (details.reason, details.q850, details.sip_code, details.fault) {
             (Some(1), ..) => Self::NoAnswer,
             // Q.850 17: user busy; RFC 3261 §21.4.24, §21.6.1.
             (_, Some(17), ..) | (_, _, Some(486 | 600), _) => Self::Busy,
@@ -184,7 +184,7 @@ pub enum NumberResult {
     /// Answered, and the callee pressed the confirmation key.
     Confirmed = 0,
     Answered = 1,
-    /// The line was busy on the last call.
+    /// The callee was busy on the last call.
     Busy = 2,
     /// The last call was not answered.
     NoAnswer = 3,
@@ -245,7 +245,7 @@ mod tests {
 
     #[test]
     fn classifies_calls_by_network_cause() {
-        let failed = CallFacts {
+        let failed = CallDetails {
             answered: false,
             confirmed: false,
             reason: Some(2),
@@ -257,25 +257,25 @@ mod tests {
             rule: Some("passed"),
         };
         let platform_fault =
-            |end| CallFacts { fault: Fault::Platform, sip_code: None, end, ..failed };
+            |end| CallDetails { fault: Fault::Platform, sip_code: None, end, ..failed };
         let callee =
-            |code, q850| CallFacts { sip_code: Some(code), q850, fault: Fault::Callee, ..failed };
-        let not_dialled = CallFacts { dialled: false, sip_code: None, ..failed };
+            |code, q850| CallDetails { sip_code: Some(code), q850, fault: Fault::Callee, ..failed };
+        let not_dialled = CallDetails { dialled: false, sip_code: None, ..failed };
         let cases = [
-            (CallFacts { answered: true, reason: None, ..failed }, CallResult::Answered),
+            (CallDetails { answered: true, reason: None, ..failed }, CallResult::Answered),
             (
-                CallFacts { answered: true, confirmed: true, reason: None, ..failed },
+                CallDetails { answered: true, confirmed: true, reason: None, ..failed },
                 CallResult::Confirmed,
             ),
-            (CallFacts { reason: Some(1), ..failed }, CallResult::NoAnswer),
-            (CallFacts { sip_code: Some(486), fault: Fault::Callee, ..failed }, CallResult::Busy),
-            (CallFacts { q850: Some(17), fault: Fault::Callee, ..failed }, CallResult::Busy),
+            (CallDetails { reason: Some(1), ..failed }, CallResult::NoAnswer),
+            (CallDetails { sip_code: Some(486), fault: Fault::Callee, ..failed }, CallResult::Busy),
+            (CallDetails { q850: Some(17), fault: Fault::Callee, ..failed }, CallResult::Busy),
             (
-                CallFacts { sip_code: Some(603), fault: Fault::Callee, ..failed },
+                CallDetails { sip_code: Some(603), fault: Fault::Callee, ..failed },
                 CallResult::Declined,
             ),
             (
-                CallFacts { sip_code: Some(404), fault: Fault::Client, ..failed },
+                CallDetails { sip_code: Some(404), fault: Fault::Client, ..failed },
                 CallResult::NoSuchNumber,
             ),
             (callee(480, None), CallResult::NoAnswer),
@@ -288,18 +288,18 @@ mod tests {
             (platform_fault(Some(EndKind::CancelledAfterAnswer)), CallResult::Lost),
             (platform_fault(Some(EndKind::NoReply)), CallResult::Lost),
             (platform_fault(None), CallResult::Lost),
-            (CallFacts { answered: true, ..platform_fault(None) }, CallResult::BrokenOff),
+            (CallDetails { answered: true, ..platform_fault(None) }, CallResult::BrokenOff),
             (
-                CallFacts { answered: true, confirmed: true, ..platform_fault(None) },
+                CallDetails { answered: true, confirmed: true, ..platform_fault(None) },
                 CallResult::Confirmed,
             ),
-            (CallFacts { rule: Some("destination_class"), ..not_dialled }, CallResult::Refused),
-            (CallFacts { rule: Some("queue_max_wait"), ..not_dialled }, CallResult::PutBack),
-            (CallFacts { rule: Some("campaign_paused"), ..not_dialled }, CallResult::PutBack),
-            (CallFacts { rule: Some("trunks_down"), ..not_dialled }, CallResult::PutBack),
+            (CallDetails { rule: Some("destination_class"), ..not_dialled }, CallResult::Refused),
+            (CallDetails { rule: Some("queue_max_wait"), ..not_dialled }, CallResult::PutBack),
+            (CallDetails { rule: Some("campaign_paused"), ..not_dialled }, CallResult::PutBack),
+            (CallDetails { rule: Some("trunks_down"), ..not_dialled }, CallResult::PutBack),
         ];
-        for (facts, expected) in cases {
-            assert_eq!(CallResult::from_facts(&facts), expected, "{facts:?}");
+        for (details, expected) in cases {
+            assert_eq!(CallResult::from_details(&details), expected, "{details:?}");
         }
     }
 

@@ -139,16 +139,16 @@ impl Schedule {
             day.weekday()
         };
         let windows = self.windows.iter().filter(|window| window.is_on(weekday));
-        let mut all: Vec<(Micros, Micros)> = windows
+        let mut spans: Vec<(Micros, Micros)> = windows
             .flat_map(|window| {
                 let opens = instant(zone, day, window.from, WindowEdge::Opening);
                 self.workdays.clip(opens, instant(zone, day, window.to, WindowEdge::Closing))
             })
             .filter(|(opens, closes)| opens < closes)
             .collect();
-        all.sort_unstable();
-        let mut merged: Vec<(Micros, Micros)> = Vec::with_capacity(all.len());
-        for (opens, closes) in all {
+        spans.sort_unstable();
+        let mut merged: Vec<(Micros, Micros)> = Vec::with_capacity(spans.len());
+        for (opens, closes) in spans {
             match merged.last_mut() {
                 Some(last) if opens <= last.1 => last.1 = last.1.max(closes),
                 _ => merged.push((opens, closes)),
@@ -168,10 +168,10 @@ pub(super) enum WindowEdge {
 
 pub(super) fn instant(zone: Tz, day: NaiveDate, time: TimeOfDay, edge: WindowEdge) -> Micros {
     let midnight = day.and_time(chrono::NaiveTime::MIN);
-    let wanted = midnight + TimeDelta::minutes(i64::from(time.minutes()));
+    let wall_time = midnight + TimeDelta::minutes(i64::from(time.minutes()));
     let found = (0..=GAP_STEPS).find_map(|step| {
         // A skipped local time maps to the first valid time after it.
-        let local_time = wanted + TimeDelta::minutes(step * GAP_STEP_MIN);
+        let local_time = wall_time + TimeDelta::minutes(step * GAP_STEP_MIN);
         match (zone.from_local_datetime(&local_time), edge) {
             (LocalResult::Single(at), _) => Some(at),
             (LocalResult::Ambiguous(_, later), WindowEdge::Opening) => Some(later),
@@ -179,7 +179,7 @@ pub(super) fn instant(zone: Tz, day: NaiveDate, time: TimeOfDay, edge: WindowEdg
             (LocalResult::None, _) => None,
         }
     });
-    let at = found.map_or_else(|| Utc.from_utc_datetime(&wanted), |at| at.to_utc());
+    let at = found.map_or_else(|| Utc.from_utc_datetime(&wall_time), |at| at.to_utc());
     Micros(at.timestamp_micros())
 }
 

@@ -39,11 +39,13 @@ impl Workdays {
 
     /// Returns false if the schedule or the calendar no longer exists.
     pub(super) fn load(&mut self, routing: &Routing) -> bool {
-        let found = self.schedule.as_ref().and_then(|name| routing.schedules.get(name));
-        self.resource = found.map(|found| (Arc::clone(found), found.zone(routing.zone)));
-        let applies = self.national_calendar || found.is_some_and(|found| found.uses_calendar());
-        self.calendar = applies.then(|| Arc::clone(&routing.calendar));
-        self.schedule.is_some() == found.is_some()
+        let resource = self.schedule.as_ref().and_then(|name| routing.schedules.get(name));
+        self.resource =
+            resource.map(|resource| (Arc::clone(resource), resource.zone(routing.zone)));
+        let uses_calendar =
+            self.national_calendar || resource.is_some_and(|resource| resource.uses_calendar());
+        self.calendar = uses_calendar.then(|| Arc::clone(&routing.calendar));
+        self.schedule.is_some() == resource.is_some()
             && !(self.national_calendar && routing.calendar.is_empty())
     }
 

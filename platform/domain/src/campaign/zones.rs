@@ -57,7 +57,7 @@ const COUNTRIES: &[(&str, Tz)] = &[
 /// The time zones of a campaign's callees. The campaign's longest matching prefix applies first,
 /// then the country table, then the default.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "Stored", into = "Stored")]
+#[serde(try_from = "StoredZones", into = "StoredZones")]
 pub struct Zones {
     default: Tz,
     by_prefix: Vec<(Prefix, Tz)>,
@@ -65,7 +65,7 @@ pub struct Zones {
 
 /// The stored form, with zones as names.
 #[derive(Serialize, Deserialize)]
-struct Stored {
+struct StoredZones {
     default: String,
     #[serde(default)]
     by_prefix: Vec<(String, String)>,
@@ -80,7 +80,7 @@ impl Zones {
     /// Sets the zone for a prefix, replacing any earlier one.
     #[must_use]
     pub fn with_prefix(mut self, prefix: Prefix, zone: Tz) -> Self {
-        self.by_prefix.retain(|(known, _)| *known != prefix);
+        self.by_prefix.retain(|(existing, _)| *existing != prefix);
         self.by_prefix.push((prefix, zone));
         self
     }
@@ -95,9 +95,11 @@ impl Zones {
     }
 
     pub fn zone_for(&self, number: &Number) -> Tz {
-        let own = |prefix: &Prefix| self.by_prefix.iter().find(|(known, _)| known == prefix);
+        let find_override =
+            |prefix: &Prefix| self.by_prefix.iter().find(|(existing, _)| existing == prefix);
         if !self.by_prefix.is_empty()
-            && let Some((_, zone)) = Prefix::prefixes_of(number).find_map(|prefix| own(&prefix))
+            && let Some((_, zone)) =
+                Prefix::prefixes_of(number).find_map(|prefix| find_override(&prefix))
         {
             return *zone;
         }
@@ -113,7 +115,7 @@ fn country_zone(number: &Number) -> Option<Tz> {
     COUNTRIES.iter().find(|(code, _)| digits.starts_with(code)).map(|(_, zone)| *zone)
 }
 
-impl From<Zones> for Stored {
+impl From<Zones> for StoredZones {
     fn from(zones: Zones) -> Self {
         let by_prefix = zones.by_prefix.iter();
         Self {
@@ -125,10 +127,10 @@ impl From<Zones> for Stored {
     }
 }
 
-impl TryFrom<Stored> for Zones {
+impl TryFrom<StoredZones> for Zones {
     type Error = String;
 
-    fn try_from(stored: Stored) -> Result<Self, String> {
+    fn try_from(stored: StoredZones) -> Result<Self, String> {
         let zone = |name: &str| parse_zone(name).map_err(|error| error.to_string());
         let mut zones = Self::with_default(zone(&stored.default)?);
         for (prefix, name) in stored.by_prefix {

@@ -1,4 +1,10 @@
-//! Queues and agents as calls use them: the stored documents with their defaults applied.
+//! Queues and agents as calls use them: the stored documents with their defaults applied. The
+//! documents' fields are described in `platform/app/src/config/documents/centre/`.
+//!
+//! A queue diverts a caller to `when_full` at `max_waiting` callers, to `when_late` after
+//! `max_wait_s`, to `when_nobody` if no agent is on duty, and to `when_closed` outside its
+//! schedule. `agent_hears` is played to the agent before the call is connected. An agent with
+//! `reached_off_duty` takes calls on their PSTN phone while signed off.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -37,7 +43,7 @@ impl Routing {
     pub fn opening(&self, schedule: &str, now: Micros) -> Opening {
         self.schedules
             .get(schedule)
-            .map_or(Opening::Open, |found| found.at(now, self.zone, &self.calendar))
+            .map_or(Opening::Open, |schedule| schedule.at(now, self.zone, &self.calendar))
     }
 
     /// Whether a queue takes calls.
@@ -61,8 +67,9 @@ impl Routing {
         let queues = match queue.and_then(|name| self.queues.get(name)) {
             Some(queue) => vec![queue],
             None => {
-                let own = self.agents.get(agent).into_iter().flat_map(|agent| agent.queues.keys());
-                own.filter_map(|name| self.queues.get(name)).collect()
+                let agent_queues =
+                    self.agents.get(agent).into_iter().flat_map(|agent| agent.queues.keys());
+                agent_queues.filter_map(|name| self.queues.get(name)).collect()
             }
         };
         let mut seen = BTreeSet::new();
@@ -232,7 +239,7 @@ pub struct Agent {
     pub auto_answer: bool,
     pub caller_id: Option<Number>,
     pub caller_id_pool: Option<Name>,
-    /// The agent's tier in each queue.
+    /// The agent's tier in each queue. Agents in a lower-numbered tier are offered calls first.
     #[serde(default)]
     pub queues: BTreeMap<Name, u32>,
     #[serde(default)]
@@ -255,7 +262,7 @@ pub enum PhoneType {
 }
 
 impl PhoneType {
-    /// The published `phoneType`.
+    /// The public API's `phoneType`.
     pub const fn code(self) -> &'static str {
         match self {
             Self::Sip => "1",

@@ -1,4 +1,9 @@
 //! An IVR flow: the stored document with its defaults applied.
+//!
+//! A flow is a set of named steps. `next` names the step that follows, and `otherwise` the one
+//! taken after a failure or timeout, or if nothing matches. `Ask` posts to the tenant's back end,
+//! whose reply picks one of `next`. `Choose` branches on the variable `by`, and `Collect` stores
+//! digits in the variable `keep_as`.
 
 use std::collections::BTreeMap;
 

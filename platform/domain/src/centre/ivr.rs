@@ -1,4 +1,5 @@
-//! Runs a flow. Live calls and the simulator share this state machine.
+//! The IVR state machine, which runs a flow: it takes an [`Input`] and returns the next [`Action`].
+//! Live calls and the simulator share it.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -13,7 +14,8 @@ use crate::centre::{
 use crate::event::EventBody;
 use crate::stream::StreamSpec;
 
-/// A call ends after this many destinations without a DTMF key or a wait.
+/// A call ends after this many hops (moves to a flow, queue, agent or number) without a DTMF key or
+/// a wait.
 pub const MAX_HOPS: u32 = 20;
 /// The error for a reply whose `to` does not exist.
 pub const UNKNOWN_DESTINATION: &str = "to: no such queue, flow or agent";
@@ -26,7 +28,7 @@ pub enum Input {
     Key(char),
     /// A wait expired, or a voicemail reached its maximum length.
     Timeout,
-    /// The back end's reply, or the error.
+    /// The reply of the tenant's back end to an `ask` or `stream` step, or the error.
     Reply(Result<Reply, String>),
     /// The queue diverted the caller, the transfer was not answered, or the stream failed.
     Failed,
@@ -59,7 +61,7 @@ pub enum Action {
         to: Destination,
         ring_s: u32,
     },
-    /// Leave the flow for the destination that a voice agent chose.
+    /// Leave the flow for the destination that the stream's server (a voice agent) chose.
     HandOver(Destination),
     /// Play the tone and record until `#` or the timeout.
     Record {
@@ -98,7 +100,7 @@ impl Context {
 pub struct Ivr {
     flow: Arc<Flow>,
     step: Name,
-    tries: u32,
+    failed_tries: u32,
     digits: String,
     is_recording: bool,
     /// An end key to ignore, because callers press it even after the last possible digit.
@@ -111,7 +113,7 @@ impl Ivr {
         let mut ivr = Self {
             flow,
             step: Arc::clone(&step),
-            tries: 0,
+            failed_tries: 0,
             digits: String::new(),
             is_recording: false,
             trailing_end_key: None,
@@ -126,7 +128,8 @@ impl Ivr {
         (Arc::clone(&self.flow.name), Arc::clone(&self.step))
     }
 
-    /// Whether the current step handles [`Input::Failed`] itself.
+    /// Whether the current step is a queue or transfer with an `otherwise` step to take on
+    /// [`Input::Failed`].
     pub fn has_otherwise(&self) -> bool {
         matches!(
             self.flow.steps.get(&self.step),
@@ -173,7 +176,7 @@ impl Ivr {
                 }
                 return None;
             }
-            (Step::Menu { times, otherwise, .. }, Input::Played) if self.tries >= *times => {
+            (Step::Menu { times, otherwise, .. }, Input::Played) if self.failed_tries >= *times => {
                 Some(otherwise)
             }
             (Step::Menu { wait_s, .. } | Step::Collect { wait_s, .. }, Input::Played) => {
@@ -183,12 +186,12 @@ impl Ivr {
                 context.events.push(EventBody::MenuKey { key, is_valid: keys.contains_key(&key) });
                 if !keys.contains_key(&key) {
                     context.type_ahead.clear();
-                    self.tries += 1;
-                    if self.tries < *times {
-                        return Some(self.say(wrong_key.iter().chain(say), context));
+                    self.failed_tries += 1;
+                    if self.failed_tries < *times {
+                        return Some(self.say_action(wrong_key.iter().chain(say), context));
                     }
-                    if self.tries == *times && !wrong_key.is_empty() {
-                        return Some(self.say(wrong_key, context));
+                    if self.failed_tries == *times && !wrong_key.is_empty() {
+                        return Some(self.say_action(wrong_key, context));
                     }
                 }
                 keys.get(&key).or(Some(otherwise))
@@ -244,9 +247,9 @@ impl Ivr {
                 Input::Reply(reply),
             ) => {
                 let chosen = reply.and_then(|reply| {
-                    let step = next
-                        .iter()
-                        .find(|step| reply.next.as_ref().is_none_or(|named| named == *step));
+                    let step = next.iter().find(|step| {
+                        reply.next.as_ref().is_none_or(|requested_step| requested_step == *step)
+                    });
                     context.merge_variables(reply.keep);
                     step.ok_or_else(|| format!("next: expected one of {}", next.join(", ")))
                 });
@@ -280,16 +283,16 @@ impl Ivr {
         otherwise: &Name,
         context: &mut Context,
     ) -> Action {
-        self.tries += 1;
+        self.failed_tries += 1;
         context.type_ahead.clear();
-        if self.tries < times {
-            self.say(say, context)
+        if self.failed_tries < times {
+            self.say_action(say, context)
         } else {
             self.enter(Some(otherwise), context)
         }
     }
 
-    fn say<'a>(
+    fn say_action<'a>(
         &self,
         say: impl IntoIterator<Item = &'a ContentTemplate>,
         context: &Context,
@@ -299,16 +302,16 @@ impl Ivr {
 
     fn enter(&mut self, step: Option<&Name>, context: &mut Context) -> Action {
         let Some(mut name) = step else { return Action::HangUp };
-        (self.tries, self.is_recording) = (0, false);
+        (self.failed_tries, self.is_recording) = (0, false);
         // Bounded, in case a stored flow has a loop of branches.
         for _ in 0..self.flow.steps.len() {
             let Some(step) = self.flow.steps.get(name) else { break };
             self.step = Arc::clone(name);
-            let (flow, entered) = self.position();
+            let (flow, step_name) = self.position();
             context.events.push(EventBody::FlowStep {
                 flow,
                 version: self.flow.version,
-                step: entered,
+                step: step_name,
             });
             name = match step {
                 Step::Hours { schedule, open, closed, holiday } => {
@@ -326,10 +329,10 @@ impl Ivr {
                 Step::Play { say, .. }
                 | Step::Menu { say, .. }
                 | Step::Collect { say, .. }
-                | Step::HangUp { say } => return self.say(say, context),
+                | Step::HangUp { say } => return self.say_action(say, context),
                 Step::Voicemail { say, .. } => {
                     context.type_ahead.clear();
-                    return self.say(say, context);
+                    return self.say_action(say, context);
                 }
                 Step::Ask { url, wait_s, .. } => {
                     return Action::Ask { url: url.clone(), wait_s: *wait_s };

@@ -1,5 +1,6 @@
-//! The contact centre's rules: routing configuration, the IVR, the ACD and agent operations.
-//! `conversation::centre` applies them to a call.
+//! The contact centre's rules: routing configuration, the IVR (which runs flows), the ACD (which
+//! matches queued callers with agents) and agent operations. `conversation::centre` applies them to
+//! a call.
 
 pub mod acd;
 mod config;

@@ -1,4 +1,7 @@
 //! Agent operations. CTI and the REST API share these names and parameters.
+//!
+//! `Bridge` accepts a queue's call on a SIP phone that has auto-answered. A supervisor can monitor
+//! (listen only), whisper (be heard only by the agent) or barge (be heard by all).
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -20,7 +23,7 @@ pub struct Action {
 }
 
 impl Action {
-    /// Parses an operation by its published name, with its `conversationSid`.
+    /// Parses an operation by its name in the public API, with its `conversationSid`.
     pub fn parse(name: &str, params: Params<'_>) -> Result<Self, BadParam> {
         let operation = Operation::parse(name, params)?;
         let conversation = match operation {
@@ -75,7 +78,7 @@ pub enum CallControl {
 }
 
 impl CallControl {
-    /// The operation's published name.
+    /// The operation's name in the public API.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::HangUp => "hangup",
@@ -177,9 +180,9 @@ impl Params<'_> {
             .ok_or_else(|| bad_param(field, format!("expected one of {}", names.join(", "))))
     }
 
-    pub(super) fn destination(self, agent: &str) -> Result<Option<Destination>, BadParam> {
-        let mut found = None;
-        for field in [agent, "number", "queue", "flow"] {
+    pub(super) fn destination(self, agent_field: &str) -> Result<Option<Destination>, BadParam> {
+        let mut destination = None;
+        for field in [agent_field, "number", "queue", "flow"] {
             let Some(text) = self.text(field, MAX_NAME_BYTES)? else { continue };
             let to = match field {
                 "queue" => Destination::Queue(text.trim().into()),
@@ -190,19 +193,19 @@ impl Params<'_> {
                 ),
                 _ => Destination::Agent(text.trim().into()),
             };
-            if found.replace(to).is_some() {
+            if destination.replace(to).is_some() {
                 return Err(bad_param(
                     field,
-                    format!("expected only one of {agent}, number, queue and flow"),
+                    format!("expected only one of {agent_field}, number, queue and flow"),
                 ));
             }
         }
-        Ok(found)
+        Ok(destination)
     }
 }
 
 impl Operation {
-    /// Parses an operation by its published name.
+    /// Parses an operation by its name in the public API.
     pub fn parse(name: &str, params: Params<'_>) -> Result<Self, BadParam> {
         use CallControl::{Bridge, Conference, ConsultCancel, ConsultComplete, HangUp, Hold, Mute};
         let parameterless = [

@@ -1,4 +1,5 @@
-//! A routing reply from a back end or voice agent, with the variables that it sets.
+//! A routing reply from the tenant's back end or a voice agent: the flow step to take (`next`), a
+//! destination (`to`), and call variables to set (`keep`).
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -49,8 +50,8 @@ impl Params<'_> {
     /// Parses an object of call variables.
     pub fn variables(self, field: &str) -> Result<Variables, BadParam> {
         let bad = |problem| BadParam { field: field.to_owned(), problem };
-        let (given, mut variables) = (self.object(field)?, Variables::new());
-        for name in given.keys() {
+        let (object, mut variables) = (self.object(field)?, Variables::new());
+        for name in object.keys() {
             if name.len() > MAX_NAME_BYTES || variables.len() == MAX_VARIABLES {
                 return Err(bad(format!(
                     "expected at most {MAX_VARIABLES} names of up to {MAX_NAME_BYTES} bytes"
@@ -59,7 +60,7 @@ impl Params<'_> {
             if name.contains('\0') {
                 return Err(bad("a name must not contain NUL".to_owned()));
             }
-            let value = Params(&given).text(name, MAX_VALUE_BYTES).map_err(nest_error(field))?;
+            let value = Params(&object).text(name, MAX_VALUE_BYTES).map_err(nest_error(field))?;
             variables.insert(name.clone(), value.unwrap_or_default());
         }
         Ok(variables)

@@ -73,7 +73,7 @@ impl Schedule {
 
     /// Whether the date is a special day with hours.
     pub(crate) fn is_make_up_day(&self, date: NaiveDate) -> bool {
-        self.special(date).is_some_and(|days| !days.hours.is_empty())
+        self.special_days_on(date).is_some_and(|days| !days.hours.is_empty())
     }
 
     /// Returns a date's open hours, or `None` on a holiday. Special days override the calendar.
@@ -82,7 +82,7 @@ impl Schedule {
         date: NaiveDate,
         calendar: Option<&Calendar>,
     ) -> Option<Vec<(TimeOfDay, TimeOfDay)>> {
-        let (hours, weekday) = match (self.special(date), calendar) {
+        let (hours, weekday) = match (self.special_days_on(date), calendar) {
             (Some(days), _) if days.hours.is_empty() => return None,
             (Some(days), _) => (&days.hours, date.weekday()),
             (None, Some(calendar)) if calendar.is_holiday(date) => return None,
@@ -96,7 +96,7 @@ impl Schedule {
         Some(today.map(|hours| (hours.from, hours.to)).collect())
     }
 
-    fn special(&self, date: NaiveDate) -> Option<&SpecialDays> {
+    fn special_days_on(&self, date: NaiveDate) -> Option<&SpecialDays> {
         let mut all = self.special_days.iter();
         all.find(|days| (days.from..=days.to.unwrap_or(days.from)).contains(&date))
     }

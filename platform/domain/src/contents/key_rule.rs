@@ -3,7 +3,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// The DTMF keys that `finishkey` or `repeatkey` matches (RESOLUTIONS, keys).
+/// The DTMF keys that `finishkey` or `repeatkey` matches (docs/spec/RESOLUTIONS.md, keys).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum KeyRule {

@@ -4,7 +4,7 @@ use super::spoken::StoredItem;
 use super::{Content, KeyRule};
 use crate::Lang;
 
-/// The maximum number of items in `contents` (RESOLUTIONS, contents).
+/// The maximum number of items in `contents` (docs/spec/RESOLUTIONS.md, contents).
 pub const MAX_CONTENTS: usize = 50;
 
 /// The content of one notice or captcha, as stored with its request.
@@ -31,7 +31,7 @@ pub struct NoticeSpec {
 
 impl NoticeSpec {
     /// Creates a captcha that spells the code `times` times and accepts no keys (RESOLUTIONS,
-    /// captcha). The code must have passed [`crate::requests::parameter::captcha_code`].
+    /// captcha). The code must have passed [`crate::requests::parameter::validate_captcha_code`].
     pub fn captcha(code: &str, lang: Lang, times: u8) -> Self {
         Self {
             contents: vec![(Content::Digits(code.to_owned()), lang)],

@@ -51,7 +51,7 @@ impl Content {
         }
     }
 
-    /// Returns the published `type`.
+    /// Returns the item's `type` in the public API.
     pub const fn kind(&self) -> &'static str {
         match self {
             Self::Voice { .. } => "voice",
@@ -63,7 +63,7 @@ impl Content {
         }
     }
 
-    /// Returns the published `content`.
+    /// Returns the item's `content` in the public API.
     pub fn text(&self) -> &str {
         match self {
             Self::Voice { name } => name,
@@ -86,8 +86,8 @@ impl Content {
 
 fn voice_name(content: &str) -> Result<String, ContentError> {
     let name = content.trim();
-    let separator = |c: char| c.is_control() || matches!(c, '/' | '\\');
-    if name.is_empty() || name.chars().count() > MAX_NAME_CHARS || name.chars().any(separator) {
+    let is_forbidden = |c: char| c.is_control() || matches!(c, '/' | '\\');
+    if name.is_empty() || name.chars().count() > MAX_NAME_CHARS || name.chars().any(is_forbidden) {
         return Err(ContentError::BadVoiceName);
     }
     Ok(name.to_owned())
@@ -174,7 +174,7 @@ mod tests {
 
     #[test]
     fn parses_request_items() {
-        // RESOLUTIONS, contents: (type, content, normalised content)
+        // docs/spec/RESOLUTIONS.md, contents: (type, content, normalised content)
         let accepted = [
             ("voice", "prompt1.wav", "prompt1.wav"),
             ("voice", " 欢迎.wav ", "欢迎.wav"),

@@ -1,5 +1,5 @@
-//! The published click-to-call callbacks: call status (呼叫状态) and CDR (呼叫话单). All values are
-//! strings, `""` if absent. Our additions follow the published fields.
+//! The public API's click-to-call callbacks: call status (呼叫状态) and CDR (呼叫话单). All values
+//! are strings, `""` if absent. Our extensions follow the original fields.
 
 use chrono_tz::Tz;
 use serde::Serialize;
@@ -7,11 +7,11 @@ use serde::Serialize;
 use super::CallStatus;
 use crate::Micros;
 use crate::records::call_cause::CallCause;
-use crate::records::cdr::{CdrFacts, CdrLegObject, CdrObject, string_or_empty};
+use crate::records::cdr::{CdrInput, CdrLegObject, CdrObject, string_or_empty};
 
 /// The inputs to a status callback.
 #[derive(Debug, Clone)]
-pub struct StatusFacts<'a> {
+pub struct StatusCallbackInput<'a> {
     pub conversation: &'a str,
     /// The leg's call ID.
     pub call: &'a str,
@@ -27,13 +27,13 @@ pub struct StatusFacts<'a> {
     pub at: Micros,
     /// On `completed` only.
     pub cause: Option<CallCause>,
-    /// Additive `hangupReason`; on `completed` only.
+    /// `hangupReason`, an extension to the original API; on `completed` only.
     pub hangup_reason: Option<&'a str>,
-    /// Additive `sipCode`: the final status, if any.
+    /// `sipCode`, an extension to the original API: the final status, if any.
     pub sip_code: Option<u16>,
     /// Echoed from the request.
     pub user_data: Option<&'a str>,
-    /// Additive `seq`, increasing within the conversation.
+    /// `seq`, an extension to the original API. It increases within the conversation.
     pub seq: u32,
     /// The account's time zone.
     pub zone: Tz,
@@ -41,7 +41,7 @@ pub struct StatusFacts<'a> {
     pub is_inbound: bool,
 }
 
-/// The body of a status callback (RESOLUTIONS, status callback).
+/// The body of a status callback (docs/spec/RESOLUTIONS.md, status callback).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct StatusCallback {
@@ -63,23 +63,23 @@ pub struct StatusCallback {
 }
 
 impl StatusCallback {
-    pub fn new(facts: &StatusFacts<'_>) -> Self {
+    pub fn new(input: &StatusCallbackInput<'_>) -> Self {
         Self {
-            conversation_sid: facts.conversation.to_owned(),
-            call_sid: facts.call.to_owned(),
-            api_version: facts.api_version.to_owned(),
-            account_sid: facts.account.to_owned(),
-            app_sid: facts.application.to_owned(),
-            from: facts.from.to_owned(),
-            to: facts.to.to_owned(),
-            direction: if facts.is_inbound { "inbound" } else { "outbound" },
-            call_status: facts.status,
-            timestamp: facts.at.stamp14(facts.zone),
-            call_cause: facts.cause.map_or("", CallCause::as_str),
-            user_data: facts.user_data.unwrap_or_default().to_owned(),
-            seq: facts.seq.to_string(),
-            hangup_reason: facts.hangup_reason.unwrap_or_default().to_owned(),
-            sip_code: string_or_empty(facts.sip_code),
+            conversation_sid: input.conversation.to_owned(),
+            call_sid: input.call.to_owned(),
+            api_version: input.api_version.to_owned(),
+            account_sid: input.account.to_owned(),
+            app_sid: input.application.to_owned(),
+            from: input.from.to_owned(),
+            to: input.to.to_owned(),
+            direction: if input.is_inbound { "inbound" } else { "outbound" },
+            call_status: input.status,
+            timestamp: input.at.stamp14(input.zone),
+            call_cause: input.cause.map_or("", CallCause::as_str),
+            user_data: input.user_data.unwrap_or_default().to_owned(),
+            seq: input.seq.to_string(),
+            hangup_reason: input.hangup_reason.unwrap_or_default().to_owned(),
+            sip_code: string_or_empty(input.sip_code),
         }
     }
 
@@ -107,8 +107,8 @@ pub struct CdrCallback {
 }
 
 impl CdrCallback {
-    pub fn new(facts: &CdrFacts<'_>) -> Self {
-        let record = CdrObject::new(facts);
+    pub fn new(input: &CdrInput<'_>) -> Self {
+        let record = CdrObject::new(input);
         Self {
             account_sid: record.account_sid,
             app_sid: record.app_sid,

@@ -2,7 +2,7 @@ use chrono_tz::Asia::Shanghai;
 
 use super::*;
 use crate::conversation::{ByeType, EndedBy, Ending};
-use crate::records::cdr::{CdrEnding, CdrLegFacts};
+use crate::records::cdr::{CdrEnding, CdrLegInput};
 
 /// Returns the time `second` seconds after the sample's first timestamp, 2019-08-14 12:26:54 in
 /// Shanghai.
@@ -10,8 +10,8 @@ fn at(second: i64) -> Micros {
     Micros((1_565_756_814 + second) * 1_000_000)
 }
 
-fn sample() -> CdrFacts<'static> {
-    let caller = CdrLegFacts {
+fn sample() -> CdrInput<'static> {
+    let caller = CdrLegInput {
         seq: 0,
         call: "CA10002201908141226569209000000183",
         from: "01062236000",
@@ -29,7 +29,7 @@ fn sample() -> CdrFacts<'static> {
         mos: None,
         disposition: None,
     };
-    let callee = CdrLegFacts {
+    let callee = CdrLegInput {
         seq: 1,
         call: "CA10002201908141227025945100000184",
         to: "13800138000",
@@ -40,7 +40,7 @@ fn sample() -> CdrFacts<'static> {
         ..caller.clone()
     };
     let ending = Ending { bye_type: ByeType::CalleeHungUp, by: EndedBy::Callee };
-    CdrFacts {
+    CdrInput {
         account: "400a8e279a5b7f0f33c1d8b58bcfe3dd",
         application: "aebd5b2621c64582a69474382d253530",
         conversation: "CV50001201908141226560665400000001",
@@ -60,7 +60,7 @@ fn sample() -> CdrFacts<'static> {
     }
 }
 
-/// The published sample, without its extra bracket (RESOLUTIONS, CDR).
+/// The published sample, without its extra bracket (docs/spec/RESOLUTIONS.md, CDR).
 const SAMPLE: &str = r#"{
   "accountSid": "400a8e279a5b7f0f33c1d8b58bcfe3dd",
   "appSid": "aebd5b2621c64582a69474382d253530",
@@ -122,32 +122,32 @@ fn cdr_is_the_published_sample_plus_additions() {
 
 #[test]
 fn unanswered_call_has_empty_timestamps() {
-    let mut facts = sample();
-    facts.legs.truncate(1);
-    let caller = CdrLegFacts {
+    let mut input = sample();
+    input.legs.truncate(1);
+    let caller = CdrLegInput {
         ring_at: None,
         answered_at: None,
         cause: "failed",
         hangup_reason: "rejected",
         sip_code: Some(486),
-        ..facts.legs[0].clone()
+        ..input.legs[0].clone()
     };
     let ending = Ending { bye_type: ByeType::CallerNotAnswered, by: EndedBy::Caller };
-    let facts = CdrFacts {
+    let input = CdrInput {
         recording_url: None,
         recording_duration_s: None,
         user_data: None,
         ending: Some(CdrEnding::new(ending, "rejected")),
         result: 1,
         legs: vec![caller],
-        ..facts
+        ..input
     };
-    insta::assert_snapshot!("cdr_unanswered", CdrCallback::new(&facts).to_json());
+    insta::assert_snapshot!("cdr_unanswered", CdrCallback::new(&input).to_json());
 }
 
 #[test]
 fn status_has_the_published_fields_in_order() {
-    let facts = StatusFacts {
+    let input = StatusCallbackInput {
         conversation: "CV50001201908141226560665400000001",
         call: "CA10002201908141226569209000000183",
         is_inbound: false,
@@ -165,14 +165,14 @@ fn status_has_the_published_fields_in_order() {
         seq: 1,
         zone: Shanghai,
     };
-    insta::assert_snapshot!("status", StatusCallback::new(&facts).to_json());
-    let completed = StatusFacts {
+    insta::assert_snapshot!("status", StatusCallback::new(&input).to_json());
+    let completed = StatusCallbackInput {
         status: CallStatus::Completed,
         cause: Some(CallCause::TimeOut),
         hangup_reason: Some("ring_timeout"),
         sip_code: Some(487),
         seq: 2,
-        ..facts
+        ..input
     };
     insta::assert_snapshot!("status_completed", StatusCallback::new(&completed).to_json());
 }

@@ -1,4 +1,5 @@
-//! The state shared by all programs: legs, plays, listen sets and the recording.
+//! The state shared by all programs (the logic of each call type): legs, plays, each leg's audio
+//! sources and the recording.
 
 use super::centre::Effect;
 use super::effects::Effects;
@@ -9,7 +10,7 @@ use super::{
 };
 use crate::centre::Prompt;
 use crate::event::EventBody;
-use crate::records::call_cause::{LegFacts, Verdict, classify};
+use crate::records::call_cause::{Classification, LegDetails, classify};
 use crate::{EndKind, Micros, Termination};
 
 /// An event for a program to handle.
@@ -105,14 +106,14 @@ impl Core {
         self.leg(party).is_some_and(|leg| leg.is_playing(segment))
     }
 
-    /// Sets each leg's listen set from the predicate `hears(listener, speaker)`.
+    /// Sets each leg's audio sources from the predicate `hears(listener, speaker)`.
     pub(super) fn route_audio(&mut self, hears: impl Fn(Party, Party) -> bool) {
         let parties: Vec<Party> = self.legs.iter().map(Leg::party).collect();
         for leg in self.legs.iter_mut().filter(|leg| !leg.is_ended()) {
             let is_heard =
                 |speaker: &Party| *speaker != leg.party() && hears(leg.party(), *speaker);
             let speakers = parties.iter().copied().filter(is_heard).collect();
-            leg.listen(speakers, &mut self.effects);
+            leg.set_audio_sources(speakers, &mut self.effects);
         }
     }
 
@@ -139,7 +140,8 @@ impl Core {
         self.effects.emit(from, EventBody::EarlyAudio { heard_by: to });
     }
 
-    /// Records from now until the conversation ends.
+    /// Starts recording, unless a recording is running. It runs until it is stopped or the
+    /// conversation ends.
     pub(super) fn start_recording(&mut self) {
         if !std::mem::replace(&mut self.is_recording, true) {
             self.effects.push(Output::StartRecording);
@@ -168,10 +170,10 @@ impl Core {
 
     pub(super) fn finish(&mut self, summary: Summary, legs: Vec<LegOutcome>) {
         let verdict = match legs.first() {
-            Some(leg) => Verdict { call_cause: leg.cause, fault: leg.fault },
+            Some(leg) => Classification { call_cause: leg.cause, fault: leg.fault },
             None => {
-                let facts = LegFacts { hung_up: self.ending, ..LegFacts::default() };
-                classify(&Termination::new(EndKind::Cancelled), &facts)
+                let details = LegDetails { hang_up_reason: self.ending, ..LegDetails::default() };
+                classify(&Termination::new(EndKind::Cancelled), &details)
             }
         };
         let bridged_at = self.bridged_at;
@@ -194,7 +196,7 @@ impl Core {
     }
 
     pub(super) fn play_prompt(&mut self, party: Party, prompt: Prompt) {
-        self.push_effect(Effect::Load(prompt));
+        self.push_effect(Effect::LoadPrompt(prompt));
         self.play(party, Segment::Prompt);
     }
 

@@ -23,14 +23,14 @@ pub enum Input {
 /// An event on a leg.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LegInput {
-    /// The gate has determined how many trunks may be tried, overriding
+    /// The outbound policy has determined how many trunks may be tried, overriding
     /// [`super::DialOptions::trunks`].
     Routed {
         /// At least 1.
         trunks: usize,
     },
-    /// The leg is waiting for a free line, so its no-reply and ring timers do not run.
-    WaitingForLine,
+    /// The leg is waiting for a free channel, so its no-reply and ring timers do not run.
+    WaitingForChannel,
     /// The INVITE was sent, which starts the no-reply and ring timers.
     InviteSent,
     /// The trunk replied 100.
@@ -50,7 +50,7 @@ pub enum LegInput {
     Answered,
     /// A play ended.
     PlayFinished { play: u32, end: PlayEnd },
-    /// A play reached a mark.
+    /// A play reached a mark, a numbered position in its audio.
     Mark { play: u32, mark: u32 },
     /// A DTMF digit arrived.
     Dtmf(char),
@@ -82,9 +82,11 @@ pub enum Timer {
     EarlyAudio(Party),
     /// One minute of talk time remains.
     LastMinute,
-    /// The conversation has reached its maximum duration.
+    /// The conversation has reached its maximum duration. In the contact centre, an unconnected
+    /// caller has been silent for too long.
     MaxDuration,
-    /// The time to press a DTMF key after a play has expired.
+    /// The time to press a DTMF key after a play has expired. The contact centre also uses it to
+    /// limit the length of a voicemail or a two-way stream.
     KeyWindow,
     /// A play was interrupted, and the end of its leg has not been reported.
     LegEnd,

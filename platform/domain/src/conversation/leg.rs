@@ -1,10 +1,11 @@
-//! One leg: dialling with failover, its plays, its listen set and its end.
+//! One leg: dialling with failover, its plays, its audio sources (the legs that it hears) and its
+//! end.
 
 use super::effects::Effects;
 use super::{CallStatus, LegInput, LegOutcome, Output, Party, PlayEnd, Segment, Timer};
 use crate::conversation::HangUpReason;
 use crate::event::EventBody;
-use crate::records::call_cause::{LegFacts, classify, may_fail_over};
+use crate::records::call_cause::{LegDetails, classify, may_fail_over};
 use crate::{EndKind, Micros, Termination};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,7 +34,7 @@ pub(super) struct Leg {
     late_response: LateResponse,
     /// Whether the current trunk has replied.
     has_reply: bool,
-    listens_to: Vec<Party>,
+    audio_sources: Vec<Party>,
     plays: u32,
     playing: Option<(u32, Segment)>,
 }
@@ -106,7 +107,7 @@ impl Leg {
             hung_up: None,
             late_response: LateResponse::Absent,
             has_reply: false,
-            listens_to: Vec::new(),
+            audio_sources: Vec::new(),
             plays: 0,
             playing: None,
         };
@@ -146,7 +147,7 @@ impl Leg {
                 self.options.trunks = trunks;
                 None
             }
-            (Stage::Dialling, LegInput::WaitingForLine) => {
+            (Stage::Dialling, LegInput::WaitingForChannel) => {
                 self.disarm_timers(effects);
                 None
             }
@@ -253,11 +254,11 @@ impl Leg {
         self.playing.is_some_and(|(_, playing)| playing == segment)
     }
 
-    /// Replaces the listen set, emitting an output only if it changed.
-    pub(super) fn listen(&mut self, to: Vec<Party>, effects: &mut Effects) {
-        if self.listens_to != to {
-            self.listens_to.clone_from(&to);
-            effects.push(Output::Listen { party: self.party, to });
+    /// Replaces the audio sources, emitting an output only if they changed.
+    pub(super) fn set_audio_sources(&mut self, sources: Vec<Party>, effects: &mut Effects) {
+        if self.audio_sources != sources {
+            self.audio_sources.clone_from(&sources);
+            effects.push(Output::SetAudioSources { party: self.party, sources });
         }
     }
 
@@ -269,20 +270,20 @@ impl Leg {
         }
         let next = self.attempt.saturating_add(1);
         let has_next = next > self.attempt && usize::from(next) < self.options.trunks;
-        if has_next && may_fail_over(&termination, &self.facts()) {
+        if has_next && may_fail_over(&termination, &self.details()) {
             effects.emit(
                 self.party,
                 EventBody::TrunkFailed { trunk: self.attempt.into(), termination },
             );
             self.has_reply = false;
-            self.listens_to.clear();
+            self.audio_sources.clear();
             self.attempt = next;
             self.hung_up = None;
             self.stage = Stage::Dialling;
             self.dial_trunk(effects);
             return None;
         }
-        let cause = classify(&termination, &self.facts()).call_cause;
+        let cause = classify(&termination, &self.details()).call_cause;
         effects.emit(self.party, EventBody::Ended { termination: termination.clone() });
         self.stage = Stage::Ended { at: effects.now, termination };
         effects.push(Output::Status {
@@ -306,11 +307,11 @@ impl Leg {
         }
     }
 
-    fn facts(&self) -> LegFacts {
-        LegFacts {
+    fn details(&self) -> LegDetails {
+        LegDetails {
             saw_18x: self.ring_at.is_some() || self.late_response != LateResponse::Absent,
             answered: self.answered_at.is_some(),
-            hung_up: self.hung_up,
+            hang_up_reason: self.hung_up,
         }
     }
 
@@ -328,7 +329,7 @@ impl Leg {
     /// Returns the leg's result, or `None` until it has ended.
     pub(super) fn outcome(&self) -> Option<LegOutcome> {
         let Stage::Ended { at, termination } = &self.stage else { return None };
-        let verdict = classify(termination, &self.facts());
+        let verdict = classify(termination, &self.details());
         Some(LegOutcome {
             party: self.party,
             started_at: self.started_at,

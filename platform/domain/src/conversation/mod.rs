@@ -1,5 +1,6 @@
-//! The conversation state machine: a core with legs, plays, listen sets, recording and timers, and
-//! a program that decides what to do with them.
+//! The conversation state machine: a core with legs, plays (playbacks), each leg's audio sources,
+//! recording and timers, and a *program*, the logic of one call type, that decides what to do with
+//! them.
 //!
 //! It takes an [`Input`] and returns [`Output`]s to execute in order. Late, repeated and unknown
 //! inputs are ignored. For any sequence of inputs:
@@ -21,7 +22,7 @@ mod outcome;
 mod output;
 mod party;
 
-pub use callback::{CdrCallback, StatusCallback, StatusFacts};
+pub use callback::{CdrCallback, StatusCallback, StatusCallbackInput};
 use click_to_call::ClickToCall;
 pub use click_to_call::{Addition, ConversationPhase, RecordMode, Ringback, Voices};
 pub use input::{Input, LegInput, PlayEnd, Timer};
@@ -73,7 +74,8 @@ impl Conversation {
         }
     }
 
-    /// Returns the party that a contact-centre call's flow or queue acts on.
+    /// Returns the party that a contact-centre call's flow or queue acts on: the customer, or the
+    /// second line of an agent's phone.
     pub fn routed_party(&self) -> Party {
         match &self.program {
             Program::Centre(program) => program.routed_party(),
@@ -82,9 +84,9 @@ impl Conversation {
     }
 
     /// Returns the agent's second line if it, rather than the customer, is leaving a voicemail.
-    pub fn voicemail_line(&self) -> Option<Party> {
+    pub fn second_line_in_voicemail(&self) -> Option<Party> {
         match &self.program {
-            Program::Centre(program) => program.voicemail_line(),
+            Program::Centre(program) => program.second_line_in_voicemail(),
             Program::Notice(_) | Program::ClickToCall(_) => None,
         }
     }

@@ -3,7 +3,7 @@ use serde::{Deserialize, Serialize};
 use super::Party;
 use crate::conversation::HangUpReason;
 use crate::event::EventBody;
-use crate::records::call_cause::{CallCause, Verdict};
+use crate::records::call_cause::{CallCause, Classification};
 use crate::{Fault, Micros, Termination};
 
 /// The result of a conversation.
@@ -14,7 +14,7 @@ pub struct Outcome {
     /// All legs, ordered by `callSeq`. Empty if the conversation was stopped before it started.
     pub legs: Vec<LegOutcome>,
     /// The first leg's cause and fault, or those of the stop if there is no leg.
-    pub verdict: Verdict,
+    pub verdict: Classification,
     /// When the parties were first bridged.
     pub bridged_at: Option<Micros>,
 }
@@ -54,13 +54,13 @@ impl Summary {
 /// How a conversation ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Ending {
-    /// The published `byeType`.
+    /// The public API's `byeType`.
     pub bye_type: ByeType,
-    /// Additive `endedBy`.
+    /// `endedBy`, an extension to the original API.
     pub by: EndedBy,
 }
 
-/// `byeType` (RESOLUTIONS, byeType).
+/// `byeType` (docs/spec/RESOLUTIONS.md, byeType).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(into = "u8", try_from = "u8")]
 pub enum ByeType {
@@ -81,7 +81,7 @@ pub enum ByeType {
 }
 
 impl ByeType {
-    /// Returns the published number.
+    /// Returns the number used in the public API.
     pub const fn number(self) -> u8 {
         match self {
             Self::CallerNotAnswered => 0,
@@ -151,8 +151,8 @@ impl EndedBy {
 }
 
 impl LegOutcome {
-    /// Returns the additive `hangupReason`: our reason for hanging up, or else the kind of
-    /// termination.
+    /// Returns `hangupReason`, an extension to the original API: our reason for hanging up, or else
+    /// the kind of termination.
     pub const fn hangup_reason(&self) -> &'static str {
         match self.hung_up {
             Some(reason) => reason.name(),
@@ -173,7 +173,7 @@ pub struct LegOutcome {
     /// `None` if unanswered, or if the answer crossed our CANCEL.
     pub answered_at: Option<Micros>,
     pub ended_at: Micros,
-    /// The published cause.
+    /// The cause, as the public API reports it.
     pub cause: CallCause,
     pub fault: Fault,
     /// How the last attempt ended.

@@ -28,11 +28,11 @@ pub enum Output {
     /// Play over the party's other audio. The end is not reported.
     Announce { party: Party, segment: Segment },
     /// Replace the set of legs that a leg hears. A play takes precedence over them.
-    Listen {
+    SetAudioSources {
         /// The listener.
         party: Party,
         /// The legs that the listener hears.
-        to: Vec<Party>,
+        sources: Vec<Party>,
     },
     /// Turn the detection of in-band DTMF on or off.
     AwaitDtmf {
@@ -46,7 +46,8 @@ pub enum Output {
         /// At most 32 of `0`-`9`, `*` and `#`.
         digits: String,
     },
-    /// Start the conversation's recording. Emitted at most once.
+    /// Start recording. Emitted at most once, except in the contact centre, which may stop a
+    /// recording and start another.
     StartRecording,
     /// Stop the recording and complete its file.
     StopRecording,
@@ -62,7 +63,7 @@ pub enum Output {
         status: CallStatus,
         /// `callCause`, on `completed` only.
         cause: Option<CallCause>,
-        /// Additive `hangupReason`, on `completed` only.
+        /// `hangupReason`, an extension to the original API; on `completed` only.
         hangup_reason: Option<&'static str>,
     },
     /// Add to the event log: an event of one leg, or of the whole conversation.
@@ -127,7 +128,7 @@ impl Segment {
     }
 }
 
-/// `callStatus` of the published status callback.
+/// `callStatus` of the public API's status callback.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CallStatus {
@@ -152,7 +153,7 @@ impl CallStatus {
     }
 }
 
-/// The reason that an addCall is refused (RESOLUTIONS, addCall refused).
+/// The reason that an addCall is refused (docs/spec/RESOLUTIONS.md, addCall refused).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AddRefusal {

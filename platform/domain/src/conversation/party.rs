@@ -2,7 +2,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// A party of a conversation, numbered in dialling order: the `callSeq` of the published CDR.
+/// A party of a conversation, numbered in dialling order: the `callSeq` of the public API's CDR.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Party(pub u16);

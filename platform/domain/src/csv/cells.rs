@@ -41,12 +41,12 @@ pub(crate) fn number_column(cells: &[impl AsRef<str>]) -> Option<usize> {
         let names: Vec<String> = names.iter().map(|name| strip_decoration(name)).collect();
         // A lone cell with such a suffix is more likely a title.
         let is_title = names.iter().filter(|name| !name.is_empty()).count() < 2;
-        let has_ending =
-            |name: &String| HEADER_SUFFIXES.iter().any(|ending| name.ends_with(ending));
+        let has_suffix =
+            |name: &String| HEADER_SUFFIXES.iter().any(|suffix| name.ends_with(suffix));
         // With several phone columns, the first may hold staff numbers.
-        let is_only = names.iter().filter(|name| has_ending(name)).count() == 1;
+        let is_only_match = names.iter().filter(|name| has_suffix(name)).count() == 1;
         find_known(&names)
-            .or_else(|| names.iter().position(has_ending).filter(|_| is_only && !is_title))
+            .or_else(|| names.iter().position(has_suffix).filter(|_| is_only_match && !is_title))
     })
 }
 

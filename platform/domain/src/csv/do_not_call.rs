@@ -95,7 +95,7 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
     let has_bare_number = scans.iter().any(CellScan::is_bare);
     // Without a header, a service number beside a phone number is more likely a customer ID.
     let has_phone = scans.iter().any(|scan| !scan.numbers.is_empty() || scan.has_invalid_number);
-    let (mut row, mut invalid, mut label) = (Row::default(), None, None);
+    let (mut row, mut placeholder_problem, mut label) = (Row::default(), None, None);
     for (column, (cell, scan)) in cells.iter().zip(scans).enumerate() {
         let is_number_column = match header.and_then(|header| header.number_columns.get(column)) {
             Some(is_number_column) => *is_number_column,
@@ -122,8 +122,11 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
                 }
                 let cause = describe(&error.to_string());
                 // A placeholder such as 无 in a second number column is not reported.
-                let slot =
-                    if cell.contains(char::is_numeric) { &mut row.problem } else { &mut invalid };
+                let slot = if cell.contains(char::is_numeric) {
+                    &mut row.problem
+                } else {
+                    &mut placeholder_problem
+                };
                 slot.get_or_insert(cause);
             }
             _ => {
@@ -143,7 +146,8 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
         row.note = label.unwrap_or_default();
     }
     if row.numbers.is_empty() {
-        row.problem = row.problem.or(invalid).or_else(|| Some(NumberError::Empty.to_string()));
+        row.problem =
+            row.problem.or(placeholder_problem).or_else(|| Some(NumberError::Empty.to_string()));
     }
     row
 }

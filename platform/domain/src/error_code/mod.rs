@@ -1,4 +1,4 @@
-//! The error codes of every API surface.
+//! The error codes of every API (*surface*): voice, click-to-call and our own.
 //!
 //! Numbers, names and meanings are append-only, because customers' programs compare them. A
 //! number's first two digits are its [`Area`].
@@ -53,7 +53,7 @@ pub enum Area {
     Parameter,
     /// 13xxx: audio and spoken content.
     Media,
-    /// 20xxx: refused by a gate rule.
+    /// 20xxx: refused by the outbound policy.
     Gate,
     /// 21xxx: refused by a limit.
     Limit,
@@ -81,8 +81,8 @@ pub struct ErrorCode {
     pub number: u32,
     /// Stable snake_case name.
     pub name: &'static str,
-    /// `statusCode` of the voice surface, -1 to -6. See [`Self::surface_on`].
-    pub surface: i8,
+    /// The `statusCode` of the voice APIs, -1 to -6. See [`Self::status_code_on`].
+    pub status_code: i8,
     /// The HTTP status on our own APIs, and on the published ones if the application enables
     /// semantic statuses.
     pub http_status: u16,
@@ -119,12 +119,13 @@ impl ErrorCode {
         }
     }
 
-    /// Returns the `statusCode` on a voice surface. A missing field is `-4` for a notice and `-2`
-    /// for a captcha, as in the published samples (RESOLUTIONS, a required field is missing).
-    pub fn surface_on(&self, surface: VoiceSurface) -> i8 {
+    /// Returns the `statusCode` on one of the voice APIs. A missing field is `-4` for a notice and
+    /// `-2` for a captcha, as in the published samples (docs/spec/RESOLUTIONS.md, a required field
+    /// is missing).
+    pub fn status_code_on(&self, surface: VoiceSurface) -> i8 {
         match surface {
             VoiceSurface::Captcha if self.number == MISSING_PARAMETER.number => -2,
-            VoiceSurface::Captcha | VoiceSurface::Notice => self.surface,
+            VoiceSurface::Captcha | VoiceSurface::Notice => self.status_code,
         }
     }
 
@@ -145,14 +146,14 @@ impl Serialize for ErrorCode {
 }
 
 macro_rules! error_codes {
-    ($($number:literal $constant:ident $name:literal $surface:literal $status:literal $fault:ident
+    ($($number:literal $constant:ident $name:literal $status_code:literal $status:literal $fault:ident
         $zh:literal $en:literal $do_zh:literal $do_en:literal;)+) => {
         $(
             #[doc = $en]
             pub const $constant: ErrorCode = ErrorCode {
                 number: $number,
                 name: $name,
-                surface: $surface,
+                status_code: $status_code,
                 http_status: $status,
                 zh: $zh,
                 en: $en,
@@ -450,7 +451,7 @@ error_codes! {
         "检查文本及其语言；若其他文本也失败，请联系平台运营方"
         "Check the text and its language; if other texts fail too, contact the platform operator";
 
-    // 20xxx: refused by a gate rule
+    // 20xxx: refused by the outbound policy
     20001 CALLER_ID_NOT_OWNED "caller_id_not_owned" -5 403 Client
         "from 不是该账号的号码"
         "The caller ID in `from` does not belong to the account"
@@ -638,7 +639,7 @@ pub fn as_json() -> serde_json::Value {
             "number": format!("{:05}", code.number),
             "name": code.name,
             "area": code.area(),
-            "statusCode": code.surface.to_string(),
+            "statusCode": code.status_code.to_string(),
             "httpStatus": code.http_status,
             "fault": code.fault,
             "zh": code.zh,

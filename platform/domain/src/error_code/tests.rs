@@ -17,7 +17,7 @@ fn numbers_ascend_and_names_are_unique() {
 fn every_row_is_well_formed() {
     for code in ALL {
         assert!((10_000..=99_999).contains(&code.number), "{}", code.name);
-        assert!((-6..=-1).contains(&code.surface), "{}", code.name);
+        assert!((-6..=-1).contains(&code.status_code), "{}", code.name);
         assert!((400..600).contains(&code.http_status), "{}", code.name);
         let snake = |c: char| c.is_ascii_lowercase() || c == '_';
         assert!(code.name.chars().all(snake), "{}", code.name);
@@ -33,10 +33,10 @@ fn every_row_is_well_formed() {
 }
 
 #[test]
-fn areas_agree_with_the_surface() {
+fn areas_agree_with_status_codes() {
     for code in ALL {
-        // The meaning of each statusCode (RESOLUTIONS, codes).
-        let surfaces: &[i8] = match code.area() {
+        // The meaning of each statusCode (docs/spec/RESOLUTIONS.md, codes).
+        let status_codes: &[i8] = match code.area() {
             Area::Authorization => &[-1],
             Area::RequestForm => &[-2, -4],
             Area::Parameter => &[-3, -4],
@@ -44,18 +44,18 @@ fn areas_agree_with_the_surface() {
             Area::Gate | Area::Limit | Area::Conversation | Area::Platform => &[-5],
             Area::Trunk => &[-6],
         };
-        assert!(surfaces.contains(&code.surface), "{}", code.name);
-        let known = [10, 11, 12, 13, 20, 21, 22, 30, 50].contains(&(code.number / 1_000));
-        assert!(known, "{} is in no area", code.number);
+        assert!(status_codes.contains(&code.status_code), "{}", code.name);
+        let is_known_area = [10, 11, 12, 13, 20, 21, 22, 30, 50].contains(&(code.number / 1_000));
+        assert!(is_known_area, "{} is in no area", code.number);
     }
 }
 
 #[test]
-fn a_missing_field_differs_between_the_surfaces() {
-    assert_eq!(MISSING_PARAMETER.surface_on(VoiceSurface::Notice), -4);
-    assert_eq!(MISSING_PARAMETER.surface_on(VoiceSurface::Captcha), -2);
-    assert_eq!(BAD_PARAMETER.surface_on(VoiceSurface::Captcha), -4);
-    assert_eq!(ALL_TRUNKS_DOWN.surface_on(VoiceSurface::Captcha), -6);
+fn missing_field_status_code_differs_for_notices_and_captchas() {
+    assert_eq!(MISSING_PARAMETER.status_code_on(VoiceSurface::Notice), -4);
+    assert_eq!(MISSING_PARAMETER.status_code_on(VoiceSurface::Captcha), -2);
+    assert_eq!(BAD_PARAMETER.status_code_on(VoiceSurface::Captcha), -4);
+    assert_eq!(ALL_TRUNKS_DOWN.status_code_on(VoiceSurface::Captcha), -6);
 }
 
 /// Customers' programs compare numbers and names, so changing or removing a row is a breaking
@@ -65,7 +65,14 @@ fn the_table_is_append_only() {
     let rows: Vec<String> = ALL
         .iter()
         .map(|c| {
-            format!("{} {} {} {} {}", c.number, c.name, c.surface, c.http_status, c.fault.name())
+            format!(
+                "{} {} {} {} {}",
+                c.number,
+                c.name,
+                c.status_code,
+                c.http_status,
+                c.fault.name()
+            )
         })
         .collect();
     insta::assert_snapshot!(rows.join("\n"));

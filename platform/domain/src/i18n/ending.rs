@@ -3,23 +3,27 @@ use crate::conversation::HangUpReason;
 use crate::records::termination::{EndKind, Termination};
 
 /// Describes how a leg ended: the party that ended it, and the network's status and cause.
-pub fn describe_termination(ended: &Termination) -> LocalisedText {
-    let mut description = describe_kind(ended.kind);
-    let sip_meaning = ended.sip_code.map(|code| (code, describe_sip_code(code)));
+pub fn describe_termination(termination: &Termination) -> LocalisedText {
+    let mut description = describe_kind(termination.kind);
+    let sip_meaning = termination.sip_code.map(|code| (code, describe_sip_code(code)));
     if let Some((code, sip_meaning)) = sip_meaning {
         let (zh, en) = sip_meaning.unwrap_or_default();
         let space = if zh.is_empty() { "" } else { " " };
         description.zh.push_str(&format!("：{code}{space}{zh}"));
         description.en.push_str(&format!(": {code}{space}{en}"));
     }
-    if let Some(cause) = ended.q850 {
+    if let Some(cause) = termination.q850 {
         description.zh.push_str(&format!("（Q.850 {cause}）"));
         description.en.push_str(&format!(" (Q.850 {cause})"));
     }
     // Quote the termination's own text only if no known SIP status explains the end.
-    if !ended.text.is_empty() && sip_meaning.is_none_or(|(_, sip_meaning)| sip_meaning.is_none()) {
-        description.zh.push_str(&format!("，“{}”", LocalisedText::from_message(&ended.text).zh));
-        description.en.push_str(&format!(", “{}”", ended.text));
+    if !termination.text.is_empty()
+        && sip_meaning.is_none_or(|(_, sip_meaning)| sip_meaning.is_none())
+    {
+        description
+            .zh
+            .push_str(&format!("，“{}”", LocalisedText::from_message(&termination.text).zh));
+        description.en.push_str(&format!(", “{}”", termination.text));
     }
     description
 }
@@ -71,13 +75,13 @@ fn describe_sip_code(code: u16) -> Option<(&'static str, &'static str)> {
 /// The recorded details of an unanswered call.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct FailedCall<'a> {
-    /// The published cause.
+    /// The cause, as the public API reports it.
     pub cause: &'a str,
     /// The hang-up reason of a click-to-call leg.
     pub hangup_reason: Option<&'a str>,
     /// The final SIP status.
     pub sip_code: Option<u16>,
-    /// The gate rule that decided the call.
+    /// The outbound policy rule that decided the call.
     pub rule: Option<&'a str>,
     pub was_dialled: bool,
 }
@@ -117,7 +121,7 @@ mod tests {
 
     #[test]
     fn terminations_name_the_party_and_the_cause() {
-        for (ended, zh, en) in [
+        for (termination, zh, en) in [
             (
                 Termination::rejected(486).with_q850(17),
                 "对端拒绝：486 占线（Q.850 17）",
@@ -130,7 +134,7 @@ mod tests {
             ),
             (Termination::new(EndKind::RemoteBye), "由对方挂机", "hung up by the remote party"),
         ] {
-            assert_eq!(describe_termination(&ended), LocalisedText::new(zh, en));
+            assert_eq!(describe_termination(&termination), LocalisedText::new(zh, en));
         }
     }
 

@@ -125,8 +125,8 @@ pub fn event_title(body: &EventBody) -> LocalisedText {
             format!("第 {play} 次放音中断"),
             format!("playback {play} interrupted"),
         ),
-        EventBody::TrunkFailed { termination: ended, .. } => {
-            let reason = describe_termination(ended);
+        EventBody::TrunkFailed { termination, .. } => {
+            let reason = describe_termination(termination);
             LocalisedText::new(
                 format!("线路失败，{}", reason.zh),
                 format!("trunk failed: {}", reason.en),
@@ -136,8 +136,8 @@ pub fn event_title(body: &EventBody) -> LocalisedText {
             let (zh, en) = describe_hang_up(*reason);
             LocalisedText::new(format!("我方挂机：{zh}"), format!("hanging up: {en}"))
         }
-        EventBody::Ended { termination: ended } => {
-            let reason = describe_termination(ended);
+        EventBody::Ended { termination } => {
+            let reason = describe_termination(termination);
             LocalisedText::new(
                 format!("通话结束，{}", reason.zh),
                 format!("call ended: {}", reason.en),

@@ -5,7 +5,7 @@ use std::str::FromStr;
 pub use crate::speech::Lang;
 
 impl Default for Lang {
-    /// Chinese (RESOLUTIONS, captcha: `lang` `zh` is the default).
+    /// Chinese (docs/spec/RESOLUTIONS.md, captcha: `lang` `zh` is the default).
     fn default() -> Self {
         Self::Zh
     }

@@ -1,4 +1,4 @@
-//! Classifies digit strings as phone numbers (RESOLUTIONS, Numbers).
+//! Classifies digit strings as phone numbers (docs/spec/RESOLUTIONS.md, Numbers).
 
 use super::normalise::Digits;
 use super::{Number, NumberClass, NumberError};

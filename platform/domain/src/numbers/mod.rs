@@ -1,7 +1,7 @@
 //! Phone numbers: a grammar for mainland China, and the formats used on trunks.
 //!
-//! Source: RESOLUTIONS, "Numbers". libphonenumber is not used, because it rejects 01080001001, the
-//! published interface's own line, and drops its zero.
+//! Source: docs/spec/RESOLUTIONS.md, "Numbers". libphonenumber is not used, because it rejects
+//! 01080001001, the caller ID in the public API's own samples, and drops its zero.
 
 mod error;
 mod grammar;
@@ -19,7 +19,7 @@ pub use prefix::{BadPrefix, Prefix};
 use serde::{Deserialize, Serialize};
 pub use trunk_format::{BadNumberFormat, NumberFormat, for_trunk, for_trunk_with_area, from_trunk};
 
-/// The kind of number. The gate allows destinations by class.
+/// The kind of number. The outbound policy allows destinations by class.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum NumberClass {
@@ -67,7 +67,7 @@ pub struct Number {
 
 impl Number {
     /// Parses the destination of a voice notice or captcha: a mobile, a landline, or a well-formed
-    /// foreign number (which the gate refuses unless that class is allowed).
+    /// foreign number (which the outbound policy refuses unless that class is allowed).
     ///
     /// # Errors
     /// [`NumberError`] for anything else, including service and emergency numbers. This is a client
@@ -84,7 +84,8 @@ impl Number {
     }
 
     /// Parses any number in the grammar: click-to-call and callOut destinations, caller IDs and
-    /// inbound callers. Emergency numbers are recognised, so that the gate can refuse them as such.
+    /// inbound callers. Emergency numbers are recognised, so that the outbound policy can refuse
+    /// them as such.
     ///
     /// # Errors
     /// [`NumberError`] if the text does not match the grammar. This is a client error.

@@ -17,13 +17,18 @@ pub(super) struct Digits {
 }
 
 /// Drops spaces, hyphens and parentheses, and folds full-width forms. Rejects anything that could
-/// hide an extension, instead of dropping it silently (RESOLUTIONS, Numbers).
+/// hide an extension, instead of dropping it silently (docs/spec/RESOLUTIONS.md, Numbers).
 pub(super) fn normalise(text: &str) -> Result<Digits, NumberError> {
     // Fast path: stored numbers are already bare, and an export reads millions.
-    let bare = text.strip_prefix('+').unwrap_or(text);
-    if text.len() <= MAX_CHARS && !bare.is_empty() && bare.bytes().all(|byte| byte.is_ascii_digit())
+    let without_plus = text.strip_prefix('+').unwrap_or(text);
+    if text.len() <= MAX_CHARS
+        && !without_plus.is_empty()
+        && without_plus.bytes().all(|byte| byte.is_ascii_digit())
     {
-        return Ok(Digits { has_plus: bare.len() < text.len(), digits: bare.to_owned() });
+        return Ok(Digits {
+            has_plus: without_plus.len() < text.len(),
+            digits: without_plus.to_owned(),
+        });
     }
     let text = text.replace(is_invisible, "");
     let text = text.trim();

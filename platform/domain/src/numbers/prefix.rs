@@ -192,10 +192,10 @@ mod tests {
             ("09558812345", "95588", false),
         ];
         for (number, prefix, is_match) in cases {
-            let (found, wanted) =
+            let (parsed_number, parsed_prefix) =
                 (Number::parse_dialable(number).unwrap(), prefix.parse::<Prefix>().unwrap());
             assert_eq!(
-                Prefix::prefixes_of(&found).any(|candidate| candidate == wanted),
+                Prefix::prefixes_of(&parsed_number).any(|candidate| candidate == parsed_prefix),
                 is_match,
                 "{number} {prefix}"
             );

@@ -1,4 +1,4 @@
-//! Test cases for every rule in RESOLUTIONS, "Numbers".
+//! Test cases for every rule in docs/spec/RESOLUTIONS.md, "Numbers".
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 use proptest::prelude::*;

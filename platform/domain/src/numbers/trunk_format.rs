@@ -1,4 +1,5 @@
-//! Number formats on trunks, outbound and inbound (RESOLUTIONS, Numbers: `number_format`).
+//! Number formats on trunks, outbound and inbound (docs/spec/RESOLUTIONS.md, Numbers:
+//! `number_format`).
 
 use std::fmt;
 
@@ -28,8 +29,9 @@ impl NumberFormat {
     /// # Errors
     /// [`BadNumberFormat`] for any other prefix.
     pub fn prefix(prefix: &str) -> Result<Self, BadNumberFormat> {
-        let dialable = |c: char| c.is_ascii_digit() || matches!(c, '*' | '#' | '+');
-        if prefix.is_empty() || prefix.len() > MAX_PREFIX_CHARS || !prefix.chars().all(dialable) {
+        let is_dialable = |c: char| c.is_ascii_digit() || matches!(c, '*' | '#' | '+');
+        if prefix.is_empty() || prefix.len() > MAX_PREFIX_CHARS || !prefix.chars().all(is_dialable)
+        {
             return Err(BadNumberFormat(prefix.chars().take(32).collect()));
         }
         Ok(Self::Prefix(prefix.to_owned()))

@@ -1,4 +1,4 @@
-//! The gate: decides whether an outbound call is allowed, and chooses its caller ID and trunks.
+//! The outbound policy: decides whether a call is allowed, and chooses its caller ID and trunks.
 
 use std::collections::BTreeSet;
 
@@ -17,26 +17,26 @@ mod routes;
 
 pub use routes::RouteTable;
 
-/// The gate's inputs for one call, borrowed from the configuration snapshot.
+/// The policy's inputs for one call, borrowed from the configuration snapshot.
 #[derive(Debug, Clone, Copy)]
-pub struct GateInput<'a> {
+pub struct PolicyInput<'a> {
     pub to: &'a Number,
     /// The requested caller ID.
     pub from: Option<&'a Number>,
     /// The account's caller IDs, in order.
-    pub caller_ids: &'a [CallerIdFacts],
+    pub caller_ids: &'a [CallerIdDetails],
     /// The allowed destination classes. Defaults to [`voice_destinations`].
     pub allowed_classes: &'a BTreeSet<NumberClass>,
     pub routes: &'a RouteTable,
     /// The names of trunks that are down or draining.
     pub trunks_down: &'a BTreeSet<String>,
-    pub callee: CalleeFacts,
+    pub callee: CalleeDetails,
 }
 
 /// A callee's do-not-call and frequency cap status. Both are false for calls that the callee
 /// requested (captchas and click-to-call).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct CalleeFacts {
+pub struct CalleeDetails {
     /// The number is on the account's do-not-call list.
     pub is_listed: bool,
     /// The number has reached the account's daily or weekly call cap.
@@ -45,14 +45,14 @@ pub struct CalleeFacts {
 
 /// One of the account's caller IDs, as seen by an application.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct CallerIdFacts {
+pub struct CallerIdDetails {
     pub number: Number,
     pub allowed_for_application: bool,
     /// The trunks that carry this caller ID, in order.
     pub trunks: Vec<String>,
 }
 
-/// The gate's decision; its rule is stored with the call.
+/// The policy's decision; its rule is stored with the call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Decision {
     Allow {
@@ -76,7 +76,7 @@ pub enum Decision {
     },
 }
 
-/// The gate's rules, in evaluation order.
+/// The policy's rules, in evaluation order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(EnumString, IntoStaticStr, VariantArray)]
@@ -162,8 +162,8 @@ pub fn voice_destinations() -> BTreeSet<NumberClass> {
 
 /// Evaluates the rules in order; the first failure decides. `_now` is unused, because the only
 /// time-based rules apply to campaigns ([`campaign::decide`](crate::campaign::decide)).
-pub fn decide(facts: &GateInput<'_>, _now: Micros) -> Decision {
-    match check_rules(facts) {
+pub fn decide(input: &PolicyInput<'_>, _now: Micros) -> Decision {
+    match check_rules(input) {
         Ok(routing) => Decision::Allow {
             trunks: routing.trunks,
             skipped_trunks: routing.skipped_trunks,
@@ -183,21 +183,21 @@ struct Routing {
     route: Option<Prefix>,
 }
 
-fn check_rules(facts: &GateInput<'_>) -> Result<Routing, (ErrorCode, Rule)> {
-    if facts.to.class() == NumberClass::Emergency {
+fn check_rules(input: &PolicyInput<'_>) -> Result<Routing, (ErrorCode, Rule)> {
+    if input.to.class() == NumberClass::Emergency {
         return Err((EMERGENCY_NUMBER, Rule::Emergency));
     }
-    let caller_id = choose_caller_id(facts)?;
-    if !facts.allowed_classes.contains(&facts.to.class()) {
+    let caller_id = choose_caller_id(input)?;
+    if !input.allowed_classes.contains(&input.to.class()) {
         return Err((DESTINATION_NOT_ALLOWED, Rule::DestinationClass));
     }
-    check_callee(facts.callee)?;
+    check_callee(input.callee)?;
     if caller_id.trunks.is_empty() {
         return Err((NO_TRUNK, Rule::TrunkConfigured));
     }
-    let (route, eligible) = eligible_trunks(facts, caller_id)?;
+    let (route, eligible) = eligible_trunks(input, caller_id)?;
     let (skipped_trunks, trunks): (Vec<String>, Vec<String>) =
-        eligible.into_iter().partition(|name| facts.trunks_down.contains(name));
+        eligible.into_iter().partition(|name| input.trunks_down.contains(name));
     if trunks.is_empty() {
         return Err((ALL_TRUNKS_DOWN, Rule::TrunksDown));
     }
@@ -205,25 +205,25 @@ fn check_rules(facts: &GateInput<'_>) -> Result<Routing, (ErrorCode, Rule)> {
 }
 
 /// Checks the do-not-call list and call caps. Public so that the check can be repeated just before
-/// dialling: the list may grow while a call waits for a line.
+/// dialling: the list may grow while a call waits for a channel.
 ///
 /// # Errors
 /// The code and rule of the first failed check.
-pub fn check_callee(callee: CalleeFacts) -> Result<(), (ErrorCode, Rule)> {
+pub fn check_callee(callee: CalleeDetails) -> Result<(), (ErrorCode, Rule)> {
     match callee {
-        CalleeFacts { is_listed: true, .. } => Err((DO_NOT_CALL, Rule::DoNotCall)),
-        CalleeFacts { is_capped: true, .. } => Err((CALLEE_AT_LIMIT, Rule::CalleeCap)),
-        CalleeFacts { is_listed: false, is_capped: false } => Ok(()),
+        CalleeDetails { is_listed: true, .. } => Err((DO_NOT_CALL, Rule::DoNotCall)),
+        CalleeDetails { is_capped: true, .. } => Err((CALLEE_AT_LIMIT, Rule::CalleeCap)),
+        CalleeDetails { is_listed: false, is_capped: false } => Ok(()),
     }
 }
 
 /// Returns the eligible trunks, whether up or down: the route's trunks that carry the caller ID, in
 /// route order, or the caller ID's own if no route matches.
 fn eligible_trunks(
-    facts: &GateInput<'_>,
-    caller_id: &CallerIdFacts,
+    input: &PolicyInput<'_>,
+    caller_id: &CallerIdDetails,
 ) -> Result<(Option<Prefix>, Vec<String>), (ErrorCode, Rule)> {
-    let Some((prefix, trunks)) = facts.routes.find(facts.to) else {
+    let Some((prefix, trunks)) = input.routes.find(input.to) else {
         return Ok((None, caller_id.trunks.clone()));
     };
     let eligible = trunks.iter().filter(|name| caller_id.trunks.contains(name));
@@ -235,13 +235,13 @@ fn eligible_trunks(
 }
 
 /// Returns the requested caller ID, or else the first one that the application may use
-/// (RESOLUTIONS, `from` absent).
-fn choose_caller_id<'a>(facts: &GateInput<'a>) -> Result<&'a CallerIdFacts, (ErrorCode, Rule)> {
-    let Some(from) = facts.from else {
-        let first = facts.caller_ids.iter().find(|id| id.allowed_for_application);
+/// (docs/spec/RESOLUTIONS.md, `from` absent).
+fn choose_caller_id<'a>(input: &PolicyInput<'a>) -> Result<&'a CallerIdDetails, (ErrorCode, Rule)> {
+    let Some(from) = input.from else {
+        let first = input.caller_ids.iter().find(|id| id.allowed_for_application);
         return first.ok_or((NO_CALLER_ID, Rule::CallerIdDefault));
     };
-    match facts.caller_ids.iter().find(|id| id.number == *from) {
+    match input.caller_ids.iter().find(|id| id.number == *from) {
         None => Err((CALLER_ID_NOT_OWNED, Rule::CallerIdOwned)),
         Some(id) if !id.allowed_for_application => {
             Err((CALLER_ID_NOT_FOR_APPLICATION, Rule::CallerIdForApplication))

@@ -6,8 +6,8 @@ struct Case {
     name: &'static str,
     to: &'static str,
     from: Option<&'static str>,
-    down: &'static [&'static str],
-    open: &'static [NumberClass],
+    trunks_down: &'static [&'static str],
+    allowed_classes: &'static [NumberClass],
     expected: Result<(&'static [&'static str], &'static str), (ErrorCode, Rule)>,
 }
 
@@ -15,8 +15,8 @@ const VOICE: &[NumberClass] = &[NumberClass::Mobile, NumberClass::Landline];
 
 /// The account's caller IDs: one that belongs to another application, one with two trunks, one with
 /// none.
-fn caller_ids() -> Vec<CallerIdFacts> {
-    let id = |number, allowed_for_application, trunks: &[&str]| CallerIdFacts {
+fn caller_ids() -> Vec<CallerIdDetails> {
+    let id = |number, allowed_for_application, trunks: &[&str]| CallerIdDetails {
         number: Number::parse_dialable(number).unwrap(),
         allowed_for_application,
         trunks: trunks.iter().map(|name| (*name).to_owned()).collect(),
@@ -30,15 +30,22 @@ fn caller_ids() -> Vec<CallerIdFacts> {
 }
 
 #[test]
-fn decisions() {
-    let all: &[NumberClass] = &[
+fn the_first_failing_rule_decides() {
+    let all_classes: &[NumberClass] = &[
         NumberClass::Mobile,
         NumberClass::Landline,
         NumberClass::Emergency,
         NumberClass::Foreign,
         NumberClass::Short,
     ];
-    let case = |name, to, from, down, open, expected| Case { name, to, from, down, open, expected };
+    let case = |name, to, from, trunks_down, allowed_classes, expected| Case {
+        name,
+        to,
+        from,
+        trunks_down,
+        allowed_classes,
+        expected,
+    };
     let cases = [
         case(
             "the first allowed caller ID is the default",
@@ -125,7 +132,7 @@ fn decisions() {
             "+85221234567",
             None,
             &[],
-            all,
+            all_classes,
             Ok((&["a", "b"], "01080001001")),
         ),
         case(
@@ -136,13 +143,20 @@ fn decisions() {
             VOICE,
             Err((DESTINATION_NOT_ALLOWED, Rule::DestinationClass)),
         ),
-        case("service numbers opened", "95588", None, &[], all, Ok((&["a", "b"], "01080001001"))),
+        case(
+            "service numbers opened",
+            "95588",
+            None,
+            &[],
+            all_classes,
+            Ok((&["a", "b"], "01080001001")),
+        ),
         case(
             "emergency, though opened",
             "110",
             None,
             &[],
-            all,
+            all_classes,
             Err((EMERGENCY_NUMBER, Rule::Emergency)),
         ),
         case(
@@ -166,26 +180,26 @@ fn decisions() {
     for case in cases {
         let to = Number::parse_dialable(case.to).unwrap();
         let from = case.from.map(|from| Number::parse_dialable(from).unwrap());
-        let facts = GateInput {
+        let input = PolicyInput {
             to: &to,
             from: from.as_ref(),
             caller_ids: &ids,
-            allowed_classes: &case.open.iter().copied().collect(),
+            allowed_classes: &case.allowed_classes.iter().copied().collect(),
             routes: &RouteTable::default(),
-            trunks_down: &case.down.iter().map(|name| (*name).to_owned()).collect(),
-            callee: CalleeFacts::default(),
+            trunks_down: &case.trunks_down.iter().map(|name| (*name).to_owned()).collect(),
+            callee: CalleeDetails::default(),
         };
         let expected = match case.expected {
             Ok((trunks, from)) => Decision::Allow {
                 trunks: trunks.iter().map(|name| (*name).to_owned()).collect(),
-                skipped_trunks: case.down.iter().map(|name| (*name).to_owned()).collect(),
+                skipped_trunks: case.trunks_down.iter().map(|name| (*name).to_owned()).collect(),
                 from: Number::parse_dialable(from).unwrap(),
                 route: None,
                 rule: Rule::Passed,
             },
             Err((code, rule)) => Decision::Refuse { code, rule },
         };
-        assert_eq!(decide(&facts, Micros(0)), expected, "{}", case.name);
+        assert_eq!(decide(&input, Micros(0)), expected, "{}", case.name);
     }
 }
 
@@ -201,7 +215,8 @@ fn the_longest_prefix_chooses_the_trunks() {
     let routes = RouteTable::new(routes.map(|(prefix, trunks)| {
         (prefix.parse().unwrap(), trunks.iter().map(|name| (*name).to_owned()).collect())
     }));
-    let open = BTreeSet::from([NumberClass::Mobile, NumberClass::Landline, NumberClass::Foreign]);
+    let allowed_classes =
+        BTreeSet::from([NumberClass::Mobile, NumberClass::Landline, NumberClass::Foreign]);
     // (to, from, down, the route and its trunks, or the rule that refuses)
     type Expected<'a> = Result<(Option<&'a str>, &'a [&'a str]), (ErrorCode, Rule)>;
     let cases: [(&str, &str, &[&str], Expected<'_>); 10] = [
@@ -218,56 +233,56 @@ fn the_longest_prefix_chooses_the_trunks() {
         ("13900001001", "01080001001", &["b"], Err((ALL_TRUNKS_DOWN, Rule::TrunksDown))),
     ];
     let ids = caller_ids();
-    for (to, from, down, expected) in cases {
+    for (to, from, trunks_down, expected) in cases {
         let (number, caller_id) =
             (Number::parse_dialable(to).unwrap(), Number::parse_dialable(from).unwrap());
-        let facts = GateInput {
+        let input = PolicyInput {
             to: &number,
             from: Some(&caller_id),
             caller_ids: &ids,
-            allowed_classes: &open,
+            allowed_classes: &allowed_classes,
             routes: &routes,
-            trunks_down: &down.iter().map(|name| (*name).to_owned()).collect(),
-            callee: CalleeFacts::default(),
+            trunks_down: &trunks_down.iter().map(|name| (*name).to_owned()).collect(),
+            callee: CalleeDetails::default(),
         };
         let expected = match expected {
             Ok((route, trunks)) => Decision::Allow {
                 trunks: trunks.iter().map(|name| (*name).to_owned()).collect(),
-                skipped_trunks: down.iter().map(|name| (*name).to_owned()).collect(),
+                skipped_trunks: trunks_down.iter().map(|name| (*name).to_owned()).collect(),
                 from: caller_id.clone(),
                 route: route.map(|prefix| prefix.parse().unwrap()),
                 rule: Rule::Passed,
             },
             Err((code, rule)) => Decision::Refuse { code, rule },
         };
-        assert_eq!(decide(&facts, Micros(0)), expected, "{to} from {from}");
+        assert_eq!(decide(&input, Micros(0)), expected, "{to} from {from}");
     }
 }
 
 #[test]
-fn an_application_without_a_caller_id() {
+fn refuses_an_application_without_a_caller_id() {
     let to = Number::parse_voice("13800100001").unwrap();
     let others = &caller_ids()[..1];
     for caller_ids in [&[], others] {
-        let facts = GateInput {
+        let input = PolicyInput {
             to: &to,
             from: None,
             caller_ids,
             allowed_classes: &voice_destinations(),
             routes: &RouteTable::default(),
             trunks_down: &BTreeSet::new(),
-            callee: CalleeFacts::default(),
+            callee: CalleeDetails::default(),
         };
-        let refused = Decision::Refuse { code: NO_CALLER_ID, rule: Rule::CallerIdDefault };
-        assert_eq!(decide(&facts, Micros(0)), refused);
+        let refusal = Decision::Refuse { code: NO_CALLER_ID, rule: Rule::CallerIdDefault };
+        assert_eq!(decide(&input, Micros(0)), refusal);
     }
 }
 
 #[test]
 fn refuses_do_not_call_and_capped_callees() {
     let ids = caller_ids();
-    let none = BTreeSet::new();
-    let callee = |is_listed, is_capped| CalleeFacts { is_listed, is_capped };
+    let no_trunks = BTreeSet::new();
+    let callee = |is_listed, is_capped| CalleeDetails { is_listed, is_capped };
     // (callee, destination, rule)
     let cases = [
         (callee(false, false), "13800100001", None),
@@ -277,20 +292,20 @@ fn refuses_do_not_call_and_capped_callees() {
         (callee(true, true), "95588", Some((DESTINATION_NOT_ALLOWED, Rule::DestinationClass))),
     ];
     for (callee, to, expected) in cases {
-        let facts = GateInput {
+        let input = PolicyInput {
             to: &Number::parse_dialable(to).unwrap(),
             from: None,
             caller_ids: &ids,
             allowed_classes: &voice_destinations(),
             routes: &RouteTable::default(),
-            trunks_down: &none,
+            trunks_down: &no_trunks,
             callee,
         };
-        let refused = match decide(&facts, Micros(0)) {
+        let refusal = match decide(&input, Micros(0)) {
             Decision::Refuse { code, rule } => Some((code, rule)),
             Decision::Allow { .. } | Decision::Defer { .. } => None,
         };
-        assert_eq!(refused, expected, "{callee:?} {to}");
+        assert_eq!(refusal, expected, "{callee:?} {to}");
     }
 }
 

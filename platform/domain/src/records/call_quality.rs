@@ -92,10 +92,10 @@ fn rating(delay_ms: f64, loss_percent: f64) -> f64 {
 
 /// `Idte`.
 fn talker_echo(delay_ms: f64) -> f64 {
-    let weighted = ECHO_LOUDNESS_DB
+    let weighted_echo_loudness = ECHO_LOUDNESS_DB
         - 40.0 * ((1.0 + delay_ms / 10.0) / (1.0 + delay_ms / 150.0)).log10()
         + 6.0 * (-0.3 * delay_ms * delay_ms).exp();
-    let half = (SIGNAL_TO_NOISE - (80.0 + 2.5 * (weighted - 14.0))) / 2.0;
+    let half = (SIGNAL_TO_NOISE - (80.0 + 2.5 * (weighted_echo_loudness - 14.0))) / 2.0;
     (half + half.hypot(10.0) - 1.0) * (1.0 - (-delay_ms).exp())
 }
 
@@ -159,8 +159,8 @@ mod tests {
             (0.0, 1.0, 89.6),
             (0.0, 25.1, 45.7),
         ] {
-            let found = rating(delay_ms, loss_percent);
-            assert!((found - expected).abs() < 0.1, "{delay_ms} ms, {loss_percent} %: {found}");
+            let actual = rating(delay_ms, loss_percent);
+            assert!((actual - expected).abs() < 0.1, "{delay_ms} ms, {loss_percent} %: {actual}");
         }
     }
 
@@ -176,16 +176,16 @@ mod tests {
             (Measurements { round_trip_ms: Some(520.0), ..CLEAN }, 372, true),
             (Measurements { jitter_ms: 130.0, ..CLEAN }, 372, true),
         ] {
-            let found = Mos::estimate(&leg).map(|mos| (mos.0, mos.is_poor()));
-            assert_eq!(found, Some((score, is_poor)), "{leg:?}");
+            let actual = Mos::estimate(&leg).map(|mos| (mos.0, mos.is_poor()));
+            assert_eq!(actual, Some((score, is_poor)), "{leg:?}");
         }
     }
 
     #[test]
     fn a_leg_without_media_has_the_worst_score() {
-        let nothing = Measurements::default();
-        assert_eq!(Mos::estimate(&nothing), None);
-        assert_eq!(Mos::estimate(&Measurements { no_media: true, ..nothing }), Some(Mos::WORST));
+        let no_packets = Measurements::default();
+        assert_eq!(Mos::estimate(&no_packets), None);
+        assert_eq!(Mos::estimate(&Measurements { no_media: true, ..no_packets }), Some(Mos::WORST));
         // Early media does not count.
         assert_eq!(Mos::estimate(&Measurements { no_media: true, ..CLEAN }), Some(Mos::WORST));
     }

@@ -1,5 +1,5 @@
 //! The call detail record (呼叫话单) of a conversation. Look-ups, searches, exports and re-pushes
-//! all use this object (RESOLUTIONS, CDR push, re-push, batch push, query).
+//! all use this object (docs/spec/RESOLUTIONS.md, CDR push, re-push, batch push, query).
 //!
 //! For click-to-call, the first fields are those of the callback, in the same order. A notice or
 //! captcha has one leg and no `byeType`. All values are strings, `""` if absent. Our additions
@@ -16,7 +16,7 @@ use crate::records::call_quality::Mos;
 
 /// The inputs to a finished conversation's CDR.
 #[derive(Debug, Clone)]
-pub struct CdrFacts<'a> {
+pub struct CdrInput<'a> {
     pub account: &'a str,
     pub application: &'a str,
     pub conversation: &'a str,
@@ -36,7 +36,7 @@ pub struct CdrFacts<'a> {
     /// The DTMF key that the callee pressed to confirm.
     pub input_key: Option<&'a str>,
     /// Ordered by `callSeq`.
-    pub legs: Vec<CdrLegFacts<'a>>,
+    pub legs: Vec<CdrLegInput<'a>>,
     /// The account's time zone.
     pub zone: Tz,
 }
@@ -46,9 +46,9 @@ pub struct CdrFacts<'a> {
 pub struct CdrEnding<'a> {
     /// The published `byeType`.
     pub bye_type: u8,
-    /// Additive `endedBy`.
+    /// `endedBy`, an extension to the original API.
     pub by: &'a str,
-    /// Additive `hangupReason`.
+    /// `hangupReason`, an extension to the original API.
     pub hangup_reason: &'a str,
 }
 
@@ -60,7 +60,7 @@ impl<'a> CdrEnding<'a> {
 
 /// The inputs to one leg's CDR.
 #[derive(Debug, Clone)]
-pub struct CdrLegFacts<'a> {
+pub struct CdrLegInput<'a> {
     /// `callSeq`
     pub seq: u16,
     pub call: &'a str,
@@ -76,19 +76,19 @@ pub struct CdrLegFacts<'a> {
     pub ended_at: Micros,
     /// The published cause.
     pub cause: &'a str,
-    /// Additive `hangupReason`.
+    /// `hangupReason`. This and the following fields are extensions to the original API.
     pub hangup_reason: &'a str,
-    /// Additive `sipCode`.
+    /// `sipCode`.
     pub sip_code: Option<u16>,
-    /// Additive `agentNo`.
+    /// `agentNo`.
     pub agent: Option<&'a str>,
-    /// Additive `queue`.
+    /// `queue`.
     pub queue: Option<&'a str>,
-    /// Additive `noMedia`.
+    /// `noMedia`.
     pub no_media: bool,
-    /// Additive `mos`.
+    /// `mos`.
     pub mos: Option<Mos>,
-    /// Additive `disposition`.
+    /// `disposition`.
     pub disposition: Option<&'a str>,
 }
 
@@ -167,27 +167,27 @@ pub struct CdrLegObject {
 }
 
 impl CdrObject {
-    pub fn new(facts: &CdrFacts<'_>) -> Self {
-        let (bye_type, ended_by, hangup_reason) = match facts.ending {
+    pub fn new(input: &CdrInput<'_>) -> Self {
+        let (bye_type, ended_by, hangup_reason) = match input.ending {
             Some(ending) => (ending.bye_type.to_string(), ending.by, ending.hangup_reason),
             None => (String::new(), "", ""),
         };
         Self {
-            account_sid: facts.account.to_owned(),
-            app_sid: facts.application.to_owned(),
-            conversation_sid: facts.conversation.to_owned(),
-            recording_url: facts.recording_url.unwrap_or_default().to_owned(),
-            recording_duration: string_or_empty(facts.recording_duration_s),
-            user_data: facts.user_data.unwrap_or_default().to_owned(),
+            account_sid: input.account.to_owned(),
+            app_sid: input.application.to_owned(),
+            conversation_sid: input.conversation.to_owned(),
+            recording_url: input.recording_url.unwrap_or_default().to_owned(),
+            recording_duration: string_or_empty(input.recording_duration_s),
+            user_data: input.user_data.unwrap_or_default().to_owned(),
             bye_type,
-            cdrs: facts.legs.iter().rev().map(|leg| CdrLegObject::new(leg, facts.zone)).collect(),
+            cdrs: input.legs.iter().rev().map(|leg| CdrLegObject::new(leg, input.zone)).collect(),
             ended_by: ended_by.to_owned(),
             hangup_reason: hangup_reason.to_owned(),
-            call_type: facts.kind.to_owned(),
-            request_id: facts.request.to_owned(),
-            result: facts.result.to_string(),
-            reason: string_or_empty(facts.reason),
-            input_key: facts.input_key.unwrap_or_default().to_owned(),
+            call_type: input.kind.to_owned(),
+            request_id: input.request.to_owned(),
+            result: input.result.to_string(),
+            reason: string_or_empty(input.reason),
+            input_key: input.input_key.unwrap_or_default().to_owned(),
             outcome: None,
         }
     }
@@ -199,7 +199,7 @@ impl CdrObject {
 }
 
 impl CdrLegObject {
-    fn new(leg: &CdrLegFacts<'_>, zone: Tz) -> Self {
+    fn new(leg: &CdrLegInput<'_>, zone: Tz) -> Self {
         let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
         Self {
             call_seq: leg.seq.to_string(),
@@ -237,8 +237,8 @@ mod tests {
 
     const START: Micros = Micros(1_795_500_000_000_000);
 
-    fn leg(seq: u16, call: &'static str) -> CdrLegFacts<'static> {
-        CdrLegFacts {
+    fn leg(seq: u16, call: &'static str) -> CdrLegInput<'static> {
+        CdrLegInput {
             seq,
             call,
             from: "01080001001",
@@ -258,8 +258,8 @@ mod tests {
         }
     }
 
-    fn click() -> CdrFacts<'static> {
-        CdrFacts {
+    fn click() -> CdrInput<'static> {
+        CdrInput {
             account: "acc",
             application: "app",
             conversation: "CV1",
@@ -280,16 +280,16 @@ mod tests {
     /// RESOLUTIONS, CDR push, re-push, batch push, query: the same object everywhere.
     #[test]
     fn click_to_call_cdr_starts_with_its_callback_fields() {
-        let facts = click();
-        let sent = CdrCallback::new(&facts).to_json();
-        let object = CdrObject::new(&facts).to_json();
-        let common = sent.strip_suffix('}').unwrap();
-        assert!(object.starts_with(common), "{sent}\n{object}");
+        let input = click();
+        let callback = CdrCallback::new(&input).to_json();
+        let object = CdrObject::new(&input).to_json();
+        let common = callback.strip_suffix('}').unwrap();
+        assert!(object.starts_with(common), "{callback}\n{object}");
     }
 
     #[test]
     fn a_notice_has_one_leg_and_no_bye_type() {
-        let facts = CdrFacts {
+        let input = CdrInput {
             kind: "notice",
             ending: None,
             recording_url: None,
@@ -297,10 +297,10 @@ mod tests {
             result: 1,
             reason: Some(2),
             input_key: Some("1"),
-            legs: vec![CdrLegFacts { answered_at: None, ..leg(0, "CA0") }],
+            legs: vec![CdrLegInput { answered_at: None, ..leg(0, "CA0") }],
             ..click()
         };
-        let object: Value = serde_json::from_str(&CdrObject::new(&facts).to_json()).unwrap();
+        let object: Value = serde_json::from_str(&CdrObject::new(&input).to_json()).unwrap();
         for (name, value) in [
             ("byeType", ""),
             ("endedBy", ""),

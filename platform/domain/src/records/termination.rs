@@ -27,7 +27,7 @@ pub struct Termination {
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum EndKind {
-    /// A final response of 300 to 699 that was not caused by our CANCEL.
+    /// The peer sent a final response of 300 to 699 that was not caused by our CANCEL.
     Rejected,
     /// The INVITE got no response.
     NoReply,
@@ -48,7 +48,7 @@ pub enum EndKind {
     ConnectionLost,
     /// The session timer expired, so the peer is gone.
     SessionExpired,
-    /// The gate or one of our limits refused the call before dialling.
+    /// We refused the call before dialling, because of the outbound policy or a limit.
     Refused,
     /// The platform had no capacity, so no INVITE was sent.
     #[serde(rename = "no_room")]

@@ -1,10 +1,10 @@
-//! Parses click-to-call request fields from their text. The caller handles absent, `""` and `null`
-//! values.
+//! Parses click-to-call request fields from their text. The API layer handles absent, `""` and
+//! `null` values.
 
 use crate::conversation::{RecordMode, Ringback};
 use crate::requests::parameter::ParameterError;
 
-/// The maximum length of `userData` in UTF-8 (RESOLUTIONS, userData on ctc).
+/// The maximum length of `userData` in UTF-8 (docs/spec/RESOLUTIONS.md, userData on ctc).
 pub const MAX_USER_DATA_BYTES: usize = 256;
 /// The maximum `maxDuration`: one day.
 pub const MAX_DURATION_S: u32 = 86_400;
@@ -17,7 +17,7 @@ pub const MAX_TIMEOUT_S: u32 = 600;
 ///
 /// # Errors
 /// [`ParameterError`].
-pub fn ringback(text: Option<&str>) -> Result<Ringback, ParameterError> {
+pub fn parse_ringback(text: Option<&str>) -> Result<Ringback, ParameterError> {
     match text.map(str::trim) {
         None | Some("0") => Ok(Ringback::PassThrough),
         Some("1") => Ok(Ringback::Custom),
@@ -30,7 +30,7 @@ pub fn ringback(text: Option<&str>) -> Result<Ringback, ParameterError> {
 ///
 /// # Errors
 /// [`ParameterError`].
-pub fn record(text: Option<&str>) -> Result<RecordMode, ParameterError> {
+pub fn parse_record(text: Option<&str>) -> Result<RecordMode, ParameterError> {
     match text.map(|text| text.trim().to_ascii_lowercase()).as_deref() {
         None | Some("0" | "false") => Ok(RecordMode::Off),
         Some("1") => Ok(RecordMode::FromRinging),
@@ -44,7 +44,7 @@ pub fn record(text: Option<&str>) -> Result<RecordMode, ParameterError> {
 ///
 /// # Errors
 /// [`ParameterError`].
-pub fn max_duration_s(text: Option<&str>) -> Result<Option<u32>, ParameterError> {
+pub fn parse_max_duration_s(text: Option<&str>) -> Result<Option<u32>, ParameterError> {
     let Some(text) = text else { return Ok(None) };
     match parse_digits(text) {
         Some(0) => Ok(None),
@@ -57,7 +57,7 @@ pub fn max_duration_s(text: Option<&str>) -> Result<Option<u32>, ParameterError>
 ///
 /// # Errors
 /// [`ParameterError`].
-pub fn timeout_s(text: Option<&str>) -> Result<u32, ParameterError> {
+pub fn parse_timeout_s(text: Option<&str>) -> Result<u32, ParameterError> {
     let Some(text) = text else { return Ok(DEFAULT_TIMEOUT_S) };
     match parse_digits(text) {
         Some(0) => Ok(DEFAULT_TIMEOUT_S),
@@ -70,18 +70,18 @@ pub fn timeout_s(text: Option<&str>) -> Result<u32, ParameterError> {
 ///
 /// # Errors
 /// [`ParameterError`] if longer than [`MAX_USER_DATA_BYTES`].
-pub fn user_data(text: &str) -> Result<&str, ParameterError> {
+pub fn validate_user_data(text: &str) -> Result<&str, ParameterError> {
     if text.len() > MAX_USER_DATA_BYTES {
         return Err(ParameterError::bad("userData", "at most 256 bytes of UTF-8"));
     }
     Ok(text)
 }
 
-/// Parses the additive `maskedCallee`: a JSON or string boolean, 1 or 0.
+/// Parses `maskedCallee`, an extension to the original API: a JSON or string boolean, 1 or 0.
 ///
 /// # Errors
 /// [`ParameterError`].
-pub fn masked(text: Option<&str>) -> Result<bool, ParameterError> {
+pub fn parse_masked_callee(text: Option<&str>) -> Result<bool, ParameterError> {
     match text.map(|text| text.trim().to_ascii_lowercase()).as_deref() {
         None | Some("false" | "0") => Ok(false),
         Some("true" | "1") => Ok(true),
@@ -92,8 +92,8 @@ pub fn masked(text: Option<&str>) -> Result<bool, ParameterError> {
 /// Accepts digits only, so `+5` and `5.0` are rejected.
 fn parse_digits(text: &str) -> Option<u32> {
     let text = text.trim();
-    let digits = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    digits.then(|| text.parse().unwrap_or(u32::MAX))
+    let is_digits = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    is_digits.then(|| text.parse().unwrap_or(u32::MAX))
 }
 
 #[cfg(test)]
@@ -110,7 +110,7 @@ mod tests {
             (Some("true"), None),
         ];
         for (text, expected) in ringbacks {
-            assert_eq!(ringback(text).ok(), expected, "{text:?}");
+            assert_eq!(parse_ringback(text).ok(), expected, "{text:?}");
         }
         let records = [
             (None, Some(RecordMode::Off)),
@@ -123,7 +123,7 @@ mod tests {
             (Some("yes"), None),
         ];
         for (text, expected) in records {
-            assert_eq!(record(text).ok(), expected, "{text:?}");
+            assert_eq!(parse_record(text).ok(), expected, "{text:?}");
         }
         for (text, expected) in [
             (None, Some(false)),
@@ -131,7 +131,7 @@ mod tests {
             (Some("0"), Some(false)),
             (Some("x"), None),
         ] {
-            assert_eq!(masked(text).ok(), expected, "{text:?}");
+            assert_eq!(parse_masked_callee(text).ok(), expected, "{text:?}");
         }
     }
 
@@ -148,7 +148,7 @@ mod tests {
             (Some("99999999999"), None),
             (Some("a"), None),
         ] {
-            assert_eq!(max_duration_s(text).ok(), expected, "{text:?}");
+            assert_eq!(parse_max_duration_s(text).ok(), expected, "{text:?}");
         }
         for (text, expected) in [
             (None, Some(120)),
@@ -158,15 +158,15 @@ mod tests {
             (Some("601"), None),
             (Some("+5"), None),
         ] {
-            assert_eq!(timeout_s(text).ok(), expected, "{text:?}");
+            assert_eq!(parse_timeout_s(text).ok(), expected, "{text:?}");
         }
     }
 
     #[test]
-    fn user_data_ends_at_256_bytes() {
-        assert!(user_data(&"x".repeat(256)).is_ok());
-        assert!(user_data(&"x".repeat(257)).is_err());
-        assert!(user_data(&"长".repeat(85)).is_ok());
-        assert!(user_data(&"长".repeat(86)).is_err());
+    fn user_data_is_limited_to_256_bytes() {
+        assert!(validate_user_data(&"x".repeat(256)).is_ok());
+        assert!(validate_user_data(&"x".repeat(257)).is_err());
+        assert!(validate_user_data(&"长".repeat(85)).is_ok());
+        assert!(validate_user_data(&"长".repeat(86)).is_err());
     }
 }

@@ -31,44 +31,44 @@ pub enum BodyKind {
 /// distinguished there.
 pub fn redact(json: &str, kind: BodyKind) -> String {
     let mut rest = json;
-    let mut clean = String::with_capacity(json.len());
+    let mut redacted = String::with_capacity(json.len());
     while let Some(at) = rest.find('"') {
         if !is_valid_between_strings(&rest[..at]) {
-            return clean + ELLIPSIS;
+            return redacted + ELLIPSIS;
         }
-        clean.push_str(&rest[..at]);
+        redacted.push_str(&rest[..at]);
         let (text, after) = split_string(&rest[at..]);
         let Some(value) = after.trim_start().strip_prefix(':') else {
-            push_truncated(&mut clean, text);
+            push_truncated(&mut redacted, text);
             rest = after;
             continue;
         };
-        clean.push_str(text);
-        clean.push(':');
+        redacted.push_str(text);
+        redacted.push(':');
         let treatment = treatment(text, kind);
         rest = match treatment {
             Treatment::Keep => value,
             Treatment::Remove => {
-                clean.push_str(REMOVED);
+                redacted.push_str(REMOVED);
                 skip_value(value)
             }
             Treatment::Mask => {
                 let after = skip_value(value);
                 let number = value[..value.len() - after.len()].trim().trim_matches('"');
-                clean.push_str(&format!("\"{}\"", masked(number)));
+                redacted.push_str(&format!("\"{}\"", masked(number)));
                 after
             }
         };
         // An unescaped quote in a secret ends its string early.
         if treatment != Treatment::Keep && !can_follow_value(rest) {
-            return clean + ELLIPSIS;
+            return redacted + ELLIPSIS;
         }
     }
     if !is_valid_between_strings(rest) {
-        return clean + ELLIPSIS;
+        return redacted + ELLIPSIS;
     }
-    clean.push_str(rest);
-    clean
+    redacted.push_str(rest);
+    redacted
 }
 
 /// Whether `part` may appear between two JSON strings: punctuation, numbers, and `true`, `false` or
@@ -76,7 +76,7 @@ pub fn redact(json: &str, kind: BodyKind) -> String {
 fn is_valid_between_strings(part: &str) -> bool {
     let is_separator = |c: char| c.is_ascii_whitespace() || "{}[],:+-.0123456789".contains(c);
     let is_literal = |word: &str| {
-        ["true", "false", "null", "e", "E"].iter().any(|known| known.starts_with(word))
+        ["true", "false", "null", "e", "E"].iter().any(|literal| literal.starts_with(word))
     };
     part.split(is_separator).all(is_literal)
 }
@@ -147,12 +147,12 @@ fn skip_value(value: &str) -> &str {
     }
 }
 
-fn push_truncated(clean: &mut String, text: &str) {
+fn push_truncated(redacted: &mut String, text: &str) {
     if text.len() <= MAX_STRING_BYTES {
-        return clean.push_str(text);
+        return redacted.push_str(text);
     }
     let end = text.floor_char_boundary(MAX_STRING_BYTES / 4);
-    clean.push_str(&format!("{}… ({} bytes)\"", &text[..end], text.len()));
+    redacted.push_str(&format!("{}… ({} bytes)\"", &text[..end], text.len()));
 }
 
 #[cfg(test)]
@@ -204,15 +204,18 @@ mod tests {
         let json =
             r#"{"a":"x","password":"hunter2","list":[{"token":["hunter2","hunter2"]}],"é":"é"}"#;
         for end in (0..=json.len()).filter(|end| json.is_char_boundary(*end)) {
-            let clean = redact(&json[..end], BodyKind::Request);
-            assert!(!clean.contains("hunt"), "{clean}");
+            let redacted = redact(&json[..end], BodyKind::Request);
+            assert!(!redacted.contains("hunt"), "{redacted}");
         }
     }
 
     #[test]
     fn truncates_embedded_files() {
-        let clean =
+        let redacted =
             redact(&format!(r#"{{"file":"{}","b":1}}"#, "QUJD".repeat(1_000)), BodyKind::Request);
-        assert!(clean.len() < 150 && clean.ends_with(r#"(4002 bytes)","b":1}"#), "{clean}");
+        assert!(
+            redacted.len() < 150 && redacted.ends_with(r#"(4002 bytes)","b":1}"#),
+            "{redacted}"
+        );
     }
 }

@@ -13,11 +13,11 @@ use super::{Direction, SipMessage, SipTrace, StartLine};
 
 /// The number of characters between two lifelines. Most labels fit, and two peers fit on a
 /// terminal.
-const LANE_WIDTH: usize = 46;
+const LIFELINE_SPACING: usize = 46;
 /// The width of the time column, in characters.
 const MARGIN_WIDTH: usize = 14;
 /// A longer label is truncated.
-const MAX_LABEL_CHARS: usize = LANE_WIDTH - 8;
+const MAX_LABEL_CHARS: usize = LIFELINE_SPACING - 8;
 
 pub fn draw(trace: &SipTrace) -> String {
     let peers = trace.peers();
@@ -49,47 +49,47 @@ pub fn draw(trace: &SipTrace) -> String {
         let sign = if after_ms < 0 { '-' } else { '+' };
         let after_ms = after_ms.unsigned_abs();
         let time = format!("{sign}{}.{:03} s", after_ms / 1_000, after_ms % 1_000);
-        let lane = peers.iter().position(|peer| *peer == message.remote).unwrap_or(0);
+        let peer_index = peers.iter().position(|peer| *peer == message.remote).unwrap_or(0);
         let mut row = lifelines(peers.len());
         row.replace_range(..time.len().min(MARGIN_WIDTH), &time[..time.len().min(MARGIN_WIDTH)]);
-        row.replace_range(column(0) + 1..column(lane + 1), &arrow(message, lane));
-        let again = if is_retransmission { "  again" } else { "" };
-        drawing.push_str(&format!("{}{again}\n", row.trim_end()));
+        row.replace_range(column(0) + 1..column(peer_index + 1), &arrow(message, peer_index));
+        let retransmission_note = if is_retransmission { "  again" } else { "" };
+        drawing.push_str(&format!("{}{retransmission_note}\n", row.trim_end()));
     }
     drawing
 }
 
-/// The column of a lifeline. Lane 0 is this node.
-fn column(lane: usize) -> usize {
-    MARGIN_WIDTH + lane * LANE_WIDTH
+/// The column of a lifeline. Lifeline 0 is this node's.
+fn column(lifeline: usize) -> usize {
+    MARGIN_WIDTH + lifeline * LIFELINE_SPACING
 }
 
-fn lifelines(peers: usize) -> String {
-    let mut row = " ".repeat(column(peers) + 1);
-    for lane in 0..=peers {
-        row.replace_range(column(lane)..=column(lane), "|");
+fn lifelines(peer_count: usize) -> String {
+    let mut row = " ".repeat(column(peer_count) + 1);
+    for lifeline in 0..=peer_count {
+        row.replace_range(column(lifeline)..=column(lifeline), "|");
     }
     row
 }
 
 fn header_row(local: SocketAddr, peers: &[SocketAddr]) -> String {
     let mut row = format!("{:MARGIN_WIDTH$}", "time");
-    row.push_str(&format!("{:LANE_WIDTH$}", local.to_string()));
+    row.push_str(&format!("{:LIFELINE_SPACING$}", local.to_string()));
     for peer in peers {
-        row.push_str(&format!("{:LANE_WIDTH$}", peer.to_string()));
+        row.push_str(&format!("{:LIFELINE_SPACING$}", peer.to_string()));
     }
     format!("{}\n", row.trim_end())
 }
 
-/// Draws a labelled arrow between this node and a lane. ASCII only, so that one byte is one column.
-fn arrow(message: &SipMessage, lane: usize) -> String {
-    let length = column(lane + 1) - column(0) - 1;
+/// Draws a labelled arrow between this node and a peer. ASCII only, so that one byte is one column.
+fn arrow(message: &SipMessage, peer_index: usize) -> String {
+    let length = column(peer_index + 1) - column(0) - 1;
     let summary = match message.parse_start_line() {
         StartLine::Request { method } => method.to_owned(),
         StartLine::Response { status, phrase } => format!("{status} {phrase}"),
     };
-    let with_body = if has_sdp(message) { " SDP" } else { "" };
-    let label = format!("{}{with_body} ({})", summary.trim_end(), message.cseq());
+    let sdp_note = if has_sdp(message) { " SDP" } else { "" };
+    let label = format!("{}{sdp_note} ({})", summary.trim_end(), message.cseq());
     let label: String = label
         .chars()
         .take(MAX_LABEL_CHARS)

@@ -47,11 +47,11 @@ const SAFE_SDP_ATTRIBUTES: &[&str] =
 pub fn redact(trace: &SipTrace) -> SipTrace {
     let peers = trace.peers();
     let messages = trace.messages.iter().map(|message| {
-        let number = peers.iter().position(|peer| *peer == message.remote).unwrap_or(0);
+        let peer_index = peers.iter().position(|peer| *peer == message.remote).unwrap_or(0);
         let is_ipv6 = message.remote.is_ipv6();
         SipMessage {
             local: placeholder_address(is_ipv6, 0),
-            remote: placeholder_address(is_ipv6, number + 1),
+            remote: placeholder_address(is_ipv6, peer_index + 1),
             text: redact_message(&message.text).into(),
             ..message.clone()
         }
@@ -60,12 +60,12 @@ pub fn redact(trace: &SipTrace) -> SipTrace {
 }
 
 /// The placeholder address for this node (0) or a peer (from 1).
-fn placeholder_address(is_ipv6: bool, number: usize) -> SocketAddr {
-    let last = u8::try_from(number % 254).unwrap_or(0) + 1;
+fn placeholder_address(is_ipv6: bool, index: usize) -> SocketAddr {
+    let last_octet = u8::try_from(index % 254).unwrap_or(0) + 1;
     let ip: IpAddr = if is_ipv6 {
-        Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, last.into()).into()
+        Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, last_octet.into()).into()
     } else {
-        Ipv4Addr::new(192, 0, 2, last).into()
+        Ipv4Addr::new(192, 0, 2, last_octet).into()
     };
     SocketAddr::new(ip, PLACEHOLDER_PORT)
 }

@@ -129,16 +129,16 @@ fn a_capture_can_be_read_back() {
         let length = usize::try_from(word(8)).unwrap();
         assert_eq!(word(8), word(12));
         let packet = &rest[16..16 + length];
-        let (header, addresses) = match packet[0] >> 4 {
+        let (header_len, addresses) = match packet[0] >> 4 {
             4 => (20, &packet[12..20]),
             6 => (40, &packet[8..40]),
             version => panic!("IP version {version}"),
         };
-        if header == 20 {
+        if header_len == 20 {
             assert_eq!(ones_complement_sum(&packet[..20]), 0xffff, "the header's checksum");
             assert_eq!(usize::from(u16::from_be_bytes([packet[2], packet[3]])), length);
         }
-        let datagram = &packet[header..];
+        let datagram = &packet[header_len..];
         let pseudo_header = [addresses, &[0, 17], &datagram[4..6]].concat();
         assert_eq!(
             ones_complement_sum(&[&pseudo_header, datagram].concat()),

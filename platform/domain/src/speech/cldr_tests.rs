@@ -25,11 +25,11 @@ fn sample_numbers(count: usize, max_digits: u32) -> impl Iterator<Item = u64> {
         let digits = 1 + (next() % u64::from(max_digits)) as u32;
         let number = next() % 10_u64.pow(digits);
         // About half of the numbers get a run of zeros, where the rules are hardest.
-        let hole = 10_u64.pow((next() % 9) as u32);
-        let width = 10_u64.pow((next() % 7) as u32);
+        let run_start = 10_u64.pow((next() % 9) as u32);
+        let run_span = 10_u64.pow((next() % 7) as u32);
         match next() % 2 {
             0 => number,
-            _ => number - number / hole % width * hole,
+            _ => number - number / run_start % run_span * run_start,
         }
     })
 }

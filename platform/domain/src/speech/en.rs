@@ -17,7 +17,7 @@ pub(super) fn number(number: &Decimal) -> Vec<Token> {
     if number.negative {
         tokens.push(Token::join("minus"));
     }
-    cardinal(&mut tokens, number.integer);
+    push_cardinal(&mut tokens, number.integer);
     if !number.decimals.is_empty() {
         tokens.push(Token::join("point"));
         tokens.extend(number.decimals.iter().map(|&d| Token::join(NUMBERS[usize::from(d)])));
@@ -32,14 +32,14 @@ pub(super) fn money(amount: &Amount) -> Vec<Token> {
     }
     let has_yuan = amount.yuan > 0 || amount.fen == 0;
     if has_yuan {
-        cardinal(&mut tokens, amount.yuan);
+        push_cardinal(&mut tokens, amount.yuan);
         push_unit(&mut tokens, Token::part("yuan"));
     }
     if amount.fen > 0 {
         if has_yuan {
             tokens.push(Token::join("and"));
         }
-        cardinal(&mut tokens, amount.fen);
+        push_cardinal(&mut tokens, amount.fen);
         tokens.push(Token::join("fen"));
     }
     tokens
@@ -47,11 +47,11 @@ pub(super) fn money(amount: &Amount) -> Vec<Token> {
 
 pub(super) fn time(time: &Time) -> Vec<Token> {
     let mut tokens = Vec::new();
-    if let Some(day) = &time.day {
-        date(&mut tokens, day);
+    if let Some(day) = &time.date {
+        push_date(&mut tokens, day);
     }
     if let Some(clock) = &time.clock {
-        time_of_day(&mut tokens, clock);
+        push_time_of_day(&mut tokens, clock);
     }
     tokens
 }
@@ -65,30 +65,30 @@ pub(super) fn digits(code: Vec<CodeChar>) -> Vec<Token> {
 }
 
 /// Appends a date, such as "July thirtieth twenty thirteen".
-fn date(tokens: &mut Vec<Token>, day: &Date) {
+fn push_date(tokens: &mut Vec<Token>, day: &Date) {
     tokens.push(Token::join(MONTHS[day.month as usize - 1]));
     tokens.push(Token::part(DAYS[day.day as usize - 1]));
-    year(tokens, day.year);
+    push_year(tokens, day.year);
     end_part(tokens);
 }
 
 /// Appends a year as two halves (twenty thirteen, nineteen oh five, nineteen hundred). Years below
 /// 1000 and the first ten of a millennium are plain numbers (two thousand and five).
-fn year(tokens: &mut Vec<Token>, year: u32) {
+fn push_year(tokens: &mut Vec<Token>, year: u32) {
     let (high, low) = (year / 100, year % 100);
     if year < 1000 || year % 1000 < 10 {
-        return cardinal(tokens, year.into());
+        return push_cardinal(tokens, year.into());
     }
     tokens.push(Token::join(NUMBERS[high as usize]));
     match low {
         0 => tokens.push(Token::join("hundred")),
-        _ => two_digits(tokens, low),
+        _ => push_two_digits(tokens, low),
     }
 }
 
 /// Appends a 12-hour time: noon, two p.m., two thirty p.m., twelve oh five a.m., two o'clock and
 /// nine seconds p.m.
-fn time_of_day(tokens: &mut Vec<Token>, clock: &TimeOfDay) {
+fn push_time_of_day(tokens: &mut Vec<Token>, clock: &TimeOfDay) {
     match (clock.hour, clock.minute, clock.second) {
         (0, 0, 0) => return tokens.push(Token::join("midnight")),
         (12, 0, 0) => return tokens.push(Token::join("noon")),
@@ -102,7 +102,7 @@ fn time_of_day(tokens: &mut Vec<Token>, clock: &TimeOfDay) {
     match (clock.minute, clock.second) {
         (0, 0) => {}
         (0, _) => tokens.push(Token::part("oclock")),
-        (minute, _) => two_digits(tokens, minute),
+        (minute, _) => push_two_digits(tokens, minute),
     }
     if clock.second > 0 {
         end_part(tokens);
@@ -117,7 +117,7 @@ fn time_of_day(tokens: &mut Vec<Token>, clock: &TimeOfDay) {
 }
 
 /// Appends minutes or the second half of a year. 5 is read "oh five".
-fn two_digits(tokens: &mut Vec<Token>, number: u32) {
+fn push_two_digits(tokens: &mut Vec<Token>, number: u32) {
     if number < 10 {
         tokens.push(Token::join("oh"));
     }
@@ -125,7 +125,7 @@ fn two_digits(tokens: &mut Vec<Token>, number: u32) {
 }
 
 /// Appends a whole number of at most 10^16.
-fn cardinal(tokens: &mut Vec<Token>, number: u64) {
+fn push_cardinal(tokens: &mut Vec<Token>, number: u64) {
     match number {
         0..100 => tokens.push(Token::join(NUMBERS[number as usize])),
         100..1000 => {
@@ -133,20 +133,20 @@ fn cardinal(tokens: &mut Vec<Token>, number: u64) {
             tokens.push(Token::join("hundred"));
             if !number.is_multiple_of(100) {
                 tokens.push(Token::join("and"));
-                cardinal(tokens, number % 100);
+                push_cardinal(tokens, number % 100);
             }
         }
-        _ => scales(tokens, number),
+        _ => push_scales(tokens, number),
     }
 }
 
 /// Appends a number of 1000 or more: up to three digits per scale word, with "and" before a last
 /// group below 100.
-fn scales(tokens: &mut Vec<Token>, number: u64) {
+fn push_scales(tokens: &mut Vec<Token>, number: u64) {
     let mut rest = number;
     for (scale, word) in SCALES {
         if rest >= scale {
-            cardinal(tokens, rest / scale);
+            push_cardinal(tokens, rest / scale);
             push_unit(tokens, Token::part(word));
             rest %= scale;
         }
@@ -155,7 +155,7 @@ fn scales(tokens: &mut Vec<Token>, number: u64) {
         if rest < 100 {
             tokens.push(Token::join("and"));
         }
-        cardinal(tokens, rest);
+        push_cardinal(tokens, rest);
     }
 }
 

@@ -148,11 +148,12 @@ impl Reader<'_> {
         if is_ordinal || self.output.ends_with(['$', '€', '£']) {
             return None;
         }
-        let reading = self.date(text).or_else(|| self.clock(text)).or_else(|| self.code(text));
-        reading.or_else(|| self.quantity(text))
+        let reading =
+            self.read_date(text).or_else(|| self.read_clock(text)).or_else(|| self.read_code(text));
+        reading.or_else(|| self.read_quantity(text))
     }
 
-    fn date(&self, text: &str) -> Reading {
+    fn read_date(&self, text: &str) -> Reading {
         ['-', '/', '.'].into_iter().find_map(|separator| {
             let (parts, length) = digit_groups(text, separator);
             let [year, month, day, ..] = parts[..] else { return None };
@@ -161,7 +162,7 @@ impl Reader<'_> {
         })
     }
 
-    fn clock(&self, text: &str) -> Reading {
+    fn read_clock(&self, text: &str) -> Reading {
         let (parts, mut length) = digit_groups(text, ':');
         let (hour, minute, second) = match parts[..] {
             [hour, minute] => (hour, minute, "00"),
@@ -172,22 +173,26 @@ impl Reader<'_> {
             |part: &str| part.parse().ok().filter(|value| part.len() == 2 && *value < 60);
         let mut hour = hour.parse::<u32>().ok().filter(|hour| *hour < 24)?;
         let after = text[length..].trim_start();
-        for (half, from) in [("a.m.", 0), ("p.m.", 12), ("am", 0), ("pm", 12)] {
-            let is_half =
-                after.get(..half.len()).is_some_and(|suffix| suffix.eq_ignore_ascii_case(half));
-            if is_half && !after[half.len()..].starts_with(|c: char| c.is_ascii_alphabetic()) {
-                (hour, length) = (hour % 12 + from, text.len() - after.len() + half.len());
+        for (meridiem, hour_offset) in [("a.m.", 0), ("p.m.", 12), ("am", 0), ("pm", 12)] {
+            let is_meridiem = after
+                .get(..meridiem.len())
+                .is_some_and(|suffix| suffix.eq_ignore_ascii_case(meridiem));
+            if is_meridiem
+                && !after[meridiem.len()..].starts_with(|c: char| c.is_ascii_alphabetic())
+            {
+                (hour, length) =
+                    (hour % 12 + hour_offset, text.len() - after.len() + meridiem.len());
             }
         }
         let clock =
             TimeOfDay { hour, minute: parse_under_60(minute)?, second: parse_under_60(second)? };
-        let time = Time { day: None, clock: Some(clock) };
+        let time = Time { date: None, clock: Some(clock) };
         let tokens = if self.lang == Lang::Zh { zh::time(&time) } else { en::time(&time) };
         Some((tokens_to_text(&tokens, self.lang), length))
     }
 
     /// Reads digits one by one: codes, phone numbers, room numbers and years.
-    fn code(&self, text: &str) -> Reading {
+    fn read_code(&self, text: &str) -> Reading {
         let (parts, length) = digit_groups(text, '-');
         let (first, after) = (parts[0], &text[length..]);
         if after.starts_with('年') && parts.iter().all(|part| part.len() == 4) {
@@ -228,20 +233,23 @@ impl Reader<'_> {
     }
 
     /// Reads an amount, a percentage or a cardinal number.
-    fn quantity(&mut self, text: &str) -> Reading {
+    fn read_quantity(&mut self, text: &str) -> Reading {
         let whole = integer_len(text);
         let decimals = text[whole..].strip_prefix('.').map_or(0, digits_len);
         let mut length = whole + decimals + usize::from(decimals > 0);
         let (mut value, after) = (text[..length].replace(',', ""), &text[length..]);
         self.say(Kind::Number, &value)?;
         let has_currency = self.strip_suffix(&["¥", "RMB", "CNY"]);
-        let unit = ["元", "yuan"].iter().find_map(|unit| after.trim_start().strip_prefix(unit));
+        let after_unit = ["元", "yuan"]
+            .iter()
+            .find_map(|after_unit| after.trim_start().strip_prefix(after_unit));
         // In A-101 the dash is not a minus sign.
-        let dash = self.output.strip_suffix('-');
+        let before_dash = self.output.strip_suffix('-');
         let is_dash_detached =
-            dash.is_some_and(|rest| !rest.ends_with(|c: char| c.is_ascii_alphanumeric()));
-        let is_signed = has_currency || unit.is_some() || after.starts_with(['%', '度', '℃']);
-        if is_dash_detached && is_signed && self.strip_suffix(&["-"]) {
+            before_dash.is_some_and(|rest| !rest.ends_with(|c: char| c.is_ascii_alphanumeric()));
+        let may_be_negative =
+            has_currency || after_unit.is_some() || after.starts_with(['%', '度', '℃']);
+        if is_dash_detached && may_be_negative && self.strip_suffix(&["-"]) {
             value.insert(0, '-');
         }
         let number = self.say(Kind::Number, &value)?;
@@ -253,8 +261,8 @@ impl Reader<'_> {
             let yuan = if after[scale.len_utf8()..].starts_with('元') { "" } else { "元" };
             return Some((format!("{number}{scale}{yuan}"), length + scale.len_utf8()));
         }
-        if has_currency || unit.is_some() {
-            length = unit.map_or(length, |rest| text.len() - rest.len());
+        if has_currency || after_unit.is_some() {
+            length = after_unit.map_or(length, |rest| text.len() - rest.len());
             let plain = || format!("{number}{}", self.localise("元", " yuan"));
             return Some((self.say(Kind::Money, &value).unwrap_or_else(plain), length));
         }
@@ -280,11 +288,11 @@ mod tests {
     use super::*;
 
     fn check(lang: Lang, cases: &[(&str, &str)]) {
-        let wrong = cases.iter().filter_map(|(text, expected)| {
-            let found = expand(text, lang, &Settings::default());
-            (found != *expected).then(|| format!("{text}: {found}"))
+        let mismatches = cases.iter().filter_map(|(text, expected)| {
+            let actual = expand(text, lang, &Settings::default());
+            (actual != *expected).then(|| format!("{text}: {actual}"))
         });
-        assert_eq!(wrong.collect::<Vec<_>>(), [""; 0]);
+        assert_eq!(mismatches.collect::<Vec<_>>(), [""; 0]);
     }
 
     #[test]

@@ -60,13 +60,15 @@ impl Spellout {
                 }
                 '←' | '→' | '=' => {
                     let end = after.find(first).unwrap();
-                    let named = &after[..end];
+                    let set_name = &after[..end];
                     let value = match first {
                         '←' => number / rule.divisor,
                         '→' => number % rule.divisor,
                         _ => number,
                     };
-                    output.push_str(&self.spell(if named.is_empty() { set } else { named }, value));
+                    output.push_str(
+                        &self.spell(if set_name.is_empty() { set } else { set_name }, value),
+                    );
                     rest = &after[end + first.len_utf8()..];
                 }
                 other => {

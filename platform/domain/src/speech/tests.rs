@@ -231,8 +231,8 @@ fn pauses_follow_the_structure_of_the_value() {
     ];
     for (kind, value, lang, expected) in cases {
         let tokens = say(kind, value, lang, &PLAIN).unwrap();
-        let spoken: Vec<_> = tokens.iter().map(|t| (t.name(), t.gap())).collect();
-        assert_eq!(spoken, expected, "{kind:?} {value} {lang}");
+        let actual: Vec<_> = tokens.iter().map(|t| (t.name(), t.gap())).collect();
+        assert_eq!(actual, expected, "{kind:?} {value} {lang}");
     }
 }
 
@@ -243,8 +243,9 @@ fn lexicon_is_unambiguous_and_fit_for_file_names() {
         let names: HashSet<&str> = words.iter().map(|word| word.token).collect();
         assert_eq!(names.len(), words.len(), "{lang}: a token is listed twice");
         for word in &words {
-            let plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-            assert!(word.token.chars().all(plain), "{lang} {}", word.token);
+            let is_file_name_char =
+                |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
+            assert!(word.token.chars().all(is_file_name_char), "{lang} {}", word.token);
             assert!(!word.text.is_empty(), "{lang} {}", word.token);
         }
     }
@@ -254,9 +255,9 @@ fn lexicon_is_unambiguous_and_fit_for_file_names() {
 #[test]
 fn every_lexicon_word_is_used_by_some_value() {
     for lang in Lang::ALL {
-        let mut spoken: HashSet<&str> = HashSet::new();
+        let mut used_tokens: HashSet<&str> = HashSet::new();
         let mut collect_tokens = |kind, value: &str, settings| {
-            spoken.extend(say(kind, value, lang, settings).unwrap().iter().map(|t| t.name()));
+            used_tokens.extend(say(kind, value, lang, settings).unwrap().iter().map(|t| t.name()));
         };
         for n in 0..100 {
             collect_tokens(Kind::Number, &n.to_string(), &PLAIN);
@@ -274,7 +275,7 @@ fn every_lexicon_word_is_used_by_some_value() {
         let alphabet: String = ('a'..='z').chain(['1']).collect();
         collect_tokens(Kind::Digits, &alphabet, &YAO);
         for token in required_tokens(lang) {
-            assert!(spoken.contains(token), "{lang}: {token} is never said");
+            assert!(used_tokens.contains(token), "{lang}: {token} is never said");
         }
     }
 }
@@ -283,11 +284,11 @@ proptest! {
     #[test]
     fn never_panics_and_emits_only_known_tokens(value in "\\PC*|[-+]?[0-9.:T -]{0,24}|[0-9a-zA-Z]*") {
         for lang in Lang::ALL {
-            let known: HashSet<&str> = required_tokens(lang).into_iter().collect();
+            let known_tokens: HashSet<&str> = required_tokens(lang).into_iter().collect();
             for kind in [Kind::Number, Kind::Money, Kind::Time, Kind::Digits] {
                 if let Ok(tokens) = say(kind, &value, lang, &YAO) {
                     prop_assert!(!tokens.is_empty());
-                    prop_assert!(tokens.iter().all(|token| known.contains(token.name())));
+                    prop_assert!(tokens.iter().all(|token| known_tokens.contains(token.name())));
                 }
             }
         }

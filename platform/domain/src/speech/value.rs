@@ -112,7 +112,7 @@ pub(super) struct TimeOfDay {
 /// The value of a `time` item. At least one field is set.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Time {
-    pub(super) day: Option<Date>,
+    pub(super) date: Option<Date>,
     pub(super) clock: Option<TimeOfDay>,
 }
 
@@ -127,14 +127,14 @@ impl Time {
         // Seconds are allowed only with a date: `HH:mm:ss` alone is not a supported format.
         let seconds_allowed = day.is_some();
         Ok(Time {
-            day: day.map(parse_day).transpose()?,
+            date: day.map(parse_date).transpose()?,
             clock: clock.map(|clock| parse_clock(clock, seconds_allowed)).transpose()?,
         })
     }
 }
 
-fn parse_day(text: &str) -> Result<Date, SpeechError> {
-    let [year, month, day] = fields(text, '-', [4, 2, 2]).ok_or(SpeechError::NotATime)?;
+fn parse_date(text: &str) -> Result<Date, SpeechError> {
+    let [year, month, day] = parse_fields(text, '-', [4, 2, 2]).ok_or(SpeechError::NotATime)?;
     let exists = i32::try_from(year)
         .ok()
         .and_then(|year| NaiveDate::from_ymd_opt(year, month, day))
@@ -144,10 +144,11 @@ fn parse_day(text: &str) -> Result<Date, SpeechError> {
 
 fn parse_clock(text: &str, seconds_allowed: bool) -> Result<TimeOfDay, SpeechError> {
     let with_seconds = || {
-        let [hour, minute, second] = fields(text, ':', [2, 2, 2]).filter(|_| seconds_allowed)?;
+        let [hour, minute, second] =
+            parse_fields(text, ':', [2, 2, 2]).filter(|_| seconds_allowed)?;
         Some((hour, minute, second))
     };
-    let (hour, minute, second) = fields(text, ':', [2, 2])
+    let (hour, minute, second) = parse_fields(text, ':', [2, 2])
         .map(|[hour, minute]| (hour, minute, 0))
         .or_else(with_seconds)
         .ok_or(SpeechError::NotATime)?;
@@ -158,7 +159,11 @@ fn parse_clock(text: &str, seconds_allowed: bool) -> Result<TimeOfDay, SpeechErr
 }
 
 /// Splits into exactly N numbers of exactly the given widths.
-fn fields<const N: usize>(text: &str, separator: char, widths: [usize; N]) -> Option<[u32; N]> {
+fn parse_fields<const N: usize>(
+    text: &str,
+    separator: char,
+    widths: [usize; N],
+) -> Option<[u32; N]> {
     let mut parts = text.split(separator);
     let mut numbers = [0; N];
     for (number, width) in numbers.iter_mut().zip(widths) {

@@ -13,7 +13,7 @@ pub(super) fn number(number: &Decimal) -> Vec<Token> {
     if number.negative {
         tokens.push(Token::join("minus"));
     }
-    cardinal(&mut tokens, number.integer);
+    push_cardinal(&mut tokens, number.integer);
     if !number.decimals.is_empty() {
         tokens.push(Token::join("point"));
         tokens.extend(number.decimals.iter().map(|&d| Token::join(NUMBERS[usize::from(d)])));
@@ -29,7 +29,7 @@ pub(super) fn money(amount: &Amount) -> Vec<Token> {
     if amount.yuan > 0 || amount.fen == 0 {
         match amount.yuan {
             2 => tokens.push(Token::join("liang")),
-            yuan => cardinal(&mut tokens, yuan),
+            yuan => push_cardinal(&mut tokens, yuan),
         }
         push_unit(&mut tokens, Token::part("yuan"));
     }
@@ -47,11 +47,11 @@ pub(super) fn money(amount: &Amount) -> Vec<Token> {
 
 pub(super) fn time(time: &Time) -> Vec<Token> {
     let mut tokens = Vec::new();
-    if let Some(day) = &time.day {
-        date(&mut tokens, day);
+    if let Some(day) = &time.date {
+        push_date(&mut tokens, day);
     }
     if let Some(clock) = &time.clock {
-        time_of_day(&mut tokens, clock);
+        push_time_of_day(&mut tokens, clock);
     }
     tokens
 }
@@ -72,7 +72,7 @@ pub(super) fn digits(code: Vec<CodeChar>, yao_for_one: bool) -> Vec<Token> {
 }
 
 /// Years are read digit by digit: 二零一三年.
-fn date(tokens: &mut Vec<Token>, day: &Date) {
+fn push_date(tokens: &mut Vec<Token>, day: &Date) {
     for power in [1000, 100, 10, 1] {
         tokens.push(Token::join(NUMBERS[digit_at(day.year.into(), power)]));
     }
@@ -82,7 +82,7 @@ fn date(tokens: &mut Vec<Token>, day: &Date) {
 }
 
 /// Appends a time of day: 两点整, 八点零五分, 十四点三十分零九秒.
-fn time_of_day(tokens: &mut Vec<Token>, clock: &TimeOfDay) {
+fn push_time_of_day(tokens: &mut Vec<Token>, clock: &TimeOfDay) {
     tokens.push(Token::join(match clock.hour {
         2 => "liang",
         hour => NUMBERS[hour as usize],
@@ -93,16 +93,16 @@ fn time_of_day(tokens: &mut Vec<Token>, clock: &TimeOfDay) {
         return;
     }
     tokens.push(Token::part("hour"));
-    two_digits(tokens, clock.minute);
+    push_two_digits(tokens, clock.minute);
     tokens.push(Token::part("minute"));
     if clock.second > 0 {
-        two_digits(tokens, clock.second);
+        push_two_digits(tokens, clock.second);
         tokens.push(Token::join("second"));
     }
 }
 
 /// Appends minutes or seconds. 5 is read 零五, and 0 is read 零.
-fn two_digits(tokens: &mut Vec<Token>, number: u32) {
+fn push_two_digits(tokens: &mut Vec<Token>, number: u32) {
     if (1..10).contains(&number) {
         tokens.push(Token::join(NUMBERS[0]));
     }
@@ -110,43 +110,43 @@ fn two_digits(tokens: &mut Vec<Token>, number: u32) {
 }
 
 /// Appends a whole number of at most 10^16.
-fn cardinal(tokens: &mut Vec<Token>, number: u64) {
+fn push_cardinal(tokens: &mut Vec<Token>, number: u64) {
     if number == 0 {
         tokens.push(Token::join(NUMBERS[0]));
     } else {
-        with_yi(tokens, number);
+        push_with_yi(tokens, number);
     }
 }
 
-fn with_yi(tokens: &mut Vec<Token>, number: u64) {
+fn push_with_yi(tokens: &mut Vec<Token>, number: u64) {
     if number < YI {
-        return below_yi(tokens, number, true);
+        return push_below_yi(tokens, number, true);
     }
     // 10^16 is 一亿亿, hence the recursion.
-    with_yi(tokens, number / YI);
+    push_with_yi(tokens, number / YI);
     push_unit(tokens, Token::part("yi"));
     if !number.is_multiple_of(YI) {
-        below_yi(tokens, number % YI, false);
+        push_below_yi(tokens, number % YI, false);
     }
 }
 
-fn below_yi(tokens: &mut Vec<Token>, number: u64, is_leading: bool) {
+fn push_below_yi(tokens: &mut Vec<Token>, number: u64, is_leading: bool) {
     let (high, low) = (number / WAN, number % WAN);
     if high > 0 {
-        section(tokens, high, is_leading);
+        push_section(tokens, high, is_leading);
         push_unit(tokens, Token::part("wan"));
     } else if !is_leading && low >= 1000 {
         // An empty 万 section is read as 零. A low section below 1000 adds that 零 itself.
         tokens.push(Token::join(NUMBERS[0]));
     }
     if low > 0 {
-        section(tokens, low, is_leading && high == 0);
+        push_section(tokens, low, is_leading && high == 0);
     }
 }
 
 /// Appends a section, 1 to 9999. If `is_leading`, nothing precedes it, so 12 is 十二 and there is
 /// no leading 零.
-fn section(tokens: &mut Vec<Token>, number: u64, is_leading: bool) {
+fn push_section(tokens: &mut Vec<Token>, number: u64, is_leading: bool) {
     let mut has_started = !is_leading;
     let mut has_zeros = false;
     for (power, row) in [(1000, &THOUSANDS), (100, &HUNDREDS)] {

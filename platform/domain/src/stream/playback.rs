@@ -70,13 +70,13 @@ impl Playback {
         count
     }
 
-    /// Whether [`Self::next_due`] has a cue.
-    pub fn is_due(&self) -> bool {
+    /// Whether [`Self::pop_due_cue`] has a cue to return.
+    pub fn has_due_cue(&self) -> bool {
         self.cues.front().is_some_and(|(position, _)| *position <= self.played)
     }
 
     /// Removes and returns the next cue whose preceding audio has been played.
-    pub fn next_due(&mut self) -> Option<Cue> {
-        self.is_due().then(|| self.cues.pop_front())?.map(|(_, cue)| cue)
+    pub fn pop_due_cue(&mut self) -> Option<Cue> {
+        self.has_due_cue().then(|| self.cues.pop_front())?.map(|(_, cue)| cue)
     }
 }

@@ -58,8 +58,8 @@ impl Encoder {
             "mediaFormat": { "encoding": "audio/x-mulaw", "sampleRate": 8_000, "channels": 1 },
         });
         let mut encoder = Self { start, sequence: 0, chunks: [0; 2] };
-        let started = encoder.message("start", &body);
-        (encoder, [connected.to_string(), started])
+        let start_message = encoder.message("start", &body);
+        (encoder, [connected.to_string(), start_message])
     }
 
     /// Encodes a 20 ms frame. Tracks are continuous, so the timestamp follows from the frame count.

@@ -10,8 +10,8 @@ fn parse(message: &Value) -> Result<ServerMessage, String> {
     ServerMessage::parse(message.to_string().as_bytes())
 }
 
-fn due(playback: &mut Playback) -> Vec<Cue> {
-    std::iter::from_fn(|| playback.next_due()).collect()
+fn due_cues(playback: &mut Playback) -> Vec<Cue> {
+    std::iter::from_fn(|| playback.pop_due_cue()).collect()
 }
 
 fn mark(name: &str) -> Cue {
@@ -101,11 +101,11 @@ fn a_mark_is_due_after_its_audio_or_a_clear() {
         playback.push(&[1; 320]).unwrap();
         playback.push_cue(mark(name)).unwrap();
     }
-    assert_eq!(due(&mut playback), [mark("at once")]);
-    assert_eq!((playback.fill(&mut frame), due(&mut playback)), (160, vec![]));
-    assert_eq!((playback.fill(&mut frame), due(&mut playback)), (160, vec![mark("first")]));
+    assert_eq!(due_cues(&mut playback), [mark("at once")]);
+    assert_eq!((playback.fill(&mut frame), due_cues(&mut playback)), (160, vec![]));
+    assert_eq!((playback.fill(&mut frame), due_cues(&mut playback)), (160, vec![mark("first")]));
     playback.clear();
-    assert_eq!((playback.fill(&mut frame), due(&mut playback)), (0, vec![mark("second")]));
+    assert_eq!((playback.fill(&mut frame), due_cues(&mut playback)), (0, vec![mark("second")]));
 }
 
 #[test]

@@ -28,7 +28,9 @@ impl Calendar {
 
     /// Whether the date is a public holiday.
     pub fn is_holiday(&self, date: NaiveDate) -> bool {
-        self.holidays.iter().any(|days| (days.from..=days.to.unwrap_or(days.from)).contains(&date))
+        self.holidays
+            .iter()
+            .any(|holiday| (holiday.from..=holiday.to.unwrap_or(holiday.from)).contains(&date))
     }
 
     /// Whether the date is a make-up workday.
@@ -38,22 +40,26 @@ impl Calendar {
 
     /// Returns the first invalid field and a description of the problem.
     pub fn problem(&self) -> Option<(&'static str, String)> {
-        let is_reversed = |days: &&Holiday| days.to.is_some_and(|to| to < days.from);
-        if let Some(days) = self.holidays.iter().find(is_reversed) {
+        let is_reversed = |holiday: &&Holiday| holiday.to.is_some_and(|to| to < holiday.from);
+        if let Some(holiday) = self.holidays.iter().find(is_reversed) {
             return Some((
                 "holidays",
-                format!("the holiday from {} ends before it starts", days.from),
+                format!("the holiday from {} ends before it starts", holiday.from),
             ));
         }
-        let both = self.workdays.iter().find(|date| self.is_holiday(**date))?;
-        Some(("workdays", format!("{both} is also a holiday")))
+        let conflicting_date = self.workdays.iter().find(|date| self.is_holiday(**date))?;
+        Some(("workdays", format!("{conflicting_date} is also a holiday")))
     }
 }
 
 /// The weekday whose hours apply on a make-up workday. Hours that cover Monday to Friday are a
 /// working week, and use Monday's. Others, such as those of a weekly call, are not moved.
 pub(crate) fn make_up_weekday(date: NaiveDate, has_hours: impl Fn(Weekday) -> bool) -> Weekday {
-    let week = [Weekday::Mon, Weekday::Tue, Weekday::Wed, Weekday::Thu, Weekday::Fri];
-    let own = date.weekday();
-    if !week.contains(&own) && week.into_iter().all(has_hours) { Weekday::Mon } else { own }
+    let working_week = [Weekday::Mon, Weekday::Tue, Weekday::Wed, Weekday::Thu, Weekday::Fri];
+    let weekday = date.weekday();
+    if !working_week.contains(&weekday) && working_week.into_iter().all(has_hours) {
+        Weekday::Mon
+    } else {
+        weekday
+    }
 }

@@ -78,14 +78,17 @@ impl FromStr for Cron {
         let [_, _, days, _, weekdays] = fields[..] else {
             return Err(BadCron::Fields(fields.len()));
         };
-        let both_days = days.starts_with('*') || weekdays.starts_with('*');
-        let parser = CronParser::builder().sloppy_ranges(true).dom_and_dow(both_days).build();
+        let must_match_both_day_fields = days.starts_with('*') || weekdays.starts_with('*');
+        let parser = CronParser::builder()
+            .sloppy_ranges(true)
+            .dom_and_dow(must_match_both_day_fields)
+            .build();
         // croner's errors do not name the field, so each field is first parsed alone.
         for (index, (field, range)) in FIELDS.into_iter().enumerate() {
-            let mut alone = ["*"; 5];
-            alone[index] = fields[index];
+            let mut single_field = ["*"; 5];
+            single_field[index] = fields[index];
             if !fields[index].bytes().all(|byte| byte.is_ascii_graphic())
-                || parser.parse(&alone.join(" ")).is_err()
+                || parser.parse(&single_field.join(" ")).is_err()
             {
                 let found = fields[index].chars().take(32).collect();
                 return Err(BadCron::Field { field, range, found });
@@ -212,7 +215,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn times_go_forward(
+        fn the_next_occurrence_is_always_later(
             minute in 0_u32..60,
             step in 1_u32..24,
             day in 0_u32..7,

@@ -49,8 +49,8 @@ impl Micros {
         self.0.rem_euclid(MICROS_PER_S) as u32
     }
 
-    /// Formats as `YYYYMMDDHHmmss` in a zone, the published interface's only time format
-    /// (RESOLUTIONS, time zone: 14 digits always).
+    /// Formats as `YYYYMMDDHHmmss` in a zone, the only time format of the original public API
+    /// (docs/spec/RESOLUTIONS.md, time zone: 14 digits always).
     pub fn stamp14(&self, zone: Tz) -> String {
         // An export prints millions of these, and `format` parses its pattern each time.
         let local = self.local(zone).naive_local();
@@ -68,8 +68,8 @@ impl Micros {
     #[must_use]
     pub fn hour_start(self, zone: Tz) -> Self {
         let local = self.local(zone);
-        let in_hour = i64::from(local.minute()) * 60 + i64::from(local.second());
-        Self(self.0 - in_hour * MICROS_PER_S - i64::from(self.micros_of_second()))
+        let seconds_into_hour = i64::from(local.minute()) * 60 + i64::from(local.second());
+        Self(self.0 - seconds_into_hour * MICROS_PER_S - i64::from(self.micros_of_second()))
     }
 
     /// Returns the start of the local day.
@@ -113,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn stamps_in_zones() {
+    fn formats_timestamps_in_a_zone() {
         // (instant, zone, stamp, RFC 3339)
         let cases = [
             (0, "UTC", "19700101000000", "1970-01-01T00:00:00.000000Z"),

@@ -21,7 +21,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_forms_are_understood() {
+    fn parses_seconds_and_http_dates() {
         // Sun, 06 Nov 1994 08:49:37 GMT
         let now = Micros(784_111_777_000_000);
         let cases = [

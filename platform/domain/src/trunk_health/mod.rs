@@ -153,7 +153,7 @@ pub struct Registration {
 }
 
 impl Registration {
-    /// Returns `registered`, `schedule_retry` or `pending`.
+    /// Returns `registered`, `not_registered` or `pending`.
     pub fn state(&self, now: Micros) -> &'static str {
         match (self.is_valid(now), self.attempted) {
             (true, _) => "registered",
@@ -209,7 +209,7 @@ pub struct ProbeState {
 /// Recent call results on the trunk.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 struct CallStats {
-    silent: u32,
+    silent_count: u32,
     responded: bool,
     exclusion: Exclusion,
 }
@@ -251,7 +251,7 @@ impl Exclusion {
 /// The health state machine of one trunk.
 #[derive(Debug, Clone)]
 pub struct TrunkHealth {
-    expected: TrunkExpectations,
+    expectations: TrunkExpectations,
     registration: Registration,
     probes: ProbeState,
     backoff: Option<Backoff>,
@@ -261,9 +261,9 @@ pub struct TrunkHealth {
 
 impl TrunkHealth {
     /// Starts in the unknown state.
-    pub fn new(expected: TrunkExpectations, now: Micros) -> Self {
+    pub fn new(expectations: TrunkExpectations, now: Micros) -> Self {
         Self {
-            expected,
+            expectations,
             registration: Registration::default(),
             probes: ProbeState::default(),
             backoff: None,
@@ -292,17 +292,17 @@ impl TrunkHealth {
                     supports_options: true,
                     ..ProbeState::default()
                 };
-                self.calls.exclusion.end_early(&mut self.calls.silent);
+                self.calls.exclusion.end_early(&mut self.calls.silent_count);
             }
             TrunkObservation::ProbeSilent { sip_code, text, count } => {
-                self.probe_silent(now, sip_code, text, count);
+                self.on_probe_silent(now, sip_code, text, count);
             }
-            TrunkObservation::CallResponded => self.call_responded(),
+            TrunkObservation::CallResponded => self.on_call_responded(),
             TrunkObservation::CallRefused { retry_after_s, text } => {
-                self.call_responded();
-                self.call_refused(now, retry_after_s, text);
+                self.on_call_responded();
+                self.on_call_refused(now, retry_after_s, text);
             }
-            TrunkObservation::CallSilent => self.call_silent(now),
+            TrunkObservation::CallSilent => self.on_call_silent(now),
         }
         self.tick(now)
     }
@@ -323,12 +323,12 @@ impl TrunkHealth {
     /// Whether a call may be sent now. A trunk that must register accepts none before it has.
     pub fn accepts_calls(&self) -> bool {
         self.status.state != TrunkState::Down
-            && (!self.expected.registers || self.registration.attempted)
+            && (!self.expectations.registers || self.registration.attempted)
     }
 
     /// Returns the registration state, if the trunk registers.
     pub fn registration(&self) -> Option<&Registration> {
-        self.expected.registers.then_some(&self.registration)
+        self.expectations.registers.then_some(&self.registration)
     }
 
     pub fn probes(&self) -> &ProbeState {
@@ -338,8 +338,8 @@ impl TrunkHealth {
     /// Returns the state and, if down, the reason and expiry.
     fn evaluate(&self, now: Micros) -> (TrunkState, Option<DownReason>, Option<Micros>) {
         let down = |reason, until| (TrunkState::Down, Some(reason), until);
-        let registered = self.expected.registers && self.registration.is_valid(now);
-        if self.expected.registers && self.registration.attempted && !registered {
+        let registered = self.expectations.registers && self.registration.is_valid(now);
+        if self.expectations.registers && self.registration.attempted && !registered {
             return down(DownReason::NotRegistered(self.registration.text.clone()), None);
         }
         if self.probes.exclusion.is_active(now) {
@@ -361,35 +361,35 @@ impl TrunkHealth {
         }
     }
 
-    fn probe_silent(&mut self, now: Micros, sip_code: Option<u16>, text: String, count: u32) {
+    fn on_probe_silent(&mut self, now: Micros, sip_code: Option<u16>, text: String, count: u32) {
         let probes = &mut self.probes;
         // A 503 shows that the trunk supports OPTIONS but accepts no calls.
         probes.supports_options |= sip_code.is_some();
         probes.last_at = Some(now);
         probes.round_trip_ms = None;
         probes.text = text;
-        let crossed =
+        let crossed_threshold =
             probes.silent_count < SILENT_PROBES_THRESHOLD && count >= SILENT_PROBES_THRESHOLD;
         probes.silent_count = count;
-        if crossed {
+        if crossed_threshold {
             probes.exclude(now);
         }
     }
 
-    fn call_responded(&mut self) {
+    fn on_call_responded(&mut self) {
         self.calls = CallStats { responded: true, ..CallStats::default() };
         self.probes.exclusion = Exclusion::No;
     }
 
     /// Concurrent calls may get different Retry-After values; the latest deadline wins.
-    fn call_refused(&mut self, now: Micros, retry_after_s: u32, text: String) {
+    fn on_call_refused(&mut self, now: Micros, retry_after_s: u32, text: String) {
         let until = now.plus_ms(i64::from(retry_after_s.min(MAX_RETRY_AFTER_S)) * 1_000);
         if self.backoff.as_ref().is_none_or(|backoff| backoff.until < until) {
             self.backoff = Some(Backoff { until, text });
         }
     }
 
-    fn call_silent(&mut self, now: Micros) {
+    fn on_call_silent(&mut self, now: Micros) {
         if self.probes.silent_count >= SILENT_PROBES_THRESHOLD
             && !self.probes.exclusion.is_active(now)
         {
@@ -400,10 +400,10 @@ impl TrunkHealth {
             if at > now {
                 return;
             }
-            calls.exclusion.end_early(&mut calls.silent);
+            calls.exclusion.end_early(&mut calls.silent_count);
         }
-        calls.silent += 1;
-        if calls.silent >= SILENT_CALLS_THRESHOLD {
+        calls.silent_count += 1;
+        if calls.silent_count >= SILENT_CALLS_THRESHOLD {
             calls.responded = false;
             calls.exclusion = Exclusion::Until(now.plus_ms(EXCLUSION_MS));
         }
@@ -422,10 +422,10 @@ impl ProbeState {
 
 impl Exclusion {
     /// Lifts the exclusion for a trial call. One more silent call restores it.
-    fn end_early(&mut self, silent: &mut u32) {
+    fn end_early(&mut self, silent_count: &mut u32) {
         if *self != Self::No {
             *self = Self::No;
-            *silent = SILENT_CALLS_THRESHOLD - 1;
+            *silent_count = SILENT_CALLS_THRESHOLD - 1;
         }
     }
 }

@@ -5,7 +5,7 @@ use super::*;
 const REGISTERS: TrunkExpectations = TrunkExpectations { registers: true };
 const NO_REGISTRATION: TrunkExpectations = TrunkExpectations { registers: false };
 
-/// (second, the fact observed or `None` for a tick, expected state, expected reason)
+/// (second, the observation or `None` for a tick, expected state, expected reason)
 type Step = (i64, Option<TrunkObservation>, TrunkState, Option<&'static str>);
 
 fn at(s: i64) -> Micros {
@@ -20,25 +20,25 @@ fn unregistered(sip_code: Option<u16>) -> Option<TrunkObservation> {
     Some(TrunkObservation::NotRegistered { sip_code, text: "because".to_owned() })
 }
 
-fn alive() -> Option<TrunkObservation> {
+fn probe_answered() -> Option<TrunkObservation> {
     Some(TrunkObservation::ProbeAnswered { round_trip_ms: 3.0 })
 }
 
-fn silent(times: u32, sip_code: Option<u16>) -> Option<TrunkObservation> {
-    Some(TrunkObservation::ProbeSilent { sip_code, text: "no answer".to_owned(), count: times })
+fn probe_silent(count: u32, sip_code: Option<u16>) -> Option<TrunkObservation> {
+    Some(TrunkObservation::ProbeSilent { sip_code, text: "no answer".to_owned(), count })
 }
 
-fn run_steps(name: &str, expected: TrunkExpectations, steps: &[Step]) {
-    let mut health = TrunkHealth::new(expected, at(0));
-    for (index, (s, fact, state, reason)) in steps.iter().enumerate() {
+fn run_steps(name: &str, expectations: TrunkExpectations, steps: &[Step]) {
+    let mut health = TrunkHealth::new(expectations, at(0));
+    for (index, (s, observation, state, reason)) in steps.iter().enumerate() {
         let before = health.status().state;
-        let changed = match fact {
-            Some(fact) => health.observe(at(*s), fact.clone()),
+        let changed = match observation {
+            Some(observation) => health.observe(at(*s), observation.clone()),
             None => health.tick(at(*s)),
         };
         let status = health.status();
-        let found = (status.state, status.reason.as_ref().map(DownReason::name));
-        assert_eq!(found, (*state, *reason), "{name}: step {index} at {s} s");
+        let actual = (status.state, status.reason.as_ref().map(DownReason::name));
+        assert_eq!(actual, (*state, *reason), "{name}: step {index} at {s} s");
         assert_eq!(changed, before != *state, "{name}: step {index} is news or not");
         if changed {
             assert_eq!(status.since, at(*s), "{name}: step {index} begins then");
@@ -47,7 +47,7 @@ fn run_steps(name: &str, expected: TrunkExpectations, steps: &[Step]) {
 }
 
 #[test]
-fn registrations() {
+fn health_follows_registration() {
     use TrunkState::{Down, Unknown, Up};
     let down_reason = Some("not_registered");
     run_steps(
@@ -77,7 +77,7 @@ fn registrations() {
         REGISTERS,
         &[
             (0, unregistered(Some(401)), Down, down_reason),
-            (1, alive(), Down, down_reason),
+            (1, probe_answered(), Down, down_reason),
             (2, Some(TrunkObservation::CallResponded), Down, down_reason),
             (3, registered(60), Up, None),
         ],
@@ -85,58 +85,58 @@ fn registrations() {
     run_steps(
         "where none is wanted it does not count",
         NO_REGISTRATION,
-        &[(0, unregistered(Some(403)), Unknown, None), (1, alive(), Up, None)],
+        &[(0, unregistered(Some(403)), Unknown, None), (1, probe_answered(), Up, None)],
     );
 }
 
 #[test]
-fn probes() {
+fn health_follows_options_probes() {
     use TrunkState::{Down, Unknown, Up};
     let down_reason = Some("options_silent");
     run_steps(
         "silence of one that has answered lasts until it answers again",
         NO_REGISTRATION,
         &[
-            (0, alive(), Up, None),
-            (30, silent(1, None), Up, None),
-            (35, silent(2, None), Down, down_reason),
-            (1_000, silent(9, None), Down, down_reason),
-            (1_001, alive(), Up, None),
+            (0, probe_answered(), Up, None),
+            (30, probe_silent(1, None), Up, None),
+            (35, probe_silent(2, None), Down, down_reason),
+            (1_000, probe_silent(9, None), Down, down_reason),
+            (1_001, probe_answered(), Up, None),
         ],
     );
     run_steps(
         "one that never answered may ignore OPTIONS: a call decides",
         NO_REGISTRATION,
         &[
-            (0, silent(1, None), Unknown, None),
-            (5, silent(2, None), Down, down_reason),
-            (30, silent(3, None), Down, down_reason),
+            (0, probe_silent(1, None), Unknown, None),
+            (5, probe_silent(2, None), Down, down_reason),
+            (30, probe_silent(3, None), Down, down_reason),
             (35, None, Unknown, None),
-            (36, silent(4, None), Unknown, None),
+            (36, probe_silent(4, None), Unknown, None),
             (40, Some(TrunkObservation::CallSilent), Down, down_reason),
             (70, None, Unknown, None),
             (71, Some(TrunkObservation::CallResponded), Up, None),
-            (75, silent(12, None), Up, None),
+            (75, probe_silent(12, None), Up, None),
         ],
     );
     run_steps(
         "503 is spoken, and meant",
         NO_REGISTRATION,
         &[
-            (0, silent(1, Some(503)), Unknown, None),
-            (5, silent(2, Some(503)), Down, down_reason),
+            (0, probe_silent(1, Some(503)), Unknown, None),
+            (5, probe_silent(2, Some(503)), Down, down_reason),
             (500, None, Down, down_reason),
-            (501, alive(), Up, None),
+            (501, probe_answered(), Up, None),
         ],
     );
     run_steps(
         "a call that is heard speaks against silent probes, the next silent one for them",
         NO_REGISTRATION,
         &[
-            (0, alive(), Up, None),
-            (30, silent(2, None), Down, down_reason),
+            (0, probe_answered(), Up, None),
+            (30, probe_silent(2, None), Down, down_reason),
             (31, Some(TrunkObservation::CallResponded), Up, None),
-            (40, silent(3, None), Up, None),
+            (40, probe_silent(3, None), Up, None),
             (41, Some(TrunkObservation::CallSilent), Down, down_reason),
         ],
     );
@@ -145,14 +145,14 @@ fn probes() {
         REGISTERS,
         &[
             (0, registered(600), Up, None),
-            (1, alive(), Up, None),
-            (9, silent(2, None), Down, down_reason),
+            (1, probe_answered(), Up, None),
+            (9, probe_silent(2, None), Down, down_reason),
         ],
     );
 }
 
 #[test]
-fn calls() {
+fn health_follows_call_results() {
     use TrunkState::{Down, Unknown, Up};
     let (down_reason, silent_call) = (Some("calls_silent"), || Some(TrunkObservation::CallSilent));
     run_steps(
@@ -177,7 +177,10 @@ fn calls() {
     for _ in 0..SILENT_CALLS_THRESHOLD {
         health.observe(at(1), TrunkObservation::CallSilent);
     }
-    assert!(health.observe(at(2), alive().unwrap()), "an answered OPTIONS ends it at once");
+    assert!(
+        health.observe(at(2), probe_answered().unwrap()),
+        "an answered OPTIONS ends it at once"
+    );
     assert!(
         health.observe(at(3), TrunkObservation::CallSilent),
         "and one more silent call begins it again"
@@ -196,7 +199,7 @@ fn a_refusing_trunk_is_down_until_retry_after() {
         NO_REGISTRATION,
         &[
             (0, refused(60), Down, down_reason),
-            (10, alive(), Down, down_reason),
+            (10, probe_answered(), Down, down_reason),
             (11, Some(TrunkObservation::CallResponded), Down, down_reason),
             (12, refused(20), Down, down_reason),
             (59, None, Down, down_reason),
@@ -221,17 +224,17 @@ fn status_reports_the_end_of_the_down_period_if_known() {
     let refused = TrunkObservation::CallRefused { retry_after_s: 9, text: String::new() };
     let rows = [
         (calls, Some(at(30))),
-        (vec![silent(2, None).unwrap()], Some(at(30))),
-        (vec![alive().unwrap(), silent(2, None).unwrap()], None),
+        (vec![probe_silent(2, None).unwrap()], Some(at(30))),
+        (vec![probe_answered().unwrap(), probe_silent(2, None).unwrap()], None),
         (vec![refused], Some(at(9))),
-        (vec![alive().unwrap()], None),
+        (vec![probe_answered().unwrap()], None),
     ];
-    for (facts, until) in rows {
+    for (observations, until) in rows {
         let mut health = TrunkHealth::new(NO_REGISTRATION, at(0));
-        for fact in facts.clone() {
-            health.observe(at(0), fact);
+        for observation in observations.clone() {
+            health.observe(at(0), observation);
         }
-        assert_eq!(health.status().until, until, "{facts:?}");
+        assert_eq!(health.status().until, until, "{observations:?}");
     }
 }
 
@@ -253,17 +256,17 @@ fn a_registering_trunk_takes_no_calls_until_registered() {
 }
 
 #[test]
-fn call_endings_map_to_trunk_facts() {
-    let fact_for = |termination: Termination| TrunkObservation::from_call_end(&termination);
+fn call_endings_map_to_trunk_observations() {
+    let observation_for = |termination: Termination| TrunkObservation::from_call_end(&termination);
     for kind in [EndKind::NoReply, EndKind::Unreachable] {
         assert_eq!(
-            fact_for(Termination::new(kind)),
+            observation_for(Termination::new(kind)),
             Some(TrunkObservation::CallSilent),
             "{kind:?}"
         );
     }
-    assert_eq!(fact_for(Termination::rejected(503)), Some(TrunkObservation::CallResponded));
+    assert_eq!(observation_for(Termination::rejected(503)), Some(TrunkObservation::CallResponded));
     for kind in [EndKind::Cancelled, EndKind::LocalBye, EndKind::EngineFault] {
-        assert_eq!(fact_for(Termination::new(kind)), None, "{kind:?}");
+        assert_eq!(observation_for(Termination::new(kind)), None, "{kind:?}");
     }
 }

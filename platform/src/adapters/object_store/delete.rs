@@ -29,7 +29,7 @@ struct Versions {
 
 impl S3 {
     pub(crate) async fn delete_object(&self, key: &str) -> Result<Deletion, ObjectError> {
-        if let Some(versions) = self.versions(key).await?
+        if let Some(versions) = self.list_versions(key).await?
             && versions.ids.iter().any(|id| id != UNVERSIONED)
         {
             return self.delete_versions(key, versions).await;
@@ -41,14 +41,14 @@ impl S3 {
         if !is_marker {
             return Ok(Deletion::Complete);
         }
-        match self.versions(key).await? {
+        match self.list_versions(key).await? {
             Some(versions) if !versions.ids.is_empty() => self.delete_versions(key, versions).await,
             _ => Ok(Deletion::Hidden),
         }
     }
 
     /// `None` if the store does not allow or support the listing.
-    async fn versions(&self, key: &str) -> Result<Option<Versions>, ObjectError> {
+    async fn list_versions(&self, key: &str) -> Result<Option<Versions>, ObjectError> {
         let name = self.object_name(key);
         let list = Request::new(Method::Get, self.bucket.base_url().clone());
         let page = match self.fetch(list.query("versions", "").query("prefix", &name)).await {
@@ -61,7 +61,7 @@ impl S3 {
         // The prefix also matches longer names, which are listed after this one.
         let ids: Vec<String> = entries
             .iter()
-            .filter(|entry| xml::text(entry, "Key").is_some_and(|listed| listed == name))
+            .filter(|entry| xml::text(entry, "Key").is_some_and(|listed_key| listed_key == name))
             .filter_map(|entry| xml::text(entry, "VersionId"))
             .filter(|id| !id.is_empty())
             .collect();

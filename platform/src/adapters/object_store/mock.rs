@@ -18,7 +18,7 @@ use yunling_app::config::settings::Settings;
 use super::xml;
 
 /// The settings of a fixed key.
-pub(crate) const KEY: &str = "access_key: AK, secret_key: SK";
+pub(crate) const KEY_SETTINGS: &str = "access_key: AK, secret_key: SK";
 
 /// A version of an object; a delete marker if it has no data.
 pub(crate) struct Version {
@@ -50,8 +50,8 @@ fn status(code: u16) -> ResponseBuilder {
     Response::builder().status(StatusCode::from_u16(code).unwrap())
 }
 
-fn error(http: u16, code: &str) -> Response {
-    status(http).body(format!("<Error><Code>{code}</Code><Token-0>echoed</Token-0></Error>"))
+fn error(http_status: u16, code: &str) -> Response {
+    status(http_status).body(format!("<Error><Code>{code}</Code><Token-0>echoed</Token-0></Error>"))
 }
 
 impl State {
@@ -175,13 +175,13 @@ pub(crate) async fn serve() -> (String, Arc<Mutex<State>>) {
 }
 
 /// A node's settings with this object store.
-pub(crate) fn settings(endpoint: &str, bucket: &str, key: &str) -> Settings {
+pub(crate) fn settings(endpoint: &str, bucket: &str, key_settings: &str) -> Settings {
     let text = format!(
         "node: \"10000\"\ndata_dir: ./data\ndatabase: {{ url: \"sqlite://x.db\" }}\n\
          http: {{ listen: \"127.0.0.1:8080\" }}\nsip: {{ listen: [\"udp:127.0.0.1:5060\"] }}\n\
          rtp: {{ address: 127.0.0.1, ports: 20000-20999 }}\n\
          recordings: {{ store: s3, s3: {{ endpoint: \"{endpoint}\", bucket: {bucket}, \
-         prefix: \"yl/\", {key} }} }}\n"
+         prefix: \"yl/\", {key_settings} }} }}\n"
     );
     Settings::from_text("yunling.yaml", &text, Path::new("/")).unwrap()
 }

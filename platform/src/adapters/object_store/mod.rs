@@ -34,7 +34,7 @@ const PART_BYTES: u64 = 16 * 1024 * 1024;
 /// A client for one bucket.
 pub(crate) struct S3 {
     client: Client,
-    uploads: Client,
+    upload_client: Client,
     bucket: Bucket,
     credentials: CredentialSource,
     prefix: String,
@@ -63,7 +63,14 @@ impl S3 {
         // a read timeout.
         let uploads = build(Client::builder().timeout(UPLOAD_TIMEOUT))?;
         let prefix = settings.prefix.clone();
-        Ok(Self { client, uploads, bucket, credentials, prefix, part_bytes: PART_BYTES })
+        Ok(Self {
+            client,
+            upload_client: uploads,
+            bucket,
+            credentials,
+            prefix,
+            part_bytes: PART_BYTES,
+        })
     }
 
     fn object_name(&self, key: &str) -> String {

@@ -82,9 +82,9 @@ impl Failure {
 
     /// Keeps only the code and the message: other elements can echo the session token.
     pub(super) fn from_response(status: StatusCode, body: &str) -> Self {
-        let clipped = |text: &str| text.trim().chars().take(MAX_MESSAGE_CHARS).collect::<String>();
-        let code = clipped(xml::text(body, "Code").as_deref().unwrap_or(body));
-        let message = clipped(&xml::text(body, "Message").unwrap_or_default());
+        let truncate = |text: &str| text.trim().chars().take(MAX_MESSAGE_CHARS).collect::<String>();
+        let code = truncate(xml::text(body, "Code").as_deref().unwrap_or(body));
+        let message = truncate(&xml::text(body, "Message").unwrap_or_default());
         Self::Response { status, code, message }
     }
 
@@ -120,7 +120,7 @@ impl S3 {
         let mut pauses_ms = RETRY_PAUSES_MS.into_iter();
         loop {
             let credentials = self.credentials.current().await;
-            let sending = Box::pin(self.signed(&request, &credentials).send());
+            let sending = Box::pin(self.build_signed(&request, &credentials).send());
             let response = sending.await.map_err(Failure::from_transport)?;
             let status = response.status();
             if status.is_success() {
@@ -142,7 +142,7 @@ impl S3 {
         Box::pin(response.text()).await.map_err(Failure::from_transport)
     }
 
-    fn signed(&self, request: &Request, credentials: &Credentials) -> RequestBuilder {
+    fn build_signed(&self, request: &Request, credentials: &Credentials) -> RequestBuilder {
         // The signer takes another library's timestamp type, which parses RFC 3339.
         let now = chrono::DateTime::from_timestamp(SystemClock.now().second(), 0);
         let now = now.expect("the clock is within chrono's range").to_rfc3339();
@@ -165,8 +165,8 @@ impl S3 {
             Method::Head => self.client.head(url),
             Method::Get => self.client.get(url),
             Method::Delete => self.client.delete(url),
-            Method::Put => with_body(self.uploads.put(url)),
-            Method::Post => with_body(self.uploads.post(url)),
+            Method::Put => with_body(self.upload_client.put(url)),
+            Method::Post => with_body(self.upload_client.post(url)),
         };
         for (name, value) in &request.headers {
             builder = builder.header(*name, value.as_str());

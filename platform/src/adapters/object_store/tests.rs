@@ -4,21 +4,21 @@ use rusty_s3::Method;
 use tokio::io::AsyncReadExt as _;
 use yunling_app::ports::{ByteStream, ObjectError, ObjectStorage as _};
 
-use super::mock::{KEY, serve, settings};
+use super::mock::{KEY_SETTINGS, serve, settings};
 use super::request::Request;
 use super::{Deletion, S3};
 
 /// The environment variable that names a real server to test instead of the mock.
 const REAL_ENDPOINT_VARIABLE: &str = "YUNLING_TEST_S3";
 
-fn store(endpoint: &str, bucket: &str, key: &str) -> S3 {
-    S3::new(settings(endpoint, bucket, key).recordings.object_store().unwrap()).unwrap()
+fn store(endpoint: &str, bucket: &str, key_settings: &str) -> S3 {
+    S3::new(settings(endpoint, bucket, key_settings).recordings.object_store().unwrap()).unwrap()
 }
 
-async fn read_all(bytes: Result<ByteStream, ObjectError>) -> Vec<u8> {
-    let mut read = Vec::new();
-    bytes.unwrap().read_to_end(&mut read).await.unwrap();
-    read
+async fn read_all(stream: Result<ByteStream, ObjectError>) -> Vec<u8> {
+    let mut data = Vec::new();
+    stream.unwrap().read_to_end(&mut data).await.unwrap();
+    data
 }
 
 fn assert_unavailable(result: Result<(), ObjectError>, cause: &str) {
@@ -35,33 +35,33 @@ async fn puts_gets_ranges_and_deletes() {
         Ok(real) => real,
         Err(_) => serve().await.0,
     };
-    let s3 = store(&endpoint, "calls", KEY);
+    let s3 = store(&endpoint, "calls", KEY_SETTINGS);
     s3.send(Request::new(Method::Put, s3.bucket.base_url().clone())).await.unwrap();
     let dir = tempfile::tempdir().unwrap();
     let (file, key) = (dir.path().join("x.wav"), "10000/20261124/RE1_D_2_1.wav");
-    let sound: Vec<u8> = (0..200_000_u32).map(|n| n as u8).collect();
-    std::fs::write(&file, &sound).unwrap();
-    let size = sound.len() as u64;
+    let audio: Vec<u8> = (0..200_000_u32).map(|n| n as u8).collect();
+    std::fs::write(&file, &audio).unwrap();
+    let size = audio.len() as u64;
     assert_eq!(s3.get(key, None).await.err(), Some(ObjectError::NotFound));
     for _ in 0..2 {
         s3.put(key, &file, size).await.unwrap();
     }
-    assert_eq!(read_all(s3.get(key, None).await).await, sound);
-    assert_eq!(read_all(s3.get(key, Some((1_000, 1_999))).await).await, sound[1_000..2_000]);
+    assert_eq!(read_all(s3.get(key, None).await).await, audio);
+    assert_eq!(read_all(s3.get(key, Some((1_000, 1_999))).await).await, audio[1_000..2_000]);
     s3.delete(key).await.unwrap();
     assert_eq!(s3.get(key, None).await.err(), Some(ObjectError::NotFound));
 
-    let gone = dir.path().join("gone.wav");
-    assert_eq!(s3.put(key, &gone, 1).await, Err(ObjectError::NotFound));
+    let missing_file = dir.path().join("gone.wav");
+    assert_eq!(s3.put(key, &missing_file, 1).await, Err(ObjectError::NotFound));
     // A closed port: bound, then released.
-    let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-    let unreachable = store(&format!("http://{closed}"), "calls", KEY);
+    let closed_address = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let unreachable = store(&format!("http://{closed_address}"), "calls", KEY_SETTINGS);
     assert_unavailable(unreachable.delete(key).await, "refused");
 }
 
 #[tokio::test]
 async fn a_missing_bucket_is_not_a_missing_file() {
-    let s3 = store(&serve().await.0, "mistyped", KEY);
+    let s3 = store(&serve().await.0, "mistyped", KEY_SETTINGS);
     assert_unavailable(s3.delete("a.wav").await, "NoSuchBucket");
     assert_unavailable(s3.get("a.wav", None).await.map(drop), "NoSuchBucket");
     assert_unavailable(s3.put_bytes("a.wav", vec![1]).await, "NoSuchBucket");
@@ -70,7 +70,7 @@ async fn a_missing_bucket_is_not_a_missing_file() {
 #[tokio::test]
 async fn every_version_is_deleted_and_other_objects_stay() {
     let (endpoint, state) = serve().await;
-    let s3 = store(&endpoint, "calls", KEY);
+    let s3 = store(&endpoint, "calls", KEY_SETTINGS);
     s3.put_bytes("before-versioning.wav", vec![1]).await.unwrap();
     state.lock().is_versioned = true;
     for key in ["a.wav", "a.wav", "a.wav.copy"] {
@@ -79,15 +79,15 @@ async fn every_version_is_deleted_and_other_objects_stay() {
     for key in ["before-versioning.wav", "a.wav", "never-stored.wav"] {
         assert_eq!(s3.delete_object(key).await, Ok(Deletion::Complete), "{key}");
     }
-    let left: Vec<String> =
+    let remaining_keys: Vec<String> =
         state.lock().versions.iter().map(|version| version.key.clone()).collect();
-    assert_eq!(left, ["yl/a.wav.copy"]);
+    assert_eq!(remaining_keys, ["yl/a.wav.copy"]);
 }
 
 #[tokio::test]
 async fn a_locked_version_is_hidden_and_reported_as_retained() {
     let (endpoint, state) = serve().await;
-    let s3 = store(&endpoint, "calls", KEY);
+    let s3 = store(&endpoint, "calls", KEY_SETTINGS);
     state.lock().is_versioned = true;
     state.lock().denied = vec!["versionId"];
     s3.put_bytes("a.wav", vec![7]).await.unwrap();
@@ -98,7 +98,7 @@ async fn a_locked_version_is_hidden_and_reported_as_retained() {
 #[tokio::test]
 async fn listing_versions_is_needed_only_in_a_versioned_bucket() {
     let (endpoint, state) = serve().await;
-    let s3 = store(&endpoint, "calls", KEY);
+    let s3 = store(&endpoint, "calls", KEY_SETTINGS);
     state.lock().denied = vec!["versions"];
     for (is_versioned, expected) in [(false, Deletion::Complete), (true, Deletion::Hidden)] {
         state.lock().is_versioned = is_versioned;
@@ -110,7 +110,7 @@ async fn listing_versions_is_needed_only_in_a_versioned_bucket() {
 #[tokio::test]
 async fn an_upload_has_a_checksum_and_a_type_and_is_retried() {
     let (endpoint, state) = serve().await;
-    let s3 = store(&endpoint, "calls", KEY);
+    let s3 = store(&endpoint, "calls", KEY_SETTINGS);
     state.lock().outages = 2;
     // The mock refuses a body without the right checksum.
     s3.put_bytes("a.wav", vec![1, 2]).await.unwrap();
@@ -123,7 +123,7 @@ async fn an_upload_has_a_checksum_and_a_type_and_is_retried() {
 #[tokio::test]
 async fn a_large_file_is_uploaded_in_parts_or_aborted() {
     let (endpoint, state) = serve().await;
-    let s3 = S3 { part_bytes: 1_000, ..store(&endpoint, "calls", KEY) };
+    let s3 = S3 { part_bytes: 1_000, ..store(&endpoint, "calls", KEY_SETTINGS) };
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("export");
     for size in [2_000_u64, 2_501] {
@@ -142,8 +142,8 @@ async fn a_large_file_is_uploaded_in_parts_or_aborted() {
 async fn temporary_credentials_are_sent_and_reloaded() {
     let (endpoint, state) = serve().await;
     let signer = |key: &str, token: &str| (key.to_owned(), Some(token.to_owned()));
-    let fixed = store(&endpoint, "calls", &format!("{KEY}, session_token: T0"));
-    fixed.put_bytes("a.wav", vec![1]).await.unwrap();
+    let fixed_key_store = store(&endpoint, "calls", &format!("{KEY_SETTINGS}, session_token: T0"));
+    fixed_key_store.put_bytes("a.wav", vec![1]).await.unwrap();
     assert_eq!(state.lock().signer, signer("AK", "T0"));
 
     let dir = tempfile::tempdir().unwrap();

@@ -31,17 +31,17 @@ impl S3 {
             return self.put_bytes(key, body).await;
         }
         let create = self.request(Method::Post, key).query("uploads", "");
-        let created = self.fetch(create.content_type(media_type(key))).await?;
-        let id = xml::text(&created, "UploadId").ok_or_else(|| missing("UploadId"))?;
-        let uploaded = self.upload_parts(key, &id, &mut file, size).await;
-        if uploaded.is_err() {
+        let response = self.fetch(create.content_type(media_type(key))).await?;
+        let id = xml::text(&response, "UploadId").ok_or_else(|| missing_element("UploadId"))?;
+        let result = self.upload_parts(key, &id, &mut file, size).await;
+        if result.is_err() {
             // The store retains, and bills for, the parts until the upload is aborted.
             let abort = self.request(Method::Delete, key).query("uploadId", &id);
             if let Err(error) = self.send(abort).await {
                 tracing::warn!(key, %error, "failed to abort a multipart upload");
             }
         }
-        uploaded
+        result
     }
 
     /// Stores an object with one PUT.
@@ -67,7 +67,7 @@ impl S3 {
             let put = put.query("uploadId", id).body(body).await?;
             let response = self.send(put).await?;
             let tag = response.headers().get(ETAG).and_then(|tag| tag.to_str().ok());
-            let tag = tag.ok_or_else(|| missing("ETag"))?;
+            let tag = tag.ok_or_else(|| missing_element("ETag"))?;
             parts += &format!("<Part><PartNumber>{number}</PartNumber><ETag>{tag}</ETag></Part>");
         }
         let list = format!("<CompleteMultipartUpload>{parts}</CompleteMultipartUpload>");
@@ -90,7 +90,7 @@ async fn read(file: &mut File, size: u64) -> Result<Vec<u8>, ObjectError> {
     Ok(bytes)
 }
 
-fn missing(element: &str) -> ObjectError {
+fn missing_element(element: &str) -> ObjectError {
     ObjectError::Unavailable(format!("the store's response has no {element}"))
 }
 

@@ -82,8 +82,8 @@ mod tests {
     #[tokio::test]
     async fn the_program_gets_the_text_and_the_voice() {
         assert_eq!(synthesise(&["cat"], "$HOME; 你好").await.unwrap(), "$HOME; 你好\n");
-        let names = ["printenv", "YUNLING_SPEECH_LANG", "YUNLING_SPEECH_VOICE"];
-        assert_eq!(synthesise(&names, "x").await.unwrap(), "en\namy\n");
+        let command = ["printenv", "YUNLING_SPEECH_LANG", "YUNLING_SPEECH_VOICE"];
+        assert_eq!(synthesise(&command, "x").await.unwrap(), "en\namy\n");
     }
 
     #[tokio::test]

@@ -1,4 +1,5 @@
-//! `POST /v1/audio/speech`. The operator sets the address, so the callback guard does not apply.
+//! A speech provider that serves `POST /v1/audio/speech`. The operator sets the address, so the
+//! address guard for callback URLs does not apply.
 
 use anyhow::Context as _;
 use reqwest::{Client, StatusCode, header};
@@ -49,8 +50,8 @@ impl Endpoint {
             request = request.bearer_auth(key.expose());
         }
         // The URL may hold a key.
-        let failed = |error: reqwest::Error| unavailable(error.without_url());
-        let mut response = request.send().await.map_err(failed)?;
+        let to_error = |error: reqwest::Error| unavailable(error.without_url());
+        let mut response = request.send().await.map_err(to_error)?;
         let status = response.status();
         if !status.is_success() {
             let retry_header = response.headers().get(header::RETRY_AFTER);
@@ -68,7 +69,7 @@ impl Endpoint {
             });
         }
         let mut audio = Vec::new();
-        while let Some(chunk) = response.chunk().await.map_err(failed)? {
+        while let Some(chunk) = response.chunk().await.map_err(to_error)? {
             audio.extend_from_slice(&chunk);
             if audio.len() > MAX_AUDIO_BYTES {
                 return Err(too_large());

@@ -13,10 +13,10 @@ use yunling_domain::RequestId;
 use yunling_domain::batch::BatchOutcome;
 
 use super::Problem;
-use super::conventions::caller::Caller;
 use super::conventions::csv_body::CsvBody;
 use super::conventions::list_preview::ListPreview;
-use super::conventions::query::{format_time, page};
+use super::conventions::principal::ScopedPrincipal;
+use super::conventions::query::{format_time, parse_page};
 use crate::api::tags::Tags;
 
 /// A batch voice notification.
@@ -53,7 +53,7 @@ struct Batch {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct BatchCounts {
-    /// Waiting for their turn or for a line.
+    /// Waiting for their turn or for a free channel.
     waiting: u32,
     /// Calls in progress.
     in_progress: u32,
@@ -127,18 +127,18 @@ impl BatchesApi {
     )]
     async fn list_batches(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<BatchPage>, Problem> {
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = batches::list(&app, &caller.0, &page).await?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let batch_page = batches::list(&app, &principal.0, &page).await?;
         Ok(Json(BatchPage {
-            batches: found.rows.into_iter().map(Batch::from).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            batches: batch_page.rows.into_iter().map(Batch::from).collect(),
+            next_cursor: batch_page.next.map(|cursor| cursor.encode()),
         }))
     }
 
@@ -155,13 +155,13 @@ impl BatchesApi {
     )]
     async fn get_batch(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The batch's `requestid`.
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
-        let view = batches::get(&app, &caller.0, &RequestId::new(batch_id.0)).await?;
+        let view = batches::get(&app, &principal.0, &RequestId::new(batch_id.0)).await?;
         Ok(Json(view.into()))
     }
 
@@ -177,13 +177,13 @@ impl BatchesApi {
     )]
     async fn pause_batch(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The batch's `requestid`.
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
-        change_batch(&app, &caller, batch_id.0, BatchAction::Pause).await
+        change_batch(&app, &principal, batch_id.0, BatchAction::Pause).await
     }
 
     /// Resume a batch
@@ -198,13 +198,13 @@ impl BatchesApi {
     )]
     async fn resume_batch(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The batch's `requestid`.
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
-        change_batch(&app, &caller, batch_id.0, BatchAction::Resume).await
+        change_batch(&app, &principal, batch_id.0, BatchAction::Resume).await
     }
 
     /// Cancel a batch
@@ -220,13 +220,13 @@ impl BatchesApi {
     )]
     async fn cancel_batch(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The batch's `requestid`.
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
-        change_batch(&app, &caller, batch_id.0, BatchAction::Cancel).await
+        change_batch(&app, &principal, batch_id.0, BatchAction::Cancel).await
     }
 
     /// Read a file of numbers for a batch
@@ -242,11 +242,11 @@ impl BatchesApi {
     )]
     async fn preview_batch_numbers(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         body: CsvBody,
     ) -> Result<Json<ListPreview>, Problem> {
-        let (file, _permit) = body.read(&app, caller.0.account()).await?;
+        let (file, _permit) = body.read(&app, principal.0.account()).await?;
         let (preview, to) = batches::preview_list(&app, file).await?;
         let mut preview = ListPreview::from(preview);
         preview.to = Some(to);
@@ -256,9 +256,9 @@ impl BatchesApi {
 
 async fn change_batch(
     app: &App,
-    caller: &Caller<SendNotices>,
+    principal: &ScopedPrincipal<SendNotices>,
     id: String,
-    change: BatchAction,
+    action: BatchAction,
 ) -> Result<Json<Batch>, Problem> {
-    Ok(Json(batches::change(app, &caller.0, &RequestId::new(id), change).await?.into()))
+    Ok(Json(batches::change(app, &principal.0, &RequestId::new(id), action).await?.into()))
 }

@@ -15,7 +15,7 @@ use yunling_domain::Micros;
 use yunling_domain::trunk_health::{self, Registration};
 
 use super::Problem;
-use super::conventions::caller::OperatorCaller;
+use super::conventions::principal::OperatorPrincipal;
 use super::conventions::query::format_time;
 use super::conversations::MessageDirection;
 use crate::api::language::localized;
@@ -164,8 +164,8 @@ struct TrunkList {
 
 impl Trunk {
     fn new(app: &App, view: TrunkView) -> Self {
-        let TrunkView { trunk, draining, snapshot: observed } = view;
-        let health = observed.as_ref().map(|observed| &observed.status);
+        let TrunkView { trunk, draining, snapshot } = view;
+        let health = snapshot.as_ref().map(|snapshot| &snapshot.status);
         let reason = health.and_then(|health| health.reason.as_ref());
         let now = app.clock().now();
         Self {
@@ -183,23 +183,23 @@ impl Trunk {
                 .map(|reason| localized(reason.detail()))
                 .filter(|detail| !detail.is_empty()),
             until: health.and_then(|health| health.until).map(format_time),
-            registration: observed
+            registration: snapshot
                 .as_ref()
-                .and_then(|observed| observed.registration.as_ref())
+                .and_then(|snapshot| snapshot.registration.as_ref())
                 .map(|registration| TrunkRegistration::new(registration, now)),
-            probe: observed.as_ref().zip(trunk.probe_s).map(|(observed, every_s)| TrunkProbe {
+            probe: snapshot.as_ref().zip(trunk.probe_s).map(|(snapshot, every_s)| TrunkProbe {
                 every_s,
-                round_trip_ms: observed.probing.round_trip_ms.map(round_to_microseconds),
-                last_at: observed.probing.last_at.map(format_time),
-                silent_times: observed.probing.silent_count,
+                round_trip_ms: snapshot.probing.round_trip_ms.map(round_to_microseconds),
+                last_at: snapshot.probing.last_at.map(format_time),
+                silent_times: snapshot.probing.silent_count,
             }),
             load: TrunkLoad {
-                calls: observed.as_ref().map_or(0, |observed| observed.calls),
+                calls: snapshot.as_ref().map_or(0, |snapshot| snapshot.calls),
                 max_calls: trunk.limits.max_calls,
-                cps: observed.as_ref().map_or(0, |observed| observed.cps),
+                cps: snapshot.as_ref().map_or(0, |snapshot| snapshot.cps),
                 max_cps: trunk.limits.max_cps,
             },
-            counts: observed.map(|TrunkSnapshot { counts, .. }| counts.into()).unwrap_or_default(),
+            counts: snapshot.map(|TrunkSnapshot { counts, .. }| counts.into()).unwrap_or_default(),
             last_messages: None,
             node: app.settings().node.0.to_string(),
         }
@@ -269,7 +269,7 @@ impl TrunksApi {
     )]
     async fn list_trunks(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
     ) -> Result<Json<TrunkList>, Problem> {
         let views = trunks::list(&app, &operator.0);
@@ -290,7 +290,7 @@ impl TrunksApi {
     )]
     async fn get_trunk(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// The trunk's name.
         name: Path<String>,
@@ -315,7 +315,7 @@ impl TrunksApi {
     )]
     async fn drain_trunk(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// The trunk's name.
         name: Path<String>,
@@ -335,7 +335,7 @@ impl TrunksApi {
     )]
     async fn resume_trunk(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// The trunk's name.
         name: Path<String>,
@@ -346,11 +346,11 @@ impl TrunksApi {
 
 async fn change_trunk(
     app: &App,
-    operator: &OperatorCaller,
+    operator: &OperatorPrincipal,
     name: &str,
-    change: DrainAction,
+    action: DrainAction,
 ) -> Result<Json<Trunk>, Problem> {
-    let view = trunks::drain(app, &operator.0, name, change).await?;
+    let view = trunks::drain(app, &operator.0, name, action).await?;
     Ok(Json(Trunk::new(app, view)))
 }
 

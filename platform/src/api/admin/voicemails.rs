@@ -12,8 +12,8 @@ use yunling_domain::RecordingId;
 
 use super::Problem;
 use super::conventions::body::JsonBody;
-use super::conventions::caller::Caller;
-use super::conventions::query::{format_time, page};
+use super::conventions::principal::ScopedPrincipal;
+use super::conventions::query::{format_time, parse_page};
 use crate::api::tags::Tags;
 
 /// A message that a caller left.
@@ -95,7 +95,7 @@ impl VoicemailsApi {
     )]
     async fn list_voicemails(
         &self,
-        caller: Caller<ReadRecordings>,
+        principal: ScopedPrincipal<ReadRecordings>,
         app: Data<&App>,
         /// Only unheard messages.
         unheard: Query<Option<bool>>,
@@ -104,17 +104,17 @@ impl VoicemailsApi {
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<VoicemailPage>, Problem> {
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let (found, unheard) =
-            voicemail::list(&app, &caller.0, unheard.0 == Some(true), &page).await?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let (messages, unheard) =
+            voicemail::list(&app, &principal.0, unheard.0 == Some(true), &page).await?;
         Ok(Json(VoicemailPage {
-            voicemails: found
+            voicemails: messages
                 .rows
                 .into_iter()
                 .map(|message| Voicemail::new(&app, message))
                 .collect(),
             unheard,
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            next_cursor: messages.next.map(|cursor| cursor.encode()),
         }))
     }
 
@@ -129,7 +129,7 @@ impl VoicemailsApi {
     )]
     async fn update_voicemail(
         &self,
-        caller: Caller<ReadRecordings>,
+        principal: ScopedPrincipal<ReadRecordings>,
         app: Data<&App>,
         /// The message's recording.
         #[oai(name = "recordingId")]
@@ -137,7 +137,7 @@ impl VoicemailsApi {
         body: JsonBody<VoicemailUpdate>,
     ) -> Result<Json<Voicemail>, Problem> {
         let message =
-            voicemail::set_heard(&app, &caller.0, RecordingId::new(id.0), body.0.heard).await?;
+            voicemail::set_heard(&app, &principal.0, RecordingId::new(id.0), body.0.heard).await?;
         Ok(Json(Voicemail::new(&app, message)))
     }
 
@@ -152,13 +152,13 @@ impl VoicemailsApi {
     )]
     async fn delete_voicemail(
         &self,
-        caller: Caller<WriteSettings>,
+        principal: ScopedPrincipal<WriteSettings>,
         app: Data<&App>,
         /// The message's recording.
         #[oai(name = "recordingId")]
         id: Path<String>,
     ) -> Result<DeleteResponse, Problem> {
-        voicemail::delete(&app, &caller.0, &RecordingId::new(id.0)).await?;
+        voicemail::delete(&app, &principal.0, &RecordingId::new(id.0)).await?;
         Ok(DeleteResponse::Deleted)
     }
 }

@@ -17,11 +17,11 @@ use yunling_app::{App, AppError};
 use yunling_domain::error_code::{ORIGIN_NOT_ALLOWED, SCOPE_MISSING};
 use yunling_domain::{AccountId, ApplicationId};
 
-use crate::api::user_token::{self, SESSION, register_session};
+use crate::api::user_token::{self, SESSION_SCHEME, register_session};
 use crate::api::voice::{BASIC, register_basic};
 use crate::http::client_address;
 
-const BROWSER_TOKEN: &str = "browserToken";
+const BROWSER_TOKEN_SCHEME: &str = "browserToken";
 
 /// The credentials that a request presents.
 pub(super) struct CtcCredentials {
@@ -31,11 +31,11 @@ pub(super) struct CtcCredentials {
     user: Option<Result<SignedIn, AppError>>,
 }
 
-/// An authenticated caller.
+/// An authenticated client.
 pub(super) struct CtcIdentity {
     actor: Actor,
     /// The browser token's restrictions. `None` for other credentials.
-    pub(super) page: Option<PageGrant>,
+    pub(super) page_grant: Option<PageGrant>,
 }
 
 enum Actor {
@@ -45,7 +45,7 @@ enum Actor {
 }
 
 impl CtcCredentials {
-    /// Authenticates the caller for the account and application in the path.
+    /// Authenticates the client for the account and application in the path.
     ///
     /// # Errors
     /// The error code that explains why authentication failed.
@@ -57,19 +57,23 @@ impl CtcCredentials {
     ) -> Result<CtcIdentity, AppError> {
         if let Some(user) = &self.user {
             let actor = Actor::User(user.clone()?, app.directory(), account.to_owned());
-            return Ok(CtcIdentity { actor, page: None });
+            return Ok(CtcIdentity { actor, page_grant: None });
         }
         if let Some(token) = self.bearer() {
-            let (principal, page) = browser_token::authenticate(app, token, account, application)?;
+            let (principal, page_grant) =
+                browser_token::authenticate(app, token, account, application)?;
             self.check_origin(app, account, application)?;
-            return Ok(CtcIdentity { actor: Actor::Credential(principal), page: Some(page) });
+            return Ok(CtcIdentity {
+                actor: Actor::Credential(principal),
+                page_grant: Some(page_grant),
+            });
         }
         let header = self.authorization.as_deref();
         let principal = authenticate_basic(app, header, account, self.address)?;
-        Ok(CtcIdentity { actor: Actor::Credential(principal), page: None })
+        Ok(CtcIdentity { actor: Actor::Credential(principal), page_grant: None })
     }
 
-    /// Authenticates the caller and checks that it has scope `S` for the application in the path.
+    /// Authenticates the client and checks that it has scope `S` for the application in the path.
     ///
     /// # Errors
     /// Those of [`Self::authenticate`], and `SCOPE_MISSING`.
@@ -80,8 +84,8 @@ impl CtcCredentials {
         application: &str,
     ) -> Result<(CtcIdentity, Granted<S>, ApplicationId), AppError> {
         let identity = self.authenticate(app, account, application)?;
-        let caller = identity.grant::<S>()?;
-        Ok((identity, caller, ApplicationId::new(application)))
+        let principal = identity.grant::<S>()?;
+        Ok((identity, principal, ApplicationId::new(application)))
     }
 
     fn bearer(&self) -> Option<&str> {
@@ -103,7 +107,7 @@ impl CtcCredentials {
 }
 
 impl CtcIdentity {
-    /// Checks that the caller has scope `S`.
+    /// Checks that the client has scope `S`.
     ///
     /// # Errors
     /// `SCOPE_MISSING`.
@@ -119,7 +123,7 @@ impl CtcIdentity {
     /// # Errors
     /// `SCOPE_MISSING`.
     pub(super) fn reject_browser_token(&self) -> Result<(), AppError> {
-        match self.page {
+        match self.page_grant {
             None => Ok(()),
             Some(_) => Err(AppError::new(SCOPE_MISSING).with_detail(
                 "a browser token can place, cancel and read calls, but cannot add a party",
@@ -160,12 +164,12 @@ impl<'a> ApiExtractor<'a> for CtcCredentials {
             flows: None,
             openid_connect_url: None,
         };
-        registry.create_security_scheme(BROWSER_TOKEN, scheme);
+        registry.create_security_scheme(BROWSER_TOKEN_SCHEME, scheme);
         register_session(registry);
     }
 
     fn security_schemes() -> Vec<&'static str> {
-        vec![BASIC, BROWSER_TOKEN, SESSION]
+        vec![BASIC, BROWSER_TOKEN_SCHEME, SESSION_SCHEME]
     }
 
     async fn from_request(

@@ -54,7 +54,7 @@ impl<E: Endpoint<Output = Response>> Endpoint for AllowOriginsEndpoint<E> {
         };
         let origin = request.headers().get(ORIGIN).cloned();
         let app = request.data::<App>();
-        let allowed = origin.filter(|origin| {
+        let allowed_origin = origin.filter(|origin| {
             let origin = origin.to_str().ok();
             app.zip(origin).is_some_and(|(app, origin)| {
                 auth::is_origin_allowed(app, account, application, origin)
@@ -65,7 +65,7 @@ impl<E: Endpoint<Output = Response>> Endpoint for AllowOriginsEndpoint<E> {
         if let Some(uri) = strip_trailing_slash(request.uri()) {
             *request.uri_mut() = uri;
         }
-        let mut response = match (is_preflight, &allowed) {
+        let mut response = match (is_preflight, &allowed_origin) {
             (false, _) => self.0.call(request).await?,
             (true, Some(_)) => {
                 let mut response = StatusCode::NO_CONTENT.into_response();
@@ -84,7 +84,7 @@ impl<E: Endpoint<Output = Response>> Endpoint for AllowOriginsEndpoint<E> {
         };
         let headers = response.headers_mut();
         headers.append(VARY, HeaderValue::from_static("origin"));
-        if let Some(origin) = allowed {
+        if let Some(origin) = allowed_origin {
             headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, origin);
             headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, EXPOSED_HEADERS);
         }

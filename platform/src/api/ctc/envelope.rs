@@ -1,5 +1,6 @@
-//! The envelope of click-to-call responses, for success and failure (RESOLUTIONS, click-to-call
-//! surface, envelope): `statusMsg` with a capital M, and five-digit codes from the error catalogue.
+//! The envelope of click-to-call responses, for success and failure (docs/spec/RESOLUTIONS.md,
+//! click-to-call surface, envelope): `statusMsg` with a capital M, and five-digit codes from the
+//! error catalogue.
 
 use poem::IntoResponse;
 use poem_openapi::Object;
@@ -53,7 +54,7 @@ impl FromAppError for Envelope {
 /// Returns a short message in the style of the voice API's samples.
 fn status_msg(error: &AppError) -> String {
     let code = error.code;
-    match (code.surface, &error.field) {
+    match (code.status_code, &error.field) {
         (-4, Some(field)) if code.number == MISSING_PARAMETER.number => format!("missing {field}"),
         (-4, Some(field)) => format!("invalid {field}"),
         _ => code.name.replace('_', " "),

@@ -39,14 +39,15 @@ use super::tags::Tags;
 use super::voice::{account_zone, is_semantic, parse_page, parse_timestamp};
 
 /// Returns the bytes that identify a request for idempotency. The same body from another
-/// application, page or agent is a different request.
+/// application, web page or agent is a different request.
 fn idempotency_input(
     application: &str,
-    (identity, caller): (&CtcIdentity, &Granted<Dial>),
+    (identity, principal): (&CtcIdentity, &Granted<Dial>),
     body: &[u8],
 ) -> Vec<u8> {
-    let agent = caller.limited_user().map_or("", |_| caller.actor());
-    let subject = identity.page.as_ref().map_or(agent, |page| page.subject.as_str());
+    let agent = principal.limited_user().map_or("", |_| principal.actor());
+    let subject =
+        identity.page_grant.as_ref().map_or(agent, |page_grant| page_grant.subject.as_str());
     [application.as_bytes(), b"\0", subject.as_bytes(), b"\0", body].concat()
 }
 
@@ -139,21 +140,22 @@ impl CtcApi {
     ) -> PublishedResponse<Envelope> {
         let outcome = async {
             // Authorise before reading the rest of the request.
-            let (identity, caller, application) =
+            let (identity, principal, application) =
                 credentials.authorize::<Dial>(&app, &account_sid.0, &application_sid.0)?;
             let (request, bytes) = body.read().await?;
             request.action(&[Action::Click2Call])?;
-            let envelope = click_to_call::submit::Envelope {
+            let envelope = click_to_call::submit::ClickMetadata {
                 api_version: version.0,
                 idempotency: idempotency_key.for_body(&idempotency_input(
                     &application_sid.0,
-                    (&identity, &caller),
+                    (&identity, &principal),
                     &bytes,
                 ))?,
                 traceparent: trace_context::current(),
-                page: identity.page,
+                page: identity.page_grant,
             };
-            Box::pin(click_to_call::submit(&app, &caller, &application, &request, envelope)).await
+            Box::pin(click_to_call::submit(&app, &principal, &application, &request, envelope))
+                .await
         };
         match outcome.await {
             Ok(accepted) => {
@@ -197,11 +199,12 @@ impl CtcApi {
         body: ActionBody<ConversationAction>,
     ) -> PublishedResponse<Envelope> {
         let outcome: Result<_, AppError> = async {
-            let (identity, caller, application) =
+            let (identity, principal, application) =
                 credentials.authorize::<Dial>(&app, &account_sid.0, &application_sid.0)?;
             let (request, _) = body.read().await?;
             let conversation = ConversationId::new(conversation_sid.0.as_str());
-            Box::pin(act(&app, (&identity, &caller), &application, &conversation, &request)).await
+            Box::pin(act(&app, (&identity, &principal), &application, &conversation, &request))
+                .await
         }
         .await;
         match outcome {
@@ -236,17 +239,23 @@ impl CtcApi {
         conversation_sid: Path<String>,
     ) -> PublishedResponse<ConversationResponse> {
         let outcome: Result<_, AppError> = async {
-            let (identity, caller, application) =
+            let (identity, principal, application) =
                 credentials.authorize::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
             let id = ConversationId::new(conversation_sid.0.as_str());
-            let view = click_to_call::get(&app, &caller, &application, &id, identity.page.as_ref())
-                .await?;
+            let view = click_to_call::get(
+                &app,
+                &principal,
+                &application,
+                &id,
+                identity.page_grant.as_ref(),
+            )
+            .await?;
             let sid = Some(view.start.conversation.to_string());
             Ok(ConversationResponse {
                 envelope: Envelope { conversation_sid: sid, ..Envelope::success() },
                 conversation: Some(ConversationRecord::new(
                     view,
-                    account_zone(&app, caller.account()),
+                    account_zone(&app, principal.account()),
                 )),
             })
         }
@@ -293,9 +302,9 @@ impl CtcApi {
         cursor: Query<Option<String>>,
     ) -> PublishedResponse<ConversationsResponse> {
         let outcome: Result<_, AppError> = async {
-            let (identity, caller, application) =
+            let (identity, principal, application) =
                 credentials.authorize::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
-            let zone = account_zone(&app, caller.account());
+            let zone = account_zone(&app, principal.account());
             let filter = ConversationStartFilter {
                 subject: subject.0.filter(|subject| !subject.is_empty()),
                 created: TimeRange {
@@ -304,15 +313,15 @@ impl CtcApi {
                 },
             };
             let page = parse_page(limit.0, cursor.0)?;
-            let credentials = identity.page.as_ref();
-            let found =
-                click_to_call::list(&app, &caller, &application, filter, credentials, &page)
+            let credentials = identity.page_grant.as_ref();
+            let summaries =
+                click_to_call::list(&app, &principal, &application, filter, credentials, &page)
                     .await?;
-            let rows = found.rows.into_iter().map(|summary| SummaryRecord::new(summary, zone));
+            let rows = summaries.rows.into_iter().map(|summary| SummaryRecord::new(summary, zone));
             Ok(ConversationsResponse {
                 envelope: Envelope::success(),
                 conversations: Some(rows.collect()),
-                next_cursor: found.next.map(|cursor| cursor.encode()),
+                next_cursor: summaries.next.map(|cursor| cursor.encode()),
             })
         }
         .await;
@@ -349,14 +358,19 @@ impl CtcApi {
         conversation_sid: Path<String>,
     ) -> Result<StreamResponse, PublishedResponse<Envelope>> {
         let outcome: Result<_, AppError> = async {
-            let (identity, caller, application) =
+            let (identity, principal, application) =
                 credentials.authorize::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
-            let zone = account_zone(&app, caller.account());
+            let zone = account_zone(&app, principal.account());
             let id = ConversationId::new(conversation_sid.0.as_str());
-            let page = identity.page;
-            let subscription =
-                conversations::follow::follow_click_to_call(&app, caller, &application, id, page)
-                    .await?;
+            let page_grant = identity.page_grant;
+            let subscription = conversations::follow::follow_click_to_call(
+                &app,
+                principal,
+                &application,
+                id,
+                page_grant,
+            )
+            .await?;
             let entries = unfold(subscription, move |mut subscription| async move {
                 let entry = match subscription.next().await? {
                     FollowEvent::Event(event) => TimelineEntry::new(&event, zone),
@@ -387,7 +401,7 @@ impl CtcApi {
 
 async fn act(
     app: &App,
-    (identity, caller): (&CtcIdentity, &Granted<Dial>),
+    (identity, principal): (&CtcIdentity, &Granted<Dial>),
     application: &ApplicationId,
     conversation: &ConversationId,
     request: &ClickRequest,
@@ -397,13 +411,13 @@ async fn act(
     match request.action(&[Action::CancelCall, Action::AddCall])? {
         Action::AddCall => {
             identity.reject_browser_token()?;
-            let call =
-                click_to_call::add_party(app, caller, application, conversation, request).await?;
+            let call = click_to_call::add_party(app, principal, application, conversation, request)
+                .await?;
             Ok(Envelope { call_sid: Some(call.to_string()), ..success })
         }
         Action::CancelCall | Action::Click2Call => {
-            let page = identity.page.as_ref();
-            click_to_call::cancel(app, caller, application, conversation, page).await?;
+            let page_grant = identity.page_grant.as_ref();
+            click_to_call::cancel(app, principal, application, conversation, page_grant).await?;
             Ok(success)
         }
     }

@@ -1,5 +1,5 @@
 //! Click-to-call request bodies. The schema is a `oneOf` by `action`, but the use case parses the
-//! raw bytes, as leniently as RESOLUTIONS.md requires.
+//! raw bytes, as leniently as docs/spec/RESOLUTIONS.md requires.
 
 use std::marker::PhantomData;
 

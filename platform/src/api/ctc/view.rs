@@ -135,11 +135,11 @@ impl EndFields {
 
 impl ConversationRecord {
     pub(super) fn new(view: ConversationView, zone: Tz) -> Self {
-        let mut ended = EndFields::new(view.end, zone);
-        let connected =
+        let mut end_fields = EndFields::new(view.end, zone);
+        let is_connected =
             |event: &&ConversationEvent| matches!(event.body, EventBody::Connected { .. });
-        if let Some(first) = view.events.iter().find(connected) {
-            ended.bridge_time = first.at.stamp14(zone);
+        if let Some(first) = view.events.iter().find(is_connected) {
+            end_fields.bridge_time = first.at.stamp14(zone);
         }
         let recording = view.recording;
         let duration = recording.as_ref().and_then(|recording| recording.duration_s);
@@ -150,11 +150,11 @@ impl ConversationRecord {
             state: view.state.to_owned(),
             user_data: view.request.accepted.userdata.unwrap_or_default(),
             create_time: view.start.created_at.stamp14(zone),
-            bridge_time: ended.bridge_time,
-            end_time: ended.end_time,
-            bye_type: ended.bye_type,
-            ended_by: ended.ended_by,
-            hangup_reason: ended.hangup_reason,
+            bridge_time: end_fields.bridge_time,
+            end_time: end_fields.end_time,
+            bye_type: end_fields.bye_type,
+            ended_by: end_fields.ended_by,
+            hangup_reason: end_fields.hangup_reason,
             recording_sid: recording
                 .as_ref()
                 .map(|stored| stored.id.to_string())
@@ -175,7 +175,7 @@ impl LegRecord {
         Self {
             call_seq: leg.seq.to_string(),
             call_sid: leg.call.to_string(),
-            from: national_number(&leg.line),
+            from: national_number(&leg.caller_id),
             to: national_number(&leg.number),
             call_status: leg.status.map(|status| status.as_str().to_owned()).unwrap_or_default(),
             start_time: stamp(leg.started_at),
@@ -222,7 +222,7 @@ impl TimelineEntry {
 
 impl SummaryRecord {
     pub(super) fn new(summary: ConversationSummary, zone: Tz) -> Self {
-        let ended = EndFields::new(summary.end, zone);
+        let end_fields = EndFields::new(summary.end, zone);
         Self {
             conversation_sid: summary.start.conversation.to_string(),
             state: summary.state.to_owned(),
@@ -230,11 +230,11 @@ impl SummaryRecord {
             callee: summary.callee,
             user_data: summary.user_data.unwrap_or_default(),
             create_time: summary.start.created_at.stamp14(zone),
-            bridge_time: ended.bridge_time,
-            end_time: ended.end_time,
-            bye_type: ended.bye_type,
-            ended_by: ended.ended_by,
-            hangup_reason: ended.hangup_reason,
+            bridge_time: end_fields.bridge_time,
+            end_time: end_fields.end_time,
+            bye_type: end_fields.bye_type,
+            ended_by: end_fields.ended_by,
+            hangup_reason: end_fields.hangup_reason,
         }
     }
 }

@@ -40,14 +40,15 @@ impl FileHeaders<'_> {
             let range = format!("bytes {first}-{last}/{}", self.total_bytes);
             headers.insert(CONTENT_RANGE, HeaderValue::try_from(range).expect("digits are ASCII"));
         }
-        let ascii: String = self.name.chars().filter(char::is_ascii).collect();
+        let ascii_name: String = self.name.chars().filter(char::is_ascii).collect();
         let mut disposition =
-            format!("{}; filename=\"{}\"", self.disposition, ascii.trim_start_matches('_'));
-        if ascii != self.name {
+            format!("{}; filename=\"{}\"", self.disposition, ascii_name.trim_start_matches('_'));
+        if ascii_name != self.name {
             // RFC 6266 §4.3
-            let encoded: String =
+            let encoded_name: String =
                 url::form_urlencoded::byte_serialize(self.name.as_bytes()).collect();
-            disposition.push_str(&format!("; filename*=UTF-8''{}", encoded.replace('+', "%20")));
+            disposition
+                .push_str(&format!("; filename*=UTF-8''{}", encoded_name.replace('+', "%20")));
         }
         if let Ok(disposition) = HeaderValue::try_from(disposition) {
             headers.insert(CONTENT_DISPOSITION, disposition);

@@ -117,9 +117,9 @@ fn page(locale: &Locale, guide: &Guide, url: &str) -> String {
     let mut links = String::new();
     for other in &locale.guides {
         let aria_current = if other.name == guide.name { " aria-current=\"page\"" } else { "" };
-        let written =
+        let result =
             write!(links, "<a href=\"{}\"{aria_current}>{}</a>", other.name, other.title());
-        written.expect("a String takes all that is written");
+        result.expect("a String takes all that is written");
     }
     let other = LOCALES.iter().find(|other| other.lang != locale.lang).unwrap_or(locale);
     // The text goes in last, because it may contain something that looks like a placeholder.

@@ -58,7 +58,7 @@ mod tests {
             }
         }
         assert!(missing.is_empty(), "add to api/spec/zh.json: {}", missing.join(", "));
-        let translated = parse_json(TEXTS)["summaries"].as_object().map(serde_json::Map::len);
-        assert_eq!(translated, Some(count), "zh.json has a summary of an unknown operation");
+        let translated_count = parse_json(TEXTS)["summaries"].as_object().map(serde_json::Map::len);
+        assert_eq!(translated_count, Some(count), "zh.json has a summary of an unknown operation");
     }
 }

@@ -28,13 +28,13 @@ fn render() -> String {
         let [zh, en, advice_zh, advice_en] =
             [code.zh, code.en, code.what_to_do_zh, code.what_to_do_en].map(escape_html);
         let (number, name, surface, status) =
-            (code.number, code.name, code.surface, code.http_status);
-        let written = write!(
+            (code.number, code.name, code.status_code, code.http_status);
+        let result = write!(
             rows,
             "<tr id=\"{name}\"><td><b id=\"{number:05}\">{number:05}</b><br><code>{name}</code><td><code>{surface}</code><td>{status}\
              <td>{zh}<br><small>{en}</small><td>{advice_zh}<br><small>{advice_en}</small>"
         );
-        written.expect("a String takes all that is written");
+        result.expect("a String takes all that is written");
     }
     include_str!("errors.html").replace("{rows}", &rows)
 }

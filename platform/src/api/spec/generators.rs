@@ -13,9 +13,9 @@ const FORM: &str = "application/x-www-form-urlencoded";
 pub(super) fn simplify(value: &mut Value) {
     match value {
         Value::Object(schema) => {
-            single_type(schema);
-            single_reference(schema);
-            json_body(schema);
+            keep_first_type(schema);
+            keep_only_reference(schema);
+            keep_only_json_body(schema);
             schema.values_mut().for_each(simplify);
         }
         Value::Array(values) => values.iter_mut().for_each(simplify),
@@ -25,7 +25,7 @@ pub(super) fn simplify(value: &mut Value) {
 
 /// Publishes the first of several scalar types. For `anyOf`, Java generators emit a wrapper class per
 /// field, and code that does not compile if the field has a default.
-fn single_type(schema: &mut Map<String, Value>) {
+fn keep_first_type(schema: &mut Map<String, Value>) {
     let is_scalar = |form: &Value| {
         matches!(form["type"].as_str(), Some("string" | "number" | "integer" | "boolean"))
     };
@@ -40,7 +40,7 @@ fn single_type(schema: &mut Map<String, Value>) {
 
 /// poem-openapi repeats a field's description and default as a second part of `allOf`.
 /// openapi-python-client drops operations that use such a field, or one whose default is an object.
-fn single_reference(schema: &mut Map<String, Value>) {
+fn keep_only_reference(schema: &mut Map<String, Value>) {
     let Some(Value::Array(parts)) = schema.get_mut("allOf") else { return };
     let [reference, Value::Object(notes)] = parts.as_slice() else { return };
     if reference["$ref"].is_string()
@@ -55,7 +55,7 @@ fn single_reference(schema: &mut Map<String, Value>) {
 
 /// Publishes only the JSON of a body that may also be a form. Given both, openapi-python-client sends
 /// the form, or emits a module that cannot be imported.
-fn json_body(body: &mut Map<String, Value>) {
+fn keep_only_json_body(body: &mut Map<String, Value>) {
     let Some(Value::Object(content)) = body.get_mut("content") else { return };
     if content.contains_key("application/json")
         && let Some(form) = content.remove_entry(FORM)

@@ -178,19 +178,21 @@ fn add_examples(document: &mut Value, examples: &Value) {
         if let Some(request) = operation_examples.get("request") {
             set_examples(&mut operation["requestBody"]["content"], request);
         }
-        for (status, named) in operation_examples["responses"].as_object().into_iter().flatten() {
-            set_examples(&mut operation["responses"][status]["content"], named);
+        for (status, named_examples) in
+            operation_examples["responses"].as_object().into_iter().flatten()
+        {
+            set_examples(&mut operation["responses"][status]["content"], named_examples);
         }
     }
 }
 
 /// With several media types, the examples go to the event stream, or otherwise to the JSON.
 fn set_examples(content: &mut Value, examples: &Value) {
-    let only = ["text/event-stream", "application/json"]
+    let preferred_type = ["text/event-stream", "application/json"]
         .into_iter()
         .find(|name| content.get(name).is_some());
     for (name, media_type) in content.as_object_mut().into_iter().flatten() {
-        if only.is_none_or(|only| name == only) {
+        if preferred_type.is_none_or(|preferred_type| name == preferred_type) {
             media_type["examples"] = examples.clone();
         }
     }
@@ -225,8 +227,8 @@ mod tests {
 
     use chrono_tz::Asia::Shanghai;
     use yunling_domain::Micros;
-    use yunling_domain::callback::{ResultFacts, ResultKind, result_callback};
-    use yunling_domain::campaign::{FinishedCallback, FinishedFacts};
+    use yunling_domain::callback::{ResultCallbackInput, ResultKind, result_callback};
+    use yunling_domain::campaign::{FinishedCallback, FinishedCallbackInput};
 
     use super::*;
 
@@ -273,8 +275,9 @@ mod tests {
             .map(|tag| tag["name"].as_str().unwrap())
             .collect();
         assert_eq!(tags, TAG_ORDER);
-        let known: BTreeSet<String> = examples().as_object().unwrap().keys().cloned().collect();
-        let mut found = BTreeSet::new();
+        let ids_with_examples: BTreeSet<String> =
+            examples().as_object().unwrap().keys().cloned().collect();
+        let mut operation_ids = BTreeSet::new();
         for operation in operations_mut(&mut document) {
             let id = operation["operationId"].as_str().unwrap().to_owned();
             assert!(
@@ -289,22 +292,26 @@ mod tests {
             }
             for (status, response) in operation["responses"].as_object().unwrap() {
                 let is_empty = response["content"].as_object().is_none_or(Map::is_empty);
-                let exempt =
+                let is_exempt =
                     (is_empty && status != "200") || status == "default" || status.starts_with('4');
-                let mut kinds = response["content"].as_object().into_iter().flat_map(Map::values);
+                let mut media_types =
+                    response["content"].as_object().into_iter().flat_map(Map::values);
                 assert!(
-                    exempt || kinds.any(|kind| kind["examples"].is_object()),
+                    is_exempt || media_types.any(|kind| kind["examples"].is_object()),
                     "{id} {status} has no example"
                 );
             }
-            found.insert(id);
+            operation_ids.insert(id);
         }
-        assert_eq!(found, known, "examples.json names the operations that there are");
+        assert_eq!(
+            operation_ids, ids_with_examples,
+            "examples.json names the operations that there are"
+        );
     }
 
     #[test]
     fn campaign_finished_schema_matches_the_sent_fields() {
-        let facts = FinishedFacts {
+        let input = FinishedCallbackInput {
             id: "RQ",
             run_of: Some("RQ"),
             name: "n",
@@ -318,15 +325,15 @@ mod tests {
             talk_s: 1,
             userdata: None,
         };
-        let sent = FinishedCallback::new(&facts).to_value();
+        let callback = FinishedCallback::new(&input).to_value();
         let names =
             |value: &Value| value.as_object().unwrap().keys().cloned().collect::<BTreeSet<_>>();
         let content = &parse_json(WEBHOOKS)["campaignFinished"]["post"]["requestBody"]["content"]["application/json"];
         let properties = &content["schema"]["properties"];
-        assert_eq!(names(properties), names(&sent));
-        assert_eq!(names(&properties["counts"]["properties"]), names(&sent["counts"]));
+        assert_eq!(names(properties), names(&callback));
+        assert_eq!(names(&properties["counts"]["properties"]), names(&callback["counts"]));
         let example = &content["examples"]["one"]["value"];
-        assert!(names(example).is_subset(&names(&sent)));
+        assert!(names(example).is_subset(&names(&callback)));
         let sum: u64 =
             example["counts"].as_object().unwrap().values().filter_map(Value::as_u64).sum();
         assert_eq!(example["total"], sum, "its counts add up");
@@ -334,7 +341,7 @@ mod tests {
 
     #[test]
     fn result_callback_schema_matches_the_sent_fields() {
-        let facts = ResultFacts {
+        let input = ResultCallbackInput {
             kind: ResultKind::Notice,
             request_id: "RQ",
             call_id: None,
@@ -353,14 +360,14 @@ mod tests {
         let names =
             |value: &Value| value.as_object().unwrap().keys().cloned().collect::<BTreeSet<_>>();
         let content = &parse_json(WEBHOOKS)["noticeResult"]["post"]["requestBody"]["content"]["application/json"];
-        assert_eq!(names(&content["schema"]["properties"]), names(&result_callback(&facts)));
+        assert_eq!(names(&content["schema"]["properties"]), names(&result_callback(&input)));
         for example in content["examples"].as_object().unwrap().values() {
             let misspelt_field = names(&json!({ "answerime": "" }));
             let example_fields: BTreeSet<_> =
                 names(&example["value"]).union(&misspelt_field).cloned().collect();
-            assert_eq!(example_fields, names(&result_callback(&facts)));
+            assert_eq!(example_fields, names(&result_callback(&input)));
         }
-        let captcha = ResultFacts { kind: ResultKind::Captcha, ..facts };
+        let captcha = ResultCallbackInput { kind: ResultKind::Captcha, ..input };
         let content = &parse_json(WEBHOOKS)["captchaResult"]["post"]["requestBody"]["content"]["application/json"];
         assert_eq!(names(&content["schema"]["properties"]), names(&result_callback(&captcha)));
     }

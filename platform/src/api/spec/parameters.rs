@@ -36,8 +36,8 @@ pub(super) fn complete_schemas(document: &mut Value) {
         let properties = document["components"]["schemas"][name]["properties"].as_object_mut();
         for (field, schema) in properties.into_iter().flatten() {
             let constraints = field_constraints(field);
-            let items = schema.get("items").is_some();
-            add_constraints(if items { &mut schema["items"] } else { schema }, constraints);
+            let is_array = schema.get("items").is_some();
+            add_constraints(if is_array { &mut schema["items"] } else { schema }, constraints);
         }
     }
     bound_numbers(document);
@@ -132,9 +132,9 @@ mod tests {
             (Some(500), json!({ "$ref": "#/x" }))
         );
         assert_eq!(schema(2)["format"], "time-zone");
-        let mut bare = json!({});
-        complete(&mut bare);
-        assert_eq!(bare, json!({}), "what has no parameters gets none");
+        let mut empty_operation = json!({});
+        complete(&mut empty_operation);
+        assert_eq!(empty_operation, json!({}), "what has no parameters gets none");
 
         let mut document = spec();
         for name in REQUEST_SCHEMAS {
@@ -143,7 +143,7 @@ mod tests {
         let original = document.clone();
         complete_schemas(&mut document);
         assert!(document == original, "a second time adds nothing");
-        let keys = &original["components"]["schemas"]["NewApiKey"]["properties"];
-        assert_eq!(keys["allowedAddresses"]["items"]["format"], "ip-range");
+        let properties = &original["components"]["schemas"]["NewApiKey"]["properties"];
+        assert_eq!(properties["allowedAddresses"]["items"]["format"], "ip-range");
     }
 }

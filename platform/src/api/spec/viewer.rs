@@ -85,9 +85,9 @@ pub(in crate::api) fn copy_script() -> impl Endpoint<Output = Response> {
     file("text/javascript; charset=utf-8", include_str!("docs.js"))
 }
 
-fn file(kind: &'static str, text: &'static str) -> impl Endpoint<Output = Response> {
+fn file(content_type: &'static str, text: &'static str) -> impl Endpoint<Output = Response> {
     make_sync(move |_| {
-        Response::builder().content_type(kind).header(CACHE_CONTROL, "no-cache").body(text)
+        Response::builder().content_type(content_type).header(CACHE_CONTROL, "no-cache").body(text)
     })
 }
 

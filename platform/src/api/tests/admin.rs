@@ -55,7 +55,7 @@ async fn problems_have_code_field_and_docs_link() {
 async fn reads_calls_and_their_events() {
     let world = World::open().await;
     let attempt = world.finished_notice().await;
-    let waiting = world.send_notice(&sample()).await.body;
+    let queued_notice = world.send_notice(&sample()).await.body;
 
     let list = world.get("/api/v1/calls?to=13800100001&from=010-80001001&result=0").await.body;
     let call = world.get(&format!("/api/v1/calls/{}", attempt.queued.call_id)).await.body;
@@ -76,9 +76,11 @@ async fn reads_calls_and_their_events() {
     assert!(call["startedAt"].as_str().unwrap().ends_with('Z'));
     assert_eq!(call.get("reason"), None, "what is not there is left out");
 
-    let live =
-        world.get(&format!("/api/v1/calls/{}", waiting["callid"].as_str().unwrap())).await.body;
-    assert_eq!((&live["state"], live.get("result")), (&json!("queued"), None));
+    let queued_call = world
+        .get(&format!("/api/v1/calls/{}", queued_notice["callid"].as_str().unwrap()))
+        .await
+        .body;
+    assert_eq!((&queued_call["state"], queued_call.get("result")), (&json!("queued"), None));
 
     let timeline =
         world.get(&format!("/api/v1/conversations/{}", attempt.queued.conversation_id)).await.body;
@@ -106,19 +108,19 @@ async fn deliveries_are_read_and_sent_again() {
         world.request(Method::POST, path, &basic(ACCOUNT, TOKEN), body).await
     };
     assert_eq!(post(&format!("{path}/resend"), Value::Null).await.body, json!({ "resent": 1 }));
-    let range = "/api/v1/callback-deliveries/resend";
+    let resend_path = "/api/v1/callback-deliveries/resend";
     let since = json!({ "since": "2000-01-01T00:00:00Z" });
     assert_eq!(
-        post(range, since).await.body,
+        post(resend_path, since).await.body,
         json!({ "resent": 0 }),
         "a pending one is on its way"
     );
     let pending = json!({ "since": "2000-01-01T00:00:00Z", "state": "pending" });
-    assert_eq!(post(range, pending).await.body, json!({ "resent": 1 }));
+    assert_eq!(post(resend_path, pending).await.body, json!({ "resent": 1 }));
     for (body, field) in
         [(json!({}), "since"), (Value::Null, "since"), (json!({ "since": "x" }), "since")]
     {
-        let response = post(range, body.clone()).await;
+        let response = post(resend_path, body.clone()).await;
         assert_eq!(
             (response.status, &response.body["field"]),
             (StatusCode::BAD_REQUEST, &json!(field)),
@@ -134,15 +136,15 @@ async fn a_key_is_minted_listed_and_revoked() {
     let bearer = format!("Bearer {key}");
     let list = async || world.request(Method::GET, "/api/v1/api-keys", &bearer, Value::Null).await;
     let response = list().await;
-    let listed = &response.body["apiKeys"][0];
+    let listed_key = &response.body["apiKeys"][0];
     assert_eq!(
-        (&listed["id"], &listed["scopes"]),
+        (&listed_key["id"], &listed_key["scopes"]),
         (&json!(id), &json!(["calls:read", "keys:manage"]))
     );
     assert!(!response.text.contains(&key), "the key itself is never shown again");
-    let (newer, _) = world.create_key(&["calls:read"]).await;
+    let (newer_id, _) = world.create_key(&["calls:read"]).await;
     let mut path = "/api/v1/api-keys?limit=1".to_owned();
-    for expected in [&newer, &id] {
+    for expected in [&newer_id, &id] {
         let response = world.request(Method::GET, &path, &bearer, Value::Null).await;
         assert_eq!(
             response.body["apiKeys"][0]["id"],
@@ -152,7 +154,7 @@ async fn a_key_is_minted_listed_and_revoked() {
         );
         assert_eq!(
             response.body["nextCursor"].is_string(),
-            expected == &newer,
+            expected == &newer_id,
             "{}",
             response.text
         );
@@ -202,8 +204,10 @@ async fn key_cannot_gain_scopes_or_rotate_the_token() {
     let world = World::open().await;
     let (_, key) = world.create_key(&["keys:manage"]).await;
     let bearer = format!("Bearer {key}");
-    let higher = json!({ "label": "x", "scopes": ["notices:send"] });
-    for (path, body) in [("/api/v1/api-keys", higher), ("/api/v1/token/rotate", Value::Null)] {
+    let escalating_request = json!({ "label": "x", "scopes": ["notices:send"] });
+    for (path, body) in
+        [("/api/v1/api-keys", escalating_request), ("/api/v1/token/rotate", Value::Null)]
+    {
         let response = world.request(Method::POST, path, &bearer, body).await;
         assert_eq!(
             (response.status, &response.body["code"]),
@@ -221,21 +225,21 @@ async fn secrets_are_rotated_and_shown_once() {
         world.request(Method::POST, path, &basic(ACCOUNT, token), Value::Null).await
     };
     let secret_path = format!("/api/v1/applications/{APPID}/webhook-secret");
-    let active = || {
+    let active_secrets = || {
         let (account, appid) = (AccountId::new(ACCOUNT), ApplicationId::new(APPID));
         let directory = world.app.directory();
         let secrets = &directory.application(&account, &appid).unwrap().webhook_secrets;
         secrets.iter().map(|secret| secret.to_plain().expose().to_owned()).collect::<Vec<_>>()
     };
-    let old = active().remove(0);
+    let old_secret = active_secrets().remove(0);
     let response = post(&format!("{secret_path}/rotate"), TOKEN).await;
     assert_eq!(response.status, StatusCode::OK, "{}", response.text);
-    let fresh = response.body["secret"].as_str().unwrap().to_owned();
-    assert_eq!(active(), [fresh.clone(), old]);
+    let new_secret = response.body["secret"].as_str().unwrap().to_owned();
+    assert_eq!(active_secrets(), [new_secret.clone(), old_secret]);
     let again = post(&format!("{secret_path}/rotate"), TOKEN).await;
     assert_eq!((again.status, &again.body["code"]), (StatusCode::CONFLICT, &json!("conflict")));
     let retired = post(&format!("{secret_path}/retire"), TOKEN).await;
-    assert_eq!((retired.status, active()), (StatusCode::NO_CONTENT, vec![fresh]));
+    assert_eq!((retired.status, active_secrets()), (StatusCode::NO_CONTENT, vec![new_secret]));
 
     let response = post("/api/v1/token/rotate", TOKEN).await;
     let token = response.body["token"].as_str().unwrap();
@@ -246,8 +250,9 @@ async fn secrets_are_rotated_and_shown_once() {
 #[tokio::test]
 async fn documents_are_planned_and_applied_by_the_operator() {
     let world = World::open().await;
-    let changed = TENANTS.replace("sid: other,", "sid: other, name: Renamed,");
-    let file = documents::read("tenants.yaml", &changed, world.folder.path(), &|_| None).unwrap();
+    let changed_yaml = TENANTS.replace("sid: other,", "sid: other, name: Renamed,");
+    let file =
+        documents::read("tenants.yaml", &changed_yaml, world.folder.path(), &|_| None).unwrap();
     let body = json!({ "files": [file.to_wire()], "options": { "force": false, "prune": false } });
     let operator = format!("Bearer {}", world.operator_token());
     let send = async |path: &str| world.request(Method::POST, path, &operator, body.clone()).await;

@@ -50,7 +50,7 @@ async fn campaign_is_created_loaded_dry_run_and_started() {
     });
     let response = post(&world, CAMPAIGNS, definition(&rules)).await;
     assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
-    let returned = &response.body["definition"];
+    let returned_definition = &response.body["definition"];
     for (field, value) in [
         ("windows", json!([{ "days": ["mon", "sun"], "from": "09:00", "to": "12:00" }])),
         ("holidays", json!(["2026-10-01"])),
@@ -60,14 +60,17 @@ async fn campaign_is_created_loaded_dry_run_and_started() {
         ("caps", json!({ "aDay": 2 })),
         ("times", json!(2)),
     ] {
-        assert_eq!(returned[field], value, "{field}");
+        assert_eq!(returned_definition[field], value, "{field}");
     }
-    assert_eq!(returned["callerIds"]["numbers"], json!(["01080001001"]));
+    assert_eq!(returned_definition["callerIds"]["numbers"], json!(["01080001001"]));
     let id = response.body["progress"]["campaignId"].as_str().unwrap();
     let path = |rest: &str| format!("{CAMPAIGNS}/{id}{rest}");
 
-    let empty = post(&world, &path("/start"), Value::Null).await;
-    assert_eq!((empty.status, &empty.body["code"]), (StatusCode::CONFLICT, &json!("conflict")));
+    let start_without_numbers = post(&world, &path("/start"), Value::Null).await;
+    assert_eq!(
+        (start_without_numbers.status, &start_without_numbers.body["code"]),
+        (StatusCode::CONFLICT, &json!("conflict"))
+    );
     let list = "\u{feff}手机号,amount\r\n13800100001,12.50\r\n13800100002,much\r\n";
     let response = upload(&world, Method::PUT, &path("/numbers"), list).await;
     let expected_counts = json!({ "total": 1, "added": 1, "rejected": 1, "duplicates": 0 });
@@ -94,14 +97,14 @@ async fn campaign_is_created_loaded_dry_run_and_started() {
     assert_eq!((&report["calls"]["all"], &report["answerRate"]), (&json!(0), &json!(0.0)));
     let report = world.get(&path("/report.csv")).await.text;
     assert!(report.ends_with("all,0,0,0,0\r\n"), "{report}");
-    let listed = world.get(CAMPAIGNS).await.body;
-    assert_eq!(listed["campaigns"][0]["campaignId"], id, "{listed}");
+    let list_body = world.get(CAMPAIGNS).await.body;
+    assert_eq!(list_body["campaigns"][0]["campaignId"], id, "{list_body}");
     for (verb, state) in [("pause", "paused"), ("resume", "running"), ("cancel", "cancelled")] {
         let response = post(&world, &path(&format!("/{verb}")), Value::Null).await;
         assert_eq!(response.body["progress"]["state"], state, "{}", response.text);
     }
-    let late = post(&world, &path("/resume"), Value::Null).await;
-    assert_eq!(late.status, StatusCode::CONFLICT);
+    let resume_after_cancel = post(&world, &path("/resume"), Value::Null).await;
+    assert_eq!(resume_after_cancel.status, StatusCode::CONFLICT);
 }
 
 #[tokio::test]
@@ -190,8 +193,8 @@ async fn errors_name_the_invalid_field() {
     let path = format!("{CAMPAIGNS}/{id}/numbers");
     let response = upload(&world, Method::PUT, &path, "number\n13800100001\n").await;
     assert_eq!(response.body["field"], "body", "{}", response.text);
-    let long = "x".repeat(16 * 1024 * 1024 + 1);
-    let response = upload(&world, Method::PUT, &path, &long).await;
+    let oversized_file = "x".repeat(16 * 1024 * 1024 + 1);
+    let response = upload(&world, Method::PUT, &path, &oversized_file).await;
     assert_eq!(response.status, StatusCode::PAYLOAD_TOO_LARGE, "{}", response.text);
     assert_eq!(world.get(&format!("{path}?limit=501")).await.body["field"], "limit");
 }
@@ -245,8 +248,8 @@ async fn do_not_call_numbers_are_added_listed_and_removed() {
     let response = upload(&world, Method::POST, &format!("{path}/upload"), file).await;
     let counts = ["added", "known", "rejected"].map(|name| response.body[name].as_u64().unwrap());
     assert_eq!(counts, [1, 1, 1], "{}", response.text);
-    let listed = world.get(&format!("{path}?number=13800100002")).await.body;
-    assert_eq!(listed["numbers"][0]["note"], "by post", "{listed}");
+    let list_body = world.get(&format!("{path}?number=13800100002")).await.body;
+    assert_eq!(list_body["numbers"][0]["note"], "by post", "{list_body}");
     let authorization = basic(ACCOUNT, TOKEN);
     let entry_path = format!("{path}/13800100001");
     for status in [StatusCode::NO_CONTENT, StatusCode::NOT_FOUND] {

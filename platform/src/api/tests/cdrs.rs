@@ -11,9 +11,9 @@ async fn send(world: &World, method: Method, path: &str, body: Value) -> HttpRes
     world.request(method, path, &basic(ACCOUNT, TOKEN), body).await
 }
 
-fn conversation_ids(got: &HttpResponse) -> Vec<String> {
-    let records = got.body["cdrs"].as_array().unwrap_or_else(|| panic!("{}", got.text));
-    records.iter().map(|one| one["conversationSid"].as_str().unwrap().to_owned()).collect()
+fn conversation_ids(response: &HttpResponse) -> Vec<String> {
+    let records = response.body["cdrs"].as_array().unwrap_or_else(|| panic!("{}", response.text));
+    records.iter().map(|record| record["conversationSid"].as_str().unwrap().to_owned()).collect()
 }
 
 /// Finishes a notice, a click-to-call and another notice. Returns their conversation IDs, newest
@@ -64,8 +64,8 @@ async fn records_are_searched_by_every_condition() {
         ("pageNo=2&pageSize=2", &everything[2..]),
     ];
     for (query, expected) in cases {
-        let got = world.get(&format!("/api/v1/cdrs?{query}")).await;
-        assert_eq!(conversation_ids(&got), expected, "{query}: {}", got.text);
+        let response = world.get(&format!("/api/v1/cdrs?{query}")).await;
+        assert_eq!(conversation_ids(&response), expected, "{query}: {}", response.text);
     }
     let page = world.get("/api/v1/cdrs?limit=2").await;
     assert_eq!(conversation_ids(&page), everything[..2]);
@@ -88,8 +88,11 @@ async fn records_are_searched_by_every_condition() {
         ("pageNo=1000&pageSize=500", "pageNo"),
         ("cursor=!", "cursor"),
     ] {
-        let got = world.get(&format!("/api/v1/cdrs?{query}")).await;
-        assert_eq!((got.status, &got.body["field"]), (StatusCode::BAD_REQUEST, &json!(field)));
+        let response = world.get(&format!("/api/v1/cdrs?{query}")).await;
+        assert_eq!(
+            (response.status, &response.body["field"]),
+            (StatusCode::BAD_REQUEST, &json!(field))
+        );
     }
 
     let record = world.get(&format!("/api/v1/cdrs/{click}")).await.body;
@@ -99,20 +102,23 @@ async fn records_are_searched_by_every_condition() {
     );
     assert_eq!(record["outcome"], "answered");
     assert_eq!(record["cdrs"][0]["to"], "13800100002");
-    let by_call = record["cdrs"][1]["callSid"].as_str().unwrap();
-    assert_eq!(world.get(&format!("/api/v1/cdrs/{by_call}")).await.body, record);
-    let sent = world.get("/api/v1/callback-deliveries").await.body;
-    let pushed =
-        sent["deliveries"].as_array().unwrap().iter().find(|one| one["kind"] == "click.cdr");
+    let call_sid = record["cdrs"][1]["callSid"].as_str().unwrap();
+    assert_eq!(world.get(&format!("/api/v1/cdrs/{call_sid}")).await.body, record);
+    let deliveries = world.get("/api/v1/callback-deliveries").await.body;
+    let pushed = deliveries["deliveries"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .find(|delivery| delivery["kind"] == "click.cdr");
     let pushed: Value = serde_json::from_str(pushed.unwrap()["body"].as_str().unwrap()).unwrap();
     for (name, value) in pushed.as_object().unwrap() {
         assert_eq!(record[name], *value, "as it was pushed: {name}");
     }
-    let got = world.get("/api/v1/cdrs/CV0").await;
-    assert_eq!(got.status, StatusCode::NOT_FOUND);
+    let response = world.get("/api/v1/cdrs/CV0").await;
+    assert_eq!(response.status, StatusCode::NOT_FOUND);
 }
 
-/// Search by agent and queue (RESOLUTIONS, CDR push, re-push, batch push, query).
+/// Search by agent and queue (docs/spec/RESOLUTIONS.md, CDR push, re-push, batch push, query).
 #[tokio::test]
 async fn click_is_found_by_the_agents_whose_phones_it_called() {
     let (world, _conversations) = open().await;
@@ -126,10 +132,10 @@ async fn click_is_found_by_the_agents_whose_phones_it_called() {
     let mut clicks = Vec::new();
     for (agent, phone, is_masked, expected) in cases {
         let path = format!("/api/v1/agents/{agent}");
-        let got =
+        let response =
             send(&world, Method::PUT, &path, json!({ "number": agent, "pstn_number": phone }))
                 .await;
-        assert!(got.status.is_success(), "{}", got.text);
+        assert!(response.status.is_success(), "{}", response.text);
         let click = start_click(&world, &json!({ "maskedCallee": is_masked })).await;
         finish_click(&world, &click).await;
         let legs = &world.get(&format!("/api/v1/cdrs/{click}")).await.body["cdrs"];
@@ -153,10 +159,10 @@ async fn click_is_found_by_the_agents_whose_phones_it_called() {
     }
 
     let request = json!({ "format": "csv", "conditions": { "agent": "1002" } });
-    let got = send(&world, Method::POST, "/api/v1/cdr-exports", request).await;
-    assert_eq!(got.body["conditions"], json!({ "agent": "1002" }), "{}", got.text);
+    let response = send(&world, Method::POST, "/api/v1/cdr-exports", request).await;
+    assert_eq!(response.body["conditions"], json!({ "agent": "1002" }), "{}", response.text);
     write_due(&world.app, &ExportPace::default()).await.unwrap();
-    let file = format!("/api/v1/cdr-exports/{}/file", got.body["id"].as_str().unwrap());
+    let file = format!("/api/v1/cdr-exports/{}/file", response.body["id"].as_str().unwrap());
     let file = world.get(&file).await.text;
     let agents: Vec<&str> = file.lines().filter_map(|line| line.rsplit(',').nth(1)).collect();
     assert_eq!(agents, ["agentNo", "1002", "", "1002", "1001"], "{file}");
@@ -167,28 +173,28 @@ async fn export_is_requested_polled_and_downloaded() {
     let (world, _conversations) = open().await;
     finish_three_conversations(&world).await;
     let request = json!({ "format": "csv", "conditions": { "callType": "click" } });
-    let got = send(&world, Method::POST, "/api/v1/cdr-exports", request).await;
-    assert_eq!(got.status, StatusCode::ACCEPTED, "{}", got.text);
-    assert_eq!([&got.body["state"], &got.body["format"]], ["waiting", "csv"]);
-    let export_path = format!("/api/v1/cdr-exports/{}", got.body["id"].as_str().unwrap());
+    let response = send(&world, Method::POST, "/api/v1/cdr-exports", request).await;
+    assert_eq!(response.status, StatusCode::ACCEPTED, "{}", response.text);
+    assert_eq!([&response.body["state"], &response.body["format"]], ["waiting", "csv"]);
+    let export_path = format!("/api/v1/cdr-exports/{}", response.body["id"].as_str().unwrap());
     let early = world.get(&format!("{export_path}/file")).await;
     assert_eq!(
         (early.status, &early.body["code"]),
         (StatusCode::CONFLICT, &json!("export_not_ready"))
     );
     write_due(&world.app, &ExportPace::default()).await.unwrap();
-    let got = world.get(&export_path).await;
-    assert_eq!([&got.body["state"], &got.body["records"]], [&json!("ready"), &json!(1)]);
-    assert_eq!(got.body["conditions"], json!({ "callType": "click" }));
+    let response = world.get(&export_path).await;
+    assert_eq!([&response.body["state"], &response.body["records"]], [&json!("ready"), &json!(1)]);
+    assert_eq!(response.body["conditions"], json!({ "callType": "click" }));
 
     let file = world.get(&format!("{export_path}/file")).await;
     assert_eq!(file.status, StatusCode::OK);
     assert!(file.header("content-type").unwrap().starts_with("text/csv"));
     assert!(file.header("content-disposition").unwrap().starts_with("attachment; filename=\"EX"));
     assert_eq!(file.text.lines().count(), 3, "a head and two legs: {}", file.text);
-    assert_eq!(got.body["octets"], file.text.len());
+    assert_eq!(response.body["octets"], file.text.len());
 
-    let link = got.body["url"].as_str().unwrap();
+    let link = response.body["url"].as_str().unwrap();
     let link = link.strip_prefix("http://127.0.0.1:8080").unwrap();
     let by_link = world.send(Method::GET, link, &[], Vec::new()).await;
     assert_eq!((by_link.status, by_link.text), (StatusCode::OK, file.text.clone()));
@@ -201,8 +207,8 @@ async fn export_is_requested_polled_and_downloaded() {
         (link.replace("EX", "EY"), StatusCode::FORBIDDEN),
         ("/export/EX1.csv".to_owned(), StatusCode::FORBIDDEN),
     ] {
-        let got = world.send(Method::GET, &link, &[], Vec::new()).await;
-        assert_eq!(got.status, status, "{link}: {}", got.text);
+        let response = world.send(Method::GET, &link, &[], Vec::new()).await;
+        assert_eq!(response.status, status, "{link}: {}", response.text);
     }
 
     let cancelled = send(&world, Method::POST, &format!("{export_path}/cancel"), Value::Null).await;
@@ -218,8 +224,11 @@ async fn export_is_requested_polled_and_downloaded() {
             "until",
         ),
     ] {
-        let got = send(&world, Method::POST, "/api/v1/cdr-exports", request).await;
-        assert_eq!((got.status, &got.body["field"]), (StatusCode::BAD_REQUEST, &json!(field)));
+        let response = send(&world, Method::POST, "/api/v1/cdr-exports", request).await;
+        assert_eq!(
+            (response.status, &response.body["field"]),
+            (StatusCode::BAD_REQUEST, &json!(field))
+        );
     }
     // A misspelt condition must not export everything.
     let exports = "/api/v1/cdr-exports";
@@ -228,16 +237,17 @@ async fn export_is_requested_polled_and_downloaded() {
         (exports, json!({ "format": "csv", "condition": { "to": "13800100001" } })),
         ("/api/v1/cdrs/push", json!({ "since": "2000-01-01T00:00:00Z", "til": "2001-01-01" })),
     ] {
-        let got = send(&world, Method::POST, path, request).await;
-        assert_eq!(got.status, StatusCode::BAD_REQUEST, "{}", got.text);
+        let response = send(&world, Method::POST, path, request).await;
+        assert_eq!(response.status, StatusCode::BAD_REQUEST, "{}", response.text);
     }
 }
 
 #[tokio::test]
 async fn export_expires_on_time_before_it_is_deleted() {
     let (world, _conversations) = open().await;
-    let got = send(&world, Method::POST, "/api/v1/cdr-exports", json!({ "format": "csv" })).await;
-    let export_path = format!("/api/v1/cdr-exports/{}", got.body["id"].as_str().unwrap());
+    let response =
+        send(&world, Method::POST, "/api/v1/cdr-exports", json!({ "format": "csv" })).await;
+    let export_path = format!("/api/v1/cdr-exports/{}", response.body["id"].as_str().unwrap());
     write_due(&world.app, &ExportPace::default()).await.unwrap();
     for (days_later, state, has_link) in [(6, "ready", true), (1, "expired", false)] {
         world.clock.shift_ms(days_later * 24 * 3_600_000);
@@ -254,27 +264,34 @@ async fn records_are_pushed_again() {
         let world = &world;
         async move { send(world, Method::POST, &path, body).await }
     };
-    let got = push(format!("/api/v1/cdrs/{click}/push"), Value::Null).await;
-    assert_eq!(got.body["callbacks"], json!([format!("msg_{click}")]), "{}", got.text);
-    let got = push("/api/v1/cdrs/push".to_owned(), json!({ "ids": [last, click] })).await;
-    assert_eq!(got.body["callbacks"].as_array().unwrap().len(), 1, "{}", got.text);
-    let id = got.body["callbacks"][0].as_str().unwrap();
-    let sent = world.get(&format!("/api/v1/callback-deliveries/{id}")).await.body;
-    assert_eq!([&sent["kind"], &sent["url"]], ["cdr.batch", "http://127.0.0.1:9000/ctc-cdr"]);
-    let body: Value = serde_json::from_str(sent["body"].as_str().unwrap()).unwrap();
+    let response = push(format!("/api/v1/cdrs/{click}/push"), Value::Null).await;
+    assert_eq!(response.body["callbacks"], json!([format!("msg_{click}")]), "{}", response.text);
+    let response = push("/api/v1/cdrs/push".to_owned(), json!({ "ids": [last, click] })).await;
+    assert_eq!(response.body["callbacks"].as_array().unwrap().len(), 1, "{}", response.text);
+    let id = response.body["callbacks"][0].as_str().unwrap();
+    let delivery = world.get(&format!("/api/v1/callback-deliveries/{id}")).await.body;
+    assert_eq!(
+        [&delivery["kind"], &delivery["url"]],
+        ["cdr.batch", "http://127.0.0.1:9000/ctc-cdr"]
+    );
+    let body: Value = serde_json::from_str(delivery["body"].as_str().unwrap()).unwrap();
     assert_eq!(body["cdrs"].as_array().unwrap().len(), 2);
     assert_eq!(body["cdrs"][1], world.get(&format!("/api/v1/cdrs/{click}")).await.body);
 
     let range = json!({ "since": "2000-01-01T00:00:00Z" });
-    let got = push("/api/v1/cdrs/push".to_owned(), range).await;
-    assert_eq!(got.body["export"]["format"], "push", "{}", got.text);
+    let response = push("/api/v1/cdrs/push".to_owned(), range).await;
+    assert_eq!(response.body["export"]["format"], "push", "{}", response.text);
     write_due(&world.app, &ExportPace::default()).await.unwrap();
-    let export_path = format!("/api/v1/cdr-exports/{}", got.body["export"]["id"].as_str().unwrap());
-    let got = world.get(&export_path).await.body;
-    assert_eq!([&got["state"], &got["records"]], [&json!("ready"), &json!(3)]);
-    assert_eq!(got.get("url"), None, "it has no file");
-    let got = push("/api/v1/cdrs/push".to_owned(), json!({})).await;
-    assert_eq!((got.status, &got.body["field"]), (StatusCode::BAD_REQUEST, &json!("ids")));
+    let export_path =
+        format!("/api/v1/cdr-exports/{}", response.body["export"]["id"].as_str().unwrap());
+    let response = world.get(&export_path).await.body;
+    assert_eq!([&response["state"], &response["records"]], [&json!("ready"), &json!(3)]);
+    assert_eq!(response.get("url"), None, "it has no file");
+    let response = push("/api/v1/cdrs/push".to_owned(), json!({})).await;
+    assert_eq!(
+        (response.status, &response.body["field"]),
+        (StatusCode::BAD_REQUEST, &json!("ids"))
+    );
 }
 
 #[tokio::test]
@@ -287,8 +304,11 @@ async fn date_cells_are_an_option_of_xlsx() {
             json!({ "format": "xlsx", "dateCells": true, "cron": "0 2 * * *" }),
         ),
     ] {
-        let got = send(&world, Method::POST, path, request.clone()).await;
-        assert_eq!([&got.body["format"], &got.body["dateCells"]], [&json!("xlsx"), &json!(true)]);
+        let response = send(&world, Method::POST, path, request.clone()).await;
+        assert_eq!(
+            [&response.body["format"], &response.body["dateCells"]],
+            [&json!("xlsx"), &json!(true)]
+        );
         request["format"] = json!("csv");
         assert_eq!(send(&world, Method::POST, path, request).await.body["field"], "dateCells");
     }
@@ -315,10 +335,10 @@ async fn a_localised_export_has_translated_columns_and_a_dated_name() {
         ),
     ] {
         let request = json!({ "format": "csv", "language": language, "conditions": range });
-        let got = send(&world, Method::POST, "/api/v1/cdr-exports", request).await.body;
-        assert_eq!([&got["format"], &got["language"]], ["csv", language], "{got}");
+        let response = send(&world, Method::POST, "/api/v1/cdr-exports", request).await.body;
+        assert_eq!([&response["format"], &response["language"]], ["csv", language], "{response}");
         write_due(&world.app, &ExportPace::default()).await.unwrap();
-        let file = format!("/api/v1/cdr-exports/{}/file", got["id"].as_str().unwrap());
+        let file = format!("/api/v1/cdr-exports/{}/file", response["id"].as_str().unwrap());
         let file = world.get(&file).await;
         let disposition = file.header("content-disposition").unwrap();
         assert!(disposition.contains(&format!("{name}2000-01-01_2099-12-31.csv")), "{disposition}");
@@ -328,29 +348,32 @@ async fn a_localised_export_has_translated_columns_and_a_dated_name() {
         chrono::NaiveDateTime::parse_from_str(time, "%Y-%m-%d %H:%M:%S").unwrap();
     }
     let request = json!({ "format": "jsonl", "language": "zh" });
-    let got = send(&world, Method::POST, "/api/v1/cdr-exports", request).await;
-    assert_eq!(got.body["field"], "language");
+    let response = send(&world, Method::POST, "/api/v1/cdr-exports", request).await;
+    assert_eq!(response.body["field"], "language");
 }
 
 #[tokio::test]
 async fn schedules_are_made_listed_and_deleted() {
     let world = World::open().await;
     let path = "/api/v1/cdr-export-schedules";
-    let wanted = json!({ "cron": "0 2 * * *", "format": "xlsx", "conditions": { "result": 0 } });
-    let got = send(&world, Method::POST, path, wanted).await;
-    assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
-    assert_eq!([&got.body["zone"], &got.body["cron"]], ["Asia/Shanghai", "0 2 * * *"]);
-    assert_eq!(world.get(path).await.body["schedules"], json!([got.body]));
-    for (wanted, field) in [
+    let request = json!({ "cron": "0 2 * * *", "format": "xlsx", "conditions": { "result": 0 } });
+    let response = send(&world, Method::POST, path, request).await;
+    assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
+    assert_eq!([&response.body["zone"], &response.body["cron"]], ["Asia/Shanghai", "0 2 * * *"]);
+    assert_eq!(world.get(path).await.body["schedules"], json!([response.body]));
+    for (request, field) in [
         (json!({ "format": "csv" }), "cron"),
         (json!({ "cron": "daily", "format": "csv" }), "cron"),
         (json!({ "cron": "0 2 * * *" }), "format"),
         (json!({ "cron": "0 2 * * *", "format": "csv", "zone": "Nowhere" }), "zone"),
     ] {
-        let got = send(&world, Method::POST, path, wanted).await;
-        assert_eq!((got.status, &got.body["field"]), (StatusCode::BAD_REQUEST, &json!(field)));
+        let response = send(&world, Method::POST, path, request).await;
+        assert_eq!(
+            (response.status, &response.body["field"]),
+            (StatusCode::BAD_REQUEST, &json!(field))
+        );
     }
-    let schedule_path = format!("{path}/{}", got.body["id"].as_str().unwrap());
+    let schedule_path = format!("{path}/{}", response.body["id"].as_str().unwrap());
     assert_eq!(
         send(&world, Method::DELETE, &schedule_path, Value::Null).await.status,
         StatusCode::NO_CONTENT

@@ -41,7 +41,7 @@ async fn repeated_request_creates_once_and_replays_response() {
     world.add_user_and_invitation("li@example.com").await;
 
     let api_request = |path: &str, body: Value| (format!("/api/v1/{path}"), body);
-    let tokens = format!("applications/{APPID}/browser-tokens");
+    let tokens_path = format!("applications/{APPID}/browser-tokens");
     let campaign = |name: &str| {
         let contents = json!([{ "type": "voice", "content": "prompt1.wav" }]);
         json!({ "name": name, "appid": APPID, "finishkey": "1", "contents": contents })
@@ -61,8 +61,8 @@ async fn repeated_request_creates_once_and_replays_response() {
         ),
         // Browser tokens are not stored, so they add no audit entry.
         (
-            api_request(&tokens, json!({ "ttlS": 60 })),
-            api_request(&tokens, json!({ "ttlS": 61 })),
+            api_request(&tokens_path, json!({ "ttlS": 60 })),
+            api_request(&tokens_path, json!({ "ttlS": 61 })),
             0,
         ),
         (
@@ -102,18 +102,19 @@ async fn repeated_request_creates_once_and_replays_response() {
             1,
         ),
     ];
-    let own = basic(ACCOUNT, TOKEN);
+    let authorization = basic(ACCOUNT, TOKEN);
     for (n, (request, other, expected_entries)) in cases.iter().enumerate() {
-        let (path, key, before) = (&request.0, format!("key {n}"), audit_entry_count(&world).await);
-        let first = post(&world, &own, &key, request).await;
+        let (path, key, entries_before) =
+            (&request.0, format!("key {n}"), audit_entry_count(&world).await);
+        let first = post(&world, &authorization, &key, request).await;
         assert!(first.status.is_success(), "{path}: {}", first.text);
         assert_eq!(first.header("idempotent-replayed"), None, "{path}");
-        let again = post(&world, &own, &key, request).await;
+        let again = post(&world, &authorization, &key, request).await;
         assert_eq!((again.status, &again.body), (first.status, &first.body), "{path}");
         assert_eq!(again.header("idempotent-replayed"), Some("true"), "{path}");
-        let conflict = post(&world, &own, &key, other).await;
+        let conflict = post(&world, &authorization, &key, other).await;
         assert_eq!(conflict.body["code"], "idempotency_conflict", "{path}: {}", conflict.text);
-        assert_eq!(audit_entry_count(&world).await - before, *expected_entries, "{path}");
+        assert_eq!(audit_entry_count(&world).await - entries_before, *expected_entries, "{path}");
     }
 }
 
@@ -125,25 +126,28 @@ async fn another_credential_cannot_replay_a_secret() {
         ("/api/v1/api-keys".to_owned(), json!({ "label": "x", "scopes": ["calls:dial"] }));
     let first = post(&world, &basic(ACCOUNT, TOKEN), "k", &request).await;
     assert_eq!(first.status, StatusCode::CREATED, "{}", first.text);
-    let got = post(&world, &basic(ACCOUNT, &limited_key), "k", &request).await;
-    assert_eq!(got.body["code"], "idempotency_conflict", "{}", got.text);
+    let response = post(&world, &basic(ACCOUNT, &limited_key), "k", &request).await;
+    assert_eq!(response.body["code"], "idempotency_conflict", "{}", response.text);
 }
 
 #[test]
 fn every_create_operation_takes_an_idempotency_key() {
     let document = spec();
-    let mut without = Vec::new();
+    let mut ids_without_key = Vec::new();
     for operations in document["paths"].as_object().unwrap().values() {
         let operation = &operations["post"];
-        let creates =
+        let is_creation =
             ["201", "202"].iter().any(|status| operation["responses"][status].is_object());
         let mut parameters = operation["parameters"].as_array().into_iter().flatten();
-        if creates && !parameters.any(|parameter| parameter["name"] == "Idempotency-Key") {
-            without.push(operation["operationId"].as_str().unwrap());
+        if is_creation && !parameters.any(|parameter| parameter["name"] == "Idempotency-Key") {
+            ids_without_key.push(operation["operationId"].as_str().unwrap());
         }
     }
-    without.sort_unstable();
+    ids_without_key.sort_unstable();
     let mut expected = WITHOUT_KEY.map(|(id, _)| id);
     expected.sort_unstable();
-    assert_eq!(without, expected, "a creation takes an `Idempotency-Key`, or says here why not");
+    assert_eq!(
+        ids_without_key, expected,
+        "a creation takes an `Idempotency-Key`, or says here why not"
+    );
 }

@@ -27,11 +27,11 @@ fn nested(open: &str, close: &str, levels: usize) -> String {
 async fn pathological_bodies_are_rejected_with_the_right_error() {
     let world = World::open().await;
     let digits = "9".repeat(5_000);
-    let deep = [127, 129, 30_000].map(|levels| nested("[", "]", levels));
+    let deep_lists = [127, 129, 30_000].map(|levels| nested("[", "]", levels));
     let objects = nested("{\"a\":", "}", 129).replace("\"a\":}", "\"a\":1}");
     let bodies: [(&str, String); 7] = [
-        ("129 lists", deep[1].clone()),
-        ("30,000 lists", deep[2].clone()),
+        ("129 lists", deep_lists[1].clone()),
+        ("30,000 lists", deep_lists[2].clone()),
         ("129 objects", objects),
         ("a number beyond all", format!("{{\"to\": {digits}e{digits}}}")),
         ("half a surrogate", "{\"to\": \"\\ud800\"}".to_owned()),
@@ -39,15 +39,20 @@ async fn pathological_bodies_are_rejected_with_the_right_error() {
         ("not a number", "{\"to\": NaN}".to_owned()),
     ];
     for (name, body) in bodies {
-        let got = post(&world, &notices_path(), body.as_bytes()).await;
-        assert_eq!((got.status, got.envelope()[0]), (StatusCode::OK, "-2"), "{name}: {}", got.text);
-        assert!(got.envelope()[3].contains("line 1 column"), "{name}: {}", got.text);
-        let got = post(&world, API_KEYS, body.as_bytes()).await;
-        assert_eq!(got.status, StatusCode::BAD_REQUEST, "{name}: {}", got.text);
-        assert!(got.text.len() < 1_024, "{name}: {}", got.text);
+        let response = post(&world, &notices_path(), body.as_bytes()).await;
+        assert_eq!(
+            (response.status, response.envelope()[0]),
+            (StatusCode::OK, "-2"),
+            "{name}: {}",
+            response.text
+        );
+        assert!(response.envelope()[3].contains("line 1 column"), "{name}: {}", response.text);
+        let response = post(&world, API_KEYS, body.as_bytes()).await;
+        assert_eq!(response.status, StatusCode::BAD_REQUEST, "{name}: {}", response.text);
+        assert!(response.text.len() < 1_024, "{name}: {}", response.text);
     }
     let list: Value = serde_json::from_str(&nested("[", "]", 100)).unwrap();
-    let long = "x".repeat(60_000);
+    let long_text = "x".repeat(60_000);
     let fields = [
         (json!({ "to": list }), "-4"),
         (json!({ "contents": list }), "-4"),
@@ -56,9 +61,9 @@ async fn pathological_bodies_are_rejected_with_the_right_error() {
         (json!({ "to": "1\u{0}3800100001" }), "-4"),
         (json!({ "to": "13800100001\r\nX: y" }), "-4"),
         (json!({ "from": "\u{202e}01080001001" }), "-4"),
-        (json!({ "appid": long }), "-3"),
-        (json!({ "to": long }), "-4"),
-        (json!({ "contents": [{ "type": "voice", "content": long }] }), "-4"),
+        (json!({ "appid": long_text }), "-3"),
+        (json!({ "to": long_text }), "-4"),
+        (json!({ "contents": [{ "type": "voice", "content": long_text }] }), "-4"),
         (json!({ "contents": [{ "type": "money", "content": 1e308 }] }), "-4"),
         (json!({ "contents": [{ "type": "digits", "content": "\u{1f600}" }] }), "-4"),
         (json!({ "times": 1e308 }), "-4"),
@@ -67,10 +72,10 @@ async fn pathological_bodies_are_rejected_with_the_right_error() {
         (json!({ "cdrUrl": format!("http://{}/", "a.".repeat(5_000)) }), "-4"),
     ];
     for (changes, status_code) in fields {
-        let got = world.send_notice(&sample_with(&changes)).await;
-        let shown: String = changes.to_string().chars().take(60).collect();
-        assert_eq!(got.envelope()[0], status_code, "{shown}: {}", got.text);
-        assert!(got.text.len() < 2_048, "{shown}: its own text is not given back at length");
+        let response = world.send_notice(&sample_with(&changes)).await;
+        let excerpt: String = changes.to_string().chars().take(60).collect();
+        assert_eq!(response.envelope()[0], status_code, "{excerpt}: {}", response.text);
+        assert!(response.text.len() < 2_048, "{excerpt}: its own text is not given back at length");
     }
     assert_eq!(world.queued_calls().await, 0, "nothing of it was accepted");
 }
@@ -81,13 +86,13 @@ async fn last_duplicate_json_key_wins() {
     let world = World::open().await;
     let mut body = sample().to_string();
     body.insert_str(1, "\"to\": \"110\", \"to\": \"\", ");
-    let got = post(&world, &notices_path(), body.as_bytes()).await;
-    assert_eq!(got.envelope()[0], "0", "{}", got.text);
+    let response = post(&world, &notices_path(), body.as_bytes()).await;
+    assert_eq!(response.envelope()[0], "0", "{}", response.text);
 }
 
 /// The first byte of a fuzz input selects the endpoint.
 const NOTICE: u8 = b'N';
-const KEY: u8 = b'K';
+const API_KEY: u8 = b'K';
 const QUERY: u8 = b'Q';
 const CLICK: u8 = b'C';
 const FORM: u8 = b'F';
@@ -100,7 +105,7 @@ fn seeds() -> Vec<Vec<u8>> {
             NOTICE,
             &sample_with(&json!({ "times": 3, "userdata": "\u{4e91}", "lang": "en" })).to_string(),
         ),
-        seed(KEY, &json!({ "label": "x", "scopes": ["calls:read"] }).to_string()),
+        seed(API_KEY, &json!({ "label": "x", "scopes": ["calls:read"] }).to_string()),
         seed(CLICK, &ctc::sample_with(&json!({ "record": true, "maxDuration": 61 })).to_string()),
         seed(
             FORM,
@@ -155,8 +160,8 @@ fn mutated_requests_get_well_formed_responses() {
     };
     target.run(|input| {
         let Some((kind, rest)) = input.split_first() else { return (0, String::new()) };
-        let got = match *kind {
-            KEY => runtime.block_on(post(&world, API_KEYS, rest)),
+        let response = match *kind {
+            API_KEY => runtime.block_on(post(&world, API_KEYS, rest)),
             QUERY => {
                 let path = format!("/api/v1/{}", String::from_utf8_lossy(rest));
                 if path.parse::<Uri>().is_err() {
@@ -176,16 +181,21 @@ fn mutated_requests_get_well_formed_responses() {
             }
             _ => runtime.block_on(post(&world, &notices_path(), rest)),
         };
-        assert!(!got.status.is_server_error(), "{}: {}", got.status, got.text);
-        assert!(got.body.is_object() || got.status.is_success(), "{}: {}", got.status, got.text);
-        assert!(got.text.len() < 64 * 1024, "{} bytes", got.text.len());
+        assert!(!response.status.is_server_error(), "{}: {}", response.status, response.text);
+        assert!(
+            response.body.is_object() || response.status.is_success(),
+            "{}: {}",
+            response.status,
+            response.text
+        );
+        assert!(response.text.len() < 64 * 1024, "{} bytes", response.text.len());
         for internal_term in ["panicked", "sqlx", "SqliteError", ".rs:"] {
-            assert!(!got.text.contains(internal_term), "{}", got.text);
+            assert!(!response.text.contains(internal_term), "{}", response.text);
         }
-        let code = match got.body.get("errorCode").or_else(|| got.body.get("code")) {
+        let code = match response.body.get("errorCode").or_else(|| response.body.get("code")) {
             Some(Value::String(code)) => code.clone(),
             _ => String::new(),
         };
-        (got.status.as_u16(), code)
+        (response.status.as_u16(), code)
     });
 }

@@ -12,7 +12,7 @@ use super::ctc;
 use super::ctc::recordings as ctc_recordings;
 use super::support::operations;
 use super::support::operations::{Operation, outcome};
-use super::support::people::{AGENT, ANALYST, FOREIGN, OPERATOR, OWNER};
+use super::support::users::{AGENT, ANALYST, OPERATOR, OTHER_OWNER, OWNER};
 use super::support::world::{
     ACCOUNT, APPID, OTHER, OTHER_TOKEN, SUSPENDED, SUSPENDED_TOKEN, TOKEN, World, basic, sample,
 };
@@ -100,21 +100,21 @@ fn operations() -> Vec<Operation> {
     operations.sort_by_key(|operation| order.iter().position(|id| *id == operation.id));
     assert!(operations.len() >= 21);
     operations.retain(|operation| !operation.is_sign_in_step());
-    let operators = operations.iter().filter(|operation| operation.is_operator_only());
-    assert!(operators.count() >= 5, "apply, and those of the trunks");
+    let operator_operations = operations.iter().filter(|operation| operation.is_operator_only());
+    assert!(operator_operations.count() >= 5, "apply, and those of the trunks");
     operations
 }
 
 /// Creates a downloadable export and an export schedule, and returns their IDs.
 async fn create_export_and_schedule(world: &World) -> (String, String) {
     let create = async |path: &str, body: Value| {
-        let got = world.request(Method::POST, path, &basic(ACCOUNT, TOKEN), body).await;
-        got.body["id"].as_str().unwrap_or_else(|| panic!("{}", got.text)).to_owned()
+        let response = world.request(Method::POST, path, &basic(ACCOUNT, TOKEN), body).await;
+        response.body["id"].as_str().unwrap_or_else(|| panic!("{}", response.text)).to_owned()
     };
     let export = create("/api/v1/cdr-exports", json!({ "format": "csv" })).await;
     exports::write_due(&world.app, &ExportPace::default()).await.unwrap();
-    let wanted = json!({ "format": "csv", "cron": "0 2 * * *" });
-    (export, create("/api/v1/cdr-export-schedules", wanted).await)
+    let schedule_request = json!({ "format": "csv", "cron": "0 2 * * *" });
+    (export, create("/api/v1/cdr-export-schedules", schedule_request).await)
 }
 
 #[tokio::test]
@@ -127,7 +127,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
     ctc::finish_click(&world, &click).await;
     let recording_id = ctc_recordings::create_recording(&world).await.0;
     let voicemail = super::centre::voicemails::leave_voicemail(&world).await.recording.to_string();
-    let (revoked_id, revoked) = world
+    let (revoked_id, revoked_key) = world
         .create_key(&[
             "notices:send",
             "calls:read",
@@ -144,8 +144,8 @@ async fn every_operation_rejects_unauthorised_credentials() {
     let own_media = format!("{APPID}%2Fown.wav");
     let media_document = world.get(&format!("/api/v1/media-documents/{own_media}")).await;
     let path = format!("/Accounts/{ACCOUNT}/BatchVoiceNotices");
-    let sent = world.request(Method::POST, &path, &basic(ACCOUNT, TOKEN), sample()).await;
-    let batch = sent.body["requestid"].as_str().unwrap().to_owned();
+    let batch_response = world.request(Method::POST, &path, &basic(ACCOUNT, TOKEN), sample()).await;
+    let batch = batch_response.body["requestid"].as_str().unwrap().to_owned();
     let campaign = super::campaigns::create_draft(&world).await;
     let current_campaign = world.get(&format!("/api/v1/campaigns/{campaign}")).await;
     let (export, schedule) = create_export_and_schedule(&world).await;
@@ -154,9 +154,9 @@ async fn every_operation_rejects_unauthorised_credentials() {
     super::config::resources::create_sub_account(&world).await;
     crate::calls::Hub::without_calls(&world.app);
     let send = async |method: Method, path: &str, body: Value| {
-        let got = world.request(method, path, &basic(ACCOUNT, TOKEN), body).await;
-        assert!(got.status.is_success(), "{}", got.text);
-        got
+        let response = world.request(method, path, &basic(ACCOUNT, TOKEN), body).await;
+        assert!(response.status.is_success(), "{}", response.text);
+        response
     };
     send(Method::PUT, "/api/v1/agents/2001", json!({ "number": "2001", "user": AGENT })).await;
     let queue_call = send(
@@ -167,9 +167,10 @@ async fn every_operation_rejects_unauthorised_credentials() {
     .await;
     let (_, send_only_key) = world.create_key(&["notices:send"]).await;
     let (_, read_only_key) = world.create_key(&["calls:read"]).await;
-    let (expired, ended) = (world.expired_bearer(OWNER).await, world.ended_bearer(OWNER).await);
+    let (expired_bearer, ended_bearer) =
+        (world.expired_bearer(OWNER).await, world.ended_bearer(OWNER).await);
     let (agent, analyst) = (world.bearer(AGENT).await, world.bearer(ANALYST).await);
-    let (foreign_user, operator) = (world.bearer(FOREIGN).await, world.bearer(OPERATOR).await);
+    let (foreign_user, operator) = (world.bearer(OTHER_OWNER).await, world.bearer(OPERATOR).await);
 
     let receiver = CustomerServer::start_with(OK).await;
 
@@ -239,23 +240,23 @@ async fn every_operation_rejects_unauthorised_credentials() {
             ("unknown", basic(ACCOUNT, "not the token")),
             ("unknown bearer", "Bearer ylk_unknown".to_owned()),
             ("another account's token under our name", basic(ACCOUNT, OTHER_TOKEN)),
-            ("revoked", basic(ACCOUNT, &revoked)),
-            ("revoked bearer", format!("Bearer {revoked}")),
+            ("revoked", basic(ACCOUNT, &revoked_key)),
+            ("revoked bearer", format!("Bearer {revoked_key}")),
             ("the token as a bearer", format!("Bearer {TOKEN}")),
             ("suspended", basic(SUSPENDED, SUSPENDED_TOKEN)),
-            ("an owner's expired token", expired.clone()),
-            ("the token of an owner's session that was ended", ended.clone()),
+            ("an owner's expired token", expired_bearer.clone()),
+            ("the token of an owner's session that was ended", ended_bearer.clone()),
         ] {
-            let found = outcome(&world, &operation, &own, &authorization).await;
-            assert_eq!(found, "refused", "{} with {credential}", operation.id);
+            let actual = outcome(&world, &operation, &own, &authorization).await;
+            assert_eq!(actual, "refused", "{} with {credential}", operation.id);
         }
 
-        let sends = operation.id.starts_with("createVoice")
+        let needs_send_scope = operation.id.starts_with("createVoice")
             || operation.id == "createBatchVoiceNotice"
             || SEND_OPERATIONS.contains(&operation.id.as_str());
-        let underprivileged = if sends { &read_only_key } else { &send_only_key };
-        let found = outcome(&world, &operation, &own, &basic(ACCOUNT, underprivileged)).await;
-        assert_eq!(found, "lower", "{} with a lower key", operation.id);
+        let underprivileged = if needs_send_scope { &read_only_key } else { &send_only_key };
+        let actual = outcome(&world, &operation, &own, &basic(ACCOUNT, underprivileged)).await;
+        assert_eq!(actual, "lower", "{} with a lower key", operation.id);
 
         if operation.is_user_only() {
             if REAUTH_OPERATIONS.contains(&operation.id.as_str()) {
@@ -266,76 +267,86 @@ async fn every_operation_rejects_unauthorised_credentials() {
             continue;
         }
         // Agents may dial, and analysts may read.
-        let dials = DIAL_OPERATIONS.contains(&operation.id.as_str());
-        let underprivileged = if dials { &analyst } else { &agent };
-        let found = outcome(&world, &operation, &own, underprivileged).await;
-        assert_eq!(found, "lower", "{} with a lower role", operation.id);
+        let needs_dial_scope = DIAL_OPERATIONS.contains(&operation.id.as_str());
+        let underprivileged = if needs_dial_scope { &analyst } else { &agent };
+        let actual = outcome(&world, &operation, &own, underprivileged).await;
+        assert_eq!(actual, "lower", "{} with a lower role", operation.id);
 
         // Another account, with its own valid credential.
-        let foreign = basic(OTHER, OTHER_TOKEN);
+        let other_authorization = basic(OTHER, OTHER_TOKEN);
         if operation.is_operator_only() {
-            assert_eq!(outcome(&world, &operation, &own, &foreign).await, "lower");
+            assert_eq!(outcome(&world, &operation, &own, &other_authorization).await, "lower");
             assert_eq!(outcome(&world, &operation, &own, &foreign_user).await, "lower");
             assert_eq!(outcome(&world, &operation, &own, &basic(ACCOUNT, TOKEN)).await, "lower");
             continue;
         }
         if operation.is_published() {
             assert_eq!(
-                outcome(&world, &operation, &own, &foreign).await,
+                outcome(&world, &operation, &own, &other_authorization).await,
                 "refused",
                 "{}",
                 operation.id
             );
         }
         if operation.is_published() || operation.path.contains('{') {
-            let found = outcome(&world, &operation, &own, &foreign_user).await;
+            let actual = outcome(&world, &operation, &own, &foreign_user).await;
             let foreign_outcome = if operation.is_published() { "refused" } else { "not found" };
-            assert_eq!(found, foreign_outcome, "{} with another account's owner", operation.id);
+            assert_eq!(actual, foreign_outcome, "{} with another account's owner", operation.id);
         }
         if !operation.is_published() {
-            let found = outcome(&world, &operation, &own, &operator).await;
-            assert_eq!(found, "lower", "{} for an operator who named no account", operation.id);
+            let actual = outcome(&world, &operation, &own, &operator).await;
+            assert_eq!(actual, "lower", "{} for an operator who named no account", operation.id);
         }
         let names_an_object = operation.path.replace("{accountSid}", "").contains('{');
         if names_an_object {
-            let found = outcome(&world, &operation, &path_in(OTHER), &foreign).await;
-            assert_eq!(found, "not found", "{} of another account", operation.id);
+            let actual = outcome(&world, &operation, &path_in(OTHER), &other_authorization).await;
+            assert_eq!(actual, "not found", "{} of another account", operation.id);
         } else if operation.path.ends_with(".csv") {
-            let got = world.request(Method::GET, &own, &foreign, Value::Null).await;
+            let response =
+                world.request(Method::GET, &own, &other_authorization, Value::Null).await;
             assert_eq!(
-                (got.status, got.text.lines().count()),
+                (response.status, response.text.lines().count()),
                 (StatusCode::OK, 1),
                 "only the header: {}",
-                got.text
+                response.text
             );
         } else if operation.method == Method::GET && !SHARED_READS.contains(&&*operation.id) {
-            let got = world.request(Method::GET, &path_in(OTHER), &foreign, Value::Null).await;
-            let rows = got.body.as_object().unwrap().values().find_map(Value::as_array).unwrap();
+            let response = world
+                .request(Method::GET, &path_in(OTHER), &other_authorization, Value::Null)
+                .await;
+            let rows =
+                response.body.as_object().unwrap().values().find_map(Value::as_array).unwrap();
             // The other account has its own application, and its own user in a different email
             // domain.
             let is_empty = match operation.id.as_str() {
-                "listUsers" | "listUserDocuments" => !got.text.contains("@example.com"),
+                "listUsers" | "listUserDocuments" => !response.text.contains("@example.com"),
                 // The overview lists every hour, even without calls.
-                "getOverview" => got.body["today"]["calls"] == 0,
-                "getUsage" => got.body["total"]["calls"] == 0 && got.body["callTypes"] == json!([]),
+                "getOverview" => response.body["today"]["calls"] == 0,
+                "getUsage" => {
+                    response.body["total"]["calls"] == 0 && response.body["callTypes"] == json!([])
+                }
                 // Its log has entries for its own documents, but only the first account has created
                 // keys.
-                "listAudit" => !got.text.contains("api_key.mint"),
+                "listAudit" => !response.text.contains("api_key.mint"),
                 _ => rows.iter().all(|row| row["key"] == OTHER_APPID),
             };
-            assert!(is_empty, "{} shows another account's rows: {}", operation.id, got.text);
+            assert!(is_empty, "{} shows another account's rows: {}", operation.id, response.text);
         }
 
         // The right credential must succeed, or the rejections above prove nothing.
-        let found = outcome(&world, &operation, &own, &basic(ACCOUNT, TOKEN)).await;
+        let actual = outcome(&world, &operation, &own, &basic(ACCOUNT, TOKEN)).await;
         if operation.id.ends_with("MediaStream") {
             // The conversation has ended. The `streams` suite tests live ones.
-            assert!(found.starts_with("409"), "{} with the account's token: {found}", operation.id);
+            assert!(
+                actual.starts_with("409"),
+                "{} with the account's token: {actual}",
+                operation.id
+            );
             continue;
         }
         let expected =
             if NUMBER_REMOVALS.contains(&operation.id.as_str()) { "lower" } else { "done" };
-        assert_eq!(found, expected, "{} with the account's token", operation.id);
+        assert_eq!(actual, expected, "{} with the account's token", operation.id);
         if operation.id == "deleteInboundNumber" {
             super::config::resources::delete_as_operator(
                 &world,

@@ -23,17 +23,17 @@ async fn queue(world: &World, name: &str) -> Value {
 async fn job_runs_on_demand_once_worker_tables_exist() {
     let world = World::open().await;
     assert_eq!(queue(&world, "retention").await["everyS"], 3_600);
-    let run = "/api/v1/jobs/retention/run";
-    let early = send_as_operator(&world, Method::POST, run).await;
+    let run_path = "/api/v1/jobs/retention/run";
+    let early = send_as_operator(&world, Method::POST, run_path).await;
     assert_eq!(
         (early.status, &early.body["code"]),
         (503.try_into().unwrap(), &json!("no_workers"))
     );
     tables::migrate(world.app.store()).await.unwrap();
-    assert_eq!(send_as_operator(&world, Method::POST, run).await.status, StatusCode::ACCEPTED);
-    let waiting = queue(&world, "retention").await;
-    assert_eq!((&waiting["waiting"], &waiting["running"]), (&json!(1), &json!(0)));
-    assert!(waiting["oldestWaitingS"].as_u64() < Some(60), "{waiting}");
+    assert_eq!(send_as_operator(&world, Method::POST, run_path).await.status, StatusCode::ACCEPTED);
+    let retention_queue = queue(&world, "retention").await;
+    assert_eq!((&retention_queue["waiting"], &retention_queue["running"]), (&json!(1), &json!(0)));
+    assert!(retention_queue["oldestWaitingS"].as_u64() < Some(60), "{retention_queue}");
     let unknown = send_as_operator(&world, Method::POST, "/api/v1/jobs/nonsense/run").await;
     assert_eq!(unknown.status, StatusCode::NOT_FOUND);
     assert!(unknown.body["detail"].as_str().unwrap().contains("retention"), "{}", unknown.text);
@@ -83,13 +83,13 @@ async fn dead_letter_is_listed_rerun_and_deleted() {
 }
 
 #[tokio::test]
-async fn schedules_of_all_accounts_are_shown() {
+async fn schedules_of_all_accounts_are_listed() {
     let world = World::open().await;
-    let wanted = json!({ "format": "csv", "cron": "0 2 * * *" });
+    let request = json!({ "format": "csv", "cron": "0 2 * * *" });
     let path = "/api/v1/cdr-export-schedules";
-    let created = world.request(Method::POST, path, &basic(ACCOUNT, TOKEN), wanted).await.body;
-    let shown = send_as_operator(&world, Method::GET, "/api/v1/jobs/schedules").await.body;
-    let schedule = &shown["schedules"][0];
+    let created = world.request(Method::POST, path, &basic(ACCOUNT, TOKEN), request).await.body;
+    let schedule_page = send_as_operator(&world, Method::GET, "/api/v1/jobs/schedules").await.body;
+    let schedule = &schedule_page["schedules"][0];
     assert_eq!((&schedule["id"], &schedule["kind"]), (&created["id"], &json!("cdr_export")));
     assert_eq!(
         (&schedule["accountSid"], &schedule["cron"]),

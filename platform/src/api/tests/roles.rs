@@ -62,15 +62,15 @@ async fn every_operation_is_open_to_exactly_the_roles_in_its_row() {
         sessions.push((role, world.bearer(&format!("{role}@example.com")).await));
     }
 
-    let (mut table, mut wrong) = (table(), Vec::new());
+    let (mut table, mut mismatches) = (table(), Vec::new());
     for operation in operations::all() {
         let id = &operation.id;
-        let Some(allowed) = table.remove(id.as_str()) else {
-            wrong.push(format!("{id} has no row"));
+        let Some(allowed_roles) = table.remove(id.as_str()) else {
+            mismatches.push(format!("{id} has no row"));
             continue;
         };
-        assert_eq!(allowed == [ANYONE], operation.is_sign_in_step(), "{id}");
-        if allowed == [ANYONE] {
+        assert_eq!(allowed_roles == [ANYONE], operation.is_sign_in_step(), "{id}");
+        if allowed_roles == [ANYONE] {
             continue;
         }
         for (role, session) in &sessions {
@@ -78,14 +78,14 @@ async fn every_operation_is_open_to_exactly_the_roles_in_its_row() {
             if *role == "operator" && !operation.is_operator_only() {
                 headers.push(("yunling-account", ACCOUNT.as_bytes()));
             }
-            let found = outcome_with(&world, &operation, &path(&operation), &headers).await;
+            let actual = outcome_with(&world, &operation, &path(&operation), &headers).await;
             // Operations on the user's own secrets refuse the example's password.
-            let is_signed_out = found == "refused" && !operation.is_user_only();
-            if is_signed_out || (found != "lower") != allowed.contains(role) {
-                wrong.push(format!("{id} as {role}: {found}"));
+            let is_signed_out = actual == "refused" && !operation.is_user_only();
+            if is_signed_out || (actual != "lower") != allowed_roles.contains(role) {
+                mismatches.push(format!("{id} as {role}: {actual}"));
             }
         }
     }
-    wrong.extend(table.keys().map(|id| format!("{id} is not an operation")));
-    assert!(wrong.is_empty(), "roles.txt does not hold:\n{}", wrong.join("\n"));
+    mismatches.extend(table.keys().map(|id| format!("{id} is not an operation")));
+    assert!(mismatches.is_empty(), "roles.txt does not hold:\n{}", mismatches.join("\n"));
 }

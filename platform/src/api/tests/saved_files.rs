@@ -17,11 +17,12 @@ async fn send(
     world: &World,
     method: Method,
     path: &str,
-    kind: &str,
+    content_type: &str,
     body: Vec<u8>,
 ) -> HttpResponse {
     let authorization = basic(ACCOUNT, TOKEN);
-    let headers = [("authorization", authorization.as_bytes()), ("content-type", kind.as_bytes())];
+    let headers =
+        [("authorization", authorization.as_bytes()), ("content-type", content_type.as_bytes())];
     world.send(method, path, &headers, body).await
 }
 
@@ -38,9 +39,9 @@ async fn create_campaign(world: &World, columns: &[&str]) -> String {
     let mut contents = vec![json!({ "type": "voice", "content": "prompt1.wav" })];
     contents.extend(columns.iter().map(content));
     let body = json!({ "name": "list", "appid": APPID, "contents": contents });
-    let got = world.request(Method::POST, CAMPAIGNS, &basic(ACCOUNT, TOKEN), body).await;
-    assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
-    format!("{CAMPAIGNS}/{}/numbers", got.body["progress"]["campaignId"].as_str().unwrap())
+    let response = world.request(Method::POST, CAMPAIGNS, &basic(ACCOUNT, TOKEN), body).await;
+    assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
+    format!("{CAMPAIGNS}/{}/numbers", response.body["progress"]["campaignId"].as_str().unwrap())
 }
 
 fn field_values(list: &Value, field: &str) -> Vec<Value> {
@@ -87,10 +88,10 @@ async fn saved_list_import_matches_its_preview() {
             assert!(reason.as_str().unwrap().contains(cause), "{name}: {reason}");
         }
         assert_eq!(world.get(&path).await.body["numbers"], json!([]), "a preview stores nothing");
-        let got = send(&world, Method::PUT, &path, "text/csv", fixture(&name)).await;
+        let response = send(&world, Method::PUT, &path, "text/csv", fixture(&name)).await;
         let expected =
             json!({ "total": added, "added": added, "rejected": rejected, "duplicates": 0 });
-        assert_eq!(got.body, expected, "{name}");
+        assert_eq!(response.body, expected, "{name}");
         let stored = world.get(&path).await.body;
         assert_eq!(
             field_values(&stored["numbers"], "number"),
@@ -134,17 +135,17 @@ async fn saved_amounts_and_dates_are_spoken_as_clean_ones() {
 async fn userdata_keeps_its_column_and_its_charset() {
     let world = World::open().await;
     let path = create_campaign(&world, &[]).await;
-    for (name, kind, expected) in [
+    for (name, content_type, expected) in [
         ("list-header-userdata-case.csv", "text/csv", ["order-1", "order-2"]),
         ("list-gbk-like-utf8.csv", "text/csv; charset=GBK", ["小谢", "小学"]),
     ] {
-        send(&world, Method::PUT, &path, kind, fixture(name)).await;
+        send(&world, Method::PUT, &path, content_type, fixture(name)).await;
         assert_eq!(field_values(&world.get(&path).await.body["numbers"], "userdata"), expected);
     }
 }
 
 #[tokio::test]
-async fn a_bare_column_loses_no_row() {
+async fn headerless_list_reports_each_rejected_row() {
     let world = World::open().await;
     let path = format!("{}/preview", create_campaign(&world, &[]).await);
     let file = "2026年1月名单\n1380010000\n13800100001\n13800100002,13800100003\n";
@@ -157,13 +158,17 @@ async fn a_bare_column_loses_no_row() {
 async fn unimportable_file_is_rejected_with_its_cause() {
     let world = World::open().await;
     let path = create_campaign(&world, &[]).await;
-    let got = post(&world, &path, "list-workbook-97.xls").await;
-    assert!(got.status == StatusCode::BAD_REQUEST && got.text.contains(".xls "), "{}", got.text);
+    let response = post(&world, &path, "list-workbook-97.xls").await;
+    assert!(
+        response.status == StatusCode::BAD_REQUEST && response.text.contains(".xls "),
+        "{}",
+        response.text
+    );
     // The declared length is enough: the body is not read.
     let authorization = basic(ACCOUNT, TOKEN);
     let headers = [("authorization", authorization.as_bytes()), ("content-length", b"16777217")];
-    let got = world.send(Method::PUT, &path, &headers, Vec::new()).await;
-    assert_eq!(got.status, StatusCode::PAYLOAD_TOO_LARGE, "{}", got.text);
+    let response = world.send(Method::PUT, &path, &headers, Vec::new()).await;
+    assert_eq!(response.status, StatusCode::PAYLOAD_TOO_LARGE, "{}", response.text);
 }
 
 #[tokio::test]
@@ -174,8 +179,8 @@ async fn do_not_call_preview_stores_nothing() {
     assert_eq!(preview["rows"][0], json!({ "number": "13801006121", "texts": ["退订"] }));
     assert_eq!(preview["numbers"], 3);
     assert_eq!(world.get("/api/v1/do-not-call").await.body["numbers"], json!([]));
-    let got = post(&world, "/api/v1/do-not-call/upload", "list-multipart.txt").await;
-    assert_eq!(got.body["added"], 2, "{}", got.text);
+    let response = post(&world, "/api/v1/do-not-call/upload", "list-multipart.txt").await;
+    assert_eq!(response.body["added"], 2, "{}", response.text);
 }
 
 #[tokio::test]
@@ -183,17 +188,25 @@ async fn saved_json_is_parsed_or_rejected_with_its_cause() {
     let world = World::open().await;
     assert_eq!(post(&world, CAMPAIGNS, "campaign-bom.json").await.status, StatusCode::CREATED);
     for (name, cause) in [("notice-gbk.json", "not UTF-8"), ("list-multipart.txt", "multipart")] {
-        let got = post(&world, &notices_path(), name).await;
-        assert!(got.envelope()[0] == "-2" && got.text.contains(cause), "{}", got.text);
-        let got = post(&world, CAMPAIGNS, name).await;
-        assert!(got.status == StatusCode::BAD_REQUEST && got.text.contains(cause), "{}", got.text);
+        let response = post(&world, &notices_path(), name).await;
+        assert!(
+            response.envelope()[0] == "-2" && response.text.contains(cause),
+            "{}",
+            response.text
+        );
+        let response = post(&world, CAMPAIGNS, name).await;
+        assert!(
+            response.status == StatusCode::BAD_REQUEST && response.text.contains(cause),
+            "{}",
+            response.text
+        );
     }
-    let got = post(&world, &notices_path(), "notice-direction-marks.json").await;
-    let attempt = world.attempt(got.body["callid"].as_str().unwrap()).await;
-    assert_eq!(attempt.queued.to_shown, "13801007621");
+    let response = post(&world, &notices_path(), "notice-direction-marks.json").await;
+    let attempt = world.attempt(response.body["callid"].as_str().unwrap()).await;
+    assert_eq!(attempt.queued.to_as_entered, "13801007621");
 
-    let got = post(&world, &notices_path(), "notice-long-order-number.json").await;
-    let id = RequestId::new(got.body["requestid"].as_str().unwrap());
+    let response = post(&world, &notices_path(), "notice-long-order-number.json").await;
+    let id = RequestId::new(response.body["requestid"].as_str().unwrap());
     let stored = requests::get(world.app.store().reader(), &AccountId::new(ACCOUNT), &id).await;
     let userdata = stored.unwrap().unwrap().accepted.userdata;
     assert_eq!(userdata.as_deref(), Some("2026010512304500000123"));

@@ -16,11 +16,11 @@ pub(super) async fn save_url(world: &World, url: &str, query: &str) -> HttpRespo
     let path = format!("/api/v1/applications/{APPID}");
     let mut document = world.get(&path).await.body["document"].take();
     document["notice_url"] = json!(url);
-    let got = world
+    let response = world
         .request(Method::PUT, &format!("{path}{query}"), &basic(ACCOUNT, TOKEN), document)
         .await;
-    assert_eq!(got.status, StatusCode::OK, "{}", got.text);
-    got
+    assert_eq!(response.status, StatusCode::OK, "{}", response.text);
+    response
 }
 
 async fn send(world: &World, target: &str) -> HttpResponse {
@@ -33,12 +33,16 @@ async fn a_test_event_is_signed_and_shows_the_response() {
     let (world, receiver) =
         (World::open_with(ALLOW_LOOPBACK).await, CustomerServer::start_with(OK).await);
     assert_eq!(save_url(&world, &receiver.url("/ok"), "").await.body.get("warnings"), None);
-    let got = send(&world, "notice_url").await.body;
-    assert_eq!([&got["outcome"], &got["attempt"]["answerHead"]], ["delivered", "thanks"], "{got}");
+    let response = send(&world, "notice_url").await.body;
+    assert_eq!(
+        [&response["outcome"], &response["attempt"]["answerHead"]],
+        ["delivered", "thanks"],
+        "{response}"
+    );
     let callback = receiver.callbacks().remove(0);
     let body = String::from_utf8(callback.body.clone()).unwrap();
     let header = |name: &str| callback.headers[name].as_str();
-    assert_eq!([&got["id"], &got["body"]], [header("webhook-id"), body.as_str()]);
+    assert_eq!([&response["id"], &response["body"]], [header("webhook-id"), body.as_str()]);
     signature::verify(
         &"whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3".parse().unwrap(),
         header("webhook-id"),
@@ -51,13 +55,19 @@ async fn a_test_event_is_signed_and_shows_the_response() {
 
     receiver.respond_with(ResponseMode::Reply(404, "", "no route"));
     save_url(&world, &receiver.url("/wrong"), "").await;
-    let got = send(&world, "notice_url").await.body;
-    assert_eq!((&got["outcome"], &got["attempt"]["status"]), (&json!("rejected"), &json!(404)));
+    let response = send(&world, "notice_url").await.body;
+    assert_eq!(
+        (&response["outcome"], &response["attempt"]["status"]),
+        (&json!("rejected"), &json!(404))
+    );
     assert_eq!(world.get("/api/v1/callback-deliveries").await.body["deliveries"], json!([]));
     assert!(world.get("/api/v1/audit").await.text.contains("delivery.test"));
     for target in ["cdr_url", "elsewhere"] {
-        let got = send(&world, target).await;
-        assert_eq!((got.status, &got.body["field"]), (StatusCode::BAD_REQUEST, &json!("target")));
+        let response = send(&world, target).await;
+        assert_eq!(
+            (response.status, &response.body["field"]),
+            (StatusCode::BAD_REQUEST, &json!("target"))
+        );
     }
 }
 
@@ -67,13 +77,13 @@ async fn an_account_sends_one_test_event_at_a_time() {
         (World::open_with(ALLOW_LOOPBACK).await, CustomerServer::start_with(OK).await);
     receiver.respond_with(ResponseMode::Held);
     save_url(&world, &receiver.url("/slow"), "").await;
-    let meanwhile = async {
+    let send_second = async {
         receiver.wait_for_count(1, Duration::from_secs(60)).await;
         let second = send(&world, "notice_url").await;
         receiver.release();
         second
     };
-    let (first, second) = tokio::join!(send(&world, "notice_url"), meanwhile);
+    let (first, second) = tokio::join!(send(&world, "notice_url"), send_second);
     assert_eq!(
         [&first.body["outcome"], &second.body["code"]],
         ["delivered", "too_many_test_events"]
@@ -85,9 +95,13 @@ async fn a_blocked_url_is_saved_with_a_warning_and_gets_no_test_event() {
     let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
     for url in [receiver.url("/ok"), receiver.url("/ok").replace("127.0.0.1", "localhost")] {
         for query in ["?plan=true", ""] {
-            let got = save_url(&world, &url, query).await;
-            let warning = got.body["warnings"][0].as_str().unwrap_or_default();
-            assert!(warning.starts_with("notice_url: callbacks will be blocked"), "{}", got.text);
+            let response = save_url(&world, &url, query).await;
+            let warning = response.body["warnings"][0].as_str().unwrap_or_default();
+            assert!(
+                warning.starts_with("notice_url: callbacks will be blocked"),
+                "{}",
+                response.text
+            );
         }
         assert_eq!(send(&world, "notice_url").await.body["outcome"], "blocked", "{url}");
     }
@@ -97,10 +111,10 @@ async fn a_blocked_url_is_saved_with_a_warning_and_gets_no_test_event() {
         "name": "spring", "appid": APPID, "finishedUrl": receiver.url("/ok"),
         "contents": [{ "type": "voice", "content": "prompt1.wav" }],
     });
-    let own = basic(ACCOUNT, TOKEN);
-    let headers = [("authorization", own.as_bytes()), ("accept-language", &b"zh-CN"[..])];
-    let got =
+    let authorization = basic(ACCOUNT, TOKEN);
+    let headers = [("authorization", authorization.as_bytes()), ("accept-language", &b"zh-CN"[..])];
+    let response =
         world.send(Method::POST, "/api/v1/campaigns", &headers, campaign.to_string().into()).await;
-    let warning = got.body["warnings"][0].as_str().unwrap_or_default();
-    assert!(warning.starts_with("finishedUrl：127.0.0.1 不是公网地址"), "{}", got.text);
+    let warning = response.body["warnings"][0].as_str().unwrap_or_default();
+    assert!(warning.starts_with("finishedUrl：127.0.0.1 不是公网地址"), "{}", response.text);
 }

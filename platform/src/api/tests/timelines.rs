@@ -4,12 +4,12 @@ use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{AccountId, ConversationId};
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::attempts::cross_tenant::{ClaimRequest, claim_due};
 
 use super::ctc;
 use super::support::fake_conversations::FakeConversations;
-use super::support::people::OWNER;
+use super::support::users::OWNER;
 use super::support::world::{ACCOUNT, TOKEN, World, basic, sample};
 
 fn path(id: &str) -> String {
@@ -61,14 +61,15 @@ async fn timeline_is_the_same_for_every_id_of_a_notice() {
 
     // Callbacks are hidden from a key that may not read deliveries.
     let (_, key) = world.create_key(&["calls:read"]).await;
-    let got = world.request(Method::GET, &path(call), &basic(ACCOUNT, &key), Value::Null).await;
-    assert_eq!((got.status, &got.body["deliveries"]), (StatusCode::OK, &json!([])));
+    let response =
+        world.request(Method::GET, &path(call), &basic(ACCOUNT, &key), Value::Null).await;
+    assert_eq!((response.status, &response.body["deliveries"]), (StatusCode::OK, &json!([])));
 
     let batch = format!("/Accounts/{ACCOUNT}/BatchVoiceNotices");
-    let sent = world.request(Method::POST, &batch, &basic(ACCOUNT, TOKEN), sample()).await;
-    let got = world.get(&path(sent.body["requestid"].as_str().unwrap())).await;
+    let accepted = world.request(Method::POST, &batch, &basic(ACCOUNT, TOKEN), sample()).await;
+    let response = world.get(&path(accepted.body["requestid"].as_str().unwrap())).await;
     assert_eq!(
-        (got.status, &got.body["code"]),
+        (response.status, &response.body["code"]),
         (StatusCode::CONFLICT, &json!("many_conversations"))
     );
     assert_eq!(world.get(&path("CV0")).await.status, StatusCode::NOT_FOUND);
@@ -78,23 +79,23 @@ async fn timeline_is_the_same_for_every_id_of_a_notice() {
 #[tokio::test]
 async fn notice_events_are_streamed_from_queue_to_end() {
     let world = World::open().await;
-    let sent = world.send_notice(&sample()).await;
-    let attempt = world.attempt(sent.body["callid"].as_str().unwrap()).await;
+    let accepted = world.send_notice(&sample()).await;
+    let attempt = world.attempt(accepted.body["callid"].as_str().unwrap()).await;
     let queued = attempt.queued.clone();
-    let waiting = world.get(&path(queued.call_id.as_str())).await.body;
-    assert_eq!(waiting["conversation"]["state"], "queued");
-    assert_eq!(kinds(&waiting["events"]), ["accepted"]);
+    let queued_timeline = world.get(&path(queued.call_id.as_str())).await.body;
+    assert_eq!(queued_timeline["conversation"]["state"], "queued");
+    assert_eq!(kinds(&queued_timeline["events"]), ["accepted"]);
 
     let events_path = format!("/api/v1/conversations/{}/events", queued.request_id);
-    let login = basic(ACCOUNT, TOKEN);
-    let response = world.request(Method::GET, &events_path, &login, Value::Null);
+    let authorization = basic(ACCOUNT, TOKEN);
+    let request = world.request(Method::GET, &events_path, &authorization, Value::Null);
     let runtime = async {
         let event_log = world.app.live_event_logs().begin(&queued.account, &queued.conversation_id);
         let emit = |body| {
             let event = event_log.add(queued.created_at, None, body);
             world.app.events().publish(&queued.conversation_id, &event);
         };
-        emit(EventBody::Accepted { to: queued.to_shown.clone() });
+        emit(EventBody::Accepted { to: queued.to_as_entered.clone() });
         emit(EventBody::Trying);
         emit(EventBody::Answered);
         // The CDR is stored before the live event log is dropped.
@@ -102,26 +103,27 @@ async fn notice_events_are_streamed_from_queue_to_end() {
         drop(event_log);
         std::future::pending::<()>().await;
     };
-    let got = tokio::select! {
-        got = response => got,
+    let response = tokio::select! {
+        response = request => response,
         () = runtime => unreachable!("it tells for ever"),
     };
-    assert_eq!(got.header("content-type"), Some("text/event-stream"));
-    let parsed = events(&got.text);
-    let (last, before) = parsed.split_last().unwrap();
+    assert_eq!(response.header("content-type"), Some("text/event-stream"));
+    let parsed = events(&response.text);
+    let (last, earlier_events) = parsed.split_last().unwrap();
     assert_eq!((last.0.as_str(), &last.1["detail"]["reason"]), ("end", &json!("ended")));
-    assert!(before.iter().all(|(kind, _)| kind == "timeline"), "{}", got.text);
-    let seen: Vec<_> = before.iter().map(|(_, event)| event["kind"].as_str().unwrap()).collect();
-    assert_eq!(seen, ["accepted", "trying", "answered"], "{}", got.text);
+    assert!(earlier_events.iter().all(|(kind, _)| kind == "timeline"), "{}", response.text);
+    let event_kinds: Vec<_> =
+        earlier_events.iter().map(|(_, event)| event["kind"].as_str().unwrap()).collect();
+    assert_eq!(event_kinds, ["accepted", "trying", "answered"], "{}", response.text);
 }
 
 /// A console page's event stream does not outlive the session that opened it.
 #[tokio::test]
 async fn a_stream_ends_with_its_session() {
     let world = World::with_users().await;
-    let sent = world.send_notice(&sample()).await;
+    let accepted = world.send_notice(&sample()).await;
     let events_path =
-        format!("/api/v1/conversations/{}/events", sent.body["requestid"].as_str().unwrap());
+        format!("/api/v1/conversations/{}/events", accepted.body["requestid"].as_str().unwrap());
     let bearer = world.bearer(OWNER).await;
     let stream = world.open_stream(&events_path, &bearer).await;
     world.request(Method::DELETE, "/api/v1/sessions/current", &bearer, Value::Null).await;
@@ -151,22 +153,23 @@ async fn masked_numbers_stay_masked_in_timelines_and_lists() {
         skip_requests: Vec::new(),
     };
     let writer = world.app.store().writer();
-    let claimed =
-        writer.write(Lane::Live, move |tx| Box::pin(async move { claim_due(tx, &claim).await }));
+    let claimed = writer
+        .write(WritePriority::Live, move |tx| Box::pin(async move { claim_due(tx, &claim).await }));
     assert_eq!(claimed.await.unwrap().due.len(), 1);
     let (_, key) = world.create_key(&["calls:read"]).await;
     let (_, unmasking_key) = world.create_key(&["calls:read", "numbers:read"]).await;
     for (key, callee) in [(key, "138****0002"), (unmasking_key, "+8613800100002")] {
-        let login = basic(ACCOUNT, &key);
-        let list =
-            world.request(Method::GET, "/api/v1/live-conversations", &login, Value::Null).await;
+        let authorization = basic(ACCOUNT, &key);
+        let list = world
+            .request(Method::GET, "/api/v1/live-conversations", &authorization, Value::Null)
+            .await;
         let row = &list.body["conversations"][0];
         assert_eq!((&row["conversationId"], &row["kind"]), (&json!(sid), &json!("click")));
         assert_eq!((&row["from"], &row["to"]), (&json!("+8613800100001"), &json!(callee)));
-        let read = world.request(Method::GET, &path(&sid), &login, Value::Null).await;
-        assert_eq!(read.body["conversation"]["to"], callee, "{}", read.text);
-        let is_shown = read.text.contains("13800100002");
-        assert_eq!(is_shown, callee.starts_with('+'), "{}", read.text);
+        let timeline = world.request(Method::GET, &path(&sid), &authorization, Value::Null).await;
+        assert_eq!(timeline.body["conversation"]["to"], callee, "{}", timeline.text);
+        let is_unmasked = timeline.text.contains("13800100002");
+        assert_eq!(is_unmasked, callee.starts_with('+'), "{}", timeline.text);
     }
 }
 

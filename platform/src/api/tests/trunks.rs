@@ -19,11 +19,11 @@ async fn send_as_operator(world: &World, method: Method, path: &str) -> HttpResp
 }
 
 #[tokio::test]
-async fn a_trunk_is_shown_as_this_node_sees_it() {
+async fn a_trunk_is_reported_as_this_node_sees_it() {
     let world = World::open().await;
     let read =
         async || send_as_operator(&world, Method::GET, "/api/v1/trunks/carrier-a").await.body;
-    let fresh = read().await;
+    let initial_trunk = read().await;
     for (name, value) in [
         ("name", json!("carrier-a")),
         ("address", json!("127.0.0.1:5070")),
@@ -35,13 +35,17 @@ async fn a_trunk_is_shown_as_this_node_sees_it() {
         ("load", json!({ "calls": 0, "cps": 0 })),
         ("node", json!("10000")),
     ] {
-        assert_eq!(fresh[name], value, "{name}");
+        assert_eq!(initial_trunk[name], value, "{name}");
     }
-    assert!(fresh["since"].as_str().unwrap().ends_with('Z'));
-    assert_eq!((fresh.get("why"), fresh.get("registration")), (None, None));
+    assert!(initial_trunk["since"].as_str().unwrap().ends_with('Z'));
+    assert_eq!((initial_trunk.get("why"), initial_trunk.get("registration")), (None, None));
 
     let (trunks, now) = (world.app.trunks(), SystemClock.now());
-    trunks.record_fact("carrier-a", TrunkObservation::ProbeAnswered { round_trip_ms: 2.5 }, now);
+    trunks.record_observation(
+        "carrier-a",
+        TrunkObservation::ProbeAnswered { round_trip_ms: 2.5 },
+        now,
+    );
     for cause in ["503", "no_reply", "503"] {
         trunks.record_dialled("carrier-a", now);
         trunks.record_failed("carrier-a", cause);
@@ -55,7 +59,7 @@ async fn a_trunk_is_shown_as_this_node_sees_it() {
 
     let silent =
         TrunkObservation::ProbeSilent { sip_code: None, text: "no answer".to_owned(), count: 2 };
-    trunks.record_fact("carrier-a", silent, SystemClock.now());
+    trunks.record_observation("carrier-a", silent, SystemClock.now());
     let down = read().await;
     assert_eq!(
         [&down["state"], &down["why"], &down["detail"]],
@@ -88,7 +92,7 @@ async fn a_trunk_is_shown_as_this_node_sees_it() {
 
     let full =
         TrunkObservation::CallRefused { retry_after_s: 60, text: "Trunk Is Full".to_owned() };
-    trunks.record_fact("carrier-a", full, SystemClock.now());
+    trunks.record_observation("carrier-a", full, SystemClock.now());
     let full = read().await;
     assert_eq!([&full["why"], &full["detail"]], ["calls_refused", "Trunk Is Full"]);
     assert!(full["until"].as_str().unwrap() > full["since"].as_str().unwrap(), "{full}");
@@ -119,9 +123,9 @@ async fn a_drained_trunk_takes_no_calls_until_it_is_resumed() {
         (Method::POST, "/api/v1/trunks/nowhere/drain"),
         (Method::POST, "/api/v1/trunks/nowhere/resume"),
     ] {
-        let got = send_as_operator(&world, method, path).await;
+        let response = send_as_operator(&world, method, path).await;
         assert_eq!(
-            (got.status, &got.body["code"]),
+            (response.status, &response.body["code"]),
             (StatusCode::NOT_FOUND, &json!("not_found")),
             "{path}"
         );

@@ -10,7 +10,7 @@ use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::auth::{Granted, ScopeKind, SignedIn, authenticate_basic};
 use yunling_app::{App, AppError};
 
-use crate::api::user_token::{self, SESSION, register_session};
+use crate::api::user_token::{self, SESSION_SCHEME, register_session};
 use crate::http::client_address;
 
 /// The security scheme's name in the OpenAPI document.
@@ -71,7 +71,7 @@ impl<'a> ApiExtractor<'a> for Authorization {
     }
 
     fn security_schemes() -> Vec<&'static str> {
-        vec![BASIC, SESSION]
+        vec![BASIC, SESSION_SCHEME]
     }
 
     async fn from_request(

@@ -56,12 +56,12 @@ impl BatchApi {
         body: VoiceBody<BatchNoticeRequest, MAX_BATCH_BYTES>,
     ) -> PublishedResponse<Envelope> {
         // Authorise before reading the request. Errors are reported in the order -1 to -5.
-        let caller = match authorization.grant::<SendNotices>(&app, &account_sid.0) {
-            Ok(caller) => caller,
+        let principal = match authorization.grant::<SendNotices>(&app, &account_sid.0) {
+            Ok(principal) => principal,
             Err(error) => return error_with_request_id(&app, &error),
         };
         let read = async {
-            let permit = app.batch_capacity().acquire(caller.account())?;
+            let permit = app.batch_capacity().acquire(principal.account())?;
             let bytes = body.read().await?;
             let idempotency = idempotency_key.for_body(&bytes);
             Ok((permit, NoticeRequest::from_body(&bytes)?, idempotency))
@@ -79,7 +79,7 @@ impl BatchApi {
                     traceparent: trace_context::current(),
                 };
                 let submission =
-                    Box::pin(batches::submit(&app, &caller, request, envelope, &permit));
+                    Box::pin(batches::submit(&app, &principal, request, envelope, &permit));
                 disconnect.run_while_connected(submission).await.unwrap_or_else(|| {
                     let detail = "the connection was closed before the response";
                     Err(AppError::new(BAD_PARAMETER).with_detail(detail))
@@ -96,7 +96,7 @@ impl BatchApi {
             }
             Err(error) => {
                 let response: PublishedResponse<Envelope> = error_with_request_id(&app, &error);
-                let semantic = wants_semantic_status(&app, caller.account(), appid.text());
+                let semantic = wants_semantic_status(&app, principal.account(), appid.text());
                 if semantic { response.with_semantic_status(&error) } else { response }
             }
         }

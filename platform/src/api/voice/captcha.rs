@@ -52,8 +52,8 @@ impl CaptchaApi {
         body: VoiceBody<CaptchaShape>,
     ) -> PublishedResponse<Envelope> {
         // Authorise before reading the request. Errors are reported in the order -1 to -5.
-        let caller = match authorization.grant::<SendNotices>(&app, &account_sid.0) {
-            Ok(caller) => caller,
+        let principal = match authorization.grant::<SendNotices>(&app, &account_sid.0) {
+            Ok(principal) => principal,
             Err(error) => return error_response(&error),
         };
         let read = async {
@@ -66,19 +66,20 @@ impl CaptchaApi {
         };
         let outcome = match idempotency_key.for_body(&bytes) {
             Ok(idempotency) => {
-                let envelope = notices::submit::RequestMetadata {
+                let metadata = notices::submit::RequestMetadata {
                     api_version: version.0,
                     idempotency,
                     traceparent: trace_context::current(),
                 };
-                Box::pin(notices::submit_captcha(&app, &caller, &request, envelope)).await
+                Box::pin(notices::submit_captcha(&app, &principal, &request, metadata)).await
             }
             Err(error) => Err(error),
         };
         match outcome {
             Ok(accepted) => super::accepted_response(&accepted, ACCEPTED_MESSAGE),
             Err(error) => {
-                let semantic = wants_semantic_status(&app, caller.account(), request.appid.text());
+                let semantic =
+                    wants_semantic_status(&app, principal.account(), request.appid.text());
                 let response = error_response(&error);
                 if semantic { response.with_semantic_status(&error) } else { response }
             }
@@ -92,7 +93,7 @@ const ACCEPTED_MESSAGE: &str = "提交成功";
 /// Builds an error response, with an empty request ID (RESOLUTIONS, `requestid` in failures).
 fn error_response(error: &AppError) -> PublishedResponse<Envelope> {
     let envelope = Envelope {
-        status_code: error.code.surface_on(VoiceSurface::Captcha).to_string(),
+        status_code: error.code.status_code_on(VoiceSurface::Captcha).to_string(),
         statusmsg: statusmsg(error).to_owned(),
         requestid: Some(String::new()),
         callid: None,
@@ -111,7 +112,7 @@ fn statusmsg(error: &AppError) -> &'static str {
     if error.code == BODY_TOO_LARGE {
         return error.code.zh;
     }
-    match error.code.surface_on(VoiceSurface::Captcha) {
+    match error.code.status_code_on(VoiceSurface::Captcha) {
         -1 => "鉴权失败",
         -2 => "JSON 解析失败",
         -3 => "appid 错误",

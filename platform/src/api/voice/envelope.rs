@@ -1,4 +1,4 @@
-//! The published API's response envelope (RESOLUTIONS, voice surface).
+//! The published API's response envelope (docs/spec/RESOLUTIONS.md, voice surface).
 
 use poem::IntoResponse;
 use poem_openapi::Object;
@@ -40,7 +40,7 @@ impl Envelope {
 
     fn failure(error: &AppError) -> Self {
         Self {
-            status_code: error.code.surface.to_string(),
+            status_code: error.code.status_code.to_string(),
             statusmsg: statusmsg(error),
             error_code: Some(format!("{:05}", error.code.number)),
             error_detail: Some(error_detail(error)),
@@ -59,7 +59,7 @@ impl FromAppError for Envelope {
 /// published, `-5` and `-6` share a message; `errorCode` distinguishes them.
 fn statusmsg(error: &AppError) -> String {
     let code = error.code;
-    match (code.surface, &error.field) {
+    match (code.status_code, &error.field) {
         (-1, _) => "authorization failed".to_owned(),
         (-2, _) if code.number == MALFORMED_JSON.number => "invalid json".to_owned(),
         (-3, _) if code.number == MISSING_APPLICATION.number => "missing appid".to_owned(),
@@ -71,7 +71,7 @@ fn statusmsg(error: &AppError) -> String {
     }
 }
 
-/// Builds the error response to a request that acts. Such a request gets an ID even if it fails.
+/// Builds the error response to a submission, which gets a request ID even if it fails.
 pub(super) fn error_with_request_id<T: From<Envelope>>(
     app: &App,
     error: &AppError,
@@ -82,7 +82,10 @@ pub(super) fn error_with_request_id<T: From<Envelope>>(
 }
 
 /// Builds the response to an error that no operation handled.
-pub(in crate::api) fn failure(app: &App, error: &AppError) -> impl IntoResponse + use<> {
+pub(in crate::api) fn unhandled_error_response(
+    app: &App,
+    error: &AppError,
+) -> impl IntoResponse + use<> {
     error_with_request_id::<Envelope>(app, error)
 }
 

@@ -60,7 +60,7 @@ pub(in crate::api) fn parse_page(
     cursor: Option<String>,
 ) -> Result<PageRequest, AppError> {
     let limit = non_empty(limit).map(|text| text.trim().parse().ok());
-    paging::page(limit, non_empty(cursor).as_deref())
+    paging::parse_page(limit, non_empty(cursor).as_deref())
 }
 
 /// Treats `""` as absent.

@@ -20,7 +20,7 @@ use yunling_domain::{AccountId, ApplicationId, CallId, RequestId};
 
 use self::authorization::Authorization;
 pub(super) use self::authorization::{BASIC, register_basic};
-pub(super) use self::envelope::failure;
+pub(super) use self::envelope::unhandled_error_response;
 use self::envelope::{Envelope, error_with_request_id};
 use self::filter::CallQuery;
 pub(super) use self::filter::{parse_page, parse_timestamp};
@@ -126,8 +126,8 @@ impl VoiceApi {
         body: VoiceBody<NoticeShape>,
     ) -> PublishedResponse<Envelope> {
         // Authorise before reading the request. Errors are reported in the order -1 to -5.
-        let caller = match authorization.grant::<SendNotices>(&app, &account_sid.0) {
-            Ok(caller) => caller,
+        let principal = match authorization.grant::<SendNotices>(&app, &account_sid.0) {
+            Ok(principal) => principal,
             Err(error) => return error_with_request_id(&app, &error),
         };
         let read = async {
@@ -140,12 +140,12 @@ impl VoiceApi {
         };
         let outcome = match idempotency_key.for_body(&bytes) {
             Ok(idempotency) => {
-                let envelope = notices::submit::RequestMetadata {
+                let metadata = notices::submit::RequestMetadata {
                     api_version: version.0,
                     idempotency,
                     traceparent: trace_context::current(),
                 };
-                Box::pin(notices::submit(&app, &caller, &request, envelope)).await
+                Box::pin(notices::submit(&app, &principal, &request, metadata)).await
             }
             Err(error) => Err(error),
         };
@@ -153,7 +153,8 @@ impl VoiceApi {
             Ok(accepted) => accepted_response(&accepted, "succ"),
             Err(error) => {
                 let response: PublishedResponse<Envelope> = error_with_request_id(&app, &error);
-                let semantic = wants_semantic_status(&app, caller.account(), request.appid.text());
+                let semantic =
+                    wants_semantic_status(&app, principal.account(), request.appid.text());
                 if semantic { response.with_semantic_status(&error) } else { response }
             }
         }
@@ -183,11 +184,11 @@ impl VoiceApi {
         cursor: Query<Option<String>>,
     ) -> PublishedResponse<NoticeAnswer> {
         let outcome: Result<_, AppError> = async {
-            let caller = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
-            let (id, zone) = (RequestId::new(requestid.0), account_zone(&app, caller.account()));
+            let principal = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
+            let (id, zone) = (RequestId::new(requestid.0), account_zone(&app, principal.account()));
             let page = filter::parse_page(limit.0, cursor.0)?;
-            let request = notices::get(&app, &caller, &id).await?;
-            let calls = notices::list_calls(&app, &caller, &id, &page).await?;
+            let request = notices::get(&app, &principal, &id).await?;
+            let calls = notices::list_calls(&app, &principal, &id, &page).await?;
             Ok(NoticeAnswer {
                 envelope: Envelope { requestid: Some(id.to_string()), ..Envelope::success() },
                 request: Some(NoticeRecord::from_request(request, zone)),
@@ -221,12 +222,12 @@ impl VoiceApi {
         callid: Path<String>,
     ) -> PublishedResponse<CallAnswer> {
         let outcome: Result<_, AppError> = async {
-            let caller = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
+            let principal = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
             let id = CallId::new(callid.0);
-            let call = cdrs::get_call(&app, &caller, &id).await?;
+            let call = cdrs::get_call(&app, &principal, &id).await?;
             Ok(CallAnswer {
                 envelope: Envelope { callid: Some(id.to_string()), ..Envelope::success() },
-                call: Some(CallRecord::from_view(call, account_zone(&app, caller.account()))),
+                call: Some(CallRecord::from_view(call, account_zone(&app, principal.account()))),
             })
         }
         .await;
@@ -271,8 +272,8 @@ impl VoiceApi {
         cursor: Query<Option<String>>,
     ) -> PublishedResponse<CallsAnswer> {
         let outcome: Result<_, AppError> = async {
-            let caller = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
-            let zone = account_zone(&app, caller.account());
+            let principal = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
+            let zone = account_zone(&app, principal.account());
             let query = CallQuery {
                 appid: appid.0,
                 requestid: requestid.0,
@@ -283,7 +284,7 @@ impl VoiceApi {
                 endtime: endtime.0,
             };
             let (filter, page) = (query.into_filter(zone)?, filter::parse_page(limit.0, cursor.0)?);
-            let calls = cdrs::list_calls(&app, &caller, &filter, &page).await?;
+            let calls = cdrs::list_calls(&app, &principal, &filter, &page).await?;
             Ok(CallsAnswer {
                 envelope: Envelope::success(),
                 calls: Some(

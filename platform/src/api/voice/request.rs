@@ -1,5 +1,5 @@
 //! Request bodies of the voice API. The types here are the exact OpenAPI schemas; use cases get the
-//! raw bytes and parse them as leniently as RESOLUTIONS.md requires.
+//! raw bytes and parse them as leniently as docs/spec/RESOLUTIONS.md requires.
 
 use std::collections::BTreeMap;
 use std::marker::PhantomData;

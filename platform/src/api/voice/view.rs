@@ -95,7 +95,7 @@ impl CallRecord {
             conversationid: queued.conversation_id.to_string(),
             appid: queued.application.to_string(),
             state: state.to_owned(),
-            to: queued.to_shown,
+            to: queued.to_as_entered,
             from: queued.from_number.as_deref().map(national_number).unwrap_or_default(),
             starttime: timestamp(attempt.invited_at),
             ringtime: timestamp(attempt.ring_at),

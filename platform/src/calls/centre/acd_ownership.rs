@@ -166,15 +166,15 @@ impl Hub {
         account: &AccountId,
     ) -> Result<(), StoreError> {
         let _guard = self.handover_lock.lock().await;
-        if cluster.home(account).is_none() && cluster.candidate(account).is_some() {
-            cluster.assign(account).await?;
+        if cluster.home(account).is_none() && cluster.home_candidate(account).is_some() {
+            cluster.assign_home(account).await?;
         }
         let home = cluster.home(account).unwrap_or_default();
         if !cluster.is_own(&home.node) {
             return self.release_agents(context, cluster, account, &home).await;
         }
         self.take_agents(context, cluster, account, &home).await?;
-        if let Some(successor) = cluster.candidate(account).filter(|_| cluster.is_draining()) {
+        if let Some(successor) = cluster.home_candidate(account).filter(|_| cluster.is_draining()) {
             let served =
                 self.with_state(account, |state, _| &state.all_agents() - &state.ownership.remote);
             cluster.hand_over(account, &successor, served).await?;
@@ -192,12 +192,12 @@ impl Hub {
         account: &AccountId,
         home: &Home,
     ) -> Result<(), StoreError> {
-        let (is_new, missing, is_complete) = {
+        let (is_new, missing, none_blocked) = {
             let state = self.state(account);
             let AcdOwnership { is_home, remote, retained, blocked, .. } = &state.lock().ownership;
             (!is_home, if *is_home { remote.clone() } else { retained.clone() }, blocked.is_empty())
         };
-        if !is_new && is_complete {
+        if !is_new && none_blocked {
             return Ok(());
         }
         let others =
@@ -257,10 +257,10 @@ impl Hub {
         account: &AccountId,
         home: &Home,
     ) -> Result<(), StoreError> {
-        let listed = home.retained_agents.get(&cluster.process);
+        let recorded_agents = home.retained_agents.get(&cluster.process);
         let is_involved =
             |ownership: &AcdOwnership| ownership.is_home || !ownership.retained.is_empty();
-        if listed.is_none() && !is_involved(&self.state(account).lock().ownership) {
+        if recorded_agents.is_none() && !is_involved(&self.state(account).lock().ownership) {
             return Ok(());
         }
         let unanswered = context.conversations.unbridged_count(account);
@@ -275,7 +275,7 @@ impl Hub {
                 unanswered > 0 || state.acd.queues(now).iter().any(|queue| queue.waiting > 0);
             // If this node is not listed, the new home already treats every idle agent as
             // available.
-            if is_drained || listed.is_none() || (is_settled && !has_callers) {
+            if is_drained || recorded_agents.is_none() || (is_settled && !has_callers) {
                 let is_busy = |view: AgentView| {
                     let view = without_placeholder_call(view);
                     view.conversation.is_some() || view.activity == Activity::WrapUp
@@ -286,7 +286,9 @@ impl Hub {
             }
             state.ownership.retained.clone()
         });
-        if listed.is_some_and(|listed| *listed != retained || retained.is_empty()) {
+        if recorded_agents
+            .is_some_and(|recorded_agents| *recorded_agents != retained || retained.is_empty())
+        {
             self.journal.flush(STORE_TIMEOUT).await;
             cluster.retain_agents(account, &retained).await?;
         }

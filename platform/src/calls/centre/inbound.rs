@@ -104,7 +104,7 @@ fn accept_from_trunk(
         return Err(403);
     }
     let callers = [Some(&incoming.from_user), incoming.asserted_user.as_ref()];
-    let is_loop = |caller: Number| context.hub.forwards.is_loop(&did.number, &caller);
+    let is_loop = |caller: Number| context.hub.ringing_forwards.is_loop(&did.number, &caller);
     if callers.into_iter().flatten().filter_map(|user| parse_number(user, trunk)).any(is_loop) {
         tracing::warn!(account = %account.id, number = %did.number, "refused a forwarded call that was diverted back to its inbound number");
         metrics::counter!("yunling_forwarding_loops_total").increment(1);

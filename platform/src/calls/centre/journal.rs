@@ -8,12 +8,12 @@ use tokio_util::sync::CancellationToken;
 use yunling_app::App;
 use yunling_domain::centre::Name;
 use yunling_domain::centre::acd::{Activity, SignIn};
-use yunling_domain::conversation::centre::Visit;
+use yunling_domain::conversation::centre::QueueVisit;
 use yunling_domain::{AccountId, ConversationId, Micros};
 use yunling_store::centre::dispositions::{self, AnsweredCall};
 use yunling_store::centre::{agents as stored, queue_calls, visits};
 use yunling_store::deliveries::NewDelivery;
-use yunling_store::{DatabaseTransaction, Lane, StoreError, deliveries};
+use yunling_store::{DatabaseTransaction, StoreError, WritePriority, deliveries};
 
 const CAPACITY: usize = 200_000;
 const BATCH_SIZE: usize = 100;
@@ -22,8 +22,8 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 #[derive(Debug, Clone)]
 pub(crate) enum Entry {
     Period(Name, Activity, Option<SignIn>, Micros),
-    Visit(ConversationId, Visit),
-    /// The agent, the visit, and milliseconds of wrap-up.
+    QueueVisit(ConversationId, QueueVisit),
+    /// The agent, the conversation, the number of its queue visit, and milliseconds of wrap-up.
     WrapUp(Name, ConversationId, u16, i64),
     Disposition(Name, AnsweredCall, String),
     Bindings(Name, Value, Micros),
@@ -81,14 +81,15 @@ async fn write(app: &App, batch: &[(AccountId, Entry)]) -> Result<(), StoreError
     }
     loop {
         let (batch, node) = (batch.to_vec(), app.settings().node.0);
-        let written = app.store().writer().write_with_backpressure(Lane::Record, move |tx| {
-            Box::pin(async move {
-                for (account, entry) in batch {
-                    store(tx, &account, node, entry).await?;
-                }
-                Ok(())
-            })
-        });
+        let written =
+            app.store().writer().write_with_backpressure(WritePriority::Normal, move |tx| {
+                Box::pin(async move {
+                    for (account, entry) in batch {
+                        store(tx, &account, node, entry).await?;
+                    }
+                    Ok(())
+                })
+            });
         match written.await {
             Err(error) if error.is_transient() => tokio::time::sleep(RETRY_INTERVAL).await,
             result => return result,
@@ -106,7 +107,7 @@ async fn store(
         Entry::Period(agent, activity, sign_in, at) => {
             stored::start_period(tx, account, &agent, activity, sign_in.as_ref(), at).await
         }
-        Entry::Visit(id, visit) => visits::put(tx, account, &id, &visit).await,
+        Entry::QueueVisit(id, visit) => visits::put(tx, account, &id, &visit).await,
         Entry::WrapUp(agent, id, visit, ms) => {
             visits::add_wrap_up(tx, account, (&id, visit), &agent, ms).await
         }

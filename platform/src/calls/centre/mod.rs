@@ -1,4 +1,5 @@
-//! The live contact centre: each account's ACD, its agents' event streams, and new calls.
+//! The live contact centre. Its hub holds each account's ACD and agent event streams, and starts
+//! new calls.
 //!
 //! An account's state is behind one lock, which is never held across I/O. Changes are stored in
 //! order by the journal.
@@ -58,7 +59,7 @@ pub(crate) struct Hub {
     /// Held while an account moves to or from this node.
     handover_lock: tokio::sync::Mutex<()>,
     forwarded: sip_routing::ForwardedCalls,
-    pub(super) forwards: loops::Forwards,
+    pub(super) ringing_forwards: loops::Forwards,
 }
 
 impl std::fmt::Debug for Hub {
@@ -73,7 +74,7 @@ struct AccountState {
     acd: Acd,
     streams: HashMap<Name, Stream>,
     /// Queue calls, by the conversation ID of their next or current attempt.
-    outbound: HashMap<ConversationId, outbound::Pending>,
+    outbound: HashMap<ConversationId, outbound::PendingQueueCall>,
     ownership: acd_ownership::AcdOwnership,
 }
 
@@ -98,7 +99,7 @@ impl Hub {
             cluster: OnceLock::new(),
             handover_lock: tokio::sync::Mutex::default(),
             forwarded: sip_routing::ForwardedCalls::default(),
-            forwards: loops::Forwards::default(),
+            ringing_forwards: loops::Forwards::default(),
         });
         if hub.is_enabled() {
             app.set_centre(Arc::clone(&hub) as _);
@@ -148,8 +149,8 @@ impl Hub {
                     self.journal.add(account, entry);
                 }
             }
-            let known = state.outbound_ids();
-            for call in calls.into_iter().filter(|call| !known.contains(&call.id)) {
+            let queued_ids = state.outbound_ids();
+            for call in calls.into_iter().filter(|call| !queued_ids.contains(&call.id)) {
                 self.queue_outbound(account, state, call, None);
             }
         });
@@ -266,7 +267,7 @@ impl Hub {
         let Some(context) = self.context() else { return result };
         for effect in state.acd.settle(now) {
             match effect {
-                acd::Effect::Status(agent, _) | acd::Effect::Changed { agent, .. }
+                acd::Effect::Status(agent, _) | acd::Effect::AgentChanged { agent, .. }
                     if !self.serves(state, &agent) => {}
                 acd::Effect::Notify(id, notice) => {
                     context.conversations.notify(account, &id, Message::Acd(notice))
@@ -281,12 +282,15 @@ impl Hub {
                     };
                     self.stream(state, &agent.number).publish_status(self, &agent, &event);
                 }
-                acd::Effect::Changed { agent, activity, sign_in } => {
+                acd::Effect::AgentChanged { agent, activity, sign_in } => {
                     self.journal.add(account, Entry::Period(agent, activity, sign_in, now))
                 }
-                acd::Effect::WrappedUp { agent, conversation, visit, ms } => {
-                    self.journal.add(account, Entry::WrapUp(agent, conversation, visit, ms))
-                }
+                acd::Effect::WrappedUp {
+                    agent,
+                    conversation,
+                    queue_visit: visit,
+                    duration_ms: ms,
+                } => self.journal.add(account, Entry::WrapUp(agent, conversation, visit, ms)),
             }
         }
         result

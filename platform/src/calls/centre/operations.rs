@@ -106,12 +106,12 @@ impl Centre for Hub {
                     if !matches_request(&id) {
                         return Err(Refused::NoCall.into());
                     }
-                    let own = self
+                    let supervisor = self
                         .agent(account, number)
-                        .filter(|own| own.activity != Activity::SignedOff)
+                        .filter(|supervisor| supervisor.activity != Activity::SignedOff)
                         .ok_or(Refused::SignedOff)?;
-                    own.phone.ok_or(Refused::NoPhone)?;
-                    if own.conversation.is_some_and(|own| own != id) {
+                    supervisor.phone.ok_or(Refused::NoPhone)?;
+                    if supervisor.conversation.is_some_and(|supervisor| supervisor != id) {
                         return Err(Refused::InCall.into());
                     }
                     self.ready()
@@ -138,7 +138,7 @@ impl Centre for Hub {
             .app
             .directory()
             .account(account)
-            .is_some_and(|own| !super::has_contact_centre(own));
+            .is_some_and(|config| !super::has_contact_centre(config));
         self.is_home(account) || (is_stateless && self.is_enabled())
     }
 
@@ -189,7 +189,7 @@ impl Hub {
             call = dispositions::answered_call(reader, account, number, id).await?;
         }
         let call = call.ok_or(Refused::NoCall)?;
-        let queue = call.visit.as_ref().map(|(queue, _)| &**queue);
+        let queue = call.queue_visit.as_ref().map(|(queue, _)| &**queue);
         let is_listed = self.app.directory().account(account).is_some_and(|account| {
             account.routing.dispositions(number, queue).contains(&disposition.as_str())
         });
@@ -262,8 +262,8 @@ async fn call_out(
     let assignment = context
         .hub
         .with_state(&agent.account, |state, now| state.acd.originate(&agent.number, &id, now))?;
-    let stored =
+    let on_stored =
         CallStart::new(id.clone(), Origin::Agent { assignment, to, is_keypad: false }, call)
             .spawn(context);
-    stored.await.unwrap_or_else(|_| Err(AppError::new(error_code::INTERNAL))).map(|()| id)
+    on_stored.await.unwrap_or_else(|_| Err(AppError::new(error_code::INTERNAL))).map(|()| id)
 }

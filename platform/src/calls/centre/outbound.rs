@@ -3,11 +3,11 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use yunling_domain::centre::acd::{Outbound, Ticket};
+use yunling_domain::centre::acd::{DialConditions, Ticket};
 use yunling_domain::centre::{Prompt, Routing, acd};
 use yunling_domain::conversation::centre::Origin;
 use yunling_domain::{AccountId, ConversationId, Micros};
-use yunling_store::attempts::AttemptLane;
+use yunling_store::attempts::DialPriority;
 use yunling_store::centre::queue_calls::QueueCall;
 
 use super::AccountState;
@@ -15,7 +15,7 @@ use crate::calls::Hub;
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::start::CallStart;
 use crate::calls::context::CallContext;
-use crate::calls::dispatch::gate::{DialRequest, Verdict};
+use crate::calls::dispatch::call_admission::{DialRequest, Verdict};
 use crate::calls::runtime::CentreCall;
 
 const MAX_CALL_BACK_TRIES: i32 = 3;
@@ -24,7 +24,7 @@ const RETRY_DELAY_MS: i64 = 120_000;
 /// Long enough for a queue that is closed over a week-long holiday.
 const EXPIRY_DAYS: i64 = 10;
 
-pub(super) struct Pending {
+pub(super) struct PendingQueueCall {
     call: QueueCall,
     is_dialling: bool,
 }
@@ -65,12 +65,12 @@ impl AccountState {
         let removed =
             self.streams.iter_mut().filter(|(agent, _)| !routing.agents.contains_key(*agent));
         removed.for_each(|(_, stream)| stream.forget_events());
-        for (id, Pending { call, is_dialling }) in &self.outbound {
+        for (id, PendingQueueCall { call, is_dialling }) in &self.outbound {
             if !is_dialling && !self.routing.queues.contains_key(&call.ticket.queue) {
                 self.acd.add_outbound(
                     id,
                     acd_ticket(call),
-                    Outbound { not_before: call.due_at, after: None },
+                    DialConditions { not_before: call.due_at, after_call: None },
                 );
             }
         }
@@ -92,7 +92,7 @@ impl Hub {
     /// Whether a call-back from this queue to this customer is already promised.
     pub(crate) fn has_call_back(&self, account: &AccountId, wanted: &QueueCall) -> bool {
         self.with_state(account, |state, _| {
-            state.outbound.values().any(|Pending { call, is_dialling }| {
+            state.outbound.values().any(|PendingQueueCall { call, is_dialling }| {
                 let has_try_left = !is_dialling || call.tries + 1 < MAX_CALL_BACK_TRIES;
                 call.is_call_back
                     && has_try_left
@@ -108,7 +108,7 @@ impl Hub {
         state: &mut AccountState,
         id: &ConversationId,
     ) {
-        if let Some(Pending { call, .. }) = state.outbound.remove(id) {
+        if let Some(PendingQueueCall { call, .. }) = state.outbound.remove(id) {
             self.journal.add(account, Entry::QueueCallDone(call.id));
         }
     }
@@ -132,9 +132,9 @@ impl Hub {
             state.acd.add_outbound(
                 &id,
                 acd_ticket(&call),
-                Outbound { not_before: call.due_at, after },
+                DialConditions { not_before: call.due_at, after_call: after },
             );
-            state.outbound.insert(id, Pending { call, is_dialling: false });
+            state.outbound.insert(id, PendingQueueCall { call, is_dialling: false });
         }
     }
 
@@ -165,9 +165,11 @@ impl Hub {
             return;
         }
         match state.outbound.remove(id) {
-            Some(Pending { call, .. }) if *request == acd::AcdRequest::Ended => self
+            Some(PendingQueueCall { call, .. }) if *request == acd::AcdRequest::Ended => self
                 .queue_outbound(account, state, QueueCall { tries: call.tries + 1, ..call }, None),
-            Some(Pending { call, .. }) => self.journal.add(account, Entry::QueueCallDone(call.id)),
+            Some(PendingQueueCall { call, .. }) => {
+                self.journal.add(account, Entry::QueueCallDone(call.id))
+            }
             None => {}
         }
     }
@@ -205,20 +207,20 @@ pub(super) fn dial(
                 .acd
                 .postpone_dial(&id, blocked.until.unwrap_or(now.plus_ms(CHANNEL_POLL_MS)));
         }
-        Verdict::Pass(passed) => Some(passed.permit),
+        Verdict::Pass(clearance) => Some(clearance.permit),
         // The call is refused again when it is dialled, and gets its CDR.
         Verdict::Refuse { .. } | Verdict::Defer { .. } => None,
     };
     (pending.is_dialling, pending.call.due_at) = (true, now.plus_ms(RETRY_DELAY_MS));
-    let stored = pending.call.clone();
-    let Ok(call) = CentreCall::new(app, account, &stored.ticket.application) else {
+    let queue_call = pending.call.clone();
+    let Ok(call) = CentreCall::new(app, account, &queue_call.ticket.application) else {
         state.acd.request(&id, acd::AcdRequest::Ended, now);
         state.outbound.remove(&id);
-        return context.hub.journal.add(account, Entry::QueueCallDone(stored.id));
+        return context.hub.journal.add(account, Entry::QueueCallDone(queue_call.id));
     };
     let QueueCall { to, from, caller_id_pool, mut ticket, user_data, is_masked, .. } =
-        stored.clone();
-    if ticket.priority == Ticket::BACKGROUND {
+        queue_call.clone();
+    if ticket.priority == Ticket::BACKGROUND_PRIORITY {
         (ticket.priority, ticket.entered_at) = (Ticket::DEFAULT_PRIORITY, now);
     }
     let call = CentreCall { caller_id: from, caller_id_pool, user_data, is_masked, permit, ..call };
@@ -227,11 +229,11 @@ pub(super) fn dial(
         Origin::Outbound { customer: to, greeting: Prompt::default(), ticket },
         call,
     );
-    drop(CallStart { queue_call: Some(stored), ..start }.spawn(context));
+    drop(CallStart { queue_call: Some(queue_call), ..start }.spawn(context));
 }
 
-/// Requests a permit from the gate. Falls back to the default caller ID, because a call-back's
-/// inbound number need not be a caller ID.
+/// Applies the outbound policy and requests a permit. Falls back to the default caller ID, because
+/// a call-back's inbound number need not be a caller ID.
 fn reserve_channel(
     context: &CallContext,
     account: &AccountId,
@@ -239,12 +241,12 @@ fn reserve_channel(
     now: Micros,
 ) -> Verdict {
     let admit = |from| {
-        context.gate.admit(
+        context.call_admission.admit(
             &context.app.directory(),
             DialRequest {
                 account,
                 application: &call.ticket.application,
-                lane: AttemptLane::Interactive,
+                priority: DialPriority::Interactive,
                 to: call.to.national(),
                 from,
                 held: None,

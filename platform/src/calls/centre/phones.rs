@@ -115,13 +115,13 @@ impl Hub {
             let stream = self.stream(state, &agent.number);
             change(stream);
             let has_microphone = stream.best_page().is_none_or(|best| best.has_microphone);
-            let newest = stream.best_page().map(|best| best.page.clone());
+            let best_page = stream.best_page().map(|best| best.page.clone());
             if stream.web_leg.as_ref().is_some_and(|leg| !stream.has_page(&leg.page))
-                && let (Some(leg), Some(page)) = (&mut stream.web_leg, &newest)
+                && let (Some(leg), Some(page)) = (&mut stream.web_leg, &best_page)
             {
                 self.move_leg(leg, page);
             }
-            state.acd.set_page_attached(&agent.number, newest.is_some(), now);
+            state.acd.set_page_attached(&agent.number, best_page.is_some(), now);
             state.acd.set_microphone(&agent.number, has_microphone);
         });
     }

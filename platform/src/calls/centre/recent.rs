@@ -48,10 +48,10 @@ impl RecentActivity {
     }
 
     pub(super) fn call_answered(&mut self, call: AnsweredCall) {
-        let known = self.answered.iter().position(|(known, _)| {
-            known.conversation == call.conversation && known.visit == call.visit
+        let existing = self.answered.iter().position(|(existing, _)| {
+            existing.conversation == call.conversation && existing.queue_visit == call.queue_visit
         });
-        let entry = known.and_then(|index| self.answered.remove(index)).unwrap_or((call, None));
+        let entry = existing.and_then(|index| self.answered.remove(index)).unwrap_or((call, None));
         if self.answered.len() == MAX_ANSWERED {
             self.answered.pop_front();
         }
@@ -133,7 +133,11 @@ mod tests {
         let id = |n: usize| ConversationId::new(format!("CV{n}"));
         let mut recent = RecentActivity::default();
         for n in (0..=MAX_ANSWERED).chain([5, 5]) {
-            recent.call_answered(AnsweredCall { conversation: id(n), visit: None, at: Micros(0) });
+            recent.call_answered(AnsweredCall {
+                conversation: id(n),
+                queue_visit: None,
+                at: Micros(0),
+            });
         }
         let found = |id| recent.last_answered(id).map(|call| call.conversation.clone());
         let (first, second) = (id(0), id(1));

@@ -37,7 +37,7 @@ impl Hub {
         let now = self.app.clock().now();
         self.with_stream(&session.agent, |stream| {
             let sessions = &mut stream.access.sessions;
-            sessions.retain(|(known, _)| known != session);
+            sessions.retain(|(other, _)| other != session);
             if sessions.len() == MAX_SESSIONS {
                 sessions.pop_front();
             }

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use yunling_domain::AccountId;
-use yunling_switch_contract::{Purpose, Routed, Unrouted};
+use yunling_switch_contract::{RequestKind, RouteDecision, UnroutedRequest};
 
 use super::{Hub, has_contact_centre, inbound};
 use crate::cluster::internal::Datagram;
@@ -56,27 +56,27 @@ impl ForwardedCalls {
 }
 
 impl Hub {
-    pub(crate) fn route_sip(&self, request: &Unrouted<'_>) -> Routed {
-        let Some(cluster) = self.cluster().cloned() else { return Routed::Here };
-        let known = self.forwarded.calls.lock().get(request.call_id).cloned();
-        let known =
-            known.filter(|call| call.source == request.source.ip() && cluster.is_live(&call.node));
-        let found = || {
+    pub(crate) fn route_sip(&self, request: &UnroutedRequest<'_>) -> RouteDecision {
+        let Some(cluster) = self.cluster().cloned() else { return RouteDecision::Here };
+        let earlier_route = self.forwarded.calls.lock().get(request.call_id).cloned();
+        let earlier_route = earlier_route
+            .filter(|call| call.source == request.source.ip() && cluster.is_live(&call.node));
+        let find_route = || {
             let owner = self.owner_of(&request.purpose)?;
             let node = cluster.serving_node(&owner.0, owner.1.as_deref())?;
             let (source, at) = (request.source.ip(), Instant::now());
             (!cluster.is_own(&node)).then_some(ForwardedCall { node, owner, source, at })
         };
-        let Some(call) = known.or_else(found) else { return Routed::Here };
+        let Some(call) = earlier_route.or_else(find_route) else { return RouteDecision::Here };
         let slot = Arc::clone(&self.forwarded.in_flight).try_acquire_owned();
         let (Some(serialise), Ok(slot)) = (request.datagram, slot) else {
-            return if request.purpose == Purpose::FollowUp {
-                Routed::Here
+            return if request.purpose == RequestKind::FollowUp {
+                RouteDecision::Here
             } else {
-                Routed::Refused
+                RouteDecision::Refused
             };
         };
-        if matches!(request.purpose, Purpose::PhoneCall(_) | Purpose::TrunkCall { .. }) {
+        if matches!(request.purpose, RequestKind::PhoneCall(_) | RequestKind::TrunkCall { .. }) {
             self.forwarded.remember(request.call_id, &call);
         }
         let datagram = Datagram::new(call.owner, request, &serialise());
@@ -84,21 +84,21 @@ impl Hub {
             cluster.forward_sip(&call.node, &datagram).await;
             drop(slot);
         });
-        Routed::Forwarded
+        RouteDecision::Forwarded
     }
 
     /// Returns the account and agent that a request is for, if the account has a contact centre.
-    fn owner_of(&self, purpose: &Purpose) -> Option<(AccountId, Option<String>)> {
+    fn owner_of(&self, purpose: &RequestKind) -> Option<(AccountId, Option<String>)> {
         let directory = self.app.directory();
         let (account, agent) = match purpose {
-            Purpose::Register(phone) | Purpose::PhoneCall(phone) => {
+            RequestKind::Register(phone) | RequestKind::PhoneCall(phone) => {
                 let account = directory.account(&AccountId::new(Arc::clone(&phone.account)))?;
                 (account, Some(phone.user.to_string()))
             }
-            Purpose::TrunkCall { trunks, users } => {
+            RequestKind::TrunkCall { trunks, users } => {
                 (inbound::find_number(&directory, trunks, users.each_ref())?.1, None)
             }
-            Purpose::FollowUp => return None,
+            RequestKind::FollowUp => return None,
         };
         has_contact_centre(account).then(|| (account.id.clone(), agent))
     }
@@ -108,8 +108,8 @@ impl Hub {
         if datagram.is_initial {
             // Route it again by the current assignments, so that it cannot loop between nodes.
             self.forwarded.calls.lock().remove(&datagram.call_id);
-            let found = self.app.remote_centre_node(&datagram.account, datagram.agent.as_deref());
-            if let Err(error) = found.await {
+            let lookup = self.app.remote_centre_node(&datagram.account, datagram.agent.as_deref());
+            if let Err(error) = lookup.await {
                 return tracing::warn!(%error, "dropped a forwarded SIP request");
             }
         }

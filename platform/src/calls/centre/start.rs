@@ -12,11 +12,11 @@ use yunling_domain::centre::acd::Assignment;
 use yunling_domain::centre::{Destination, PhoneType, acd};
 use yunling_domain::conversation::centre::{LegInfo, LegRole, Origin};
 use yunling_domain::{CallId, ConversationId, IdKind, Number, RequestId};
-use yunling_store::attempts::{Attempt, AttemptLane, NewAttempt};
+use yunling_store::attempts::{Attempt, DialPriority, NewAttempt};
 use yunling_store::centre::queue_calls;
 use yunling_store::centre::queue_calls::QueueCall;
 use yunling_store::conversations::conversation_starts;
-use yunling_store::{Lane, RequestKind, StoreError, attempts, requests};
+use yunling_store::{RequestKind, StoreError, WritePriority, attempts, requests};
 
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
@@ -54,24 +54,24 @@ impl CallStart {
         self,
         context: &Arc<CallContext>,
     ) -> oneshot::Receiver<Result<(), AppError>> {
-        let (stored, result) = oneshot::channel();
-        let (shared, account, id) =
+        let (stored_tx, stored_rx) = oneshot::channel();
+        let (task_context, account, id) =
             (Arc::clone(context), self.call.account.id.clone(), self.id.clone());
         let incoming = self.call.invite.as_ref().map(|invite| invite.incoming.id);
         context.running.spawn(async move {
-            let started = Box::pin(self.start(&shared)).await;
+            let started = Box::pin(self.start(&task_context)).await;
             if let Err(error) = &started {
                 tracing::warn!(%error, conversation = %id, "failed to start a contact-centre call");
-                incoming.inspect(|incoming| shared.engine.refuse(*incoming, 503));
-                shared.hub.handle_start_failure(
+                incoming.inspect(|incoming| task_context.engine.refuse(*incoming, 503));
+                task_context.hub.handle_start_failure(
                     &account,
                     &id,
                     matches!(error, StoreError::Conflict(_)),
                 );
             }
-            let _ = stored.send(started.map_err(AppError::from));
+            let _ = stored_tx.send(started.map_err(AppError::from));
         });
-        result
+        stored_rx
     }
 
     async fn start(self, context: &Arc<CallContext>) -> Result<(), StoreError> {
@@ -98,12 +98,12 @@ impl CallStart {
         }
         let request =
             requests::Request { accepted: request, state: requests::RequestState::Accepted };
-        let listener = StatusTarget::for_request(app, &request, &self.id, self.call.is_masked);
+        let status_target = StatusTarget::for_request(app, &request, &self.id, self.call.is_masked);
         let program = self.call.into_program(
             app,
             self.origin,
             self.queue_call.map(|call| call.variables).unwrap_or_default(),
-            listener,
+            status_target,
         );
         let registration = context.conversations.register(&row.queued, &log);
         context.running.spawn(runtime::supervise(
@@ -154,7 +154,7 @@ impl CallStart {
             Origin::Agent { .. } => ("", from.as_str()),
             _ => (from.as_str(), to.as_str()),
         };
-        let stored = |text: &str| {
+        let to_stored_form = |text: &str| {
             Number::parse_dialable(text).map_or_else(|_| text.to_owned(), |number| number.stored())
         };
         let (id, account, application) = (
@@ -168,10 +168,10 @@ impl CallStart {
             request_id: id.clone(),
             account: account.clone(),
             application: application.clone(),
-            lane: AttemptLane::Interactive,
-            to_number: stored(leg_to),
-            to_shown: leg_to.to_owned(),
-            from_number: Some(stored(leg_from)),
+            priority: DialPriority::Interactive,
+            to_number: to_stored_form(leg_to),
+            to_as_entered: leg_to.to_owned(),
+            from_number: Some(to_stored_form(leg_from)),
             due_at: now,
             deadline_at: now,
             rule: None,
@@ -223,7 +223,7 @@ impl CallStart {
             .app
             .store()
             .writer()
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     if let Some(call) = &queue_call
                         && !queue_calls::claim(tx, &request.account, call, call.due_at).await?

@@ -47,11 +47,13 @@ impl Event {
     pub(crate) fn data(&self, use_token: bool) -> Value {
         let mut data: Value = serde_json::from_str(&self.data).unwrap_or_default();
         if let Some(Customer { number, token, is_masked }) = self.customer.as_deref() {
-            let (sent, shown) = match (use_token || *is_masked) && !number.is_empty() {
-                true => (token, yunling_domain::numbers::masked(number)),
-                false => (number, number.clone()),
-            };
-            (data["userNumber"], data["userNumberShown"]) = (json!(sent), json!(shown));
+            let (user_number, displayed_number) =
+                match (use_token || *is_masked) && !number.is_empty() {
+                    true => (token, yunling_domain::numbers::masked(number)),
+                    false => (number, number.clone()),
+                };
+            (data["userNumber"], data["userNumberShown"]) =
+                (json!(user_number), json!(displayed_number));
         }
         data
     }
@@ -62,7 +64,7 @@ impl Event {
 enum Slot {
     Call,
     Control,
-    SideCall,
+    SecondaryCall,
     Conference,
     Parties,
     Hold,
@@ -135,13 +137,13 @@ impl Stream {
         let after = resume
             .filter(|(stream, after)| *stream == self.id && replayable.contains(after))
             .map(|(_, after)| after);
-        let first: Vec<_> = match after {
+        let initial_events: Vec<_> = match after {
             Some(after) => {
                 self.replay_buffer.iter().filter(|event| event.seq > after).cloned().collect()
             }
             None => self.current.values().map(|event| self.resumed_event(event, now)).collect(),
         };
-        first.into_iter().for_each(|event| drop(sender.try_send(event)));
+        initial_events.into_iter().for_each(|event| drop(sender.try_send(event)));
         self.next_connection += 1;
         let id = self.next_connection;
         match replaced {
@@ -287,8 +289,8 @@ impl Stream {
                 let now = hub.app.clock().now();
                 if call.is_bridged && self.bridged.get_or_insert((call.party, now)).0 == call.party
                 {
-                    let (conversation, visit) = (id.clone(), call.visit);
-                    self.recent.call_answered(AnsweredCall { conversation, visit, at: now });
+                    let (conversation, queue_visit) = (id.clone(), call.queue_visit);
+                    self.recent.call_answered(AnsweredCall { conversation, queue_visit, at: now });
                 }
                 self.add_call_state(&mut data, now);
                 (is_last, is_ended) =
@@ -296,7 +298,7 @@ impl Stream {
                 (
                     "call",
                     if self.bridged.is_some_and(|(party, _)| party != call.party) {
-                        Slot::SideCall
+                        Slot::SecondaryCall
                     } else {
                         Slot::Call
                     },
@@ -388,7 +390,7 @@ impl Stream {
     }
 }
 
-/// Formats a boolean as the published interface does.
+/// Formats a boolean as the public API does: `"1"` or `"0"`.
 pub(crate) fn flag(on: bool) -> Value {
     json!(if on { "1" } else { "0" })
 }

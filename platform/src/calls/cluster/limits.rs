@@ -1,4 +1,5 @@
-//! Maintains this node's leases on the cluster-wide limits of accounts and trunks.
+//! Maintains this node's leases on the cluster-wide limits of accounts and trunks. A lease is the
+//! part of a limit that one node may use; each limit's ledger records them.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -8,10 +9,10 @@ use futures_util::future::try_join_all;
 use yunling_domain::AccountId;
 use yunling_domain::admission::Ledger;
 use yunling_store::StoreError;
-use yunling_store::attempts::cross_tenant::{LineUsage, line_usage};
+use yunling_store::attempts::cross_tenant::{ChannelUsage, channel_usage};
 use yunling_store::cluster::cluster_state::Versioned;
 
-use super::takeover::TAKEOVER;
+use super::takeover::TAKEOVER_TIMEOUT;
 use crate::calls::context::CallContext;
 use crate::calls::dispatch::admission::LimitKey;
 use crate::cluster::{self, Cluster, Dialler};
@@ -23,11 +24,11 @@ const COUNT_INTERVAL: Duration = Duration::from_secs(2);
 /// How often the database's clock is read when no calls need counting.
 const CLOCK_SYNC_INTERVAL: Duration = Duration::from_secs(60);
 /// A node that is silent for this long is ignored, because its calls have been taken over.
-const DEAD_NODE_TIMEOUT: Duration = TAKEOVER.saturating_add(Duration::from_secs(10));
+const DEAD_NODE_TIMEOUT: Duration = TAKEOVER_TIMEOUT.saturating_add(Duration::from_secs(10));
 
 /// Information about the other nodes that is not in the ledgers.
 #[derive(Default)]
-struct PeerUsage {
+struct OtherNodesUsage {
     /// Their call counts, by node and limit.
     calls: HashMap<(String, LimitKey), u32>,
     clock_offset_us: i64,
@@ -36,7 +37,7 @@ struct PeerUsage {
 
 /// Updates whether the limits are shared, and returns the other nodes that share them. Call it
 /// before anything is dialled.
-pub(crate) fn refresh_peers(context: &CallContext) -> Vec<Dialler> {
+pub(crate) fn refresh_other_nodes(context: &CallContext) -> Vec<Dialler> {
     let mut others = context.hub.cluster().map(|cluster| cluster.diallers()).unwrap_or_default();
     others.retain(|other| other.silent_for < DEAD_NODE_TIMEOUT);
     context.admission.set_shared(!others.is_empty());
@@ -49,11 +50,11 @@ pub(crate) fn refresh_peers(context: &CallContext) -> Vec<Dialler> {
 /// Synchronises the leases until dropped.
 pub(crate) async fn watch(context: Arc<CallContext>) {
     let Some(cluster) = context.hub.cluster() else { return };
-    if refresh_peers(&context).iter().any(|other| other.is_live) {
+    if refresh_other_nodes(&context).iter().any(|other| other.is_live) {
         // A node that dialled alone holds no leases until it has noticed this one.
         tokio::time::sleep(cluster::PROPAGATION_DELAY.saturating_sub(cluster.age())).await;
     }
-    let mut others = PeerUsage::default();
+    let mut others = OtherNodesUsage::default();
     loop {
         if let Err(error) = sync(&context, cluster, &mut others).await {
             tracing::debug!(%error, "failed to lease channels");
@@ -67,23 +68,23 @@ pub(crate) async fn watch(context: Arc<CallContext>) {
 async fn sync(
     context: &CallContext,
     cluster: &Cluster,
-    others: &mut PeerUsage,
+    others: &mut OtherNodesUsage,
 ) -> Result<(), StoreError> {
-    let mut nodes = refresh_peers(context);
+    let mut nodes = refresh_other_nodes(context);
     if cluster.is_cut_off() {
         context.admission.drop_spare_leases();
         return Ok(());
     }
-    let holders = context.admission.due_limits(context.app.clock().now());
-    if holders.is_empty() {
+    let keys = context.admission.due_limits(context.app.clock().now());
+    if keys.is_empty() {
         return Ok(());
     }
-    let names: Vec<String> = holders.iter().map(LimitKey::ledger_name).collect();
+    let names: Vec<String> = keys.iter().map(LimitKey::ledger_name).collect();
     let ledgers: Vec<Versioned<Ledger>> = cluster.state.read(&names).await?;
     if ledgers.iter().flat_map(|it| it.value.processes()).any(|it| !cluster.may_be_running(it)) {
         // A node that has only just started must not lose its lease.
         cluster.refresh().await?;
-        nodes = refresh_peers(context);
+        nodes = refresh_other_nodes(context);
     }
     let is_listed = |node: &Dialler| {
         let lists = |it: &Versioned<Ledger>| it.value.processes().any(|it| it == node.process);
@@ -91,58 +92,60 @@ async fn sync(
     };
     let max_age = if nodes.iter().all(is_listed) { CLOCK_SYNC_INTERVAL } else { COUNT_INTERVAL };
     if others.counted_at.is_none_or(|at| at.elapsed() >= max_age) {
-        *others = count_peer_calls(context, cluster, &nodes).await?;
+        *others = count_other_nodes_calls(context, cluster, &nodes).await?;
     }
-    let mut synced = Vec::new();
-    for (holder, stored) in holders.iter().zip(ledgers) {
-        synced.push(sync_one(context, cluster, (&nodes, &*others), holder, stored));
+    let mut syncs = Vec::new();
+    for (key, stored) in keys.iter().zip(ledgers) {
+        syncs.push(sync_one(context, cluster, (&nodes, &*others), key, stored));
     }
-    try_join_all(synced).await.map(drop)
+    try_join_all(syncs).await.map(drop)
 }
 
 async fn sync_one(
     context: &CallContext,
     cluster: &Cluster,
-    (nodes, others): (&[Dialler], &PeerUsage),
-    holder: &LimitKey,
+    (nodes, others): (&[Dialler], &OtherNodesUsage),
+    key: &LimitKey,
     mut stored: Versioned<Ledger>,
 ) -> Result<(), StoreError> {
     let (before, ledger) = (stored.value.clone(), &mut stored.value);
     ledger.retain(|process| cluster.may_be_running(process));
     let is_listed = |node: &&Dialler| ledger.processes().any(|process| process == node.process);
     let unlisted = nodes.iter().filter(|node| !is_listed(node));
-    let calls = |node: &Dialler| others.calls.get(&(node.node.clone(), holder.clone())).copied();
+    let calls = |node: &Dialler| others.calls.get(&(node.node.clone(), key.clone())).copied();
     let own = (cluster.process.as_str(), unlisted.filter_map(calls).sum::<u32>());
     let now = context.app.clock().now();
-    let grant = context.admission.plan_lease(holder, ledger, own, now, others.clock_offset_us);
-    if stored.value == before || cluster.state.swap(&holder.ledger_name(), &stored).await? {
-        context.admission.commit_lease(holder, grant, context.app.clock().now());
+    let grant = context.admission.plan_lease(key, ledger, own, now, others.clock_offset_us);
+    if stored.value == before || cluster.state.compare_and_swap(&key.ledger_name(), &stored).await?
+    {
+        context.admission.commit_lease(key, grant, context.app.clock().now());
     } else {
         context.admission.needs_lease.notify_one();
     }
     Ok(())
 }
 
-async fn count_peer_calls(
+async fn count_other_nodes_calls(
     context: &CallContext,
     cluster: &Cluster,
     nodes: &[Dialler],
-) -> Result<PeerUsage, StoreError> {
+) -> Result<OtherNodesUsage, StoreError> {
     let (app, directory) = (&context.app, context.app.directory());
     let nodes: Vec<&str> = nodes.iter().map(|other| other.node.as_str()).collect();
-    let mut others = PeerUsage { counted_at: Some(Instant::now()), ..PeerUsage::default() };
-    for LineUsage { node, account, trunk, calls } in
-        line_usage(cluster.state.connection(), &nodes).await?
+    let mut others =
+        OtherNodesUsage { counted_at: Some(Instant::now()), ..OtherNodesUsage::default() };
+    for ChannelUsage { node, account, trunk, calls } in
+        channel_usage(cluster.state.connection(), &nodes).await?
     {
         let account = AccountId::new(account);
-        let above = directory.parent_of(&account).map(|above| &above.id);
-        for holder in LimitKey::for_call(&account, above, &trunk) {
-            *others.calls.entry((node.clone(), holder)).or_default() +=
+        let parent = directory.parent_of(&account).map(|parent| &parent.id);
+        for key in LimitKey::for_call(&account, parent, &trunk) {
+            *others.calls.entry((node.clone(), key)).or_default() +=
                 u32::try_from(calls).unwrap_or_default();
         }
     }
     let queried_at = app.clock().now();
-    if let Some(database) = app.store().clock().await? {
+    if let Some(database) = app.store().server_time().await? {
         others.clock_offset_us = database.0 - queried_at.0.midpoint(app.clock().now().0);
     }
     Ok(others)

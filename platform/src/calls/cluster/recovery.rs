@@ -15,20 +15,22 @@ use yunling_app::recordings::{self, RepairedFile};
 use yunling_domain::{CallId, ConversationId, EndKind, Micros, Number, Termination};
 use yunling_store::attempts::cross_tenant::{LostNode, OrphanScope, orphans, release};
 use yunling_store::attempts::{self, Attempt, AttemptState};
-use yunling_store::{Lane, StoreError};
-use yunling_switch_contract::{Command, DialogState, EventKind, LegId, Orphan, Owner, ReapOutcome};
+use yunling_store::{StoreError, WritePriority};
+use yunling_switch_contract::{
+    Command, DialogState, EventKind, LegId, Orphan, OrphanOutcome, Owner,
+};
 
 use crate::calls::context::CallContext;
 use crate::calls::dispatch::admission::Permit;
 use crate::calls::engine::map;
-use crate::calls::runtime::Reaped;
+use crate::calls::runtime::OrphanEnded;
 use crate::calls::runtime::anchor::ClockAnchor;
 use crate::calls::trunks::trunk;
 use crate::calls::{runtime, sip_trace};
 
-const MAX_CONCURRENT_REAPS: usize = 256;
+const MAX_CONCURRENT_CLEANUPS: usize = 256;
 /// How long the engine may take to end one orphan. The whole recovery should finish within 30 s.
-const REAP_TIMEOUT: Duration = Duration::from_secs(12);
+const END_ORPHAN_TIMEOUT: Duration = Duration::from_secs(12);
 /// The most rows read by the scan. It exceeds the number that a node can hold.
 const MAX_ORPHANS: u64 = 100_000;
 
@@ -41,7 +43,7 @@ pub(crate) async fn scan_orphans(context: &CallContext) -> Result<Vec<Interrupte
     let ids = never_invited(&orphaned);
     let requeued = store
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move { release(tx, node, &ids, ORIGINAL_DUE_TIME).await })
         })
         .await?;
@@ -73,7 +75,7 @@ pub(crate) async fn inherit(
         .app
         .store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 let orphaned =
                     attempts::cross_tenant::take_over(tx, &dead, node, expired_by).await?;
@@ -111,7 +113,7 @@ pub(crate) async fn resolve_in_doubt(
     context: &CallContext,
     in_doubt: &mut InDoubtCalls,
 ) -> Result<Vec<Interrupted>, StoreError> {
-    let (reader, own) = (context.app.store().reader(), context.node.to_string());
+    let (reader, own_node) = (context.app.store().reader(), context.node.to_string());
     let (mut ours, mut ended) = (Vec::new(), Vec::new());
     for (id, attempt) in &*in_doubt {
         let queued = &attempt.queued;
@@ -119,7 +121,7 @@ pub(crate) async fn resolve_in_doubt(
         let row = row.filter(|row| row.state != AttemptState::Ended);
         match row.map(|row| row.node) {
             None => ended.push(*id),
-            Some(node) if node.as_ref() == Some(&own) => ours.push(*id),
+            Some(node) if node.as_ref() == Some(&own_node) => ours.push(*id),
             Some(_) => {}
         }
     }
@@ -172,8 +174,8 @@ fn group_interrupted(context: &CallContext, orphaned: Vec<Attempt>) -> Vec<Inter
     for attempt in orphaned.into_iter().filter(|attempt| attempt.invited_at.is_some()) {
         let trunk = attempt.trunk.as_deref().unwrap_or_default();
         let account = &attempt.queued.account;
-        let above = directory.parent_of(account).map(|above| &above.id);
-        let permit = context.admission.force_acquire(account, above, trunk);
+        let parent = directory.parent_of(account).map(|parent| &parent.id);
+        let permit = context.admission.force_acquire(account, parent, trunk);
         if attempt.queued.is_multi_leg() {
             let next = interrupted.len();
             let index =
@@ -196,7 +198,7 @@ pub(crate) struct Interrupted {
 /// Ends every interrupted call at the carrier, and records its conversation.
 pub(crate) async fn end_all(context: &CallContext, interrupted: Vec<Interrupted>) {
     stream::iter(interrupted)
-        .for_each_concurrent(MAX_CONCURRENT_REAPS, |Interrupted { legs }| async move {
+        .for_each_concurrent(MAX_CONCURRENT_CLEANUPS, |Interrupted { legs }| async move {
             let Some((first, _)) = legs.first() else { return };
             let span = tracing::info_span!(
                 "recovery",
@@ -216,54 +218,57 @@ pub(crate) async fn end_all(context: &CallContext, interrupted: Vec<Interrupted>
 
 async fn recover_one(context: &CallContext, legs: Vec<(Attempt, Permit)>) {
     let (mut legs, permits): (Vec<_>, Vec<_>) = legs.into_iter().unzip();
-    let outcomes = reap(context, &legs).await;
+    let outcomes = end_orphans(context, &legs).await;
     drop(permits);
     runtime::finish_interrupted(context, legs.swap_remove(0), &outcomes).await;
 }
 
 /// Ends one conversation's orphaned legs at the carrier, and returns the outcome of each. Legs that
 /// had already ended are skipped.
-async fn reap(context: &CallContext, legs: &[Attempt]) -> Vec<(CallId, Option<Reaped>)> {
-    let mut outcomes: Vec<(CallId, Option<Reaped>)> =
+async fn end_orphans(
+    context: &CallContext,
+    legs: &[Attempt],
+) -> Vec<(CallId, Option<OrphanEnded>)> {
+    let mut outcomes: Vec<(CallId, Option<OrphanEnded>)> =
         legs.iter().map(|attempt| (attempt.queued.call_id.clone(), None)).collect();
     let Some(first) = legs.first() else { return outcomes };
-    let mut route = context.routes.open();
+    let mut route = context.event_router.open();
     let anchor = ClockAnchor::new(context.app.clock().now());
     sip_trace::open(context.app.sip_traces(), route.owner(), &first.queued, &anchor);
     let mut awaited = 0;
-    for (attempt, (_, reaped)) in legs.iter().zip(&mut outcomes) {
+    for (attempt, (_, ended)) in legs.iter().zip(&mut outcomes) {
         if attempt.ended_at.is_some() {
             continue;
         }
-        match send_reap(context, attempt, route.owner()) {
+        match send_end_orphan(context, attempt, route.owner()) {
             Ok(()) => awaited += 1,
             // The outcome is unknown, so the call counts as up for as long as its node was.
-            Err(termination) => *reaped = Some(Reaped { was_up: false, termination }),
+            Err(termination) => *ended = Some(OrphanEnded { was_up: false, termination }),
         }
     }
     let all_reported = async {
         while awaited > 0 {
             let event = route.next().await;
-            if let EventKind::Reaped { outcome } = event.kind {
+            if let EventKind::OrphanEnded { outcome } = event.kind {
                 awaited -= 1;
                 tracing::info!(leg = %event.leg, ?outcome, "ended an interrupted call");
                 let leg = outcomes.iter_mut().find(|(call, _)| call.as_str() == event.leg.as_str());
-                if let Some((_, reaped)) = leg {
-                    *reaped = Some(self::to_reaped(outcome));
+                if let Some((_, ended)) = leg {
+                    *ended = Some(self::to_orphan_ended(outcome));
                 }
             }
         }
     };
-    if tokio::time::timeout(REAP_TIMEOUT, all_reported).await.is_err() {
+    if tokio::time::timeout(END_ORPHAN_TIMEOUT, all_reported).await.is_err() {
         tracing::warn!("the engine did not report the outcome of an interrupted call");
         let was_requested = legs.iter().map(|attempt| attempt.ended_at.is_none());
         let silent = outcomes
             .iter_mut()
             .zip(was_requested)
-            .filter(|((_, reaped), was_requested)| *was_requested && reaped.is_none());
-        for ((_, reaped), _) in silent {
+            .filter(|((_, ended), was_requested)| *was_requested && ended.is_none());
+        for ((_, ended), _) in silent {
             let termination = Termination::new(EndKind::NoReply);
-            *reaped = Some(Reaped { was_up: false, termination });
+            *ended = Some(OrphanEnded { was_up: false, termination });
         }
     }
     outcomes
@@ -271,7 +276,11 @@ async fn reap(context: &CallContext, legs: &[Attempt]) -> Vec<(CallId, Option<Re
 
 /// Requests that the engine end an orphan; the outcome arrives as an event. If the command cannot
 /// be sent, returns the termination to record instead.
-fn send_reap(context: &CallContext, attempt: &Attempt, owner: Owner) -> Result<(), Termination> {
+fn send_end_orphan(
+    context: &CallContext,
+    attempt: &Attempt,
+    owner: Owner,
+) -> Result<(), Termination> {
     let unreachable = |text: String| Termination { text, ..Termination::new(EndKind::Unreachable) };
     let Some(orphan) = to_orphan(context, attempt) else {
         tracing::warn!(
@@ -281,21 +290,21 @@ fn send_reap(context: &CallContext, attempt: &Attempt, owner: Owner) -> Result<(
         return Err(unreachable("its trunk is no longer configured".to_owned()));
     };
     let leg = LegId::new(attempt.queued.call_id.as_str());
-    let command = Command::Reap { leg, owner, orphan: Box::new(orphan) };
+    let command = Command::EndOrphan { leg, owner, orphan: Box::new(orphan) };
     context.engine.send(command).map_err(|error| {
         tracing::warn!(%error, "failed to end an interrupted call at the carrier");
         unreachable(error.to_string())
     })
 }
 
-fn to_reaped(outcome: ReapOutcome) -> Reaped {
+fn to_orphan_ended(outcome: OrphanOutcome) -> OrphanEnded {
     let (was_up, termination) = match outcome {
-        ReapOutcome::NeverAnswered(termination) | ReapOutcome::Unknown(termination) => {
+        OrphanOutcome::NeverAnswered(termination) | OrphanOutcome::Unknown(termination) => {
             (false, termination)
         }
-        ReapOutcome::Ended(termination) => (true, termination),
+        OrphanOutcome::Ended(termination) => (true, termination),
     };
-    Reaped { was_up, termination: map::termination(&termination) }
+    OrphanEnded { was_up, termination: map::termination(&termination) }
 }
 
 fn to_orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
@@ -306,8 +315,8 @@ fn to_orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
     let Some(name) = attempt.trunk.as_deref() else {
         return Some(Orphan::Phone { dialog: dialog? });
     };
-    let dialled = directory.trunk(name)?;
-    let peer = trunk::peer(dialled);
+    let trunk = directory.trunk(name)?;
+    let peer = trunk::peer(trunk);
     if let Some(dialog) = dialog {
         return Some(Orphan::Answered { peer, dialog });
     }
@@ -315,7 +324,7 @@ fn to_orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
     Some(Orphan::Invited {
         peer,
         attempt: attempt.try_no.saturating_sub(1),
-        to: trunk::called_number(&number(&attempt.queued.to_number)?, dialled, settings),
-        from: trunk::caller_id(&number(attempt.queued.from_number.as_deref()?)?, dialled),
+        to: trunk::called_number(&number(&attempt.queued.to_number)?, trunk, settings),
+        from: trunk::caller_id(&number(attempt.queued.from_number.as_deref()?)?, trunk),
     })
 }

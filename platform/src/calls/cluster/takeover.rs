@@ -14,27 +14,28 @@ use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 
 /// How long a node's lease must go unrenewed before its calls are taken over.
-pub(super) const TAKEOVER: Duration = Duration::from_secs(30);
+pub(super) const TAKEOVER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often to scan for calls of nodes that this node never saw alive.
 #[cfg(not(test))]
-const SCAN_INTERVAL: Duration = TAKEOVER;
+const SCAN_INTERVAL: Duration = TAKEOVER_TIMEOUT;
 #[cfg(test)]
 const SCAN_INTERVAL: Duration = TICK;
 const TICK: Duration = Duration::from_millis(500);
 
 /// Runs until the node drains.
 ///
-/// A node is dead when its lease has not changed for [`TAKEOVER`]: either the cluster has watched
-/// it that long, or two consecutive scans find the same expired lease. Expiry alone proves nothing
-/// after a database outage, or when clocks differ.
+/// A node is dead when its lease has not changed for [`TAKEOVER_TIMEOUT`]: either the cluster has
+/// watched it that long, or two consecutive scans find the same expired lease. Expiry alone proves
+/// nothing after a database outage, or when clocks differ.
 pub(crate) async fn watch(context: Arc<CallContext>, draining: CancellationToken) {
     let (mut suspects, mut in_doubt) = (HashSet::new(), InDoubtCalls::new());
     let (mut scanned_at, mut taken_over) = (Instant::now(), HashSet::new());
     while draining.run_until_cancelled(tokio::time::sleep(TICK)).await.is_some() {
-        let mut silent = context.hub.cluster().map(|it| it.diallers()).unwrap_or_default();
-        silent.retain(|other| other.silent_for >= TAKEOVER);
-        taken_over.retain(|process| silent.iter().any(|other| other.process == *process));
-        for dead in silent {
+        let mut silent_nodes =
+            context.hub.cluster().map(|cluster| cluster.diallers()).unwrap_or_default();
+        silent_nodes.retain(|other| other.silent_for >= TAKEOVER_TIMEOUT);
+        taken_over.retain(|process| silent_nodes.iter().any(|other| other.process == *process));
+        for dead in silent_nodes {
             if taken_over.contains(&dead.process) {
                 continue;
             }

@@ -1,5 +1,6 @@
-//! Admission control: the concurrency and rate limits of accounts and trunks. Dropping a permit
-//! releases its capacity.
+//! Admission control: the concurrency and rate limits of accounts and trunks. A gauge tracks the
+//! use of one limit. Dropping a permit releases its capacity. In a cluster, a node uses only the
+//! part of a limit that it has leased.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -88,8 +89,8 @@ pub(crate) struct Blocked {
 /// The resource that a blocked call waits for.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum WaitsFor {
-    /// A line under the named limit: `account`, a trunk's name, or the node's `rtp_ports`.
-    Line(String),
+    /// A channel under the named limit: `account`, a trunk's name, or the node's `rtp_ports`.
+    Channel(String),
     /// One of its trunks to come up.
     Trunks,
 }
@@ -102,7 +103,7 @@ impl Blocked {
     /// Returns the limit's name for timelines and logs.
     pub(crate) fn limit(&self) -> &str {
         match &self.waits_for {
-            WaitsFor::Line(limit) => limit,
+            WaitsFor::Channel(limit) => limit,
             WaitsFor::Trunks => Rule::TrunksDown.name(),
         }
     }
@@ -110,7 +111,7 @@ impl Blocked {
     /// Returns the rule and fault to record if the call expires while waiting.
     pub(crate) fn expiry(&self) -> (&'static str, Fault) {
         match self.waits_for {
-            WaitsFor::Line(_) => ("queue_max_wait", Fault::Platform),
+            WaitsFor::Channel(_) => ("queue_max_wait", Fault::Platform),
             WaitsFor::Trunks => (Rule::TrunksDown.name(), Fault::Trunk),
         }
     }
@@ -150,14 +151,14 @@ impl Admission {
     }
 
     /// Acquires a permit regardless of the limits, for a call that an earlier process left up.
-    /// `above` is a sub-account's parent.
+    /// `parent` is a sub-account's parent account.
     pub(crate) fn force_acquire(
         self: &Arc<Self>,
         account: &AccountId,
-        above: Option<&AccountId>,
+        parent: Option<&AccountId>,
         trunk: &str,
     ) -> Permit {
-        let held = LimitKey::for_call(account, above, trunk);
+        let held = LimitKey::for_call(account, parent, trunk);
         let gauges = &mut self.gauges.lock().by_key;
         for key in &held {
             let gauge = gauges.entry(key.clone()).or_insert_with(|| Gauge::new(Limits::default()));
@@ -178,13 +179,13 @@ impl Admission {
         let mut blocked: Option<Blocked> = None;
         for GaugeRequest { key, limits, .. } in requests {
             let lease = leases.entry(key.clone()).or_default();
-            if let Err(shortage) = lease.check_line(*limits, now) {
+            if let Err(shortage) = lease.check_channel(*limits, now) {
                 blocked = Some(key.blocked(shortage, now));
                 break;
             }
         }
-        let has_lines = blocked.is_none();
-        for GaugeRequest { key, limits, .. } in requests.iter().filter(|_| has_lines) {
+        let has_channels = blocked.is_none();
+        for GaugeRequest { key, limits, .. } in requests.iter().filter(|_| has_channels) {
             let lease = leases.entry(key.clone()).or_default();
             if let Err(shortage) = lease.check_rate(*limits, now) {
                 blocked = Some(key.blocked(shortage, now));
@@ -214,7 +215,7 @@ impl Admission {
         for GaugeRequest { key, threshold, .. } in requests {
             let Some(gauge) = gauges.get(key) else { continue };
             let lease = leases.as_mut().and_then(|leases| leases.get_mut(key));
-            let elsewhere = lease.as_ref().map_or(0, |lease| lease.elsewhere());
+            let elsewhere = lease.as_ref().map_or(0, |lease| lease.on_other_nodes());
             if threshold
                 .is_some_and(|threshold| gauge.in_use().saturating_add(elsewhere) >= threshold)
             {
@@ -275,10 +276,10 @@ impl LimitKey {
     /// Returns the limits that a call counts against.
     pub(crate) fn for_call(
         account: &AccountId,
-        above: Option<&AccountId>,
+        parent: Option<&AccountId>,
         trunk: &str,
     ) -> Vec<Self> {
-        let accounts = std::iter::once(account).chain(above);
+        let accounts = std::iter::once(account).chain(parent);
         let accounts = accounts.map(|account| Self::Account(account.as_str().into()));
         accounts.chain([Self::Trunk(trunk.into())]).collect()
     }
@@ -299,7 +300,7 @@ impl LimitKey {
             Shortage::Wait(Wait::Until(at)) => Some(at),
             Shortage::Wait(Wait::ForRelease) => None,
         };
-        let waits_for = WaitsFor::Line(self.name().to_owned());
+        let waits_for = WaitsFor::Channel(self.name().to_owned());
         Blocked { waits_for, until, is_leasing: shortage == Shortage::Leasing }
     }
 
@@ -473,7 +474,7 @@ mod tests {
         let requests =
             BATCH.gauge_requests(LimitKey::Trunk("t".into()), LimitKey::TrunkBatches, LIMITS);
         let blocked = admission.acquire_all(&requests, Micros(0)).err();
-        let waits_for = WaitsFor::Line("t".into());
+        let waits_for = WaitsFor::Channel("t".into());
         assert_eq!(blocked, Some(Blocked { waits_for, until: None, is_leasing: false }));
         permits.pop();
         assert!(admission.acquire_all(&requests, Micros(0)).is_ok());

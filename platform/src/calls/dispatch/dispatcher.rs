@@ -1,4 +1,4 @@
-//! The dispatcher claims due attempts, passes them through the gate, takes permits and starts
+//! The dispatcher claims due attempts, applies the outbound policy, takes permits and starts
 //! conversations. Every call reaches it as an attempt row.
 
 use std::collections::HashMap;
@@ -17,14 +17,14 @@ use yunling_domain::{Fault, Micros};
 use yunling_store::attempts::cross_tenant::{
     Backlog, ClaimRequest, ClaimedAttempts, claim_from_backlog, read_backlog, release, renew_leases,
 };
-use yunling_store::attempts::{Attempt, AttemptLane};
+use yunling_store::attempts::{Attempt, DialPriority};
 use yunling_store::batches::cross_tenant::park;
 use yunling_store::config::resources;
-use yunling_store::{BULK_ROWS, Lane, StoreError};
+use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use super::admission::Blocked;
+use super::call_admission::{Clearance, DialRequest, Verdict};
 use super::expiry::{CANCELLED, WAITED_TOO_LONG, expiry};
-use super::gate::{Clearance, DialRequest, Verdict};
 use super::halted::Halt;
 use super::limit_group::LimitGroup;
 use super::waiting::{MAX_CLAIM, WaitQueue, WaitingRow};
@@ -126,7 +126,7 @@ impl Dispatcher {
     /// Starts every call that may start now. Returns how long to sleep.
     async fn round(&mut self) -> Result<Duration, StoreError> {
         let now = self.context.app.clock().now();
-        self.context.monitor.tick(now);
+        self.context.trunk_monitor.tick(now);
         self.context.conversations.expire();
         self.drop_lapsed_claims(now);
         self.context.app.catch_up(self.config_version).await?;
@@ -180,10 +180,10 @@ impl Dispatcher {
         Ok(())
     }
 
-    /// Claims due rows, up to each lane's capacity.
+    /// Claims due rows, up to the capacity of each priority.
     async fn claim(
         &mut self,
-        capacity: [usize; AttemptLane::ALL.len()],
+        capacity: [usize; DialPriority::ALL.len()],
     ) -> Result<ClaimedAttempts, StoreError> {
         let now = self.context.app.clock().now();
         let mut claim = ClaimRequest {
@@ -197,8 +197,10 @@ impl Dispatcher {
         };
         if self.is_writer_backlogged() {
             claim.expired_limit = 0;
-            let lanes = AttemptLane::ALL.into_iter().zip(&mut claim.limits);
-            lanes.filter(|(lane, _)| *lane == AttemptLane::Batch).for_each(|(_, limit)| *limit = 0);
+            let limits = DialPriority::ALL.into_iter().zip(&mut claim.limits);
+            limits
+                .filter(|(priority, _)| *priority == DialPriority::Batch)
+                .for_each(|(_, limit)| *limit = 0);
         }
         // Most rounds follow the end of a call and change nothing in the queue.
         let is_stale = self.next_poll_at <= Instant::now()
@@ -216,7 +218,7 @@ impl Dispatcher {
         let backlog = self.backlog.clone();
         let writer = self.context.app.store().express_writer();
         let (claimed, version) = writer
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     let claimed = claim_from_backlog(tx, &claim, &backlog).await?;
                     Ok((claimed, resources::config_version(tx).await?))
@@ -228,7 +230,7 @@ impl Dispatcher {
     }
 
     fn is_writer_backlogged(&self) -> bool {
-        self.context.app.store().writer().waiting(Lane::Record) >= MAX_PENDING_ENDS
+        self.context.app.store().writer().waiting(WritePriority::Normal) >= MAX_PENDING_ENDS
     }
 
     /// Returns the time until a row can next become due, at most [`SWEEP_INTERVAL_MS`].
@@ -269,7 +271,7 @@ impl Dispatcher {
                 self.end_refused(row.attempt, row.log, rule, fault);
                 continue;
             }
-            if row.attempt.queued.lane == AttemptLane::Interactive {
+            if row.attempt.queued.priority == DialPriority::Interactive {
                 self.start_click_to_call(row, &directory, now);
                 continue;
             }
@@ -300,7 +302,8 @@ impl Dispatcher {
             let queued = &row.attempt.queued;
             let account = directory.account(&queued.account);
             // No person is waiting for a batch, so it resumes when its account does.
-            if queued.lane == AttemptLane::Batch && account.is_some_and(|account| account.suspended)
+            if queued.priority == DialPriority::Batch
+                && account.is_some_and(|account| account.suspended)
             {
                 self.withheld.push(row.attempt.id);
                 continue;
@@ -318,17 +321,17 @@ impl Dispatcher {
             }
             let group = LimitGroup::new(&row.attempt, &directory);
             let verdict = match blocked.get(&group) {
-                Some(known) => Verdict::Wait(known.clone()),
-                None => self.context.gate.admit(
+                Some(limit) => Verdict::Wait(limit.clone()),
+                None => self.context.call_admission.admit(
                     &directory,
                     DialRequest::from_row(&row.attempt.queued),
                     now,
                 ),
             };
             match verdict {
-                Verdict::Pass(passed) => {
+                Verdict::Pass(clearance) => {
                     self.waiting.mark_served(&row.attempt.queued.account);
-                    self.start(row, passed);
+                    self.start(row, clearance);
                 }
                 Verdict::Wait(limit) if limit.is_leasing => {
                     row.until = limit.until;
@@ -373,7 +376,7 @@ impl Dispatcher {
         let (node, now) = (self.context.node, self.context.app.clock().now());
         let writer = self.context.app.store().writer();
         writer
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     park(tx, node, &parked, now.plus_ms(RESUMED_RETRY_MS)).await?;
                     release(tx, node, &withheld, now.plus_ms(WITHHELD_RETRY_MS)).await?;
@@ -391,18 +394,18 @@ impl Dispatcher {
         EventLog::new(&attempt.queued, self.context.app.clone())
     }
 
-    fn start(&self, row: WaitingRow, passed: Box<Clearance>) {
+    fn start(&self, row: WaitingRow, clearance: Box<Clearance>) {
         let registration = self.context.conversations.register(&row.attempt.queued, &row.log);
         self.running.spawn(runtime::supervise(
             Arc::clone(&self.context),
             row.attempt,
-            runtime::Launch::Dispatched(passed, row.speech.into_speech()),
+            runtime::Launch::Dispatched(clearance, row.speech.into_speech()),
             registration,
         ));
     }
 
-    /// Starts a click-to-call conversation on its reserved line. It does not wait for a line: at a
-    /// limit it ends immediately (RESOLUTIONS, at its limit).
+    /// Starts a click-to-call conversation on its reserved channel. It does not wait for a channel:
+    /// at a limit it ends immediately (docs/spec/RESOLUTIONS.md, at its limit).
     fn start_click_to_call(&mut self, row: WaitingRow, directory: &Directory, now: Micros) {
         let WaitingRow { attempt, log, .. } = row;
         if attempt.cancelled_at.is_some() {
@@ -411,13 +414,13 @@ impl Dispatcher {
         let mut registration = self.context.conversations.register(&attempt.queued, &log);
         let held = registration.permit.take();
         let request = DialRequest { held, ..DialRequest::from_row(&attempt.queued) };
-        let (rule, fault) = match self.context.gate.admit(directory, request, now) {
-            Verdict::Pass(passed) => {
+        let (rule, fault) = match self.context.call_admission.admit(directory, request, now) {
+            Verdict::Pass(clearance) => {
                 let context = Arc::clone(&self.context);
                 let run = runtime::supervise(
                     context,
                     attempt,
-                    runtime::Launch::Dispatched(passed, Default::default()),
+                    runtime::Launch::Dispatched(clearance, Default::default()),
                     registration,
                 );
                 self.running.spawn(run);
@@ -470,7 +473,7 @@ impl Dispatcher {
         let until = now.plus_ms(LEASE_MS);
         let writer = self.context.app.store().writer();
         let renewed = writer
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move { renew_leases(tx, node, until).await })
             })
             .await;
@@ -493,7 +496,7 @@ impl Dispatcher {
         let now = self.context.app.clock().now();
         let writer = self.context.app.store().writer();
         let released = writer
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move { release(tx, node, &ids, now).await })
             })
             .await;

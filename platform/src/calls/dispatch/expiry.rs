@@ -4,7 +4,7 @@ use yunling_domain::batch::CANCELLED_RULE;
 use yunling_domain::{Fault, campaign};
 use yunling_store::attempts::Attempt;
 
-/// No line became free in time.
+/// No channel became free in time.
 pub(super) const WAITED_TOO_LONG: (&str, Fault) = ("queue_max_wait", Fault::Platform);
 
 /// The row's batch was cancelled.

@@ -1,4 +1,5 @@
-//! The [`Admission`] methods that synchronise its leases with the cluster's ledgers.
+//! The [`Admission`] methods that synchronise its leases (this node's parts of the cluster-wide
+//! limits) with the shared ledgers that record them.
 
 use yunling_domain::Micros;
 use yunling_domain::admission::{Grant, LeaseContext, Ledger};

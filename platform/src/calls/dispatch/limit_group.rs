@@ -3,13 +3,13 @@
 use yunling_app::Directory;
 use yunling_domain::numbers::Prefix;
 use yunling_domain::{AccountId, ApplicationId, Number};
-use yunling_store::attempts::{Attempt, AttemptLane};
+use yunling_store::attempts::{Attempt, DialPriority};
 
 /// The properties that determine which limits apply to a row.
 #[derive(PartialEq, Eq, Hash)]
 pub(super) struct LimitGroup {
-    /// Batches may use less of a limit than other lanes.
-    lane: AttemptLane,
+    /// Batches may use less of a limit than calls of other priorities.
+    priority: DialPriority,
     account: AccountId,
     application: ApplicationId,
     from_number: Option<String>,
@@ -24,7 +24,7 @@ impl LimitGroup {
         let to = (!routes.is_empty()).then(|| Number::parse_dialable(&queued.to_number).ok());
         Self {
             route: to.flatten().and_then(|to| routes.find(&to).map(|(prefix, _)| prefix.clone())),
-            lane: queued.lane,
+            priority: queued.priority,
             account: queued.account.clone(),
             application: queued.application.clone(),
             from_number: queued.from_number.clone(),

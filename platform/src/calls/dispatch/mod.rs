@@ -1,9 +1,9 @@
-//! Claims due rows, applies the policy gate and limits, and starts conversations.
+//! Claims due attempts, applies the outbound policy and limits, and starts conversations.
 
 pub(super) mod admission;
+pub(super) mod call_admission;
 pub(super) mod dispatcher;
 mod expiry;
-pub(super) mod gate;
 pub(super) mod halted;
 mod leases;
 mod limit_group;

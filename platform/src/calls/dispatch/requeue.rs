@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use yunling_domain::{EndKind, Termination};
 use yunling_store::attempts::{self, Attempt};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use crate::calls::context::CallContext;
-use crate::calls::runtime::{Reaped, finish_interrupted};
+use crate::calls::runtime::{OrphanEnded, finish_interrupted};
 
 /// The delay before retrying a row that a database failure kept from being dialled.
 const RETRY_DELAY_MS: i64 = 500;
@@ -22,7 +22,7 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
         let home = row.info.as_ref().and_then(|_| context.hub.remote_home(&row.account));
         let writer = context.app.store().writer();
         let released = writer
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     let released = attempts::cross_tenant::release(tx, node, &[id], due_at).await?;
                     if let Some(home) = &home {
@@ -47,9 +47,9 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
                 // No INVITE was sent, unless an earlier try requeued the row and it was claimed
                 // again.
                 let termination = Termination::new(EndKind::NoCapacity);
-                let never_sent = (!in_doubt).then_some(Reaped { was_up: false, termination });
-                let reaped = [(attempt.queued.call_id.clone(), never_sent)];
-                return finish_interrupted(context, attempt, &reaped).await;
+                let never_sent = (!in_doubt).then_some(OrphanEnded { was_up: false, termination });
+                let outcomes = [(attempt.queued.call_id.clone(), never_sent)];
+                return finish_interrupted(context, attempt, &outcomes).await;
             }
             Err(error) => {
                 in_doubt = true;

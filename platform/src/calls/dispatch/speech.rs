@@ -1,4 +1,5 @@
-//! Synthesises a row's texts while it waits in the dispatcher, so that it holds no line meanwhile.
+//! Synthesises a row's texts while it waits in the dispatcher, so that it holds no channel
+//! meanwhile.
 
 use std::sync::Arc;
 
@@ -10,7 +11,7 @@ use yunling_app::media::speech::SynthesisedTexts;
 use yunling_app::outbound::campaigns::call_speech;
 use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::{Fault, Micros};
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::{DialPriority, NewAttempt};
 
 use crate::calls::context::CallContext;
 
@@ -32,7 +33,7 @@ pub(crate) enum SpeechState {
 }
 
 impl SpeechState {
-    /// Returns whether the row may take a line. The first call starts the synthesis.
+    /// Returns whether the row may reserve a channel. The first call starts the synthesis.
     ///
     /// # Errors
     /// The rule and fault of a row that must not be dialled.
@@ -41,11 +42,11 @@ impl SpeechState {
         context: &Arc<CallContext>,
         row: &NewAttempt,
     ) -> Result<bool, (&'static str, Fault)> {
-        let may_have_text = match row.lane {
+        let may_have_text = match row.priority {
             // A batch can outlive the provider's configuration.
-            AttemptLane::Batch => true,
-            AttemptLane::Notice => context.app.settings().speech.has_provider(),
-            AttemptLane::Interactive | AttemptLane::Captcha => false,
+            DialPriority::Batch => true,
+            DialPriority::Notice => context.app.settings().speech.has_provider(),
+            DialPriority::Interactive | DialPriority::Captcha => false,
         };
         let now = context.app.clock().now();
         let outcome = match self {
@@ -90,7 +91,7 @@ impl SpeechState {
 
     /// Whether this is a single notice that still waits for its texts.
     pub(super) fn is_delaying_notice(&self, row: &NewAttempt) -> bool {
-        row.lane == AttemptLane::Notice && self.is_pending()
+        row.priority == DialPriority::Notice && self.is_pending()
     }
 
     pub(super) fn is_pending(&self) -> bool {

@@ -1,29 +1,30 @@
-//! Claimed rows that wait for a line. They stay in memory under their lease, so a full trunk costs
-//! no writes.
+//! Claimed attempt rows that wait for a channel. They stay in memory under their lease, so a full
+//! trunk costs no writes.
 
 use std::collections::HashMap;
 
 use yunling_domain::{AccountId, Micros, RequestId};
-use yunling_store::attempts::{Attempt, AttemptLane};
+use yunling_store::attempts::{Attempt, DialPriority};
 
 use super::admission::Blocked;
 use super::speech::SpeechState;
 use crate::calls::runtime::event_log::EventLog;
 
-/// The most rows of one lane that wait in memory; the rest wait in the database. The limit is per
-/// lane, so a flood of notices cannot shut out captchas.
-const LANE_CAPACITY: usize = 2_048;
-/// No more rows of an account and lane are claimed once this many are waiting. That is enough to
-/// fill the lines that come free before the next round, and leaves space for other accounts.
+/// The most rows of one priority that wait in memory; the rest wait in the database. The limit is
+/// per priority, so a flood of notices cannot shut out captchas.
+const CAPACITY_PER_PRIORITY: usize = 2_048;
+/// No more rows of an account and priority are claimed once this many are waiting. That is enough
+/// to fill the channels that come free before the next round, and leaves space for other accounts.
 const ACCOUNT_QUOTA: usize = 8;
 /// The quota for rows whose trunks are all down. It is higher so that they do not block the
-/// account's other rows from free lines, but bounded because they take space from other accounts.
+/// account's other rows from free channels, but bounded because they take space from other
+/// accounts.
 const TRUNKS_DOWN_QUOTA: usize = 64;
 /// The quota for batch rows that wait for speech. Each batch or campaign is also limited to
 /// [`ACCOUNT_QUOTA`].
 const SPEECH_QUOTA: usize = 256;
 
-/// The most rows of one lane per claim.
+/// The most rows of one priority per claim.
 pub(super) const MAX_CLAIM: usize = 64;
 
 /// The waiting rows, with round-robin state for their accounts.
@@ -83,16 +84,16 @@ impl WaitingRow {
     }
 
     fn is_batch_awaiting_speech(&self) -> bool {
-        self.attempt.queued.lane == AttemptLane::Batch && self.speech.is_pending()
+        self.attempt.queued.priority == DialPriority::Batch && self.speech.is_pending()
     }
 
-    /// Returns how many rows of this account and lane may wait for the same reason.
+    /// Returns how many rows of this account and priority may wait for the same reason.
     fn quota(&self) -> usize {
         let for_trunks = self.waited_for.as_ref().is_some_and(Blocked::is_waiting_for_trunks);
         if self.is_batch_awaiting_speech() {
             SPEECH_QUOTA
         } else if for_trunks || self.speech.is_pending() {
-            // A notice that waits for speech holds no line either.
+            // A notice that waits for speech holds no channel either.
             TRUNKS_DOWN_QUOTA
         } else {
             ACCOUNT_QUOTA
@@ -101,24 +102,26 @@ impl WaitingRow {
 }
 
 impl WaitQueue {
-    /// Returns how many rows of each lane the next claim may take. Batch rows are claimed no faster
-    /// than they leave, because a batch that starts later cannot overtake the rows that wait here.
-    pub(crate) fn claim_capacity(&self, now: Micros) -> [usize; AttemptLane::ALL.len()] {
-        AttemptLane::ALL.map(|lane| {
-            let rows = self.rows.iter().filter(|row| row.attempt.queued.lane == lane).count();
-            let is_batch = lane == AttemptLane::Batch;
+    /// Returns how many rows of each priority the next claim may take. Batch rows are claimed no
+    /// faster than they leave, because a batch that starts later cannot overtake the rows that wait
+    /// here.
+    pub(crate) fn claim_capacity(&self, now: Micros) -> [usize; DialPriority::ALL.len()] {
+        DialPriority::ALL.map(|priority| {
+            let rows =
+                self.rows.iter().filter(|row| row.attempt.queued.priority == priority).count();
+            let is_batch = priority == DialPriority::Batch;
             let claim =
                 if is_batch { self.batch_claims.next_claim_size(now, rows) } else { MAX_CLAIM };
-            LANE_CAPACITY.saturating_sub(rows).min(claim)
+            CAPACITY_PER_PRIORITY.saturating_sub(rows).min(claim)
         })
     }
 
-    /// Returns the lanes and accounts that have reached a quota.
-    pub(crate) fn saturated(&self) -> Vec<(AttemptLane, AccountId)> {
+    /// Returns the pairs of priority and account that have reached a quota.
+    pub(crate) fn saturated(&self) -> Vec<(DialPriority, AccountId)> {
         let waiters = self
             .rows
             .iter()
-            .map(|row| (row.attempt.queued.lane, &row.attempt.queued.account, row.quota()));
+            .map(|row| (row.attempt.queued.priority, &row.attempt.queued.account, row.quota()));
         saturated(waiters)
     }
 
@@ -136,21 +139,21 @@ impl WaitQueue {
             .collect()
     }
 
-    /// Removes all rows and returns them in dispatch order: by lane, then round-robin across
+    /// Removes all rows and returns them in dispatch order: by priority, then round-robin across
     /// accounts (least recently served first), then by age.
     pub(crate) fn take_sorted(&mut self) -> Vec<WaitingRow> {
         let mut rows = std::mem::take(&mut self.rows);
         rows.sort_by_key(|row| (row.attempt.queued.due_at, row.attempt.id));
-        let lanes_and_accounts =
-            rows.iter().map(|row| (row.attempt.queued.lane, &row.attempt.queued.account));
-        let keys = sort_keys(lanes_and_accounts, &self.last_served);
+        let priorities_and_accounts =
+            rows.iter().map(|row| (row.attempt.queued.priority, &row.attempt.queued.account));
+        let keys = sort_keys(priorities_and_accounts, &self.last_served);
         let mut keyed: Vec<_> = keys.into_iter().zip(rows).collect();
         // The sort is stable, so rows with equal keys stay in order of age.
         keyed.sort_by_key(|(key, _)| *key);
         keyed.into_iter().map(|(_, row)| row).collect()
     }
 
-    /// Records that an account got a line.
+    /// Records that an account got a channel.
     pub(crate) fn mark_served(&mut self, account: &AccountId) {
         self.serve_count += 1;
         self.last_served.insert(account.clone(), self.serve_count);
@@ -165,7 +168,7 @@ impl WaitQueue {
 
     /// Adds a row that was just claimed.
     pub(crate) fn push_claimed(&mut self, row: WaitingRow, now: Micros) {
-        if row.attempt.queued.lane == AttemptLane::Batch {
+        if row.attempt.queued.priority == DialPriority::Batch {
             self.batch_claims.add(now);
         }
         self.push(row);
@@ -176,8 +179,8 @@ impl WaitQueue {
         self.rows.push(row);
     }
 
-    /// Returns when a row next needs checking even if no line comes free: the earliest retry time
-    /// or deadline.
+    /// Returns when a row next needs checking even if no channel comes free: the earliest retry
+    /// time or deadline.
     pub(crate) fn next_check_at(&self) -> Option<Micros> {
         self.rows
             .iter()
@@ -194,33 +197,34 @@ impl WaitQueue {
     }
 }
 
-/// Returns the lanes and accounts that have used up a quota. Each row comes with its own quota.
+/// Returns the pairs of priority and account that have used up a quota. Each row comes with its own
+/// quota.
 fn saturated<'a>(
-    waiters: impl Iterator<Item = (AttemptLane, &'a AccountId, usize)>,
-) -> Vec<(AttemptLane, AccountId)> {
-    let mut counts: HashMap<(AttemptLane, &AccountId, usize), usize> = HashMap::new();
+    waiters: impl Iterator<Item = (DialPriority, &'a AccountId, usize)>,
+) -> Vec<(DialPriority, AccountId)> {
+    let mut counts: HashMap<(DialPriority, &AccountId, usize), usize> = HashMap::new();
     for waiter in waiters {
         *counts.entry(waiter).or_default() += 1;
     }
     let full = counts.into_iter().filter(|((.., quota), rows)| rows >= quota);
-    full.map(|((lane, account, _), _)| (lane, account.clone())).collect()
+    full.map(|((priority, account, _), _)| (priority, account.clone())).collect()
 }
 
-/// A row's lane, its rank among its account's rows in that lane, and when that account was last
-/// served.
-type SortKey = (AttemptLane, usize, u64);
+/// A row's priority, its rank among its account's rows of that priority, and when that account was
+/// last served.
+type SortKey = (DialPriority, usize, u64);
 
 /// Returns the sort keys of rows that are given oldest first.
 fn sort_keys<'a>(
-    lanes_and_accounts: impl Iterator<Item = (AttemptLane, &'a AccountId)>,
+    priorities_and_accounts: impl Iterator<Item = (DialPriority, &'a AccountId)>,
     last_served: &HashMap<AccountId, u64>,
 ) -> Vec<SortKey> {
-    let mut ranks: HashMap<(AttemptLane, &AccountId), usize> = HashMap::new();
-    lanes_and_accounts
-        .map(|(lane, account)| {
-            let rank = ranks.entry((lane, account)).or_default();
+    let mut ranks: HashMap<(DialPriority, &AccountId), usize> = HashMap::new();
+    priorities_and_accounts
+        .map(|(priority, account)| {
+            let rank = ranks.entry((priority, account)).or_default();
             *rank += 1;
-            (lane, *rank, last_served.get(account).copied().unwrap_or(0))
+            (priority, *rank, last_served.get(account).copied().unwrap_or(0))
         })
         .collect()
 }
@@ -238,7 +242,7 @@ mod tests {
             (63, TRUNKS_DOWN_QUOTA, 0),
             (64, TRUNKS_DOWN_QUOTA, 1),
         ] {
-            let waiters = (0..rows).map(|_| (AttemptLane::Notice, &account, quota));
+            let waiters = (0..rows).map(|_| (DialPriority::Notice, &account, quota));
             assert_eq!(saturated(waiters).len(), expected, "{rows} {quota}");
         }
     }
@@ -258,8 +262,8 @@ mod tests {
     }
 
     #[test]
-    fn lanes_come_first_and_accounts_take_turns() {
-        use AttemptLane::{Batch, Captcha, Notice};
+    fn rows_sort_by_priority_then_round_robin_by_account() {
+        use DialPriority::{Batch, Captcha, Notice};
         let (a, b, c) = (AccountId::new("a"), AccountId::new("b"), AccountId::new("c"));
         // By age: a has a backlog, b and c came later; a was served last, b before it, c never.
         let rows =
@@ -269,7 +273,7 @@ mod tests {
             sort_keys(rows.into_iter(), &last_served).into_iter().zip(rows).collect();
         order.sort_by_key(|(key, _)| *key);
         let order: Vec<_> =
-            order.iter().map(|(_, (lane, account))| (*lane, account.as_str())).collect();
+            order.iter().map(|(_, (priority, account))| (*priority, account.as_str())).collect();
         let expected = [
             (Captcha, "b"),
             (Notice, "b"),

@@ -10,8 +10,8 @@ use yunling_app::App;
 use yunling_app::conversations::sip_trace::SipTraces;
 use yunling_domain::AccountId;
 use yunling_switch_contract::{
-    Binding, Event, EventKind, EventSink, Incoming, Owner, PhoneCredential, PhoneId, Routed,
-    SipTrace, TrunkEvent, TrunkTrace, Unrouted,
+    Binding, Event, EventKind, EventSink, Incoming, Owner, PhoneCredential, PhoneId, RouteDecision,
+    SipTrace, TrunkEvent, TrunkTrace, UnroutedRequest,
 };
 
 use crate::calls::trunks::TrunkMonitor;
@@ -24,7 +24,7 @@ const MAX_QUEUED_EVENTS: usize = 256;
 /// The engine's [`EventSink`]: hands each event to the task that owns the leg.
 #[derive(Debug, Default)]
 pub(crate) struct EventRouter {
-    next: AtomicU64,
+    next_owner: AtomicU64,
     owners: RwLock<HashMap<Owner, Arc<Mailbox>>>,
     trunk_monitor: OnceLock<TrunkMonitor>,
     traces: OnceLock<Arc<SipTraces>>,
@@ -44,7 +44,7 @@ pub(crate) struct Route {
     owner: Owner,
     mailbox: Arc<Mailbox>,
     receiver: mpsc::UnboundedReceiver<Box<Event>>,
-    routes: Arc<EventRouter>,
+    router: Arc<EventRouter>,
 }
 
 impl EventRouter {
@@ -62,11 +62,11 @@ impl EventRouter {
 
     /// Opens a route under a fresh owner number.
     pub(crate) fn open(self: &Arc<Self>) -> Route {
-        let owner = Owner(self.next.fetch_add(1, Ordering::Relaxed));
+        let owner = Owner(self.next_owner.fetch_add(1, Ordering::Relaxed));
         let (sender, receiver) = mpsc::unbounded_channel();
         let mailbox = Arc::new(Mailbox { queued: AtomicUsize::new(0), sender });
         self.owners.write().insert(owner, Arc::clone(&mailbox));
-        Route { owner, mailbox, receiver, routes: Arc::clone(self) }
+        Route { owner, mailbox, receiver, router: Arc::clone(self) }
     }
 
     /// Returns the contact-centre hub, which receives inbound calls and registrations.
@@ -117,8 +117,8 @@ impl EventSink for EventRouter {
         self.hub.get().is_some_and(|hub| hub.queue_incoming(call))
     }
 
-    fn route(&self, request: &Unrouted<'_>) -> Routed {
-        self.hub.get().map_or(Routed::Here, |hub| hub.route_sip(request))
+    fn route(&self, request: &UnroutedRequest<'_>) -> RouteDecision {
+        self.hub.get().map_or(RouteDecision::Here, |hub| hub.route_sip(request))
     }
 
     fn is_account(&self, account: &str) -> bool {
@@ -156,7 +156,7 @@ fn is_droppable(kind: &EventKind) -> bool {
         | EventKind::Forwarded { .. }
         | EventKind::TransferRequested { .. }
         | EventKind::Ended { .. }
-        | EventKind::Reaped { .. } => false,
+        | EventKind::OrphanEnded { .. } => false,
     }
 }
 
@@ -176,7 +176,7 @@ impl Route {
 
 impl Drop for Route {
     fn drop(&mut self) {
-        self.routes.owners.write().remove(&self.owner);
+        self.router.owners.write().remove(&self.owner);
     }
 }
 
@@ -194,17 +194,17 @@ mod tests {
 
     #[tokio::test]
     async fn dtmf_flood_is_dropped_but_end_event_arrives() {
-        let routes = Arc::new(EventRouter::default());
-        let mut route = routes.open();
+        let router = Arc::new(EventRouter::default());
+        let mut route = router.open();
         for _ in 0..MAX_QUEUED_EVENTS * 3 {
-            routes.deliver(event(
+            router.deliver(event(
                 route.owner(),
                 EventKind::Dtmf { key: '1', source: DtmfSource::Info },
             ));
         }
         let termination = Termination::new(TerminationKind::RemoteBye);
         let stats = yunling_switch_contract::MediaStats::default();
-        routes.deliver(event(route.owner(), EventKind::Ended { termination, stats }));
+        router.deliver(event(route.owner(), EventKind::Ended { termination, stats }));
         let mut keys = 0;
         loop {
             match route.next().await.kind {
@@ -218,9 +218,9 @@ mod tests {
 
     #[test]
     fn closed_route_ignores_events() {
-        let routes = Arc::new(EventRouter::default());
-        let owner = routes.open().owner();
-        routes.deliver(event(owner, EventKind::Trying));
-        assert!(routes.owners.read().is_empty());
+        let router = Arc::new(EventRouter::default());
+        let owner = router.open().owner();
+        router.deliver(event(owner, EventKind::Trying));
+        assert!(router.owners.read().is_empty());
     }
 }

@@ -31,7 +31,7 @@ pub(crate) fn leg_input(kind: &engine::EventKind) -> Option<LegInput> {
             LegInput::Ended(termination(ended))
         }
         engine::EventKind::Recorded { .. }
-        | engine::EventKind::Reaped { .. }
+        | engine::EventKind::OrphanEnded { .. }
         | engine::EventKind::Held
         | engine::EventKind::Resumed
         | engine::EventKind::Forwarded { .. }
@@ -64,7 +64,9 @@ pub(crate) fn termination(ended: &engine::Termination) -> Termination {
 }
 
 /// Returns what a call's end shows about its trunk's health, or `None` if this node ended the call.
-pub(crate) fn trunk_fact_from_call_end(ended: &engine::Termination) -> Option<TrunkObservation> {
+pub(crate) fn trunk_observation_from_call_end(
+    ended: &engine::Termination,
+) -> Option<TrunkObservation> {
     match ended.retry_after_s {
         Some(retry_after_s) => {
             Some(TrunkObservation::CallRefused { retry_after_s, text: ended.text.clone() })
@@ -74,7 +76,7 @@ pub(crate) fn trunk_fact_from_call_end(ended: &engine::Termination) -> Option<Tr
 }
 
 /// Converts an engine trunk event to a health observation.
-pub(crate) fn trunk_fact(kind: &engine::TrunkEventKind) -> TrunkObservation {
+pub(crate) fn trunk_observation(kind: &engine::TrunkEventKind) -> TrunkObservation {
     match kind {
         engine::TrunkEventKind::Registered { expires_s } => {
             TrunkObservation::Registered { expires_s: *expires_s }
@@ -85,8 +87,12 @@ pub(crate) fn trunk_fact(kind: &engine::TrunkEventKind) -> TrunkObservation {
         engine::TrunkEventKind::Alive { sip_code: _, round_trip_ms } => {
             TrunkObservation::ProbeAnswered { round_trip_ms: *round_trip_ms }
         }
-        engine::TrunkEventKind::ProbeFailed { sip_code, text, failures: times } => {
-            TrunkObservation::ProbeSilent { sip_code: *sip_code, text: text.clone(), count: *times }
+        engine::TrunkEventKind::ProbeFailed { sip_code, text, failures } => {
+            TrunkObservation::ProbeSilent {
+                sip_code: *sip_code,
+                text: text.clone(),
+                count: *failures,
+            }
         }
     }
 }

@@ -12,7 +12,7 @@ use yunling_app::App;
 use yunling_app::config::settings::UNSTORED_ANSWERS_DIR;
 use yunling_domain::{AccountId, CallId, Micros};
 use yunling_store::attempts::{self, DialProgress};
-use yunling_store::{Lane, StoreError, Urgency};
+use yunling_store::{StoreError, Urgency, WritePriority};
 
 /// The contents of one spool file.
 #[derive(Serialize, Deserialize)]
@@ -58,7 +58,7 @@ async fn store(app: &App, answer: SpooledAnswer) -> Result<(), StoreError> {
     let SpooledAnswer { account, call, ring_at, at, dialog } = answer;
     let row = attempts::for_call(app.store().reader(), &account, &call).await?;
     let Some(id) = row.map(|row| row.id) else { return Ok(()) };
-    let reply = DialProgress { account, id, ring_at, answer: Some((at, dialog)) };
+    let progress = DialProgress { account, id, ring_at, answer: Some((at, dialog)) };
     // This changes nothing if the answer is already stored or the call has ended.
-    app.store().writer().merge(Lane::Live, Urgency::Now, reply).await.map(drop)
+    app.store().writer().merge(WritePriority::Live, Urgency::Now, progress).await.map(drop)
 }

@@ -1,7 +1,7 @@
 //! Dials every outgoing leg, through [`Task::dial_leg`].
 //!
-//! A leg to a number passes the gate, acquires a trunk channel, is committed as invited, and then
-//! sends its INVITE. A leg to an agent's SIP phone or WebPhone is stored and then rung.
+//! A leg to a number passes the outbound policy, acquires a trunk channel, is committed as invited,
+//! and then sends its INVITE. A leg to an agent's SIP phone or WebPhone is stored and then rung.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -13,7 +13,7 @@ use yunling_domain::conversation::{Input, LegInput, Party};
 use yunling_domain::event::EventBody;
 use yunling_domain::policy::Rule;
 use yunling_domain::{EndKind, Fault, Micros, Termination};
-use yunling_store::attempts::AttemptLane;
+use yunling_store::attempts::DialPriority;
 use yunling_switch_contract::{Command, Dial, DialPhone, PhoneId};
 
 use super::invitation::InviteError;
@@ -21,7 +21,7 @@ use super::leg::{LegStage, TrunkRoute};
 use super::program::NotStarted;
 use super::task::{Alarm, Task};
 use crate::calls::dispatch::admission::WaitsFor;
-use crate::calls::dispatch::gate::{Clearance, DialRequest, Verdict};
+use crate::calls::dispatch::call_admission::{Clearance, DialRequest, Verdict};
 use crate::calls::trunks::trunk;
 
 /// How long a leg may wait for a channel while a person is on the phone.
@@ -50,10 +50,10 @@ impl Task<'_> {
             return Ok(());
         }
         let max_wait = &self.context.app.settings().calls.queue_max_wait;
-        let wait_s = match self.leg(party).row.lane {
-            AttemptLane::Interactive => LIVE_WAIT_S,
-            AttemptLane::Captcha => max_wait.captchas_s,
-            AttemptLane::Notice | AttemptLane::Batch => max_wait.notices_s,
+        let wait_s = match self.leg(party).row.priority {
+            DialPriority::Interactive => LIVE_WAIT_S,
+            DialPriority::Captcha => max_wait.captchas_s,
+            DialPriority::Notice | DialPriority::Batch => max_wait.notices_s,
         };
         let leg = self.leg_mut(party);
         (leg.attempt, leg.stage) = (attempt, LegStage::Pending);
@@ -68,10 +68,10 @@ impl Task<'_> {
         match if is_first { self.acquire_channel(at, party) } else { self.fail_over(at, party) } {
             ChannelResult::Acquired => self.commit_invite(at, party).await?,
             ChannelResult::RetryIn(ms) => {
-                self.feed(at, Input::Leg(party, LegInput::WaitingForLine));
+                self.feed(at, Input::Leg(party, LegInput::WaitingForChannel));
                 self.timers.arm(Alarm::Channel(party), Instant::now(), ms);
             }
-            ChannelResult::Failed(kind, text) => self.fail(at, party, kind, &text),
+            ChannelResult::Failed(kind, text) => self.fail_leg(at, party, kind, &text),
         }
         Ok(())
     }
@@ -80,7 +80,7 @@ impl Task<'_> {
         let leg = &mut self.legs[usize::from(party.0)];
         let verdict = match leg.clearance.take() {
             Some(clearance) => Verdict::Pass(clearance),
-            None => self.context.gate.admit(
+            None => self.context.call_admission.admit(
                 &self.context.app.directory(),
                 DialRequest { held: leg.permit.take(), ..DialRequest::from_row(&leg.row) },
                 at,
@@ -90,11 +90,11 @@ impl Task<'_> {
             |ms: &u32| Instant::now() + Duration::from_millis((*ms).into()) <= leg.deadline;
         let (rule, fault) = match verdict {
             Verdict::Pass(clearance) => return self.apply_clearance(at, party, *clearance),
-            // Wait only for a rate limit (RESOLUTIONS, at its limit).
+            // Wait only for a rate limit (docs/spec/RESOLUTIONS.md, at its limit).
             Verdict::Wait(blocked) => {
                 match (ms_until(blocked.until, at).filter(is_within_deadline), &blocked.waits_for) {
                     (Some(ms), _) => return ChannelResult::RetryIn(ms),
-                    (None, WaitsFor::Line(limit)) => (limit.clone(), blocked.expiry().1),
+                    (None, WaitsFor::Channel(limit)) => (limit.clone(), blocked.expiry().1),
                     (None, WaitsFor::Trunks) => {
                         (Rule::TrunksDown.name().to_owned(), blocked.expiry().1)
                     }
@@ -111,14 +111,14 @@ impl Task<'_> {
 
     fn apply_clearance(&mut self, at: Micros, party: Party, clearance: Clearance) -> ChannelResult {
         let Clearance { application: _, trunks, permit, to, from, rule, route } = clearance;
-        let decided = EventBody::GateDecided {
+        let event = EventBody::GateDecided {
             rule: rule.name().to_owned(),
             allowed: true,
             from: Some(from.clone()),
             trunks: trunks.iter().map(|trunk| trunk.name.to_string()).collect(),
             route: route.as_ref().map(ToString::to_string),
         };
-        self.emit(at, Some(party), decided);
+        self.emit(at, Some(party), event);
         self.feed(at, Input::Leg(party, LegInput::Routed { trunks: trunks.len() }));
         let leg = self.leg_mut(party);
         leg.row.from_number = Some(from.stored());
@@ -137,19 +137,19 @@ impl Task<'_> {
         let (Some(route), Some(permit)) = (route, &mut leg.permit) else {
             return unreachable("no more trunks to try");
         };
-        let (failed, trunk) = (&route.trunks[route.current].name, &route.trunks[next]);
-        if context.monitor.is_closed(&trunk.name) {
-            context.monitor.skipped(&trunk.name);
+        let (failed_trunk, trunk) = (&route.trunks[route.current].name, &route.trunks[next]);
+        if context.trunk_monitor.is_unavailable(&trunk.name) {
+            context.trunk_monitor.record_skipped(&trunk.name);
             return unreachable("the trunk is down or being drained");
         }
-        permit.release_trunk(failed);
-        let share = context.gate.share(leg.row.lane);
+        permit.release_trunk(failed_trunk);
+        let share = context.call_admission.share(leg.row.priority);
         match context
-            .gate
+            .call_admission
             .with_port(share, at, || context.admission.acquire_trunk(trunk, share, at))
         {
             Ok(channel) => {
-                context.monitor.failed_over(failed);
+                context.trunk_monitor.record_failover(failed_trunk);
                 permit.merge(channel);
                 route.current = next;
                 ChannelResult::Acquired
@@ -168,9 +168,9 @@ impl Task<'_> {
     async fn commit_invite(&mut self, at: Micros, party: Party) -> Result<(), NotStarted> {
         let leg = &mut self.legs[usize::from(party.0)];
         let route = leg.route.as_ref().expect("a leg with a channel has a route");
-        let (chosen, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
+        let (trunk, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
         let committing_at = self.context.app.clock().now();
-        match leg.writer.mark_invited(at, &leg.row, &chosen.name, attempt).await {
+        match leg.writer.mark_invited(at, &leg.row, &trunk.name, attempt).await {
             Ok(()) => {}
             Err(InviteError::Capped) => {
                 return Err(NotStarted::Refused(Rule::CalleeCap.name(), Fault::Client));
@@ -180,7 +180,7 @@ impl Task<'_> {
                 if (party, attempt) == (Party::FIRST, 0) && self.row.invited_at.is_none() {
                     return Err(NotStarted::Retry);
                 }
-                self.fail(at, party, EndKind::NoCapacity, "failed to store the leg");
+                self.fail_leg(at, party, EndKind::NoCapacity, "failed to store the leg");
                 return Ok(());
             }
         }
@@ -191,7 +191,7 @@ impl Task<'_> {
         let send_at = leg.permit.as_ref().map(|permit| permit.schedule_invite(committing_at, now));
         match ms_until(send_at.filter(|send_at| *send_at > now), now) {
             Some(ms) => {
-                self.feed(at, Input::Leg(party, LegInput::WaitingForLine));
+                self.feed(at, Input::Leg(party, LegInput::WaitingForChannel));
                 self.timers.arm(Alarm::Invite(party), Instant::now(), ms);
             }
             None => self.send_invite(at, party).await,
@@ -204,25 +204,25 @@ impl Task<'_> {
         self.register_forward(party);
         let leg = &mut self.legs[usize::from(party.0)];
         let route = leg.route.as_ref().expect("a leg with a channel has a route");
-        let (chosen, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
+        let (trunk, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
         if trace_context::is_enabled() {
-            leg.span = tracing::info_span!("leg", call = %leg.id, trunk = %chosen.name, attempt, end = tracing::field::Empty);
+            leg.span = tracing::info_span!("leg", call = %leg.id, trunk = %trunk.name, attempt, end = tracing::field::Empty);
         }
         let dial = Dial {
             leg: leg.id.clone(),
             owner: self.route.owner(),
             attempt,
-            peer: trunk::peer(&chosen),
-            to: trunk::called_number(&route.to, &chosen, &self.context.app.settings().calls),
-            from: trunk::caller_id(&route.from, &chosen),
-            codecs: trunk::codecs(&chosen),
+            peer: trunk::peer(&trunk),
+            to: trunk::called_number(&route.to, &trunk, &self.context.app.settings().calls),
+            from: trunk::caller_id(&route.from, &trunk),
+            codecs: trunk::codecs(&trunk),
             max_forwards: self.max_forwards,
             port: leg.permit.as_mut().and_then(|permit| permit.port.take()),
         };
         // Read before sending, so that no response has an earlier timestamp.
         let sent_at = self.anchor.now();
         if self.send_to_engine(at, party, Command::Dial(Box::new(dial))).await {
-            self.context.monitor.dialled(&chosen.name, at);
+            self.context.trunk_monitor.record_dialled(&trunk.name, at);
             self.feed(sent_at, Input::Leg(party, LegInput::InviteSent));
         }
     }
@@ -239,7 +239,7 @@ impl Task<'_> {
         };
         let leg = &mut self.legs[usize::from(party.0)];
         if !leg.writer.ensure_stored(&leg.row, None).await {
-            return self.fail(at, party, EndKind::NoCapacity, "failed to store the leg");
+            return self.fail_leg(at, party, EndKind::NoCapacity, "failed to store the leg");
         }
         if let Some(initiated) = leg.initiated.take() {
             self.outbox.emit(initiated);
@@ -266,13 +266,13 @@ impl Task<'_> {
         self.leg_mut(party).stage = LegStage::InEngine;
         let is_sent = self.engine.send(command).await;
         if !is_sent {
-            self.fail(at, party, EndKind::NoCapacity, "the call engine is overloaded");
+            self.fail_leg(at, party, EndKind::NoCapacity, "the call engine is overloaded");
         }
         is_sent
     }
 
     /// Ends a leg that is not in the engine.
-    pub(super) fn fail(&mut self, at: Micros, party: Party, kind: EndKind, text: &str) {
+    pub(super) fn fail_leg(&mut self, at: Micros, party: Party, kind: EndKind, text: &str) {
         self.timers.disarm(Alarm::Channel(party));
         self.timers.disarm(Alarm::Invite(party));
         self.leg_mut(party).stage = LegStage::Ended;

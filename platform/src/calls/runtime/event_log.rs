@@ -24,7 +24,7 @@ impl EventLog {
     pub(crate) fn new(queued: &NewAttempt, app: App) -> Self {
         let live = app.live_event_logs().begin(&queued.account, &queued.conversation_id);
         let log = Self { live, app, includes_party: queued.is_multi_leg() };
-        let to = queued.to_shown.clone();
+        let to = queued.to_as_entered.clone();
         let is_received =
             queued.info.as_ref().is_some_and(|info| info.is_inbound && info.agent.is_none());
         log.emit(

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use yunling_app::conversations;
-use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
+use yunling_app::conversations::finish::{ConversationDetails, LegRecord};
 use yunling_app::requests::trace_context;
 use yunling_domain::conversation::centre::LegRole;
 use yunling_domain::conversation::{
@@ -11,7 +11,7 @@ use yunling_domain::conversation::{
 };
 use yunling_domain::records::call_quality::{Measurements, Mos};
 use yunling_domain::{Fault, RecordingId};
-use yunling_store::attempts::{Attempt, AttemptLane};
+use yunling_store::attempts::{Attempt, DialPriority};
 use yunling_switch_contract::MediaStats;
 
 use super::event_log::EventLog;
@@ -68,7 +68,7 @@ impl Task<'_> {
             return None;
         }
         let legs = self.legs.iter().zip(outcome.legs).map(|(leg, mut outcome)| {
-            if leg.row.lane != AttemptLane::Interactive {
+            if leg.row.priority != DialPriority::Interactive {
                 // A notice also reports ringing that crossed its CANCEL.
                 outcome.ring_at = outcome.ring_at.or(leg.writer.ring_at);
             }
@@ -81,15 +81,15 @@ impl Task<'_> {
                 ..LegRecord::ended(&leg.row, &leg.with_fault(outcome), trunk)
             }
         });
-        let facts = ConversationFacts {
+        let input = ConversationDetails {
             bridged_at: outcome.bridged_at,
             recording,
             is_masked: self.live.view.lock().masked,
             seq: self.outbox.next_seq(),
             dispositions: self.live.dispositions.lock().clone(),
-            ..ConversationFacts::new(self.row.clone(), outcome.summary, legs.collect())
+            ..ConversationDetails::new(self.row.clone(), outcome.summary, legs.collect())
         };
-        write(self.context, facts, &self.live.log).await;
+        write(self.context, input, &self.live.log).await;
         self.late_recording.take()
     }
 }
@@ -117,11 +117,16 @@ pub(super) async fn finish_undialled(
     let Some(seq) = interrupted::emit_completed_status(context, &row, &leg).await else { return };
     let legs = vec![leg];
     let summary = summary_from_rows(&row, &legs, by, legs[0].hangup_reason);
-    write(context, ConversationFacts { seq, ..ConversationFacts::new(row, summary, legs) }, log)
-        .await;
+    write(
+        context,
+        ConversationDetails { seq, ..ConversationDetails::new(row, summary, legs) },
+        log,
+    )
+    .await;
 }
 
-/// Derives the summary of a program that did not run to completion (RESOLUTIONS, byeType).
+/// Derives the summary of a program that did not run to completion (docs/spec/RESOLUTIONS.md,
+/// byeType).
 pub(super) fn summary_from_rows(
     row: &Attempt,
     legs: &[LegRecord],
@@ -153,10 +158,10 @@ pub(super) fn summary_from_rows(
 }
 
 /// Writes the end, retrying until it is stored or the node stops.
-pub(super) async fn write(context: &CallContext, mut facts: ConversationFacts, log: &EventLog) {
-    let (ended_at, first) = (facts.ended_at(), &mut facts.legs[0]);
-    log.emit(ended_at, None, facts.summary.event(first.cause, first.fault));
-    let (result, cause) = match facts.summary {
+pub(super) async fn write(context: &CallContext, mut input: ConversationDetails, log: &EventLog) {
+    let (ended_at, first) = (input.ended_at(), &mut input.legs[0]);
+    log.emit(ended_at, None, input.summary.event(first.cause, first.fault));
+    let (result, cause) = match input.summary {
         Summary::Notice { .. } => {
             // A notice's published record always has media stats.
             first.media_stats.get_or_insert_with(|| stats_json(&MediaStats::default()));
@@ -168,11 +173,11 @@ pub(super) async fn write(context: &CallContext, mut facts: ConversationFacts, l
         let span = tracing::Span::current();
         span.record("result", result).record("cause", cause).record("fault", first.fault.name());
     }
-    let has_failed = facts.legs.iter().any(sip_trace::is_failure);
-    context.traces.on_ended(&facts.attempt.queued.conversation_id, has_failed);
+    let has_failed = input.legs.iter().any(sip_trace::is_failure);
+    context.traces.on_ended(&input.attempt.queued.conversation_id, has_failed);
     let events = log.events();
     for tries in 0.. {
-        match Box::pin(conversations::finish(&context.app, &facts, &events)).await {
+        match Box::pin(conversations::finish(&context.app, &input, &events)).await {
             Ok(true) => return,
             Ok(false) => return tracing::warn!("the call was already recorded as ended"),
             Err(error) => {

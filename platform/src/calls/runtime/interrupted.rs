@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
+use yunling_app::conversations::finish::{ConversationDetails, LegRecord};
 use yunling_app::conversations::status_callbacks::{LegStatus, StatusTarget};
 use yunling_app::ports::LiveLeg;
 use yunling_app::recordings::{self, RecordingSummary};
@@ -12,7 +12,7 @@ use yunling_app::{App, conversations};
 use yunling_domain::conversation::{CallStatus, EndedBy, HangUpReason, LegOutcome, Party, Role};
 use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::{CallId, Fault, Micros, Termination};
-use yunling_store::attempts::{self, Attempt, AttemptLane};
+use yunling_store::attempts::{self, Attempt, DialPriority};
 use yunling_store::centre::dispositions::{self, Dispositions};
 use yunling_store::{StoreError, deliveries, requests};
 
@@ -26,13 +26,13 @@ use crate::calls::context::CallContext;
 const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The result of ending an interrupted leg at the carrier.
-pub(crate) struct Reaped {
+pub(crate) struct OrphanEnded {
     /// The leg was still up when recovery ended it.
     pub(crate) was_up: bool,
     pub(crate) termination: Termination,
 }
 
-type ReapedLegs = [(CallId, Option<Reaped>)];
+type OrphanOutcomes = [(CallId, Option<OrphanEnded>)];
 
 /// Ends a conversation whose task panicked. Its live view may be ahead of its rows.
 pub(super) async fn finish_panicked(context: &CallContext, row: Attempt, live: &LiveConversation) {
@@ -45,21 +45,25 @@ pub(super) async fn finish_panicked(context: &CallContext, row: Attempt, live: &
 }
 
 /// Ends a conversation whose process has died.
-pub(crate) async fn finish_interrupted(context: &CallContext, row: Attempt, reaped: &ReapedLegs) {
+pub(crate) async fn finish_interrupted(
+    context: &CallContext,
+    row: Attempt,
+    cleanup: &OrphanOutcomes,
+) {
     let log = EventLog::new(&row.queued, context.app.clone());
-    close(context, row, reaped, &[], &log).await;
+    close(context, row, cleanup, &[], &log).await;
 }
 
 async fn close(
     context: &CallContext,
     row: Attempt,
-    reaped: &ReapedLegs,
+    cleanup: &OrphanOutcomes,
     live_legs: &[LiveLeg],
     log: &EventLog,
 ) {
     let now = context.app.clock().now();
     let Some(loaded) = StoredConversation::read(context, &row).await else { return };
-    let StoredConversation { mut rows, listener, is_masked, mut seq, recording, dispositions } =
+    let StoredConversation { mut rows, status_target, is_masked, mut seq, recording, dispositions } =
         loaded;
     if rows.is_empty() {
         rows.push(row.clone());
@@ -79,10 +83,10 @@ async fn close(
     let legs = rows
         .iter()
         .zip(0..=u16::MAX)
-        .map(|(row, party)| leg_record(&context.app, row, Party(party), reaped, now));
+        .map(|(row, party)| leg_record(&context.app, row, Party(party), cleanup, now));
     let legs: Vec<LegRecord> = legs.collect();
-    if let Some(listener) = &listener {
-        emit_missing(context, listener, &legs, &rows, &mut seq).await;
+    if let Some(status_target) = &status_target {
+        emit_missing(context, status_target, &legs, &rows, &mut seq).await;
     }
     let row = rows.into_iter().find(|stored| stored.id == row.id).unwrap_or(row);
     let summary = finish::summary_from_rows(
@@ -91,14 +95,14 @@ async fn close(
         EndedBy::Platform,
         HangUpReason::PlatformFault.name(),
     );
-    let facts = ConversationFacts {
+    let input = ConversationDetails {
         recording,
         is_masked,
         seq,
         dispositions,
-        ..ConversationFacts::new(row, summary, legs)
+        ..ConversationDetails::new(row, summary, legs)
     };
-    finish::write(context, facts, log).await;
+    finish::write(context, input, log).await;
 }
 
 /// A conversation's state in the database.
@@ -106,7 +110,7 @@ async fn close(
 struct StoredConversation {
     /// In call order.
     rows: Vec<Attempt>,
-    listener: Option<StatusTarget>,
+    status_target: Option<StatusTarget>,
     is_masked: bool,
     /// The sequence number of the next status callback.
     seq: u32,
@@ -157,12 +161,12 @@ impl StoredConversation {
         };
         let seq = deliveries::next_seq(reader, account, conversation).await;
         let recording = recordings::summary_for_conversation(app, account, conversation).await;
-        let chosen = dispositions::for_conversations(reader, account, &[conversation]).await;
+        let dispositions = dispositions::for_conversations(reader, account, &[conversation]).await;
         Ok(Self {
             rows,
-            listener: request
+            status_target: request
                 .filter(|request| {
-                    queued.lane == AttemptLane::Interactive
+                    queued.priority == DialPriority::Interactive
                         || request.accepted.kind.is_contact_centre()
                 })
                 .and_then(|request| {
@@ -171,7 +175,7 @@ impl StoredConversation {
             is_masked,
             seq: ignore_permanent_error(seq)?.unwrap_or_default(),
             recording: ignore_permanent_error(recording)?.flatten(),
-            dispositions: ignore_permanent_error(chosen)?
+            dispositions: ignore_permanent_error(dispositions)?
                 .and_then(|mut all| all.remove(conversation))
                 .unwrap_or_default(),
         })
@@ -197,15 +201,15 @@ pub(super) async fn emit_completed_status(
     row: &Attempt,
     leg: &LegRecord,
 ) -> Option<u32> {
-    if row.queued.lane != AttemptLane::Interactive {
+    if row.queued.priority != DialPriority::Interactive {
         return Some(0);
     }
-    let StoredConversation { listener, mut seq, .. } =
+    let StoredConversation { status_target, mut seq, .. } =
         StoredConversation::read(context, row).await?;
-    if let Some(listener) = listener.filter(|_| seq > 0) {
+    if let Some(status_target) = status_target.filter(|_| seq > 0) {
         emit(
             context,
-            &listener,
+            &status_target,
             &to_leg_status(leg, CallStatus::Completed, leg.ended_at, seq),
             &mut seq,
         )
@@ -224,17 +228,17 @@ fn leg_record(
     app: &App,
     row: &Attempt,
     party: Party,
-    reaped: &ReapedLegs,
+    cleanup: &OrphanOutcomes,
     now: Micros,
 ) -> LegRecord {
     let trunk = row.trunk.clone().map(Into::into);
     if let Some(outcome) = stored_outcome(row) {
         return LegRecord::ended(&row.queued, &LegOutcome { party, ..outcome }, trunk);
     }
-    let reaped = reaped.iter().find(|(call, _)| *call == row.queued.call_id);
-    let reaped = reaped.and_then(|(_, reaped)| reaped.as_ref());
-    let ended_at = row.ended_at.unwrap_or_else(|| match (row.answered_at, reaped) {
-        (Some(answered_at), Some(Reaped { was_up: false, .. })) => {
+    let cleanup = cleanup.iter().find(|(call, _)| *call == row.queued.call_id);
+    let cleanup = cleanup.and_then(|(_, cleanup)| cleanup.as_ref());
+    let ended_at = row.ended_at.unwrap_or_else(|| match (row.answered_at, cleanup) {
+        (Some(answered_at), Some(OrphanEnded { was_up: false, .. })) => {
             last_alive(app, row, answered_at, now)
         }
         _ => now,
@@ -247,7 +251,7 @@ fn leg_record(
         ended_at,
         cause: if row.answered_at.is_some() { CallCause::Completed } else { CallCause::Failed },
         hangup_reason: HangUpReason::PlatformFault.name(),
-        termination: reaped.map(|reaped| reaped.termination.clone()),
+        termination: cleanup.map(|cleanup| cleanup.termination.clone()),
         ..LegRecord::undialled(&row.queued, party, row.invited_at.unwrap_or(now), Fault::Platform)
     }
 }
@@ -263,7 +267,7 @@ fn last_alive(app: &App, row: &Attempt, answered_at: Micros, now: Micros) -> Mic
 /// Sends a callback for every status that was reached but not reported when the task was lost.
 async fn emit_missing(
     context: &CallContext,
-    listener: &StatusTarget,
+    status_target: &StatusTarget,
     legs: &[LegRecord],
     rows: &[Attempt],
     seq: &mut u32,
@@ -284,7 +288,7 @@ async fn emit_missing(
     states.sort_by_key(|(at, status, _)| (*at, *status));
     for (at, state, leg) in states {
         let leg_status = to_leg_status(leg, state, at, *seq);
-        emit(context, listener, &leg_status, seq).await;
+        emit(context, status_target, &leg_status, seq).await;
     }
 }
 
@@ -292,8 +296,8 @@ fn to_leg_status(leg: &LegRecord, status: CallStatus, at: Micros, seq: u32) -> L
     let is_completed = status == CallStatus::Completed;
     LegStatus {
         call: leg.call.clone(),
-        line: leg.line.clone(),
-        shown: leg.shown.clone(),
+        caller_id: leg.caller_id.clone(),
+        number_as_entered: leg.number_as_entered.clone(),
         is_called: leg.role != Role::Caller,
         is_inbound: leg.info.as_ref().is_some_and(|info| info.is_inbound),
         status,
@@ -308,11 +312,12 @@ fn to_leg_status(leg: &LegRecord, status: CallStatus, at: Micros, seq: u32) -> L
 /// Queues a status callback unless it was already queued.
 async fn emit(
     context: &CallContext,
-    listener: &StatusTarget,
+    status_target: &StatusTarget,
     leg_status: &LegStatus,
     seq: &mut u32,
 ) {
-    match conversations::queue_status(&context.app, listener, leg_status, leg_status.at).await {
+    match conversations::queue_status(&context.app, status_target, leg_status, leg_status.at).await
+    {
         Ok(true) => *seq += 1,
         Ok(false) => {}
         Err(error) => {

@@ -17,23 +17,23 @@ use super::leg_writer::LegWriter;
 use super::music::Music;
 use crate::calls::centre::loops::Forward;
 use crate::calls::dispatch::admission::Permit;
-use crate::calls::dispatch::gate::Clearance;
+use crate::calls::dispatch::call_admission::Clearance;
 
 pub(super) struct Leg {
     pub(super) role: Role,
     pub(super) id: LegId,
-    /// Includes the caller ID and rule that the gate chose.
+    /// Includes the caller ID and rule that the outbound policy chose.
     pub(super) row: NewAttempt,
     pub(super) writer: LegWriter,
     pub(super) stage: LegStage,
-    /// The gate's clearance, if it was given before the leg was due.
+    /// The permission to dial, if it was given before the leg was due.
     pub(super) clearance: Option<Box<Clearance>>,
     pub(super) route: Option<TrunkRoute>,
     pub(super) permit: Option<Permit>,
     pub(super) attempt: u8,
     /// The end of the leg's wait for a channel.
     pub(super) deadline: Instant,
-    /// The fault, if the gate or a limit refused the leg.
+    /// The fault, if the outbound policy or a limit refused the leg.
     pub(super) refusal_fault: Option<Fault>,
     pub(super) stats: MediaStats,
     pub(super) is_answered: bool,
@@ -57,7 +57,7 @@ pub(super) struct Leg {
     pub(super) music: Music,
     /// The agent whose PSTN phone this leg occupies, if the ACD did not choose that agent.
     pub(super) occupied_agent: Option<Name>,
-    pub(super) listen_set: Vec<LegId>,
+    pub(super) audio_sources: Vec<LegId>,
     /// Set while the leg is ringing on behalf of an inbound call.
     pub(super) forward: Option<Arc<Forward>>,
 }
@@ -111,7 +111,7 @@ impl Leg {
             colleague: None,
             music: Music::default(),
             occupied_agent: None,
-            listen_set: Vec::new(),
+            audio_sources: Vec::new(),
             forward: None,
         }
     }

@@ -12,8 +12,8 @@ use yunling_app::compliance::callee_caps::CapCheck;
 use yunling_domain::conversation::LegOutcome;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, CallId, Micros, NodeNumber};
-use yunling_store::attempts::{self, AttemptLane, DialProgress, Invite, NewAttempt};
-use yunling_store::{DatabaseTransaction, Lane, StoreError, Urgency};
+use yunling_store::attempts::{self, DialPriority, DialProgress, Invite, NewAttempt};
+use yunling_store::{DatabaseTransaction, StoreError, Urgency, WritePriority};
 use yunling_switch_contract::{Command, DialogState, LegId};
 
 use super::answer_spool::{self, SpooledAnswer};
@@ -87,23 +87,25 @@ impl LegWriter {
             rule: row.rule.clone(),
             at,
         };
-        let writer = row.lane.writer(self.app.store());
+        let writer = row.priority.writer(self.app.store());
         match self.id {
             Some(id) => {
                 // Check the cap only once: failing over to another trunk is not a new call.
                 let cap = self.cap.take();
-                let urgency = match row.lane {
-                    AttemptLane::Batch => self.urgency,
-                    AttemptLane::Interactive | AttemptLane::Captcha | AttemptLane::Notice => {
+                let urgency = match row.priority {
+                    DialPriority::Batch => self.urgency,
+                    DialPriority::Interactive | DialPriority::Captcha | DialPriority::Notice => {
                         Urgency::Now
                     }
                 };
-                writer.merge(Lane::Live, urgency, Invitation { account, id, invite, cap }).await?
+                writer
+                    .merge(WritePriority::Live, urgency, Invitation { account, id, invite, cap })
+                    .await?
             }
             None => {
                 let (new, lease_until) = (row.clone(), at.plus_ms(LEASE_MS));
                 let id = writer
-                    .write(Lane::Live, move |tx| {
+                    .write(WritePriority::Live, move |tx| {
                         Box::pin(async move {
                             attempts::insert_invited(tx, &new, &invite, lease_until).await
                         })
@@ -166,11 +168,15 @@ impl LegWriter {
         answer: Option<(Micros, Value)>,
     ) -> Option<impl Future<Output = Result<(), StoreError>> + Send + use<>> {
         let id = self.id?;
-        let reply =
+        let progress =
             DialProgress { account: self.account.clone(), id, ring_at: self.ring_at, answer };
         let (store, urgency) = (self.app.store().clone(), self.urgency);
         Some(async move {
-            if !persist(|| store.writer().merge(Lane::Live, urgency, reply.clone())).await? {
+            if !retry_transient(|| {
+                store.writer().merge(WritePriority::Live, urgency, progress.clone())
+            })
+            .await?
+            {
                 return Err(StoreError::Conflict(format!("attempt {id} is not under way")));
             }
             Ok(())
@@ -180,18 +186,20 @@ impl LegWriter {
     /// Stores the outcome of a leg that has left a conversation, which may continue without it.
     pub(crate) async fn mark_left(&mut self, row: &NewAttempt, outcome: &LegOutcome) {
         let at = outcome.ended_at;
-        let left_as = serde_json::to_value(outcome).unwrap_or(Value::Null);
+        let outcome_json = serde_json::to_value(outcome).unwrap_or(Value::Null);
         if self.id.is_none() {
             // Committed before its status callbacks, so that recovery knows every reported leg.
             let row = row.clone();
-            let stored = self.app.store().writer().write(Lane::Live, move |tx| {
-                Box::pin(async move { attempts::insert_undialled(tx, &row, at, left_as).await })
+            let stored = self.app.store().writer().write(WritePriority::Live, move |tx| {
+                Box::pin(
+                    async move { attempts::insert_undialled(tx, &row, at, outcome_json).await },
+                )
             });
             return log_failure(Ok(stored.await));
         }
         self.write_in_background(move |tx, account, id| {
-            let left_as = left_as.clone();
-            Box::pin(async move { attempts::mark_left(tx, &account, id, at, left_as).await })
+            let outcome_json = outcome_json.clone();
+            Box::pin(async move { attempts::mark_left(tx, &account, id, at, outcome_json).await })
         });
     }
 
@@ -213,12 +221,12 @@ impl LegWriter {
         // Nothing happens to a leg before its row is stored.
         let Some(id) = self.id else { return };
         let (store, account) = (self.app.store().clone(), self.account.clone());
-        self.spawn(persist(move || {
+        self.spawn(retry_transient(move || {
             let (store, mark, account) = (store.clone(), mark.clone(), account.clone());
             async move {
                 store
                     .writer()
-                    .write_with_backpressure(Lane::Live, move |tx| mark(tx, account, id))
+                    .write_with_backpressure(WritePriority::Live, move |tx| mark(tx, account, id))
                     .await
             }
         }));
@@ -240,7 +248,7 @@ impl LegWriter {
     pub(crate) async fn ensure_stored(&mut self, row: &NewAttempt, dialog: Option<Value>) -> bool {
         if self.id.is_none() {
             let (lease, row) = ((self.node, row.created_at.plus_ms(LEASE_MS)), row.clone());
-            let stored = self.app.store().writer().write(Lane::Live, move |tx| {
+            let stored = self.app.store().writer().write(WritePriority::Live, move |tx| {
                 Box::pin(
                     async move { attempts::insert_started(tx, &row, lease, None, dialog).await },
                 )
@@ -270,7 +278,7 @@ impl Drop for LegWriter {
 }
 
 /// Retries a write while its errors are transient.
-async fn persist<T, F>(write: impl Fn() -> F) -> Result<T, StoreError>
+async fn retry_transient<T, F>(write: impl Fn() -> F) -> Result<T, StoreError>
 where
     F: Future<Output = Result<T, StoreError>>,
 {

@@ -24,6 +24,6 @@ mod timers;
 
 pub(super) use centre::{CentreCall, Invite};
 pub(super) use finish::UndialledReason;
-pub(super) use interrupted::{Reaped, finish_interrupted};
+pub(super) use interrupted::{OrphanEnded, finish_interrupted};
 pub(super) use registry::ConversationRegistry;
 pub(super) use supervisor::{Launch, finish_undialled, join_trace, supervise};

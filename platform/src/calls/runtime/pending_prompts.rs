@@ -26,7 +26,7 @@ impl PendingPrompts {
     }
 
     pub(super) fn cancel(&mut self, party: Party) {
-        self.0.get_mut().retain(|(waiting, ..)| *waiting != party);
+        self.0.get_mut().retain(|(other, ..)| *other != party);
     }
 
     /// Waits for the next prompt to be ready. Cancel-safe.

@@ -35,7 +35,7 @@ impl Task<'_> {
     /// Plays a segment to one leg, replacing its current play.
     pub(super) async fn play(&mut self, at: Micros, party: Party, play: u32, segment: Segment) {
         self.pending_prompts.cancel(party);
-        let loaded = match self.load(segment) {
+        let loaded = match self.take_prompt(segment) {
             None => LoadedPrompt::default(),
             Some((false, loading)) => loading.await,
             Some((true, mut loading)) => match (&mut loading).now_or_never() {
@@ -175,9 +175,12 @@ impl Task<'_> {
 
     /// Takes the prompt that the contact-centre program has loaded. Returns whether it needs text
     /// to speech, and the future that renders it.
-    fn load(&mut self, segment: Segment) -> Option<(bool, BoxFuture<'static, LoadedPrompt>)> {
-        let is_loaded = matches!(segment, Segment::Prompt | Segment::QueueMusic);
-        let centre = self.centre.as_mut().filter(|_| is_loaded)?;
+    fn take_prompt(
+        &mut self,
+        segment: Segment,
+    ) -> Option<(bool, BoxFuture<'static, LoadedPrompt>)> {
+        let uses_pending_prompt = matches!(segment, Segment::Prompt | Segment::QueueMusic);
+        let centre = self.centre.as_mut().filter(|_| uses_pending_prompt)?;
         let mut prompt = std::mem::take(&mut centre.pending.prompt);
         let library = prompt.library.as_ref().and_then(|id| centre.account.applications.get(id));
         let library = Arc::clone(library.unwrap_or(&centre.application));

@@ -1,4 +1,4 @@
-//! Loads the program and prompts for a row's request.
+//! Loads the program (the state machine for a type of call) and prompts for an attempt's request.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use yunling_app::outbound::campaigns::prepare_call;
 use yunling_app::outbound::campaigns::prepare_call::PreparedCall;
 use yunling_app::requests::cache::request_of;
 use yunling_app::requests::click_spec::{ClickSpec, VoiceNames};
-use yunling_app::requests::gate::PartySpec;
+use yunling_app::requests::policy_check::PartySpec;
 use yunling_app::{App, AppError, media};
 use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::conversation::{
@@ -22,12 +22,12 @@ use yunling_domain::error_code::{
 };
 use yunling_domain::{Fault, policy};
 use yunling_store::RequestKind;
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::requests::{NewRequest, Request, RequestState};
 
 use super::centre;
 use super::playback::Prompts;
-use crate::calls::dispatch::gate::Clearance;
+use crate::calls::dispatch::call_admission::Clearance;
 use crate::calls::runtime::CentreCall;
 
 pub(crate) struct Program {
@@ -38,7 +38,7 @@ pub(crate) struct Program {
     /// Checked in the transaction that marks the first leg as invited.
     pub(super) cap: Option<CapCheck>,
     /// The destination of status callbacks.
-    pub(super) listener: Option<StatusTarget>,
+    pub(super) status_target: Option<StatusTarget>,
     pub(super) is_masked: bool,
     pub(super) user_data: Option<String>,
     pub(super) centre: Option<Box<CentreCall>>,
@@ -85,7 +85,7 @@ pub(super) async fn load(
         Ok(program) => program.map_err(|rule| NotStarted::Refused(rule, Fault::Client)),
         // The message was changed or unreadable when its texts were synthesised.
         Err(error) if error.code == SPEECH_UNAVAILABLE => {
-            Err(if app.settings().speech.has_provider() || row.lane == AttemptLane::Batch {
+            Err(if app.settings().speech.has_provider() || row.priority == DialPriority::Batch {
                 NotStarted::Retry
             } else {
                 NotStarted::Refused(SPEECH_RULE, Fault::Platform)
@@ -96,7 +96,7 @@ pub(super) async fn load(
             if [DATABASE_UNAVAILABLE, OVERLOADED, SHUTTING_DOWN].contains(&error.code) {
                 return Err(NotStarted::Retry);
             }
-            let rule = if row.lane == AttemptLane::Interactive {
+            let rule = if row.priority == DialPriority::Interactive {
                 "request_readable"
             } else {
                 "contents_renderable"
@@ -123,7 +123,7 @@ async fn check_callee(
     let directory = app.directory();
     let Some(account) = directory.account(&row.account) else { return Ok(Ok(None)) };
     let callee =
-        callee_caps::callee_facts(app, account, kind, &clearance.to, app.clock().now()).await?;
+        callee_caps::callee_details(app, account, kind, &clearance.to, app.clock().now()).await?;
     Ok(match policy::check_callee(callee) {
         Ok(_) => Ok(CapCheck::new(account, kind, &clearance.to)),
         Err((_, rule)) => Err(rule.name()),
@@ -145,8 +145,8 @@ async fn flow_program(
         return Ok(Err("contents_renderable"));
     }
     let request = Request { accepted: request, state: RequestState::Accepted };
-    let listener = StatusTarget::for_request(app, &request, &row.conversation_id, false);
-    let program = centre::flow_program(app, row, clearance, spec, user_data, listener)?;
+    let status_target = StatusTarget::for_request(app, &request, &row.conversation_id, false);
+    let program = centre::flow_program(app, row, clearance, spec, user_data, status_target)?;
     Ok(Ok(Program { cap, ..program }))
 }
 
@@ -202,7 +202,7 @@ async fn notice_program(
         prompts,
         callee: None,
         cap,
-        listener: None,
+        status_target: None,
         is_masked: false,
         user_data: None,
         centre: None,
@@ -222,7 +222,7 @@ fn click_to_call_program(
         machine: Conversation::click_to_call(click_to_call::Plan {
             caller: options,
             callee: options,
-            voices: voices(&spec.voices, spec.ringback),
+            voices: describe_voices(&spec.voices, spec.ringback),
             record: spec.record,
             max_duration_s: spec.max_duration_s,
         }),
@@ -233,7 +233,7 @@ fn click_to_call_program(
         },
         callee: Some(spec.callee),
         cap: None,
-        listener: StatusTarget::for_request(app, request, &row.conversation_id, spec.masked),
+        status_target: StatusTarget::for_request(app, request, &row.conversation_id, spec.masked),
         is_masked: spec.masked,
         user_data: request.accepted.userdata.clone(),
         centre: None,
@@ -241,7 +241,7 @@ fn click_to_call_program(
 }
 
 /// Describes to the state machine which prompts a call has.
-pub(super) fn voices(names: &VoiceNames, ringback: Ringback) -> Voices {
+pub(super) fn describe_voices(names: &VoiceNames, ringback: Ringback) -> Voices {
     Voices {
         greets: names.greet.is_some(),
         ringback,

@@ -18,7 +18,7 @@ use super::leg::LegStage;
 use super::task::Task;
 use crate::calls::engine::event_router::Route;
 
-/// How long a CDR waits for its recording to be published (RESOLUTIONS, CDR).
+/// How long a CDR waits for its recording to be published (docs/spec/RESOLUTIONS.md, CDR).
 const PUBLISH_TIMEOUT: Duration = Duration::from_secs(10);
 /// An engine recording ID holds the owner in these low bits, and the recording's number above them.
 const NUMBER_SHIFT: u32 = 48;
@@ -64,7 +64,7 @@ type RegistrationTask = JoinHandle<Result<RecordingTarget, BeginRecordingError>>
 
 impl Recorder {
     /// Waits for the registration's result. Never completes if none is in progress. Cancel-safe.
-    pub(super) async fn registered(&mut self) -> Result<RecordingTarget, String> {
+    pub(super) async fn wait_for_registration(&mut self) -> Result<RecordingTarget, String> {
         let Self::Registering(registration) = self else { return std::future::pending().await };
         let result = registration.await;
         *self = Self::Off;
@@ -89,8 +89,8 @@ impl Recorder {
 
 /// Discards a recording that was registered too late to record anything.
 async fn discard_when_registered(app: App, account: AccountId, registration: RegistrationTask) {
-    let Ok(Ok(location)) = registration.await else { return };
-    if let Err(error) = recordings::discard(&app, &account, &location.recording).await {
+    let Ok(Ok(target)) = registration.await else { return };
+    if let Err(error) = recordings::discard(&app, &account, &target.recording).await {
         tracing::error!(%error, "failed to remove the entry of a recording that never started");
     }
 }
@@ -108,7 +108,7 @@ impl Task<'_> {
             .and_then(|centre| centre.pending.voicemail.take())
             .map(|voicemail| *voicemail);
         match std::mem::take(&mut self.recorder) {
-            Recorder::Writing(location) => self.earlier_recordings.push(Some(location.recording)),
+            Recorder::Writing(target) => self.earlier_recordings.push(Some(target.recording)),
             Recorder::Publishing(..) => self.earlier_recordings.push(None),
             Recorder::Off | Recorder::Registering(_) => {}
         }
@@ -124,9 +124,9 @@ impl Task<'_> {
     ) {
         let at = self.anchor.now();
         match result {
-            Ok(location) => {
-                let recording = location.recording.to_string();
-                self.recorder = Recorder::Writing(Box::new(location));
+            Ok(target) => {
+                let recording = target.recording.to_string();
+                self.recorder = Recorder::Writing(Box::new(target));
                 self.is_recording_stopped = false;
                 self.update_recorded_legs().await;
                 self.emit(at, None, EventBody::RecordingStarted { recording });
@@ -142,22 +142,22 @@ impl Task<'_> {
     /// right. Call it again when a party joins.
     pub(super) async fn update_recorded_legs(&self) {
         // The engine would treat a stopped recording's ID as a new recording.
-        let (Recorder::Writing(location), false) = (&self.recorder, self.is_recording_stopped)
-        else {
+        let (Recorder::Writing(target), false) = (&self.recorder, self.is_recording_stopped) else {
             return;
         };
-        let legs_where = |side: fn(Role) -> bool| {
+        let legs_where = |has_role: fn(Role) -> bool| {
             let legs = self.legs.iter().filter(|leg| leg.stage != LegStage::Ended);
-            legs.filter(|leg| side(leg.role)).map(|leg| leg.id.clone()).collect()
+            legs.filter(|leg| has_role(leg.role)).map(|leg| leg.id.clone()).collect()
         };
-        let recorded = self.machine.voicemail_line().unwrap_or(self.customer_party());
-        let (left, right) = match self.centre.as_ref().map(|_| self.leg(recorded)) {
+        let recorded_party =
+            self.machine.second_line_in_voicemail().unwrap_or(self.customer_party());
+        let (left, right) = match self.centre.as_ref().map(|_| self.leg(recorded_party)) {
             // Record what the customer says and hears, which excludes consultations, whispers and
             // muted agents.
             Some(customer) if customer.role == Role::Caller => {
-                (vec![customer.id.clone()], customer.listen_set.clone())
+                (vec![customer.id.clone()], customer.audio_sources.clone())
             }
-            Some(customer) => (customer.listen_set.clone(), vec![customer.id.clone()]),
+            Some(customer) => (customer.audio_sources.clone(), vec![customer.id.clone()]),
             None => {
                 (legs_where(|role| role == Role::Caller), legs_where(|role| role != Role::Caller))
             }
@@ -168,7 +168,7 @@ impl Task<'_> {
             leg: self.leg(Party::FIRST).id.clone(),
             left,
             right,
-            file: location.file.clone(),
+            file: target.file.clone(),
         };
         self.engine.send(Command::Record(Box::new(recording))).await;
     }
@@ -215,21 +215,21 @@ impl Task<'_> {
             .map(Option::take);
         let id = match (&earlier, &self.recorder) {
             (Some(Some(id)), _) => id.clone(),
-            (None, Recorder::Writing(location)) => location.recording.clone(),
+            (None, Recorder::Writing(target)) => target.recording.clone(),
             _ => return,
         };
         let recording = id.to_string();
         let event = EventBody::RecordingEnded { recording, duration_ms, failure: failure.clone() };
         self.emit(at, None, event);
-        let end = RecordingOutcome { duration_ms, bytes, lost_ms, failure };
-        let (app, account, published) =
+        let outcome = RecordingOutcome { duration_ms, bytes, lost_ms, failure };
+        let (app, account, recording_id) =
             (self.context.app.clone(), self.row.queued.account.clone(), id.clone());
         let publishing = tokio::spawn(async move {
-            match recordings::publish(&app, &account, &published, end).await {
-                Ok(facts) => facts,
+            match recordings::publish(&app, &account, &recording_id, outcome).await {
+                Ok(summary) => summary,
                 Err(error) => {
-                    tracing::error!(recording = %published, %error, "a recording is not available yet");
-                    Some(RecordingSummary { id: published, url: None, duration_s: None })
+                    tracing::error!(recording = %recording_id, %error, "a recording is not available yet");
+                    Some(RecordingSummary { id: recording_id, url: None, duration_s: None })
                 }
             }
         });
@@ -262,9 +262,9 @@ impl Task<'_> {
         match std::mem::take(&mut self.recorder) {
             // A conversation stops its recording before it ends, so none is being registered.
             Recorder::Off | Recorder::Registering(_) => None,
-            Recorder::Writing(location) => {
-                self.late_recording = Some(location.recording.clone());
-                Some(unpublished(location.recording))
+            Recorder::Writing(target) => {
+                self.late_recording = Some(target.recording.clone());
+                Some(unpublished(target.recording))
             }
             Recorder::Publishing(id, publishing) => {
                 tokio::select! {
@@ -285,8 +285,8 @@ pub(super) async fn publish_late(app: App, account: AccountId, id: RecordingId, 
         else {
             continue;
         };
-        let end = RecordingOutcome { duration_ms, bytes, lost_ms, failure };
-        if let Err(error) = recordings::publish(&app, &account, &id, end).await {
+        let outcome = RecordingOutcome { duration_ms, bytes, lost_ms, failure };
+        if let Err(error) = recordings::publish(&app, &account, &id, outcome).await {
             tracing::error!(recording = %id, %error, "a recording is not available yet");
         }
         return;

@@ -13,18 +13,18 @@ use yunling_app::ports::{
     Reply, ReplyFuture,
 };
 use yunling_app::requests::click_spec::AddCallSpec;
-use yunling_app::requests::gate::PartySpec;
+use yunling_app::requests::policy_check::PartySpec;
 use yunling_domain::centre::operation::Refused;
 use yunling_domain::conversation::AddRefusal;
 use yunling_domain::conversation::centre::Message;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::centre::dispositions::Dispositions;
 
 use super::event_log::EventLog;
-use super::streams::StreamMail;
+use super::streams::StreamMessage;
 use crate::calls::dispatch::admission::{Blocked, Permit, WaitsFor};
-use crate::calls::dispatch::gate::{Clearance, DialRequest, Gate, Verdict};
+use crate::calls::dispatch::call_admission::{CallAdmission, Clearance, DialRequest, Verdict};
 
 /// How long a channel stays reserved. Even a busy database claims the row sooner.
 const RESERVATION_TTL: Duration = Duration::from_secs(10);
@@ -38,7 +38,7 @@ const MAX_COMMANDS: usize = 8;
 const RESERVED_SLOTS: usize = 56;
 
 pub(crate) struct ConversationRegistry {
-    gate: Gate,
+    call_admission: CallAdmission,
     /// One lock for both maps, so that a cancellation cannot fall between them.
     entries: Mutex<Entries>,
 }
@@ -74,7 +74,7 @@ pub(super) struct LiveConversation {
     pub(super) dispositions: Mutex<Dispositions>,
 }
 
-/// A third party that has passed the gate.
+/// A third party that has passed the outbound policy and the limits.
 pub(super) struct AddParty {
     pub(super) spec: AddCallSpec,
     pub(super) clearance: Box<Clearance>,
@@ -92,7 +92,7 @@ pub(crate) struct Registration {
 /// A message to a conversation's task.
 pub(super) enum TaskMessage {
     AddParty(Box<AddParty>),
-    Stream(StreamMail),
+    Stream(StreamMessage),
     Centre(Message, Option<Box<super::Invite>>, Option<oneshot::Sender<Result<(), Refused>>>),
 }
 
@@ -103,7 +103,7 @@ impl LiveConversation {
     }
 
     /// Waits for queue space, because a stream's end must not be lost.
-    pub(super) async fn send_stream_message(&self, task_message: StreamMail) {
+    pub(super) async fn send_stream_message(&self, task_message: StreamMessage) {
         let _ = self.commands.send(Box::new(TaskMessage::Stream(task_message))).await;
     }
 
@@ -114,8 +114,8 @@ impl LiveConversation {
 }
 
 impl ConversationRegistry {
-    pub(crate) fn new(gate: Gate) -> Self {
-        Self { gate, entries: Mutex::default() }
+    pub(crate) fn new(call_admission: CallAdmission) -> Self {
+        Self { call_admission, entries: Mutex::default() }
     }
 
     /// Registers a row's conversation as running.
@@ -240,7 +240,7 @@ impl ConversationRegistry {
         &self,
         account: &AccountId,
         id: &ConversationId,
-        task_message: impl FnOnce(super::streams::ReplySender) -> StreamMail,
+        task_message: impl FnOnce(super::streams::ReplySender) -> StreamMessage,
     ) -> Result<Reply, CommandError> {
         let (reply, replied) = oneshot::channel();
         self.get_live(account, id)
@@ -254,18 +254,19 @@ impl ConversationRegistry {
         &self,
         account: &AccountId,
         application: &ApplicationId,
-        side: &PartySpec,
+        party: &PartySpec,
     ) -> Result<Box<Clearance>, Busy> {
-        let directory = self.gate.app.directory();
+        let directory = self.call_admission.app.directory();
         let request = DialRequest {
             account,
             application,
-            lane: AttemptLane::Interactive,
-            to: &side.number,
-            from: Some(&side.line),
+            priority: DialPriority::Interactive,
+            to: &party.number,
+            from: Some(&party.caller_id),
             held: None,
         };
-        match self.gate.admit(&directory, request, self.gate.app.clock().now()) {
+        match self.call_admission.admit(&directory, request, self.call_admission.app.clock().now())
+        {
             Verdict::Pass(clearance) => Ok(clearance),
             Verdict::Wait(blocked) => Err(to_busy(blocked)),
             Verdict::Refuse { code, .. } => Err(Busy::Refused { code }),
@@ -305,11 +306,11 @@ impl ConversationRegistry {
 }
 
 /// Converts a blocked verdict to the API's error. A person who is on the phone does not wait at a
-/// limit (RESOLUTIONS, at its limit).
+/// limit (docs/spec/RESOLUTIONS.md, at its limit).
 fn to_busy(blocked: Blocked) -> Busy {
     match (blocked.waits_for, blocked.until) {
-        (WaitsFor::Line(_), Some(at)) => Busy::Paced(at),
-        (WaitsFor::Line(limit), None) => Busy::Limit(limit),
+        (WaitsFor::Channel(_), Some(at)) => Busy::Paced(at),
+        (WaitsFor::Channel(limit), None) => Busy::Limit(limit),
         (WaitsFor::Trunks, _) => Busy::TrunksDown,
     }
 }
@@ -371,11 +372,11 @@ impl Conversations for ConversationRegistry {
                     Ok(Reply::default())
                 }
                 Command::StartStream(request) => {
-                    self.stream_command(account, id, |reply| StreamMail::Start(request, reply))
+                    self.stream_command(account, id, |reply| StreamMessage::Start(request, reply))
                         .await
                 }
                 Command::StopStream(stream, handover) => {
-                    let task_message = |reply| StreamMail::Stop(stream, handover, reply);
+                    let task_message = |reply| StreamMessage::Stop(stream, handover, reply);
                     self.stream_command(account, id, task_message).await
                 }
                 Command::AddParty(spec) => {

@@ -23,22 +23,22 @@ pub(super) struct StatusOutbox {
 }
 
 impl StatusOutbox {
-    /// Starts the writer task, unless there is no listener. `done` is cancelled once everything is
-    /// written, even if the conversation task is lost.
+    /// Starts the writer task, unless there is no target for status callbacks. `done` is cancelled
+    /// once everything is written, even if the conversation task is lost.
     pub(super) fn start(
         app: App,
-        listener: Option<StatusTarget>,
+        target: Option<StatusTarget>,
         closing: CancellationToken,
         done: &CancellationToken,
     ) -> Self {
-        let Some(listener) = listener else {
+        let Some(target) = target else {
             done.cancel();
             return Self { queue: None, writer: None, seq: 0 };
         };
         let (queue, statuses) = mpsc::channel(QUEUE_CAPACITY);
         let done = done.clone().drop_guard();
         let writer = tokio::spawn(async move {
-            write_statuses(app, listener, statuses, closing).await;
+            write_statuses(app, target, statuses, closing).await;
             drop(done);
         });
         Self { queue: Some(queue), writer: Some(writer), seq: 0 }
@@ -74,7 +74,7 @@ impl StatusOutbox {
 
 async fn write_statuses(
     app: App,
-    listener: StatusTarget,
+    target: StatusTarget,
     mut statuses: mpsc::Receiver<Box<LegStatus>>,
     closing: CancellationToken,
 ) {
@@ -83,7 +83,7 @@ async fn write_statuses(
     while let Some(status) = statuses.recv().await {
         latest = latest.max(status.at);
         loop {
-            match Box::pin(conversations::queue_status(&app, &listener, &status, latest)).await {
+            match Box::pin(conversations::queue_status(&app, &target, &status, latest)).await {
                 Ok(_) => break,
                 Err(error) if error.is_transient() => {
                     tracing::warn!(%error, "failed to store a status callback; retrying");

@@ -24,7 +24,7 @@ use super::registry::{LiveConversation, Registration};
 use super::task::Task;
 use super::{interrupted, recorder};
 use crate::calls::context::CallContext;
-use crate::calls::dispatch::gate::Clearance;
+use crate::calls::dispatch::call_admission::Clearance;
 use crate::calls::dispatch::requeue::requeue;
 use crate::calls::engine::event_router::Route;
 
@@ -33,7 +33,8 @@ const HANG_UP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The source of a conversation's program.
 pub(crate) enum Launch {
-    /// Loaded from the stored request, once the first leg has passed the gate.
+    /// Loaded from the stored request, once the first leg has passed the outbound policy and the
+    /// limits.
     Dispatched(Box<Clearance>, SynthesisedTexts),
     Prepared(Box<program::Program>),
 }
@@ -46,7 +47,7 @@ pub(crate) async fn supervise(
 ) {
     let span = conversation_span(&context, &row).await;
     async move {
-        let (live, mut route) = (Arc::clone(&registration.live), context.routes.open());
+        let (live, mut route) = (Arc::clone(&registration.live), context.event_router.open());
         let running = Box::pin(run(&context, &row, &mut route, launch, registration));
         let ended = AssertUnwindSafe(running).catch_unwind().await;
         if live.uses_acd.load(std::sync::atomic::Ordering::Relaxed) {
@@ -96,14 +97,16 @@ async fn run(
     registration: Registration,
 ) -> Result<Option<RecordingId>, NotStarted> {
     // Boxed, so that a call in progress holds no memory for its start and end.
-    let (program, passed) = match launch {
-        Launch::Dispatched(passed, speech) => (
-            Box::new(Box::pin(program::load(&context.app, &row.queued, &passed, &speech)).await?),
-            Some(passed),
+    let (program, clearance) = match launch {
+        Launch::Dispatched(clearance, speech) => (
+            Box::new(
+                Box::pin(program::load(&context.app, &row.queued, &clearance, &speech)).await?,
+            ),
+            Some(clearance),
         ),
         Launch::Prepared(program) => (program, None),
     };
-    let mut task = Task::new(context, row, route, passed, *program, registration);
+    let mut task = Task::new(context, row, route, clearance, *program, registration);
     let outcome = task.run().await?;
     Ok(Box::pin(task.finish(outcome)).await)
 }
@@ -192,9 +195,9 @@ async fn end_legs(
                     failure,
                 } => {
                     let Some(recording) = recording.take() else { continue };
-                    let end = RecordingOutcome { duration_ms, bytes, lost_ms, failure };
+                    let outcome = RecordingOutcome { duration_ms, bytes, lost_ms, failure };
                     let published =
-                        recordings::publish(&context.app, account, &recording.id, end).await;
+                        recordings::publish(&context.app, account, &recording.id, outcome).await;
                     if let Err(error) = published {
                         tracing::error!(%error, "a recording is not available yet");
                     }

@@ -9,7 +9,7 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use yunling_app::conversations::status_callbacks::LegStatus;
 use yunling_app::ports::LiveLeg;
-use yunling_app::requests::gate::PartySpec;
+use yunling_app::requests::policy_check::PartySpec;
 use yunling_domain::conversation::centre::{LegInfo, Message};
 use yunling_domain::conversation::{
     Addition, CallStatus, Conversation, DialOptions, HangUpReason, Input, LegOutcome, Outcome,
@@ -17,7 +17,7 @@ use yunling_domain::conversation::{
 };
 use yunling_domain::event::{EventBody, KeyMeaning};
 use yunling_domain::{CallId, EndKind, IdKind, Micros, RecordingId};
-use yunling_store::attempts::{Attempt, AttemptLane, NewAttempt};
+use yunling_store::attempts::{Attempt, DialPriority, NewAttempt};
 use yunling_switch_contract::{Command, Event, EventKind, MAX_FORWARDS, PlayEnd};
 
 use super::anchor::ClockAnchor;
@@ -33,7 +33,7 @@ use super::streams::Stream;
 use super::timers::Timers;
 use crate::calls::centre::stream::Customer;
 use crate::calls::context::CallContext;
-use crate::calls::dispatch::gate::Clearance;
+use crate::calls::dispatch::call_admission::Clearance;
 use crate::calls::engine::client::EngineClient;
 use crate::calls::engine::event_router::Route;
 use crate::calls::engine::map;
@@ -92,11 +92,11 @@ impl<'a> Task<'a> {
         context: &'a CallContext,
         row: &'a Attempt,
         route: &'a mut Route,
-        passed: Option<Box<Clearance>>,
+        clearance: Option<Box<Clearance>>,
         program: Program,
         registration: Registration,
     ) -> Self {
-        let Program { machine, prompts, callee, cap, listener, is_masked, user_data, centre } =
+        let Program { machine, prompts, callee, cap, status_target, is_masked, user_data, centre } =
             program;
         let Registration { live, commands, .. } = registration;
         let app = &context.app;
@@ -105,7 +105,7 @@ impl<'a> Task<'a> {
         live.view.lock().masked = is_masked;
         let written = live.statuses_written.get_or_init(CancellationToken::new);
         let writer = LegWriter::new(context, &row.queued, Some(row.id), cap);
-        let first = if live.cancel.is_cancelled() && centre.is_none() {
+        let first_input = if live.cancel.is_cancelled() && centre.is_none() {
             Input::Cancel
         } else {
             Input::Start
@@ -116,10 +116,15 @@ impl<'a> Task<'a> {
             route,
             prompts,
             pending_prompts: PendingPrompts::default(),
-            legs: vec![Leg::new(Party::FIRST, row.queued.clone(), writer, passed)],
+            legs: vec![Leg::new(Party::FIRST, row.queued.clone(), writer, clearance)],
             engine: context.engine_client(),
             timers: Timers::default(),
-            outbox: StatusOutbox::start(app.clone(), listener, context.closing.clone(), written),
+            outbox: StatusOutbox::start(
+                app.clone(),
+                status_target,
+                context.closing.clone(),
+                written,
+            ),
             live,
             recorder: Recorder::Off,
             is_recording_stopped: false,
@@ -133,7 +138,7 @@ impl<'a> Task<'a> {
             streams: Vec::new(),
             max_forwards: MAX_FORWARDS,
             machine,
-            inputs: VecDeque::from([(anchor.now(), first)]),
+            inputs: VecDeque::from([(anchor.now(), first_input)]),
             anchor,
             is_stopping: false,
         };
@@ -182,27 +187,27 @@ impl<'a> Task<'a> {
     pub(super) fn add_leg(
         &mut self,
         party: Party,
-        side: PartySpec,
+        spec: PartySpec,
         info: Option<LegInfo>,
-        passed: Option<Box<Clearance>>,
+        clearance: Option<Box<Clearance>>,
     ) -> CallId {
         let (call, now) =
             (CallId::new(self.context.app.ids().mint(IdKind::Call)), self.anchor.now());
         let row = NewAttempt {
             call_id: call.clone(),
-            to_number: side.number,
-            to_shown: side.shown,
-            from_number: Some(side.line),
+            to_number: spec.number,
+            to_as_entered: spec.number_as_entered,
+            from_number: Some(spec.caller_id),
             due_at: now,
             deadline_at: now,
             rule: None,
-            lane: AttemptLane::Interactive,
+            priority: DialPriority::Interactive,
             info,
             created_at: now,
             ..self.row.queued.clone()
         };
         let writer = LegWriter::new(self.context, &row, None, None);
-        self.legs.push(Leg::new(party, row, writer, passed));
+        self.legs.push(Leg::new(party, row, writer, clearance));
         call
     }
 
@@ -219,10 +224,10 @@ impl<'a> Task<'a> {
                 Alarm::HangUp(party, reason) => self.hang_up(self.anchor.now(), party, reason).await,
             },
             (party, play, loaded) = self.pending_prompts.next() => self.play_pending(party, play, loaded).await,
-            started = self.recorder.registered() => self.on_recording_registered(started).await,
-            Some(mail) = self.commands.recv() => match *mail {
+            registration = self.recorder.wait_for_registration() => self.on_recording_registered(registration).await,
+            Some(message) = self.commands.recv() => match *message {
                 TaskMessage::AddParty(command) => self.propose_party(command),
-                TaskMessage::Stream(mail) => Box::pin(self.on_stream_mail(mail)).await,
+                TaskMessage::Stream(message) => Box::pin(self.on_stream_message(message)).await,
                 TaskMessage::Centre(message, invite, reply) => self.on_centre_message(message, invite, reply),
             },
         }
@@ -235,13 +240,13 @@ impl<'a> Task<'a> {
     }
 
     fn propose_party(&mut self, command: Box<AddParty>) {
-        let AddParty { spec, clearance: passed, .. } = &*command;
+        let AddParty { spec, clearance, .. } = &*command;
         let options = DialOptions {
-            trunks: passed.trunks.len(),
+            trunks: clearance.trunks.len(),
             ring_ms: spec.timeout_s.saturating_mul(1_000),
             no_reply_ms: self.context.app.settings().calls.no_reply_ms,
         };
-        let voices = program::voices(&spec.voices, spec.ringback);
+        let voices = program::describe_voices(&spec.voices, spec.ringback);
         self.feed(self.anchor.now(), Input::Add(Addition { options, voices, record: spec.record }));
         self.pending_party = Some(command);
     }
@@ -255,7 +260,7 @@ impl<'a> Task<'a> {
         let mut legs = self.legs.iter_mut().zip((0..=u16::MAX).map(Party));
         let Some((leg, party)) = legs.find(|(leg, _)| leg.id == event.leg) else { return };
         if let Some(trunk) = leg.trunk() {
-            self.context.monitor.on_call_event(&trunk.name, at, &event.kind, leg.is_answered);
+            self.context.trunk_monitor.on_call_event(&trunk.name, at, &event.kind, leg.is_answered);
         }
         match &event.kind {
             EventKind::Ringing { .. } => leg.writer.mark_ringing(at),
@@ -292,7 +297,7 @@ impl<'a> Task<'a> {
             LegStage::InEngine => {
                 self.engine.hang_up(&self.leg(party).id, map::hang_up_reason(reason)).await
             }
-            LegStage::Pending => self.fail(at, party, EndKind::Cancelled, ""),
+            LegStage::Pending => self.fail_leg(at, party, EndKind::Cancelled, ""),
             LegStage::Ended => {}
         }
     }
@@ -300,21 +305,19 @@ impl<'a> Task<'a> {
     async fn execute(&mut self, at: Micros, output: Output) -> Result<Option<Outcome>, NotStarted> {
         match output {
             Output::Dial { party, attempt } => self.dial_leg(at, party, attempt).await?,
-            Output::Play { party, play, segment: content } => {
-                self.play(at, party, play, content).await
-            }
+            Output::Play { party, play, segment } => self.play(at, party, play, segment).await,
             Output::StopPlay { party, play } => self.stop_play(party, play).await,
-            Output::Announce { party, segment: content } => self.announce(at, party, content).await,
-            Output::Listen { party, to } => {
-                let others: Vec<_> = to.iter().map(|other| self.leg(*other).id.clone()).collect();
+            Output::Announce { party, segment } => self.announce(at, party, segment).await,
+            Output::SetAudioSources { party, sources: to } => {
+                let sources: Vec<_> = to.iter().map(|other| self.leg(*other).id.clone()).collect();
                 if self.centre.is_some() {
-                    self.leg_mut(party).listen_set.clone_from(&others);
+                    self.leg_mut(party).audio_sources.clone_from(&sources);
                     self.update_recorded_legs().await;
                 }
                 self.engine
-                    .send_or_hang_up(Command::Hear {
+                    .send_or_hang_up(Command::SetAudioSources {
                         leg: self.leg(party).id.clone(),
-                        sources: others,
+                        sources,
                     })
                     .await;
             }
@@ -354,13 +357,13 @@ impl<'a> Task<'a> {
                 self.emit(at, party, body);
             }
             Output::Added(party) => {
-                let AddParty { spec, clearance: passed, reply } =
+                let AddParty { spec, clearance, reply } =
                     *self.pending_party.take().expect("it was proposed");
                 if let Prompts::Named { names, .. } = &mut self.prompts {
                     *names = spec.voices;
                 }
                 // The client may have disconnected.
-                let _ = reply.send(Ok(self.add_leg(party, spec.callee, None, Some(passed))));
+                let _ = reply.send(Ok(self.add_leg(party, spec.callee, None, Some(clearance))));
             }
             Output::NotAdded(refusal) => {
                 let _ =
@@ -387,8 +390,8 @@ impl<'a> Task<'a> {
         }
         let callback = LegStatus {
             call: leg.row.call_id.clone(),
-            line: leg.caller_id(),
-            shown: leg.row.to_shown.clone(),
+            caller_id: leg.caller_id(),
+            number_as_entered: leg.row.to_as_entered.clone(),
             is_called: leg.role != Role::Caller,
             is_inbound: leg.row.info.as_ref().is_some_and(|info| info.is_inbound),
             status,
@@ -403,7 +406,7 @@ impl<'a> Task<'a> {
                 party,
                 call: leg.row.call_id.clone(),
                 number: leg.row.to_number.clone(),
-                line: leg.caller_id(),
+                caller_id: leg.caller_id(),
                 status,
                 started_at: at,
                 ring_at: None,

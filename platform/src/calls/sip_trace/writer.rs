@@ -13,7 +13,7 @@ use yunling_app::conversations::sip_trace::SipTraces;
 use yunling_domain::ConversationId;
 use yunling_store::conversations::sip_traces;
 use yunling_store::conversations::sip_traces::NewSipTrace;
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 /// How long to wait after a conversation ends for its last messages, such as the response to our
 /// BYE or a retransmission.
@@ -107,15 +107,15 @@ async fn run(app: App, mut queue: mpsc::Receiver<EndedConversation>, closing: Ca
 /// Stores the traces before removing them from memory, so that a reader always finds them.
 async fn store(app: &App, conversations: Vec<ConversationId>) {
     let traces = Arc::clone(app.sip_traces());
-    let wanted = conversations.clone();
-    let packed = tokio::task::spawn_blocking(move || pack(&traces, &wanted)).await;
+    let to_pack = conversations.clone();
+    let packed = tokio::task::spawn_blocking(move || pack(&traces, &to_pack)).await;
     let packed = packed.unwrap_or_default();
     let count = packed.len();
     for try_no in 1..=MAX_TRIES {
         let rows = packed.clone();
         let writer = app.store().writer();
         let written = writer
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move { sip_traces::upsert(tx, &rows).await })
             })
             .await;

@@ -9,25 +9,25 @@ use yunling_domain::ApplicationId;
 use yunling_domain::conversation::{AddRefusal, RecordMode, Ringback, Segment};
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_store::attempts::AttemptState;
-use yunling_store::{Lane, attempts, conversations};
+use yunling_store::{WritePriority, attempts, conversations};
 use yunling_switch_contract::{Command, HangUpReason, PlayMode};
 
 use super::exchange::{
-    CALLEE, CALLER, Exchange, THIRD, default_spec, side, single_cdr, third_party_spec,
+    CALLEE, CALLER, Exchange, THIRD, default_spec, party_spec, single_cdr, third_party_spec,
 };
 use super::rig::{self, APPLICATION, Limits};
 
-/// RESOLUTIONS, status callback: in order, all values are strings, `seq` increases and the CDR is
-/// last.
+/// docs/spec/RESOLUTIONS.md, status callback: in order, all values are strings, `seq` increases and
+/// the CDR is last.
 #[tokio::test]
 async fn status_callbacks_are_in_order() {
     let exchange = Exchange::open().await;
-    let click = exchange.click(&default_spec()).await;
+    let click = exchange.start_click_to_call(&default_spec()).await;
     exchange.simulate(CALLER, "rings").await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "rings").await;
     exchange.simulate(CALLEE, "answers").await;
-    exchange.wait_for_listen_set(CALLER, &[CALLEE]).await;
+    exchange.wait_for_audio_sources(CALLER, &[CALLEE]).await;
     exchange.simulate(CALLEE, "leaves").await;
     exchange.wait_for_end(&click).await;
     let callbacks = exchange.callbacks(&click).await;
@@ -61,7 +61,7 @@ async fn status_callbacks_are_in_order() {
 #[tokio::test]
 async fn masked_numbers_are_hidden_in_callbacks_but_stored() {
     let exchange = Exchange::open().await;
-    let click = exchange.click(&ClickSpec { masked: true, ..default_spec() }).await;
+    let click = exchange.start_click_to_call(&ClickSpec { masked: true, ..default_spec() }).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "rejects 486").await;
     exchange.simulate(CALLER, "heard").await;
@@ -84,14 +84,14 @@ async fn masked_numbers_are_hidden_in_callbacks_but_stored() {
 async fn ringback_plays_only_to_the_caller_until_the_answer() {
     let exchange = Exchange::open().await;
     let spec = ClickSpec { ringback: Ringback::Custom, ..default_spec() };
-    let click = exchange.click(&spec).await;
+    let click = exchange.start_click_to_call(&spec).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "rings").await;
     let caller = exchange.leg(CALLER).await;
     let ringback = exchange.last_play(&caller).await;
     assert_eq!((ringback.mode, ringback.play.0), (PlayMode::Repeated, 1));
     exchange.simulate(CALLEE, "answers").await;
-    exchange.wait_for_listen_set(CALLER, &[CALLEE]).await;
+    exchange.wait_for_audio_sources(CALLER, &[CALLEE]).await;
     let stopped = |commands: &[Command]| {
         let stops = |command: &Command| matches!(command, Command::StopPlay { leg, play } if *leg == caller && play.0 == 1);
         commands.iter().any(stops).then_some(())
@@ -130,7 +130,9 @@ async fn event_log(
 #[tokio::test]
 async fn last_minute_warning_plays_to_all_parties() {
     let exchange = Exchange::open().await;
-    let click = exchange.click(&ClickSpec { max_duration_s: Some(61), ..default_spec() }).await;
+    let click = exchange
+        .start_click_to_call(&ClickSpec { max_duration_s: Some(61), ..default_spec() })
+        .await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "answers").await;
     for number in [CALLER, CALLEE] {
@@ -152,11 +154,11 @@ async fn last_minute_warning_plays_to_all_parties() {
 /// RESOLUTIONS, addCall refused: each refusal has its reason, and other accounts cannot see the
 /// conversation.
 #[tokio::test]
-async fn third_parties_are_taken_one_at_a_time() {
+async fn third_parties_are_added_one_at_a_time() {
     let exchange = Exchange::open().await;
     let account = Exchange::account();
-    let click = exchange.click(&default_spec()).await;
-    let add = |spec| exchange.add(&account, &click.conversation, spec);
+    let click = exchange.start_click_to_call(&default_spec()).await;
+    let add = |spec| exchange.add_party(&account, &click.conversation, spec);
     let refused = |refusal| Err(CommandError::Refused(refusal));
     exchange.leg(CALLER).await;
     assert_eq!(add(third_party_spec()).await, refused(AddRefusal::NotBridged));
@@ -164,15 +166,15 @@ async fn third_parties_are_taken_one_at_a_time() {
     exchange.simulate(CALLEE, "answers").await;
     exchange.wait_for_state(&click, |state| state.phase == ConversationPhase::Connected).await;
     let other_account = yunling_domain::AccountId::new("other");
-    let foreign = exchange.add(&other_account, &click.conversation, third_party_spec()).await;
+    let foreign = exchange.add_party(&other_account, &click.conversation, third_party_spec()).await;
     assert_eq!(foreign, Err(CommandError::Unknown));
     assert!(exchange.conversations().state(&other_account, &click.conversation).is_none());
     exchange.cancel(&other_account, &click.conversation).await;
-    let closed = yunling_app::requests::click_spec::AddCallSpec {
-        callee: side("12306"),
+    let disallowed_number = yunling_app::requests::click_spec::AddCallSpec {
+        callee: party_spec("12306"),
         ..third_party_spec()
     };
-    assert!(matches!(add(closed).await, Err(CommandError::Busy(Busy::Refused { .. }))));
+    assert!(matches!(add(disallowed_number).await, Err(CommandError::Busy(Busy::Refused { .. }))));
     add(third_party_spec()).await.expect("two are connected");
     assert_eq!(add(third_party_spec()).await, refused(AddRefusal::AlreadyThree));
     // The callee hears hold music, and the caller hears ringback.
@@ -180,10 +182,10 @@ async fn third_parties_are_taken_one_at_a_time() {
     assert_eq!(exchange.last_play(&callee).await.mode, PlayMode::Repeated);
     exchange.simulate(THIRD, "rings").await;
     exchange.simulate(THIRD, "answers").await;
-    exchange.wait_for_listen_set(THIRD, &[CALLER, CALLEE]).await;
+    exchange.wait_for_audio_sources(THIRD, &[CALLER, CALLEE]).await;
     assert_eq!(add(third_party_spec()).await, refused(AddRefusal::AlreadyThree));
     exchange.simulate(THIRD, "leaves").await;
-    exchange.wait_for_listen_set(CALLER, &[CALLEE]).await;
+    exchange.wait_for_audio_sources(CALLER, &[CALLEE]).await;
     exchange.wait_for_state(&click, |state| state.phase == ConversationPhase::Connected).await;
     add(third_party_spec()).await.expect("two are left");
     exchange.cancel(&account, &click.conversation).await;
@@ -191,15 +193,15 @@ async fn third_parties_are_taken_one_at_a_time() {
     assert_eq!(exchange.records(&click).await.len(), 4);
 }
 
-/// RESOLUTIONS, at its limit: the request is refused at once, and every leg takes its own line.
+/// RESOLUTIONS, at its limit: the request is refused at once, and every leg takes its own channel.
 #[tokio::test]
-async fn no_leg_goes_out_without_a_line() {
+async fn no_leg_is_dialled_without_a_channel() {
     let limits = Limits { max_calls: 1, ..Limits::default() };
     let exchange = Exchange::open_with(rig::temp_dir(), limits, |_| None).await;
     let account = Exchange::account();
     let application = ApplicationId::new(APPLICATION);
     // Two trunks of one call each: the caller takes one, the callee the other.
-    let click = exchange.click(&default_spec()).await;
+    let click = exchange.start_click_to_call(&default_spec()).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "answers").await;
     exchange.wait_for_state(&click, |state| state.phase == ConversationPhase::Connected).await;
@@ -208,10 +210,10 @@ async fn no_leg_goes_out_without_a_line() {
         &account,
         &application,
         &second.conversation,
-        &side(CALLER),
+        &party_spec(CALLER),
     );
     assert!(matches!(refused, Err(Busy::Limit(_))), "{refused:?}");
-    let added = exchange.add(&account, &click.conversation, third_party_spec()).await;
+    let added = exchange.add_party(&account, &click.conversation, third_party_spec()).await;
     assert!(matches!(added, Err(CommandError::Busy(Busy::Limit(_)))), "{added:?}");
     // A row whose reservation is gone is ended at once.
     exchange.store(&second, &default_spec()).await;
@@ -224,12 +226,16 @@ async fn no_leg_goes_out_without_a_line() {
     exchange.simulate(CALLER, "leaves").await;
     exchange.wait_for_end(&click).await;
 
-    // One line is left for the caller alone: the callee's leg is refused, and that is recorded.
-    let other = exchange.click(&default_spec()).await;
+    // One channel is left for the caller alone: the callee's leg is refused, and that is recorded.
+    let other = exchange.start_click_to_call(&default_spec()).await;
     exchange.rig.script.wait_for_dials(3).await;
     let held = exchange.new_ids();
-    let reserved =
-        exchange.conversations().reserve(&account, &application, &held.conversation, &side(CALLER));
+    let reserved = exchange.conversations().reserve(
+        &account,
+        &application,
+        &held.conversation,
+        &party_spec(CALLER),
+    );
     reserved.expect("the second line is free");
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLER, "heard").await;
@@ -239,8 +245,8 @@ async fn no_leg_goes_out_without_a_line() {
     assert_eq!((records.len(), records[1].cause.as_str()), (2, "failed"));
     assert_eq!(records[1].fault.as_deref(), Some("platform"));
     assert!(records[1].rule.as_deref().is_some_and(|rule| rule.starts_with("carrier-")));
-    // All lines have been released.
-    let next = exchange.click(&default_spec()).await;
+    // All channels have been released.
+    let next = exchange.start_click_to_call(&default_spec()).await;
     exchange.rig.script.wait_for_dials(4).await;
     exchange.simulate(CALLER, "rejects 486").await;
     exchange.wait_for_end(&next).await;
@@ -283,16 +289,16 @@ async fn cancelled_row_dials_nothing() {
 #[tokio::test]
 async fn conversation_ends_when_its_row_is_marked() {
     let exchange = Exchange::open().await;
-    let click = exchange.click(&default_spec()).await;
+    let click = exchange.start_click_to_call(&default_spec()).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "answers").await;
-    exchange.wait_for_listen_set(CALLEE, &[CALLER]).await;
-    let other = exchange.click(&default_spec()).await;
+    exchange.wait_for_audio_sources(CALLEE, &[CALLER]).await;
+    let other = exchange.start_click_to_call(&default_spec()).await;
     exchange.rig.script.wait_for_dials(3).await;
     let (request, conversation) = (click.request.clone(), click.conversation.clone());
     let now = exchange.rig.app.clock().now();
     let writer = exchange.rig.app.store().writer();
-    let marked = writer.write(Lane::Live, move |tx| {
+    let marked = writer.write(WritePriority::Live, move |tx| {
         Box::pin(async move {
             let account = Exchange::account();
             attempts::request_hangup(tx, &account, &request, &conversation, now).await
@@ -312,7 +318,7 @@ async fn conversation_ends_when_its_row_is_marked() {
 #[tokio::test]
 async fn the_next_trunk_is_tried_for_each_party() {
     let exchange = Exchange::open().await;
-    let click = exchange.click(&default_spec()).await;
+    let click = exchange.start_click_to_call(&default_spec()).await;
     exchange.simulate(CALLER, "rejects 503").await;
     exchange.rig.script.wait_for_dials(2).await;
     exchange.simulate(CALLER, "answers").await;
@@ -320,7 +326,7 @@ async fn the_next_trunk_is_tried_for_each_party() {
     exchange.simulate(CALLEE, "silent").await;
     exchange.rig.script.wait_for_dials(4).await;
     exchange.simulate(CALLEE, "answers").await;
-    exchange.wait_for_listen_set(CALLEE, &[CALLER]).await;
+    exchange.wait_for_audio_sources(CALLEE, &[CALLER]).await;
     exchange.simulate(CALLEE, "leaves").await;
     exchange.wait_for_end(&click).await;
     let trunks: Vec<_> = exchange
@@ -340,24 +346,25 @@ async fn the_next_trunk_is_tried_for_each_party() {
 async fn cdr_callback_has_the_recording_url() {
     let exchange = Exchange::open().await;
     let spec = ClickSpec { record: RecordMode::FromAnswer, ..default_spec() };
-    let click = exchange.click(&spec).await;
+    let click = exchange.start_click_to_call(&spec).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "answers").await;
     let (caller, callee) = (exchange.leg(CALLER).await, exchange.leg(CALLEE).await);
-    let recordings = |commands: &[Command]| {
+    let last_recording = |commands: &[Command]| {
         commands.iter().rev().find_map(|command| match command {
             Command::Record(recording) => Some((**recording).clone()),
             _ => None,
         })
     };
-    let recording = exchange.rig.script.wait_for("a recording", recordings).await;
+    let recording = exchange.rig.script.wait_for("a recording", last_recording).await;
     assert_eq!((recording.left, recording.right), (vec![caller.clone()], vec![callee.clone()]));
     exchange.wait_for_state(&click, |state| state.phase == ConversationPhase::Connected).await;
     let account = Exchange::account();
-    exchange.add(&account, &click.conversation, third_party_spec()).await.expect("added");
+    exchange.add_party(&account, &click.conversation, third_party_spec()).await.expect("added");
     let added = exchange.leg(THIRD).await;
     let with_third = |commands: &[Command]| {
-        recordings(commands).filter(|recording| recording.right == [callee.clone(), added.clone()])
+        last_recording(commands)
+            .filter(|recording| recording.right == [callee.clone(), added.clone()])
     };
     exchange.rig.script.wait_for("the third party in the recording", with_third).await;
     exchange.simulate(CALLEE, "leaves").await;
@@ -371,15 +378,14 @@ async fn cdr_callback_has_the_recording_url() {
 }
 
 #[tokio::test]
-async fn a_conversation_that_panics_ends_its_legs_and_is_accounted_for() {
-    let breaks = |command: &Command| {
-        let is_bridge =
-            matches!(command, Command::Hear { sources: others, .. } if !others.is_empty());
+async fn a_conversation_that_panics_ends_its_legs_and_gets_a_cdr() {
+    let panic_on_bridge = |command: &Command| {
+        let is_bridge = matches!(command, Command::SetAudioSources { sources: others, .. } if !others.is_empty());
         assert!(!is_bridge, "the scripted engine breaks here");
         None
     };
-    let exchange = Exchange::open_with(rig::temp_dir(), Limits::default(), breaks).await;
-    let click = exchange.click(&default_spec()).await;
+    let exchange = Exchange::open_with(rig::temp_dir(), Limits::default(), panic_on_bridge).await;
+    let click = exchange.start_click_to_call(&default_spec()).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "answers").await;
     let conversation_end = exchange.wait_for_end(&click).await;
@@ -417,11 +423,11 @@ async fn orphaned_conversation_is_closed_once() {
             let runtime = tokio::runtime::Runtime::new().expect("a runtime");
             let click = runtime.block_on(async {
                 let exchange = Exchange::open_with(dir, Limits::default(), |_| None).await;
-                let click = exchange.click(&default_spec()).await;
+                let click = exchange.start_click_to_call(&default_spec()).await;
                 exchange.simulate(CALLER, "answers").await;
                 exchange.simulate(CALLEE, "rings").await;
                 exchange.simulate(CALLEE, "answers").await;
-                exchange.wait_for_listen_set(CALLEE, &[CALLER]).await;
+                exchange.wait_for_audio_sources(CALLEE, &[CALLER]).await;
                 let reader = exchange.rig.app.store().reader();
                 let account = Exchange::account();
                 exchange
@@ -446,15 +452,15 @@ async fn orphaned_conversation_is_closed_once() {
         (conversation_end.bye_type.number(), conversation_end.ended_by.as_str()),
         (3, "platform")
     );
-    let reaps = exchange
+    let end_orphan_count = exchange
         .rig
         .script
         .commands
         .lock()
         .iter()
-        .filter(|command| matches!(command, Command::Reap { .. }))
+        .filter(|command| matches!(command, Command::EndOrphan { .. }))
         .count();
-    assert_eq!((reaps, exchange.rig.script.dials().len()), (2, 0));
+    assert_eq!((end_orphan_count, exchange.rig.script.dials().len()), (2, 0));
     let callbacks = exchange.callbacks(&click).await;
     let cdr = single_cdr(&callbacks.cdrs, "after a crash");
     assert_eq!(cdr["cdrs"].as_array().map(Vec::len), Some(2));
@@ -474,6 +480,6 @@ async fn orphaned_conversation_is_closed_once() {
             .commands
             .lock()
             .iter()
-            .all(|command| { matches!(command, Command::Reap { .. }) })
+            .all(|command| { matches!(command, Command::EndOrphan { .. }) })
     );
 }

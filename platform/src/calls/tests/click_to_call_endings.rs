@@ -137,25 +137,26 @@ fn cases() -> Vec<Case> {
 }
 
 async fn run_case(exchange: &Exchange, case: &Case) {
-    let click = exchange.click(&case.spec).await;
+    let click = exchange.start_click_to_call(&case.spec).await;
     let account = Exchange::account();
     for step in case.steps {
         match *step {
             "cancel" => exchange.cancel(&account, &click.conversation).await,
             "connected" => {
-                exchange.wait_for_listen_set(CALLER, &[CALLEE]).await;
-                exchange.wait_for_listen_set(CALLEE, &[CALLER]).await;
+                exchange.wait_for_audio_sources(CALLER, &[CALLEE]).await;
+                exchange.wait_for_audio_sources(CALLEE, &[CALLER]).await;
                 exchange
                     .wait_for_state(&click, |state| state.phase == ConversationPhase::Connected)
                     .await;
             }
             "three" => {
-                exchange.wait_for_listen_set(CALLER, &[CALLEE, THIRD]).await;
-                exchange.wait_for_listen_set(CALLEE, &[CALLER, THIRD]).await;
-                exchange.wait_for_listen_set(THIRD, &[CALLER, CALLEE]).await;
+                exchange.wait_for_audio_sources(CALLER, &[CALLEE, THIRD]).await;
+                exchange.wait_for_audio_sources(CALLEE, &[CALLER, THIRD]).await;
+                exchange.wait_for_audio_sources(THIRD, &[CALLER, CALLEE]).await;
             }
             "add" => {
-                let added = exchange.add(&account, &click.conversation, third_party_spec()).await;
+                let added =
+                    exchange.add_party(&account, &click.conversation, third_party_spec()).await;
                 added.unwrap_or_else(|refusal| panic!("{}: {refusal:?}", case.name));
             }
             other => {
@@ -193,7 +194,8 @@ async fn run_case(exchange: &Exchange, case: &Case) {
     );
 }
 
-/// Every byeType and callCause that needs no long wait (RESOLUTIONS, byeType, "Why a leg failed").
+/// Every byeType and callCause that needs no long wait (docs/spec/RESOLUTIONS.md, byeType, "Why a
+/// leg failed").
 #[tokio::test]
 async fn reports_bye_type_and_causes_for_each_ending() {
     for case in cases() {

@@ -13,11 +13,12 @@ use yunling_store::attempts::AttemptState;
 use yunling_store::conversations::recordings;
 use yunling_store::conversations::recordings::RecordingState;
 use yunling_store::deliveries::{self, NewDelivery};
-use yunling_store::{Lane, StoreError, attempts};
+use yunling_store::{StoreError, WritePriority, attempts};
 use yunling_switch_contract::{Command, EventKind};
 
 use super::exchange::{
-    CALLEE, CALLER, ClickIds, Exchange, THIRD, default_spec, side, single_cdr, third_party_spec,
+    CALLEE, CALLER, ClickToCallIds, Exchange, THIRD, default_spec, party_spec, single_cdr,
+    third_party_spec,
 };
 use super::rig::{self, APPLICATION, Limits};
 use crate::clock::SystemClock;
@@ -25,16 +26,16 @@ use crate::clock::SystemClock;
 /// Runs a node until `until` returns, then crashes it. Also returns the time of the crash.
 fn run_and_crash(
     dir: &Arc<tempfile::TempDir>,
-    until: impl AsyncFnOnce(&Exchange) -> ClickIds + Send + 'static,
-) -> (ClickIds, Micros) {
+    until: impl AsyncFnOnce(&Exchange) -> ClickToCallIds + Send + 'static,
+) -> (ClickToCallIds, Micros) {
     run_and_crash_with(Limits::default(), dir, until)
 }
 
 fn run_and_crash_with(
     limits: Limits,
     dir: &Arc<tempfile::TempDir>,
-    until: impl AsyncFnOnce(&Exchange) -> ClickIds + Send + 'static,
-) -> (ClickIds, Micros) {
+    until: impl AsyncFnOnce(&Exchange) -> ClickToCallIds + Send + 'static,
+) -> (ClickToCallIds, Micros) {
     let dir = Arc::clone(dir);
     let first = std::thread::spawn(move || {
         let runtime = tokio::runtime::Runtime::new().expect("a runtime");
@@ -48,10 +49,10 @@ fn run_and_crash_with(
     first.join().expect("the first process gets so far")
 }
 
-async fn connect(exchange: &Exchange, click: &ClickIds) {
+async fn connect(exchange: &Exchange, click: &ClickToCallIds) {
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "answers").await;
-    exchange.wait_for_listen_set(CALLEE, &[CALLER]).await;
+    exchange.wait_for_audio_sources(CALLEE, &[CALLER]).await;
     wait_for_rows(exchange, click, "two stored answers", |rows| {
         rows.iter().filter(|row| row.state == AttemptState::Answered).count() == 2
     })
@@ -60,7 +61,7 @@ async fn connect(exchange: &Exchange, click: &ClickIds) {
 
 async fn wait_for_rows(
     exchange: &Exchange,
-    click: &ClickIds,
+    click: &ClickToCallIds,
     description: &str,
     wanted: impl Fn(&[attempts::Attempt]) -> bool,
 ) {
@@ -79,10 +80,10 @@ async fn wait_for_rows(
 async fn leg_that_ended_before_a_crash_keeps_its_outcome() {
     let dir = rig::temp_dir();
     let (click, _) = run_and_crash(&dir, async |exchange: &Exchange| {
-        let click = exchange.click(&default_spec()).await;
+        let click = exchange.start_click_to_call(&default_spec()).await;
         connect(exchange, &click).await;
         let account = Exchange::account();
-        exchange.add(&account, &click.conversation, third_party_spec()).await.expect("added");
+        exchange.add_party(&account, &click.conversation, third_party_spec()).await.expect("added");
         exchange.simulate(THIRD, "rings").await;
         exchange.simulate(THIRD, "rejects 480").await;
         wait_for_rows(exchange, &click, "a leg that left", |rows| {
@@ -107,21 +108,21 @@ async fn leg_that_ended_before_a_crash_keeps_its_outcome() {
     assert_eq!(callbacks.statuses.iter().filter(|status| **status == completed).count(), 1);
 }
 
-/// A leg that got no line has a CDR and a `completed` callback, although it was never dialled and
-/// its node crashed before the conversation ended.
+/// A leg that got no channel has a CDR and a `completed` callback, although it was never dialled
+/// and its node crashed before the conversation ended.
 #[tokio::test]
 async fn a_leg_that_was_refused_before_a_crash_is_not_forgotten() {
     let dir = rig::temp_dir();
-    let one_each = || Limits { max_calls: 1, ..Limits::default() };
-    let (click, _) = run_and_crash_with(one_each(), &dir, async |exchange: &Exchange| {
-        let click = exchange.click(&default_spec()).await;
+    let one_call_per_trunk = || Limits { max_calls: 1, ..Limits::default() };
+    let (click, _) = run_and_crash_with(one_call_per_trunk(), &dir, async |exchange: &Exchange| {
+        let click = exchange.start_click_to_call(&default_spec()).await;
         exchange.rig.script.wait_for_dials(1).await;
-        // Take the other trunk's only line.
+        // Take the other trunk's only channel.
         let (account, held) = (Exchange::account(), exchange.new_ids());
         let application = ApplicationId::new(APPLICATION);
         let conversations = exchange.conversations();
         let reserved =
-            conversations.reserve(&account, &application, &held.conversation, &side(CALLER));
+            conversations.reserve(&account, &application, &held.conversation, &party_spec(CALLER));
         reserved.expect("the second line is free");
         // The conversation stays up while the caller hears the failure prompt.
         exchange.simulate(CALLER, "answers").await;
@@ -131,7 +132,7 @@ async fn a_leg_that_was_refused_before_a_crash_is_not_forgotten() {
         .await;
         click
     });
-    let exchange = Exchange::open_with(dir, one_each(), |_| None).await;
+    let exchange = Exchange::open_with(dir, one_call_per_trunk(), |_| None).await;
     exchange.wait_for_end(&click).await;
     let dials = exchange.rig.script.dials();
     assert!(dials.is_empty(), "nobody is dialled after a crash: {dials:?}");
@@ -149,8 +150,8 @@ async fn a_leg_that_was_refused_before_a_crash_is_not_forgotten() {
     );
     for status in ["initiated", "completed failed"] {
         let status = format!("{CALLEE} {status}");
-        let times = callbacks.statuses.iter().filter(|callbacks| **callbacks == status).count();
-        assert_eq!(times, 1, "{status}: {:?}", callbacks.statuses);
+        let count = callbacks.statuses.iter().filter(|callbacks| **callbacks == status).count();
+        assert_eq!(count, 1, "{status}: {:?}", callbacks.statuses);
     }
 }
 
@@ -160,15 +161,18 @@ async fn downtime_is_not_talk_time_when_the_trunk_was_removed() {
     let dir = rig::temp_dir();
     let (click, crashed_at) = run_and_crash(&dir, async |exchange: &Exchange| {
         exchange.rig.change_config("carrier-a", "carrier-x").await;
-        let click = exchange.click(&default_spec()).await;
+        let click = exchange.start_click_to_call(&default_spec()).await;
         connect(exchange, &click).await;
         exchange.rig.reset_config().await;
         click
     });
     let exchange = Exchange::open_with(dir, Limits::default(), |_| None).await;
     exchange.wait_for_end(&click).await;
-    let reaps = |command: &Command| matches!(command, Command::Reap { .. });
-    assert!(!exchange.rig.script.commands.lock().iter().any(reaps), "there is nowhere to ask");
+    let is_end_orphan = |command: &Command| matches!(command, Command::EndOrphan { .. });
+    assert!(
+        !exchange.rig.script.commands.lock().iter().any(is_end_orphan),
+        "there is nowhere to ask"
+    );
     for record in exchange.records(&click).await {
         assert!(record.ended_at <= crashed_at, "{record:?} after {crashed_at:?}");
         assert_eq!(
@@ -195,11 +199,11 @@ async fn initiated_callback_is_always_followed_by_completed() {
         created_at: exchange.rig.app.clock().now(),
     };
     let writer = exchange.rig.app.store().writer();
-    let stored = writer.write(Lane::Live, move |tx| {
+    let stored = writer.write(WritePriority::Live, move |tx| {
         Box::pin(async move { deliveries::insert(tx, &Exchange::account(), &initiated).await })
     });
     stored.await.expect("a callback is stored");
-    let spec = ClickSpec { caller: side("12306"), ..default_spec() };
+    let spec = ClickSpec { caller: party_spec("12306"), ..default_spec() };
     exchange.store(&click, &spec).await;
     exchange.wait_for_end(&click).await;
     let callbacks = exchange.callbacks(&click).await;
@@ -214,7 +218,7 @@ async fn hold_writer(exchange: &Exchange) -> oneshot::Sender<()> {
     let ((held, is_held), (release, released)) = (oneshot::channel(), oneshot::channel());
     let writer = exchange.rig.app.store().writer().clone();
     tokio::spawn(async move {
-        let holding = writer.write(Lane::Live, move |_| {
+        let holding = writer.write(WritePriority::Live, move |_| {
             Box::pin(async move {
                 let _ = held.send(());
                 let _ = released.await;
@@ -230,13 +234,14 @@ async fn hold_writer(exchange: &Exchange) -> oneshot::Sender<()> {
 #[tokio::test]
 async fn a_call_that_ends_before_its_recording_starts_leaves_no_failed_recording() {
     let exchange = Exchange::open().await;
-    let click =
-        exchange.click(&ClickSpec { record: RecordMode::FromAnswer, ..default_spec() }).await;
+    let click = exchange
+        .start_click_to_call(&ClickSpec { record: RecordMode::FromAnswer, ..default_spec() })
+        .await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "rings").await;
     let release = hold_writer(&exchange).await;
     exchange.simulate(CALLEE, "answers").await;
-    exchange.wait_for_listen_set(CALLER, &[CALLEE]).await;
+    exchange.wait_for_audio_sources(CALLER, &[CALLEE]).await;
     exchange.simulate(CALLER, "leaves").await;
     let hangs_up = |command: &Command| matches!(command, Command::HangUp { .. });
     let hung_up = |commands: &[Command]| commands.iter().any(hangs_up).then_some(());
@@ -256,17 +261,17 @@ async fn a_call_that_ends_before_its_recording_starts_leaves_no_failed_recording
 async fn bridge_does_not_wait_for_the_recording_row() {
     let exchange = Exchange::open().await;
     let spec = ClickSpec { record: RecordMode::FromAnswer, ..default_spec() };
-    let click = exchange.click(&spec).await;
+    let click = exchange.start_click_to_call(&spec).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "rings").await;
     let release = hold_writer(&exchange).await;
     exchange.simulate(CALLEE, "answers").await;
-    exchange.wait_for_listen_set(CALLER, &[CALLEE]).await;
-    exchange.wait_for_listen_set(CALLEE, &[CALLER]).await;
-    let records = |command: &Command| matches!(command, Command::Record(_));
-    assert!(!exchange.rig.script.commands.lock().iter().any(records), "rows first");
+    exchange.wait_for_audio_sources(CALLER, &[CALLEE]).await;
+    exchange.wait_for_audio_sources(CALLEE, &[CALLER]).await;
+    let is_record = |command: &Command| matches!(command, Command::Record(_));
+    assert!(!exchange.rig.script.commands.lock().iter().any(is_record), "rows first");
     drop(release);
-    let recorded = |commands: &[Command]| commands.iter().any(records).then_some(());
+    let recorded = |commands: &[Command]| commands.iter().any(is_record).then_some(());
     exchange.rig.script.wait_for("a recording", recorded).await;
     exchange.simulate(CALLER, "leaves").await;
     let end = exchange.wait_for_end(&click).await;
@@ -283,7 +288,7 @@ async fn slow_recording_is_published_late() {
     };
     let exchange = Exchange::open_with(rig::temp_dir(), Limits::default(), slow).await;
     let spec = ClickSpec { record: RecordMode::FromAnswer, ..default_spec() };
-    let click = exchange.click(&spec).await;
+    let click = exchange.start_click_to_call(&spec).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "answers").await;
     let find = |commands: &[Command]| {

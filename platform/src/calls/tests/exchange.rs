@@ -8,19 +8,20 @@ use serde_json::{Value, json};
 use yunling_app::ports;
 use yunling_app::ports::{ConversationState, Conversations};
 use yunling_app::requests::click_spec::{AddCallSpec, ClickSpec, VoiceNames};
-use yunling_app::requests::gate::PartySpec;
+use yunling_app::requests::policy_check::PartySpec;
 use yunling_domain::conversation::{RecordMode, Ringback};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, IdKind, Number, RequestId};
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::cdrs::calls;
 use yunling_store::cdrs::calls::{CallFilter, Cdr};
 use yunling_store::conversations::conversation_ends;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
 use yunling_store::deliveries::{self, DeliveryFilter};
 use yunling_store::requests::NewRequest;
-use yunling_store::{Lane, PageRequest, RequestKind, attempts, requests};
+use yunling_store::{PageRequest, RequestKind, WritePriority, attempts, requests};
 use yunling_switch_contract::{
-    Command, EventKind, LegId, MediaStats, Play, PlayEnd, ReapOutcome, Termination, TerminationKind,
+    Command, EventKind, LegId, MediaStats, OrphanOutcome, Play, PlayEnd, Termination,
+    TerminationKind,
 };
 
 use super::rig::{self, ACCOUNT, APPLICATION, Limits, Rig, Script};
@@ -28,20 +29,24 @@ use super::rig::{self, ACCOUNT, APPLICATION, Limits, Rig, Script};
 pub(super) const CALLER: &str = "13800100001";
 pub(super) const CALLEE: &str = "13800100002";
 pub(super) const THIRD: &str = "13800100003";
-const LINE: &str = "01080001001";
+const CALLER_ID: &str = "01080001001";
 const PAGE: PageRequest = PageRequest { after: None, limit: 100 };
 
 /// Builds one party of a click-to-call.
-pub(super) fn side(number: &str) -> PartySpec {
+pub(super) fn party_spec(number: &str) -> PartySpec {
     let stored = |text: &str| Number::parse_dialable(text).expect("a number").stored();
-    PartySpec { number: stored(number), shown: number.to_owned(), line: stored(LINE) }
+    PartySpec {
+        number: stored(number),
+        number_as_entered: number.to_owned(),
+        caller_id: stored(CALLER_ID),
+    }
 }
 
 /// A click-to-call with default options.
 pub(super) fn default_spec() -> ClickSpec {
     ClickSpec {
-        caller: side(CALLER),
-        callee: side(CALLEE),
+        caller: party_spec(CALLER),
+        callee: party_spec(CALLEE),
         voices: VoiceNames::default(),
         ringback: Ringback::PassThrough,
         record: RecordMode::Off,
@@ -56,7 +61,7 @@ pub(super) fn default_spec() -> ClickSpec {
 /// An `addCall` with default options.
 pub(super) fn third_party_spec() -> AddCallSpec {
     AddCallSpec {
-        callee: side(THIRD),
+        callee: party_spec(THIRD),
         voices: VoiceNames::default(),
         ringback: Ringback::PassThrough,
         record: RecordMode::Off,
@@ -71,7 +76,7 @@ pub(super) struct Exchange {
 }
 
 /// The IDs of a click-to-call.
-pub(super) struct ClickIds {
+pub(super) struct ClickToCallIds {
     pub(super) conversation: ConversationId,
     pub(super) request: RequestId,
     pub(super) call: CallId,
@@ -79,7 +84,7 @@ pub(super) struct ClickIds {
 
 /// The callbacks of an ended conversation.
 pub(super) struct Callbacks {
-    /// `seq number status cause` of each status callback, in the order of `seq`.
+    /// `number status cause` of each status callback, in the order of `seq`.
     pub(super) statuses: Vec<String>,
     pub(super) cdrs: Vec<Value>,
     /// The bodies of the status callbacks.
@@ -98,13 +103,13 @@ impl Exchange {
         overrides: impl Fn(&Command) -> Option<Vec<EventKind>> + Send + Sync + 'static,
     ) -> Self {
         let answered = Arc::<Mutex<HashSet<LegId>>>::default();
-        let known = Arc::clone(&answered);
+        let answered_legs = Arc::clone(&answered);
         let script = Script::new(move |command| {
             if let Some(events) = overrides(command) {
                 return events;
             }
             match command {
-                Command::HangUp { leg, .. } if known.lock().contains(leg) => {
+                Command::HangUp { leg, .. } if answered_legs.lock().contains(leg) => {
                     vec![rig::ended(TerminationKind::LocalBye)]
                 }
                 Command::HangUp { .. } => vec![ended(TerminationKind::Cancelled, Some(487))],
@@ -115,13 +120,13 @@ impl Exchange {
                     lost_ms: 0,
                     failure: None,
                 }],
-                Command::Reap { .. } => vec![EventKind::Reaped {
-                    outcome: ReapOutcome::Ended(rig::termination(TerminationKind::LocalBye)),
+                Command::EndOrphan { .. } => vec![EventKind::OrphanEnded {
+                    outcome: OrphanOutcome::Ended(rig::termination(TerminationKind::LocalBye)),
                 }],
                 Command::Dial(_)
                 | Command::Play(_)
                 | Command::StopPlay { .. }
-                | Command::Hear { .. }
+                | Command::SetAudioSources { .. }
                 | Command::Record(_)
                 | Command::Acknowledge { .. }
                 | Command::Accept(_)
@@ -163,7 +168,7 @@ impl Exchange {
         self.command(account, id, ports::Command::Cancel).await.expect("a cancel never fails");
     }
 
-    pub(super) async fn add(
+    pub(super) async fn add_party(
         &self,
         account: &AccountId,
         id: &ConversationId,
@@ -173,8 +178,8 @@ impl Exchange {
         Ok(reply.call.expect("the new leg"))
     }
 
-    /// Reserves a line and stores a click-to-call, as the API does.
-    pub(super) async fn click(&self, spec: &ClickSpec) -> ClickIds {
+    /// Reserves a channel and stores a click-to-call, as the API does.
+    pub(super) async fn start_click_to_call(&self, spec: &ClickSpec) -> ClickToCallIds {
         let click = self.new_ids();
         let application = ApplicationId::new(APPLICATION);
         self.conversations()
@@ -184,22 +189,27 @@ impl Exchange {
         click
     }
 
-    pub(super) fn new_ids(&self) -> ClickIds {
+    pub(super) fn new_ids(&self) -> ClickToCallIds {
         let ids = self.rig.app.ids();
-        ClickIds {
+        ClickToCallIds {
             conversation: ConversationId::new(ids.mint(IdKind::Conversation)),
             request: RequestId::new(ids.mint(IdKind::Request)),
             call: CallId::new(ids.mint(IdKind::Call)),
         }
     }
 
-    pub(super) async fn store(&self, click: &ClickIds, spec: &ClickSpec) {
+    pub(super) async fn store(&self, click: &ClickToCallIds, spec: &ClickSpec) {
         self.store_with(click, spec, false).await;
     }
 
     /// Stores a click-to-call. If `cancelled`, marks it in the same transaction, before it can be
     /// claimed.
-    pub(super) async fn store_with(&self, click: &ClickIds, spec: &ClickSpec, cancelled: bool) {
+    pub(super) async fn store_with(
+        &self,
+        click: &ClickToCallIds,
+        spec: &ClickSpec,
+        cancelled: bool,
+    ) {
         let now = self.rig.app.clock().now();
         let request = NewRequest {
             id: click.request.clone(),
@@ -207,7 +217,7 @@ impl Exchange {
             application: ApplicationId::new(APPLICATION),
             kind: RequestKind::Click,
             spec: serde_json::to_value(spec).expect("texts and numbers"),
-            to_raw: spec.callee.shown.clone(),
+            to_raw: spec.callee.number_as_entered.clone(),
             userdata: Some("ud".to_owned()),
             urls: json!({}),
             from_number: None,
@@ -220,10 +230,10 @@ impl Exchange {
             request_id: click.request.clone(),
             account: Self::account(),
             application: ApplicationId::new(APPLICATION),
-            lane: AttemptLane::Interactive,
+            priority: DialPriority::Interactive,
             to_number: spec.caller.number.clone(),
-            to_shown: spec.caller.shown.clone(),
-            from_number: Some(spec.caller.line.clone()),
+            to_as_entered: spec.caller.number_as_entered.clone(),
+            from_number: Some(spec.caller.caller_id.clone()),
             due_at: now,
             deadline_at: now.plus_ms(30_000),
             rule: None,
@@ -231,7 +241,7 @@ impl Exchange {
             info: None,
         };
         let writer = self.rig.app.store().writer();
-        let stored = writer.write(Lane::Live, move |tx| {
+        let stored = writer.write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 requests::insert(tx, &request).await?;
                 attempts::insert(tx, std::slice::from_ref(&attempt)).await?;
@@ -294,7 +304,7 @@ impl Exchange {
     }
 
     /// Waits until `number` hears exactly `sources`.
-    pub(super) async fn wait_for_listen_set(&self, number: &str, sources: &[&str]) {
+    pub(super) async fn wait_for_audio_sources(&self, number: &str, sources: &[&str]) {
         let leg = self.leg(number).await;
         let mut expected = Vec::new();
         for other in sources {
@@ -302,7 +312,7 @@ impl Exchange {
         }
         let find = |commands: &[Command]| {
             let last = commands.iter().rev().find_map(|command| match command {
-                Command::Hear { leg: listener, sources: others } if *listener == leg => {
+                Command::SetAudioSources { leg: listener, sources: others } if *listener == leg => {
                     Some(others.clone())
                 }
                 _ => None,
@@ -313,7 +323,7 @@ impl Exchange {
     }
 
     /// Waits for the conversation to end and returns its stored end.
-    pub(super) async fn wait_for_end(&self, click: &ClickIds) -> ConversationEnd {
+    pub(super) async fn wait_for_end(&self, click: &ClickToCallIds) -> ConversationEnd {
         let reader = self.rig.app.store().reader();
         self.rig
             .until("a conversation's record", async || {
@@ -327,7 +337,7 @@ impl Exchange {
     /// Waits until a live conversation's state satisfies `wanted`.
     pub(super) async fn wait_for_state(
         &self,
-        click: &ClickIds,
+        click: &ClickToCallIds,
         wanted: impl Fn(&ConversationState) -> bool,
     ) -> ConversationState {
         self.rig
@@ -338,7 +348,7 @@ impl Exchange {
     }
 
     /// Returns the conversation's CDRs in call order.
-    pub(super) async fn records(&self, click: &ClickIds) -> Vec<Cdr> {
+    pub(super) async fn records(&self, click: &ClickToCallIds) -> Vec<Cdr> {
         let filter =
             CallFilter { request_id: Some(click.request.clone()), ..CallFilter::default() };
         let account = Self::account();
@@ -351,7 +361,7 @@ impl Exchange {
     }
 
     /// Returns the conversation's queued callbacks.
-    pub(super) async fn callbacks(&self, click: &ClickIds) -> Callbacks {
+    pub(super) async fn callbacks(&self, click: &ClickToCallIds) -> Callbacks {
         let filter = DeliveryFilter {
             conversation_id: Some(click.conversation.clone()),
             ..DeliveryFilter::default()

@@ -5,8 +5,8 @@ mod click_to_call;
 mod click_to_call_endings;
 mod click_to_call_faults;
 mod exchange;
-mod numbers;
 mod rig;
+mod suspension_and_takeover;
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -30,7 +30,7 @@ fn always_answer(command: &engine::Command) -> Vec<engine::EventKind> {
         }],
         engine::Command::HangUp { .. } => vec![rig::ended(engine::TerminationKind::LocalBye)],
         engine::Command::StopPlay { .. }
-        | engine::Command::Hear { .. }
+        | engine::Command::SetAudioSources { .. }
         | engine::Command::Record(_)
         | engine::Command::StopRecording { .. }
         | engine::Command::Acknowledge { .. }
@@ -44,7 +44,7 @@ fn always_answer(command: &engine::Command) -> Vec<engine::EventKind> {
         | engine::Command::Identify { .. }
         | engine::Command::Tap { .. }
         | engine::Command::AwaitDtmf { .. }
-        | engine::Command::Reap { .. } => Vec::new(),
+        | engine::Command::EndOrphan { .. } => Vec::new(),
     }
 }
 
@@ -52,7 +52,7 @@ fn always_answer(command: &engine::Command) -> Vec<engine::EventKind> {
 async fn attempt_produces_a_call_a_cdr_and_one_callback() {
     let rig = Rig::start(Script::new(always_answer)).await;
     let call = rig.submit("13800100001").await;
-    let record = rig.record_of(&call).await;
+    let record = rig.wait_for_cdr(&call).await;
     assert_eq!((record.result, record.reason), (0, None));
     assert_eq!(record.cause, "completed");
     assert_eq!(record.trunk.as_deref(), Some("carrier-a"));
@@ -71,7 +71,7 @@ async fn an_extension_is_sent_before_the_contents() {
         "contents": [{ "type": "digits", "content": "12" }],
     });
     let call = rig.submit_body(rig::ACCOUNT, &body).await;
-    assert_eq!(rig.record_of(&call).await.result, 0);
+    assert_eq!(rig.wait_for_cdr(&call).await.result, 0);
     let commands = rig.script.commands.lock();
     let sent = commands.iter().filter_map(|command| match command {
         engine::Command::SendDtmf { digits, .. } => Some(digits.as_str()),
@@ -82,7 +82,7 @@ async fn an_extension_is_sent_before_the_contents() {
 }
 
 #[tokio::test]
-async fn a_conversation_that_panics_is_ended_and_accounted_for() {
+async fn a_conversation_that_panics_is_ended_and_gets_a_cdr() {
     // The scripted engine panics on the play command, inside the conversation task.
     let rig = Rig::start(Script::new(|command| {
         assert!(!matches!(command, engine::Command::Play(_)), "the scripted engine breaks here");
@@ -90,7 +90,7 @@ async fn a_conversation_that_panics_is_ended_and_accounted_for() {
     }))
     .await;
     let call = rig.submit("13800100001").await;
-    let record = rig.record_of(&call).await;
+    let record = rig.wait_for_cdr(&call).await;
     assert_eq!(record.fault.as_deref(), Some("platform"));
     // The answer was stored, so the callee is reported as reached.
     assert_eq!((record.result, record.answered_at.is_some()), (0, true));
@@ -103,7 +103,7 @@ async fn a_conversation_that_panics_is_ended_and_accounted_for() {
     });
     assert!(hung_up, "the leg of a panicking conversation is ended");
     let next = rig.submit("13800100002").await;
-    rig.record_of(&next).await;
+    rig.wait_for_cdr(&next).await;
 }
 
 #[tokio::test]
@@ -119,7 +119,7 @@ async fn the_next_trunk_is_tried_on_a_carriers_failure_and_only_then() {
         }))
         .await;
         let call = rig.submit("13800100001").await;
-        let record = rig.record_of(&call).await;
+        let record = rig.wait_for_cdr(&call).await;
         assert_eq!(record.result, result, "{code}");
         let dials = rig.script.dials();
         assert_eq!(dials.len(), dialled, "{code}");
@@ -128,7 +128,7 @@ async fn the_next_trunk_is_tried_on_a_carriers_failure_and_only_then() {
 }
 
 #[tokio::test]
-async fn call_that_waits_too_long_for_a_line_is_reported_as_failed() {
+async fn call_that_waits_too_long_for_a_channel_is_reported_as_failed() {
     // The first call never ends, and the trunks take one call each.
     let rig = Rig::start_with(
         Script::new(|command| match command {
@@ -144,7 +144,7 @@ async fn call_that_waits_too_long_for_a_line_is_reported_as_failed() {
     }
     rig.script.wait_for_dials(2).await;
     let waiting = rig.submit("13800100003").await;
-    let record = rig.record_of(&waiting).await;
+    let record = rig.wait_for_cdr(&waiting).await;
     assert_eq!((record.result, record.reason), (1, Some(2)));
     assert_eq!(record.rule.as_deref(), Some("queue_max_wait"));
     assert_eq!(rig.script.dials().len(), 2, "it was not dialled");
@@ -155,7 +155,7 @@ async fn call_that_waits_too_long_for_a_line_is_reported_as_failed() {
 }
 
 #[tokio::test]
-async fn orphaned_call_is_reaped_and_not_redialled() {
+async fn orphaned_call_is_ended_and_not_redialled() {
     let dir = rig::temp_dir();
     // Dropping the runtime simulates a crash in mid-call.
     let first = std::thread::spawn({
@@ -168,16 +168,16 @@ async fn orphaned_call_is_reaped_and_not_redialled() {
         }
     });
     let call = first.join().expect("the first process dials");
-    let reaping = Script::new(|command| match command {
-        engine::Command::Reap { .. } => vec![engine::EventKind::Reaped {
-            outcome: engine::ReapOutcome::NeverAnswered(rig::termination(
+    let script = Script::new(|command| match command {
+        engine::Command::EndOrphan { .. } => vec![engine::EventKind::OrphanEnded {
+            outcome: engine::OrphanOutcome::NeverAnswered(rig::termination(
                 engine::TerminationKind::Cancelled,
             )),
         }],
         other => panic!("nothing but a reap is asked for, got {other:?}"),
     });
-    let rig = Rig::open(reaping, dir, &rig::Limits::default()).await;
-    let record = rig.record_of(&call).await;
+    let rig = Rig::open(script, dir, &rig::Limits::default()).await;
+    let record = rig.wait_for_cdr(&call).await;
     assert_eq!((record.result, record.reason), (1, Some(2)));
     assert_eq!(record.fault.as_deref(), Some("platform"));
     assert_eq!(rig.callbacks().await.len(), 1);
@@ -196,7 +196,7 @@ async fn ringing_that_crosses_the_cancel_is_recorded() {
     });
     let rig =
         Rig::start_with(script, rig::Limits { ring_ms: 1_000, ..rig::Limits::default() }).await;
-    let record = rig.record_of(&rig.submit("13800100001").await).await;
+    let record = rig.wait_for_cdr(&rig.submit("13800100001").await).await;
     assert!(record.ring_at.is_some(), "{record:?}");
 }
 
@@ -238,13 +238,13 @@ async fn permits_come_back_when_calls_end() {
         rig::Limits { max_calls: 1, ..rig::Limits::default() },
     )
     .await;
-    let calls = ["13800100001", "13800100002", "13800100003", "13800100004", "13800100005"];
+    let callees = ["13800100001", "13800100002", "13800100003", "13800100004", "13800100005"];
     let mut submitted = Vec::new();
-    for callee in calls {
+    for callee in callees {
         submitted.push(rig.submit(callee).await);
     }
     for call in &submitted {
-        assert_eq!(rig.record_of(call).await.result, 0);
+        assert_eq!(rig.wait_for_cdr(call).await.result, 0);
     }
     assert!(rig.script.peak_calls.load(Ordering::Relaxed) <= 2, "two trunks of one call each");
 }
@@ -312,15 +312,15 @@ async fn engine_receives_the_configured_trunks() {
 async fn down_trunk_is_skipped_until_it_recovers() {
     let rig = Rig::start(Script::new(always_answer)).await;
     rig.script.wait_for_trunk_lists(1).await;
-    let silent = |times| engine::TrunkEventKind::ProbeFailed {
+    let probe_failed = |times| engine::TrunkEventKind::ProbeFailed {
         sip_code: Some(503),
         text: "Service Unavailable".to_owned(),
         failures: times,
     };
-    rig.script.emit_trunk_event("carrier-a", silent(1));
-    rig.script.emit_trunk_event("carrier-a", silent(2));
+    rig.script.emit_trunk_event("carrier-a", probe_failed(1));
+    rig.script.emit_trunk_event("carrier-a", probe_failed(2));
     let via_b = rig.submit("13800100001").await;
-    assert_eq!(rig.record_of(&via_b).await.trunk.as_deref(), Some("carrier-b"));
+    assert_eq!(rig.wait_for_cdr(&via_b).await.trunk.as_deref(), Some("carrier-b"));
     let observed = rig.app.trunks().snapshot("carrier-a", rig.app.clock().now());
     assert_eq!(observed.map(|observed| observed.counts.skipped), Some(1));
 
@@ -329,7 +329,7 @@ async fn down_trunk_is_skipped_until_it_recovers() {
         engine::TrunkEventKind::Alive { sip_code: 200, round_trip_ms: 1.0 },
     );
     let via_a = rig.submit("13800100002").await;
-    assert_eq!(rig.record_of(&via_a).await.trunk.as_deref(), Some("carrier-a"));
+    assert_eq!(rig.wait_for_cdr(&via_a).await.trunk.as_deref(), Some("carrier-a"));
 }
 
 #[tokio::test]
@@ -349,7 +349,7 @@ async fn trunk_that_sent_retry_after_is_skipped() {
     let rig = Rig::start(Script::new(full)).await;
     for callee in ["13800100001", "13800100002"] {
         let call = rig.submit(callee).await;
-        assert_eq!(rig.record_of(&call).await.trunk.as_deref(), Some("carrier-b"), "{callee}");
+        assert_eq!(rig.wait_for_cdr(&call).await.trunk.as_deref(), Some("carrier-b"), "{callee}");
     }
     let dialled: Vec<_> = rig.script.dials().into_iter().map(|dial| dial.peer.name).collect();
     assert_eq!(dialled, ["carrier-a", "carrier-b", "carrier-b"]);
@@ -362,7 +362,7 @@ async fn trunk_that_sent_retry_after_is_skipped() {
 
 #[tokio::test]
 async fn callee_cap_admits_one_of_two_concurrent_notices() {
-    // No call is answered. Two calls take both lines, so the next two wait.
+    // No call is answered. Two calls take both channels, so the next two wait.
     let ringing = |command: &engine::Command| match command {
         engine::Command::Dial(_) => vec![engine::EventKind::Trying],
         engine::Command::HangUp { .. } => vec![rig::ended(engine::TerminationKind::Cancelled)],
@@ -375,7 +375,7 @@ async fn callee_cap_admits_one_of_two_concurrent_notices() {
     }
     rig.script.wait_for_dials(2).await;
     let both = [rig.submit("13800100003").await, rig.submit("13800100003").await];
-    // This change also restores the trunk limits, so both calls get a line at once.
+    // This change also restores the trunk limits, so both calls get a channel at once.
     rig.change_config("\"caller_ids\"", "\"limits\":{\"calls_per_callee_a_day\":1},\"caller_ids\"")
         .await;
     let account = rig.app.directory().accounts().next().expect("the account").id.clone();

@@ -174,7 +174,7 @@ impl Engine for Script {
                     live_legs.insert(leg.clone(), dial.owner);
                     self.peak_calls.fetch_max(live_legs.len(), Ordering::Relaxed);
                 }
-                Command::Reap { owner, .. } => {
+                Command::EndOrphan { owner, .. } => {
                     live_legs.insert(leg.clone(), *owner);
                 }
                 _ => {}
@@ -223,12 +223,12 @@ impl Rig {
     pub(super) async fn open(script: Script, dir: Arc<tempfile::TempDir>, limits: &Limits) -> Self {
         let (app, wakers) = app(&dir, limits).await;
         yunling_workers::prepare(&app).await.expect("job tables");
-        let routes = Arc::new(EventRouter::default());
+        let router = Arc::new(EventRouter::default());
         let script = Arc::new(script);
-        *script.sink.lock() = Some(Arc::clone(&routes));
+        *script.sink.lock() = Some(Arc::clone(&router));
         let node = app.settings().node.0;
         let engine: Arc<dyn Engine> = Arc::clone(&script) as _;
-        let calls = Calls::start(app.clone(), engine, routes, node, Arc::clone(&wakers.dispatcher));
+        let calls = Calls::start(app.clone(), engine, router, node, Arc::clone(&wakers.dispatcher));
         Self { script, app, _dir: dir, calls }
     }
 
@@ -268,14 +268,14 @@ impl Rig {
 
     pub(super) async fn submit_body(&self, account: &str, body: &Value) -> CallId {
         let request = NoticeRequest::from_body(body.to_string().as_bytes()).expect("an object");
-        let caller = Operator::authenticated("test").in_account(AccountId::new(account));
-        notices::submit(&self.app, &caller, &request, RequestMetadata::default())
+        let principal = Operator::authenticated("test").in_account(AccountId::new(account));
+        notices::submit(&self.app, &principal, &request, RequestMetadata::default())
             .await
             .expect("the notice is accepted")
             .call_id
     }
 
-    pub(super) async fn record_of(&self, call: &CallId) -> Cdr {
+    pub(super) async fn wait_for_cdr(&self, call: &CallId) -> Cdr {
         let account = AccountId::new(ACCOUNT);
         self.until("a call's record", async || {
             calls::get(self.app.store().reader(), &account, call).await.expect("a read")
@@ -318,13 +318,13 @@ impl Rig {
 }
 
 /// Returns the URL of the directory's database, so that a second rig finds the first one's data.
-async fn database(dir: &Path) -> String {
-    let address = dir.join("database-address");
-    if let Ok(known) = std::fs::read_to_string(&address) {
-        return known;
+async fn database_url(dir: &Path) -> String {
+    let url_file = dir.join("database-address");
+    if let Ok(url) = std::fs::read_to_string(&url_file) {
+        return url;
     }
     let fresh = test_database::fresh(dir).await;
-    std::fs::write(&address, &fresh).expect("the folder is ours");
+    std::fs::write(&url_file, &fresh).expect("the folder is ours");
     fresh
 }
 
@@ -334,7 +334,7 @@ async fn app(dir: &tempfile::TempDir, limits: &Limits) -> (App, Wakers) {
         "calls: {{ queue_max_wait: {{ notices_s: {notices_wait_s} }}, ring_ms: {ring_ms} }}\n\
          speech: {{ lead_in_ms: 0, lead_out_ms: 0 }}\n"
     );
-    let settings = shared_fakes::settings(dir.path(), &database(dir.path()).await, &extra);
+    let settings = shared_fakes::settings(dir.path(), &database_url(dir.path()).await, &extra);
     let wakers = Wakers::default();
     // Decoding a pack on first use would stall a call.
     let packs = yunling_assets::Packs::load(None).expect("the default packs");

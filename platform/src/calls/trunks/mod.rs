@@ -1,5 +1,5 @@
-//! Records trunk observations from calls and the engine: updates the health that the gate reads,
-//! logs changes, updates metrics and wakes calls that wait for a trunk.
+//! Records trunk observations from calls and the engine: updates the health that the outbound
+//! policy reads, logs changes, updates metrics and wakes calls that wait for a trunk.
 
 mod sync;
 pub(super) mod trunk;
@@ -29,7 +29,7 @@ impl TrunkMonitor {
     /// Handles a trunk event from the engine. Never blocks.
     pub(super) fn on_event(&self, event: &TrunkEvent) {
         tracing::debug!(trunk = %event.trunk, kind = ?event.kind, "trunk state");
-        self.record(&event.trunk, map::trunk_fact(&event.kind), self.app.clock().now());
+        self.record(&event.trunk, map::trunk_observation(&event.kind), self.app.clock().now());
     }
 
     /// Records a trunk's SIP message that belongs to no call. Never blocks.
@@ -40,12 +40,12 @@ impl TrunkMonitor {
     }
 
     /// Applies an observation to the trunk's health.
-    pub(super) fn record(&self, trunk: &str, fact: TrunkObservation, now: Micros) {
+    pub(super) fn record(&self, trunk: &str, observation: TrunkObservation, now: Micros) {
         // A trunk that has just registered becomes usable without a state change.
-        let may_open = matches!(fact, TrunkObservation::Registered { .. });
-        if let Some(change) = self.app.trunks().record_fact(trunk, fact, now) {
+        let may_become_usable = matches!(observation, TrunkObservation::Registered { .. });
+        if let Some(change) = self.app.trunks().record_observation(trunk, observation, now) {
             self.publish(&change);
-        } else if may_open {
+        } else if may_become_usable {
             self.app.wake().dispatcher();
         }
     }
@@ -58,50 +58,52 @@ impl TrunkMonitor {
         event: &EventKind,
         was_answered: bool,
     ) {
-        let fact = match event {
+        let observation = match event {
             EventKind::Trying | EventKind::Ringing { .. } | EventKind::Answered { .. } => {
                 Some(TrunkObservation::CallResponded)
             }
-            EventKind::Ended { termination, .. } => map::trunk_fact_from_call_end(termination),
+            EventKind::Ended { termination, .. } => {
+                map::trunk_observation_from_call_end(termination)
+            }
             _ => None,
         };
-        if let Some(fact) = fact {
-            self.record(trunk, fact, at);
+        if let Some(observation) = observation {
+            self.record(trunk, observation, at);
         }
         match event {
             EventKind::Ended { termination, .. } if !was_answered => {
-                self.failed(trunk, &map::termination(termination));
+                self.record_failed(trunk, &map::termination(termination));
             }
-            EventKind::Answered { .. } => self.answered(trunk),
+            EventKind::Answered { .. } => self.record_answered(trunk),
             _ => {}
         }
     }
 
     /// Whether the trunk currently takes no calls.
-    pub(super) fn is_closed(&self, trunk: &str) -> bool {
+    pub(super) fn is_unavailable(&self, trunk: &str) -> bool {
         self.app.trunks().unavailable().contains(trunk)
     }
 
     /// Counts a call that skipped the trunk because it was down or took no new calls.
-    pub(super) fn skipped(&self, trunk: &str) {
+    pub(super) fn record_skipped(&self, trunk: &str) {
         self.app.trunks().record_skipped(trunk);
         count("yunling_trunk_skipped_total", trunk);
     }
 
     /// Counts a call dialled over the trunk.
-    pub(super) fn dialled(&self, trunk: &str, now: Micros) {
+    pub(super) fn record_dialled(&self, trunk: &str, now: Micros) {
         self.app.trunks().record_dialled(trunk, now);
         count("yunling_trunk_dialled_total", trunk);
     }
 
     /// Counts an answered call.
-    pub(super) fn answered(&self, trunk: &str) {
+    pub(super) fn record_answered(&self, trunk: &str) {
         self.app.trunks().record_answered(trunk);
         count("yunling_trunk_answered_total", trunk);
     }
 
     /// Counts a call that ended unanswered.
-    pub(super) fn failed(&self, trunk: &str, termination: &Termination) {
+    pub(super) fn record_failed(&self, trunk: &str, termination: &Termination) {
         let label = match termination.sip_code {
             Some(code) => code.to_string(),
             None => termination.kind.name().to_owned(),
@@ -112,7 +114,7 @@ impl TrunkMonitor {
     }
 
     /// Counts a failover from this trunk to the next.
-    pub(super) fn failed_over(&self, trunk: &str) {
+    pub(super) fn record_failover(&self, trunk: &str) {
         self.app.trunks().record_failover(trunk);
         count("yunling_trunk_failed_over_total", trunk);
     }

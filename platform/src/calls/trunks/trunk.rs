@@ -94,14 +94,14 @@ pub(crate) fn plan(trunk: &Trunk) -> TrunkPlan {
 
 /// Formats the called number by the trunk's dialling rules.
 pub(crate) fn called_number(number: &Number, trunk: &Trunk, settings: &Calls) -> String {
-    let home = trunk.home_area.as_deref();
-    let area = home.and_then(|_| {
+    let home_area = trunk.home_area.as_deref();
+    let area = home_area.and_then(|_| {
         // Sorted, so the last match is the longest prefix.
         let mut listed = settings.mobile_areas.iter();
         let listed = listed.rfind(|(prefix, _)| number.national().starts_with(*prefix));
         listed.map(|(_, area)| area.as_str()).or_else(|| yunling_assets::area::code_of(number))
     });
-    for_trunk_with_area(number, &trunk.number_format, home, area)
+    for_trunk_with_area(number, &trunk.number_format, home_area, area)
 }
 
 /// Formats a caller ID for the trunk. Dialling rules do not apply.

@@ -130,7 +130,7 @@ async fn read(
     let rows = find
         .order_by_desc(Column::At)
         .order_by_desc(Column::Id)
-        .limit(page.rows() + 1)
+        .limit(page.page_size() + 1)
         .all(connection)
         .await?;
     let page =

@@ -17,7 +17,7 @@ use crate::{Cursor, Page, PageRequest, StoreError};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 pub enum CredentialKind {
-    /// The account's token, which has full access to the published API.
+    /// The account's token, which has full access to the public API.
     Token,
     /// An API key with scopes.
     ApiKey,

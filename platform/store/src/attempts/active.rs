@@ -43,7 +43,7 @@ pub struct AccountLoad {
     pub conversations: u64,
     /// Legs that were dialled and have not ended.
     pub calls: u64,
-    /// Calls waiting for a line.
+    /// Calls waiting for a channel.
     pub queued: u64,
 }
 

@@ -4,15 +4,15 @@
 use sea_orm::{ConnectionTrait, FromQueryResult};
 use yunling_domain::{AccountId, Micros};
 
-use super::AttemptLane;
+use super::DialPriority;
 use crate::StoreError;
 use crate::db::backend::{statement, with_read_timeout};
 
-/// A summary of the attempts queued in all lanes.
+/// A summary of the queued attempts of all priorities.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Backlog {
-    /// The lanes and accounts that have due rows, sorted.
-    pub due: Vec<(AttemptLane, AccountId)>,
+    /// The pairs of priority and account that have due rows, sorted.
+    pub due: Vec<(DialPriority, AccountId)>,
     /// Whether the deadline of any row has passed.
     pub is_any_expired: bool,
     /// The earliest due time that is still in the future.
@@ -42,7 +42,7 @@ const BACKLOG_SQL: &str = "WITH RECURSIVE waiting (lane, account) AS (\
 
 #[derive(FromQueryResult)]
 struct BacklogRow {
-    /// `None` in the row that reports deadlines.
+    /// The `DialPriority`. `None` in the row that reports deadlines.
     lane: Option<i64>,
     account: Option<String>,
     first_at: Option<i64>,
@@ -64,10 +64,11 @@ pub async fn read_backlog(
         backlog.next_due_at = backlog.next_due_at.into_iter().chain(next_at).min();
         match (row.lane, row.account) {
             (Some(number), Some(account)) => {
-                let lane = AttemptLane::ALL.into_iter().find(|lane| *lane as i64 == number);
-                backlog
-                    .due
-                    .extend(lane.filter(|_| is_due).map(|lane| (lane, AccountId::new(account))));
+                let priority =
+                    DialPriority::ALL.into_iter().find(|priority| *priority as i64 == number);
+                backlog.due.extend(
+                    priority.filter(|_| is_due).map(|priority| (priority, AccountId::new(account))),
+                );
             }
             _ => backlog.is_any_expired = is_due,
         }

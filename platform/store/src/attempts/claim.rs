@@ -1,7 +1,7 @@
 use sea_orm::{ConnectionTrait, EntityTrait, FromQueryResult, Statement, Value as SqlValue};
 use yunling_domain::{AccountId, CallId, Micros, NodeNumber, RequestId};
 
-use super::{Attempt, AttemptLane, Backlog, backlog, from_rows};
+use super::{Attempt, Backlog, DialPriority, backlog, from_rows};
 use crate::StoreError;
 use crate::db::backend;
 use crate::db::backend::{in_unlocked_rows, values};
@@ -51,12 +51,13 @@ pub struct ClaimRequest {
     pub now: Micros,
     /// When the lease on the claimed rows expires.
     pub lease_until: Micros,
-    /// The maximum number of rows to dial from each lane, in the order of [`AttemptLane::ALL`].
-    pub limits: [u32; AttemptLane::ALL.len()],
+    /// The maximum number of rows to dial of each priority, in the order of [`DialPriority::ALL`].
+    pub limits: [u32; DialPriority::ALL.len()],
     /// The maximum number of expired rows.
     pub expired_limit: u32,
-    /// Lanes and accounts that already have enough rows waiting at a limit. Their rows stay queued.
-    pub skip: Vec<(AttemptLane, AccountId)>,
+    /// Pairs of priority and account that already have enough rows waiting at a limit. Their rows
+    /// stay queued.
+    pub skip: Vec<(DialPriority, AccountId)>,
     /// Batches and campaigns whose rows stay queued, while their account's other rows are claimed.
     pub skip_requests: Vec<RequestId>,
 }
@@ -64,29 +65,30 @@ pub struct ClaimRequest {
 impl ClaimRequest {
     /// Whether the claim would get any rows. If not, the write can be skipped.
     pub fn has_work(&self, backlog: &Backlog) -> bool {
-        let has_due = |(lane, limit): (AttemptLane, u32)| {
-            limit > 0 && self.eligible_accounts(lane, backlog).next().is_some()
+        let has_due = |(priority, limit): (DialPriority, u32)| {
+            limit > 0 && self.eligible_accounts(priority, backlog).next().is_some()
         };
         backlog.is_any_expired && self.expired_limit > 0
-            || AttemptLane::ALL.into_iter().zip(self.limits).any(has_due)
+            || DialPriority::ALL.into_iter().zip(self.limits).any(has_due)
     }
 
-    /// Returns the accounts whose rows in `lane` may be claimed.
+    /// Returns the accounts whose rows of this priority may be claimed.
     fn eligible_accounts<'o>(
         &'o self,
-        lane: AttemptLane,
+        priority: DialPriority,
         backlog: &'o Backlog,
     ) -> impl Iterator<Item = &'o AccountId> {
-        let due = backlog.due.iter().filter(move |due| due.0 == lane && !self.skip.contains(due));
+        let due =
+            backlog.due.iter().filter(move |due| due.0 == priority && !self.skip.contains(due));
         due.map(|(_, account)| account)
     }
 }
 
 /// The result of a claim. Every attempt is now
-/// [`AttemptState::ClaimedAttempts`](super::AttemptState::Claimed).
+/// [`AttemptState::Claimed`](super::AttemptState::Claimed).
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ClaimedAttempts {
-    /// Attempts to dial: by lane, then round-robin between accounts, then by due time.
+    /// Attempts to dial: by priority, then round-robin between accounts, then by due time.
     pub due: Vec<Attempt>,
     /// Attempts past their deadline, to be finished without a call (result 1, reason 2).
     pub expired: Vec<Attempt>,
@@ -94,7 +96,7 @@ pub struct ClaimedAttempts {
 
 /// Claims due rows, and the expired rows of every account, including skipped ones.
 ///
-/// Each account gets an equal share of a lane's limit, and any remainder is shared again. This
+/// Each account gets an equal share of a priority's limit, and any remainder is shared again. This
 /// stops a large batch from delaying another tenant's notice.
 pub async fn claim_due(
     tx: &impl ConnectionTrait,
@@ -117,17 +119,17 @@ pub async fn claim_from_backlog(
         expired.sort_by_key(|attempt| (attempt.queued.deadline_at, attempt.id));
     }
     let mut due = Vec::new();
-    for (lane, limit) in AttemptLane::ALL.into_iter().zip(claim.limits) {
-        let accounts = claim.eligible_accounts(lane, backlog).cloned().collect();
-        claim_lane(tx, claim, (lane, accounts), u64::from(limit), &mut due).await?;
+    for (priority, limit) in DialPriority::ALL.into_iter().zip(claim.limits) {
+        let accounts = claim.eligible_accounts(priority, backlog).cloned().collect();
+        claim_at_priority(tx, claim, (priority, accounts), u64::from(limit), &mut due).await?;
     }
     Ok(ClaimedAttempts { due, expired })
 }
 
-async fn claim_lane(
+async fn claim_at_priority(
     tx: &impl ConnectionTrait,
     claim: &ClaimRequest,
-    (lane, mut accounts): (AttemptLane, Vec<AccountId>),
+    (priority, mut accounts): (DialPriority, Vec<AccountId>),
     mut remaining: u64,
     due: &mut Vec<Attempt>,
 ) -> Result<(), StoreError> {
@@ -136,7 +138,7 @@ async fn claim_lane(
         let first = claim.now.0.unsigned_abs() % accounts.len() as u64;
         accounts.rotate_left(usize::try_from(first).unwrap_or_default());
     }
-    let skipped = if lane == AttemptLane::Batch { &claim.skip_requests[..] } else { &[] };
+    let skipped = if priority == DialPriority::Batch { &claim.skip_requests[..] } else { &[] };
     let condition = format!(
         "lane = ? AND account = ? AND due_at <= ? \
          AND (node IS NULL OR node = ? OR due_at <= ?){} ORDER BY due_at, id",
@@ -152,7 +154,7 @@ async fn claim_lane(
                 break;
             }
             let mut values: Vec<SqlValue> = vec![
-                (lane as i16).into(),
+                (priority as i16).into(),
                 account.as_str().into(),
                 claim.now.0.into(),
                 claim.node.to_string().into(),
@@ -230,11 +232,11 @@ pub async fn queue_lengths(
 pub(super) async fn count_queued(
     connection: &impl ConnectionTrait,
     account: &AccountId,
-    lane: AttemptLane,
+    priority: DialPriority,
 ) -> Result<u64, StoreError> {
     let sql = "SELECT account, COUNT(*) AS rows FROM attempt \
                WHERE state = 0 AND lane = ? AND account = ? GROUP BY account";
-    let values = vec![(lane as i16).into(), account.as_str().into()];
+    let values = vec![(priority as i16).into(), account.as_str().into()];
     let row = QueueLengthRow::find_by_statement(statement(connection, sql, values))
         .one(connection)
         .await?;

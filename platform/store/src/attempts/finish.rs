@@ -7,7 +7,7 @@ use yunling_domain::{AccountId, ConversationId, Micros, RequestId};
 use super::AttemptState;
 use crate::cdrs::calls;
 use crate::cdrs::calls::Cdr;
-use crate::conversations::NewConversation;
+use crate::conversations::EndedConversation;
 use crate::db::backend;
 use crate::deliveries::NewDelivery;
 use crate::entity::attempt::{Column, Entity};
@@ -21,7 +21,7 @@ pub struct AttemptEnding {
     /// One CDR per leg; empty if nothing was dialled.
     pub calls: Vec<Cdr>,
     /// The conversation's record and event log.
-    pub conversation: Option<NewConversation>,
+    pub conversation: Option<EndedConversation>,
     /// The callbacks to queue.
     pub deliveries: Vec<NewDelivery>,
 }

@@ -50,18 +50,18 @@ pub async fn in_progress_to(
 
 /// The number of calls that one account has on one trunk and node.
 #[derive(Debug, Clone, PartialEq, Eq, FromQueryResult)]
-pub struct LineUsage {
+pub struct ChannelUsage {
     pub node: String,
     pub account: String,
     pub trunk: String,
     pub calls: i64,
 }
 
-/// Returns the lines in use by the calls of these nodes.
-pub async fn line_usage(
+/// Returns the channels in use by the calls of these nodes.
+pub async fn channel_usage(
     connection: &impl ConnectionTrait,
     nodes: &[&str],
-) -> Result<Vec<LineUsage>, StoreError> {
+) -> Result<Vec<ChannelUsage>, StoreError> {
     if nodes.is_empty() {
         return Ok(Vec::new());
     }
@@ -73,5 +73,5 @@ pub async fn line_usage(
     );
     let values = nodes.iter().map(|node| (*node).into()).collect();
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
-    Ok(LineUsage::find_by_statement(statement).all(connection).await?)
+    Ok(ChannelUsage::find_by_statement(statement).all(connection).await?)
 }

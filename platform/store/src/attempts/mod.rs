@@ -1,4 +1,4 @@
-//! Attempts: the rows that drive dialling. Each has a callee, a due time and a priority lane.
+//! Attempts: the rows that drive dialling. Each has a callee, a due time and a priority.
 //!
 //! A row goes queued → claimed → invited → answered → ended. Each step is a compare-and-set, so a
 //! node that has lost its lease cannot dial.
@@ -45,17 +45,17 @@ pub mod cross_tenant {
     pub use super::claim::{
         ClaimRequest, ClaimedAttempts, claim_due, claim_from_backlog, queue_lengths,
     };
-    pub use super::live::{LineUsage, line_usage};
+    pub use super::live::{ChannelUsage, channel_usage};
     pub use super::recover::{
         LostNode, OrphanScope, ended_ids, hangup_requests, is_any_dialled_before, lost_nodes,
         orphans, purge_ended, release, renew_leases, take_over, unfinished,
     };
 }
 
-/// An attempt's priority lane. Lower values are dialled first.
+/// An attempt's priority, stored in the `lane` column. Lower values are dialled first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[repr(i16)]
-pub enum AttemptLane {
+pub enum DialPriority {
     /// Click-to-call and contact-centre legs: a person is waiting. Negative because stored rows use
     /// the values from 0 up.
     Interactive = -1,
@@ -67,11 +67,13 @@ pub enum AttemptLane {
     Batch = 2,
 }
 
-impl AttemptLane {
-    /// All lanes, in dialling order.
+impl DialPriority {
+    /// All priorities, in dialling order.
     pub const ALL: [Self; 4] = [Self::Interactive, Self::Captcha, Self::Notice, Self::Batch];
 
-    /// Returns the writer that stores this lane's attempts and permits their INVITEs.
+    /// Returns the writer that stores attempts of this priority and commits them as invited.
+    /// Verification codes use the express writer, so that they do not queue behind a batch's
+    /// writes.
     pub fn writer(self, store: &crate::Store) -> &crate::Writer {
         match self {
             Self::Captcha => store.express_writer(),
@@ -103,17 +105,17 @@ pub struct NewAttempt {
     pub request_id: RequestId,
     pub account: AccountId,
     pub application: ApplicationId,
-    pub lane: AttemptLane,
+    pub priority: DialPriority,
     /// The callee, in E.164 form if it has one, and otherwise in national form.
     pub to_number: String,
     /// The callee as callbacks echo it.
-    pub to_shown: String,
+    pub to_as_entered: String,
     /// The caller ID; `None` to choose it when dialling.
     pub from_number: Option<String>,
     /// The earliest time to dial.
     pub due_at: Micros,
-    /// From this time on, the attempt is not dialled and ends with result 1, reason 2 (RESOLUTIONS,
-    /// at a limit).
+    /// From this time on, the attempt is not dialled and ends with result 1, reason 2
+    /// (docs/spec/RESOLUTIONS.md, at a limit).
     pub deadline_at: Micros,
     /// The outbound policy rule that allowed the call.
     pub rule: Option<String>,
@@ -158,7 +160,7 @@ pub struct Attempt {
 impl NewAttempt {
     /// Whether the conversation can have several legs.
     pub fn is_multi_leg(&self) -> bool {
-        self.lane == AttemptLane::Interactive || self.info.is_some()
+        self.priority == DialPriority::Interactive || self.info.is_some()
     }
 }
 
@@ -167,9 +169,9 @@ impl TryFrom<Model> for Attempt {
 
     fn try_from(row: Model) -> Result<Self, StoreError> {
         let undecodable = |detail: String| StoreError::Undecodable { table: "attempt", detail };
-        let lane = AttemptLane::ALL
+        let priority = DialPriority::ALL
             .into_iter()
-            .find(|lane| *lane as i16 == row.lane)
+            .find(|priority| *priority as i16 == row.lane)
             .ok_or_else(|| undecodable(format!("the lane {}", row.lane)))?;
         let state = match row.state {
             0 => AttemptState::Queued,
@@ -189,9 +191,9 @@ impl TryFrom<Model> for Attempt {
                 request_id: RequestId::new(row.request_id),
                 account: AccountId::new(row.account),
                 application: ApplicationId::new(row.application),
-                lane,
+                priority,
                 to_number: row.to_number,
-                to_shown: row.to_shown,
+                to_as_entered: row.to_shown,
                 from_number: row.from_number,
                 due_at: Micros(row.due_at),
                 deadline_at: Micros(row.deadline_at),
@@ -236,9 +238,9 @@ fn row(new: &NewAttempt) -> ActiveModel {
         request_id: Set(new.request_id.to_string()),
         account: Set(new.account.to_string()),
         application: Set(new.application.to_string()),
-        lane: Set(new.lane as i16),
+        lane: Set(new.priority as i16),
         to_number: Set(new.to_number.clone()),
-        to_shown: Set(new.to_shown.clone()),
+        to_shown: Set(new.to_as_entered.clone()),
         state: Set(AttemptState::Queued as i16),
         due_at: Set(new.due_at.0),
         deadline_at: Set(new.deadline_at.0),
@@ -316,11 +318,11 @@ pub async fn for_call(
         .transpose()
 }
 
-/// Counts the account's queued attempts in a lane.
+/// Counts the account's queued attempts of one priority.
 pub async fn queue_len(
     connection: &impl ConnectionTrait,
     account: &AccountId,
-    lane: AttemptLane,
+    priority: DialPriority,
 ) -> Result<u64, StoreError> {
-    claim::count_queued(connection, account, lane).await
+    claim::count_queued(connection, account, priority).await
 }

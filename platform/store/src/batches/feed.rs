@@ -88,7 +88,7 @@ pub async fn take_numbers(
         .map(|row| BatchNumber {
             n: row.n.unsigned_abs(),
             to_number: row.to_number,
-            to_shown: row.to_shown,
+            to_as_entered: row.to_shown,
         })
         .collect())
 }

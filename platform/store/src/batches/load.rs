@@ -19,7 +19,7 @@ use crate::requests::RequestState;
 /// A batch to load. Its request is stored in the same transaction.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewBatch {
-    /// The published `requestid`.
+    /// The `requestid` of the public API.
     pub request_id: RequestId,
     pub account: AccountId,
     pub application: ApplicationId,
@@ -45,7 +45,7 @@ pub struct BatchNumber {
     /// an invalid entry.
     pub to_number: String,
     /// The callee as callbacks echo it.
-    pub to_shown: String,
+    pub to_as_entered: String,
 }
 
 /// Inserts a batch in the state [`BatchState::Loading`].
@@ -92,7 +92,7 @@ pub async fn add(
         request_id: Set(id.to_string()),
         n: Set(saturating_i32(number.n)),
         to_number: Set(number.to_number.clone()),
-        to_shown: Set(number.to_shown.clone()),
+        to_shown: Set(number.to_as_entered.clone()),
     });
     batch_number::Entity::insert_many(rows).exec_without_returning(tx).await?;
     Ok(())

@@ -60,7 +60,7 @@ impl BatchState {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Batch {
-    /// The published `requestid`.
+    /// The `requestid` of the public API.
     pub request_id: RequestId,
     pub account: AccountId,
     pub application: ApplicationId,
@@ -121,7 +121,7 @@ impl BatchProgress {
         self.results.iter().sum()
     }
 
-    /// Counts the numbers that are waiting to be queued or for a line.
+    /// Counts the numbers that are waiting to be queued or for a channel.
     pub fn waiting(&self) -> u32 {
         self.batch.total.saturating_sub(self.done()).saturating_sub(self.in_progress)
     }
@@ -176,7 +176,7 @@ pub async fn list(
         .filter(find)
         .order_by_desc(Column::CreatedAt)
         .order_by_desc(Column::RequestId)
-        .limit(page.rows() + 1)
+        .limit(page.page_size() + 1)
         .into_tuple::<String>()
         .all(connection)
         .await?;

@@ -70,7 +70,7 @@ pub(super) fn row(
 }
 
 /// Inserts a usage counter for each of the campaign's caller IDs.
-pub(super) async fn insert_lines(
+pub(super) async fn insert_caller_id_counters(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     rules: &Rules,
@@ -94,5 +94,5 @@ pub(super) async fn insert_lines(
 pub async fn insert(tx: &impl ConnectionTrait, new: &NewCampaign) -> Result<(), StoreError> {
     let row = row(new, CampaignState::Draft)?;
     campaign::Entity::insert(row).exec_without_returning(tx).await?;
-    insert_lines(tx, &new.id, &new.rules).await
+    insert_caller_id_counters(tx, &new.id, &new.rules).await
 }

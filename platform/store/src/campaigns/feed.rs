@@ -31,7 +31,7 @@ pub struct DueNumber {
     /// The callee, as stored.
     pub to_number: String,
     /// The callee as callbacks echo it.
-    pub to_shown: String,
+    pub to_as_entered: String,
     /// The callee's area code.
     pub area: Option<String>,
     /// When the next call is due.
@@ -51,7 +51,7 @@ impl From<campaign_number::Model> for DueNumber {
         Self {
             n: row.n.unsigned_abs(),
             to_number: row.to_number,
-            to_shown: row.to_shown,
+            to_as_entered: row.to_shown,
             area: row.area,
             due_at: Micros(row.due_at),
             rule: row.rule,

@@ -24,7 +24,7 @@ pub struct NewEntry {
     /// The callee, in the form of [`NewAttempt::to_number`](crate::attempts::NewAttempt).
     pub to_number: String,
     /// The callee as callbacks echo it.
-    pub to_shown: String,
+    pub to_as_entered: String,
     /// An object with the row's values for the placeholders in the contents.
     pub variables: Value,
     /// User data that overrides the campaign's in callbacks.
@@ -106,7 +106,7 @@ pub async fn listed_numbers(
 }
 
 /// Counts the numbers that a loading list has stored after the campaign's first `total`.
-pub async fn stored_after(
+pub async fn count_stored_after(
     connection: &impl ConnectionTrait,
     id: &RequestId,
     total: u32,
@@ -174,7 +174,7 @@ pub async fn add_entries(
         request_id: Set(id.to_string()),
         n: Set(saturating_i32(entry.n)),
         to_number: Set(entry.to_number.clone()),
-        to_shown: Set(entry.to_shown.clone()),
+        to_shown: Set(entry.to_as_entered.clone()),
         variables: Set(entry.variables.clone()),
         userdata: Set(entry.userdata.clone()),
         area: Set(entry.area.clone()),

@@ -21,7 +21,7 @@ pub use define::{NewCampaign, insert};
 pub use feed::{DueNumber, upcoming};
 pub use lists::{
     ListCounts, ListMode, NewEntry, abort_list, add_entries, add_rejected, begin_list,
-    complete_list, drop_entries, listed_numbers, stored_after,
+    complete_list, count_stored_after, drop_entries, listed_numbers,
 };
 pub use redefine::{Redefinition, redefine, reset_deferred};
 pub use report::{

@@ -68,7 +68,7 @@ pub async fn redefine(
         .filter(campaign_line::Column::RequestId.eq(id.as_str()))
         .exec(tx)
         .await?;
-    define::insert_lines(tx, id, &new.rules).await?;
+    define::insert_caller_id_counters(tx, id, &new.rules).await?;
     Ok(Some(CampaignTransition::Applied))
 }
 

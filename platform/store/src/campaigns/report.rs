@@ -109,7 +109,7 @@ pub struct NumberRow {
     /// The position in the list.
     pub n: u32,
     /// The callee as callbacks echo it.
-    pub to_shown: String,
+    pub to_as_entered: String,
     /// User data echoed in callbacks.
     pub userdata: Option<String>,
     /// The list row's values for the placeholders in the contents.
@@ -132,7 +132,7 @@ impl From<campaign_number::Model> for NumberRow {
         let is_waiting = row.state == number_state::WAITING && row.due_at > 0;
         Self {
             n: row.n.unsigned_abs(),
-            to_shown: row.to_shown,
+            to_as_entered: row.to_shown,
             userdata: row.userdata,
             variables: row.variables,
             calls: u32::from(row.calls.unsigned_abs()),

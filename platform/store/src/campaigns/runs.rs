@@ -1,5 +1,5 @@
 //! Runs of recurring campaigns. Creating one takes several bulk transactions. After a crash between
-//! them, the feeder resumes the work.
+//! them, the campaign feed job resumes the work.
 
 use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::Expr;
@@ -103,7 +103,7 @@ pub async fn begin_run(
         ..define::row(&new, CampaignState::Loading)?
     };
     Entity::insert(row).exec_without_returning(tx).await?;
-    define::insert_lines(tx, &run.id, &parent.rules).await?;
+    define::insert_caller_id_counters(tx, &run.id, &parent.rules).await?;
     Ok(true)
 }
 

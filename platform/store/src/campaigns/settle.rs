@@ -1,5 +1,6 @@
-//! Settles campaign calls. The transaction that ends a call writes only that call's row, so calls
-//! never contend. The feeder updates the number later.
+//! Settles campaign calls: applies their results to their numbers and to the campaign's counts. The
+//! transaction that ends a call writes only that call's row, so calls never contend. The campaign
+//! feed job updates the number later.
 
 use sea_orm::{ConnectionTrait, DbBackend, FromQueryResult};
 use yunling_domain::campaign::{CallResult, NumberResult, RetryCounts};

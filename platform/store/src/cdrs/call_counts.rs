@@ -15,7 +15,7 @@ use crate::entity::cdrs::call_tally::ActiveModel;
 use crate::{StoreError, TimeRange};
 
 /// The length of a bucket, in microseconds.
-pub const QUARTER_US: i64 = 900_000_000;
+pub const QUARTER_HOUR_US: i64 = 900_000_000;
 
 /// Totals of the calls that started in one 15-minute bucket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -71,7 +71,7 @@ pub(crate) async fn add_cdrs(
         if !is_counted && record.trunk.is_none() {
             continue;
         }
-        let at = record.started_at.0 - record.started_at.0.rem_euclid(QUARTER_US);
+        let at = record.started_at.0 - record.started_at.0.rem_euclid(QUARTER_HOUR_US);
         let usage = quarters
             .entry((account, at, record.application.as_str(), record.kind.as_str()))
             .or_default();
@@ -106,7 +106,7 @@ pub async fn list(
     range: TimeRange,
 ) -> Result<Vec<CallCount>, StoreError> {
     let quarters =
-        by_quarter(connection, account, UsageFilter { range, application: None }).await?;
+        by_quarter_hour(connection, account, UsageFilter { range, application: None }).await?;
     let count = |(at, usage): (Micros, Usage)| CallCount {
         at,
         calls: usage.calls.unsigned_abs(),
@@ -117,7 +117,7 @@ pub async fn list(
 }
 
 /// Returns usage per 15-minute bucket, oldest first.
-pub async fn by_quarter(
+pub async fn by_quarter_hour(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     filter: UsageFilter<'_>,

@@ -16,13 +16,13 @@ use crate::{Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange};
 /// A call detail record.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Cdr {
-    /// The published `callid`.
+    /// The `callid` of the public API.
     pub call_id: CallId,
     pub conversation_id: ConversationId,
     pub request_id: RequestId,
     pub application: ApplicationId,
     pub kind: RequestKind,
-    /// The caller ID.
+    /// The calling number: our caller ID, or the caller's number on an inbound leg.
     pub from_number: String,
     /// The callee, in the form of [`NewAttempt::to_number`](crate::attempts::NewAttempt).
     pub to_number: String,
@@ -40,7 +40,7 @@ pub struct Cdr {
     pub result: u8,
     /// Why the call was not answered.
     pub reason: Option<u8>,
-    /// The published `callCause`.
+    /// The `callCause` of the public API.
     pub cause: String,
     /// The party at fault.
     pub fault: Option<String>,
@@ -57,7 +57,7 @@ pub struct Cdr {
     pub leg: u16,
     /// How the conversation ended, if it is multi-leg.
     pub bye_type: Option<ByeType>,
-    /// The `hangupReason` API addition, for multi-leg conversations.
+    /// `hangupReason`, an extension to the original API, for multi-leg conversations.
     pub hangup_reason: Option<String>,
     /// The number of the agent whose phone was called.
     pub agent: Option<String>,

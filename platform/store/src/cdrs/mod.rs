@@ -59,7 +59,7 @@ pub struct CdrFilter {
     /// The last trunk of any leg.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trunk: Option<String>,
-    /// The published cause of any leg.
+    /// The `callCause` of any leg, as the public API reports it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]

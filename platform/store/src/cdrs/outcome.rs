@@ -32,12 +32,12 @@ pub(super) fn sql() -> String {
          ELSE (SELECT {} FROM \"call\" AS latest WHERE latest.conversation_id = c.conversation_id \
          ORDER BY latest.leg DESC LIMIT 1) END",
         CallOutcome::Answered.as_str(),
-        unanswered("c"),
-        unanswered("latest"),
+        unanswered_sql("c"),
+        unanswered_sql("latest"),
     )
 }
 
-fn unanswered(leg: &str) -> String {
+fn unanswered_sql(leg: &str) -> String {
     let causes = CallOutcome::UNANSWERED_CAUSES.join("', '");
     let mut cases = vec![
         (
@@ -56,7 +56,7 @@ fn unanswered(leg: &str) -> String {
         (format!("{leg}.cause IN ('{causes}')"), CallOutcome::NoAnswer),
     ];
     cases.extend(CallOutcome::SIGNALS.map(|(outcome, statuses, causes)| {
-        let (statuses, causes) = (list(statuses), list(causes));
+        let (statuses, causes) = (sql_list(statuses), sql_list(causes));
         (format!("{leg}.sip_code IN ({statuses}) OR {leg}.q850 IN ({causes})"), outcome)
     }));
     let cases: Vec<String> =
@@ -64,6 +64,6 @@ fn unanswered(leg: &str) -> String {
     format!("CASE {} ELSE '{}' END", cases.join(" "), CallOutcome::Failed.as_str())
 }
 
-fn list(codes: &[impl ToString]) -> String {
+fn sql_list(codes: &[impl ToString]) -> String {
     codes.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }

@@ -68,7 +68,7 @@ impl SqlBuilder {
             // Only a literal lets the planner use the partial index.
             self.push(&format!(" AND c.mos < {}", Mos::ACCEPTABLE.0), []);
         }
-        self.within(filter.started, after);
+        self.push_range(filter.started, after);
     }
 
     /// Appends the same conditions, but finds the rows by these conversation IDs.
@@ -88,16 +88,16 @@ impl SqlBuilder {
             self.push(&format!(" AND c.{column} || '' = ?"), [value.into()]);
         }
         if index == SearchIndex::Quality {
-            self.poor_quality("c");
+            self.push_poor_quality("c");
         }
-        self.within(filter.started, after);
+        self.push_range(filter.started, after);
     }
 
-    fn poor_quality(&mut self, alias: &str) {
+    fn push_poor_quality(&mut self, alias: &str) {
         self.push_scanned(&format!(" AND {alias}.mos + 0 < {}", Mos::ACCEPTABLE.0), []);
     }
 
-    fn within(&mut self, range: TimeRange, after: Option<&Cursor>) {
+    fn push_range(&mut self, range: TimeRange, after: Option<&Cursor>) {
         if let Some(from) = range.from {
             self.push(" AND c.started_at >= ?", [from.0.into()]);
         }
@@ -211,7 +211,7 @@ impl SqlBuilder {
             );
         }
         if group == LegGroup::Quality && index != Some(SearchIndex::Quality) {
-            self.poor_quality(alias);
+            self.push_poor_quality(alias);
         }
         let is_masked = group == LegGroup::Dialled && filter.masked_numbers;
         if is_masked && (filter.from_number.is_some() || filter.from_suffix.is_some()) {

@@ -35,7 +35,7 @@ pub(super) async fn candidates(
 
 /// `CROSS JOIN` fixes the order of the tables on SQLite.
 pub(super) fn lookup(account: &AccountId, text: &str) -> SqlBuilder {
-    let start: String = text.chars().take(INDEXED_CHARS).collect();
+    let prefix: String = text.chars().take(INDEXED_CHARS).collect();
     let matches = |row: &str| {
         format!(
             "{row}.userdata IS NOT NULL AND substr({row}.userdata, 1, {INDEXED_CHARS}) = ? \
@@ -54,7 +54,7 @@ pub(super) fn lookup(account: &AccountId, text: &str) -> SqlBuilder {
         matches("n"),
         MAX_CANDIDATES + 1,
     );
-    let values = [account.as_str(), start.as_str(), text];
+    let values = [account.as_str(), prefix.as_str(), text];
     let mut lookup = SqlBuilder::default();
     lookup.push(&sql, values.into_iter().chain(values).map(Value::from));
     lookup

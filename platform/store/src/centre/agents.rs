@@ -78,12 +78,13 @@ pub async fn last_agent_for(
     since: Micros,
 ) -> Result<Option<String>, StoreError> {
     let mut last: Option<(i64, String)> = None;
-    for is_customer in ["c.to_number = ?", "c.from_number = ? AND c.kind = 'inbound' AND c.leg = 0"]
+    for customer_condition in
+        ["c.to_number = ?", "c.from_number = ? AND c.kind = 'inbound' AND c.leg = 0"]
     {
         let sql = format!(
             "SELECT a.started_at, a.agent FROM \"call\" AS c JOIN \"call\" AS a \
              ON a.conversation_id = c.conversation_id AND a.leg <> c.leg \
-             WHERE c.account = ? AND {is_customer} AND c.started_at >= ? AND a.agent IS NOT NULL \
+             WHERE c.account = ? AND {customer_condition} AND c.started_at >= ? AND a.agent IS NOT NULL \
              AND (a.role = 'handler' OR a.role IS NULL AND a.answered_at IS NOT NULL) \
              ORDER BY c.started_at DESC, a.leg DESC LIMIT 1"
         );

@@ -13,8 +13,8 @@ use crate::db::backend;
 use crate::db::backend::values;
 use crate::entity::centre::call_disposition::{ActiveModel, Column, Entity};
 
-/// Stands for a call without a queue, because a key cannot be null.
-const NO_VISIT: i32 = -1;
+/// The queue visit number of a call that was in no queue, because a key cannot be null.
+const NO_QUEUE_VISIT: i32 = -1;
 
 /// A conversation's dispositions, by agent number.
 pub type Dispositions = BTreeMap<String, String>;
@@ -23,8 +23,9 @@ pub type Dispositions = BTreeMap<String, String>;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AnsweredCall {
     pub conversation: ConversationId,
-    /// The queue and the visit's number, for a queue call.
-    pub visit: Option<(Name, u16)>,
+    /// For a queue call: the queue, and the number of the queue visit (one stay of the call in a
+    /// queue).
+    pub queue_visit: Option<(Name, u16)>,
     /// When the agent was connected.
     pub at: Micros,
 }
@@ -40,7 +41,10 @@ pub async fn set(
     let row = ActiveModel {
         account: Set(account.to_string()),
         conversation_id: Set(call.conversation.to_string()),
-        visit: Set(call.visit.as_ref().map_or(NO_VISIT, |(_, number)| i32::from(*number))),
+        visit: Set(call
+            .queue_visit
+            .as_ref()
+            .map_or(NO_QUEUE_VISIT, |(_, number)| i32::from(*number))),
         agent: Set(agent.to_owned()),
         answered_at: Set(call.at.0),
         disposition: Set(disposition.to_owned()),
@@ -98,7 +102,9 @@ pub async fn answered_call(
         backend::query(connection, sql, values).await?;
     Ok(legs.pop().map(|(answered_at, queue, number)| AnsweredCall {
         conversation: conversation.clone(),
-        visit: queue.map(Name::from).zip(number.and_then(|number| u16::try_from(number).ok())),
+        queue_visit: queue
+            .map(Name::from)
+            .zip(number.and_then(|number| u16::try_from(number).ok())),
         at: Micros(answered_at),
     }))
 }

@@ -18,7 +18,8 @@ const SHORT_WAIT_MS: i64 = 5_000;
 const HANDLE_SUMS: &str = "CAST(SUM(talk_ms) AS BIGINT) AS talk_ms, \
     CAST(SUM(hold_ms) AS BIGINT) AS hold_ms, CAST(SUM(wrap_up_ms) AS BIGINT) AS wrap_up_ms";
 
-/// The visits with the same queue, interval and outcome.
+/// Totals of the queue visits (stays of a call in a queue) with the same queue, interval and
+/// outcome.
 #[derive(Debug, FromQueryResult)]
 pub struct VisitGroup {
     pub queue: String,
@@ -183,7 +184,7 @@ pub async fn history(
         .filter(overlaps)
         .order_by_desc(Column::StartedAt)
         .order_by_desc(Column::Id)
-        .limit(page.rows() + 1)
+        .limit(page.page_size() + 1)
         .all(connection)
         .await?;
     let rows = rows.into_iter().map(Period::from).collect();

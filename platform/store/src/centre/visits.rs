@@ -1,10 +1,10 @@
-//! Queue visits, the unit of queue reports.
+//! Queue visits, the unit of queue reports. A visit is one stay of a call in a queue.
 
 use sea_orm::ActiveValue::{NotSet, Set};
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ConnectionTrait, EntityTrait};
 use yunling_domain::centre::acd::Exit;
-use yunling_domain::conversation::centre::{Share, Visit};
+use yunling_domain::conversation::centre::{AgentTimes, QueueVisit};
 use yunling_domain::{AccountId, ConversationId, Micros};
 
 use crate::StoreError;
@@ -12,12 +12,12 @@ use crate::db::backend;
 use crate::db::backend::values;
 use crate::entity::centre::{queue_visit, visit_share};
 
-/// Inserts or updates a visit and its agents' shares.
+/// Inserts or updates a visit and its per-agent times (the `visit_share` table).
 pub async fn put(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     conversation: &ConversationId,
-    visit: &Visit,
+    visit: &QueueVisit,
 ) -> Result<(), StoreError> {
     use queue_visit::Column;
 
@@ -48,21 +48,22 @@ pub async fn put(
     queue_visit::Entity::insert(row).on_conflict(update).exec_without_returning(tx).await?;
     // The agent who answered counts from the start, also if the node crashes during the call.
     let answerer = visit.agent.clone().filter(|agent| {
-        visit.exit == Some(Exit::Answered) && visit.shares.iter().all(|share| share.agent != *agent)
+        visit.exit == Some(Exit::Answered)
+            && visit.agent_times.iter().all(|agent_times| agent_times.agent != *agent)
     });
-    let answerer = answerer.map(|agent| Share { agent, talk_ms: 0, hold_ms: 0 });
-    for share in visit.shares.iter().chain(&answerer) {
-        put_share(tx, account, conversation, visit, share).await?;
+    let answerer = answerer.map(|agent| AgentTimes { agent, talk_ms: 0, hold_ms: 0 });
+    for agent_times in visit.agent_times.iter().chain(&answerer) {
+        put_agent_times(tx, account, conversation, visit, agent_times).await?;
     }
     Ok(())
 }
 
-async fn put_share(
+async fn put_agent_times(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     conversation: &ConversationId,
-    visit: &Visit,
-    share: &Share,
+    visit: &QueueVisit,
+    agent_times: &AgentTimes,
 ) -> Result<(), StoreError> {
     use visit_share::Column;
 
@@ -70,11 +71,11 @@ async fn put_share(
         account: Set(account.to_string()),
         conversation_id: Set(conversation.to_string()),
         visit: Set(i32::from(visit.number)),
-        agent: Set(share.agent.to_string()),
+        agent: Set(agent_times.agent.to_string()),
         entered_at: Set(visit.entered_at.0),
         handled: Set(1),
-        talk_ms: Set(share.talk_ms),
-        hold_ms: Set(share.hold_ms),
+        talk_ms: Set(agent_times.talk_ms),
+        hold_ms: Set(agent_times.hold_ms),
         wrap_up_ms: Set(0),
     };
     let update = OnConflict::columns([Column::ConversationId, Column::Visit, Column::Agent])
@@ -84,20 +85,20 @@ async fn put_share(
     Ok(())
 }
 
-/// Adds wrap-up time to a visit and to the agent's share of it.
+/// Adds wrap-up time to a visit and to the agent's times for it.
 pub async fn add_wrap_up(
     tx: &impl ConnectionTrait,
     account: &AccountId,
-    (conversation, number): (&ConversationId, u16),
+    (conversation, visit_number): (&ConversationId, u16),
     agent: &str,
     wrap_up_ms: i64,
 ) -> Result<(), StoreError> {
-    let (account, conversation, number) =
-        (account.as_str(), conversation.as_str(), i32::from(number));
+    let (account, conversation, visit_number) =
+        (account.as_str(), conversation.as_str(), i32::from(visit_number));
     let where_visit = "WHERE conversation_id = ? AND number = ? AND account || '' = ?";
     let sql = format!("UPDATE queue_visit SET wrap_up_ms = wrap_up_ms + ? {where_visit}");
-    backend::execute(tx, &sql, values![wrap_up_ms, conversation, number, account]).await?;
-    // An agent who was consulted has no share, and one who transferred the call may have none yet.
+    backend::execute(tx, &sql, values![wrap_up_ms, conversation, visit_number, account]).await?;
+    // An agent who was consulted has no row, and one who transferred the call may have none yet.
     let sql = format!(
         "INSERT INTO visit_share (account, conversation_id, visit, agent, entered_at, handled, \
          talk_ms, hold_ms, wrap_up_ms) \
@@ -105,7 +106,7 @@ pub async fn add_wrap_up(
          FROM queue_visit {where_visit} ON CONFLICT (conversation_id, visit, agent) DO UPDATE SET \
          wrap_up_ms = visit_share.wrap_up_ms + excluded.wrap_up_ms"
     );
-    backend::execute(tx, &sql, values![agent, wrap_up_ms, conversation, number, account])
+    backend::execute(tx, &sql, values![agent, wrap_up_ms, conversation, visit_number, account])
         .await
         .map(drop)
 }

@@ -10,14 +10,14 @@ use crate::{Cursor, Page, PageRequest, StoreError};
 
 /// The origin of a voicemail.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NewVoicemail {
+pub struct VoicemailOrigin {
     pub conversation: ConversationId,
     /// In national form; empty if withheld.
     pub caller: String,
     /// In national form.
     pub called: String,
     pub flow: String,
-    /// The voicemail step.
+    /// The flow step that recorded the message.
     pub step: String,
     /// Whether the caller's number is masked.
     pub is_masked: bool,
@@ -28,7 +28,7 @@ pub async fn insert(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RecordingId,
-    origin: NewVoicemail,
+    origin: VoicemailOrigin,
     created_at: Micros,
 ) -> Result<(), StoreError> {
     let row = ActiveModel {
@@ -52,7 +52,7 @@ pub async fn insert(
 pub struct Voicemail {
     /// The ID of the recording.
     pub id: RecordingId,
-    pub origin: NewVoicemail,
+    pub origin: VoicemailOrigin,
     /// When recording began.
     pub created_at: Micros,
     /// When it was marked as heard.
@@ -63,7 +63,7 @@ impl From<Model> for Voicemail {
     fn from(row: Model) -> Self {
         Self {
             id: RecordingId::new(row.id),
-            origin: NewVoicemail {
+            origin: VoicemailOrigin {
                 conversation: ConversationId::new(row.conversation_id),
                 caller: row.caller,
                 called: row.called,

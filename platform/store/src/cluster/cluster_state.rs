@@ -40,7 +40,8 @@ impl ClusterState {
     /// Returns `None` on SQLite, which serves one node.
     pub fn from_store(store: &Store) -> Option<Self> {
         let JobPool::Postgres(pool) = store.job_pool() else { return None };
-        // A separate pool, so that a call that needs a lease does not wait behind job polling.
+        // A separate pool, so that a call that must lease capacity from a shared limit does not
+        // wait behind job polling.
         let options = PgPoolOptions::clone(pool.options()).max_connections(MAX_CONNECTIONS);
         let pool = options.connect_lazy_with(PgConnectOptions::clone(&pool.connect_options()));
         Some(Self(SqlxPostgresConnector::from_sqlx_postgres_pool(pool)))
@@ -97,7 +98,7 @@ impl ClusterState {
     }
 
     /// Stores a changed document. Returns false if another node has changed it since it was read.
-    pub async fn swap<T: SharedDocument>(
+    pub async fn compare_and_swap<T: SharedDocument>(
         &self,
         name: &str,
         changed: &Versioned<T>,
@@ -125,7 +126,7 @@ impl ClusterState {
             let mut stored = self.read::<T>(&[name.to_owned()]).await?.pop().unwrap_or_default();
             let before = stored.value.clone();
             change(&mut stored.value);
-            if stored.value == before || self.swap(name, &stored).await? {
+            if stored.value == before || self.compare_and_swap(name, &stored).await? {
                 return Ok(stored.value);
             }
         }

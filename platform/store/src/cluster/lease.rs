@@ -14,7 +14,7 @@ use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder
 use yunling_domain::{Micros, NodeNumber};
 
 use crate::entity::node_lease::{self, ActiveModel, Column, Entity};
-use crate::{Lane, Store, StoreError};
+use crate::{Store, StoreError, WritePriority};
 
 /// This process's exclusive right to a node number. It must be held while the process generates IDs
 /// or dials.
@@ -47,7 +47,7 @@ impl NodeLease {
             Some(database) => lock_path(database, node),
             None => data_dir.join(format!("node-{node}.lock")),
         };
-        let mut lock = lock_file(&path, node)?;
+        let mut lock = acquire_lock_file(&path, node)?;
         let to_store_error = |error: std::io::Error| lock_file_error(&path, &error);
         let previous_holders = read_holders(&mut lock).map_err(to_store_error)?;
         let holder = random_holder()?;
@@ -56,12 +56,14 @@ impl NodeLease {
             .map_err(to_store_error)?;
         let arbiter = match store.sqlite_file() {
             Some(_) => Arbiter::LockFile,
-            None => Arbiter::Row { dead: previous_holders.lines().map(str::to_owned).collect() },
+            None => {
+                Arbiter::Row { dead_holders: previous_holders.lines().map(str::to_owned).collect() }
+            }
         };
         let name = holder.clone();
         let result = store
             .writer()
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move { acquire_row(tx, node, &name, now, until, &arbiter).await })
             })
             .await;
@@ -92,7 +94,7 @@ impl NodeLease {
         let (roles, version) = (roles.to_owned(), version.to_owned());
         self.store
             .writer()
-            .write_with_backpressure(Lane::Live, move |tx| {
+            .write_with_backpressure(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     Entity::update_many()
                         .col_expr(Column::Roles, Expr::value(roles))
@@ -117,7 +119,7 @@ impl NodeLease {
         let (node, holder) = (self.node, self.holder.clone());
         self.store
             .writer()
-            .write_with_backpressure(Lane::Live, move |tx| {
+            .write_with_backpressure(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     let renewed = Entity::update_many()
                         .col_expr(Column::Until, Expr::value(until.0))
@@ -140,7 +142,7 @@ impl NodeLease {
         let (node, holder) = (self.node, self.holder.clone());
         self.store
             .writer()
-            .write_with_backpressure(Lane::Live, move |tx| {
+            .write_with_backpressure(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     Entity::delete_many()
                         .filter(Column::Node.eq(node.to_string()))
@@ -170,14 +172,14 @@ pub struct NodeRow {
 /// Lists all leases, ordered by node number.
 pub async fn list(connection: &impl ConnectionTrait) -> Result<Vec<NodeRow>, StoreError> {
     let rows = Entity::find().order_by_asc(Column::Node).all(connection).await?;
-    let node = |row: node_lease::Model| NodeRow {
+    let to_node_row = |row: node_lease::Model| NodeRow {
         node: row.node,
         until: Micros(row.until),
         roles: row.roles,
         version: row.version,
         started_at: row.started_at.map(Micros),
     };
-    Ok(rows.into_iter().map(node).collect())
+    Ok(rows.into_iter().map(to_node_row).collect())
 }
 
 /// The source that decides whether a node number is free.
@@ -186,7 +188,7 @@ enum Arbiter {
     LockFile,
     /// The row decides, unless its holder is known to be dead.
     Row {
-        dead: Vec<String>,
+        dead_holders: Vec<String>,
     },
 }
 
@@ -194,7 +196,9 @@ impl Arbiter {
     fn is_held(&self, holder: &str, until: Micros, now: Micros) -> bool {
         match self {
             Self::LockFile => false,
-            Self::Row { dead } => until > now && !dead.iter().any(|name| name == holder),
+            Self::Row { dead_holders } => {
+                until > now && !dead_holders.iter().any(|name| name == holder)
+            }
         }
     }
 }
@@ -258,7 +262,7 @@ fn lock_file_error(path: &Path, error: &std::io::Error) -> StoreError {
     }
 }
 
-fn lock_file(path: &Path, node: NodeNumber) -> Result<File, StoreError> {
+fn acquire_lock_file(path: &Path, node: NodeNumber) -> Result<File, StoreError> {
     let mut options = FileOptions::new();
     options.create(true).truncate(false).read(true).write(true);
     let file = options.open(path).map_err(|error| lock_file_error(path, &error))?;

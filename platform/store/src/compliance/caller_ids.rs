@@ -1,4 +1,4 @@
-//! Call history that a pool uses to choose a caller ID.
+//! Call history that a caller-ID pool uses to choose a number.
 
 use sea_orm::sea_query::Expr;
 use sea_orm::{
@@ -14,7 +14,7 @@ use crate::entity::cdrs::call::{Column, Entity};
 const RECENT_CALLS: u64 = 100;
 
 /// Selects the ended legs that the account dialled over a trunk, newest first.
-fn dialled(account: &AccountId) -> Select<Entity> {
+fn dialled_legs(account: &AccountId) -> Select<Entity> {
     Entity::find()
         .select_only()
         .filter(Column::Account.eq(account.as_str()))
@@ -24,14 +24,14 @@ fn dialled(account: &AccountId) -> Select<Entity> {
 }
 
 /// Returns the latest call to `to` whose caller ID was one of `numbers`.
-pub async fn last_shown(
+pub async fn last_call_from_any(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     numbers: &[String],
     to: &str,
     since: Micros,
 ) -> Result<Option<PastCall>, StoreError> {
-    let rows: Vec<(i64, String)> = dialled(account)
+    let rows: Vec<(i64, String)> = dialled_legs(account)
         .columns([Column::StartedAt, Column::FromNumber])
         .filter(Column::ToNumber.eq(to))
         .filter(Column::StartedAt.gte(since.0))
@@ -52,7 +52,7 @@ pub async fn latest_calls(
     from: &str,
     limit: u32,
 ) -> Result<Vec<CallerIdCall>, StoreError> {
-    let rows: Vec<(i64, Option<i64>)> = dialled(account)
+    let rows: Vec<(i64, Option<i64>)> = dialled_legs(account)
         .columns([Column::StartedAt, Column::AnsweredAt])
         .filter(Column::FromNumber.eq(from))
         .filter(Expr::cust("(agent IS NULL OR role = 'customer')"))

@@ -1,5 +1,5 @@
 //! Configuration documents. Every change bumps `config_version`, which triggers a rebuild of the
-//! Directory.
+//! Directory (the in-memory view of the configuration).
 use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
@@ -171,7 +171,7 @@ async fn fetch_page(
     if let Some(after) = &page.after {
         rows = rows.filter(Column::Key.gt(after.id.as_str()));
     }
-    let rows = rows.order_by_asc(Column::Key).limit(page.rows() + 1).all(connection).await?;
+    let rows = rows.order_by_asc(Column::Key).limit(page.page_size() + 1).all(connection).await?;
     let rows = rows.into_iter().map(Resource::from).collect();
     Ok(Page::from_rows(rows, page, |row: &Resource| Cursor { at: Micros(0), id: row.key.clone() }))
 }

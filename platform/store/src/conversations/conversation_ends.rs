@@ -14,11 +14,11 @@ pub struct ConversationEnd {
     pub conversation: ConversationId,
     pub application: ApplicationId,
     pub request: RequestId,
-    /// The published `byeType`.
+    /// The public API's `byeType`.
     pub bye_type: ByeType,
-    /// The `endedBy` API addition.
+    /// `endedBy`, an extension to the original API.
     pub ended_by: String,
-    /// The `hangupReason` API addition.
+    /// `hangupReason`, an extension to the original API.
     pub hangup_reason: String,
     /// When the parties were first connected.
     pub bridged_at: Option<Micros>,
@@ -102,8 +102,13 @@ pub async fn reasons(
 
 fn find(account: &AccountId, conversations: &[ConversationId]) -> Select<Entity> {
     let ids = conversations.iter().map(ConversationId::as_str);
-    let (key, tenant) = (Column::ConversationId, Column::Account);
-    Entity::find().filter(compare::keys_in_account(key, ids, tenant, account.as_str()))
+    let (key_column, account_column) = (Column::ConversationId, Column::Account);
+    Entity::find().filter(compare::keys_in_account(
+        key_column,
+        ids,
+        account_column,
+        account.as_str(),
+    ))
 }
 
 /// Returns the ends of those conversations that have ended, unordered.

@@ -39,13 +39,13 @@ impl EventLog {
 
 impl std::fmt::Debug for EventLog {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Story({} bytes)", self.0.len())
+        write!(f, "EventLog({} bytes)", self.0.len())
     }
 }
 
 /// A conversation that has ended.
 #[derive(Debug, Clone, PartialEq)]
-pub struct NewConversation {
+pub struct EndedConversation {
     pub id: ConversationId,
     pub application: ApplicationId,
     pub kind: RequestKind,
@@ -58,13 +58,13 @@ pub struct NewConversation {
 
 pub(crate) async fn insert(
     tx: &impl ConnectionTrait,
-    conversations: &[(&AccountId, &NewConversation)],
+    conversations: &[(&AccountId, &EndedConversation)],
 ) -> Result<(), StoreError> {
     let rows = conversations.iter().map(|(account, new)| row(account, new)).collect();
     backend::insert_all(tx, rows).await
 }
 
-fn row(account: &AccountId, new: &NewConversation) -> ActiveModel {
+fn row(account: &AccountId, new: &EndedConversation) -> ActiveModel {
     ActiveModel {
         id: Set(new.id.to_string()),
         account: Set(account.to_string()),
@@ -81,13 +81,13 @@ pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     id: &ConversationId,
-) -> Result<Option<NewConversation>, StoreError> {
+) -> Result<Option<EndedConversation>, StoreError> {
     let row = Entity::find_by_id(id.as_str())
         .filter(Column::Account.eq(account.as_str()))
         .one(connection)
         .await?;
     row.map(|row| {
-        Ok(NewConversation {
+        Ok(EndedConversation {
             kind: RequestKind::parse(&row.kind, "conversation")?,
             id: ConversationId::new(row.id),
             application: ApplicationId::new(row.application),

@@ -80,11 +80,11 @@ pub async fn exists(
     account: &AccountId,
     conversation: &ConversationId,
 ) -> Result<bool, StoreError> {
-    let rows = Entity::find_by_id(conversation.as_str())
+    let count = Entity::find_by_id(conversation.as_str())
         .filter(Column::Account.eq(account.as_str()))
         .count(connection)
         .await?;
-    Ok(rows > 0)
+    Ok(count > 0)
 }
 
 /// Cross-tenant operations.

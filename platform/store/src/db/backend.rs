@@ -67,15 +67,15 @@ pub(crate) fn values_list<const COLUMNS: usize>(
 
 fn pad(mut values: Vec<Value>, empty: &[Value]) -> (String, Vec<Value>) {
     let count = values.len() / empty.len();
-    let mut padded = 1;
-    while padded < count {
-        padded *= 4;
+    let mut padded_count = 1;
+    while padded_count < count {
+        padded_count *= 4;
     }
-    for _ in count..padded {
+    for _ in count..padded_count {
         values.extend(empty.iter().cloned());
     }
     let row = format!("({})", vec!["?"; empty.len()].join(", "));
-    (vec![row; padded].join(", "), values)
+    (vec![row; padded_count].join(", "), values)
 }
 
 /// Runs an `UPDATE … FROM given WHERE …`, where `given` has these `columns` and `rows`, and returns the
@@ -105,13 +105,13 @@ pub(crate) async fn insert_all<A: ActiveModelTrait + Send>(
     tx: &impl ConnectionTrait,
     rows: Vec<A>,
 ) -> Result<(), StoreError> {
-    for statement in inserts(tx.get_database_backend(), rows) {
+    for statement in insert_statements(tx.get_database_backend(), rows) {
         tx.execute_raw(statement).await?;
     }
     Ok(())
 }
 
-fn inserts<A: ActiveModelTrait>(backend: DbBackend, mut rows: Vec<A>) -> Vec<Statement> {
+fn insert_statements<A: ActiveModelTrait>(backend: DbBackend, mut rows: Vec<A>) -> Vec<Statement> {
     let Some(first) = rows.first() else { return Vec::new() };
     let columns = <A::Entity as EntityTrait>::Column::iter();
     let columns: Vec<_> = columns.filter(|column| !first.is_not_set(*column)).collect();
@@ -177,10 +177,13 @@ mod tests {
 
     #[test]
     fn row_count_is_padded_to_a_power_of_four() {
-        for (count, padded) in [(1, 1), (2, 4), (4, 4), (5, 16), (200, 256)] {
+        for (count, padded_count) in [(1, 1), (2, 4), (4, 4), (5, 16), (200, 256)] {
             let given = (0..count).map(|n| [Value::from(n), Value::from("x")]);
             let (text, values) = values_list(given, &[Value::from(-1), Value::from("")]);
-            assert_eq!((text.matches("(?, ?)").count(), values.len()), (padded, padded * 2));
+            assert_eq!(
+                (text.matches("(?, ?)").count(), values.len()),
+                (padded_count, padded_count * 2)
+            );
         }
     }
 

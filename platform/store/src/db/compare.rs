@@ -10,10 +10,10 @@ use crate::TimeRange;
 pub(crate) fn after<C: ColumnTrait>(
     time_column: C,
     at: Micros,
-    key: C,
+    key_column: C,
     id: impl Into<Value>,
 ) -> SimpleExpr {
-    Expr::tuple([Expr::col(time_column), Expr::col(key)])
+    Expr::tuple([Expr::col(time_column), Expr::col(key_column)])
         .lt(Expr::tuple([Expr::val(at.0), Expr::val(id)]))
 }
 
@@ -21,10 +21,10 @@ pub(crate) fn after<C: ColumnTrait>(
 pub(crate) fn down_to<C: ColumnTrait>(
     time_column: C,
     at: Micros,
-    key: C,
+    key_column: C,
     id: impl Into<Value>,
 ) -> SimpleExpr {
-    Expr::tuple([Expr::col(time_column), Expr::col(key)])
+    Expr::tuple([Expr::col(time_column), Expr::col(key_column)])
         .gte(Expr::tuple([Expr::val(at.0), Expr::val(id)]))
 }
 
@@ -37,12 +37,12 @@ pub(crate) fn eq_unindexed<C: ColumnTrait>(column: C, text: &str) -> SimpleExpr 
 /// Matches an account's rows by key, and forces the key index. With many keys and millions of rows,
 /// SQLite would otherwise choose the account index and read every row.
 pub(crate) fn keys_in_account<'k, C: ColumnTrait>(
-    key: C,
+    key_column: C,
     keys: impl IntoIterator<Item = &'k str>,
-    column: C,
+    account_column: C,
     account: &str,
 ) -> Condition {
-    Condition::all().add(key.is_in(keys)).add(eq_unindexed(column, account))
+    Condition::all().add(key_column.is_in(keys)).add(eq_unindexed(account_column, account))
 }
 
 /// Matches rows whose column starts with `text`. Both databases ignore case for ASCII only.
@@ -82,7 +82,7 @@ mod tests {
 
     use super::*;
     use crate::entity::conversations::talk;
-    use crate::{Lane, OpenOptions, Store};
+    use crate::{OpenOptions, Store, WritePriority};
 
     /// The statistics that `ANALYZE` produces when one account has 2.5 million rows.
     const STATISTICS: &str = "ANALYZE; DELETE FROM sqlite_stat1; INSERT INTO sqlite_stat1 VALUES \
@@ -94,12 +94,12 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let url = format!("sqlite://{}", dir.path().join("yunling.db").display());
         let store = Store::open(&url, OpenOptions::default()).await.unwrap();
-        let plan = store.writer().write(Lane::Live, |tx| {
+        let plan = store.writer().write(WritePriority::Live, |tx| {
             Box::pin(async move {
                 tx.execute_unprepared(STATISTICS).await?;
                 let (key, account) = (talk::Column::ConversationId, talk::Column::Account);
-                let found = keys_in_account(key, vec!["CV"; 2_000], account, "a");
-                let query = talk::Entity::find().filter(found).build(DbBackend::Sqlite);
+                let condition = keys_in_account(key, vec!["CV"; 2_000], account, "a");
+                let query = talk::Entity::find().filter(condition).build(DbBackend::Sqlite);
                 let explain = format!("EXPLAIN QUERY PLAN {}", query.sql);
                 let values = query.values.unwrap();
                 let query = Statement::from_sql_and_values(DbBackend::Sqlite, explain, values);

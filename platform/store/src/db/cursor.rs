@@ -50,7 +50,7 @@ pub struct PageRequest {
 }
 
 impl PageRequest {
-    pub(crate) fn rows(&self) -> u64 {
+    pub(crate) fn page_size(&self) -> u64 {
         u64::from(self.limit.clamp(1, MAX_PAGE_SIZE))
     }
 
@@ -59,12 +59,13 @@ impl PageRequest {
         &self,
         mut find: Select<E>,
         time_column: E::Column,
-        key: E::Column,
+        key_column: E::Column,
     ) -> Select<E> {
         if let Some(cursor) = &self.after {
-            find = find.filter(compare::after(time_column, cursor.at, key, cursor.id.as_str()));
+            find =
+                find.filter(compare::after(time_column, cursor.at, key_column, cursor.id.as_str()));
         }
-        find.order_by_desc(time_column).order_by_desc(key).limit(self.rows() + 1)
+        find.order_by_desc(time_column).order_by_desc(key_column).limit(self.page_size() + 1)
     }
 }
 
@@ -82,12 +83,12 @@ impl<T> Page<T> {
     pub(crate) fn from_rows(
         mut rows: Vec<T>,
         request: &PageRequest,
-        key: impl Fn(&T) -> Cursor,
+        cursor_for: impl Fn(&T) -> Cursor,
     ) -> Self {
-        let limit = usize::try_from(request.rows()).unwrap_or(usize::MAX);
+        let limit = usize::try_from(request.page_size()).unwrap_or(usize::MAX);
         let has_more = rows.len() > limit;
         rows.truncate(limit);
-        let next = if has_more { rows.last().map(key) } else { None };
+        let next = if has_more { rows.last().map(cursor_for) } else { None };
         Self { rows, next }
     }
 }

@@ -3,7 +3,7 @@ use std::str::FromStr;
 use sea_orm::{DbErr, RuntimeErr, SqlErr, sqlx};
 use yunling_domain::Fault;
 
-use crate::Lane;
+use crate::WritePriority;
 
 /// A failed store operation.
 #[derive(Debug, Clone, thiserror::Error)]
@@ -20,8 +20,8 @@ pub enum StoreError {
         detail: String,
     },
     /// The writer's queue is full, so the operation was rejected without running.
-    #[error("{capacity} {lane} operations are already waiting for the database")]
-    Overloaded { lane: Lane, capacity: usize },
+    #[error("{capacity} {priority} operations are already waiting for the database")]
+    Overloaded { priority: WritePriority, capacity: usize },
     /// The row already exists, or is not in the required state.
     #[error("conflict: {0}")]
     Conflict(String),

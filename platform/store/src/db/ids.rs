@@ -15,7 +15,7 @@ use yunling_domain::ids::format_id;
 use yunling_domain::{IdKind, Micros, NodeNumber};
 
 use crate::entity::id_mark::{ActiveModel, Column, Entity};
-use crate::{Lane, Store, StoreError};
+use crate::{Store, StoreError, WritePriority};
 
 /// How far ahead a block is reserved.
 const BLOCK_MS: i64 = 10_000;
@@ -37,7 +37,7 @@ pub struct IdMint {
     era: u32,
     last: Mutex<Position>,
     /// Timestamps below this value are reserved in the database.
-    reserved: AtomicI64,
+    reserved_until: AtomicI64,
 }
 
 /// The timestamp and sequence number of an ID.
@@ -49,9 +49,9 @@ struct Position {
 
 impl Position {
     /// Returns the next position: `now`, or just after `self` if the clock has stalled or gone
-    /// back. It stays below `reserved` until the sequence numbers run out.
-    fn next(self, now: Micros, reserved: Micros) -> Self {
-        let stamp = now.min(Micros(reserved.0 - 1));
+    /// back. It stays below `reserved_until` until the sequence numbers run out.
+    fn next(self, now: Micros, reserved_until: Micros) -> Self {
+        let stamp = now.min(Micros(reserved_until.0 - 1));
         if stamp > self.stamp {
             Self { stamp, sequence: 0 }
         } else if self.sequence + 1 < SEQUENCES_PER_STAMP {
@@ -73,7 +73,7 @@ impl IdMint {
     ) -> Result<Self, StoreError> {
         let (start, era) = store
             .writer()
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     let stored = Entity::find_by_id(node.to_string()).one(tx).await?;
                     let (start, era) = match stored {
@@ -97,16 +97,16 @@ impl IdMint {
                 stamp: Micros(start.0 - 1),
                 sequence: SEQUENCES_PER_STAMP,
             }),
-            reserved: AtomicI64::new(start.plus_ms(BLOCK_MS).0),
+            reserved_until: AtomicI64::new(start.plus_ms(BLOCK_MS).0),
         })
     }
 
-    /// Generates a 34-character ID (RESOLUTIONS, identifiers). Never waits.
+    /// Generates a 34-character ID (docs/spec/RESOLUTIONS.md, identifiers). Never waits.
     pub fn mint(&self, kind: IdKind, now: Micros) -> String {
-        let reserved = Micros(self.reserved.load(Ordering::Acquire));
+        let reserved_until = Micros(self.reserved_until.load(Ordering::Acquire));
         let position = {
             let mut last = self.last.lock();
-            *last = last.next(now, reserved);
+            *last = last.next(now, reserved_until);
             *last
         };
         let sequence = (self.era * FOLDS + fold(self.zone, position.stamp)) * SEQUENCES_PER_STAMP
@@ -120,21 +120,21 @@ impl IdMint {
     /// While the database is unavailable, IDs reuse the last reserved timestamp, which has a
     /// million sequence numbers.
     pub async fn reserve_ahead(&self, now: Micros) -> Result<bool, StoreError> {
-        let reserved = Micros(self.reserved.load(Ordering::Acquire));
-        if reserved.ms_since(now) > BLOCK_MS / 2 {
+        let reserved_until = Micros(self.reserved_until.load(Ordering::Acquire));
+        if reserved_until.ms_since(now) > BLOCK_MS / 2 {
             return Ok(false);
         }
-        let mark = now.max(reserved).plus_ms(BLOCK_MS);
+        let mark = now.max(reserved_until).plus_ms(BLOCK_MS);
         let (node, zone, era) = (self.node, self.zone, self.era);
         self.store
             .writer()
-            .write_with_backpressure(Lane::Live, move |tx| {
+            .write_with_backpressure(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     store_mark(tx, node, mark, zone, era.try_into().unwrap_or_default()).await
                 })
             })
             .await?;
-        self.reserved.fetch_max(mark.0, Ordering::AcqRel);
+        self.reserved_until.fetch_max(mark.0, Ordering::AcqRel);
         Ok(true)
     }
 }
@@ -178,7 +178,7 @@ mod tests {
 
     #[test]
     fn positions_only_increase() {
-        let reserved = Micros(1_000);
+        let reserved_until = Micros(1_000);
         let position = |stamp, sequence| Position { stamp: Micros(stamp), sequence };
         // (newest, now, next)
         let cases = [
@@ -190,7 +190,7 @@ mod tests {
             (position(999, 0), 5_000, position(999, 1)),
         ];
         for (newest, now, next) in cases {
-            assert_eq!(newest.next(Micros(now), reserved), next, "{newest:?} at {now}");
+            assert_eq!(newest.next(Micros(now), reserved_until), next, "{newest:?} at {now}");
         }
     }
 

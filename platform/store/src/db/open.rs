@@ -179,7 +179,7 @@ impl SqliteLocation {
     }
 
     /// Opens one connection to an existing file, for work outside the writer.
-    pub(crate) async fn side_connection(&self) -> Result<SqliteConnection, StoreError> {
+    pub(crate) async fn standalone_connection(&self) -> Result<SqliteConnection, StoreError> {
         let options = self.options.clone().create_if_missing(false);
         options.connect().await.map_err(|error| StoreError::from_sqlx(&error))
     }
@@ -199,7 +199,7 @@ impl SqliteLocation {
 
     /// Creates the job library's pool. It writes outside the writer, so its transactions must be
     /// short.
-    pub(crate) fn jobs(&self) -> SqlitePool {
+    pub(crate) fn job_pool(&self) -> SqlitePool {
         SqlitePoolOptions::new()
             .max_connections(4)
             .acquire_timeout(SQLITE_ACQUIRE_TIMEOUT)
@@ -228,7 +228,7 @@ async fn roll_back_if_open(connection: &mut SqliteConnection) -> Result<bool, sq
 }
 
 /// Appends the schemas of the job library's extensions to the search path, if they are not on it.
-const FIND_EXTENSIONS: &str = "SELECT set_config('search_path', concat_ws(', ', \
+const ADD_EXTENSION_SCHEMAS_SQL: &str = "SELECT set_config('search_path', concat_ws(', ', \
     nullif(current_setting('search_path'), ''), string_agg(DISTINCT quote_ident(n.nspname), ', ')), false) \
     FROM pg_extension e JOIN pg_namespace n ON n.oid = e.extnamespace \
     WHERE e.extname IN ('hstore', 'pgcrypto') AND n.nspname <> ALL (current_schemas(true))";
@@ -243,13 +243,13 @@ fn timeouts_sql(limit_ms: u64) -> String {
     )
 }
 
-fn pool() -> PgPoolOptions {
+fn base_pool_options() -> PgPoolOptions {
     PgPoolOptions::new().acquire_timeout(POSTGRES_ACQUIRE_TIMEOUT).test_before_acquire(false)
 }
 
 /// Returns options for a pool that stays on the primary and runs `setup` on each new connection.
 fn pool_on_primary(setup: String, reconnects: Reconnects) -> PgPoolOptions {
-    pool()
+    base_pool_options()
         .after_connect(move |connection, _| {
             let setup = setup.clone();
             Box::pin(async move {
@@ -260,12 +260,13 @@ fn pool_on_primary(setup: String, reconnects: Reconnects) -> PgPoolOptions {
         .before_acquire(move |connection, metadata| {
             let is_stale = reconnects.is_stale(metadata.age);
             Box::pin(
-                async move { Ok(!is_stale && check_if_idle(connection, metadata.idle_for).await?) },
+                async move { Ok(!is_stale && ping_if_idle(connection, metadata.idle_for).await?) },
             )
         })
 }
 
-/// PgBouncer refuses or drops settings that are sent as startup parameters.
+/// Applies session settings as SQL, because PgBouncer refuses or drops settings that are sent as
+/// startup parameters.
 async fn set_up(connection: &mut PgConnection, setup: String) -> Result<(), sqlx::Error> {
     sqlx::Executor::execute(connection, AssertSqlSafe(setup)).await.map(drop)
 }
@@ -289,7 +290,11 @@ async fn connect(
 pub(crate) async fn postgres_admin(
     server: &PgConnectOptions,
 ) -> Result<DatabaseConnection, StoreError> {
-    connect(pool().max_connections(1), server.clone().application_name("yunling migrate")).await
+    connect(
+        base_pool_options().max_connections(1),
+        server.clone().application_name("yunling migrate"),
+    )
+    .await
 }
 
 /// Opens the read-only pool.
@@ -306,7 +311,7 @@ pub(crate) async fn postgres_readers(
 
 /// Pings only idle connections. The pool already checks each one on release, and a second check
 /// would double the time of a read.
-async fn check_if_idle(connection: &mut PgConnection, idle: Duration) -> Result<bool, sqlx::Error> {
+async fn ping_if_idle(connection: &mut PgConnection, idle: Duration) -> Result<bool, sqlx::Error> {
     if idle >= PING_AFTER_IDLE {
         sqlx::Connection::ping(connection).await?;
     }
@@ -319,7 +324,7 @@ pub(crate) fn postgres_jobs(
     limit_ms: u64,
     reconnects: &Reconnects,
 ) -> PgPool {
-    pool_on_primary(timeouts_sql(limit_ms) + FIND_EXTENSIONS, reconnects.clone())
+    pool_on_primary(timeouts_sql(limit_ms) + ADD_EXTENSION_SCHEMAS_SQL, reconnects.clone())
         .max_connections(4)
         .connect_lazy_with(with_application_name(server))
 }
@@ -366,10 +371,11 @@ pub(crate) fn postgres_connector(
         let is_reconnect = has_tried.swap(true, Ordering::Relaxed);
         Box::pin(async move {
             let setup = timeouts_sql(limit_ms) + WRITER_PLANNER_SETTINGS;
-            let pool =
-                pool().max_connections(1).idle_timeout(None).max_lifetime(None).after_connect(
-                    move |connection, _| Box::pin(set_up(connection, setup.clone())),
-                );
+            let pool = base_pool_options()
+                .max_connections(1)
+                .idle_timeout(None)
+                .max_lifetime(None)
+                .after_connect(move |connection, _| Box::pin(set_up(connection, setup.clone())));
             let connection = connect(pool, server).await?;
             with_read_timeout(primary::require_writable(&connection)).await?;
             if is_reconnect {

@@ -31,7 +31,7 @@ pub(crate) const TABLE_COMMENT: &str = "Managed by Yunling";
 
 /// The existing contents of the target database.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Occupancy {
+pub struct TargetContents {
     /// Whether any of Yunling's tables exists.
     pub has_tables: bool,
     /// The numbers of the nodes with an unexpired lease.
@@ -42,16 +42,19 @@ pub struct Occupancy {
 ///
 /// # Errors
 /// [`StoreError::Configuration`], or a connection error.
-pub async fn inspect(url: &str, now: Micros) -> Result<Occupancy, StoreError> {
+pub async fn inspect(url: &str, now: Micros) -> Result<TargetContents, StoreError> {
     let mut connection = connect(url).await?;
-    let result = occupancy(&mut connection, now).await;
+    let result = read_contents(&mut connection, now).await;
     let closed = connection.close().await;
     let result = result.map_err(|error| StoreError::from_sqlx(&error))?;
     closed.map_err(|error| StoreError::from_sqlx(&error))?;
     Ok(result)
 }
 
-async fn occupancy(connection: &mut PgConnection, now: Micros) -> Result<Occupancy, sqlx::Error> {
+async fn read_contents(
+    connection: &mut PgConnection,
+    now: Micros,
+) -> Result<TargetContents, sqlx::Error> {
     let tables: Vec<String> = sqlx::query_scalar(
         "SELECT table_name::text FROM information_schema.tables \
          WHERE table_schema = $1 OR (table_schema = current_schema() AND table_name = ANY($2))",
@@ -68,7 +71,7 @@ async fn occupancy(connection: &mut PgConnection, now: Micros) -> Result<Occupan
     } else {
         Vec::new()
     };
-    Ok(Occupancy { has_tables: !tables.is_empty(), live_nodes })
+    Ok(TargetContents { has_tables: !tables.is_empty(), live_nodes })
 }
 
 /// Returns SQL that drops Yunling's objects. It fails if another object, such as a view, depends on
@@ -88,21 +91,22 @@ pub fn clear_sql() -> String {
 }
 
 /// Returns SQL to run after loading a dump. It deletes the node leases and, with `hold`, does the
-/// same as [`backup::hold_queued`]. Its last row is `held|N`.
+/// same as [`backup::mark_queued_interrupted`]. Its last row is `held|N`.
 pub fn post_restore_sql(hold: Option<(NodeNumber, Micros)>) -> String {
-    let held = match hold {
+    let mark_sql = match hold {
         Some((node, taken_at)) => {
-            let update = backup::hold_queued_query(node, taken_at).build(DbBackend::Postgres);
+            let update =
+                backup::mark_queued_interrupted_query(node, taken_at).build(DbBackend::Postgres);
             // An older backup has no such table.
-            let calls = "DO $$ BEGIN IF to_regclass('queue_call') IS NOT NULL \
+            let delete_queue_calls_sql = "DO $$ BEGIN IF to_regclass('queue_call') IS NOT NULL \
                          THEN DELETE FROM queue_call; END IF; END $$";
             format!(
-                "{calls}; WITH held AS ({update} RETURNING 1) SELECT 'held', COUNT(*) FROM held"
+                "{delete_queue_calls_sql}; WITH held AS ({update} RETURNING 1) SELECT 'held', COUNT(*) FROM held"
             )
         }
         None => "SELECT 'held', 0".to_owned(),
     };
-    format!("RESET search_path; DELETE FROM node_lease; {held};")
+    format!("RESET search_path; DELETE FROM node_lease; {mark_sql};")
 }
 
 async fn connect(url: &str) -> Result<PgConnection, StoreError> {

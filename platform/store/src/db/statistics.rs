@@ -28,8 +28,8 @@ pub(crate) async fn refresh_statements(
     if reader.get_database_backend() != DbBackend::Sqlite {
         return Ok(Vec::new());
     }
-    let stored = "SELECT name FROM sqlite_master WHERE name = 'sqlite_stat1'";
-    if read::<Table>(reader, stored).await?.is_empty() {
+    let stat_table_sql = "SELECT name FROM sqlite_master WHERE name = 'sqlite_stat1'";
+    if read::<Table>(reader, stat_table_sql).await?.is_empty() {
         return Ok(vec![with_analysis_limit("ANALYZE")]);
     }
     // A statistics row starts with the index's entry count.

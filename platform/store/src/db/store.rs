@@ -14,8 +14,8 @@ use crate::db::primary::Reconnects;
 use crate::db::{backup, open, prerequisites, primary, statistics};
 use crate::writer::{Queue, WriterTasks};
 use crate::{
-    Lane, Migrate, MigrationBackups, OpenOptions, SchemaState, StoreError, Writer, migration,
-    writer,
+    Migrate, MigrationBackups, OpenOptions, SchemaState, StoreError, WritePriority, Writer,
+    migration, writer,
 };
 
 /// The open database. Cheap to clone.
@@ -56,20 +56,20 @@ impl Store {
         let reconnects = Reconnects::default();
         let (reader, connectors, jobs, file) = match &location {
             DatabaseLocation::Sqlite(location) => {
-                let first = location.startup_writer().await?;
-                migrate_if_needed(&first, Some(location), &options).await?;
+                let setup_connection = location.startup_writer().await?;
+                migrate_if_needed(&setup_connection, Some(location), &options).await?;
                 // Readers can only open a database in WAL mode while a writer has it open.
                 let reader = location.readers(options.readers).await?;
-                first.close().await?;
-                let jobs = JobPool::Sqlite(location.jobs());
+                setup_connection.close().await?;
+                let jobs = JobPool::Sqlite(location.job_pool());
                 (reader, vec![location.connector()], jobs, Some(location.file.clone()))
             }
             DatabaseLocation::Postgres(server) => {
-                let first = open::postgres_admin(server).await?;
-                primary::require_writable(&first).await?;
-                migrate_if_needed(&first, None, &options).await?;
-                writer::purge_receipts(&first).await?;
-                first.close().await?;
+                let setup_connection = open::postgres_admin(server).await?;
+                primary::require_writable(&setup_connection).await?;
+                migrate_if_needed(&setup_connection, None, &options).await?;
+                writer::purge_receipts(&setup_connection).await?;
+                setup_connection.close().await?;
                 let reader = open::postgres_readers(server, &options, &reconnects).await?;
                 let connectors = (0..options.writers.max(1))
                     .map(|_| open::postgres_connector(server, limit_ms, &reconnects))
@@ -173,9 +173,10 @@ impl Store {
         &self.inner.writer
     }
 
-    /// Returns PostgreSQL's second writer, for the few short writes between a captcha's request and
-    /// its INVITE. Its writes are not ordered with those of [`writer`](Self::writer), so they must
-    /// be as safe under concurrency as another node's. On SQLite it is the same writer.
+    /// Returns PostgreSQL's second writer, for the few short writes between the request for a
+    /// verification-code call and its INVITE. Its writes are not ordered with those of
+    /// [`writer`](Self::writer), so they must be as safe under concurrency as another node's. On
+    /// SQLite it is the same writer.
     pub fn express_writer(&self) -> &Writer {
         &self.inner.express
     }
@@ -183,7 +184,7 @@ impl Store {
     /// Checks that the database is writable by committing a small write.
     pub async fn ping_writable(&self) -> Result<(), StoreError> {
         self.writer()
-            .write(Lane::Live, |tx| {
+            .write(WritePriority::Live, |tx| {
                 Box::pin(async move {
                     tx.execute_unprepared("UPDATE meta SET value = value + 1 WHERE key = 'ping'")
                         .await?;
@@ -194,7 +195,7 @@ impl Store {
     }
 
     /// Returns the database server's time, or `None` on SQLite.
-    pub async fn clock(&self) -> Result<Option<Micros>, StoreError> {
+    pub async fn server_time(&self) -> Result<Option<Micros>, StoreError> {
         let reader = self.reader();
         if reader.get_database_backend() != DbBackend::Postgres {
             return Ok(None);
@@ -228,7 +229,7 @@ impl Store {
     pub async fn analyze(&self) -> Result<(), StoreError> {
         for sql in statistics::refresh_statements(self.reader()).await? {
             self.writer()
-                .write_with_backpressure(Lane::Bulk, move |tx| {
+                .write_with_backpressure(WritePriority::Bulk, move |tx| {
                     Box::pin(async move { Ok(tx.execute_unprepared(&sql).await.map(drop)?) })
                 })
                 .await?;
@@ -305,7 +306,7 @@ async fn migrate_if_needed(
         }
         tracing::warn!(%encoding, "the database is not UTF8, so requests with Chinese text may fail: back it up and restore it into a UTF8 database");
     }
-    let Some(first) = state.pending.first() else { return Ok(state) };
+    let Some(first_pending) = state.pending.first() else { return Ok(state) };
     if options.migrate == Migrate::Manual {
         return Err(StoreError::Schema(format!(
             "{} is pending and `database.migrate` is `manual`: run `yunling migrate --config FILE`",
@@ -315,7 +316,7 @@ async fn migrate_if_needed(
     if let (Some(location), Some(backups), false) =
         (location, &options.backups, state.applied.is_empty())
     {
-        backup::before_migration(location, backups, first).await?;
+        backup::before_migration(location, backups, first_pending).await?;
     }
     if let Err(error) = migration::run(connection).await {
         let advice =

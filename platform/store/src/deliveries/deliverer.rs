@@ -94,50 +94,50 @@ const PENDING_ENDPOINTS_SQL: &str = "WITH RECURSIVE waiting (endpoint_id) AS (\
 /// the skip scan stops at the limit.
 async fn endpoints_due(
     connection: &impl ConnectionTrait,
-    wanted: &DueQuery,
+    query: &DueQuery,
 ) -> Result<Vec<i64>, StoreError> {
     let mut sql = format!(
         "{PENDING_ENDPOINTS_SQL} SELECT endpoint_id FROM waiting WHERE endpoint_id IS NOT NULL \
          AND EXISTS (SELECT 1 FROM delivery d WHERE d.state = 0 \
                      AND d.endpoint_id = waiting.endpoint_id AND d.next_at <= ?)"
     );
-    let mut values = vec![wanted.after_endpoint.into(), wanted.now.0.into()];
-    if !wanted.exclude_endpoints.is_empty() {
+    let mut values = vec![query.after_endpoint.into(), query.now.0.into()];
+    if !query.exclude_endpoints.is_empty() {
         // Inlined because these are our own integer IDs, and may exceed the parameter limit.
-        let keys: Vec<String> = wanted.exclude_endpoints.iter().map(ToString::to_string).collect();
+        let keys: Vec<String> = query.exclude_endpoints.iter().map(ToString::to_string).collect();
         sql.push_str(&format!(" AND endpoint_id NOT IN ({})", keys.join(", ")));
     }
-    if !wanted.exclude_accounts.is_empty() {
-        let placeholders = vec!["?"; wanted.exclude_accounts.len()].join(", ");
+    if !query.exclude_accounts.is_empty() {
+        let placeholders = vec!["?"; query.exclude_accounts.len()].join(", ");
         sql.push_str(&format!(
             " AND (SELECT account FROM endpoint WHERE endpoint.id = waiting.endpoint_id) \
              NOT IN ({placeholders})"
         ));
-        values.extend(wanted.exclude_accounts.iter().map(|account| account.as_str().into()));
+        values.extend(query.exclude_accounts.iter().map(|account| account.as_str().into()));
     }
     sql.push_str(" LIMIT ?");
-    values.push(i64::try_from(wanted.max_endpoints).unwrap_or(i64::MAX).into());
+    values.push(i64::try_from(query.max_endpoints).unwrap_or(i64::MAX).into());
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
     let rows = EndpointRow::find_by_statement(statement).all(connection).await?;
     Ok(rows.into_iter().map(|row| row.endpoint_id).collect())
 }
 
-/// Returns due deliveries, with a share for each receiver. Use [`claim`] to claim them.
+/// Returns due deliveries, up to `per_endpoint` for each receiver. Use [`claim`] to claim them.
 pub async fn due(
     connection: &impl ConnectionTrait,
-    wanted: &DueQuery,
+    query: &DueQuery,
 ) -> Result<DueDeliveries, StoreError> {
-    backend::with_read_timeout(find_due(connection, wanted)).await
+    backend::with_read_timeout(find_due(connection, query)).await
 }
 
 async fn find_due(
     connection: &impl ConnectionTrait,
-    wanted: &DueQuery,
+    query: &DueQuery,
 ) -> Result<DueDeliveries, StoreError> {
-    let endpoints = endpoints_due(connection, wanted).await?;
-    let mut remaining = wanted.limit;
+    let endpoints = endpoints_due(connection, query).await?;
+    let mut remaining = query.limit;
     let mut deliveries = Vec::new();
-    let mut last = None;
+    let mut last_endpoint = None;
     for endpoint in &endpoints {
         if remaining == 0 {
             break;
@@ -145,25 +145,25 @@ async fn find_due(
         let rows = Entity::find()
             .filter(Column::EndpointId.eq(*endpoint))
             .filter(Expr::cust("state = 0"))
-            .filter(Column::NextAt.lte(wanted.now.0))
+            .filter(Column::NextAt.lte(query.now.0))
             .order_by_asc(Column::NextAt)
             .order_by_asc(Column::Seq)
             .order_by_asc(Column::Id)
-            .limit(wanted.per_endpoint.min(remaining))
+            .limit(query.per_endpoint.min(remaining))
             .all(connection)
             .await?;
         remaining = remaining.saturating_sub(rows.len() as u64);
         for row in rows {
             deliveries.push(Delivery::try_from(row)?);
         }
-        last = Some(*endpoint);
+        last_endpoint = Some(*endpoint);
     }
     deliveries.sort_by(|a, b| {
         (a.next_at, a.event.seq, &a.event.id).cmp(&(b.next_at, b.event.seq, &b.event.id))
     });
-    let all_read =
-        (endpoints.len() as u64) < wanted.max_endpoints && last == endpoints.last().copied();
-    Ok(DueDeliveries { deliveries, resume_after: last.filter(|_| !all_read) })
+    let all_read = (endpoints.len() as u64) < query.max_endpoints
+        && last_endpoint == endpoints.last().copied();
+    Ok(DueDeliveries { deliveries, resume_after: last_endpoint.filter(|_| !all_read) })
 }
 
 #[derive(FromQueryResult)]
@@ -189,12 +189,12 @@ pub async fn overdue(
     connection: &impl ConnectionTrait,
     now: Micros,
 ) -> Result<(u64, Option<Micros>), StoreError> {
-    let first = next_due_at(connection).await?.filter(|at| *at <= now);
-    if first.is_none() {
+    let earliest_due_at = next_due_at(connection).await?.filter(|at| *at <= now);
+    if earliest_due_at.is_none() {
         return Ok((0, None));
     }
     let due = Entity::find().filter(Expr::cust("state = 0")).filter(Column::NextAt.lte(now.0));
-    Ok((due.count(connection).await?, first))
+    Ok((due.count(connection).await?, earliest_due_at))
 }
 
 /// Returns an endpoint's first `limit` due deliveries.
@@ -213,17 +213,18 @@ pub async fn due_at_endpoint(
     due.all(connection).await?.into_iter().map(Delivery::try_from).collect()
 }
 
-/// Returns the first attempt of a delivery's current round, which has had `tries` attempts.
+/// Returns the first attempt of a delivery's current round (since it was created or last resent),
+/// which has had `tries` attempts.
 pub async fn first_of_round(
     connection: &impl ConnectionTrait,
     id: &str,
     tries: u32,
 ) -> Result<Option<DeliveryAttempt>, StoreError> {
-    let Some(before) = tries.checked_sub(1) else { return Ok(None) };
+    let Some(later_tries) = tries.checked_sub(1) else { return Ok(None) };
     let row = delivery_attempt::Entity::find()
         .filter(delivery_attempt::Column::DeliveryId.eq(id))
         .order_by_desc(delivery_attempt::Column::N)
-        .offset(u64::from(before))
+        .offset(u64::from(later_tries))
         .limit(1)
         .one(connection)
         .await?;

@@ -54,7 +54,7 @@ async fn ensure_row(
     url: &str,
     now: Micros,
 ) -> Result<Endpoint, StoreError> {
-    if let Some(found) = by_hash(tx, account, url_hash).await? {
+    if let Some(found) = find_by_hash(tx, account, url_hash).await? {
         return Ok(found);
     }
     let row = ActiveModel {
@@ -75,7 +75,7 @@ async fn ensure_row(
         )
         .exec_without_returning(tx)
         .await?;
-    by_hash(tx, account, url_hash).await?.ok_or(StoreError::NotFound("endpoint"))
+    find_by_hash(tx, account, url_hash).await?.ok_or(StoreError::NotFound("endpoint"))
 }
 
 fn sha256_hex(text: &str) -> String {
@@ -111,20 +111,20 @@ pub(crate) async fn resolve_receiver(
     let receiver = receiver_origin(url);
     // The prefix distinguishes this hash from that of a URL without a path.
     let receiver_hash = sha256_hex(&format!("receiver {receiver}"));
-    let known = Entity::find()
+    let rows = Entity::find()
         .filter(Column::Account.eq(account.as_str()))
         .filter(Column::UrlHash.is_in([receiver_hash.as_str(), &sha256_hex(url)]))
         .all(tx)
         .await?;
-    let is_enabled = known.iter().all(|row| row.disabled_at.is_none());
-    if let Some(row) = known.iter().find(|row| row.url_hash == receiver_hash) {
+    let is_enabled = rows.iter().all(|row| row.disabled_at.is_none());
+    if let Some(row) = rows.iter().find(|row| row.url_hash == receiver_hash) {
         return Ok((row.id, is_enabled));
     }
     let created = ensure_row(tx, account, &receiver_hash, &receiver, now).await?;
     Ok((created.id, is_enabled && created.disabled_at.is_none()))
 }
 
-async fn by_hash(
+async fn find_by_hash(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     url_hash: &str,
@@ -231,11 +231,11 @@ pub mod cross_tenant {
         url: &str,
     ) -> Result<Vec<Endpoint>, StoreError> {
         let receiver = Entity::find_by_id(receiver).one(tx).await?.map(Endpoint::from);
-        let address = super::by_hash(tx, account, &super::sha256_hex(url)).await?;
+        let url_endpoint = super::find_by_hash(tx, account, &super::sha256_hex(url)).await?;
         let mut enabled = Vec::new();
-        for endpoint in receiver.into_iter().chain(address) {
-            let known = enabled.iter().any(|other: &Endpoint| other.id == endpoint.id);
-            if endpoint.disabled_at.is_some() && !known {
+        for endpoint in receiver.into_iter().chain(url_endpoint) {
+            let is_duplicate = enabled.iter().any(|other: &Endpoint| other.id == endpoint.id);
+            if endpoint.disabled_at.is_some() && !is_duplicate {
                 super::enable(tx, account, endpoint.id).await?;
                 enabled.push(endpoint);
             }

@@ -13,7 +13,7 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
 pub use failing::{FailingUrl, failing_urls};
-pub use resend::{Resend, resend_many, resend_one, resendable};
+pub use resend::{Resend, list_resendable, resend_many, resend_one};
 use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::Expr;
 use sea_orm::{

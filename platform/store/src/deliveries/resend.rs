@@ -51,7 +51,7 @@ pub async fn resend_one(
 
 /// Returns cursors for up to `limit` deliveries that the filter selects for resending, ordered by
 /// creation time, starting after `after`.
-pub async fn resendable(
+pub async fn list_resendable(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     filter: &DeliveryFilter,

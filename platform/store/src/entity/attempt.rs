@@ -1,7 +1,9 @@
-//! The rows that drive dialling, each with a callee, a due time and a lane.
+//! The rows that drive dialling, each with a callee, a due time and a dial priority (the `lane`
+//! column).
 use sea_orm::entity::prelude::*;
 
-/// One row of `attempt`.
+/// One row of `attempt`. `to_shown` is the callee's number as entered, and `left_as` is the result
+/// of a leg that ended before its conversation did.
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
 #[sea_orm(table_name = "attempt")]
 pub(crate) struct Model {

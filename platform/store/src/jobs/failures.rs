@@ -12,7 +12,7 @@ use crate::{Cursor, Page, PageRequest, StoreError};
 pub struct JobFailure {
     /// The ID that it has as a dead letter.
     pub id: String,
-    pub work: JobInfo,
+    pub job: JobInfo,
     pub attempts: u32,
     /// How many times the process died while running it.
     pub crashes: u32,
@@ -30,7 +30,7 @@ impl From<Model> for JobFailure {
     fn from(row: Model) -> Self {
         Self {
             id: row.id,
-            work: JobInfo {
+            job: JobInfo {
                 queue: row.queue,
                 subject: row.subject,
                 payload: row.payload,
@@ -49,11 +49,11 @@ impl From<Model> for JobFailure {
 /// Returns the job's failure record, or `None` if its last run succeeded.
 pub async fn find(
     connection: &impl ConnectionTrait,
-    work: &JobInfo,
+    job: &JobInfo,
 ) -> Result<Option<JobFailure>, StoreError> {
     let row = Entity::find()
-        .filter(Column::Queue.eq(work.queue.as_str()))
-        .filter(Column::Subject.eq(work.subject.as_str()))
+        .filter(Column::Queue.eq(job.queue.as_str()))
+        .filter(Column::Subject.eq(job.subject.as_str()))
         .one(connection)
         .await?;
     Ok(row.map(JobFailure::from))
@@ -63,10 +63,10 @@ pub async fn find(
 pub async fn put(tx: &impl ConnectionTrait, failure: &JobFailure) -> Result<(), StoreError> {
     let row = ActiveModel {
         id: Set(failure.id.clone()),
-        queue: Set(failure.work.queue.clone()),
-        subject: Set(failure.work.subject.clone()),
-        payload: Set(failure.work.payload.clone()),
-        mark: Set(failure.work.checkpoint.clone()),
+        queue: Set(failure.job.queue.clone()),
+        subject: Set(failure.job.subject.clone()),
+        payload: Set(failure.job.payload.clone()),
+        mark: Set(failure.job.checkpoint.clone()),
         attempts: Set(failure.attempts.cast_signed()),
         deaths: Set(failure.crashes.cast_signed()),
         error: Set(failure.error.clone()),
@@ -91,10 +91,10 @@ pub async fn put(tx: &impl ConnectionTrait, failure: &JobFailure) -> Result<(), 
 }
 
 /// Deletes a job's failure record. Returns false if there was none.
-pub async fn clear(tx: &impl ConnectionTrait, work: &JobInfo) -> Result<bool, StoreError> {
+pub async fn clear(tx: &impl ConnectionTrait, job: &JobInfo) -> Result<bool, StoreError> {
     let deleted = Entity::delete_many()
-        .filter(Column::Queue.eq(work.queue.as_str()))
-        .filter(Column::Subject.eq(work.subject.as_str()))
+        .filter(Column::Queue.eq(job.queue.as_str()))
+        .filter(Column::Subject.eq(job.subject.as_str()))
         .exec(tx)
         .await?;
     Ok(deleted.rows_affected > 0)

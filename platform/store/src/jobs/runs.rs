@@ -13,7 +13,7 @@ use crate::entity::jobs::job_run::{ActiveModel, Column, Entity, Model};
 #[derive(Debug, Clone, PartialEq)]
 pub struct Run {
     pub id: String,
-    pub work: JobInfo,
+    pub job: JobInfo,
     pub node: String,
     pub started_at: Micros,
 }
@@ -22,7 +22,7 @@ impl From<Model> for Run {
     fn from(row: Model) -> Self {
         Self {
             id: row.id,
-            work: JobInfo {
+            job: JobInfo {
                 queue: row.queue,
                 subject: row.subject,
                 payload: row.payload,
@@ -38,10 +38,10 @@ impl From<Model> for Run {
 pub async fn begin(tx: &impl ConnectionTrait, run: &Run) -> Result<(), StoreError> {
     let row = ActiveModel {
         id: Set(run.id.clone()),
-        queue: Set(run.work.queue.clone()),
-        subject: Set(run.work.subject.clone()),
-        payload: Set(run.work.payload.clone()),
-        mark: Set(run.work.checkpoint.clone()),
+        queue: Set(run.job.queue.clone()),
+        subject: Set(run.job.subject.clone()),
+        payload: Set(run.job.payload.clone()),
+        mark: Set(run.job.checkpoint.clone()),
         node: Set(run.node.clone()),
         started_at: Set(run.started_at.0),
     };

@@ -65,9 +65,9 @@ pub async fn record_outcome(
 pub async fn queue_stats(
     connection: &impl ConnectionTrait,
 ) -> Result<BTreeMap<String, JobStats>, StoreError> {
-    let mut all = BTreeMap::<String, JobStats>::new();
+    let mut stats_by_queue = BTreeMap::<String, JobStats>::new();
     for row in Entity::find().all(connection).await? {
-        let stats = all.entry(row.queue).or_default();
+        let stats = stats_by_queue.entry(row.queue).or_default();
         stats.done += row.done.unsigned_abs();
         stats.failed += row.failed.unsigned_abs();
         if stats.last_run_at.is_none_or(|at| at.0 < row.last_run_at) {
@@ -79,5 +79,5 @@ pub async fn queue_stats(
             stats.last_error = row.last_error;
         }
     }
-    Ok(all)
+    Ok(stats_by_queue)
 }

@@ -101,17 +101,17 @@ impl SchemaState {
     /// # Errors
     /// [`StoreError::Schema`] if one of them is unknown to this release.
     pub fn from_history(applied: Vec<String>) -> Result<Self, StoreError> {
-        let known = known_migrations();
-        if let Some(newer) = applied.iter().find(|name| !known.contains(name)) {
-            let newest = known.last().map_or("none", String::as_str);
+        let known_names = known_migrations();
+        if let Some(unknown_name) = applied.iter().find(|name| !known_names.contains(name)) {
+            let newest = known_names.last().map_or("none", String::as_str);
             return Err(StoreError::Schema(format!(
-                "the database has the migration {newer:?}, and {newest:?} is the newest that this \
+                "the database has the migration {unknown_name:?}, and {newest:?} is the newest that this \
                  release ({}) knows: it was written by a newer release; start that one, or restore \
                  a backup from before",
                 env!("CARGO_PKG_VERSION")
             )));
         }
-        let pending = known.into_iter().filter(|name| !applied.contains(name)).collect();
+        let pending = known_names.into_iter().filter(|name| !applied.contains(name)).collect();
         Ok(Self { applied, pending })
     }
 }

@@ -106,14 +106,14 @@ impl ApiRequestFilter {
 
 /// Lists the account's requests, newest first.
 ///
-/// If a condition has no index, scans at most `scanned_rows`. The page may then be short or empty,
-/// with a cursor to continue from.
+/// If a condition has no index, scans at most `max_scanned_rows`. The page may then be short or
+/// empty, with a cursor to continue from.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     filter: &ApiRequestFilter,
     page: &PageRequest,
-    scanned_rows: u64,
+    max_scanned_rows: u64,
 ) -> Result<Page<ApiRequest>, StoreError> {
     let account_rows = match &filter.request_id {
         Some(id) => {
@@ -134,7 +134,7 @@ pub async fn list(
     let mut last_scanned = None;
     if filter.needs_scan() {
         let positions = find.clone().select_only().columns([Column::At, Column::Id]);
-        let last = positions.offset(scanned_rows.saturating_sub(1)).limit(1);
+        let last = positions.offset(max_scanned_rows.saturating_sub(1)).limit(1);
         let last: Option<(i64, String)> = last.into_tuple().one(connection).await?;
         last_scanned = last.map(|(at, id)| Cursor { at: Micros(at), id });
     }
@@ -143,7 +143,7 @@ pub async fn list(
     }
     let rows = find
         .filter(filter.conditions(connection.get_database_backend()))
-        .limit(page.rows() + 1)
+        .limit(page.page_size() + 1)
         .all(connection)
         .await?;
     let rows = rows.into_iter().map(ApiRequest::from).collect();

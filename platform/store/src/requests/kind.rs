@@ -21,7 +21,7 @@ use crate::db::error::parse_stored;
 pub enum RequestKind {
     /// A voice notice to one number.
     Notice,
-    /// A voice captcha.
+    /// A voice verification code.
     Captcha,
     /// A voice notice to many numbers.
     Batch,
@@ -51,8 +51,8 @@ impl RequestKind {
     }
 
     /// Whether the callee did not request the call, so that the account's do-not-call list and caps
-    /// apply. The callee requests a captcha, and one party of a click-to-call is waiting for the
-    /// call.
+    /// apply. The callee requests a verification code, and one party of a click-to-call is waiting
+    /// for the call.
     pub const fn is_unsolicited(self) -> bool {
         match self {
             Self::Notice | Self::Batch | Self::Campaign | Self::Flow => true,

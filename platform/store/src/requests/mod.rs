@@ -25,7 +25,7 @@ use crate::{Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange};
 /// A request at the time it is accepted.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewRequest {
-    /// The published `requestid`.
+    /// The public API's `requestid`.
     pub id: RequestId,
     pub account: AccountId,
     pub application: ApplicationId,
@@ -41,7 +41,7 @@ pub struct NewRequest {
     pub urls: Value,
     /// The caller ID in national form; `None` for the account's first number.
     pub from_number: Option<String>,
-    /// The SoftVersion, echoed as `apiVersion`.
+    /// The API version that the request named (`SoftVersion`), echoed as `apiVersion`.
     pub api_version: String,
     pub created_at: Micros,
 }
@@ -79,7 +79,7 @@ pub struct RequestFilter {
     pub created: TimeRange,
 }
 
-/// Selects a range of the live requests.
+/// Selects a range of the live requests: those with calls that have not ended.
 #[derive(Debug, Clone, Default)]
 pub struct LiveWindow {
     /// Only requests with a greater ID.

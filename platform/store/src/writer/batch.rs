@@ -1,13 +1,16 @@
 //! Runs one transaction of the writer.
+//!
+//! A *receipt* is a row that proves a PostgreSQL commit whose response was lost. A *tick* is the
+//! periodic moment at which merged writes that can wait are queued together.
 use std::time::Duration;
 
 use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction, TransactionTrait};
 use tokio::time::Instant;
 
-use super::operation::{Done, Operation};
+use super::operation::{Executed, Operation};
 use super::queue::{Job, Queue, Ticket};
 use super::receipt::Receipt;
-use super::{Lane, Urgency};
+use super::{Urgency, WritePriority};
 use crate::db::backend;
 use crate::{StoreError, Unavailability};
 
@@ -63,7 +66,7 @@ pub(super) struct BatchRunner<'q> {
 
 /// An operation that has run and awaits the commit, with its queue ticket.
 struct Applied {
-    done: Done,
+    done: Executed,
     ticket: Ticket,
 }
 
@@ -97,33 +100,35 @@ impl<'q> BatchRunner<'q> {
     /// replies.
     pub(super) async fn run_one(&mut self, connection: &DatabaseConnection) -> ConnectionState {
         let started = Instant::now();
-        let limit = self.step_timeout;
+        let step_timeout = self.step_timeout;
         let begin = connection.begin_with_options(backend::write_transaction());
-        let tx = match with_timeout(limit, begin).await {
+        let tx = match with_timeout(step_timeout, begin).await {
             Ok(tx) => tx,
             Err(error) => return ConnectionState::Refused(error),
         };
         let round_trip = started.elapsed();
         let window = (round_trip * WINDOW_ROUND_TRIPS).clamp(MIN_WINDOW, MAX_WINDOW);
         let closes_at = started + round_trip + window;
-        let mut first = self.queue.pop_urgent(|_| true).or_else(|| self.next_bulk_job(true));
+        let mut first = self.queue.pop_non_bulk(|_| true).or_else(|| self.next_bulk_job(true));
         if let Some(job) = first.take_if(|_| self.queue.is_empty()) {
             return self.execute_alone(tx, job).await;
         }
-        let (mut taken, mut is_awaited) = (0, false);
+        let (mut taken, mut has_immediate_write) = (0, false);
         let mut applied = Vec::new();
         let mut savepoint = Savepoint::None;
-        while let Some(job) = first.take().or_else(|| self.next_job(taken, closes_at, is_awaited)) {
+        while let Some(job) =
+            first.take().or_else(|| self.next_job(taken, closes_at, has_immediate_write))
+        {
             taken += 1;
-            is_awaited |= job.ticket.urgency == Urgency::Now;
-            match execute_with_savepoint(self.queue, &tx, &mut savepoint, job, limit).await {
+            has_immediate_write |= job.ticket.urgency == Urgency::Now;
+            match execute_with_savepoint(self.queue, &tx, &mut savepoint, job, step_timeout).await {
                 Step::Applied(operation) => applied.push(operation),
                 Step::RolledBack => {}
                 Step::TransactionLost(error) => return fail_all(applied, &error),
             }
         }
-        if let Some(job) = self.next_bulk_job(!is_awaited) {
-            match execute_with_savepoint(self.queue, &tx, &mut savepoint, job, limit).await {
+        if let Some(job) = self.next_bulk_job(!has_immediate_write) {
+            match execute_with_savepoint(self.queue, &tx, &mut savepoint, job, step_timeout).await {
                 Step::Applied(operation) => applied.push(operation),
                 Step::RolledBack => {}
                 Step::TransactionLost(error) => return fail_all(applied, &error),
@@ -149,10 +154,10 @@ impl<'q> BatchRunner<'q> {
     }
 
     async fn commit(&mut self, tx: DatabaseTransaction, applied: Vec<Applied>) -> ConnectionState {
-        let limit = self.step_timeout;
+        let step_timeout = self.step_timeout;
         if applied.is_empty() {
             // Every operation failed and has been replied to.
-            let ended = with_timeout(limit, tx.rollback()).await;
+            let ended = with_timeout(step_timeout, tx.rollback()).await;
             return if ended.is_ok() {
                 ConnectionState::Reusable
             } else {
@@ -160,14 +165,15 @@ impl<'q> BatchRunner<'q> {
             };
         }
         let started = Instant::now();
-        let receipt = match with_timeout(limit, Receipt::write(&tx, self.receipt.as_ref())).await {
-            Ok(receipt) => receipt,
-            Err(error) => return fail_all(applied, &error),
-        };
-        let committed = with_timeout(limit, tx.commit()).await;
-        let took = started.elapsed();
-        metrics::histogram!("yunling_store_commit_seconds").record(took);
-        metrics::histogram!("yunling_store_commit_duration_seconds").record(took);
+        let receipt =
+            match with_timeout(step_timeout, Receipt::write(&tx, self.receipt.as_ref())).await {
+                Ok(receipt) => receipt,
+                Err(error) => return fail_all(applied, &error),
+            };
+        let committed = with_timeout(step_timeout, tx.commit()).await;
+        let elapsed = started.elapsed();
+        metrics::histogram!("yunling_store_commit_seconds").record(elapsed);
+        metrics::histogram!("yunling_store_commit_duration_seconds").record(elapsed);
         let writes: usize = applied.iter().map(|operation| operation.ticket.writes()).sum();
         metrics::histogram!("yunling_store_commit_size").record(writes as f64);
         metrics::histogram!("yunling_store_commit_operations").record(writes as f64);
@@ -187,22 +193,24 @@ impl<'q> BatchRunner<'q> {
     }
 
     /// Returns the next non-bulk operation for this transaction. The groups of one tick share a
-    /// transaction however long they take, unless that would delay an urgent write.
-    fn next_job(&self, taken: usize, closes_at: Instant, is_awaited: bool) -> Option<Job> {
+    /// transaction however long they take, unless that would delay a write with [`Urgency::Now`].
+    fn next_job(&self, taken: usize, closes_at: Instant, has_immediate_write: bool) -> Option<Job> {
         if taken >= MAX_OPERATIONS {
             return None;
         }
         let is_open = Instant::now() < closes_at;
-        let has_time = !is_awaited && !self.queue.has_immediate_live_write();
-        self.queue.pop_urgent(|ticket| match ticket.urgency {
+        let has_time = !has_immediate_write && !self.queue.has_immediate_live_write();
+        self.queue.pop_non_bulk(|ticket| match ticket.urgency {
             Urgency::Now => is_open,
             Urgency::NextTick => is_open || has_time,
         })
     }
 
-    /// `has_time` is false if an urgent write waits for this transaction's commit.
+    /// Returns a bulk operation if no other write would wait for it, or if it has been skipped too
+    /// often. `has_time` is false if a write with [`Urgency::Now`] waits for this transaction's
+    /// commit.
     fn next_bulk_job(&mut self, has_time: bool) -> Option<Job> {
-        if self.queue.waiting(Lane::Bulk) == 0 {
+        if self.queue.waiting(WritePriority::Bulk) == 0 {
             self.bulk_skips = 0;
             return None;
         }
@@ -216,7 +224,7 @@ impl<'q> BatchRunner<'q> {
 }
 
 /// Runs an operation, and records its count and duration in the metrics.
-async fn run(operation: Box<dyn Operation>, ticket: &Ticket, tx: &DatabaseTransaction) -> Done {
+async fn run(operation: Box<dyn Operation>, ticket: &Ticket, tx: &DatabaseTransaction) -> Executed {
     let (name, started) = (operation.name(), Instant::now());
     let done = operation.run(tx).await;
     let busy_us = u64::try_from(started.elapsed().as_micros()).unwrap_or(u64::MAX);
@@ -228,7 +236,7 @@ async fn run(operation: Box<dyn Operation>, ticket: &Ticket, tx: &DatabaseTransa
 }
 
 /// Replies to a failed operation. A group's writes are queued again individually.
-fn fail(queue: &Queue, mut done: Done, ticket: Ticket) {
+fn fail(queue: &Queue, mut done: Executed, ticket: Ticket) {
     queue.put_back(ticket, std::mem::take(&mut done.retries));
     done.respond(Ok(()));
 }
@@ -243,16 +251,16 @@ async fn execute_with_savepoint(
     tx: &DatabaseTransaction,
     savepoint: &mut Savepoint,
     job: Job,
-    limit: Option<Duration>,
+    step_timeout: Option<Duration>,
 ) -> Step {
     let Job { operation, ticket } = job;
-    let set = match savepoint {
+    let savepoint_sql = match savepoint {
         Savepoint::None => "SAVEPOINT operation",
         Savepoint::Used => "RELEASE SAVEPOINT operation; SAVEPOINT operation",
         Savepoint::Fresh => "",
     };
-    if !set.is_empty()
-        && let Err(error) = with_timeout(limit, tx.execute_unprepared(set)).await
+    if !savepoint_sql.is_empty()
+        && let Err(error) = with_timeout(step_timeout, tx.execute_unprepared(savepoint_sql)).await
     {
         operation.refuse(error.clone());
         return Step::TransactionLost(error);
@@ -263,7 +271,7 @@ async fn execute_with_savepoint(
         return Step::Applied(Applied { done, ticket });
     };
     let rollback = tx.execute_unprepared("ROLLBACK TO SAVEPOINT operation");
-    let rolled_back = with_timeout(limit, rollback).await;
+    let rolled_back = with_timeout(step_timeout, rollback).await;
     fail(queue, done, ticket);
     match rolled_back {
         Ok(_) if !is_read_only(&failure) => {

@@ -2,7 +2,7 @@ use futures_util::future::BoxFuture;
 use sea_orm::DatabaseTransaction;
 use tokio::time::Instant;
 
-use super::{Lane, Writer};
+use super::{WritePriority, Writer};
 use crate::StoreError;
 
 /// The most rows in one bulk operation. A live write then waits about 20 ms behind it, against 600
@@ -21,7 +21,7 @@ pub struct BulkStopped {
 
 impl Writer {
     /// Writes any number of rows in order, in separately committed chunks of at most [`BULK_ROWS`].
-    /// Waits if the lane is full, and pauses between chunks while other writes arrive.
+    /// Waits if the bulk queue is full, and pauses between chunks while other writes arrive.
     ///
     /// # Errors
     /// [`BulkStopped`] at the first chunk that fails.
@@ -42,14 +42,14 @@ impl Writer {
             }
             let count = chunk.len();
             let write_chunk = write_chunk.clone();
-            let urgent_before = self.queue.urgent_total();
-            let writing = self.write_with_backpressure(Lane::Bulk, move |tx| {
+            let non_bulk_before = self.queue.non_bulk_total();
+            let writing = self.write_with_backpressure(WritePriority::Bulk, move |tx| {
                 let (started, write_chunk) = (Instant::now(), write_chunk(tx, chunk));
                 Box::pin(async move { write_chunk.await.map(|()| started) })
             });
             let started = writing.await.map_err(|error| BulkStopped { written, error })?;
             written += count;
-            if self.queue.urgent_total() > urgent_before {
+            if self.queue.non_bulk_total() > non_bulk_before {
                 // Leave the database and CPU to other writes for as long as the chunk ran. Its time
                 // in the queue does not count.
                 tokio::time::sleep(started.elapsed()).await;

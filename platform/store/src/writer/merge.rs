@@ -6,8 +6,8 @@ use futures_util::future::BoxFuture;
 use sea_orm::DatabaseTransaction;
 use tokio::sync::oneshot;
 
-use super::operation::{Done, Operation, enclosing_function, run_guarded};
-use super::{Lane, Writer};
+use super::operation::{Executed, Operation, enclosing_function, run_guarded};
+use super::{WritePriority, Writer};
 use crate::StoreError;
 
 /// The most writes in one group.
@@ -26,22 +26,24 @@ pub trait Merge: Sized + Send + Sync + 'static {
     ) -> impl Future<Output = Result<Vec<Self::Output>, StoreError>> + Send;
 }
 
-/// When a merged write enters its lane.
+/// When a merged write enters its queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Urgency {
     /// At once. It merges only while the writer is busy.
     Now,
-    /// At the lane's next tick: within 50 ms in [`Lane::Live`], else within 200 ms.
+    /// At the next tick of a periodic timer, so that more writes merge: within 50 ms for
+    /// [`WritePriority::Live`], else within 200 ms.
     NextTick,
 }
 
-impl Lane {
-    /// The longer tick is a multiple of the shorter, so that both lanes share a transaction.
-    pub(super) fn tick(self) -> Duration {
+impl WritePriority {
+    /// The time between ticks. The longer interval is a multiple of the shorter, so that writes of
+    /// both priorities share a transaction.
+    pub(super) fn tick_interval(self) -> Duration {
         match self {
             // A callee's ACK waits for one of these.
             Self::Live => Duration::from_millis(50),
-            Self::Record | Self::Bulk => Duration::from_millis(200),
+            Self::Normal | Self::Bulk => Duration::from_millis(200),
         }
     }
 }
@@ -54,14 +56,14 @@ impl Writer {
     /// The same as that method's. One write's failure fails no other.
     pub async fn merge<W: Merge>(
         &self,
-        lane: Lane,
+        priority: WritePriority,
         urgency: Urgency,
         write: W,
     ) -> Result<W::Output, StoreError> {
         let (reply, response) = oneshot::channel();
         let limit_ms = self.operation_limit_ms;
         let group = Group { writes: vec![write], replies: vec![reply], limit_ms, is_open: true };
-        self.queue.merge(lane, urgency, group).await?;
+        self.queue.merge(priority, urgency, group).await?;
         response.await.unwrap_or(Err(StoreError::Closed))
     }
 }
@@ -88,10 +90,10 @@ impl<W: Merge> Group<W> {
 
     fn split(self) -> Vec<Box<dyn Operation>> {
         let limit_ms = self.limit_ms;
-        let alone = |(write, reply)| -> Box<dyn Operation> {
+        let single_write_group = |(write, reply)| -> Box<dyn Operation> {
             Box::new(Self { writes: vec![write], replies: vec![reply], limit_ms, is_open: false })
         };
-        self.writes.into_iter().zip(self.replies).map(alone).collect()
+        self.writes.into_iter().zip(self.replies).map(single_write_group).collect()
     }
 
     fn respond(self, outcomes: Result<Vec<W::Output>, StoreError>) {
@@ -116,7 +118,7 @@ impl<W: Merge> Operation for Group<W> {
         enclosing_function(type_name::<W>())
     }
 
-    fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Done> {
+    fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Executed> {
         Box::pin(async move {
             let writing: BoxFuture<'_, _> = Box::pin(async {
                 let outcomes = W::write_all(tx, &self.writes).await?;
@@ -124,8 +126,8 @@ impl<W: Merge> Operation for Group<W> {
                 Ok(outcomes)
             });
             match run_guarded(self.limit_ms, writing).await {
-                Err(error) if self.writes.len() > 1 => Done::retry(error, self.split()),
-                outcomes => Done::new(outcomes.as_ref().err().cloned(), move |committed| {
+                Err(error) if self.writes.len() > 1 => Executed::retry(error, self.split()),
+                outcomes => Executed::new(outcomes.as_ref().err().cloned(), move |committed| {
                     self.respond(committed.and(outcomes));
                 }),
             }

@@ -27,22 +27,23 @@ use tokio::sync::oneshot;
 
 use crate::StoreError;
 
-/// The queue in which an operation waits, highest priority first.
+/// An operation's priority, highest first. Each priority has its own queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Display, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
-pub enum Lane {
+pub enum WritePriority {
     /// Writes that an API request or a live call is waiting for.
     Live,
     /// Records of finished work, such as call endings and acknowledged callbacks. Hundreds of calls
     /// may end at once, and new requests must not wait behind them. These are never delayed for
     /// long, and never overtake earlier live writes.
-    Record,
+    #[strum(serialize = "record")]
+    Normal,
     /// Background work: one operation per transaction, of at most [`BULK_ROWS`] rows.
     Bulk,
 }
 
-impl Lane {
-    /// The lane's metric label.
+impl WritePriority {
+    /// The priority's metric label.
     pub fn as_str(self) -> &'static str {
         self.into()
     }
@@ -67,11 +68,12 @@ impl Writer {
     /// queued, it runs even if the caller stops waiting. It may await only the database.
     ///
     /// # Errors
-    /// The operation's own error; [`StoreError::Overloaded`] at once if the lane is full; or
-    /// [`StoreError::Full`] or [`StoreError::Unavailable`] if the commit failed. If the response to
-    /// a PostgreSQL commit is lost, its outcome is checked for up to a minute before
-    /// [`Unavailability::Unsettled`](crate::Unavailability::Unsettled) reports it as unknown.
-    pub async fn write<T, F>(&self, lane: Lane, operation: F) -> Result<T, StoreError>
+    /// The operation's own error; [`StoreError::Overloaded`] at once if the priority's queue is
+    /// full; or [`StoreError::Full`] or [`StoreError::Unavailable`] if the commit failed. If the
+    /// response to a PostgreSQL commit is lost, its outcome is checked for up to a minute before
+    /// [`Unavailability::CommitUnknown`](crate::Unavailability::CommitUnknown) reports it as
+    /// unknown.
+    pub async fn write<T, F>(&self, priority: WritePriority, operation: F) -> Result<T, StoreError>
     where
         T: Send + 'static,
         F: for<'t> FnOnce(&'t DatabaseTransaction) -> BoxFuture<'t, Result<T, StoreError>>
@@ -79,19 +81,21 @@ impl Writer {
             + 'static,
     {
         let (reply, response) = oneshot::channel();
-        self.queue
-            .push(lane, Box::new(TypedOperation::new(operation, reply, self.operation_limit_ms)))?;
+        self.queue.push(
+            priority,
+            Box::new(TypedOperation::new(operation, reply, self.operation_limit_ms)),
+        )?;
         response.await.unwrap_or(Err(StoreError::Closed))
     }
 
-    /// Like [`write`](Self::write), but waits if the lane is full. For writes that must not be
+    /// Like [`write`](Self::write), but waits if the queue is full. For writes that must not be
     /// dropped.
     ///
     /// # Errors
     /// As [`write`](Self::write), but never [`StoreError::Overloaded`].
     pub async fn write_with_backpressure<T, F>(
         &self,
-        lane: Lane,
+        priority: WritePriority,
         operation: F,
     ) -> Result<T, StoreError>
     where
@@ -103,25 +107,26 @@ impl Writer {
         let (reply, response) = oneshot::channel();
         self.queue
             .push_with_backpressure(
-                lane,
+                priority,
                 Box::new(TypedOperation::new(operation, reply, self.operation_limit_ms)),
             )
             .await?;
         response.await.unwrap_or(Err(StoreError::Closed))
     }
 
-    /// Counts the writes queued in a lane, excluding those that wait for their tick.
-    pub fn waiting(&self, lane: Lane) -> usize {
-        self.queue.waiting(lane)
+    /// Counts the writes queued at a priority, excluding those held for the next tick (see
+    /// [`Urgency::NextTick`]).
+    pub fn waiting(&self, priority: WritePriority) -> usize {
+        self.queue.waiting(priority)
     }
 }
 
 impl fmt::Debug for Writer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Writer")
-            .field("live", &self.waiting(Lane::Live))
-            .field("record", &self.waiting(Lane::Record))
-            .field("bulk", &self.waiting(Lane::Bulk))
+            .field("live", &self.waiting(WritePriority::Live))
+            .field("record", &self.waiting(WritePriority::Normal))
+            .field("bulk", &self.waiting(WritePriority::Bulk))
             .finish_non_exhaustive()
     }
 }

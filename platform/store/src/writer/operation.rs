@@ -15,14 +15,14 @@ pub(super) trait Operation: Any + Send {
     fn name(&self) -> &'static str;
 
     /// Runs the operation. Never panics: a panic inside it becomes a failure.
-    fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Done>;
+    fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Executed>;
 
     /// Fails the operation without running it.
     fn refuse(self: Box<Self>, error: StoreError);
 }
 
 /// An operation that has run and awaits the commit.
-pub(super) struct Done {
+pub(super) struct Executed {
     /// The operation's own error. If set, it must be rolled back.
     pub(super) failure: Option<StoreError>,
     /// The writes of a group that failed, each to be tried alone.
@@ -30,7 +30,7 @@ pub(super) struct Done {
     respond: Box<dyn FnOnce(Result<(), StoreError>) + Send>,
 }
 
-impl Done {
+impl Executed {
     pub(super) fn new(
         failure: Option<StoreError>,
         respond: impl FnOnce(Result<(), StoreError>) + Send + 'static,
@@ -78,11 +78,11 @@ where
         enclosing_function(std::any::type_name::<F>())
     }
 
-    fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Done> {
+    fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Executed> {
         Box::pin(async move {
             let Self { operation, reply, limit_ms } = *self;
             let outcome = run_guarded(limit_ms, async move { operation(tx).await }).await;
-            Done::new(outcome.as_ref().err().cloned(), move |committed| {
+            Executed::new(outcome.as_ref().err().cloned(), move |committed| {
                 // The caller may have stopped waiting.
                 let _ = reply.send(committed.and(outcome));
             })

@@ -9,73 +9,75 @@ use tokio::time::Instant;
 
 use super::merge::{Group, MAX_GROUP_SIZE};
 use super::operation::Operation;
-use super::{Lane, Merge, Urgency};
+use super::{Merge, Urgency, WritePriority};
 use crate::StoreError;
 
-/// Live operations that run between two record operations while both lanes wait. A call's ending
-/// costs as much as five requests, so the record lane gets at least a quarter of the writer's time.
-const LIVE_PER_RECORD: u32 = 16;
+/// Live operations that run between two normal-priority operations while both queues are non-empty.
+/// A call's ending costs as much as five requests, so normal-priority writes get at least a quarter
+/// of the writer's time.
+const LIVE_PER_NORMAL: u32 = 16;
 
-/// With this many record writes waiting, more than a normal burst of endings, they run as fast as
-/// requests do, so that endings cannot pile up under a flood of new calls.
-const RECORD_BACKLOG: usize = 256;
-/// Replaces [`LIVE_PER_RECORD`] during such a backlog.
-const LIVE_PER_RECORD_IN_BACKLOG: u32 = 4;
+/// With this many normal-priority writes waiting, more than a usual burst of call endings, they run
+/// as fast as requests do, so that endings cannot pile up under a flood of new calls.
+const NORMAL_BACKLOG: usize = 256;
+/// Replaces [`LIVE_PER_NORMAL`] during such a backlog.
+const LIVE_PER_NORMAL_IN_BACKLOG: u32 = 4;
 
-/// The bounded lanes, shared by all writer tasks.
+/// One bounded queue for each write priority, shared by all writer tasks.
 pub(crate) struct Queue {
-    lanes: Mutex<Lanes>,
+    state: Mutex<QueueState>,
     arrived: Notify,
-    /// Ticks are counted from here.
+    /// Ticks, the periodic moments at which [`Urgency::NextTick`] writes are queued, are counted
+    /// from here.
     epoch: Instant,
-    live: LaneCapacity,
-    record: LaneCapacity,
-    bulk: LaneCapacity,
+    live: QueueCapacity,
+    normal: QueueCapacity,
+    bulk: QueueCapacity,
 }
 
 #[derive(Default)]
-struct Lanes {
+struct QueueState {
     live: VecDeque<Job>,
-    record: VecDeque<Job>,
+    normal: VecDeque<Job>,
     bulk: VecDeque<Job>,
     /// Groups that wait for their tick, and when that is.
-    gathering: Vec<(Instant, Job)>,
-    /// Live operations since the last record operation.
+    awaiting_tick: Vec<(Instant, Job)>,
+    /// Live operations since the last normal-priority operation.
     live_streak: u32,
     /// Operations queued so far.
     total: u64,
     /// Non-bulk operations queued so far.
-    urgent_total: u64,
+    non_bulk_total: u64,
     closed: bool,
 }
 
-impl Lanes {
-    fn lane_mut(&mut self, lane: Lane) -> &mut VecDeque<Job> {
-        match lane {
-            Lane::Live => &mut self.live,
-            Lane::Record => &mut self.record,
-            Lane::Bulk => &mut self.bulk,
+impl QueueState {
+    fn jobs_mut(&mut self, priority: WritePriority) -> &mut VecDeque<Job> {
+        match priority {
+            WritePriority::Live => &mut self.live,
+            WritePriority::Normal => &mut self.normal,
+            WritePriority::Bulk => &mut self.bulk,
         }
     }
 
     fn is_empty(&self) -> bool {
-        self.live.is_empty() && self.record.is_empty() && self.bulk.is_empty()
+        self.live.is_empty() && self.normal.is_empty() && self.bulk.is_empty()
     }
 
     fn append(&mut self, mut job: Job) {
         // Outcomes are recorded in the order in which they happened.
-        if job.ticket.lane == Lane::Record && job.ticket.urgency == Urgency::Now {
-            self.release(|_, waiting| waiting.ticket.lane == Lane::Record);
+        if job.ticket.priority == WritePriority::Normal && job.ticket.urgency == Urgency::Now {
+            self.release(|_, waiting| waiting.ticket.priority == WritePriority::Normal);
         }
         self.total += 1;
-        self.urgent_total += u64::from(job.ticket.lane != Lane::Bulk);
+        self.non_bulk_total += u64::from(job.ticket.priority != WritePriority::Bulk);
         (job.ticket.seq, job.ticket.queued_at) = (self.total, Instant::now());
-        self.lane_mut(job.ticket.lane).push_back(job);
+        self.jobs_mut(job.ticket.priority).push_back(job);
     }
 
-    /// Moves gathering groups into their lanes.
+    /// Moves the due groups from `awaiting_tick` into their queues.
     fn release(&mut self, is_due: impl Fn(Instant, &Job) -> bool) {
-        let due: Vec<_> = self.gathering.extract_if(.., |(at, job)| is_due(*at, job)).collect();
+        let due: Vec<_> = self.awaiting_tick.extract_if(.., |(at, job)| is_due(*at, job)).collect();
         for (_, job) in due {
             self.append(job);
         }
@@ -86,28 +88,28 @@ impl Lanes {
         self.release(|at, job| closed || at <= now || job.ticket.writes() >= MAX_GROUP_SIZE);
     }
 
-    /// Chooses between the live and record lanes.
-    fn next_urgent_lane(&self) -> Option<Lane> {
+    /// Chooses between the live and normal queues.
+    fn next_non_bulk_priority(&self) -> Option<WritePriority> {
         let backlog: usize =
-            self.record.iter().take(RECORD_BACKLOG).map(|job| job.ticket.writes()).sum();
-        let live_per_record =
-            if backlog < RECORD_BACKLOG { LIVE_PER_RECORD } else { LIVE_PER_RECORD_IN_BACKLOG };
-        Some(match (self.live.front(), self.record.front()) {
+            self.normal.iter().take(NORMAL_BACKLOG).map(|job| job.ticket.writes()).sum();
+        let live_per_normal =
+            if backlog < NORMAL_BACKLOG { LIVE_PER_NORMAL } else { LIVE_PER_NORMAL_IN_BACKLOG };
+        Some(match (self.live.front(), self.normal.front()) {
             (None, None) => return None,
-            (Some(_), None) => Lane::Live,
-            (None, Some(_)) => Lane::Record,
-            // A record write may depend on an earlier live write.
-            (Some(live), Some(record))
-                if self.live_streak < live_per_record || live.ticket.seq < record.ticket.seq =>
+            (Some(_), None) => WritePriority::Live,
+            (None, Some(_)) => WritePriority::Normal,
+            // A normal-priority write may depend on an earlier live write.
+            (Some(live), Some(normal))
+                if self.live_streak < live_per_normal || live.ticket.seq < normal.ticket.seq =>
             {
-                Lane::Live
+                WritePriority::Live
             }
-            (Some(_), Some(_)) => Lane::Record,
+            (Some(_), Some(_)) => WritePriority::Normal,
         })
     }
 }
 
-struct LaneCapacity {
+struct QueueCapacity {
     permits: Arc<Semaphore>,
     capacity: usize,
 }
@@ -117,19 +119,20 @@ pub(super) struct Job {
     pub(super) ticket: Ticket,
 }
 
-/// An operation's position, and the lane permits that it holds until it is replied to.
+/// An operation's position, and the queue permits (one per write) that it holds until it is replied
+/// to.
 pub(super) struct Ticket {
-    lane: Lane,
+    priority: WritePriority,
     pub(super) urgency: Urgency,
     permits: OwnedSemaphorePermit,
     queued_at: Instant,
-    /// The arrival order across all lanes.
+    /// The arrival order across all priorities.
     seq: u64,
 }
 
 impl Ticket {
-    fn new(lane: Lane, urgency: Urgency, permits: OwnedSemaphorePermit) -> Self {
-        Self { lane, urgency, permits, queued_at: Instant::now(), seq: 0 }
+    fn new(priority: WritePriority, urgency: Urgency, permits: OwnedSemaphorePermit) -> Self {
+        Self { priority, urgency, permits, queued_at: Instant::now(), seq: 0 }
     }
 
     /// How many callers the operation has.
@@ -146,7 +149,7 @@ impl Job {
     }
 }
 
-impl LaneCapacity {
+impl QueueCapacity {
     fn new(capacity: usize) -> Self {
         Self { permits: Arc::new(Semaphore::new(capacity)), capacity }
     }
@@ -155,91 +158,95 @@ impl LaneCapacity {
 impl Queue {
     pub(crate) fn new(live_capacity: usize, bulk_capacity: usize) -> Self {
         Self {
-            lanes: Mutex::default(),
+            state: Mutex::default(),
             arrived: Notify::new(),
             epoch: Instant::now(),
-            live: LaneCapacity::new(live_capacity),
-            record: LaneCapacity::new(live_capacity),
-            bulk: LaneCapacity::new(bulk_capacity),
+            live: QueueCapacity::new(live_capacity),
+            normal: QueueCapacity::new(live_capacity),
+            bulk: QueueCapacity::new(bulk_capacity),
         }
     }
 
-    fn capacity(&self, lane: Lane) -> &LaneCapacity {
-        match lane {
-            Lane::Live => &self.live,
-            Lane::Record => &self.record,
-            Lane::Bulk => &self.bulk,
+    fn capacity(&self, priority: WritePriority) -> &QueueCapacity {
+        match priority {
+            WritePriority::Live => &self.live,
+            WritePriority::Normal => &self.normal,
+            WritePriority::Bulk => &self.bulk,
         }
     }
 
-    /// Queues an operation, or fails at once if the lane is full.
-    pub(super) fn push(&self, lane: Lane, operation: Box<dyn Operation>) -> Result<(), StoreError> {
-        let limit = self.capacity(lane);
+    /// Queues an operation, or fails at once if its queue is full.
+    pub(super) fn push(
+        &self,
+        priority: WritePriority,
+        operation: Box<dyn Operation>,
+    ) -> Result<(), StoreError> {
+        let limit = self.capacity(priority);
         match Arc::clone(&limit.permits).try_acquire_owned() {
-            Ok(permit) => self.enqueue(lane, operation, permit),
+            Ok(permit) => self.enqueue(priority, operation, permit),
             Err(TryAcquireError::NoPermits) => {
-                metrics::counter!("yunling_store_overloaded_total", "lane" => lane.as_str())
+                metrics::counter!("yunling_store_overloaded_total", "lane" => priority.as_str())
                     .increment(1);
-                Err(StoreError::Overloaded { lane, capacity: limit.capacity })
+                Err(StoreError::Overloaded { priority, capacity: limit.capacity })
             }
             Err(TryAcquireError::Closed) => Err(StoreError::Closed),
         }
     }
 
-    /// Queues an operation, waiting if the lane is full.
+    /// Queues an operation, waiting if its queue is full.
     pub(super) async fn push_with_backpressure(
         &self,
-        lane: Lane,
+        priority: WritePriority,
         operation: Box<dyn Operation>,
     ) -> Result<(), StoreError> {
-        let permit = Arc::clone(&self.capacity(lane).permits).acquire_owned().await;
-        self.enqueue(lane, operation, permit.map_err(|_| StoreError::Closed)?)
+        let permit = Arc::clone(&self.capacity(priority).permits).acquire_owned().await;
+        self.enqueue(priority, operation, permit.map_err(|_| StoreError::Closed)?)
     }
 
     fn enqueue(
         &self,
-        lane: Lane,
+        priority: WritePriority,
         operation: Box<dyn Operation>,
         permit: OwnedSemaphorePermit,
     ) -> Result<(), StoreError> {
         {
-            let mut lanes = self.lanes.lock();
-            if lanes.closed {
+            let mut state = self.state.lock();
+            if state.closed {
                 return Err(StoreError::Closed);
             }
-            lanes.append(Job { operation, ticket: Ticket::new(lane, Urgency::Now, permit) });
+            state.append(Job { operation, ticket: Ticket::new(priority, Urgency::Now, permit) });
         }
         self.arrived.notify_one();
         Ok(())
     }
 
-    /// Adds a write to a waiting group of its type, or queues it as a new group. Waits if the lane
+    /// Adds a write to a waiting group of its type, or queues it as a new group. Waits if the queue
     /// is full.
     pub(super) async fn merge<W: Merge>(
         &self,
-        lane: Lane,
+        priority: WritePriority,
         urgency: Urgency,
         mut group: Group<W>,
     ) -> Result<(), StoreError> {
-        let permit = Arc::clone(&self.capacity(lane).permits).acquire_owned().await;
+        let permit = Arc::clone(&self.capacity(priority).permits).acquire_owned().await;
         let permit = permit.map_err(|_| StoreError::Closed)?;
-        let mut guard = self.lanes.lock();
-        let lanes = &mut *guard;
-        if lanes.closed {
+        let mut guard = self.state.lock();
+        let state = &mut *guard;
+        if state.closed {
             return Err(StoreError::Closed);
         }
-        lanes.total += 1;
-        let seq = lanes.total;
-        let joined = match urgency {
+        state.total += 1;
+        let seq = state.total;
+        let joined_job = match urgency {
             // Join only the last job, so that the write overtakes nothing.
-            Urgency::Now => lanes.lane_mut(lane).back_mut().and_then(|job| {
+            Urgency::Now => state.jobs_mut(priority).back_mut().and_then(|job| {
                 (job.ticket.urgency == urgency && job.absorb(&mut group)).then_some(job)
             }),
-            Urgency::NextTick => lanes.gathering.iter_mut().find_map(|(_, job)| {
-                (job.ticket.lane == lane && job.absorb(&mut group)).then_some(job)
+            Urgency::NextTick => state.awaiting_tick.iter_mut().find_map(|(_, job)| {
+                (job.ticket.priority == priority && job.absorb(&mut group)).then_some(job)
             }),
         };
-        if let Some(job) = joined {
+        if let Some(job) = joined_job {
             job.ticket.permits.merge(permit);
             job.ticket.seq = seq;
             if job.ticket.writes() < MAX_GROUP_SIZE {
@@ -247,93 +254,96 @@ impl Queue {
             }
         } else {
             let job =
-                Job { operation: Box::new(group), ticket: Ticket::new(lane, urgency, permit) };
+                Job { operation: Box::new(group), ticket: Ticket::new(priority, urgency, permit) };
             match urgency {
-                Urgency::Now => lanes.append(job),
-                Urgency::NextTick => lanes.gathering.push((self.next_tick(lane), job)),
+                Urgency::Now => state.append(job),
+                Urgency::NextTick => state.awaiting_tick.push((self.next_tick(priority), job)),
             }
         }
-        lanes.release_due();
+        state.release_due();
         self.arrived.notify_one();
         Ok(())
     }
 
-    fn next_tick(&self, lane: Lane) -> Instant {
-        let tick_ms = lane.tick().as_millis();
+    fn next_tick(&self, priority: WritePriority) -> Instant {
+        let tick_ms = priority.tick_interval().as_millis();
         let next_ms = (self.epoch.elapsed().as_millis() / tick_ms + 1) * tick_ms;
         self.epoch + Duration::from_millis(u64::try_from(next_ms).unwrap_or(0))
     }
 
-    /// Puts the writes of a failed group at the front of its lane.
+    /// Puts the writes of a failed group at the front of its queue.
     pub(super) fn put_back(&self, mut ticket: Ticket, retries: Vec<Box<dyn Operation>>) {
-        let mut lanes = self.lanes.lock();
+        let mut state = self.state.lock();
         for operation in retries.into_iter().rev() {
             let permits = ticket.permits.split(1).expect("each write of a group has a place");
-            lanes
-                .lane_mut(ticket.lane)
+            state
+                .jobs_mut(ticket.priority)
                 .push_front(Job { operation, ticket: Ticket { permits, ..ticket } });
         }
     }
 
     /// Removes the next non-bulk operation, if `is_wanted` accepts it.
-    pub(super) fn pop_urgent(&self, is_wanted: impl Fn(&Ticket) -> bool) -> Option<Job> {
+    pub(super) fn pop_non_bulk(&self, is_wanted: impl Fn(&Ticket) -> bool) -> Option<Job> {
         let job = {
-            let mut lanes = self.lanes.lock();
-            lanes.release_due();
-            let lane = lanes.next_urgent_lane()?;
-            lanes.lane_mut(lane).front().filter(|job| is_wanted(&job.ticket))?;
-            lanes.live_streak =
-                if lane == Lane::Live { lanes.live_streak.saturating_add(1) } else { 0 };
-            lanes.lane_mut(lane).pop_front()?
+            let mut state = self.state.lock();
+            state.release_due();
+            let priority = state.next_non_bulk_priority()?;
+            state.jobs_mut(priority).front().filter(|job| is_wanted(&job.ticket))?;
+            state.live_streak = if priority == WritePriority::Live {
+                state.live_streak.saturating_add(1)
+            } else {
+                0
+            };
+            state.jobs_mut(priority).pop_front()?
         };
         Some(record_wait(job))
     }
 
     pub(super) fn pop_bulk(&self) -> Option<Job> {
-        let job = self.lanes.lock().bulk.pop_front()?;
+        let job = self.state.lock().bulk.pop_front()?;
         Some(record_wait(job))
     }
 
-    pub(super) fn waiting(&self, lane: Lane) -> usize {
-        self.lanes.lock().lane_mut(lane).iter().map(|job| job.ticket.writes()).sum()
+    pub(super) fn waiting(&self, priority: WritePriority) -> usize {
+        self.state.lock().jobs_mut(priority).iter().map(|job| job.ticket.writes()).sum()
     }
 
     /// Whether a live operation with [`Urgency::Now`] is waiting.
     pub(super) fn has_immediate_live_write(&self) -> bool {
-        self.lanes.lock().live.iter().any(|job| job.ticket.urgency == Urgency::Now)
+        self.state.lock().live.iter().any(|job| job.ticket.urgency == Urgency::Now)
     }
 
-    /// Whether the live and record lanes are empty.
+    /// Whether the live and normal queues are empty.
     pub(super) fn has_only_bulk(&self) -> bool {
-        let lanes = self.lanes.lock();
-        lanes.live.is_empty() && lanes.record.is_empty()
+        let state = self.state.lock();
+        state.live.is_empty() && state.normal.is_empty()
     }
 
     /// Counts the non-bulk operations ever queued. An increase shows that other writes are
     /// arriving.
-    pub(super) fn urgent_total(&self) -> u64 {
-        self.lanes.lock().urgent_total
+    pub(super) fn non_bulk_total(&self) -> u64 {
+        self.state.lock().non_bulk_total
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.lanes.lock().is_empty()
+        self.state.lock().is_empty()
     }
 
     /// Waits until something is queued. Returns false once the queue is closed and empty.
     pub(super) async fn ready(&self) -> bool {
         loop {
             let next_tick = {
-                let mut lanes = self.lanes.lock();
-                lanes.release_due();
-                if !lanes.is_empty() {
+                let mut state = self.state.lock();
+                state.release_due();
+                if !state.is_empty() {
                     return true;
                 }
-                if lanes.closed {
+                if state.closed {
                     // Wake the next writer task too.
                     self.arrived.notify_one();
                     return false;
                 }
-                lanes.gathering.iter().map(|(at, _)| *at).min()
+                state.awaiting_tick.iter().map(|(at, _)| *at).min()
             };
             // `notify_one` stores a permit if no task is waiting, so nothing queued since the check
             // above is missed.
@@ -349,17 +359,17 @@ impl Queue {
     /// Removes every queued job, so that all can fail at once when the database is unavailable
     /// instead of timing out one by one.
     pub(super) fn drain(&self) -> Vec<Job> {
-        let mut lanes = self.lanes.lock();
-        lanes.release(|_, _| true);
-        let Lanes { live, record, bulk, .. } = &mut *lanes;
-        live.drain(..).chain(record.drain(..)).chain(bulk.drain(..)).collect()
+        let mut state = self.state.lock();
+        state.release(|_, _| true);
+        let QueueState { live, normal, bulk, .. } = &mut *state;
+        live.drain(..).chain(normal.drain(..)).chain(bulk.drain(..)).collect()
     }
 
     /// Stops accepting operations. Queued ones still run.
     pub(super) fn close(&self) {
-        self.lanes.lock().closed = true;
+        self.state.lock().closed = true;
         self.live.permits.close();
-        self.record.permits.close();
+        self.normal.permits.close();
         self.bulk.permits.close();
         self.arrived.notify_one();
     }
@@ -367,9 +377,9 @@ impl Queue {
 
 /// Records an operation's waiting time in the metrics.
 fn record_wait(job: Job) -> Job {
-    let (lane, waited) = (job.ticket.lane, job.ticket.queued_at.elapsed());
-    metrics::histogram!("yunling_store_wait_seconds", "lane" => lane.as_str()).record(waited);
-    metrics::histogram!("yunling_store_wait_duration_seconds", "lane" => lane.as_str())
+    let (priority, waited) = (job.ticket.priority, job.ticket.queued_at.elapsed());
+    metrics::histogram!("yunling_store_wait_seconds", "lane" => priority.as_str()).record(waited);
+    metrics::histogram!("yunling_store_wait_duration_seconds", "lane" => priority.as_str())
         .record(waited);
     job
 }

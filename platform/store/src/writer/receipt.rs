@@ -14,7 +14,7 @@ use crate::db::backend::values;
 use crate::entity::commit_receipt::{Column, Entity};
 
 /// The server's time in microseconds.
-const NOW: &str = "(extract(epoch FROM now()) * 1000000)::bigint";
+const NOW_SQL: &str = "(extract(epoch FROM now()) * 1000000)::bigint";
 /// Receipts are needed for a minute. Older ones were left by failures and stopped processes.
 const RETENTION_US: i64 = 3_600_000_000;
 
@@ -38,7 +38,7 @@ impl Receipt {
         let sql = format!(
             "WITH previous AS (DELETE FROM commit_receipt WHERE token = ?) \
              INSERT INTO commit_receipt (token, committed, written_at) \
-             VALUES (gen_random_uuid()::text, 1, {NOW}) RETURNING token"
+             VALUES (gen_random_uuid()::text, 1, {NOW_SQL}) RETURNING token"
         );
         let previous = previous.map_or("", |receipt| &receipt.0);
         let token = backend::query(tx, &sql, values![previous]).await?.pop();
@@ -54,7 +54,7 @@ impl Receipt {
         connection: &DatabaseConnection,
     ) -> Result<bool, StoreError> {
         let sql = format!(
-            "INSERT INTO commit_receipt (token, committed, written_at) VALUES (?, 0, {NOW}) \
+            "INSERT INTO commit_receipt (token, committed, written_at) VALUES (?, 0, {NOW_SQL}) \
              ON CONFLICT (token) DO UPDATE SET written_at = excluded.written_at \
              RETURNING committed = 1"
         );
@@ -69,7 +69,7 @@ pub(crate) async fn purge(connection: &DatabaseConnection) -> Result<(), StoreEr
     let expired = Entity::find()
         .select_only()
         .column(Column::Token)
-        .filter(Expr::cust(format!("written_at < {NOW} - {RETENTION_US}")))
+        .filter(Expr::cust(format!("written_at < {NOW_SQL} - {RETENTION_US}")))
         .lock_with_behavior(LockType::Update, LockBehavior::SkipLocked)
         .into_query();
     Entity::delete_many().filter(Column::Token.in_subquery(expired)).exec(connection).await?;

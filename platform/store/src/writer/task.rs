@@ -70,7 +70,7 @@ struct OpenConnection {
 /// Serves the queue until it is closed and empty. After a database failure it discards the
 /// connection, fails the waiting callers and reconnects.
 async fn serve(queue: Arc<Queue>, connector: Connector, step_timeout: Option<Duration>) {
-    let mut batches = BatchRunner::new(&queue, step_timeout);
+    let mut runner = BatchRunner::new(&queue, step_timeout);
     let mut open: Option<OpenConnection> = None;
     let mut backoff = MIN_BACKOFF;
     while queue.ready().await {
@@ -85,7 +85,7 @@ async fn serve(queue: Arc<Queue>, connector: Connector, step_timeout: Option<Dur
                 }
             },
         };
-        match batches.run_one(&connection).await {
+        match runner.run_one(&connection).await {
             ConnectionState::Reusable => {
                 backoff = MIN_BACKOFF;
                 open = Some(OpenConnection { connection, is_proven: true });
@@ -99,7 +99,7 @@ async fn serve(queue: Arc<Queue>, connector: Connector, step_timeout: Option<Dur
                 discard(connection).await;
                 // A connection that worked before may have been lost while idle. Reconnect without
                 // failing any caller.
-                if !(is_proven && is_lost(&error)) {
+                if !(is_proven && is_connection_lost(&error)) {
                     refuse_all(&queue, &error);
                     back_off(&mut backoff).await;
                 }
@@ -111,7 +111,7 @@ async fn serve(queue: Arc<Queue>, connector: Connector, step_timeout: Option<Dur
     }
 }
 
-fn is_lost(error: &StoreError) -> bool {
+fn is_connection_lost(error: &StoreError) -> bool {
     matches!(error, StoreError::Unavailable { reason: Unavailability::NoConnection, .. })
 }
 

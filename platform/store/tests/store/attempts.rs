@@ -10,11 +10,13 @@ use yunling_store::cdrs::calls;
 use yunling_store::{StoreError, attempts, conversations, requests};
 
 use crate::database::{TestDatabase, execute, query_i64, write};
-use crate::rows::{NOON, account, attempt, claim, claimed, ending, node, queue, request};
+use crate::rows::{
+    NOON, account, attempt, claim_request, ending, node, queue, queue_and_claim, request,
+};
 
-fn invite(number: u32) -> Invite {
+fn invite(node_number: u32) -> Invite {
     Invite {
-        node: node(number),
+        node: node(node_number),
         trunk: "carrier-a".to_owned(),
         try_no: 1,
         from_number: "01080001001".to_owned(),
@@ -27,7 +29,7 @@ fn invite(number: u32) -> Invite {
 async fn stores_invite_ringing_and_answer() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    let id = claimed(store, "a", "1").await.id;
+    let id = queue_and_claim(store, "a", "1").await.id;
     let dialog = json!({"call_id": "x", "local_cseq": 1});
     let expected_dialog = dialog.clone();
     write!(store, |tx| async {
@@ -60,7 +62,7 @@ async fn stores_invite_ringing_and_answer() {
 async fn only_the_claiming_node_can_dial() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    let id = claimed(store, "a", "1").await.id;
+    let id = queue_and_claim(store, "a", "1").await.id;
     // (account, node)
     for (tenant, number) in [("a", 10_009), ("b", 10_000)] {
         let refused =
@@ -85,7 +87,7 @@ async fn only_the_claiming_node_can_dial() {
 async fn ends_once_and_writes_every_row() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    let attempt = claimed(store, "a", "1").await;
+    let attempt = queue_and_claim(store, "a", "1").await;
     let end = ending(&attempt);
     let tasks: Vec<_> = (0..8)
         .map(|n| {
@@ -124,7 +126,7 @@ async fn ends_once_and_writes_every_row() {
 async fn ending_is_atomic() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    let mut end = ending(&claimed(store, "a", "1").await);
+    let mut end = ending(&queue_and_claim(store, "a", "1").await);
     // The second callback repeats the first one's ID.
     end.deliveries.push(end.deliveries[0].clone());
     let failed = write!(store, |tx| attempts::finish_attempt(tx, &account("a"), &end));
@@ -133,7 +135,7 @@ async fn ending_is_atomic() {
         assert_eq!(query_i64(store, &format!("SELECT COUNT(*) FROM {table}")).await, 0, "{table}");
     }
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM attempt WHERE state = 4").await, 0);
-    let foreign = ending(&claimed(store, "a", "2").await);
+    let foreign = ending(&queue_and_claim(store, "a", "2").await);
     let refused = write!(store, |tx| attempts::finish_attempt(tx, &account("b"), &foreign));
     assert!(matches!(&refused, Err(StoreError::NotFound("attempt"))), "{refused:?}");
 }
@@ -145,26 +147,27 @@ async fn only_uninvited_orphans_are_requeued() {
     for name in ["1", "2", "3"] {
         queue(store, attempt("a", name)).await;
     }
-    let wanted = claim(NOON, 10);
-    let all = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &wanted)).unwrap().due;
+    let initial_claim = claim_request(NOON, 10);
+    let all =
+        write!(store, |tx| attempts::cross_tenant::claim_due(tx, &initial_claim)).unwrap().due;
     let ids: Vec<i64> = all.iter().map(|attempt| attempt.id).collect();
-    let (invited, ended) = (ids[1], ending(&all[2]));
+    let (invited_id, attempt_ending) = (ids[1], ending(&all[2]));
     write!(store, |tx| async {
-        attempts::mark_invited(tx, &account("a"), invited, &invite(10_000)).await?;
-        attempts::finish_attempt(tx, &account("a"), &ended).await
+        attempts::mark_invited(tx, &account("a"), invited_id, &invite(10_000)).await?;
+        attempts::finish_attempt(tx, &account("a"), &attempt_ending).await
     })
     .unwrap();
     let reader = store.reader();
-    let held = |attempts: Vec<attempts::Attempt>| -> Vec<i64> {
+    let ids_of = |attempts: Vec<attempts::Attempt>| -> Vec<i64> {
         attempts.iter().map(|attempt| attempt.id).collect()
     };
-    let mine = orphans(reader, OrphanScope::Node(node(10_000)), 10).await.unwrap();
-    assert_eq!(held(mine), ids[..2]);
-    assert_eq!(held(unfinished(reader, node(10_000)).await.unwrap()), ids[..2]);
+    let node_orphans = orphans(reader, OrphanScope::Node(node(10_000)), 10).await.unwrap();
+    assert_eq!(ids_of(node_orphans), ids[..2]);
+    assert_eq!(ids_of(unfinished(reader, node(10_000)).await.unwrap()), ids[..2]);
     assert!(orphans(reader, OrphanScope::Node(node(10_001)), 10).await.unwrap().is_empty());
     // A lease expires unless it is renewed.
     let expired = OrphanScope::LeaseExpired(NOON.plus_ms(15_000));
-    assert_eq!(held(orphans(reader, expired, 10).await.unwrap()), ids[..2]);
+    assert_eq!(ids_of(orphans(reader, expired, 10).await.unwrap()), ids[..2]);
     let renewed = write!(store, |tx| renew_leases(tx, node(10_000), NOON.plus_ms(20_000))).unwrap();
     assert_eq!(renewed, 2);
     assert!(orphans(reader, expired, 10).await.unwrap().is_empty());
@@ -176,22 +179,23 @@ async fn only_uninvited_orphans_are_requeued() {
     };
     assert_eq!(release_as(10_001).await, 0, "another node's are not given back");
     assert_eq!(release_as(10_000).await, 1);
-    let early = claim(NOON.plus_ms(499), 10);
+    let early = claim_request(NOON.plus_ms(499), 10);
     let none = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &early)).unwrap();
     assert!(none.due.is_empty());
-    let again = claim(NOON.plus_ms(500), 10);
+    let again = claim_request(NOON.plus_ms(500), 10);
     let again = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &again)).unwrap();
-    assert_eq!(held(again.due), ids[..1]);
-    let old = attempts::cross_tenant::ended_ids(reader, NOON.plus_ms(20_001), 0, 10).await.unwrap();
-    assert_eq!(old.len(), 1);
+    assert_eq!(ids_of(again.due), ids[..1]);
+    let ended_ids =
+        attempts::cross_tenant::ended_ids(reader, NOON.plus_ms(20_001), 0, 10).await.unwrap();
+    assert_eq!(ended_ids.len(), 1);
     assert!(
-        attempts::cross_tenant::ended_ids(reader, NOON.plus_ms(20_001), old[0], 10)
+        attempts::cross_tenant::ended_ids(reader, NOON.plus_ms(20_001), ended_ids[0], 10)
             .await
             .unwrap()
             .is_empty()
     );
     // An attempt that has not ended is not deleted, even if it is listed.
-    let to_purge = [old, ids.clone()].concat();
+    let to_purge = [ended_ids, ids.clone()].concat();
     let purged = write!(store, |tx| purge_ended(tx, &to_purge)).unwrap();
     assert_eq!(purged, 1);
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM attempt").await, 2);
@@ -199,52 +203,61 @@ async fn only_uninvited_orphans_are_requeued() {
 }
 
 #[tokio::test]
-async fn exactly_one_node_inherits_expired_attempts() {
+async fn exactly_one_node_takes_over_expired_attempts() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    let ids = [claimed(store, "a", "1").await.id, claimed(store, "a", "2").await.id];
+    let ids =
+        [queue_and_claim(store, "a", "1").await.id, queue_and_claim(store, "a", "2").await.id];
     let invited = ids[1];
     write!(store, |tx| attempts::mark_invited(tx, &account("a"), invited, &invite(10_000)))
         .unwrap();
     let (early, late) = (NOON.plus_ms(14_999), NOON.plus_ms(15_000));
-    let gone = async |own: u32, now: Micros| -> Vec<LostNode> {
-        lost_nodes(store.reader(), node(own), now).await.unwrap()
+    let find_lost_nodes = async |observer: u32, now: Micros| -> Vec<LostNode> {
+        lost_nodes(store.reader(), node(observer), now).await.unwrap()
     };
-    let dead =
+    let lost_node =
         |held_until: i64| LostNode { node: "10000".to_owned(), lease_until: Micros(held_until) };
-    assert!(gone(10_001, early).await.is_empty(), "its leases hold");
-    assert!(gone(10_000, late).await.is_empty(), "nobody is the own heir");
-    assert_eq!(gone(10_001, late).await, [dead(0)]);
-    let lease = "INSERT INTO node_lease (node, holder, until) VALUES ('10000', 'h', ";
-    execute(store, &format!("{lease}{})", late.0 + 1)).await.unwrap();
-    assert!(gone(10_001, late).await.is_empty(), "its process lives");
+    assert!(find_lost_nodes(10_001, early).await.is_empty(), "its leases hold");
+    assert!(find_lost_nodes(10_000, late).await.is_empty(), "nobody is the own heir");
+    assert_eq!(find_lost_nodes(10_001, late).await, [lost_node(0)]);
+    let insert_lease_sql = "INSERT INTO node_lease (node, holder, until) VALUES ('10000', 'h', ";
+    execute(store, &format!("{insert_lease_sql}{})", late.0 + 1)).await.unwrap();
+    assert!(find_lost_nodes(10_001, late).await.is_empty(), "its process lives");
 
-    let inherited = async |successor: u32, now: Micros| {
-        let dead = dead(0);
-        write!(store, |tx| take_over(tx, &dead, node(successor), now)).unwrap()
+    let take_over_as = async |successor: u32, now: Micros| {
+        let lost_node = lost_node(0);
+        write!(store, |tx| take_over(tx, &lost_node, node(successor), now)).unwrap()
     };
-    assert!(inherited(10_001, late).await.is_empty(), "nor has it an heir");
+    assert!(take_over_as(10_001, late).await.is_empty(), "nor has it an heir");
     // To a clock that is far ahead the lease has expired, but the node is still renewing it.
     let ahead = late.plus_ms(3_600_000);
-    assert_eq!(gone(10_001, ahead).await, [dead(late.0 + 1)]);
+    assert_eq!(find_lost_nodes(10_001, ahead).await, [lost_node(late.0 + 1)]);
     execute(store, "UPDATE node_lease SET until = until + 1").await.unwrap();
-    assert_eq!(gone(10_001, ahead).await, [dead(late.0 + 2)]);
-    let seen = dead(late.0 + 1);
-    let none = write!(store, |tx| take_over(tx, &seen, node(10_001), ahead)).unwrap();
+    assert_eq!(find_lost_nodes(10_001, ahead).await, [lost_node(late.0 + 2)]);
+    let stale_view = lost_node(late.0 + 1);
+    let none = write!(store, |tx| take_over(tx, &stale_view, node(10_001), ahead)).unwrap();
     assert!(none.is_empty(), "it has moved on");
     execute(store, "UPDATE node_lease SET roles = 'api,workers'").await.unwrap();
-    assert_eq!(gone(10_001, late).await, [dead(0)], "who makes no calls ends none either");
+    assert_eq!(
+        find_lost_nodes(10_001, late).await,
+        [lost_node(0)],
+        "who makes no calls ends none either"
+    );
     execute(store, "DELETE FROM node_lease").await.unwrap();
-    assert!(inherited(10_001, early).await.is_empty());
-    let left = inherited(10_001, late).await;
-    assert_eq!(left.iter().map(|row| row.id).collect::<Vec<_>>(), ids);
-    let has_same_lease = |row: &attempts::Attempt| row.lease_until == Some(late);
-    assert!(left.iter().all(|row| row.node.as_deref() == Some("10001") && has_same_lease(row)));
-    assert!(inherited(10_002, late).await.is_empty(), "they have an heir");
+    assert!(take_over_as(10_001, early).await.is_empty());
+    let taken_over = take_over_as(10_001, late).await;
+    assert_eq!(taken_over.iter().map(|row| row.id).collect::<Vec<_>>(), ids);
+    let has_expected_lease = |row: &attempts::Attempt| row.lease_until == Some(late);
+    assert!(
+        taken_over
+            .iter()
+            .all(|row| row.node.as_deref() == Some("10001") && has_expected_lease(row))
+    );
+    assert!(take_over_as(10_002, late).await.is_empty(), "they have an heir");
 }
 
 #[tokio::test]
-async fn a_request_moves_from_state_to_state() {
+async fn request_is_stored_once_and_only_its_account_changes_its_state() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let new = request("a", "1");

@@ -2,7 +2,7 @@
 use yunling_domain::batch::{BatchOutcome, CANCELLED_RULE};
 use yunling_domain::{ApplicationId, CallId, ConversationId, Micros, RequestId};
 use yunling_store::accounts::deleted_accounts;
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::batches::cross_tenant::{
     LiveBatch, PARKED, finish, list_live, loading_on_node, park, roll_up, roll_up_status,
     take_numbers,
@@ -36,7 +36,7 @@ async fn insert_loading(store: &Store, tenant: &str, name: &str, total: u32) {
         .map(|n| BatchNumber {
             n,
             to_number: format!("+86138{n:08}"),
-            to_shown: format!("138{n:08}"),
+            to_as_entered: format!("138{n:08}"),
         })
         .collect();
     write!(store, |tx| async {
@@ -59,15 +59,15 @@ async fn take_some(store: &Store, live_batch: &LiveBatch, limit: u32) -> Vec<u32
     taken.into_iter().map(|number| number.n).collect()
 }
 
-async fn read(store: &Store, tenant: &str, name: &str) -> Option<BatchProgress> {
+async fn read_progress(store: &Store, tenant: &str, name: &str) -> Option<BatchProgress> {
     batches::get(store.reader(), &account(tenant), &id(name), NOON).await.unwrap()
 }
 
-fn queued(tenant: &str, name: &str, call: &str) -> NewAttempt {
+fn queued_attempt(tenant: &str, name: &str, call: &str) -> NewAttempt {
     NewAttempt {
         call_id: CallId::new(format!("CA{call}")),
         conversation_id: ConversationId::new(format!("CV{call}")),
-        lane: AttemptLane::Batch,
+        priority: DialPriority::Batch,
         request_id: id(name),
         deadline_at: PARKED,
         ..attempt(tenant, name)
@@ -81,22 +81,22 @@ async fn loading_batch_is_invisible() {
     insert_loading(store, "a", "half", 3).await;
     let page = PageRequest { after: None, limit: 10 };
     let listed = batches::list(store.reader(), &account("a"), NOON, &page).await.unwrap();
-    assert_eq!((read(store, "a", "half").await, listed.rows), (None, vec![]));
+    assert_eq!((read_progress(store, "a", "half").await, listed.rows), (None, vec![]));
     assert_eq!(list_live(store.reader(), None).await.unwrap(), []);
-    let (tenant, half) = (account("a"), id("half"));
-    let paused = write!(store, |tx| batches::pause(tx, &tenant, &half)).unwrap();
+    let (tenant, batch_id) = (account("a"), id("half"));
+    let paused = write!(store, |tx| batches::pause(tx, &tenant, &batch_id)).unwrap();
     assert_eq!(paused, None);
 
-    let left = loading_on_node(store.reader(), node(10_000)).await.unwrap();
-    assert_eq!(left, [(account("a"), id("half"))]);
+    let loading = loading_on_node(store.reader(), node(10_000)).await.unwrap();
+    assert_eq!(loading, [(account("a"), id("half"))]);
     assert_eq!(loading_on_node(store.reader(), node(10_001)).await.unwrap(), []);
     for dropped in [2, 1, 0] {
-        let (tenant, half) = (account("a"), id("half"));
-        let deleted = write!(store, |tx| batches::drop_numbers(tx, &tenant, &half, 2)).unwrap();
+        let (tenant, batch_id) = (account("a"), id("half"));
+        let deleted = write!(store, |tx| batches::drop_numbers(tx, &tenant, &batch_id, 2)).unwrap();
         assert_eq!(deleted, dropped);
     }
-    let (tenant, half) = (account("a"), id("half"));
-    write!(store, |tx| batches::drop_unfinished_load(tx, &tenant, &half)).unwrap();
+    let (tenant, batch_id) = (account("a"), id("half"));
+    write!(store, |tx| batches::drop_unfinished_load(tx, &tenant, &batch_id)).unwrap();
     for table in ["batch", "batch_number", "request"] {
         assert_eq!(query_i64(store, &format!("SELECT COUNT(*) FROM {table}")).await, 0, "{table}");
     }
@@ -108,16 +108,16 @@ async fn a_batch_that_is_ready_is_not_dropped() {
     let store = &database.store;
     insert_ready(store, "a", "1", 3).await;
     assert_eq!(loading_on_node(store.reader(), node(10_000)).await.unwrap(), []);
-    let (tenant, one) = (account("a"), id("1"));
-    assert_eq!(write!(store, |tx| batches::drop_numbers(tx, &tenant, &one, 10)).unwrap(), 0);
-    let (tenant, one) = (account("a"), id("1"));
-    write!(store, |tx| batches::drop_unfinished_load(tx, &tenant, &one)).unwrap();
-    let (tenant, one) = (account("a"), id("1"));
-    let again = write!(store, |tx| batches::make_ready(tx, &tenant, &one));
+    let (tenant, batch_id) = (account("a"), id("1"));
+    assert_eq!(write!(store, |tx| batches::drop_numbers(tx, &tenant, &batch_id, 10)).unwrap(), 0);
+    let (tenant, batch_id) = (account("a"), id("1"));
+    write!(store, |tx| batches::drop_unfinished_load(tx, &tenant, &batch_id)).unwrap();
+    let (tenant, batch_id) = (account("a"), id("1"));
+    let again = write!(store, |tx| batches::make_ready(tx, &tenant, &batch_id));
     assert!(matches!(again, Err(StoreError::NotFound(_))), "{again:?}");
-    let stored = read(store, "a", "1").await.unwrap();
+    let stored = read_progress(store, "a", "1").await.unwrap();
     assert_eq!((stored.batch.state, stored.waiting()), (BatchState::Running, 3));
-    assert_eq!(read(store, "b", "1").await, None, "another account's");
+    assert_eq!(read_progress(store, "b", "1").await, None, "another account's");
 }
 
 #[tokio::test]
@@ -134,8 +134,8 @@ async fn numbers_are_taken_out_in_order_and_once() {
     // A batch that was paused after it was read yields no numbers.
     insert_ready(store, "a", "2", 5).await;
     let found = list_live(store.reader(), None).await.unwrap().pop().unwrap();
-    let (tenant, two) = (account("a"), id("2"));
-    write!(store, |tx| batches::pause(tx, &tenant, &two)).unwrap();
+    let (tenant, batch_id) = (account("a"), id("2"));
+    write!(store, |tx| batches::pause(tx, &tenant, &batch_id)).unwrap();
     assert_eq!(take_some(store, &found, 9).await, [] as [u32; 0]);
 }
 
@@ -144,36 +144,36 @@ async fn a_batch_is_paused_resumed_and_cancelled_once_with_its_queued_attempts()
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     insert_ready(store, "a", "1", 5).await;
-    let row = queued("a", "1", "x");
+    let row = queued_attempt("a", "1", "x");
     write!(store, |tx| attempts::insert(tx, &[row])).unwrap();
     assert_eq!(list_live(store.reader(), None).await.unwrap()[0].queued, 1);
     let later = NOON.plus_ms(5_000);
-    let state = async || {
+    let attempt_state = async || {
         let row = attempts::for_call(store.reader(), &account("a"), &CallId::new("CAx")).await;
         let row = row.unwrap().unwrap().queued;
         (row.due_at, row.deadline_at, row.rule.unwrap_or_default())
     };
     let pause = async || {
-        let (tenant, one) = (account("a"), id("1"));
-        write!(store, |tx| batches::pause(tx, &tenant, &one)).unwrap()
+        let (tenant, batch_id) = (account("a"), id("1"));
+        write!(store, |tx| batches::pause(tx, &tenant, &batch_id)).unwrap()
     };
     let resume = async || {
-        let (tenant, one) = (account("a"), id("1"));
-        write!(store, |tx| batches::resume(tx, &tenant, &one, later)).unwrap()
+        let (tenant, batch_id) = (account("a"), id("1"));
+        write!(store, |tx| batches::resume(tx, &tenant, &batch_id, later)).unwrap()
     };
     let cancel = async |tenant: &str| {
-        let (tenant, one) = (account(tenant), id("1"));
-        write!(store, |tx| batches::cancel(tx, &tenant, &one, later)).unwrap()
+        let (tenant, batch_id) = (account(tenant), id("1"));
+        write!(store, |tx| batches::cancel(tx, &tenant, &batch_id, later)).unwrap()
     };
     assert_eq!(resume().await, Some(BatchTransition::Unchanged));
     assert_eq!(pause().await, Some(BatchTransition::Applied));
-    assert_eq!(state().await, (PARKED, PARKED, "allowed".to_owned()));
+    assert_eq!(attempt_state().await, (PARKED, PARKED, "allowed".to_owned()));
     assert_eq!(pause().await, Some(BatchTransition::Unchanged));
     assert_eq!(resume().await, Some(BatchTransition::Applied));
-    assert_eq!(state().await, (later, PARKED, "allowed".to_owned()));
+    assert_eq!(attempt_state().await, (later, PARKED, "allowed".to_owned()));
     assert_eq!(cancel("b").await, None, "another account's");
     assert_eq!(cancel("a").await, Some(BatchTransition::Applied));
-    assert_eq!(state().await, (later, later, CANCELLED_RULE.to_owned()));
+    assert_eq!(attempt_state().await, (later, later, CANCELLED_RULE.to_owned()));
     assert_eq!(cancel("a").await, Some(BatchTransition::Unchanged));
     assert_eq!(pause().await, Some(BatchTransition::NotAllowedIn(BatchState::Cancelled)));
     let stored = requests::get(store.reader(), &account("a"), &id("1")).await.unwrap().unwrap();
@@ -191,7 +191,7 @@ async fn batch_of_deleted_account_is_cancelled() {
             write!(store, |tx| deleted_accounts::cross_tenant::cancel_unfinished(tx, NOON, 10));
         assert_eq!(cancelled.unwrap(), expected);
     }
-    assert_eq!(read(store, "a", "2").await.unwrap().batch.state, BatchState::Cancelled);
+    assert_eq!(read_progress(store, "a", "2").await.unwrap().batch.state, BatchState::Cancelled);
 }
 
 #[tokio::test]
@@ -203,15 +203,16 @@ async fn later_batch_is_interleaved_with_its_accounts_queued_rows() {
         [("a", "1", NOON), ("b", "2", NOON), ("a", "3", PARKED), ("a", "4", later)]
     {
         insert_ready(store, tenant, name, 3).await;
-        let rows =
-            [1, 2, 3].map(|n| NewAttempt { due_at, ..queued(tenant, name, &format!("{name}{n}")) });
+        let rows = [1, 2, 3]
+            .map(|n| NewAttempt { due_at, ..queued_attempt(tenant, name, &format!("{name}{n}")) });
         write!(store, |tx| attempts::insert(tx, &rows)).unwrap();
     }
     let tenant = account("a");
     write!(store, |tx| attempts::interleave(tx, &tenant, later)).unwrap();
 
-    let wanted = crate::rows::claim(later, 20);
-    let due = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &wanted)).unwrap().due;
+    let claim_request = crate::rows::claim_request(later, 20);
+    let due =
+        write!(store, |tx| attempts::cross_tenant::claim_due(tx, &claim_request)).unwrap().due;
     let (own, other): (Vec<_>, Vec<_>) =
         due.into_iter().map(|row| row.queued).partition(|row| row.account == account("a"));
     let order: Vec<_> = own.iter().map(|row| row.call_id.as_str()).collect();
@@ -220,27 +221,28 @@ async fn later_batch_is_interleaved_with_its_accounts_queued_rows() {
 }
 
 #[tokio::test]
-async fn a_held_row_is_parked_only_while_its_batch_is_paused() {
+async fn claimed_attempt_is_parked_only_while_its_batch_is_paused() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     insert_ready(store, "a", "1", 5).await;
-    let row = queued("a", "1", "x");
+    let row = queued_attempt("a", "1", "x");
     write!(store, |tx| attempts::insert(tx, &[row])).unwrap();
     let later = NOON.plus_ms(5_000);
     for (paused, due_at) in [(true, PARKED), (false, later)] {
-        let wanted = crate::rows::claim(NOON.plus_ms(1), 1);
-        let held = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &wanted)).unwrap().due;
-        assert_eq!(held.len(), 1);
-        let (tenant, one, ids) = (account("a"), id("1"), [held[0].id]);
+        let claim_request = crate::rows::claim_request(NOON.plus_ms(1), 1);
+        let claimed =
+            write!(store, |tx| attempts::cross_tenant::claim_due(tx, &claim_request)).unwrap().due;
+        assert_eq!(claimed.len(), 1);
+        let (tenant, batch_id, ids) = (account("a"), id("1"), [claimed[0].id]);
         if paused {
-            write!(store, |tx| batches::pause(tx, &tenant, &one)).unwrap();
+            write!(store, |tx| batches::pause(tx, &tenant, &batch_id)).unwrap();
         }
         write!(store, |tx| park(tx, node(10_000), &ids, later)).unwrap();
         let row = attempts::for_call(store.reader(), &account("a"), &CallId::new("CAx")).await;
         assert_eq!(row.unwrap().unwrap().queued.due_at, due_at, "{paused}");
         if paused {
-            let (tenant, one) = (account("a"), id("1"));
-            write!(store, |tx| batches::resume(tx, &tenant, &one, NOON)).unwrap();
+            let (tenant, batch_id) = (account("a"), id("1"));
+            write!(store, |tx| batches::resume(tx, &tenant, &batch_id, NOON)).unwrap();
         }
     }
 }
@@ -258,22 +260,25 @@ async fn aggregation_preserves_counts_and_last_result_finishes_batch() {
         write!(store, |tx| batches::record_result(tx, &id("1"), at, outcome)).unwrap();
     }
     let expected = [1; 6];
-    let before = read(store, "a", "1").await.unwrap();
+    let before = read_progress(store, "a", "1").await.unwrap();
     assert_eq!((before.results, before.recent, before.waiting()), (expected, 3, 0));
     for before in [Micros(i64::MIN), NOON, Micros(i64::MAX)] {
         let found = roll_up_status(store.reader(), &id("1"), before).await.unwrap();
         assert!(found.is_complete);
         assert_eq!(found.has_older, before > Micros(i64::MIN));
         write!(store, |tx| roll_up(tx, &id("1"), before, 100)).unwrap();
-        assert_eq!(read(store, "a", "1").await.unwrap().results, expected, "{before:?}");
+        assert_eq!(read_progress(store, "a", "1").await.unwrap().results, expected, "{before:?}");
     }
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM batch_result").await, 0);
-    let done = NOON.plus_ms(9_000);
-    assert!(!write!(store, |tx| finish(tx, &id("2"), done)).unwrap(), "it has a number left");
-    assert!(write!(store, |tx| finish(tx, &id("1"), done)).unwrap());
-    assert!(!write!(store, |tx| finish(tx, &id("1"), done)).unwrap());
-    let finished = read(store, "a", "1").await.unwrap().batch;
-    assert_eq!((finished.state, finished.finished_at), (BatchState::Finished, Some(done)));
+    let finished_at = NOON.plus_ms(9_000);
+    assert!(
+        !write!(store, |tx| finish(tx, &id("2"), finished_at)).unwrap(),
+        "it has a number left"
+    );
+    assert!(write!(store, |tx| finish(tx, &id("1"), finished_at)).unwrap());
+    assert!(!write!(store, |tx| finish(tx, &id("1"), finished_at)).unwrap());
+    let finished = read_progress(store, "a", "1").await.unwrap().batch;
+    assert_eq!((finished.state, finished.finished_at), (BatchState::Finished, Some(finished_at)));
     let request = requests::get(store.reader(), &account("a"), &id("1")).await.unwrap().unwrap();
     assert_eq!(request.state, RequestState::Finished);
     let page = PageRequest { after: None, limit: 1 };

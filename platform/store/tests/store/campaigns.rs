@@ -9,7 +9,7 @@ use yunling_domain::campaign::{
     Workdays, Zones,
 };
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::campaigns::cross_tenant::{
     CountDelta, NewCampaignCall, NewRun, NumberUpdate, add_caller_id_usage, add_counts, begin_run,
     caller_id_calls, caller_id_usage, close, close_waiting, copy_entries, defer, dial_details, due,
@@ -83,7 +83,7 @@ fn entries(count: u32) -> Vec<NewEntry> {
     let entry = |n| NewEntry {
         n,
         to_number: format!("+86138{n:08}"),
-        to_shown: format!("138{n:08}"),
+        to_as_entered: format!("138{n:08}"),
         variables: json!({ "amount": n.to_string() }),
         userdata: (n == 0).then(|| "mine".to_owned()),
         area: None,
@@ -112,12 +112,16 @@ async fn insert_running(store: &Store, tenant: &str, name: &str, count: u32, cro
     .unwrap();
 }
 
-async fn read(store: &Store, tenant: &str, name: &str) -> Option<campaigns::CampaignProgress> {
+async fn read_progress(
+    store: &Store,
+    tenant: &str,
+    name: &str,
+) -> Option<campaigns::CampaignProgress> {
     campaigns::get(store.reader(), &account(tenant), &id(name)).await.unwrap()
 }
 
 async fn state(store: &Store, name: &str) -> CampaignState {
-    read(store, "a", name).await.unwrap().campaign.state
+    read_progress(store, "a", name).await.unwrap().campaign.state
 }
 
 /// Queues an attempt and records a campaign call for each number.
@@ -127,7 +131,7 @@ async fn queue_calls(store: &Store, name: &'static str, numbers: &[u32]) {
             call_id: CallId::new(format!("CA{name}{n}")),
             conversation_id: ConversationId::new(format!("CV{name}{n}")),
             request_id: id(name),
-            lane: AttemptLane::Batch,
+            priority: DialPriority::Batch,
             to_number: format!("+86138{n:08}"),
             ..attempt("a", name)
         };
@@ -140,14 +144,14 @@ async fn queue_calls(store: &Store, name: &'static str, numbers: &[u32]) {
             from_number: Some(CALLER_ID.to_owned()),
             at: NOON,
         };
-        let out = write!(store, |tx| async {
-            let out = mark_dispatched(tx, &id(name), n).await?;
+        let is_dispatched = write!(store, |tx| async {
+            let is_dispatched = mark_dispatched(tx, &id(name), n).await?;
             attempts::insert(tx, &[attempt]).await?;
             insert_calls(tx, &[call]).await?;
             add_caller_id_usage(tx, &id(name), CALLER_ID, 1).await?;
-            Ok::<_, StoreError>(out)
+            Ok::<_, StoreError>(is_dispatched)
         });
-        assert!(out.unwrap(), "number {n}");
+        assert!(is_dispatched.unwrap(), "number {n}");
     }
 }
 
@@ -182,12 +186,12 @@ async fn partial_list_is_ignored_and_replaced_by_the_next() {
     assert_eq!(start("a").await, Some(CampaignTransition::NotAllowedIn(CampaignState::Loading)));
 
     // The node crashes and restarts.
-    let lists = async |number| loading_on_node(store.reader(), node(number)).await.unwrap();
-    assert!(lists(10_001).await.is_empty(), "another node's");
-    assert_eq!(lists(10_000).await, [(account("a"), id("1"))]);
+    let loading_lists = async |number| loading_on_node(store.reader(), node(number)).await.unwrap();
+    assert!(loading_lists(10_001).await.is_empty(), "another node's");
+    assert_eq!(loading_lists(10_000).await, [(account("a"), id("1"))]);
     let tenant = account("a");
     write!(store, |tx| campaigns::abort_list(tx, &tenant, &id("1"))).unwrap();
-    assert!(lists(10_000).await.is_empty());
+    assert!(loading_lists(10_000).await.is_empty());
     assert_eq!(start("a").await, Some(CampaignTransition::Empty));
     assert!(open_list(store, "a", "1").await);
     for deleted in [3, 2, 1, 0] {
@@ -199,9 +203,9 @@ async fn partial_list_is_ignored_and_replaced_by_the_next() {
     let foreign = write!(store, |tx| campaigns::complete_list(tx, &other, &id("1"), counts));
     assert!(matches!(foreign, Err(StoreError::NotFound(_))), "{foreign:?}");
     write!(store, |tx| campaigns::complete_list(tx, &tenant, &id("1"), counts)).unwrap();
-    let found = read(store, "a", "1").await.unwrap();
+    let found = read_progress(store, "a", "1").await.unwrap();
     assert_eq!((found.campaign.total, found.campaign.duplicates, found.waiting()), (2, 4, 2));
-    assert_eq!(read(store, "b", "1").await, None);
+    assert_eq!(read_progress(store, "b", "1").await, None);
     assert_eq!(start("b").await, None);
     assert_eq!(
         list_live(store.reader(), None).await.unwrap(),
@@ -238,18 +242,18 @@ async fn number_is_selected_when_due_and_queued_once() {
     assert_eq!(due_numbers(9).await, [] as [u32; 0]);
     assert!(!has_due(store.reader(), &id("1"), NOON).await.unwrap());
     assert!(has_due(store.reader(), &id("1"), later).await.unwrap());
-    let progress = read(store, "a", "1").await.unwrap();
+    let progress = read_progress(store, "a", "1").await.unwrap();
     assert_eq!(progress.dispatched, 2);
     let rows =
         campaigns::numbers(store.reader(), &account("a"), &id("1"), &Default::default(), None, 9)
             .await
             .unwrap();
-    let shown: Vec<_> = rows
+    let actual: Vec<_> = rows
         .iter()
         .map(|row| (row.is_dispatched, row.due_at, row.rule.as_deref(), row.result))
         .collect();
     assert_eq!(
-        shown,
+        actual,
         [
             (false, Some(later), Some("calling_window"), None),
             (true, None, None, None),
@@ -276,8 +280,8 @@ async fn number_is_selected_when_due_and_queued_once() {
     }
     let recent = caller_id_calls(store.reader(), &account("a"), CALLER_ID, 9).await.unwrap();
     assert_eq!(recent, [], "none is over");
-    // A call that never got a line counts for neither the callee nor the caller ID, even before its
-    // result is taken.
+    // A call that never got a channel counts for neither the callee nor the caller ID, even before
+    // its result is taken.
     end_call(store, "11", CallResult::PutBack).await;
     let past = past_calls(store.reader(), &account("a"), &["+8613800000001"], NOON).await.unwrap();
     assert!(past.is_empty(), "{past:?}");
@@ -309,7 +313,7 @@ async fn result_is_taken_once_and_last_result_finishes_campaign() {
     let mut busy = RetryCounts::default();
     busy.by_kind[0] = 1;
     let avoid = Some(CALLER_ID.to_owned());
-    let waits = NumberUpdate::Retry {
+    let retry = NumberUpdate::Retry {
         due_at,
         rule: "retry_pause",
         avoid_caller_id: avoid,
@@ -318,7 +322,7 @@ async fn result_is_taken_once_and_last_result_finishes_campaign() {
     let done = NumberUpdate::Done { result: NumberResult::Confirmed, rule: None };
     for (n, update, tries, dialled) in [
         (0, done, RetryCounts::default(), true),
-        (1, waits, busy, true),
+        (1, retry, busy, true),
         (2, NumberUpdate::Undialled(due_at), RetryCounts::default(), false),
     ] {
         write!(store, |tx| update.store(tx, &id("1"), n, tries, dialled)).unwrap();
@@ -326,14 +330,21 @@ async fn result_is_taken_once_and_last_result_finishes_campaign() {
     let mut counts = CountDelta { calls: 2, talk_s: 15, ..CountDelta::default() };
     counts.add_result(NumberResult::Confirmed);
     write!(store, |tx| add_counts(tx, &id("1"), &counts)).unwrap();
-    let progress = read(store, "a", "1").await.unwrap();
+    let progress = read_progress(store, "a", "1").await.unwrap();
     let campaign = &progress.campaign;
     assert_eq!((campaign.calls, campaign.talk_s, campaign.done()), (2, 15, 1));
     assert_eq!((progress.dispatched, progress.waiting()), (0, 2));
     let again = write!(store, |tx| due(tx, &id("1"), due_at, 9)).unwrap();
     let actual: Vec<_> = again
         .iter()
-        .map(|one| (one.n, one.tries.by_kind[0], one.avoid_caller_id.as_deref(), one.last_result))
+        .map(|number| {
+            (
+                number.n,
+                number.tries.by_kind[0],
+                number.avoid_caller_id.as_deref(),
+                number.last_result,
+            )
+        })
         .collect();
     assert_eq!(actual, [(1, 1, Some(CALLER_ID), Some(NumberResult::Busy)), (2, 0, None, None)]);
 
@@ -397,16 +408,16 @@ async fn state_changes_are_checked_and_expire_queued_attempts() {
     for closed in [1, 1, 0] {
         assert_eq!(write!(store, |tx| close_waiting(tx, &id("1"), 1)).unwrap(), closed);
     }
-    let progress = read(store, "a", "1").await.unwrap();
+    let progress = read_progress(store, "a", "1").await.unwrap();
     assert_eq!((progress.dispatched, progress.campaign.count(NumberResult::Cancelled)), (1, 2));
-    let waiting = campaigns::count_unfinished(store.reader(), &account("a")).await.unwrap();
-    assert_eq!(waiting, (1, 1));
+    let unfinished = campaigns::count_unfinished(store.reader(), &account("a")).await.unwrap();
+    assert_eq!(unfinished, (1, 1));
     assert_eq!(campaigns::count_unfinished(store.reader(), &account("b")).await.unwrap(), (0, 0));
 
     insert_draft(store, "a", "2", None).await;
     let tenant = account("a");
     write!(store, |tx| campaigns::cancel(tx, &tenant, &id("2"), now)).unwrap();
-    let cancelled = read(store, "a", "2").await.unwrap().campaign;
+    let cancelled = read_progress(store, "a", "2").await.unwrap().campaign;
     assert_eq!(cancelled.finished_at, Some(now), "a draft is over at once");
 }
 
@@ -415,7 +426,7 @@ async fn recurring_run_is_created_once_with_the_whole_list() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     insert_running(store, "a", "daily", 5, Some("* * * * *")).await;
-    let parent = read(store, "a", "daily").await.unwrap().campaign;
+    let parent = read_progress(store, "a", "daily").await.unwrap().campaign;
     let due = parent.next_fire_at.unwrap();
     let begin = async |name: &str, next: Option<Micros>| {
         let (parent, run) = (
@@ -433,7 +444,7 @@ async fn recurring_run_is_created_once_with_the_whole_list() {
     }
     let (tenant, copied) = (account("a"), account("a"));
     write!(store, |tx| finish_copy(tx, &copied, &id("run1"))).unwrap();
-    let run = read(store, "a", "run1").await.unwrap().campaign;
+    let run = read_progress(store, "a", "run1").await.unwrap().campaign;
     assert_eq!((run.state, run.total, run.parent), (CampaignState::Running, 5, Some(id("daily"))));
     let rows =
         campaigns::numbers(store.reader(), &tenant, &id("run1"), &Default::default(), None, 9)
@@ -453,7 +464,7 @@ async fn do_not_call_list_is_per_account_and_stops_queued_calls() {
     let store = &database.store;
     insert_running(store, "a", "1", 2, None).await;
     queue_calls(store, "1", &[0, 1]).await;
-    let listed = |n: u32, note: &str| DoNotCallEntry {
+    let dnc_entry = |n: u32, note: &str| DoNotCallEntry {
         number: format!("+86138{n:08}"),
         note: note.to_owned(),
         added_by: "token".to_owned(),
@@ -463,30 +474,31 @@ async fn do_not_call_list_is_per_account_and_stops_queued_calls() {
         let tenant = account(tenant);
         write!(store, |tx| do_not_call::add(tx, &tenant, &rows, NOON)).unwrap()
     };
-    assert_eq!(add("b", vec![listed(0, "")]).await, 1);
+    assert_eq!(add("b", vec![dnc_entry(0, "")]).await, 1);
     let deadline = async |call: &str| {
         let row = attempts::for_call(store.reader(), &account("a"), &CallId::new(call)).await;
         row.unwrap().unwrap().queued.deadline_at
     };
     assert_eq!(deadline("CA10").await, NOON.plus_ms(30_000), "another account's list");
-    assert_eq!(add("a", vec![listed(0, "first"), listed(7, "")]).await, 2);
-    assert_eq!(add("a", vec![listed(0, "second"), listed(8, "")]).await, 1);
+    assert_eq!(add("a", vec![dnc_entry(0, "first"), dnc_entry(7, "")]).await, 2);
+    assert_eq!(add("a", vec![dnc_entry(0, "second"), dnc_entry(8, "")]).await, 1);
     assert_eq!((deadline("CA10").await, deadline("CA11").await), (NOON, NOON.plus_ms(30_000)));
     let details = dial_details(store.reader(), &CallId::new("CA10")).await.unwrap().unwrap();
     assert!(details.is_do_not_call);
 
     let numbers = ["+8613800000000", "+8613800000001"];
-    let among = do_not_call::find_listed(store.reader(), &account("a"), &numbers).await.unwrap();
-    assert_eq!(among.into_iter().collect::<Vec<_>>(), [numbers[0]]);
+    let listed_numbers =
+        do_not_call::find_listed(store.reader(), &account("a"), &numbers).await.unwrap();
+    assert_eq!(listed_numbers.into_iter().collect::<Vec<_>>(), [numbers[0]]);
     let page = |after, limit| PageRequest { after, limit };
     let reader = store.reader();
     let first = do_not_call::list(reader, &account("a"), None, &page(None, 2)).await.unwrap();
-    let shown: Vec<&str> = first.rows.iter().map(|row| row.number.as_str()).collect();
-    assert_eq!(shown, ["+8613800000008", "+8613800000007"]);
+    let first_page_numbers: Vec<&str> = first.rows.iter().map(|row| row.number.as_str()).collect();
+    assert_eq!(first_page_numbers, ["+8613800000008", "+8613800000007"]);
     let rest = do_not_call::list(reader, &account("a"), None, &page(first.next, 2)).await.unwrap();
     assert_eq!((rest.rows[0].note.as_str(), rest.next), ("first", None));
-    let one = do_not_call::list(reader, &account("b"), Some(numbers[1]), &page(None, 2)).await;
-    assert!(one.unwrap().rows.is_empty());
+    let number = do_not_call::list(reader, &account("b"), Some(numbers[1]), &page(None, 2)).await;
+    assert!(number.unwrap().rows.is_empty());
     let remove = async |tenant: &str| {
         let tenant = account(tenant);
         write!(store, |tx| do_not_call::remove(tx, &tenant, "+8613800000007")).unwrap()
@@ -525,13 +537,13 @@ async fn finished_campaign_is_purged_once_unreferenced() {
     for deleted in [2, 1, 1, 0] {
         assert_eq!(purge_some(&tenant).await, deleted);
     }
-    let last = async || {
+    let purge_campaign = async || {
         let tenant = account("a");
         write!(store, |tx| purge(tx, &tenant, &id("1"))).unwrap()
     };
-    assert!(!last().await, "an attempt refers to it");
+    assert!(!purge_campaign().await, "an attempt refers to it");
     crate::database::execute(store, "DELETE FROM attempt").await.unwrap();
-    assert!(last().await && !last().await);
+    assert!(purge_campaign().await && !purge_campaign().await);
     for table in ["campaign", "campaign_number", "campaign_call", "campaign_line", "request"] {
         assert_eq!(query_i64(store, &format!("SELECT COUNT(*) FROM {table}")).await, 0, "{table}");
     }

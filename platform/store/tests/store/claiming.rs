@@ -5,45 +5,46 @@ use yunling_store::Store;
 use yunling_store::attempts::cross_tenant::{
     Backlog, ClaimRequest, ClaimedAttempts, claim_due, queue_lengths, read_backlog, release,
 };
-use yunling_store::attempts::{self, AttemptLane, AttemptState, NewAttempt};
+use yunling_store::attempts::{self, AttemptState, DialPriority, NewAttempt};
 
 use crate::database::{TestDatabase, query_i64, write};
-use crate::rows::{NOON, account, attempt, claim, node, queue};
+use crate::rows::{NOON, account, attempt, claim_request, node, queue};
 
-async fn run_claim(store: &Store, wanted: ClaimRequest) -> ClaimedAttempts {
-    write!(store, |tx| claim_due(tx, &wanted)).unwrap()
+async fn run_claim(store: &Store, request: ClaimRequest) -> ClaimedAttempts {
+    write!(store, |tx| claim_due(tx, &request)).unwrap()
 }
 
 fn call_ids(claimed: &ClaimedAttempts) -> Vec<&str> {
     claimed.due.iter().map(|attempt| attempt.queued.call_id.as_str()).collect()
 }
 
-fn row(account: &str, name: &str, lane: AttemptLane, due_ms: i64) -> NewAttempt {
-    NewAttempt { lane, due_at: NOON.plus_ms(due_ms), ..attempt(account, name) }
+fn row(account: &str, name: &str, priority: DialPriority, due_ms: i64) -> NewAttempt {
+    NewAttempt { priority, due_at: NOON.plus_ms(due_ms), ..attempt(account, name) }
 }
 
 #[tokio::test]
-async fn claims_due_rows_by_lane_then_due_time() {
+async fn claims_due_rows_by_priority_then_due_time() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     for new in [
-        row("a", "batch", AttemptLane::Batch, -9_000),
-        row("a", "late", AttemptLane::Notice, -1_000),
-        row("a", "early", AttemptLane::Notice, -2_000),
-        row("a", "future", AttemptLane::Notice, 1),
-        row("a", "captcha", AttemptLane::Captcha, 0),
+        row("a", "batch", DialPriority::Batch, -9_000),
+        row("a", "late", DialPriority::Notice, -1_000),
+        row("a", "early", DialPriority::Notice, -2_000),
+        row("a", "future", DialPriority::Notice, 1),
+        row("a", "captcha", DialPriority::Captcha, 0),
     ] {
         queue(store, new).await;
     }
     let backlog = Backlog {
-        due: [AttemptLane::Captcha, AttemptLane::Notice, AttemptLane::Batch]
-            .map(|lane| (lane, account("a")))
+        due: [DialPriority::Captcha, DialPriority::Notice, DialPriority::Batch]
+            .map(|priority| (priority, account("a")))
             .to_vec(),
         is_any_expired: false,
         next_due_at: Some(NOON.plus_ms(1)),
     };
     assert_eq!(read_backlog(store.reader(), NOON).await.unwrap(), backlog);
-    let first = run_claim(store, ClaimRequest { limits: [0, 2, 1, 0], ..claim(NOON, 10) }).await;
+    let first =
+        run_claim(store, ClaimRequest { limits: [0, 2, 1, 0], ..claim_request(NOON, 10) }).await;
     assert_eq!(call_ids(&first), ["CAcaptcha", "CAearly"]);
     for attempt in &first.due {
         assert_eq!(attempt.state, AttemptState::Claimed);
@@ -51,9 +52,9 @@ async fn claims_due_rows_by_lane_then_due_time() {
         assert_eq!(attempt.lease_until, Some(NOON.plus_ms(15_000)));
         assert_eq!(attempt.queued.account, account("a"));
     }
-    assert_eq!(call_ids(&run_claim(store, claim(NOON, 10)).await), ["CAlate", "CAbatch"]);
-    assert_eq!(run_claim(store, claim(NOON, 10)).await, ClaimedAttempts::default());
-    assert_eq!(call_ids(&run_claim(store, claim(NOON.plus_ms(1), 10)).await), ["CAfuture"]);
+    assert_eq!(call_ids(&run_claim(store, claim_request(NOON, 10)).await), ["CAlate", "CAbatch"]);
+    assert_eq!(run_claim(store, claim_request(NOON, 10)).await, ClaimedAttempts::default());
+    assert_eq!(call_ids(&run_claim(store, claim_request(NOON.plus_ms(1), 10)).await), ["CAfuture"]);
     assert_eq!(read_backlog(store.reader(), NOON).await.unwrap(), Backlog::default());
 }
 
@@ -61,44 +62,44 @@ async fn claims_due_rows_by_lane_then_due_time() {
 async fn backlog_predicts_whether_a_claim_finds_rows() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    for lane in AttemptLane::ALL {
-        queue(store, row("a", &format!("{lane:?}"), lane, 0)).await;
+    for priority in DialPriority::ALL {
+        queue(store, row("a", &format!("{priority:?}"), priority, 0)).await;
     }
-    queue(store, row("b", "later", AttemptLane::Notice, 5)).await;
+    queue(store, row("b", "later", DialPriority::Notice, 5)).await;
     let backlog = read_backlog(store.reader(), NOON).await.unwrap();
-    assert_eq!(backlog.due, AttemptLane::ALL.map(|lane| (lane, account("a"))));
+    assert_eq!(backlog.due, DialPriority::ALL.map(|priority| (priority, account("a"))));
     assert_eq!(backlog.next_due_at, Some(NOON.plus_ms(5)));
-    let claim_skipping = |skip: &[AttemptLane], limits| ClaimRequest {
+    let claim_skipping = |skip: &[DialPriority], limits| ClaimRequest {
         limits,
-        skip: skip.iter().map(|lane| (*lane, account("a"))).collect(),
-        ..claim(NOON, 10)
+        skip: skip.iter().map(|priority| (*priority, account("a"))).collect(),
+        ..claim_request(NOON, 10)
     };
-    for (wanted, expected) in [
+    for (request, expected) in [
         (claim_skipping(&[], [10; 4]), true),
-        (claim_skipping(&AttemptLane::ALL, [10; 4]), false),
-        (claim_skipping(&AttemptLane::ALL[1..], [0, 10, 10, 10]), false),
-        (claim_skipping(&AttemptLane::ALL[1..], [1, 0, 0, 0]), true),
+        (claim_skipping(&DialPriority::ALL, [10; 4]), false),
+        (claim_skipping(&DialPriority::ALL[1..], [0, 10, 10, 10]), false),
+        (claim_skipping(&DialPriority::ALL[1..], [1, 0, 0, 0]), true),
     ] {
-        assert_eq!(wanted.has_work(&backlog), expected, "{wanted:?}");
-        let claimed = run_claim(store, wanted).await;
+        assert_eq!(request.has_work(&backlog), expected, "{request:?}");
+        let claimed = run_claim(store, request).await;
         assert_eq!(!claimed.due.is_empty(), expected);
         let ids: Vec<i64> = claimed.due.iter().map(|attempt| attempt.id).collect();
         write!(store, |tx| release(tx, node(10_000), &ids, NOON)).unwrap();
     }
     let late = read_backlog(store.reader(), NOON.plus_ms(3_600_000)).await.unwrap();
-    assert!(late.is_any_expired && claim_skipping(&AttemptLane::ALL, [0; 4]).has_work(&late));
+    assert!(late.is_any_expired && claim_skipping(&DialPriority::ALL, [0; 4]).has_work(&late));
 }
 
 #[tokio::test]
-async fn accounts_take_turns_within_a_lane() {
+async fn accounts_take_turns_within_a_priority() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     for n in 0..20 {
-        queue(store, row("big", &format!("big{n:02}"), AttemptLane::Notice, n - 1_000)).await;
+        queue(store, row("big", &format!("big{n:02}"), DialPriority::Notice, n - 1_000)).await;
     }
-    queue(store, row("small", "small", AttemptLane::Notice, 0)).await;
-    queue(store, row("tiny", "tiny", AttemptLane::Notice, 0)).await;
-    let claimed = run_claim(store, claim(NOON, 6)).await;
+    queue(store, row("small", "small", DialPriority::Notice, 0)).await;
+    queue(store, row("tiny", "tiny", DialPriority::Notice, 0)).await;
+    let claimed = run_claim(store, claim_request(NOON, 6)).await;
     // The big account gets the share that the small ones do not use.
     let mut claimed = call_ids(&claimed);
     assert_eq!(claimed[..3], ["CAbig00", "CAsmall", "CAtiny"]);
@@ -112,14 +113,14 @@ async fn no_account_starves_when_accounts_outnumber_the_limit() {
     let store = &database.store;
     for tenant in ["a", "b", "c", "d", "e"] {
         for n in 0..40 {
-            queue(store, row(tenant, &format!("{tenant}{n}"), AttemptLane::Batch, 0)).await;
+            queue(store, row(tenant, &format!("{tenant}{n}"), DialPriority::Batch, 0)).await;
         }
     }
     let mut served = HashSet::new();
     for round in 0..40 {
         // Times are a prime number of microseconds apart, to be as irregular as a real clock's.
         let at = yunling_domain::Micros(NOON.0 + round * 10_007);
-        for attempt in run_claim(store, claim(at, 2)).await.due {
+        for attempt in run_claim(store, claim_request(at, 2)).await.due {
             served.insert(attempt.queued.account);
         }
     }
@@ -130,18 +131,20 @@ async fn no_account_starves_when_accounts_outnumber_the_limit() {
 async fn accounts_at_their_limit_are_skipped() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    queue(store, row("full", "1", AttemptLane::Captcha, 0)).await;
-    queue(store, row("free", "2", AttemptLane::Notice, 0)).await;
-    let wanted =
-        ClaimRequest { skip: vec![(AttemptLane::Captcha, account("full"))], ..claim(NOON, 10) };
-    assert_eq!(call_ids(&run_claim(store, wanted).await), ["CA2"]);
+    queue(store, row("full", "1", DialPriority::Captcha, 0)).await;
+    queue(store, row("free", "2", DialPriority::Notice, 0)).await;
+    let request = ClaimRequest {
+        skip: vec![(DialPriority::Captcha, account("full"))],
+        ..claim_request(NOON, 10)
+    };
+    assert_eq!(call_ids(&run_claim(store, request).await), ["CA2"]);
     assert_eq!(queue_lengths(store.reader()).await.unwrap(), [(account("full"), 1)]);
     assert_eq!(
-        attempts::queue_len(store.reader(), &account("full"), AttemptLane::Captcha).await.unwrap(),
+        attempts::queue_len(store.reader(), &account("full"), DialPriority::Captcha).await.unwrap(),
         1
     );
     assert_eq!(
-        attempts::queue_len(store.reader(), &account("free"), AttemptLane::Notice).await.unwrap(),
+        attempts::queue_len(store.reader(), &account("free"), DialPriority::Notice).await.unwrap(),
         0
     );
 }
@@ -150,14 +153,14 @@ async fn accounts_at_their_limit_are_skipped() {
 async fn expired_attempts_are_returned_separately() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    queue(store, row("a", "fresh", AttemptLane::Notice, 20_000)).await;
-    queue(store, row("b", "stale", AttemptLane::Notice, 0)).await;
-    let mut stale = row("a", "older", AttemptLane::Notice, 0);
+    queue(store, row("a", "fresh", DialPriority::Notice, 20_000)).await;
+    queue(store, row("b", "stale", DialPriority::Notice, 0)).await;
+    let mut stale = row("a", "older", DialPriority::Notice, 0);
     stale.deadline_at = NOON.plus_ms(10_000);
     queue(store, stale).await;
-    let mut fresh = claim(NOON.plus_ms(30_000), 10);
-    fresh.skip = vec![(AttemptLane::Notice, account("b"))];
-    let claimed = run_claim(store, fresh).await;
+    let mut request = claim_request(NOON.plus_ms(30_000), 10);
+    request.skip = vec![(DialPriority::Notice, account("b"))];
+    let claimed = run_claim(store, request).await;
     let expired: Vec<_> =
         claimed.expired.iter().map(|attempt| attempt.queued.call_id.as_str()).collect();
     // The deadline is noon + 30 s, except for `older`.
@@ -172,7 +175,7 @@ async fn many_claimants_never_get_the_same_row() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     for n in 0..60 {
-        queue(store, row(["a", "b", "c"][n % 3], &n.to_string(), AttemptLane::Batch, 0)).await;
+        queue(store, row(["a", "b", "c"][n % 3], &n.to_string(), DialPriority::Batch, 0)).await;
     }
     let tasks: Vec<_> = (0..8)
         .map(|n| {
@@ -180,8 +183,8 @@ async fn many_claimants_never_get_the_same_row() {
             tokio::spawn(async move {
                 let mut claimed_ids = Vec::new();
                 loop {
-                    let wanted = ClaimRequest { node: node(10_000 + n), ..claim(NOON, 3) };
-                    let claimed = run_claim(&store, wanted).await;
+                    let request = ClaimRequest { node: node(10_000 + n), ..claim_request(NOON, 3) };
+                    let claimed = run_claim(&store, request).await;
                     if claimed.due.is_empty() {
                         return claimed_ids;
                     }
@@ -201,7 +204,7 @@ async fn many_claimants_never_get_the_same_row() {
 }
 
 #[tokio::test]
-async fn the_queue_is_found_by_its_index() {
+async fn queue_queries_use_indexes() {
     let database = TestDatabase::sqlite(yunling_store::OpenOptions::default()).await;
     let store = &database.store;
     for sql in [

@@ -44,8 +44,8 @@ async fn every_change_bumps_the_version() {
     assert_eq!(all.len(), 1);
     assert_eq!(all[0].doc, json!({"uri": "sip:2", "max_calls": 500}));
     assert_eq!((all[0].version, all[0].updated_at), (2, later));
-    let got = resources::get(store.reader(), "trunk", "", "carrier-a").await.unwrap();
-    assert_eq!(got.as_ref(), all.first());
+    let stored = resources::get(store.reader(), "trunk", "", "carrier-a").await.unwrap();
+    assert_eq!(stored.as_ref(), all.first());
     let before = version().await;
     assert!(write!(store, |tx| resources::delete(tx, "trunk", "", "carrier-a")).unwrap());
     assert_eq!(version().await, before + 1);
@@ -58,7 +58,7 @@ async fn draining_is_recorded_once_and_bumps_the_version() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let version = async || resources::config_version(store.reader()).await.unwrap();
-    let drained = async || trunk_states::list_draining(store.reader()).await.unwrap();
+    let list_draining = async || trunk_states::list_draining(store.reader()).await.unwrap();
     let drained_by = |actor: &str| DrainingTrunk {
         trunk: "carrier-a".to_owned(),
         since: NOON,
@@ -67,10 +67,10 @@ async fn draining_is_recorded_once_and_bumps_the_version() {
     let start = version().await;
     assert!(write!(store, |tx| trunk_states::drain(tx, &drained_by("one"))).unwrap());
     assert!(!write!(store, |tx| trunk_states::drain(tx, &drained_by("another"))).unwrap());
-    assert_eq!((drained().await, version().await), (vec![drained_by("one")], start + 1));
+    assert_eq!((list_draining().await, version().await), (vec![drained_by("one")], start + 1));
     assert!(write!(store, |tx| trunk_states::resume(tx, "carrier-a")).unwrap());
     assert!(!write!(store, |tx| trunk_states::resume(tx, "carrier-a")).unwrap());
-    assert_eq!((drained().await, version().await), (vec![], start + 2));
+    assert_eq!((list_draining().await, version().await), (vec![], start + 2));
 }
 
 #[tokio::test]
@@ -92,14 +92,15 @@ async fn credentials_are_created_and_revoked() {
     assert!(!format!("{new:?}").contains('7'), "hashes stay out of logs");
     let stored = new.clone();
     write!(store, |tx| credentials::insert(tx, &stored)).unwrap();
-    let mut same = new.clone();
-    same.id = "key_2".to_owned();
-    let refused = write!(store, |tx| credentials::insert(tx, &same));
+    let mut duplicate_hash = new.clone();
+    duplicate_hash.id = "key_2".to_owned();
+    let refused = write!(store, |tx| credentials::insert(tx, &duplicate_hash));
     assert!(matches!(&refused, Err(StoreError::Conflict(_))), "{refused:?}");
     let valid = credentials::cross_tenant::load_valid(store.reader()).await.unwrap();
     assert_eq!(valid, [new]);
-    let keys = async || credentials::count_valid_keys(store.reader(), &account("a")).await.unwrap();
-    assert_eq!(keys().await, 1);
+    let count_valid_keys =
+        async || credentials::count_valid_keys(store.reader(), &account("a")).await.unwrap();
+    assert_eq!(count_valid_keys().await, 1);
     let foreign = write!(store, |tx| credentials::revoke(tx, &account("b"), "key_1", NOON));
     assert!(matches!(&foreign, Err(StoreError::NotFound(_))), "{foreign:?}");
     write!(store, |tx| async {
@@ -109,17 +110,17 @@ async fn credentials_are_created_and_revoked() {
     })
     .unwrap();
     assert!(credentials::cross_tenant::load_valid(store.reader()).await.unwrap().is_empty());
-    assert_eq!(keys().await, 0);
+    assert_eq!(count_valid_keys().await, 0);
     let listed = credentials::list(store.reader(), &account("a")).await.unwrap();
     assert_eq!(listed[0].revoked_at, Some(NOON.plus_ms(2)));
     assert_eq!(listed[0].last_used_at, Some(NOON.plus_ms(1)));
 
-    let deleted = async |before_ms: i64| {
+    let deleted_accounts = async |before_ms: i64| {
         let before = NOON.plus_ms(before_ms);
         credentials::cross_tenant::deleted_accounts(store.reader(), before).await.unwrap()
     };
-    assert!(deleted(1).await.is_empty(), "not so long ago");
-    assert_eq!(deleted(2).await, [account("a")], "its credentials tell of it");
+    assert!(deleted_accounts(1).await.is_empty(), "not so long ago");
+    assert_eq!(deleted_accounts(2).await, [account("a")], "its credentials tell of it");
     let document = NewResource {
         kind: "account".to_owned(),
         account_sid: "a".to_owned(),
@@ -127,7 +128,7 @@ async fn credentials_are_created_and_revoked() {
         ..trunk("")
     };
     write!(store, |tx| resources::upsert(tx, &document, None, NOON)).unwrap();
-    assert!(deleted(2).await.is_empty());
+    assert!(deleted_accounts(2).await.is_empty());
 }
 
 #[tokio::test]
@@ -171,10 +172,10 @@ async fn prompt_is_deleted_an_hour_after_its_last_reference() {
     for name in ["kept", "gone", "found again"] {
         write!(store, |tx| media_blobs::put(tx, name, blob(name))).unwrap();
     }
-    let sweep = async |referred_to: &[&str], after_ms| {
-        let referred_to = referred_to.iter().map(|&name| name.to_owned()).collect();
+    let sweep = async |referenced: &[&str], after_ms| {
+        let referenced = referenced.iter().map(|&name| name.to_owned()).collect();
         let now = NOON.plus_ms(after_ms);
-        write!(store, |tx| media_blobs::sweep(tx, &referred_to, now)).unwrap()
+        write!(store, |tx| media_blobs::sweep(tx, &referenced, now)).unwrap()
     };
     let an_hour = media_blobs::UNUSED_RETENTION_MS;
     assert_eq!(sweep(&["kept"], 0).await, 0);

@@ -9,7 +9,7 @@ use yunling_store::conversations::conversation_ends::ConversationEnd;
 use yunling_store::{Store, StoreError, attempts, deliveries};
 
 use crate::database::{TestDatabase, query_i64, write};
-use crate::rows::{NOON, account, claimed, ending, node};
+use crate::rows::{NOON, account, ending, node, queue_and_claim};
 
 fn invite() -> Invite {
     Invite {
@@ -64,9 +64,10 @@ async fn added_leg_is_leased_and_found_after_a_crash() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let a = account("a");
-    let caller = claimed(store, "a", "1").await;
-    let caller_id = caller.id;
-    write!(store, |tx| attempts::mark_invited(tx, &account("a"), caller_id, &invite())).unwrap();
+    let caller = queue_and_claim(store, "a", "1").await;
+    let caller_attempt_id = caller.id;
+    write!(store, |tx| attempts::mark_invited(tx, &account("a"), caller_attempt_id, &invite()))
+        .unwrap();
     let new = callee_of(&caller);
     let id = add_leg(store, new.clone()).await.unwrap();
     let again = add_leg(store, new.clone()).await;
@@ -108,15 +109,16 @@ async fn a_conversation_ends_exactly_once_with_all_its_legs() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let a = account("a");
-    let caller = claimed(store, "a", "1").await;
-    let caller_id = caller.id;
-    write!(store, |tx| attempts::mark_invited(tx, &account("a"), caller_id, &invite())).unwrap();
+    let caller = queue_and_claim(store, "a", "1").await;
+    let caller_attempt_id = caller.id;
+    write!(store, |tx| attempts::mark_invited(tx, &account("a"), caller_attempt_id, &invite()))
+        .unwrap();
     let new = callee_of(&caller);
-    let callee = add_leg(store, new.clone()).await.unwrap();
+    let callee_attempt_id = add_leg(store, new.clone()).await.unwrap();
     write!(store, |tx| attempts::mark_left(
         tx,
         &account("a"),
-        callee,
+        callee_attempt_id,
         NOON.plus_ms(5_000),
         json!({})
     ))
@@ -133,7 +135,7 @@ async fn a_conversation_ends_exactly_once_with_all_its_legs() {
         attempts::AttemptEnding { calls, deliveries, ended_at: conversation_end.ended_at, ..base },
         conversation_end,
     );
-    let foreign = account("b");
+    let other_account = account("b");
     assert!(!finish(store, "b", end.clone()).await, "another tenant ends nothing");
     let outcomes = [finish(store, "a", end.clone()).await, finish(store, "a", end).await];
     assert_eq!(outcomes, [true, false]);
@@ -155,10 +157,16 @@ async fn a_conversation_ends_exactly_once_with_all_its_legs() {
     let conversation = &caller.queued.conversation_id;
     let found = conversation_ends::get(store.reader(), &a, conversation).await.unwrap();
     assert_eq!(found, Some(conversation_end_of(&caller)));
-    assert_eq!(conversation_ends::get(store.reader(), &foreign, conversation).await.unwrap(), None);
+    assert_eq!(
+        conversation_ends::get(store.reader(), &other_account, conversation).await.unwrap(),
+        None
+    );
     let next = deliveries::next_seq(store.reader(), &a, conversation).await.unwrap();
     assert_eq!(next, 9);
-    assert_eq!(deliveries::next_seq(store.reader(), &foreign, conversation).await.unwrap(), 0);
+    assert_eq!(
+        deliveries::next_seq(store.reader(), &other_account, conversation).await.unwrap(),
+        0
+    );
 }
 
 /// A node that has claimed a cancelled click-to-call cannot dial it, and learns of the
@@ -167,7 +175,7 @@ async fn a_conversation_ends_exactly_once_with_all_its_legs() {
 async fn cancelled_click_to_call_is_never_dialled() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    let caller = claimed(store, "a", "1").await;
+    let caller = queue_and_claim(store, "a", "1").await;
     let (id, request, conversation) =
         (caller.id, caller.queued.request_id.clone(), caller.queued.conversation_id.clone());
     let cancel = async |tenant: &'static str| {
@@ -189,16 +197,16 @@ async fn cancelled_click_to_call_is_never_dialled() {
     let released =
         write!(store, |tx| attempts::cross_tenant::release(tx, node(10_000), &[id], NOON)).unwrap();
     assert_eq!(released, 1);
-    let claim = crate::rows::claim(NOON, 1);
+    let claim = crate::rows::claim_request(NOON, 1);
     let again = write!(store, |tx| claim_due(tx, &claim)).unwrap().due;
     assert_eq!((again.len(), again[0].cancelled_at), (1, Some(NOON.plus_ms(7))));
 
-    let dialled = claimed(store, "a", "2").await;
+    let dialled = queue_and_claim(store, "a", "2").await;
     let (id, request, conversation) =
         (dialled.id, dialled.queued.request_id, dialled.queued.conversation_id);
     let requests = [caller.queued.request_id, request.clone()];
     write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &invite())).unwrap();
-    let late = write!(store, |tx| attempts::mark_cancelled(
+    let is_cancelled = write!(store, |tx| attempts::mark_cancelled(
         tx,
         &account("a"),
         &request,
@@ -206,7 +214,7 @@ async fn cancelled_click_to_call_is_never_dialled() {
         NOON
     ))
     .unwrap();
-    assert!(!late, "somebody is dialled already");
+    assert!(!is_cancelled, "somebody is dialled already");
     let dialled_on =
         attempts::dialled_requests(store.reader(), &account("a"), &requests).await.unwrap();
     assert_eq!(dialled_on, [(requests[1].clone(), Some(invite().node.to_string()))]);

@@ -43,23 +43,25 @@ pub(crate) async fn query_i64(store: &Store, sql: &str) -> i64 {
     reader.query_one_raw(statement).await.unwrap().unwrap().try_get_by_index(0).unwrap()
 }
 
-/// Executes raw SQL in the live lane.
+/// Executes raw SQL at live priority.
 pub(crate) async fn execute(store: &Store, sql: &str) -> Result<u64, StoreError> {
     let sql = sql.to_owned();
     store
         .writer()
-        .write(yunling_store::Lane::Live, move |tx| {
+        .write(yunling_store::WritePriority::Live, move |tx| {
             Box::pin(async move { Ok(tx.execute_unprepared(&sql).await?.rows_affected()) })
         })
         .await
 }
 
-/// Writes in the live lane: `write!(store, |tx| requests::insert(tx, &request))`.
+/// Writes at live priority: `write!(store, |tx| requests::insert(tx, &request))`.
 macro_rules! write {
     ($store:expr, |$tx:ident| $operation:expr) => {
         $store
             .writer()
-            .write(yunling_store::Lane::Live, move |$tx| Box::pin(async move { $operation.await }))
+            .write(yunling_store::WritePriority::Live, move |$tx| {
+                Box::pin(async move { $operation.await })
+            })
             .await
     };
 }

@@ -4,13 +4,13 @@ use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 
 use sea_orm::ConnectionTrait;
-use yunling_store::{Lane, OpenOptions, Store};
+use yunling_store::{OpenOptions, Store, WritePriority};
 
 use crate::database::{execute, query_i64};
 
 const DATABASE_ENV: &str = "YUNLING_TEST_DURABILITY_DATABASE";
 const KILLS: u64 = 5;
-const CALLERS: u64 = 16;
+const WRITER_TASKS: u64 = 16;
 
 /// The child process that [`acknowledged_writes_survive_a_kill`] starts. Not a test in itself.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -18,15 +18,15 @@ async fn child_that_writes_until_it_is_killed() {
     let Ok(url) = std::env::var(DATABASE_ENV) else { return };
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
     let first = query_i64(&store, "SELECT COALESCE(MAX(n), 0) + 1000 FROM mark").await;
-    let tasks: Vec<_> = (0..CALLERS)
-        .map(|caller| {
+    let tasks: Vec<_> = (0..WRITER_TASKS)
+        .map(|task_index| {
             let store = store.clone();
             tokio::spawn(async move {
                 for round in 0.. {
-                    let n = first + i64::try_from(round * CALLERS + caller).unwrap();
+                    let n = first + i64::try_from(round * WRITER_TASKS + task_index).unwrap();
                     store
                         .writer()
-                        .write(Lane::Live, move |tx| {
+                        .write(WritePriority::Live, move |tx| {
                             Box::pin(async move {
                                 tx.execute_unprepared(&format!("INSERT INTO mark VALUES ({n})"))
                                     .await?;
@@ -65,21 +65,21 @@ async fn acknowledged_writes_survive_a_kill() {
             .spawn()
             .unwrap();
         let lines = BufReader::new(child.stdout.take().unwrap()).lines();
-        let mut seen = 0;
+        let mut ack_count = 0;
         for line in lines {
             // The test harness's output shares a line with the first acknowledgement.
             let line = line.unwrap();
             let Some((_, n)) = line.split_once("ack ") else { continue };
             acknowledged.insert(n.parse::<i64>().unwrap());
-            seen += 1;
-            if seen == 100 * kill {
+            ack_count += 1;
+            if ack_count == 100 * kill {
                 // Send SIGKILL, then keep reading the acknowledgements that are already in the
                 // pipe.
                 child.kill().unwrap();
             }
         }
         child.wait().unwrap();
-        assert!(seen >= 100 * kill, "the child died by itself after {seen}");
+        assert!(ack_count >= 100 * kill, "the child died by itself after {ack_count}");
     }
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
     for n in &acknowledged {

@@ -1,7 +1,7 @@
 //! Database faults give typed errors while they last, and need no restart afterwards.
 use sea_orm::ConnectionTrait;
 use sqlx::{Connection, SqliteConnection};
-use yunling_store::{Lane, OpenOptions, Store, StoreError, Unavailability};
+use yunling_store::{OpenOptions, Store, StoreError, Unavailability, WritePriority};
 
 use crate::database::{TestDatabase, execute, query_i64};
 
@@ -18,7 +18,7 @@ async fn create_ballast_table(store: &Store) {
 async fn limit_pages(store: &Store, pages: i64) {
     store
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 tx.execute_unprepared(&format!("PRAGMA max_page_count = {pages}")).await?;
                 Ok(())
@@ -72,13 +72,13 @@ async fn full_disk_never_acknowledges_a_lost_write() {
         let mut failures = 0;
         for task in tasks {
             let (n, result) = task.await.unwrap();
-            let seen =
+            let row_count =
                 query_i64(store, &format!("SELECT COUNT(*) FROM ballast WHERE n = {n}")).await;
             match result {
-                Ok(_) => assert_eq!(seen, 1, "row {n} was acknowledged"),
+                Ok(_) => assert_eq!(row_count, 1, "row {n} was acknowledged"),
                 Err(StoreError::Full(_)) => {
                     failures += 1;
-                    assert_eq!(seen, 0, "row {n} was refused");
+                    assert_eq!(row_count, 0, "row {n} was refused");
                 }
                 Err(other) => panic!("{other:?}"),
             }

@@ -11,7 +11,9 @@ use proptest::prelude::*;
 use proptest::test_runner::Config;
 use sea_orm::ConnectionTrait;
 use tokio::sync::Barrier;
-use yunling_store::{BULK_ROWS, DatabaseTransaction, Lane, OpenOptions, Store, StoreError};
+use yunling_store::{
+    BULK_ROWS, DatabaseTransaction, OpenOptions, Store, StoreError, WritePriority,
+};
 
 use crate::database::{TestDatabase, execute, query_i64};
 
@@ -48,13 +50,13 @@ async fn create_table(store: &Store) {
 /// sees right afterwards.
 async fn insert_mark(
     store: &Store,
-    lane: Lane,
+    priority: WritePriority,
     n: usize,
     behaviour: Behaviour,
 ) -> (Result<(), StoreError>, i64) {
     let result = store
         .writer()
-        .write(lane, move |tx| {
+        .write(priority, move |tx| {
             Box::pin(async move {
                 tx.execute_unprepared(&format!("INSERT INTO mark VALUES ({n})")).await?;
                 match behaviour {
@@ -98,10 +100,10 @@ async fn check(store: &Store, behaviours: &[Behaviour]) {
         .map(|(n, behaviour)| {
             let (store, behaviour) = (store.clone(), *behaviour);
             let barrier = Arc::clone(&barrier);
-            let lane = if n % 5 == 0 { Lane::Bulk } else { Lane::Live };
+            let priority = if n % 5 == 0 { WritePriority::Bulk } else { WritePriority::Live };
             tokio::spawn(async move {
                 barrier.wait().await;
-                let insert = insert_mark(&store, lane, n, behaviour);
+                let insert = insert_mark(&store, priority, n, behaviour);
                 if behaviour == Behaviour::Abandoned {
                     // Polled once, which queues it, and then dropped.
                     let _ = insert.now_or_never();
@@ -126,13 +128,13 @@ async fn check(store: &Store, behaviours: &[Behaviour]) {
         .filter(|(_, behaviour)| matches!(behaviour, Behaviour::Succeeds | Behaviour::Abandoned))
         .map(|(n, _)| n)
         .collect();
-    // Flush both lanes, so that the abandoned writes have run.
-    for lane in [Lane::Live, Lane::Bulk] {
-        store.writer().write(lane, |_| Box::pin(async { Ok(()) })).await.unwrap();
+    // Flush both queues, so that the abandoned writes have run.
+    for priority in [WritePriority::Live, WritePriority::Bulk] {
+        store.writer().write(priority, |_| Box::pin(async { Ok(()) })).await.unwrap();
     }
     for (n, behaviour) in behaviours.iter().enumerate() {
-        let seen = query_i64(store, &format!("SELECT COUNT(*) FROM mark WHERE n = {n}")).await;
-        assert_eq!(seen, i64::from(expected.contains(&n)), "operation {n}, {behaviour:?}");
+        let row_count = query_i64(store, &format!("SELECT COUNT(*) FROM mark WHERE n = {n}")).await;
+        assert_eq!(row_count, i64::from(expected.contains(&n)), "operation {n}, {behaviour:?}");
     }
 }
 
@@ -144,7 +146,7 @@ fn block_writer(store: &Store) -> (tokio::task::JoinHandle<Result<(), StoreError
     let task = tokio::spawn(async move {
         store
             .writer()
-            .write(Lane::Live, move |_| {
+            .write(WritePriority::Live, move |_| {
                 Box::pin(async move {
                     entered_tx.send(()).unwrap();
                     let _ = released.await;
@@ -180,20 +182,23 @@ async fn full_queue_rejects_writes_unless_they_opt_to_wait() {
     let queued: Vec<_> = (0..2)
         .map(|n| {
             let store = store.clone();
-            tokio::spawn(
-                async move { insert_mark(&store, Lane::Live, n, Behaviour::Succeeds).await.0 },
-            )
+            tokio::spawn(async move {
+                insert_mark(&store, WritePriority::Live, n, Behaviour::Succeeds).await.0
+            })
         })
         .collect();
-    while store.writer().waiting(Lane::Live) < 2 {
+    while store.writer().waiting(WritePriority::Live) < 2 {
         tokio::task::yield_now().await;
     }
-    let (refused, _) = insert_mark(store, Lane::Live, 100, Behaviour::Succeeds).await;
+    let (refused, _) = insert_mark(store, WritePriority::Live, 100, Behaviour::Succeeds).await;
     assert!(
-        matches!(refused, Err(StoreError::Overloaded { lane: Lane::Live, capacity: 3 })),
+        matches!(
+            refused,
+            Err(StoreError::Overloaded { priority: WritePriority::Live, capacity: 3 })
+        ),
         "{refused:?}"
     );
-    let waiting_write = store.writer().write_with_backpressure(Lane::Live, |tx| {
+    let waiting_write = store.writer().write_with_backpressure(WritePriority::Live, |tx| {
         Box::pin(async move {
             tx.execute_unprepared("INSERT INTO mark VALUES (200)").await?;
             Ok(())
@@ -217,24 +222,24 @@ async fn live_goes_before_bulk_which_is_not_starved() {
     let (blocking_write, mut blocker) = block_writer(store);
     blocker.entered().await;
     let order = Arc::new(AtomicUsize::new(0));
-    let enqueue = |lane| {
+    let enqueue = |priority| {
         let (store, order) = (store.clone(), Arc::clone(&order));
         tokio::spawn(async move {
             store
                 .writer()
-                .write(lane, move |_| {
+                .write(priority, move |_| {
                     Box::pin(async move { Ok(order.fetch_add(1, Ordering::SeqCst)) })
                 })
                 .await
                 .unwrap()
         })
     };
-    let bulk = enqueue(Lane::Bulk);
-    while store.writer().waiting(Lane::Bulk) == 0 {
+    let bulk = enqueue(WritePriority::Bulk);
+    while store.writer().waiting(WritePriority::Bulk) == 0 {
         tokio::task::yield_now().await;
     }
-    let live: Vec<_> = (0..20).map(|_| enqueue(Lane::Live)).collect();
-    while store.writer().waiting(Lane::Live) < 20 {
+    let live: Vec<_> = (0..20).map(|_| enqueue(WritePriority::Live)).collect();
+    while store.writer().waiting(WritePriority::Live) < 20 {
         tokio::task::yield_now().await;
     }
     drop(blocker);
@@ -245,7 +250,7 @@ async fn live_goes_before_bulk_which_is_not_starved() {
     }
     assert!(bulk.await.unwrap() > last_live, "the bulk operation went first");
 
-    // The bulk lane still runs under an endless stream of live operations.
+    // Bulk operations still run under an endless stream of live operations.
     let stop = Arc::new(AtomicUsize::new(0));
     let streams: Vec<_> = (0..32)
         .map(|_| {
@@ -257,7 +262,7 @@ async fn live_goes_before_bulk_which_is_not_starved() {
             })
         })
         .collect();
-    enqueue(Lane::Bulk).await.unwrap();
+    enqueue(WritePriority::Bulk).await.unwrap();
     stop.store(1, Ordering::SeqCst);
     for stream in streams {
         stream.await.unwrap();
@@ -265,29 +270,29 @@ async fn live_goes_before_bulk_which_is_not_starved() {
 }
 
 #[tokio::test]
-async fn live_writes_overtake_the_record_lane_up_to_a_limit() {
-    use Lane::{Live, Record};
+async fn live_writes_overtake_normal_writes_up_to_a_limit() {
+    use WritePriority::{Live, Normal};
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
     let store = &database.store;
     // (arrival order, execution order). The operation that blocks the writer also counts as
     // overtaking.
-    let before = [vec![Record], vec![Live; 20]].concat();
-    let after = [vec![Live; 18], vec![Record], vec![Live; 2]].concat();
+    let before = [vec![Normal], vec![Live; 20]].concat();
+    let after = [vec![Live; 18], vec![Normal], vec![Live; 2]].concat();
     for (arrivals, expected) in [
         (before, (1..=15).chain([0]).chain(16..=20).collect::<Vec<_>>()),
         (after, (0..=20).collect()),
     ] {
         // Reset the count of overtaking writes.
-        store.writer().write(Record, |_| Box::pin(async { Ok(()) })).await.unwrap();
+        store.writer().write(Normal, |_| Box::pin(async { Ok(()) })).await.unwrap();
         let (blocking_write, mut blocker) = block_writer(store);
         blocker.entered().await;
         let order = Arc::new(Mutex::new(Vec::new()));
         let mut waiting = Vec::new();
-        for (n, lane) in arrivals.iter().copied().enumerate() {
-            let before = store.writer().waiting(lane);
+        for (n, priority) in arrivals.iter().copied().enumerate() {
+            let before = store.writer().waiting(priority);
             let (store, order) = (store.clone(), Arc::clone(&order));
             waiting.push(tokio::spawn(async move {
-                let write = store.writer().write(lane, move |_| {
+                let write = store.writer().write(priority, move |_| {
                     Box::pin(async move {
                         order.lock().unwrap().push(n);
                         Ok(())
@@ -295,7 +300,7 @@ async fn live_writes_overtake_the_record_lane_up_to_a_limit() {
                 });
                 write.await.unwrap();
             }));
-            while database.store.writer().waiting(lane) == before {
+            while database.store.writer().waiting(priority) == before {
                 tokio::task::yield_now().await;
             }
         }
@@ -359,7 +364,7 @@ async fn close_drains_the_queue_and_rejects_new_writes() {
             tokio::spawn(async move {
                 store
                     .writer()
-                    .write(Lane::Live, move |tx| {
+                    .write(WritePriority::Live, move |tx| {
                         Box::pin(async move {
                             tx.execute_unprepared(&format!("INSERT INTO mark VALUES ({n})"))
                                 .await?;
@@ -370,7 +375,7 @@ async fn close_drains_the_queue_and_rejects_new_writes() {
             })
         })
         .collect();
-    while store.writer().waiting(Lane::Live) < 50 {
+    while store.writer().waiting(WritePriority::Live) < 50 {
         tokio::task::yield_now().await;
     }
     let closing = tokio::spawn(store.clone().close());
@@ -381,8 +386,8 @@ async fn close_drains_the_queue_and_rejects_new_writes() {
     }
     closing.await.unwrap().unwrap();
     assert!(matches!(store.ping_writable().await, Err(StoreError::Closed)));
-    let again = Store::open(&database.url, OpenOptions::default()).await.unwrap();
-    assert_eq!(query_i64(&again, "SELECT COUNT(*) FROM mark WHERE n >= 0").await, 50);
+    let reopened = Store::open(&database.url, OpenOptions::default()).await.unwrap();
+    assert_eq!(query_i64(&reopened, "SELECT COUNT(*) FROM mark WHERE n >= 0").await, 50);
 }
 
 #[tokio::test]
@@ -393,7 +398,7 @@ async fn slow_operation_times_out_without_affecting_others() {
     create_table(store).await;
     let slow = store
         .writer()
-        .write(Lane::Live, |tx| {
+        .write(WritePriority::Live, |tx| {
             Box::pin(async move {
                 tx.execute_unprepared("INSERT INTO mark VALUES (1)").await?;
                 std::future::pending::<()>().await;
@@ -402,9 +407,9 @@ async fn slow_operation_times_out_without_affecting_others() {
         })
         .await;
     assert!(matches!(slow, Err(StoreError::TooSlow { limit_ms: 30 })), "{slow:?}");
-    let (result, seen) = insert_mark(store, Lane::Live, 2, Behaviour::Succeeds).await;
+    let (result, row_count) = insert_mark(store, WritePriority::Live, 2, Behaviour::Succeeds).await;
     result.unwrap();
-    assert_eq!(seen, 1);
+    assert_eq!(row_count, 1);
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM mark WHERE n = 1").await, 0);
 }
 
@@ -416,7 +421,7 @@ async fn an_express_write_does_not_wait_for_the_writer() {
     create_table(store).await;
     let (blocking_write, mut blocker) = block_writer(store);
     blocker.entered().await;
-    let express = store.express_writer().write(Lane::Live, |tx| {
+    let express = store.express_writer().write(WritePriority::Live, |tx| {
         Box::pin(async move { Ok(tx.execute_unprepared("INSERT INTO mark VALUES (1)").await?) })
     });
     express.await.unwrap();

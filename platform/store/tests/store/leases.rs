@@ -12,22 +12,23 @@ async fn node_number_can_be_claimed_only_when_free() {
     let until = NOON.plus_ms(15_000);
     let lease =
         NodeLease::claim(store, node(10_001), database.folder(), NOON, until).await.unwrap();
-    let second = Store::open(&database.url, OpenOptions::default()).await.unwrap();
-    let refused =
-        NodeLease::claim(&second, node(10_001), database.folder(), NOON, until).await.unwrap_err();
+    let second_store = Store::open(&database.url, OpenOptions::default()).await.unwrap();
+    let refused = NodeLease::claim(&second_store, node(10_001), database.folder(), NOON, until)
+        .await
+        .unwrap_err();
     assert!(
         matches!(&refused, StoreError::NodeTaken { node, .. } if node == "10001"),
         "{refused:?}"
     );
     // A different number is free.
-    NodeLease::claim(&second, node(10_002), database.folder(), NOON, until).await.unwrap();
+    NodeLease::claim(&second_store, node(10_002), database.folder(), NOON, until).await.unwrap();
     lease.renew(NOON.plus_ms(30_000)).await.unwrap();
     assert_eq!(
         query_i64(store, "SELECT until FROM node_lease WHERE node = '10001'").await,
         NOON.plus_ms(30_000).0
     );
     lease.release().await.unwrap();
-    NodeLease::claim(&second, node(10_001), database.folder(), NOON, until).await.unwrap();
+    NodeLease::claim(&second_store, node(10_001), database.folder(), NOON, until).await.unwrap();
 }
 
 #[tokio::test]
@@ -49,8 +50,8 @@ async fn a_lease_that_was_lost_cannot_be_renewed() {
     let lease =
         NodeLease::claim(store, node(10_001), database.folder(), NOON, until).await.unwrap();
     execute(store, "UPDATE node_lease SET holder = 'another'").await.unwrap();
-    let lost = lease.renew(NOON.plus_ms(30_000)).await.unwrap_err();
-    assert!(matches!(&lost, StoreError::NodeTaken { .. }), "{lost:?}");
+    let error = lease.renew(NOON.plus_ms(30_000)).await.unwrap_err();
+    assert!(matches!(&error, StoreError::NodeTaken { .. }), "{error:?}");
 }
 
 /// On PostgreSQL, the lease row decides claims from other folders. On SQLite there are no such

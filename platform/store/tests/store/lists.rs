@@ -9,13 +9,13 @@ use yunling_store::requests::RequestFilter;
 use yunling_store::{Cursor, Page, PageRequest, RequestKind, Store, TimeRange, attempts, requests};
 
 use crate::database::{TestDatabase, write};
-use crate::rows::{NOON, account, claimed, ending, request};
+use crate::rows::{NOON, account, ending, queue_and_claim, request};
 
 /// Stores seven calls for account `a`, two per second, and one for `b`.
 async fn insert_calls(store: &Store) {
     for n in 0..8_i32 {
         let tenant = if n == 7 { "b" } else { "a" };
-        let attempt = claimed(store, tenant, &n.to_string()).await;
+        let attempt = queue_and_claim(store, tenant, &n.to_string()).await;
         let mut end: AttemptEnding = ending(&attempt);
         let record = &mut end.calls[0];
         record.started_at = NOON.plus_ms(i64::from(n / 2) * 1_000);

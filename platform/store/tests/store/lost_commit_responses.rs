@@ -32,18 +32,18 @@ impl Relay {
         let port = listener.local_addr().unwrap().port();
         let url = format!("postgres://postgres@127.0.0.1:{port}/{rest}");
         let mode = Arc::new(AtomicU8::new(PASS));
-        let (server, shared) = (host.to_owned(), Arc::clone(&mode));
+        let (server, shared_mode) = (host.to_owned(), Arc::clone(&mode));
         tokio::spawn(async move {
             while let Ok((client, _)) = listener.accept().await {
                 let server = TcpStream::connect(&server).await.unwrap();
-                tokio::spawn(relay(client, server, Arc::clone(&shared)));
+                tokio::spawn(relay(client, server, Arc::clone(&shared_mode)));
             }
         });
         Self { mode, url }
     }
 
     /// Sets the mode for the next COMMIT only.
-    fn at_next_commit(&self, mode: u8) {
+    fn set_mode_for_next_commit(&self, mode: u8) {
         self.mode.store(mode, Ordering::SeqCst);
     }
 }
@@ -90,7 +90,7 @@ async fn commit_with_lost_response_is_looked_up() {
     // (relay mode, whether the write is committed)
     let cases = [(PASS, true), (CUT_AFTER, true), (CUT_BEFORE, false), (DROP_RESPONSES, true)];
     for (n, (mode, committed)) in cases.into_iter().enumerate() {
-        relay.at_next_commit(mode);
+        relay.set_mode_for_next_commit(mode);
         let result = execute(&store, &format!("INSERT INTO told VALUES ({n})")).await;
         let count = query_i64(&store, &format!("SELECT COUNT(*) FROM told WHERE n = {n}")).await;
         assert_eq!(count, i64::from(committed), "case {n}");
@@ -114,7 +114,7 @@ async fn concurrent_writers_each_get_their_true_outcome() {
     let store = Store::open(&relay.url, OpenOptions::default()).await.unwrap();
     execute(&store, "CREATE TABLE told (n BIGINT PRIMARY KEY)").await.unwrap();
     for round in 0..10 {
-        relay.at_next_commit(if round % 2 == 0 { CUT_AFTER } else { CUT_BEFORE });
+        relay.set_mode_for_next_commit(if round % 2 == 0 { CUT_AFTER } else { CUT_BEFORE });
         let tasks: Vec<_> = (0..64)
             .map(|n| {
                 let (store, n) = (store.clone(), round * 100 + n);

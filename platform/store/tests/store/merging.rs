@@ -3,10 +3,10 @@ use futures_util::future::join_all;
 use sea_orm::{ConnectionTrait, DbBackend, Statement};
 use serde_json::json;
 use yunling_store::attempts::{self, AttemptState, DialProgress, Invite};
-use yunling_store::{DatabaseTransaction, Lane, Merge, StoreError, Urgency};
+use yunling_store::{DatabaseTransaction, Merge, StoreError, Urgency, WritePriority};
 
 use crate::database::{TestDatabase, execute, query_i64, write};
-use crate::rows::{NOON, account, claimed, ending, node};
+use crate::rows::{NOON, account, ending, node, queue_and_claim};
 
 /// A write that inserts a number, or panics if it is negative. Its output is the size of its group.
 struct Mark(i64);
@@ -35,7 +35,7 @@ async fn mark_all(
     numbers: impl Iterator<Item = i64>,
 ) -> Vec<Result<usize, StoreError>> {
     let writer = database.store.writer();
-    join_all(numbers.map(|n| writer.merge(Lane::Record, urgency, Mark(n)))).await
+    join_all(numbers.map(|n| writer.merge(WritePriority::Normal, urgency, Mark(n)))).await
 }
 
 #[tokio::test]
@@ -63,24 +63,24 @@ async fn failed_write_in_a_group_fails_only_its_own_caller() {
             "{outcomes:?}"
         );
         assert_eq!(query_i64(&database.store, "SELECT COUNT(*) FROM mark").await, 3);
-        assert_eq!(database.store.writer().waiting(Lane::Record), 0);
+        assert_eq!(database.store.writer().waiting(WritePriority::Normal), 0);
     }
 }
 
 #[tokio::test]
-async fn a_write_that_waits_for_its_tick_precedes_later_records_and_the_close() {
+async fn next_tick_write_runs_before_later_normal_writes_and_before_close() {
     let database = database().await;
     let writer = database.store.writer();
-    let later = writer.write(Lane::Record, |tx| {
+    let later = writer.write(WritePriority::Normal, |tx| {
         Box::pin(
             async move { Ok(tx.execute_unprepared("DELETE FROM mark").await?.rows_affected()) },
         )
     });
     let (first, deleted) =
-        tokio::join!(writer.merge(Lane::Record, Urgency::NextTick, Mark(1)), later);
+        tokio::join!(writer.merge(WritePriority::Normal, Urgency::NextTick, Mark(1)), later);
     assert_eq!((first.unwrap(), deleted.unwrap()), (1, 1));
 
-    let last = writer.merge(Lane::Live, Urgency::NextTick, Mark(2));
+    let last = writer.merge(WritePriority::Live, Urgency::NextTick, Mark(2));
     let (last, closed) = tokio::join!(last, database.store.clone().close());
     closed.unwrap();
     assert_eq!(last.unwrap(), 1);
@@ -91,14 +91,14 @@ async fn each_attempt_of_a_statement_has_its_own_outcome() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let (one, two, three) = (
-        claimed(store, "a", "1").await,
-        claimed(store, "b", "2").await,
-        claimed(store, "a", "3").await,
+        queue_and_claim(store, "a", "1").await,
+        queue_and_claim(store, "b", "2").await,
+        queue_and_claim(store, "a", "3").await,
     );
     let ids = [one.id, two.id, three.id];
     let marked = write!(store, |tx| async {
         let (a, b) = (account("a"), account("b"));
-        let ours = Invite {
+        let own_invite = Invite {
             node: node(10_000),
             trunk: "carrier-a".to_owned(),
             try_no: 1,
@@ -106,9 +106,13 @@ async fn each_attempt_of_a_statement_has_its_own_outcome() {
             rule: None,
             at: NOON,
         };
-        let theirs = Invite { node: node(10_001), ..ours.clone() };
-        let invites =
-            [(&a, ids[0], &ours), (&a, ids[0], &ours), (&b, ids[1], &ours), (&a, ids[2], &theirs)];
+        let other_node_invite = Invite { node: node(10_001), ..own_invite.clone() };
+        let invites = [
+            (&a, ids[0], &own_invite),
+            (&a, ids[0], &own_invite),
+            (&b, ids[1], &own_invite),
+            (&a, ids[2], &other_node_invite),
+        ];
         attempts::mark_all_invited(tx, &invites).await
     });
     assert_eq!(marked.unwrap(), [true, false, true, false]);
@@ -118,7 +122,7 @@ async fn each_attempt_of_a_statement_has_its_own_outcome() {
     let replies = replies.map(|(tenant, id, is_answer)| {
         let answer = is_answer.then(|| (NOON.plus_ms(9), json!({ "tag": id })));
         let reply = DialProgress { account: account(tenant), id, ring_at: Some(NOON), answer };
-        store.writer().merge(Lane::Live, Urgency::Now, reply)
+        store.writer().merge(WritePriority::Live, Urgency::Now, reply)
     });
     let stored: Vec<_> = join_all(replies).await.into_iter().map(Result::unwrap).collect();
     assert_eq!(stored, [true, true, true, false]);
@@ -156,11 +160,11 @@ async fn a_merged_update_reads_only_its_rows_of_a_small_table() {
     let store = &database.store;
     let mut replies = Vec::new();
     for n in 0..60 {
-        let id = claimed(store, "a", &n.to_string()).await.id;
+        let id = queue_and_claim(store, "a", &n.to_string()).await.id;
         replies.push(DialProgress { account: account("a"), id, ring_at: Some(NOON), answer: None });
     }
     replies.truncate(20);
-    let read = write!(store, |tx| async {
+    let rows_read_by_update = write!(store, |tx| async {
         let rows_read = || async {
             let statement = Statement::from_string(DbBackend::Postgres, ROWS_READ_SQL);
             tx.query_one_raw(statement).await?.unwrap().try_get_by_index::<i64>(0)
@@ -169,5 +173,5 @@ async fn a_merged_update_reads_only_its_rows_of_a_small_table() {
         DialProgress::write_all(tx, &replies).await?;
         Ok(rows_read().await? - before)
     });
-    assert_eq!(read.unwrap(), 20);
+    assert_eq!(rows_read_by_update.unwrap(), 20);
 }

@@ -13,29 +13,29 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A node that sends and receives wake-ups.
 struct Node {
-    others: Arc<NodeNotifier>,
+    notifier: Arc<NodeNotifier>,
     wakeups: mpsc::UnboundedReceiver<WakeTarget>,
 }
 
 impl Node {
     fn start(store: &Store) -> Self {
-        let others = Arc::new(NodeNotifier::from_store(store).unwrap());
+        let notifier = Arc::new(NodeNotifier::from_store(store).unwrap());
         let (sender, wakeups) = mpsc::unbounded_channel();
-        let exchanging = Arc::clone(&others);
+        let task_notifier = Arc::clone(&notifier);
         tokio::spawn(async move {
-            let on_wake = move |sleeper| {
+            let on_wake = move |target| {
                 // The test may have ended.
-                let _ = sender.send(sleeper);
+                let _ = sender.send(target);
             };
-            exchanging.run(on_wake).await;
+            task_notifier.run(on_wake).await;
         });
-        Self { others, wakeups }
+        Self { notifier, wakeups }
     }
 
     /// Waits for a wake-up of the given kind. Returns how many of the other kind came first.
-    async fn wait_for(&mut self, wanted: WakeTarget) -> usize {
+    async fn wait_for(&mut self, target: WakeTarget) -> usize {
         let mut skipped = 0;
-        while tokio::time::timeout(TIMEOUT, self.wakeups.recv()).await.unwrap().unwrap() != wanted {
+        while tokio::time::timeout(TIMEOUT, self.wakeups.recv()).await.unwrap().unwrap() != target {
             skipped += 1;
         }
         skipped
@@ -48,20 +48,20 @@ async fn other_nodes_are_woken_even_after_a_reconnect() {
     let server = std::env::var(test_database::SERVER_ENV_VAR).unwrap();
     let url = test_database::fresh_on(&server).await;
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
-    let (mut one, mut another) = (Node::start(&store), Node::start(&store));
+    let (mut node_a, mut node_b) = (Node::start(&store), Node::start(&store));
     for _ in 0..2 {
         // A node is woken when it connects, because it may have missed a notification.
-        one.wait_for(WakeTarget::Deliveries).await;
-        another.wait_for(WakeTarget::Deliveries).await;
+        node_a.wait_for(WakeTarget::Deliveries).await;
+        node_b.wait_for(WakeTarget::Deliveries).await;
         for _ in 0..100 {
-            one.others.wake(WakeTarget::Dispatcher);
+            node_a.notifier.wake(WakeTarget::Dispatcher);
         }
-        another.wait_for(WakeTarget::Dispatcher).await;
-        one.others.wake(WakeTarget::Deliveries);
-        let more = another.wait_for(WakeTarget::Deliveries).await;
-        assert!(more < 5, "a hundred at once are told as {more} more");
+        node_b.wait_for(WakeTarget::Dispatcher).await;
+        node_a.notifier.wake(WakeTarget::Deliveries);
+        let extra_wakeups = node_b.wait_for(WakeTarget::Deliveries).await;
+        assert!(extra_wakeups < 5, "a hundred at once are told as {extra_wakeups} more");
         // A node also receives its own wake-ups.
-        one.wait_for(WakeTarget::Deliveries).await;
+        node_a.wait_for(WakeTarget::Deliveries).await;
         let disconnect_all = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity \
                                     WHERE datname = current_database() \
                                     AND pid <> pg_backend_pid()";

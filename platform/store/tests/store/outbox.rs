@@ -10,8 +10,8 @@ use yunling_store::{PageRequest, Store, StoreError, deliveries};
 use crate::database::{TestDatabase, query_i64, write};
 use crate::rows::{NOON, account, delivery};
 
-const LIVE: &str = "http://127.0.0.1:9000/cdr";
-const DEAD: &str = "http://127.0.0.1:9001/dead";
+const HEALTHY_URL: &str = "http://127.0.0.1:9000/cdr";
+const DEAD_URL: &str = "http://127.0.0.1:9001/dead";
 
 async fn insert(store: &Store, tenant: &str, new: NewDelivery) {
     let tenant = account(tenant);
@@ -53,20 +53,21 @@ async fn fail(
     store: &Store,
     delivery: &Delivery,
     status: Option<u16>,
-    after: FailureAction,
+    action: FailureAction,
 ) -> bool {
     let (id, version) = (delivery.event.id.clone(), delivery.version);
     write!(store, |tx| async {
-        let taken = claim(tx, &[(&id, version)], NOON.plus_ms(60_000)).await?;
-        assert!(taken.contains(&id));
-        record_failure(tx, &id, version + 1, &attempt_with(status), after).await
+        let claimed_ids = claim(tx, &[(&id, version)], NOON.plus_ms(60_000)).await?;
+        assert!(claimed_ids.contains(&id));
+        record_failure(tx, &id, version + 1, &attempt_with(status), action).await
     })
     .unwrap()
 }
 
 /// Claims the deliveries and records them as acknowledged.
 async fn succeed(store: &Store, deliveries: &[Delivery]) {
-    let read: Vec<_> = deliveries.iter().map(|row| (row.event.id.clone(), row.version)).collect();
+    let versions: Vec<_> =
+        deliveries.iter().map(|row| (row.event.id.clone(), row.version)).collect();
     let acks: Vec<_> = deliveries
         .iter()
         .map(|row| Acknowledged {
@@ -77,15 +78,16 @@ async fn succeed(store: &Store, deliveries: &[Delivery]) {
         })
         .collect();
     write!(store, |tx| async {
-        let read: Vec<_> = read.iter().map(|(id, version)| (id.as_str(), *version)).collect();
-        assert_eq!(claim(tx, &read, NOON.plus_ms(60_000)).await?.len(), acks.len());
+        let versions: Vec<_> =
+            versions.iter().map(|(id, version)| (id.as_str(), *version)).collect();
+        assert_eq!(claim(tx, &versions, NOON.plus_ms(60_000)).await?.len(), acks.len());
         acknowledge(tx, &acks).await
     })
     .unwrap();
 }
 
 /// Holds back deliveries in chunks of one, to exercise the paging that a long backlog needs.
-async fn hold_all(store: &Store, scope: &PendingFilter) -> u64 {
+async fn hold_back_all(store: &Store, scope: &PendingFilter) -> u64 {
     let (mut held, mut after) = (0, None);
     while let Some(row) =
         list_pending(store.reader(), scope, after.as_ref(), 1).await.unwrap().pop()
@@ -103,7 +105,8 @@ async fn resend(store: &Store, filter: DeliveryFilter, now: Micros) -> u64 {
     let a = account("a");
     loop {
         let reader = store.reader();
-        let page = deliveries::resendable(reader, &a, &filter, after.as_ref(), 1).await.unwrap();
+        let page =
+            deliveries::list_resendable(reader, &a, &filter, after.as_ref(), 1).await.unwrap();
         let Some(row) = page.into_iter().next() else { return sent };
         let (a, filter, ids) = (a.clone(), filter.clone(), [row.id.clone()]);
         sent += write!(store, |tx| deliveries::resend_many(tx, &a, &filter, &ids, now)).unwrap();
@@ -121,18 +124,18 @@ async fn scan_is_bounded_and_resumes_where_it_stopped() {
             insert(store, tenant, delivery(&format!("{tenant}{n}"), &url)).await;
         }
     }
-    let only_a = |above| DueQuery {
+    let only_a = |after_endpoint| DueQuery {
         max_endpoints: 2,
-        after_endpoint: above,
+        after_endpoint,
         exclude_accounts: vec![account("b")],
         ..due_query(NOON)
     };
-    let mut above = 0;
+    let mut after_endpoint = 0;
     for expected in [&["msg_a0", "msg_a1"][..], &["msg_a2", "msg_a3"], &["msg_a4"]] {
-        let found = due(store.reader(), &only_a(above)).await.unwrap();
+        let found = due(store.reader(), &only_a(after_endpoint)).await.unwrap();
         assert_eq!(ids(&found.deliveries), expected);
         assert_eq!(found.resume_after.is_none(), expected.len() == 1);
-        above = found.resume_after.unwrap_or_default();
+        after_endpoint = found.resume_after.unwrap_or_default();
     }
     let three = due(store.reader(), &DueQuery { limit: 3, ..due_query(NOON) }).await.unwrap();
     assert_eq!(three.deliveries.len(), 3);
@@ -153,7 +156,7 @@ async fn paths_of_one_server_are_one_receiver_and_are_disabled_one_by_one() {
         .unwrap()
         .unwrap();
     let scope = PendingFilter { endpoint_id: receiver, url: Some(urls[0].to_owned()) };
-    assert_eq!(hold_all(store, &scope).await, 1);
+    assert_eq!(hold_back_all(store, &scope).await, 1);
     insert(store, "a", delivery("3", urls[0])).await;
     assert_eq!(ids(&due_deliveries(store, NOON).await), ["msg_2"]);
     let enabled = write!(store, |tx| endpoints::cross_tenant::enable_receiver_and_url(
@@ -164,7 +167,7 @@ async fn paths_of_one_server_are_one_receiver_and_are_disabled_one_by_one() {
     ))
     .unwrap();
     assert_eq!(enabled.len(), 1);
-    // The address's row is unreferenced, whereas the receiver's row has deliveries.
+    // The URL's row is unreferenced, whereas the receiver's row has deliveries.
     let purge = async |before| {
         write!(store, |tx| endpoints::cross_tenant::purge_idle(tx, before, 10)).unwrap()
     };
@@ -178,7 +181,7 @@ async fn paths_of_one_server_are_one_receiver_and_are_disabled_one_by_one() {
 async fn delivery_is_postponed_without_an_attempt() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    insert(store, "a", delivery("1", LIVE)).await;
+    insert(store, "a", delivery("1", HEALTHY_URL)).await;
     let version = due_deliveries(store, NOON).await[0].version;
     let later = NOON.plus_ms(60_000);
     assert!(write!(store, |tx| postpone(tx, "msg_1", version, later)).unwrap());
@@ -195,13 +198,18 @@ async fn delivery_is_postponed_without_an_attempt() {
 }
 
 #[tokio::test]
-async fn a_dead_receiver_takes_its_own_share_only() {
+async fn dead_receiver_gets_only_its_per_endpoint_limit() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     for n in 0..5 {
-        insert(store, "a", delivery(&format!("dead{n}"), DEAD)).await;
+        insert(store, "a", delivery(&format!("dead{n}"), DEAD_URL)).await;
     }
-    insert(store, "a", NewDelivery { created_at: NOON.plus_ms(1), ..delivery("live", LIVE) }).await;
+    insert(
+        store,
+        "a",
+        NewDelivery { created_at: NOON.plus_ms(1), ..delivery("live", HEALTHY_URL) },
+    )
+    .await;
     assert!(due_deliveries(store, NOON.plus_ms(-1)).await.is_empty());
     let all = due_deliveries(store, NOON.plus_ms(1)).await;
     assert_eq!(ids(&all), ["msg_dead0", "msg_dead1", "msg_live"]);
@@ -219,21 +227,21 @@ async fn a_dead_receiver_takes_its_own_share_only() {
 async fn claim_is_exclusive_and_expires() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    insert(store, "a", delivery("1", LIVE)).await;
-    let seen = due_deliveries(store, NOON).await.remove(0);
-    let version = seen.version;
+    insert(store, "a", delivery("1", HEALTHY_URL)).await;
+    let due_delivery = due_deliveries(store, NOON).await.remove(0);
+    let version = due_delivery.version;
     let until = NOON.plus_ms(20_000);
-    let take = async |version, until| {
+    let try_claim = async |version, until| {
         write!(store, |tx| claim(tx, &[("msg_1", version)], until)).unwrap().len()
     };
-    assert_eq!(take(version, until).await, 1);
-    assert_eq!(take(version, until).await, 0);
+    assert_eq!(try_claim(version, until).await, 1);
+    assert_eq!(try_claim(version, until).await, 0);
     assert!(due_deliveries(store, NOON.plus_ms(19_999)).await.is_empty());
     // The worker died, so the delivery is due again and that worker's late result is ignored.
     let again = due_deliveries(store, until).await.remove(0);
-    let taken = again.version;
-    assert_eq!(take(taken, NOON.plus_ms(40_000)).await, 1);
-    let late = write!(store, |tx| record_failure(
+    let current_version = again.version;
+    assert_eq!(try_claim(current_version, NOON.plus_ms(40_000)).await, 1);
+    let is_applied = write!(store, |tx| record_failure(
         tx,
         "msg_1",
         version + 1,
@@ -241,7 +249,7 @@ async fn claim_is_exclusive_and_expires() {
         FailureAction::Retry(NOON)
     ))
     .unwrap();
-    assert!(!late);
+    assert!(!is_applied);
     let (stored, attempts) =
         deliveries::get(store.reader(), &account("a"), "msg_1").await.unwrap().unwrap();
     assert_eq!(stored.next_at, NOON.plus_ms(40_000));
@@ -252,21 +260,21 @@ async fn claim_is_exclusive_and_expires() {
 async fn attempts_and_their_outcomes_are_stored() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    let new = delivery("1", LIVE);
+    let new = delivery("1", HEALTHY_URL);
     insert(store, "a", new.clone()).await;
     let first = due_deliveries(store, NOON).await.remove(0);
-    let retry = NOON.plus_ms(5_000);
-    assert!(fail(store, &first, None, FailureAction::Retry(retry)).await);
+    let retry_at = NOON.plus_ms(5_000);
+    assert!(fail(store, &first, None, FailureAction::Retry(retry_at)).await);
     assert!(due_deliveries(store, NOON.plus_ms(4_999)).await.is_empty());
-    let second = due_deliveries(store, retry).await.remove(0);
+    let second = due_deliveries(store, retry_at).await.remove(0);
     assert_eq!((second.tries, second.event.body.as_str()), (1, new.body.as_str()));
-    let failures = "SELECT CAST(consecutive_failures AS BIGINT) FROM endpoint";
-    assert_eq!(query_i64(store, failures).await, 1);
+    let failure_count_sql = "SELECT CAST(consecutive_failures AS BIGINT) FROM endpoint";
+    assert_eq!(query_i64(store, failure_count_sql).await, 1);
     let receiver = async || endpoints::list(store.reader(), &account("a")).await.unwrap().remove(0);
     let failing = receiver().await;
     assert!(failing.failing_since.is_some() && failing.last_error.is_some(), "{failing:?}");
     succeed(store, &[second]).await;
-    assert_eq!(query_i64(store, failures).await, 0);
+    assert_eq!(query_i64(store, failure_count_sql).await, 0);
     assert_eq!((receiver().await.failing_since, receiver().await.last_error), (None, None));
     let (stored, attempts) =
         deliveries::get(store.reader(), &account("a"), "msg_1").await.unwrap().unwrap();
@@ -282,12 +290,12 @@ async fn attempts_and_their_outcomes_are_stored() {
 async fn acknowledges_in_bulk_and_ignores_a_stale_acknowledgement() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    for (name, url) in [("1", LIVE), ("2", LIVE), ("3", DEAD), ("4", DEAD)] {
+    for (name, url) in [("1", HEALTHY_URL), ("2", HEALTHY_URL), ("3", DEAD_URL), ("4", DEAD_URL)] {
         insert(store, "a", delivery(name, url)).await;
     }
-    let mut seen = due_deliveries(store, NOON).await;
-    let resent = seen.remove(3);
-    succeed(store, &seen).await;
+    let mut due_rows = due_deliveries(store, NOON).await;
+    let resent = due_rows.remove(3);
+    succeed(store, &due_rows).await;
     // The customer resends a claimed delivery. The attempt in flight is recorded, and the delivery
     // stays pending.
     let (id, version, a) = (resent.event.id.clone(), resent.version, account("a"));
@@ -296,13 +304,13 @@ async fn acknowledges_in_bulk_and_ignores_a_stale_acknowledgement() {
         deliveries::resend_one(tx, &a, &id, NOON.plus_ms(1)).await
     })
     .unwrap();
-    let late = [Acknowledged {
+    let stale_ack = [Acknowledged {
         id: resent.event.id.clone(),
         endpoint_id: resent.endpoint_id,
         version: version + 1,
         attempt: attempt_with(Some(200)),
     }];
-    write!(store, |tx| acknowledge(tx, &late)).unwrap();
+    write!(store, |tx| acknowledge(tx, &stale_ack)).unwrap();
     assert_eq!(ids(&due_deliveries(store, NOON.plus_ms(1)).await), ["msg_4"]);
     for (name, state) in [("msg_1", DeliveryState::Delivered), ("msg_4", DeliveryState::Pending)] {
         let stored = deliveries::get(store.reader(), &account("a"), name).await.unwrap();
@@ -315,14 +323,14 @@ async fn acknowledges_in_bulk_and_ignores_a_stale_acknowledgement() {
 async fn disabled_endpoint_holds_deliveries_and_loses_none() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    insert(store, "a", delivery("before", DEAD)).await;
-    insert(store, "a", delivery("other", LIVE)).await;
-    insert(store, "b", delivery("foreign", DEAD)).await;
+    insert(store, "a", delivery("before", DEAD_URL)).await;
+    insert(store, "a", delivery("other", HEALTHY_URL)).await;
+    insert(store, "b", delivery("foreign", DEAD_URL)).await;
     let dead = due_deliveries(store, NOON).await;
     let dead = dead.iter().find(|delivery| delivery.event.id == "msg_before").unwrap().endpoint_id;
     write!(store, |tx| endpoints::cross_tenant::disable(tx, dead, "410 Gone", NOON)).unwrap();
-    assert_eq!(hold_all(store, &PendingFilter { endpoint_id: dead, url: None }).await, 1);
-    insert(store, "a", delivery("after", DEAD)).await;
+    assert_eq!(hold_back_all(store, &PendingFilter { endpoint_id: dead, url: None }).await, 1);
+    insert(store, "a", delivery("after", DEAD_URL)).await;
     assert_eq!(ids(&due_deliveries(store, NOON).await), ["msg_foreign", "msg_other"]);
     let disabled = endpoints::cross_tenant::list_disabled(store.reader()).await.unwrap();
     assert_eq!(disabled.len(), 1);
@@ -343,7 +351,7 @@ async fn resends_one_delivery_or_a_range() {
     let store = &database.store;
     for n in 0..4_i64 {
         let name = n.to_string();
-        let new = NewDelivery { created_at: NOON.plus_ms(n), ..delivery(&name, LIVE) };
+        let new = NewDelivery { created_at: NOON.plus_ms(n), ..delivery(&name, HEALTHY_URL) };
         insert(store, "a", new).await;
         let row = due_deliveries(store, NOON.plus_ms(n)).await.remove(0);
         if n == 3 {

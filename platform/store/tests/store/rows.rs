@@ -4,9 +4,9 @@ use yunling_domain::{
     AccountId, ApplicationId, CallId, ConversationId, Micros, NodeNumber, RequestId,
 };
 use yunling_store::attempts::cross_tenant::ClaimRequest;
-use yunling_store::attempts::{Attempt, AttemptEnding, AttemptLane, NewAttempt};
+use yunling_store::attempts::{Attempt, AttemptEnding, DialPriority, NewAttempt};
 use yunling_store::cdrs::calls::Cdr;
-use yunling_store::conversations::{EventLog, NewConversation};
+use yunling_store::conversations::{EndedConversation, EventLog};
 use yunling_store::deliveries::NewDelivery;
 use yunling_store::requests::NewRequest;
 use yunling_store::{RequestKind, Store, attempts, requests};
@@ -47,9 +47,9 @@ pub(crate) fn attempt(account: &str, name: &str) -> NewAttempt {
         request_id: RequestId::new(format!("RQ{name}")),
         account: AccountId::new(account),
         application: ApplicationId::new("app"),
-        lane: AttemptLane::Notice,
+        priority: DialPriority::Notice,
         to_number: "+8613800138000".to_owned(),
-        to_shown: "13800138000".to_owned(),
+        to_as_entered: "13800138000".to_owned(),
         from_number: None,
         due_at: NOON,
         deadline_at: NOON.plus_ms(30_000),
@@ -70,7 +70,7 @@ pub(crate) async fn queue(store: &Store, new: NewAttempt) {
     .unwrap();
 }
 
-pub(crate) fn claim(at: Micros, limit: u32) -> ClaimRequest {
+pub(crate) fn claim_request(at: Micros, limit: u32) -> ClaimRequest {
     ClaimRequest {
         node: node(10_000),
         now: at,
@@ -83,10 +83,10 @@ pub(crate) fn claim(at: Micros, limit: u32) -> ClaimRequest {
 }
 
 /// Queues an attempt and claims it.
-pub(crate) async fn claimed(store: &Store, account: &str, name: &str) -> Attempt {
+pub(crate) async fn queue_and_claim(store: &Store, account: &str, name: &str) -> Attempt {
     queue(store, attempt(account, name)).await;
-    let wanted = claim(NOON, 1);
-    let mut claimed = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &wanted)).unwrap();
+    let request = claim_request(NOON, 1);
+    let mut claimed = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &request)).unwrap();
     claimed.due.pop().unwrap()
 }
 
@@ -143,7 +143,7 @@ pub(crate) fn ending(attempt: &Attempt) -> AttemptEnding {
             no_media: false,
             mos: None,
         }],
-        conversation: Some(NewConversation {
+        conversation: Some(EndedConversation {
             id: queued.conversation_id.clone(),
             application: queued.application.clone(),
             kind: RequestKind::Notice,

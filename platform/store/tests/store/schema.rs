@@ -57,7 +57,7 @@ async fn sqlite_is_configured_for_durability() {
     // Read on the writer's connection, because these settings are per connection.
     let settings = store
         .writer()
-        .write(yunling_store::Lane::Live, |tx| {
+        .write(yunling_store::WritePriority::Live, |tx| {
             Box::pin(async move {
                 use sea_orm::{ConnectionTrait, DbBackend, Statement};
                 let mut found = Vec::new();
@@ -94,14 +94,15 @@ async fn index_is_analysed_until_it_is_large() {
     let index = "audit_account_at_id";
     execute(store, "INSERT INTO audit (at, account, who, action, object, detail) VALUES (1, 'a', 'b', 'c', 'd', '{}')").await.unwrap();
     store.analyze().await.unwrap();
-    let entries = format!("SELECT CAST(stat AS INTEGER) FROM sqlite_stat1 WHERE idx = '{index}'");
-    assert_eq!(query_i64(store, &entries).await, 1, "an index that nothing was known of");
+    let entry_count_sql =
+        format!("SELECT CAST(stat AS INTEGER) FROM sqlite_stat1 WHERE idx = '{index}'");
+    assert_eq!(query_i64(store, &entry_count_sql).await, 1, "an index that nothing was known of");
     for (estimate, expected) in [(99_999, 1), (100_000, 100_000)] {
         let sql =
             format!("UPDATE sqlite_stat1 SET stat = '{estimate} 1 1 1' WHERE idx = '{index}'");
         execute(store, &sql).await.unwrap();
         store.analyze().await.unwrap();
-        assert_eq!(query_i64(store, &entries).await, expected);
+        assert_eq!(query_i64(store, &entry_count_sql).await, expected);
     }
 }
 
@@ -115,7 +116,7 @@ async fn forget_newest_migration(database: &TestDatabase) -> String {
 }
 
 #[tokio::test]
-async fn a_schema_that_is_behind_is_left_to_the_operator() {
+async fn outdated_schema_is_refused_under_manual_migration() {
     let database = TestDatabase::fresh().await;
     let manual = OpenOptions { migrate: Migrate::Manual, ..OpenOptions::default() };
     Store::open(&database.url, manual.clone()).await.unwrap().close().await.unwrap();
@@ -219,12 +220,12 @@ async fn a_restore_knows_every_table() {
 #[tokio::test]
 async fn limits_are_set_in_the_session_and_not_as_startup_parameters() {
     let database = TestDatabase::fresh().await;
-    let set = "SELECT COUNT(*) FROM pg_settings WHERE source = 'session' AND (name, setting) IN (\
+    let session_settings_sql = "SELECT COUNT(*) FROM pg_settings WHERE source = 'session' AND (name, setting) IN (\
                ('statement_timeout', '10000'), ('lock_timeout', '5000'), \
                ('idle_in_transaction_session_timeout', '20000'), ('default_transaction_read_only', 'on'))";
-    assert_eq!(query_i64(&database.store, set).await, 4);
+    assert_eq!(query_i64(&database.store, session_settings_sql).await, 4);
     // PgBouncer passes on only these.
-    let others = "SELECT COUNT(*) FROM pg_settings WHERE source = 'client' AND name NOT IN (\
+    let other_startup_parameters_sql = "SELECT COUNT(*) FROM pg_settings WHERE source = 'client' AND name NOT IN (\
                   'application_name', 'client_encoding', 'DateStyle', 'TimeZone')";
-    assert_eq!(query_i64(&database.store, others).await, 0);
+    assert_eq!(query_i64(&database.store, other_startup_parameters_sql).await, 0);
 }

@@ -4,7 +4,7 @@ use yunling_domain::{AccountId, CallId, ConversationId, Micros};
 use yunling_store::conversations::sip_traces;
 use yunling_store::conversations::sip_traces::NewSipTrace;
 use yunling_store::requests::trace_contexts::cross_tenant::{get, insert, purge};
-use yunling_store::{Lane, Store, StoreError};
+use yunling_store::{Store, StoreError, WritePriority};
 
 use crate::database::TestDatabase;
 
@@ -28,7 +28,9 @@ async fn save(store: &Store, traces: Vec<SipTrace>) -> Result<(), StoreError> {
     let packed: Vec<_> = traces.into_iter().filter_map(pack).collect();
     store
         .writer()
-        .write(Lane::Bulk, move |tx| Box::pin(async move { sip_traces::upsert(tx, &packed).await }))
+        .write(WritePriority::Bulk, move |tx| {
+            Box::pin(async move { sip_traces::upsert(tx, &packed).await })
+        })
         .await
 }
 
@@ -59,7 +61,7 @@ async fn trace_is_stored_per_account_until_purged() {
 
     let purged = store
         .writer()
-        .write(Lane::Bulk, |tx| {
+        .write(WritePriority::Bulk, |tx| {
             Box::pin(async move { sip_traces::cross_tenant::purge(tx, Micros(2_000), 10).await })
         })
         .await;
@@ -77,7 +79,7 @@ async fn first_trace_context_is_not_overwritten() {
     {
         store
             .writer()
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move { insert(tx, key, traceparent, Micros(at)).await })
             })
             .await
@@ -87,7 +89,9 @@ async fn first_trace_context_is_not_overwritten() {
     assert_eq!(get(store.reader(), "RQ2").await.unwrap(), None);
     let purged = store
         .writer()
-        .write(Lane::Bulk, |tx| Box::pin(async move { purge(tx, Micros(2_000), 10).await }))
+        .write(WritePriority::Bulk, |tx| {
+            Box::pin(async move { purge(tx, Micros(2_000), 10).await })
+        })
         .await;
     assert_eq!(purged.unwrap(), 1);
     assert_eq!(get(store.reader(), "msg_1").await.unwrap().as_deref(), Some("x"));

@@ -23,9 +23,9 @@ async fn only_a_node_that_blocks_another_loses_its_transaction() {
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
     let state = ClusterState::from_store(&store).unwrap();
     let mut harmless = session(&url, "yunling", "BEGIN; SELECT pg_advisory_xact_lock(1)").await;
-    let shared = "BEGIN; SELECT pg_advisory_xact_lock_shared(2)";
-    let mut migration = session(&url, "yunling migrate", shared).await;
-    let mut stalled = session(&url, "yunling", shared).await;
+    let shared_lock_sql = "BEGIN; SELECT pg_advisory_xact_lock_shared(2)";
+    let mut migration = session(&url, "yunling migrate", shared_lock_sql).await;
+    let mut stalled = session(&url, "yunling", shared_lock_sql).await;
 
     let waiting = session(&url, "yunling", "SELECT pg_advisory_xact_lock(2)");
     let releasing = async {

@@ -10,7 +10,7 @@ use yunling_store::cdrs::exports::{ExportFormat, ExportState};
 use yunling_store::conversations::recordings::{RecordingLocation, RecordingState};
 use yunling_store::deliveries::{DeliveryState, UrlSource};
 use yunling_store::requests::RequestState;
-use yunling_store::{Lane, RequestKind};
+use yunling_store::{RequestKind, WritePriority};
 
 fn assert_names<T: Copy + Debug + PartialEq + FromStr>(
     as_str: fn(T) -> &'static str,
@@ -112,7 +112,8 @@ pub(crate) fn assert_unchanged() {
         ],
     );
     assert_eq!(
-        [Lane::Live, Lane::Record, Lane::Bulk].map(Lane::as_str),
+        [WritePriority::Live, WritePriority::Normal, WritePriority::Bulk]
+            .map(WritePriority::as_str),
         ["live", "record", "bulk"]
     );
     assert_names(

@@ -37,28 +37,32 @@ async fn wait_until_delivered(world: &World, delivery: &Value) -> Value {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_inherited_url_follows_the_application_and_an_explicit_one_stays() {
     let world = World::start_default().await;
-    let (wrong, right) = (&world.customer, CustomerServer::start().await);
-    wrong.respond_with(ResponseMode::RetryAfter(503, 600));
+    let (wrong_receiver, right_receiver) = (&world.customer, CustomerServer::start().await);
+    wrong_receiver.respond_with(ResponseMode::RetryAfter(503, 600));
     let (resent, pushed) = (
         notice_after_first_attempt(&world, json!({})).await,
         notice_after_first_attempt(&world, json!({})).await,
     );
-    let explicit = notice_after_first_attempt(&world, json!({ "cdrUrl": wrong.url("/cdr") })).await;
-    wrong.respond_with(ResponseMode::Status(404));
+    let explicit =
+        notice_after_first_attempt(&world, json!({ "cdrUrl": wrong_receiver.url("/cdr") })).await;
+    wrong_receiver.respond_with(ResponseMode::Status(404));
     let retried = notice_after_first_attempt(&world, json!({})).await;
 
-    set_notice_url(&world, &right.url("/right")).await;
-    wrong.respond_with(ResponseMode::Status(200));
+    set_notice_url(&world, &right_receiver.url("/right")).await;
+    wrong_receiver.respond_with(ResponseMode::Status(200));
     deliveries::resend(&world.api, &resent).await;
     deliveries::resend(&world.api, &explicit).await;
     let push = format!("/api/v1/cdrs/{}/push", pushed["conversationId"].as_str().unwrap());
     assert!(world.api.send(Method::POST, &push, None).await.status < 300);
     for delivery in [&resent, &pushed, &retried] {
-        assert_eq!(wait_until_delivered(&world, delivery).await["url"], right.url("/right"));
-        let received = right.callbacks();
+        assert_eq!(
+            wait_until_delivered(&world, delivery).await["url"],
+            right_receiver.url("/right")
+        );
+        let received = right_receiver.callbacks();
         received.iter().find(|callback| callback.id() == delivery["id"]).unwrap().verify().unwrap();
     }
-    assert_eq!(wait_until_delivered(&world, &explicit).await["url"], wrong.url("/cdr"));
+    assert_eq!(wait_until_delivered(&world, &explicit).await["url"], wrong_receiver.url("/cdr"));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -61,23 +61,23 @@ fn faults() -> Vec<Fault> {
         }
         Fault { name, behaviour, failed_attempts, status, error, not_before }
     };
-    let answer = |answer| Behaviour::Respond(answer);
+    let respond = |respond| Behaviour::Respond(respond);
     vec![
         fault("down", Behaviour::GoDown, 2, None, "no connection"),
-        fault("reset", answer(ResponseMode::Reset), 2, None, "connection"),
-        fault("500", answer(ResponseMode::Status(500)), 1, Some(500), "returned 500"),
-        fault("404", answer(ResponseMode::Status(404)), 1, Some(404), "returned 404"),
-        fault("hanging", answer(ResponseMode::Hang), 1, None, "no response within 4000 ms"),
+        fault("reset", respond(ResponseMode::Reset), 2, None, "connection"),
+        fault("500", respond(ResponseMode::Status(500)), 1, Some(500), "returned 500"),
+        fault("404", respond(ResponseMode::Status(404)), 1, Some(404), "returned 404"),
+        fault("hanging", respond(ResponseMode::Hang), 1, None, "no response within 4000 ms"),
         fault(
             "too slow",
-            answer(ResponseMode::Slow(Duration::from_millis(3 * TIMEOUT_MS))),
+            respond(ResponseMode::Slow(Duration::from_millis(3 * TIMEOUT_MS))),
             1,
             None,
             "no response within 4000 ms",
         ),
         fault(
             "dripping",
-            answer(ResponseMode::Drip(Duration::from_millis(TIMEOUT_MS / 10))),
+            respond(ResponseMode::Drip(Duration::from_millis(TIMEOUT_MS / 10))),
             1,
             None,
             "no response within 4000 ms",
@@ -85,15 +85,15 @@ fn faults() -> Vec<Fault> {
         fault("redirecting", Behaviour::RedirectToTrap, 1, Some(302), "redirects are not followed"),
         Fault {
             not_before: Duration::from_secs(8),
-            ..fault("busy", answer(ResponseMode::RetryAfter(503, 8)), 1, Some(503), "returned 503")
+            ..fault("busy", respond(ResponseMode::RetryAfter(503, 8)), 1, Some(503), "returned 503")
         },
     ]
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whatever_a_receiver_does_its_callback_arrives_unchanged() {
-    let plan = WorldConfig { settings: short_timeout(), ..WorldConfig::default() };
-    let world = World::start(plan).await;
+async fn callback_arrives_unchanged_after_any_receiver_fault() {
+    let config = WorldConfig { settings: short_timeout(), ..WorldConfig::default() };
+    let world = World::start(config).await;
     let trap = CustomerServer::start().await;
     let faults = faults();
     join_all(faults.iter().enumerate().map(|(n, fault)| check_recovery(&world, &trap, n, fault)))
@@ -107,7 +107,7 @@ async fn check_recovery(world: &World, trap: &CustomerServer, n: usize, fault: &
     let customer = CustomerServer::start().await;
     match &fault.behaviour {
         Behaviour::GoDown => customer.stop_listening(),
-        Behaviour::Respond(answer) => customer.respond_with(answer.clone()),
+        Behaviour::Respond(mode) => customer.respond_with(mode.clone()),
         Behaviour::RedirectToTrap => {
             customer.respond_with(ResponseMode::Redirect(trap.url("/cdr")))
         }
@@ -145,7 +145,7 @@ async fn check_recovery(world: &World, trap: &CustomerServer, n: usize, fault: &
         .await;
     assert_eq!(acknowledged.field("userdata"), name);
     assert_eq!(acknowledged.field("result"), "1", "{name}: {}", acknowledged.json());
-    let done = deliveries::wait_for(
+    let delivered = deliveries::wait_for(
         &world.api,
         &accepted.request_id,
         &format!("delivery ({name})"),
@@ -153,11 +153,11 @@ async fn check_recovery(world: &World, trap: &CustomerServer, n: usize, fault: &
         |delivery| delivery["state"] == "delivered",
     )
     .await;
-    let attempts = deliveries::attempts(&done);
-    assert!(attempts.len() > fault.failed_attempts, "{name}: {done}");
-    assert_eq!(attempts.last().unwrap()["status"], 200, "{name}: {done}");
-    assert_eq!(done["id"], acknowledged.id(), "{name}");
-    assert_eq!(done["body"].as_str().unwrap().as_bytes(), acknowledged.body, "{name}");
+    let attempts = deliveries::attempts(&delivered);
+    assert!(attempts.len() > fault.failed_attempts, "{name}: {delivered}");
+    assert_eq!(attempts.last().unwrap()["status"], 200, "{name}: {delivered}");
+    assert_eq!(delivered["id"], acknowledged.id(), "{name}");
+    assert_eq!(delivered["body"].as_str().unwrap().as_bytes(), acknowledged.body, "{name}");
 
     let callbacks = customer.callbacks();
     assert_eq!(results::by_request(&callbacks).len(), 1, "{name}: one event, its repeats alike");
@@ -178,8 +178,8 @@ fn first_gap(callbacks: &[Callback]) -> Option<Duration> {
 /// its callbacks within seconds.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn dead_receivers_do_not_delay_healthy_ones() {
-    const DEAD: usize = 4;
-    const EACH: usize = 15;
+    const DEAD_RECEIVERS: usize = 4;
+    const CALLBACKS_PER_RECEIVER: usize = 15;
     let healthy = CustomerServer::start().await;
     let healthy_url = healthy.url("/cdr");
     let add_application = |document: &mut Value| {
@@ -194,13 +194,13 @@ async fn dead_receivers_do_not_delay_healthy_ones() {
     let settings = json!({ "callbacks": {
         "timeout_ms": 3_000, "max_in_flight": 8, "max_in_flight_per_endpoint": 4,
     } });
-    let plan = WorldConfig { settings, tenant: Some(&add_application), ..WorldConfig::default() };
-    let world = World::start(plan).await;
-    let dead = join_all((0..DEAD).map(|_| CustomerServer::start())).await;
+    let config = WorldConfig { settings, tenant: Some(&add_application), ..WorldConfig::default() };
+    let world = World::start(config).await;
+    let dead = join_all((0..DEAD_RECEIVERS).map(|_| CustomerServer::start())).await;
     for customer in &dead {
         customer.respond_with(ResponseMode::Hang);
     }
-    for n in 0..EACH {
+    for n in 0..CALLBACKS_PER_RECEIVER {
         for (d, customer) in dead.iter().enumerate() {
             let fields = json!({ "cdrUrl": customer.url("/cdr") });
             world.api.notice(&format!("13803{d}{n:02}010"), &fields).await;
@@ -233,10 +233,11 @@ async fn dead_receivers_do_not_delay_healthy_ones() {
                     .filter(|callback| callback.response == ResponseMode::Status(200))
                     .cloned()
                     .collect();
-                (results::count_events(&acknowledged) == EACH).then(|| callbacks.to_vec())
+                (results::count_events(&acknowledged) == CALLBACKS_PER_RECEIVER)
+                    .then(|| callbacks.to_vec())
             })
             .await;
-        assert_eq!(results::by_request(&callbacks).len(), EACH);
+        assert_eq!(results::by_request(&callbacks).len(), CALLBACKS_PER_RECEIVER);
     }
     assert_eq!(results::by_request(&healthy.callbacks()).len(), 5);
 }
@@ -304,12 +305,12 @@ async fn wait_until_delivered(world: &World, request_id: &str) -> Value {
     .await
 }
 
-/// The guard checks the connection's address, however the URL spells it.
+/// The address guard checks the IP address that is connected to, however the URL spells it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn private_addresses_are_not_called_unless_the_operator_opens_them() {
-    let plan =
+async fn callbacks_to_private_addresses_are_blocked_unless_allowed() {
+    let config =
         WorldConfig { settings: json!({ "callbacks": { "allow": [] } }), ..WorldConfig::default() };
-    let world = World::start(plan).await;
+    let world = World::start(config).await;
     let port = world.customer.url("").rsplit(':').next().unwrap().to_owned();
     let hosts = ["127.0.0.1", "localhost", "[::ffff:127.0.0.1]", "0x7f000001", "127.1"];
     join_all(hosts.iter().enumerate().map(|(n, host)| {
@@ -339,8 +340,8 @@ async fn private_addresses_are_not_called_unless_the_operator_opens_them() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_crash_in_the_middle_of_a_delivery_loses_nothing() {
-    let plan = WorldConfig { settings: short_timeout(), ..WorldConfig::default() };
-    let mut world = World::start(plan).await;
+    let config = WorldConfig { settings: short_timeout(), ..WorldConfig::default() };
+    let mut world = World::start(config).await;
     world.customer.respond_with(ResponseMode::Hang);
     let accepted = world.api.notice("13800700110", &json!({})).await;
     world.customer.wait_for_count(1, TIMEOUT).await;

@@ -1,5 +1,5 @@
 //! The audio that each party of a click-to-call hears, and when. Every phone and prompt has its own
-//! tone, by which the tests find it in the received audio (support/hearing.rs).
+//! tone, by which the tests find it in the received audio (see `ReceivedAudio`).
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
@@ -35,22 +35,22 @@ struct Scenario<'a> {
 }
 
 impl<'a> Scenario<'a> {
-    /// Starts the conversation. `at` makes the numbers unique, and `callee` sets the behaviour of
-    /// the callee's phone.
+    /// Starts the conversation. `scenario_index` makes the numbers unique, and `callee` sets the
+    /// behaviour of the callee's phone.
     async fn start(
         world: &'a World,
         name: &'static str,
-        at: u32,
+        scenario_index: u32,
         callee: Value,
         fields: Value,
     ) -> Self {
         let mut handsets = Handsets::new();
-        for (party, (role, hz)) in
+        for (party_index, (role, hz)) in
             [("caller", CALLER_HZ), ("callee", CALLEE_HZ), ("third", THIRD_HZ)]
                 .into_iter()
                 .enumerate()
         {
-            let number = format!("1370{party}{at:04}99");
+            let number = format!("1370{party_index}{scenario_index:04}99");
             let behaviour = if role == "callee" { callee.clone() } else { json!({}) };
             handsets.insert(role, Handset::new(world.carrier(), number, hz, behaviour).await);
         }
@@ -91,7 +91,7 @@ impl<'a> Scenario<'a> {
     }
 }
 
-/// Mode 0 with early media: the media is passed through, with no local tone over it.
+/// `ringbackMode` 0 with early media: the media is passed through, with no local tone over it.
 async fn early_media_is_passed_through(world: &World) {
     let callee = json!({ "ring": "early_media" });
     let scenario = Scenario::start(world, "early media", 1, callee, json!({})).await;
@@ -100,15 +100,15 @@ async fn early_media_is_passed_through(world: &World) {
     scenario.conversation.wait_for_cdr().await;
     let (caller, callee) = (scenario.audio("caller"), scenario.audio("callee"));
     let early = caller.expect_once(scenario.name, EARLY_HZ);
-    let (rang, answered) =
+    let (rang_us, answered_us) =
         (scenario.time_of("callee", "ringing").await, scenario.time_of("callee", "answered").await);
-    scenario.assert_follows("early media was heard", rang, early.start);
-    scenario.assert_follows("early media ended", answered, early.end);
+    scenario.assert_follows("early media was heard", rang_us, early.start);
+    scenario.assert_follows("early media ended", answered_us, early.end);
     let voice = caller.expect_once(scenario.name, CALLEE_HZ);
-    scenario.assert_follows("the callee was heard", answered, voice.start);
+    scenario.assert_follows("the callee was heard", answered_us, voice.start);
     scenario.assert_follows(
         "the caller was heard",
-        answered,
+        answered_us,
         callee.expect_once(scenario.name, CALLER_HZ).start,
     );
     caller.assert_absent(scenario.name, PROGRESS_TONE_HZ);
@@ -133,10 +133,10 @@ async fn ringback_tone_without_early_media(world: &World) {
     let tones = caller.tone_spans(PROGRESS_TONE_HZ);
     scenario.assert_length("the tone", &tones[0], 1_000);
     scenario.assert_length("from one tone to the next", &(first..second), 5_000);
-    let answered = scenario.time_of("callee", "answered").await;
+    let answered_us = scenario.time_of("callee", "answered").await;
     let last = tones.last().unwrap();
     assert!(
-        last.end <= answered + MAX_DELAY_US,
+        last.end <= answered_us + MAX_DELAY_US,
         "ringback after the answer: {:?}",
         caller.summary()
     );
@@ -179,11 +179,11 @@ async fn busy_without_media_is_the_busy_tone(world: &World) {
         scenario.assert_length("a beep", &pair[0], 350);
         scenario.assert_length("from beep to beep", &(pair[0].start..pair[1].start), 700);
     }
-    let refused = scenario.time_of("callee", "refused").await;
-    scenario.assert_follows("the tone was heard", refused, tones[0].start);
+    let refused_us = scenario.time_of("callee", "refused").await;
+    scenario.assert_follows("the tone was heard", refused_us, tones[0].start);
 }
 
-/// Mode 1: the application's prompts play, whatever the callee's network sends.
+/// `ringbackMode` 1: the application's prompts play, whatever the callee's network sends.
 async fn custom_prompts_replace_network_audio(world: &World) {
     let fields = json!({
         "ringbackMode": "1",
@@ -219,26 +219,26 @@ async fn custom_prompts_replace_network_audio(world: &World) {
 }
 
 /// Mode 1 without custom prompts: the default prompts are audible.
-async fn custom_mode_has_default_voices(world: &World) {
+async fn custom_mode_has_default_prompts(world: &World) {
     let scenario =
         Scenario::start(world, "default voices", 7, json!({}), json!({ "ringbackMode": 1 })).await;
     scenario.run("caller answer, callee rings").await;
-    let rings = scenario.time_of("callee", "ringing").await;
+    let rang_us = scenario.time_of("callee", "ringing").await;
     let caller = &scenario.handsets["caller"];
     crate::support::until("the default ringback is heard", || {
-        caller.received_audio().rms(&(rings..i64::MAX)) >= SILENCE_LEVEL
+        caller.received_audio().rms(&(rang_us..i64::MAX)) >= SILENCE_LEVEL
     })
     .await;
     scenario.run("callee refuse 486").await;
-    let refused = scenario.time_of("callee", "refused").await;
+    let refused_us = scenario.time_of("callee", "refused").await;
     scenario.conversation.wait_for_cdr().await;
-    let loudness = caller.received_audio().rms(&(refused + MAX_DELAY_US..i64::MAX));
+    let loudness = caller.received_audio().rms(&(refused_us + MAX_DELAY_US..i64::MAX));
     assert!(loudness >= SILENCE_LEVEL, "the default failVoice is not heard: {loudness}");
 }
 
 /// greetVoice plays before the callee is dialled. callerVoice and calleeVoice play in parallel,
 /// each to its own party. The party that finishes first hears silence until the two are bridged.
-async fn private_prompts_are_private_and_in_parallel(world: &World) {
+async fn per_party_prompts_play_privately_and_in_parallel(world: &World) {
     let fields = json!({
         "greetVoice": GREET.name,
         "callerVoice": TO_CALLER.name,
@@ -259,14 +259,14 @@ async fn private_prompts_are_private_and_in_parallel(world: &World) {
         scenario.time_of("caller", "answered").await,
         greet.start,
     );
-    let invited = scenario.time_of("callee", "invite").await;
-    assert!(invited >= greet.end - TOLERANCE_US, "{name}: dialled before the greeting was over");
+    let invited_us = scenario.time_of("callee", "invite").await;
+    assert!(invited_us >= greet.end - TOLERANCE_US, "{name}: dialled before the greeting was over");
 
-    let answered = scenario.time_of("callee", "answered").await;
+    let answered_us = scenario.time_of("callee", "answered").await;
     let (to_caller, to_callee) =
         (caller.expect_once(name, TO_CALLER.hz), callee.expect_once(name, TO_CALLEE.hz));
-    scenario.assert_follows("callerVoice", answered, to_caller.start);
-    scenario.assert_follows("calleeVoice", answered, to_callee.start);
+    scenario.assert_follows("callerVoice", answered_us, to_caller.start);
+    scenario.assert_follows("calleeVoice", answered_us, to_callee.start);
     scenario.assert_length("callerVoice", &to_caller, ms(TO_CALLER));
     scenario.assert_length("calleeVoice", &to_callee, ms(TO_CALLEE));
     let apart_ms = (to_caller.start - to_callee.start).abs() / 1_000;
@@ -298,7 +298,7 @@ async fn private_prompts_are_private_and_in_parallel(world: &World) {
 
 /// While a third party is dialled, the caller hears call progress and the callee hears music. Then
 /// each hears the other two, and the call continues after the caller leaves.
-async fn three_hear_one_another(world: &World) {
+async fn three_parties_hear_one_another(world: &World) {
     let scenario = Scenario::start(world, "three", 9, json!({}), json!({})).await;
     scenario.run("caller answer, callee answer, caller hears 850, callee hears 650").await;
     scenario.run("third joins, third rings, caller hears 450").await;
@@ -309,20 +309,20 @@ async fn three_hear_one_another(world: &World) {
     })
     .await;
     scenario.run("third answer").await;
-    let answered = scenario.time_of("third", "answered").await;
+    let answered_us = scenario.time_of("third", "answered").await;
     for (party, others) in [
         ("caller", [CALLEE_HZ, THIRD_HZ]),
         ("callee", [CALLER_HZ, THIRD_HZ]),
         ("third", [CALLER_HZ, CALLEE_HZ]),
     ] {
         for hz in others {
-            scenario.handsets[party].hears_after(hz, answered - TOLERANCE_US).await;
+            scenario.handsets[party].hears_after(hz, answered_us - TOLERANCE_US).await;
         }
     }
     scenario.run("caller hang_up, caller told completed").await;
-    let left = scenario.time_of("caller", "ended").await;
+    let caller_left_us = scenario.time_of("caller", "ended").await;
     // Let the others talk for a second without the caller.
-    let later = left + MAX_DELAY_US + 1_000_000;
+    let later = caller_left_us + MAX_DELAY_US + 1_000_000;
     for (party, other_hz) in [("callee", THIRD_HZ), ("third", CALLEE_HZ)] {
         let handset = &scenario.handsets[party];
         crate::support::until(&format!("{party} goes on"), || {
@@ -345,7 +345,7 @@ async fn three_hear_one_another(world: &World) {
     heard("caller").assert_absent(name, CALLER_HZ);
     heard("callee").assert_absent(name, CALLEE_HZ);
     heard("third").assert_absent(name, THIRD_HZ);
-    let waiting = waits_from..answered;
+    let waiting = waits_from..answered_us;
     let callee = heard("callee");
     assert!(callee.rms(&waiting) >= SILENCE_LEVEL, "{name}: the callee hears music while it waits");
     for hz in [CALLER_HZ, THIRD_HZ] {
@@ -357,11 +357,14 @@ async fn three_hear_one_another(world: &World) {
     }
     for (party, hz) in [("callee", THIRD_HZ), ("third", CALLEE_HZ)] {
         let voice = heard(party).expect_once(name, hz);
-        scenario.assert_follows("the third was connected", answered, voice.start);
+        scenario.assert_follows("the third was connected", answered_us, voice.start);
     }
     for party in ["callee", "third"] {
         let last = heard(party).tone_spans(CALLER_HZ).last().unwrap().end;
-        assert!(last <= left + MAX_DELAY_US, "{name}: {party} hears the caller after it has left");
+        assert!(
+            last <= caller_left_us + MAX_DELAY_US,
+            "{name}: {party} hears the caller after it has left"
+        );
     }
 }
 
@@ -462,7 +465,7 @@ async fn caller_hears_call_progress() {
         an_announcement_is_passed_through(world),
         busy_without_media_is_the_busy_tone(world),
         custom_prompts_replace_network_audio(world),
-        custom_mode_has_default_voices(world),
+        custom_mode_has_default_prompts(world),
     );
 }
 
@@ -470,8 +473,8 @@ async fn caller_hears_call_progress() {
 async fn each_party_hears_only_its_own_audio() {
     let ConversationWorld { world, .. } = &ConversationWorld::start(json!({}), |_| {}).await;
     tokio::join!(
-        private_prompts_are_private_and_in_parallel(world),
-        three_hear_one_another(world),
+        per_party_prompts_play_privately_and_in_parallel(world),
+        three_parties_hear_one_another(world),
         the_last_minute_is_announced(world),
         keys_and_codecs_cross_the_bridge(world),
         hold_and_retrieve(world),

@@ -67,7 +67,7 @@ const ENGLISH: &[Item] = &[
     item(Lang::En, "time", "2013-07-30", &[("month7", 0), ("day30", 80), ("n20", 0), ("n13", 0)]),
     item(Lang::En, "number", "112", &[("n1", 0), ("hundred", 0), ("and", 0), ("n12", 0)]),
 ];
-const BOTH: &[Item] = &[
+const BOTH_LANGUAGES: &[Item] = &[
     item(Lang::En, "number", "7", &[("n7", 0)]),
     VOICE,
     item(Lang::Zh, "number", "7", &[("n7", 0)]),
@@ -96,7 +96,7 @@ fn library_audio(law: Law, name: &str) -> Vec<i16> {
 
 /// Returns the expected samples for one play of the items.
 fn render(law: Law, packs: &Packs, items: &[Item]) -> Vec<i16> {
-    let spoken = |item: &Item| -> Vec<i16> {
+    let item_audio = |item: &Item| -> Vec<i16> {
         if item.units.is_empty() {
             return library_audio(law, item.content);
         }
@@ -107,8 +107,8 @@ fn render(law: Law, packs: &Packs, items: &[Item]) -> Vec<i16> {
         };
         item.units.iter().flat_map(unit).collect()
     };
-    let spoken: Vec<Vec<i16>> = items.iter().map(spoken).collect();
-    spoken.join(&silence(law, GAP_MS)[..])
+    let item_audio: Vec<Vec<i16>> = items.iter().map(item_audio).collect();
+    item_audio.join(&silence(law, GAP_MS)[..])
 }
 
 /// Returns the studio files of the items, in order.
@@ -135,12 +135,12 @@ fn assert_in_order(name: &str, heard: &[i16], items: &[Item], min_similarity: f3
     let heard = sound::to_floats(heard);
     let mut from = 0;
     for (unit, file) in studio_files(items) {
-        let wanted = sound::studio_recording(&file);
+        let reference = sound::studio_recording(&file);
         // Search from within the silence that the product trims to beyond the longest pause.
         let search_len = if from == 0 { 3 * RATE_HZ } else { RATE_HZ };
-        let found = sound::find(&wanted, &heard, from..from + search_len);
-        let segment = &heard[found.at..(found.at + wanted.len()).min(heard.len())];
-        let similarity = sound::correlation_ignoring_loss(&wanted, segment);
+        let found = sound::find(&reference, &heard, from..from + search_len);
+        let segment = &heard[found.at..(found.at + reference.len()).min(heard.len())];
+        let similarity = sound::correlation_ignoring_loss(&reference, segment);
         assert!(
             similarity >= min_similarity,
             "{name}: {unit} is not heard within {} of {}: the likest place is {} with {:.3}",
@@ -151,14 +151,14 @@ fn assert_in_order(name: &str, heard: &[i16], items: &[Item], min_similarity: f3
         );
         // Recordings may be adjacent, and the product's fade-out may make one shorter than its
         // file.
-        from = found.at + wanted.len() * 9 / 10;
+        from = found.at + reference.len() * 9 / 10;
     }
 }
 
 /// Asserts that a token is not found. This control shows that the similarity check can fail.
 fn assert_not_heard(name: &str, heard: &[i16], lang: Lang, token: &str) {
-    let wanted = sound::studio_recording(&unit_file(lang, token));
-    let found = sound::find(&wanted, &sound::to_floats(heard), 0..heard.len());
+    let reference = sound::studio_recording(&unit_file(lang, token));
+    let found = sound::find(&reference, &sound::to_floats(heard), 0..heard.len());
     assert!(
         found.correlation < 0.8,
         "{name}: {token} is heard at {}",
@@ -203,10 +203,10 @@ fn assert_even_pacing(name: &str, ended: &Value, baseline: &JitterProbe) {
 
 /// One carrier for each kind of handset.
 const CARRIERS: &[&[&str]] = &[&[], &["--codecs", "pcmu"], &["--press-after-ms", "2200"]];
-const DEFAULT: usize = 0;
-const PCMU: usize = 1;
+const DEFAULT_CARRIER: usize = 0;
+const PCMU_CARRIER: usize = 1;
 /// A carrier whose handsets press their keys during the last content.
-const EARLY_KEYS: usize = 2;
+const EARLY_KEYS_CARRIER: usize = 2;
 
 /// Sends a notice over the given carrier and waits for the call to end.
 async fn notice(world: &World, carrier: usize, to: &str, fields: Value) -> Value {
@@ -221,10 +221,10 @@ async fn every_kind_of_content_is_heard_whole_and_in_order() {
     let packs = Packs::load(None).unwrap();
     let world = World::start(WorldConfig { carriers: CARRIERS, ..WorldConfig::default() }).await;
     let rows = [
-        ("Chinese", DEFAULT, Law::Pcma, "13800000100", CHINESE),
-        ("English", DEFAULT, Law::Pcma, "13800000200", ENGLISH),
-        ("both languages", DEFAULT, Law::Pcma, "13800000300", BOTH),
-        ("PCMU", PCMU, Law::Pcmu, "13800000400", CHINESE),
+        ("Chinese", DEFAULT_CARRIER, Law::Pcma, "13800000100", CHINESE),
+        ("English", DEFAULT_CARRIER, Law::Pcma, "13800000200", ENGLISH),
+        ("both languages", DEFAULT_CARRIER, Law::Pcma, "13800000300", BOTH_LANGUAGES),
+        ("PCMU", PCMU_CARRIER, Law::Pcmu, "13800000400", CHINESE),
     ];
     let baseline = JitterProbe::start();
     let calls = rows.map(|(_, carrier, _, to, items)| {
@@ -234,14 +234,14 @@ async fn every_kind_of_content_is_heard_whole_and_in_order() {
     for ((name, _, law, _, items), ended) in rows.into_iter().zip(ended) {
         let heard = Carrier::recording(&ended);
         assert_even_pacing(name, &ended, &baseline);
-        let mut listener = RecordingCursor::new(&heard, law);
-        let start = listener.expect(name, &render(law, &packs, items));
+        let mut cursor = RecordingCursor::new(&heard, law);
+        let start = cursor.expect(name, &render(law, &packs, items));
         assert!(
             start <= MAX_DELAY_MS * RATE_HZ / 1_000,
             "{name}: begins {} late",
             sound::format_seconds(start)
         );
-        listener.expect_end();
+        cursor.expect_end();
         assert_in_order(name, &heard, items, MIN_SIMILARITY);
         assert_not_heard(name, &heard, Lang::Zh, "n99");
     }
@@ -265,28 +265,52 @@ async fn dtmf_controls_replays_and_the_finish_prompt() {
     let rows = [
         (
             "twice without keys",
-            DEFAULT,
+            DEFAULT_CARRIER,
             "13800010100",
             json!({ "contents": items(), "times": 2 }),
             2,
             0,
             false,
         ),
-        ("twice by default", DEFAULT, "13800010200", json!({ "contents": items() }), 2, 0, false),
+        (
+            "twice by default",
+            DEFAULT_CARRIER,
+            "13800010200",
+            json!({ "contents": items() }),
+            2,
+            0,
+            false,
+        ),
         (
             "three times with keys",
-            DEFAULT,
+            DEFAULT_CARRIER,
             "13800010300",
             with_keys(json!({ "times": 3 })),
             3,
             0,
             false,
         ),
-        ("confirmed in the window", DEFAULT, "13800010401", with_keys(json!({})), 1, 0, true),
-        ("confirmed in mid-prompt", EARLY_KEYS, "13800010501", with_keys(json!({})), 0, 1, true),
+        (
+            "confirmed in the window",
+            DEFAULT_CARRIER,
+            "13800010401",
+            with_keys(json!({})),
+            1,
+            0,
+            true,
+        ),
+        (
+            "confirmed in mid-prompt",
+            EARLY_KEYS_CARRIER,
+            "13800010501",
+            with_keys(json!({})),
+            0,
+            1,
+            true,
+        ),
         (
             "repeated once",
-            DEFAULT,
+            DEFAULT_CARRIER,
             "13800010602",
             with_keys(json!({ "repeatkey": "2", "times": 1 })),
             2,
@@ -295,7 +319,7 @@ async fn dtmf_controls_replays_and_the_finish_prompt() {
         ),
         (
             "repeated, then confirmed",
-            DEFAULT,
+            DEFAULT_CARRIER,
             "13800010703",
             with_keys(json!({ "repeatkey": "2", "times": 1 })),
             2,
@@ -308,14 +332,16 @@ async fn dtmf_controls_replays_and_the_finish_prompt() {
         .iter()
         .map(|(_, carrier, to, fields, ..)| notice(&world, *carrier, to, fields.clone()));
     let ended = futures_util::future::join_all(calls).await;
-    let whole = render(law, &packs, &[VOICE, DIGITS_ZH]);
-    for ((name, carrier, to, fields, plays, cuts, finish), ended) in rows.into_iter().zip(ended) {
+    let whole_play = render(law, &packs, &[VOICE, DIGITS_ZH]);
+    for ((name, carrier, to, fields, plays, cuts, has_finish_prompt), ended) in
+        rows.into_iter().zip(ended)
+    {
         let heard = Carrier::recording(&ended);
         assert_even_pacing(name, &ended, &baseline);
-        let mut listener = RecordingCursor::new(&heard, law);
+        let mut cursor = RecordingCursor::new(&heard, law);
         for number in 0..plays {
-            let before = listener.position();
-            let start = listener.expect(&format!("{name}, play {number}"), &whole);
+            let before = cursor.position();
+            let start = cursor.expect(&format!("{name}, play {number}"), &whole_play);
             let pause_ms = (start - before) * 1_000 / RATE_HZ;
             let has_keys = fields["finishkey"].is_string();
             let expected = match number {
@@ -330,7 +356,7 @@ async fn dtmf_controls_replays_and_the_finish_prompt() {
             );
         }
         for _ in 0..cuts {
-            let cut = listener.expect_cut(name, &whole);
+            let cut = cursor.expect_cut(name, &whole_play);
             // The recording starts at the answer, give or take a packet.
             let events = world.carriers[carrier].events_for(to);
             let at_us = |kind: &str| {
@@ -343,11 +369,10 @@ async fn dtmf_controls_replays_and_the_finish_prompt() {
             let lag_ms = cut_ms - pressed_ms;
             assert!((-40..=500).contains(&lag_ms), "{name}: cut {lag_ms} ms after the key");
         }
-        if finish {
-            listener
-                .expect(&format!("{name}, finish prompt"), &library_audio(law, media::PROMPT_3));
+        if has_finish_prompt {
+            cursor.expect(&format!("{name}, finish prompt"), &library_audio(law, media::PROMPT_3));
         }
-        listener.expect_end();
+        cursor.expect_end();
     }
 }
 
@@ -380,19 +405,19 @@ async fn a_captcha_is_introduced_and_spelled_twice() {
         let introduction = packs.get(item.lang).phrase("code-is").unwrap();
         let introduction = Law::Pcma.decode(&introduction.alaw);
         let code = render(Law::Pcma, &packs, &[item]);
-        let once = [introduction, silence(Law::Pcma, GAP_MS), code].concat();
+        let one_play = [introduction, silence(Law::Pcma, GAP_MS), code].concat();
         let heard = Carrier::recording(&ended);
         assert_even_pacing(name, &ended, &baseline);
-        let mut listener = RecordingCursor::new(&heard, Law::Pcma);
-        listener.expect(&format!("{name}, first"), &once);
-        let before = listener.position();
-        let start = listener.expect(&format!("{name}, again"), &once);
+        let mut cursor = RecordingCursor::new(&heard, Law::Pcma);
+        cursor.expect(&format!("{name}, first"), &one_play);
+        let before = cursor.position();
+        let start = cursor.expect(&format!("{name}, again"), &one_play);
         let pause_ms = (start - before) * 1_000 / RATE_HZ;
         assert!(
             (REPLAY_GAP_MS..=REPLAY_GAP_MS + MAX_DELAY_MS).contains(&pause_ms),
             "{name}: {pause_ms}"
         );
-        listener.expect_end();
+        cursor.expect_end();
     }
 }
 
@@ -401,7 +426,7 @@ async fn a_captcha_is_introduced_and_spelled_twice() {
 async fn packet_loss_preserves_prompt_order() {
     let world = World::start_default().await;
     let fields = json!({ "contents": contents(CHINESE), "times": 1 });
-    let ended = notice(&world, DEFAULT, "13800020120", fields).await;
+    let ended = notice(&world, DEFAULT_CARRIER, "13800020120", fields).await;
     let lost = ended["rtp"]["lost"].as_u64().unwrap();
     assert!(lost > 0, "the line loses 5 %: {ended}");
     // Half a packet next to a lost one may be mistaken for the loss, which lowers the similarity.
@@ -422,7 +447,7 @@ async fn a_studio_folder_replaces_the_default_pack() {
     std::fs::write(folder.join("manifest.json"), manifest.to_string()).unwrap();
     let tokens = required_tokens(Lang::Zh);
     let pitch_hz = |token: &str| {
-        300.0 + 15.0 * tokens.iter().position(|known| *known == token).unwrap() as f32
+        300.0 + 15.0 * tokens.iter().position(|candidate| *candidate == token).unwrap() as f32
     };
     for token in &tokens {
         let file = folder.join(format!("units/{token}.wav"));
@@ -434,29 +459,29 @@ async fn a_studio_folder_replaces_the_default_pack() {
     let chinese = [item(Lang::Zh, "digits", "90", &[("n9", 120), ("n0", 0)])];
     let english = [item(Lang::En, "digits", "90", &[("n9", 250), ("n0", 0)])];
     let calls = [("13800030100", &chinese), ("13800030200", &english)].map(|(to, items)| {
-        notice(&world, DEFAULT, to, json!({ "contents": contents(items), "times": 1 }))
+        notice(&world, DEFAULT_CARRIER, to, json!({ "contents": contents(items), "times": 1 }))
     });
     let ended = futures_util::future::join_all(calls).await;
 
     let heard = Carrier::recording(&ended[0]);
     let packs = Packs::load(Some(studio.path())).unwrap();
-    let mut listener = RecordingCursor::new(&heard, Law::Pcma);
-    listener.expect("the studio's", &render(Law::Pcma, &packs, &chinese));
-    listener.expect_end();
+    let mut cursor = RecordingCursor::new(&heard, Law::Pcma);
+    cursor.expect("the studio's", &render(Law::Pcma, &packs, &chinese));
+    cursor.expect_end();
     let (mut from, heard) = (0, sound::to_floats(&heard));
     for token in ["n9", "n0"] {
-        let wanted = sound::to_floats(&tone(RATE_HZ as f32, pitch_hz(token)));
-        let found = sound::find(&wanted, &heard, from..from + RATE_HZ);
+        let reference = sound::to_floats(&tone(RATE_HZ as f32, pitch_hz(token)));
+        let found = sound::find(&reference, &heard, from..from + RATE_HZ);
         assert!(found.correlation > MIN_SIMILARITY, "{token}: {found:?}");
-        from = found.at + wanted.len();
+        from = found.at + reference.len();
     }
 
     // The other language is unaffected.
     let heard = Carrier::recording(&ended[1]);
     let packs = Packs::load(None).unwrap();
-    let mut listener = RecordingCursor::new(&heard, Law::Pcma);
-    listener.expect("the default", &render(Law::Pcma, &packs, &english));
-    listener.expect_end();
+    let mut cursor = RecordingCursor::new(&heard, Law::Pcma);
+    cursor.expect("the default", &render(Law::Pcma, &packs, &english));
+    cursor.expect_end();
 }
 
 /// Returns 300 ms of a tone at speech level.

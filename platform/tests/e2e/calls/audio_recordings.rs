@@ -14,7 +14,7 @@ use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros, Recording
 use yunling_store::conversations::recordings;
 use yunling_store::conversations::recordings::{NewRecording, RecordingEnd};
 use yunling_store::db::test_database;
-use yunling_store::{Lane, OpenOptions, Store};
+use yunling_store::{OpenOptions, Store, WritePriority};
 
 use crate::support::audio::sound::{RATE_HZ, format_seconds};
 use crate::support::audio::stereo::{StereoRecording, download, tone_spans};
@@ -135,8 +135,8 @@ async fn sent_on_time(name: &str, phones: &[&Handset<'_>]) -> bool {
 /// Places calls until `round` reports that their phones were punctual and all checks have run. One
 /// pause of the machine makes every phone late. A failed check is never repeated.
 async fn retry_until_checked(round: impl AsyncFn(usize) -> bool) {
-    for number in 0..MAX_ROUNDS {
-        if round(number).await {
+    for round_index in 0..MAX_ROUNDS {
+        if round(round_index).await {
             return;
         }
     }
@@ -150,17 +150,18 @@ async fn concurrent_recordings_are_complete_and_aligned() {
     let (call_count, duration_s) = if soak { (100, 30) } else { (20, 6) };
     let ConversationWorld { world, .. } = &ConversationWorld::without_packet_logs().await;
     retry_until_checked(async |round| {
-        record_at_once(world, round * call_count..(round + 1) * call_count, duration_s).await * 2
+        record_concurrently(world, round * call_count..(round + 1) * call_count, duration_s).await
+            * 2
             >= call_count
     })
     .await;
 }
 
 /// Records these calls concurrently. Returns how many had phones on time and were checked in full.
-async fn record_at_once(world: &World, numbers: Range<usize>, duration_s: usize) -> usize {
-    let call_count = numbers.len();
+async fn record_concurrently(world: &World, indices: Range<usize>, duration_s: usize) -> usize {
+    let call_count = indices.len();
     let fields = json!({ "record": 2, "maxDuration": duration_s });
-    let started: Vec<([Handset<'_>; 2], Conversation<'_>)> = join_all(numbers.map(async |index| {
+    let started: Vec<([Handset<'_>; 2], Conversation<'_>)> = join_all(indices.map(async |index| {
         let pair = phone_pair(world, index, json!({})).await;
         let conversation = Conversation::start(world, &pair[0], &pair[1], &fields).await;
         (pair, conversation)
@@ -173,9 +174,9 @@ async fn record_at_once(world: &World, numbers: Range<usize>, duration_s: usize)
         let name = format!("talk {index}");
         let recording = download_recording(&name, record).await;
         // Counted from the bridge; a frame may be missing at either end.
-        let wanted = duration_s * 1_000 - 100..duration_s * 1_000 + 1_500;
+        let expected_ms = duration_s * 1_000 - 100..duration_s * 1_000 + 1_500;
         assert!(
-            wanted.contains(&recording.duration_ms()),
+            expected_ms.contains(&recording.duration_ms()),
             "{name}: {} ms",
             recording.duration_ms()
         );
@@ -193,19 +194,19 @@ async fn record_at_once(world: &World, numbers: Range<usize>, duration_s: usize)
 
 /// `record` starts the recording when the callee rings, when the callee answers, or not at all.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_recording_begins_when_it_should() {
+async fn record_field_selects_when_recording_starts() {
     let ConversationWorld { world, .. } = &ConversationWorld::start(json!({}), |_| {}).await;
-    let rings_ms = 1_600;
-    let slow = json!({ "ring": "early_media", "ring_ms": rings_ms });
+    let ring_ms = 1_600;
+    let slow_callee = json!({ "ring": "early_media", "ring_ms": ring_ms });
     let prompts = json!({ "callerVoice": TO_CALLER.name, "calleeVoice": TO_CALLEE.name });
     let cases = [
-        ("1", json!({ "record": 1 }), rings_ms),
+        ("1", json!({ "record": 1 }), ring_ms),
         ("true is 2", json!({ "record": true }), 0),
         ("2, before the prompts", prompts.clone(), 0),
         ("0", json!({ "record": "0" }), 0),
     ];
     let call = async |index: usize, (name, fields, before_ms): &(&str, Value, usize)| {
-        let [caller, callee] = phone_pair(world, 500 + index, slow.clone()).await;
+        let [caller, callee] = phone_pair(world, 500 + index, slow_callee.clone()).await;
         let mut fields = fields.clone();
         if fields["callerVoice"].is_string() {
             fields["record"] = "2".into();
@@ -286,7 +287,8 @@ async fn record_three(world: &World, index: usize) -> bool {
     is_checked
 }
 
-/// The link has the documented shape, is signed and expires (RESOLUTIONS.md, `recordingUrl`).
+/// The link has the documented shape, is signed and expires (docs/spec/RESOLUTIONS.md,
+/// `recordingUrl`).
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_link_is_signed_and_expires() {
     let short_expiry = |document: &mut Value| {
@@ -302,21 +304,21 @@ async fn the_link_is_signed_and_expires() {
     let (path, _) = path.split_once('?').expect("a link is signed");
     let parts: Vec<&str> = path.trim_start_matches('/').split('/').collect();
     let ["record", node, day, file] = parts[..] else { panic!("{url} has another shape") };
-    let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-    assert!(digits(node) && day.len() == 8 && digits(day), "{url}");
+    let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+    assert!(is_digits(node) && day.len() == 8 && is_digits(day), "{url}");
     let (sid, rest) = file.split_once("_D_").unwrap_or_else(|| panic!("{url}"));
     records::assert_sid("link", "RE", sid);
     assert!(rest.ends_with(".wav") && rest.contains(day), "{url}");
 
-    for (name, wrong) in [
+    for (name, tampered_url) in [
         ("no signature", url.split_once('?').unwrap().0.to_owned()),
         ("another file", url.replace(sid, &sid.replace("RE1", "RE2"))),
         ("a later time", url.replacen("expires=", "expires=9", 1)),
         ("another signature", format!("{url}0")),
     ] {
-        assert_ne!(wrong, url, "{name}");
-        let (status, body) = download(&wrong).await;
-        assert!((400..500).contains(&status), "{name}: {status} for {wrong}");
+        assert_ne!(tampered_url, url, "{name}");
+        let (status, body) = download(&tampered_url).await;
+        assert!((400..500).contains(&status), "{name}: {status} for {tampered_url}");
         assert!(!body.starts_with(b"RIFF"), "{name}: the file all the same");
     }
 }
@@ -347,7 +349,7 @@ async fn a_node_without_workers_deletes_its_old_recordings() {
     };
     let url = test_database::fresh(folder.path()).await;
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
-    let stored = store.writer().write(Lane::Live, move |tx| {
+    let stored = store.writer().write(WritePriority::Live, move |tx| {
         Box::pin(async move {
             recordings::insert(tx, &new).await?;
             recordings::end(tx, &new.account, &new.id, &end).await

@@ -11,7 +11,7 @@ use crate::support::audio::speech::{
 };
 use crate::support::centre::{self, GOODBYE, PROMPT, assert_has, call_in, flow, merged, queue};
 use crate::support::clients::batch;
-use crate::support::clients::campaign::{any_hour_settings, change, limit_lines, wait_until};
+use crate::support::clients::campaign::{any_hour_settings, change, limit_channels, wait_until};
 use crate::support::clients::conversations::ConversationWorld;
 use crate::support::phones::handsets::{CALLEE_HZ, Handset};
 use crate::support::tenant::{ACCOUNT, APPID};
@@ -37,7 +37,7 @@ async fn heard_tones(callee: &Handset<'_>) -> Vec<u16> {
 }
 
 /// Waits for a call to end and returns the `rule` in its CDR.
-async fn rule(world: &World, request: &str) -> Value {
+async fn wait_for_rule(world: &World, request: &str) -> Value {
     world.customer.wait_for_result(request).await;
     world.api.get(&format!("/api/v1/calls?requestId={request}")).await.body["calls"][0]["rule"]
         .take()
@@ -54,26 +54,26 @@ async fn a_notice_and_a_batch_speak_texts_and_templates() {
                 json!([{ "name": "bill", "text": "{name}应付{amount}元" }]);
         })
         .await;
-    let single = callee(world, 0).await;
+    let notice_callee = callee(world, 0).await;
     let contents = json!([
         text("张三和{who}，尾号8001"),
         { "type": "voice", "content": PROMPT.name },
         { "type": "text", "content": "Code 42", "lang": "en" },
     ]);
     let fields = json!({ "times": 1, "contents": contents, "variables": { "who": "单先生" } });
-    world.api.notice(&single.number, &fields).await;
-    assert_eq!(heard_tones(&single).await, [ZHANG_HZ, PROMPT.hz, OTHER_HZ]);
+    world.api.notice(&notice_callee.number, &fields).await;
+    assert_eq!(heard_tones(&notice_callee).await, [ZHANG_HZ, PROMPT.hz, OTHER_HZ]);
     let request = |input: &str, voice: &str| json!({ "model": "mock", "input": input, "voice": voice, "response_format": "wav" });
     let expected = [request("张三和善先生，尾号八零零一", "mei"), request("Code forty two", "amy")];
     assert_eq!(provider.requests(), expected);
 
-    let many = [callee(world, 1).await, callee(world, 2).await, callee(world, 3).await];
+    let batch_callees = [callee(world, 1).await, callee(world, 2).await, callee(world, 3).await];
     let fields = json!({
         "times": 1, "contents": [{ "type": "template", "content": "bill" }],
         "variables": { "name": "李四", "amount": 2.5 },
     });
-    batch::send(&world.api, &many.clone().map(|callee| callee.number), &fields).await;
-    for callee in &many {
+    batch::send(&world.api, &batch_callees.clone().map(|callee| callee.number), &fields).await;
+    for callee in &batch_callees {
         assert_eq!(heard_tones(callee).await, [LI_HZ]);
     }
     assert_eq!(provider.texts()[2..], ["李四应付两元五角"], "one request serves the batch");
@@ -136,7 +136,7 @@ async fn a_call_whose_text_fails_is_not_dialled() {
     )
     .await;
     for request in requests.iter().chain([&id]) {
-        assert_eq!(rule(world, request).await, "speech_unavailable");
+        assert_eq!(wait_for_rule(world, request).await, "speech_unavailable");
     }
     let done =
         wait_until(api, &id, "finished", TIMEOUT, |progress| progress["state"] == "finished").await;
@@ -145,25 +145,26 @@ async fn a_call_whose_text_fails_is_not_dialled() {
 }
 
 #[tokio::test]
-async fn a_stuck_provider_holds_no_line_and_delays_no_other_call() {
+async fn a_stuck_provider_holds_no_channel_and_delays_no_other_call() {
     let provider = HttpProvider::start().await;
     let speech = merged(provider.settings(), &json!({ "timeout_s": 600 }));
     let settings = json!({ "speech": speech, "calls": { "queue_max_wait": { "notices_s": 600 } } });
-    let ConversationWorld { world, .. } = &ConversationWorld::start(settings, limit_lines(1)).await;
-    let (stuck, code, plain) =
+    let ConversationWorld { world, .. } =
+        &ConversationWorld::start(settings, limit_channels(1)).await;
+    let (stuck_callee, captcha_callee, prompt_callee) =
         (callee(world, 0).await, callee(world, 1).await, callee(world, 2).await);
     for index in 0..12 {
-        world.api.notice(&stuck.number, &text_fields(&format!("{HANGS}{index}"))).await;
+        world.api.notice(&stuck_callee.number, &text_fields(&format!("{HANGS}{index}"))).await;
     }
     until("every slot is taken", || provider.texts().len() == 2).await;
-    let body = json!({ "appid": APPID, "to": code.number, "code": "1234" });
+    let body = json!({ "appid": APPID, "to": captcha_callee.number, "code": "1234" });
     world.api.send(Method::POST, &format!("/Accounts/{ACCOUNT}/VoiceCaptchas"), Some(&body)).await;
-    code.wait_for("answered").await;
-    code.hang_up().await;
+    captcha_callee.wait_for("answered").await;
+    captcha_callee.hang_up().await;
     let contents = json!([{ "type": "voice", "content": PROMPT.name }]);
-    world.api.notice(&plain.number, &json!({ "times": 1, "contents": contents })).await;
-    assert_eq!(heard_tones(&plain).await, [PROMPT.hz]);
-    assert_eq!((stuck.count("invite"), provider.texts().len()), (0, 2));
+    world.api.notice(&prompt_callee.number, &json!({ "times": 1, "contents": contents })).await;
+    assert_eq!(heard_tones(&prompt_callee).await, [PROMPT.hz]);
+    assert_eq!((stuck_callee.count("invite"), provider.texts().len()), (0, 2));
 }
 
 #[tokio::test]
@@ -176,10 +177,10 @@ async fn a_campaign_that_waits_for_speech_delays_no_recorded_batch() {
     let fields = text_fields(&format!("{HANGS}{{code}}"));
     crate::support::clients::campaign::start(&world.api, &numbers, &fields).await;
     until("the provider is asked", || !provider.texts().is_empty()).await;
-    let plain = [callee(world, 0).await, callee(world, 1).await];
+    let batch_callees = [callee(world, 0).await, callee(world, 1).await];
     let fields = json!({ "times": 1, "contents": [{ "type": "voice", "content": PROMPT.name }] });
-    batch::send(&world.api, &plain.clone().map(|callee| callee.number), &fields).await;
-    for callee in &plain {
+    batch::send(&world.api, &batch_callees.clone().map(|callee| callee.number), &fields).await;
+    for callee in &batch_callees {
         assert_eq!(heard_tones(callee).await, [PROMPT.hz]);
     }
     assert!(numbers.iter().all(|number| world.carrier().count(number, "invite") == 0));

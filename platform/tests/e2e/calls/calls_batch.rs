@@ -46,7 +46,7 @@ fn number(index: usize, behaviour: &str) -> String {
 }
 
 /// Limits the trunk to `count` concurrent calls, with no effective rate limit.
-fn lines(count: u32) -> impl Fn(&mut Value) {
+fn limit_channels(count: u32) -> impl Fn(&mut Value) {
     move |document| {
         document["trunks"][0]["max_calls"] = json!(count);
         document["trunks"][0]["max_cps"] = json!(1_000);
@@ -55,15 +55,15 @@ fn lines(count: u32) -> impl Fn(&mut Value) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_number_has_one_result() {
-    let plan = WorldConfig { tenant: Some(&lines(500)), ..WorldConfig::default() };
-    let world = World::start(plan).await;
-    let wanted: Vec<(String, (&str, &str, &str))> = (0..NUMBERS)
+    let config = WorldConfig { tenant: Some(&limit_channels(500)), ..WorldConfig::default() };
+    let world = World::start(config).await;
+    let expected_results: Vec<(String, (&str, &str, &str))> = (0..NUMBERS)
         .map(|index| (index, BEHAVIOURS[index % BEHAVIOURS.len()]))
         .map(|(index, behaviour)| (number(index, behaviour.0), behaviour))
         .collect();
-    let mut to: Vec<String> = wanted.iter().map(|(to, _)| to.clone()).collect();
+    let mut to: Vec<String> = expected_results.iter().map(|(to, _)| to.clone()).collect();
     to.splice(50..50, INVALID_NUMBERS.iter().map(|(input, _)| (*input).to_owned()));
-    to.extend(wanted.iter().take(30).map(|(to, _)| format!(" +86{to} ")));
+    to.extend(expected_results.iter().take(30).map(|(to, _)| format!(" +86{to} ")));
     to.extend(["x1".to_owned(), "+85221234567".to_owned(), "110".to_owned(), String::new()]);
     let id = batch::send(&world.api, &to, &json!({ "userdata": "evening" })).await;
 
@@ -74,17 +74,18 @@ async fn every_number_has_one_result() {
     let total = NUMBERS + INVALID_NUMBERS.len() + 2;
     assert_eq!((&done["total"], &done["duplicates"]), (&json!(total), &json!(31)), "{done}");
     assert!(done["finishedAt"].is_string() && done.get("estimatedEndAt").is_none(), "{done}");
-    let reached = wanted.iter().filter(|(_, behaviour)| behaviour.1 == "0").count();
+    let answered_count =
+        expected_results.iter().filter(|(_, behaviour)| behaviour.1 == "0").count();
     let counts = &done["counts"];
-    assert_eq!(counts["answered"], reached, "{done}");
-    assert_eq!(counts["failed"], NUMBERS - reached, "{done}");
+    assert_eq!(counts["answered"], answered_count, "{done}");
+    assert_eq!(counts["failed"], NUMBERS - answered_count, "{done}");
     assert_eq!(counts["invalid"], INVALID_NUMBERS.len(), "{done}");
     assert_eq!(counts["refused"], 2, "{done}");
 
     let callbacks = world.customer.wait_for_count(total, TIMEOUT).await;
     let results = batch::by_number(&callbacks, &id);
     assert_eq!(results.len(), total);
-    for (to, (_, result, reason)) in &wanted {
+    for (to, (_, result, reason)) in &expected_results {
         let found = &results[to];
         assert_eq!(
             (&found["result"], &found["reason"]),
@@ -104,10 +105,10 @@ async fn every_number_has_one_result() {
         }
         assert_eq!(found["starttime"], found["endtime"]);
     }
-    let phones = carrier_calls(&world.carrier().events());
-    assert_no_number_called_twice(&phones);
-    let called: BTreeSet<&str> = phones.iter().map(|phone| phone.to.as_str()).collect();
-    let expected: BTreeSet<&str> = wanted.iter().map(|(to, _)| to.as_str()).collect();
+    let calls = carrier_calls(&world.carrier().events());
+    assert_no_number_called_twice(&calls);
+    let called: BTreeSet<&str> = calls.iter().map(|phone| phone.to.as_str()).collect();
+    let expected: BTreeSet<&str> = expected_results.iter().map(|(to, _)| to.as_str()).collect();
     assert_eq!(called, expected);
     Operator::new(&world.node).wait_for_job("feed_batches").await;
 }
@@ -120,9 +121,12 @@ async fn a_call_takes_few_round_trips_to_postgresql() {
         test_database::fresh_on(&std::env::var(test_database::SERVER_ENV_VAR).unwrap()).await;
     let (counts, url) = RoundTrips::start(&database).await;
     let settings = json!({ "database": { "url": url } });
-    let world =
-        World::start(WorldConfig { settings, tenant: Some(&lines(400)), ..WorldConfig::default() })
-            .await;
+    let world = World::start(WorldConfig {
+        settings,
+        tenant: Some(&limit_channels(400)),
+        ..WorldConfig::default()
+    })
+    .await;
     let to: Vec<String> = (0..CALLS).map(|index| number(index, "00")).collect();
     counts.writer.store(0, Ordering::Relaxed);
     counts.others.store(0, Ordering::Relaxed);
@@ -145,8 +149,8 @@ async fn a_call_takes_few_round_trips_to_postgresql() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_batch_is_paused_resumed_and_cancelled() {
-    let plan = WorldConfig { tenant: Some(&lines(8)), ..WorldConfig::default() };
-    let world = World::start(plan).await;
+    let config = WorldConfig { tenant: Some(&limit_channels(8)), ..WorldConfig::default() };
+    let world = World::start(config).await;
     let api = &world.api;
     let to: Vec<String> = (0..120).map(|index| number(index, "00")).collect();
     let id = batch::send(api, &to, &json!({})).await;
@@ -166,11 +170,14 @@ async fn a_batch_is_paused_resumed_and_cancelled() {
     // the batch.
     let notice = world.api.notice("13900000100", &json!({})).await;
     world.customer.wait_for_result(&notice.request_id).await;
-    let still = batch::progress(api, &id).await;
-    assert_eq!((&still["state"], &still["counts"]), (&json!("paused"), &paused["counts"]));
+    let later_progress = batch::progress(api, &id).await;
+    assert_eq!(
+        (&later_progress["state"], &later_progress["counts"]),
+        (&json!("paused"), &paused["counts"])
+    );
     let batch_calls = |world: &World| {
-        let phones = carrier_calls(&world.carrier().events());
-        phones.iter().filter(|phone| phone.to.starts_with("138")).count()
+        let calls = carrier_calls(&world.carrier().events());
+        calls.iter().filter(|phone| phone.to.starts_with("138")).count()
     };
     assert_eq!(batch_calls(&world), usize::try_from(answered).unwrap());
 
@@ -183,9 +190,13 @@ async fn a_batch_is_paused_resumed_and_cancelled() {
     let finished =
         batch::wait_until(api, &id, "over", TIMEOUT, |batch| batch["finishedAt"].is_string()).await;
     assert_eq!(finished["state"], "cancelled");
-    let reached = finished["counts"]["answered"].as_u64().unwrap();
-    assert_eq!(finished["counts"]["cancelled"].as_u64().unwrap() + reached, 120, "{finished}");
-    assert!(reached < 60, "it went on after it was cancelled: {finished}");
+    let answered_count = finished["counts"]["answered"].as_u64().unwrap();
+    assert_eq!(
+        finished["counts"]["cancelled"].as_u64().unwrap() + answered_count,
+        120,
+        "{finished}"
+    );
+    assert!(answered_count < 60, "it went on after it was cancelled: {finished}");
 
     world.customer.wait_for_count(122, TIMEOUT).await;
     let results = batch::by_number(&world.customer.callbacks(), &id);
@@ -194,16 +205,16 @@ async fn a_batch_is_paused_resumed_and_cancelled() {
     for result in cancelled.clone() {
         assert_eq!((&result["reason"], &result["callid"]), (&json!("2"), &json!("")), "{result}");
     }
-    assert_eq!(cancelled.count() as u64, 120 - reached);
+    assert_eq!(cancelled.count() as u64, 120 - answered_count);
     let records = api.get(&format!("/api/v1/calls?requestId={id}&result=1&limit=1")).await.body;
     assert_eq!(records["calls"][0]["rule"], "batch_cancelled", "{records}");
     assert_no_number_called_twice(&carrier_calls(&world.carrier().events()));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn batches_run_concurrently_and_leave_lines_for_captchas() {
+async fn batches_run_concurrently_and_leave_channels_for_captchas() {
     let two_tenants = |document: &mut Value| {
-        lines(10)(document);
+        limit_channels(10)(document);
         let mut other = document["accounts"][0].clone();
         other["sid"] = json!("other");
         other["token"] = json!("f".repeat(32));
@@ -211,8 +222,8 @@ async fn batches_run_concurrently_and_leave_lines_for_captchas() {
         other["applications"][0]["sid"] = json!("theirs");
         document["accounts"].as_array_mut().unwrap().push(other);
     };
-    let plan = WorldConfig { tenant: Some(&two_tenants), ..WorldConfig::default() };
-    let world = World::start(plan).await;
+    let config = WorldConfig { tenant: Some(&two_tenants), ..WorldConfig::default() };
+    let world = World::start(config).await;
     let api = &world.api;
     let fields = json!({ "contents": [{ "type": "voice", "content": "prompt1.wav" }], "times": 3 });
     let first: Vec<String> = (0..100).map(|index| number(index, "00")).collect();

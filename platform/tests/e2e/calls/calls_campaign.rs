@@ -13,7 +13,7 @@ use crate::support::clients::api::notice_body;
 use crate::support::clients::batch;
 use crate::support::clients::batch::by_number;
 use crate::support::clients::campaign::{
-    any_hour_settings, change, limit_lines, start, wait_until,
+    any_hour_settings, change, limit_channels, start, wait_until,
 };
 use crate::support::clients::operator::Operator;
 use crate::support::customer::Verify as _;
@@ -43,9 +43,9 @@ fn number(index: usize, behaviour: &str) -> String {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_number_is_called_and_counted() {
     let carriers: &[&[&str]] = &[&["--press-after-ms", "300"]];
-    let plan =
-        WorldConfig { settings: any_hour_settings(), carriers, tenant: Some(&limit_lines(500)) };
-    let world = World::start(plan).await;
+    let config =
+        WorldConfig { settings: any_hour_settings(), carriers, tenant: Some(&limit_channels(500)) };
+    let world = World::start(config).await;
     let numbers: Vec<String> =
         (0..NUMBERS).map(|index| number(index, BEHAVIOURS[index % BEHAVIOURS.len()].0)).collect();
     let fields = json!({ "finishedUrl": world.customer.url("/over") });
@@ -71,21 +71,21 @@ async fn every_number_is_called_and_counted() {
     }
     let report = world.api.get(&format!("/api/v1/campaigns/{id}/report")).await.body;
     assert_eq!(report["calls"]["all"], NUMBERS, "{report}");
-    let phones = carrier_calls(&world.carrier().events());
-    assert_no_number_called_twice(&phones);
-    let called: BTreeSet<&str> = phones.iter().map(|phone| phone.to.as_str()).collect();
+    let dialled_calls = carrier_calls(&world.carrier().events());
+    assert_no_number_called_twice(&dialled_calls);
+    let called: BTreeSet<&str> = dialled_calls.iter().map(|phone| phone.to.as_str()).collect();
     assert_eq!(called, numbers.iter().map(String::as_str).collect());
     Operator::new(&world.node).wait_for_job("feed_campaigns").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn pause_and_do_not_call_list_apply_to_queued_calls() {
-    let plan = WorldConfig {
+    let config = WorldConfig {
         settings: any_hour_settings(),
-        tenant: Some(&limit_lines(6)),
+        tenant: Some(&limit_channels(6)),
         ..WorldConfig::default()
     };
-    let world = World::start(plan).await;
+    let world = World::start(config).await;
     let api = &world.api;
     let numbers: Vec<String> = (0..24).map(|index| number(index, "00")).collect();
     let id = start(api, &numbers, &json!({})).await;
@@ -109,34 +109,35 @@ async fn pause_and_do_not_call_list_apply_to_queued_calls() {
         (&json!(23), &json!(1)),
         "{done}"
     );
-    let phones = carrier_calls(&world.carrier().events());
-    assert_no_number_called_twice(&phones);
-    assert!(phones.iter().all(|phone| phone.to != *last), "{last} is on the list");
+    let dialled_calls = carrier_calls(&world.carrier().events());
+    assert_no_number_called_twice(&dialled_calls);
+    assert!(dialled_calls.iter().all(|phone| phone.to != *last), "{last} is on the list");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn do_not_call_list_blocks_notices_and_batches() {
-    let plan = WorldConfig {
+    let config = WorldConfig {
         settings: any_hour_settings(),
-        tenant: Some(&limit_lines(1)),
+        tenant: Some(&limit_channels(1)),
         ..WorldConfig::default()
     };
-    let world = World::start(plan).await;
+    let world = World::start(config).await;
     let api = &world.api;
-    let (listed, later, free) = (number(1, "10"), number(2, "10"), number(3, "10"));
-    let list = async |number: &str| {
+    let (listed, listed_later, unlisted) = (number(1, "10"), number(2, "10"), number(3, "10"));
+    let add_to_list = async |number: &str| {
         let body = json!({ "number": number });
         let reply = api.send(Method::POST, "/api/v1/do-not-call", Some(&body)).await;
         assert_eq!(reply.body["added"], true, "{reply:?}");
     };
-    list(&listed).await;
+    add_to_list(&listed).await;
     let refused =
         api.send(Method::POST, &notices_path(), Some(&notice_body(&listed, &json!({})))).await;
     assert_eq!(refused.body["statusCode"], "-5", "{refused:?}");
-    // The first number occupies the only line, and `later` is added to the list while it waits.
+    // The first number occupies the only channel, and `listed_later` is added to the list while it
+    // waits.
     let first = number(4, "00");
     let ringing = Handset::new(world.carrier(), first.clone(), CALLEE_HZ, json!({})).await;
-    let to = [first.clone(), listed.clone(), later.clone(), free.clone()];
+    let to = [first.clone(), listed.clone(), listed_later.clone(), unlisted.clone()];
     let id = batch::send(api, &to, &json!({})).await;
     world
         .carrier()
@@ -144,7 +145,7 @@ async fn do_not_call_list_blocks_notices_and_batches() {
             (!carrier_calls(events).is_empty()).then_some(())
         })
         .await;
-    list(&later).await;
+    add_to_list(&listed_later).await;
     ringing.answer().await;
     let done =
         batch::wait_until(api, &id, "finished", TIMEOUT, |batch| batch["state"] == "finished")
@@ -152,7 +153,7 @@ async fn do_not_call_list_blocks_notices_and_batches() {
     assert_eq!(done["counts"]["refused"], 2, "{done}");
     let called: BTreeSet<String> =
         carrier_calls(&world.carrier().events()).into_iter().map(|phone| phone.to).collect();
-    assert_eq!(called, BTreeSet::from([first, free]));
+    assert_eq!(called, BTreeSet::from([first, unlisted]));
     let calls = api.get(&format!("/api/v1/calls?requestId={id}&to={listed}")).await;
     assert_eq!(calls.body["calls"][0]["rule"], "do_not_call", "{calls:?}");
 }

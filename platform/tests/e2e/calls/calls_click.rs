@@ -23,7 +23,7 @@ struct Case {
     callee: Value,
     /// Extra request fields.
     fields: Value,
-    /// The script to run (support/steps.rs).
+    /// The script to run (see the `steps` support module).
     steps: &'static str,
     bye_type: &'static str,
     ended_by: &'static str,
@@ -51,7 +51,7 @@ fn case(
     }
 }
 
-const DONE: &str = "initiated ringing answered completed/completed";
+const COMPLETED: &str = "initiated ringing answered completed/completed";
 const FAILED: &str = "initiated ringing completed/failed";
 const FAILED_AT_ONCE: &str = "initiated completed/failed";
 const TIMED_OUT: &str = "initiated ringing completed/time-out";
@@ -63,7 +63,7 @@ fn cases() -> Vec<Case> {
     let with_greeting = || json!({ "greetVoice": tone_prompts::LONG_GREET.name });
     let with_prompts = || json!({ "callerVoice": tone_prompts::LONG_TO_CALLER.name, "calleeVoice": tone_prompts::LONG_TO_CALLEE.name });
     vec![
-        // 0: the caller's leg failed or was not answered.
+        // `byeType` 0: the caller's leg failed or was not answered.
         Case {
             caller: silent(),
             ..case("busy caller", "caller refuse 486", ("0", "caller"), [FAILED_AT_ONCE, ""])
@@ -88,7 +88,7 @@ fn cases() -> Vec<Case> {
             "caller leaves while the callee rings",
             "caller answer, callee told ringing, caller hang_up",
             ("1", "caller"),
-            [DONE, FAILED],
+            [COMPLETED, FAILED],
         ),
         Case {
             fields: with_greeting(),
@@ -96,14 +96,14 @@ fn cases() -> Vec<Case> {
                 "caller leaves in the greeting",
                 "caller answer, caller hears 1650, caller hang_up",
                 ("1", "caller"),
-                [DONE, ""],
+                [COMPLETED, ""],
             )
         },
         case(
             "cancelled while the callee rings",
             "caller answer, callee told ringing, cancel",
             ("1", "api"),
-            [DONE, FAILED],
+            [COMPLETED, FAILED],
         ),
         Case {
             fields: with_greeting(),
@@ -111,7 +111,7 @@ fn cases() -> Vec<Case> {
                 "cancelled in the greeting",
                 "caller answer, caller hears 1650, cancel",
                 ("1", "api"),
-                [DONE, ""],
+                [COMPLETED, ""],
             )
         },
         // 2: the callee's leg failed or was not answered.
@@ -121,26 +121,26 @@ fn cases() -> Vec<Case> {
                 "busy callee: the tone is played to its end",
                 "caller answer, callee refuse 486, caller hears 450",
                 ("2", "callee"),
-                [DONE, FAILED_AT_ONCE],
+                [COMPLETED, FAILED_AT_ONCE],
             )
         },
         case(
             "callee does not answer",
             "caller answer, callee rings",
             ("2", "callee"),
-            [DONE, TIMED_OUT],
+            [COMPLETED, TIMED_OUT],
         ),
         case(
             "Q.850 says no answer",
             "caller answer, callee rings, callee refuse 503 18",
             ("2", "callee"),
-            [DONE, NO_ANSWER],
+            [COMPLETED, NO_ANSWER],
         ),
         case(
             "Q.850 says busy, whatever the status says",
             "caller answer, callee rings, callee refuse 480 17",
             ("2", "callee"),
-            [DONE, FAILED],
+            [COMPLETED, FAILED],
         ),
         Case {
             callee: silent(),
@@ -148,7 +148,7 @@ fn cases() -> Vec<Case> {
                 "480 without any ringing",
                 "caller answer, callee refuse 480",
                 ("2", "callee"),
-                [DONE, FAILED_AT_ONCE],
+                [COMPLETED, FAILED_AT_ONCE],
             )
         },
         Case {
@@ -157,39 +157,49 @@ fn cases() -> Vec<Case> {
                 "caller leaves while it is told of the failure",
                 "caller answer, callee rings, callee refuse 486, caller hears 2050, caller hang_up",
                 ("2", "callee"),
-                [DONE, FAILED],
+                [COMPLETED, FAILED],
             )
         },
         // 3: the caller hung up or cancelCall was used, after the callee answered.
-        case("caller hangs up", "UP, caller hang_up", ("3", "caller"), [DONE, DONE]),
-        case("cancelled in the talk", "UP, cancel, cancel", ("3", "api"), [DONE, DONE]),
+        case("caller hangs up", "UP, caller hang_up", ("3", "caller"), [COMPLETED, COMPLETED]),
+        case("cancelled in the talk", "UP, cancel, cancel", ("3", "api"), [COMPLETED, COMPLETED]),
         Case {
             fields: with_prompts(),
             ..case(
                 "caller leaves in its private prompt",
                 "caller answer, callee answer, caller hears 2250, caller hang_up",
                 ("3", "caller"),
-                [DONE, DONE],
+                [COMPLETED, COMPLETED],
             )
         },
         // 4: the callee hung up.
-        case("callee hangs up", "UP, callee hang_up", ("4", "callee"), [DONE, DONE]),
+        case("callee hangs up", "UP, callee hang_up", ("4", "callee"), [COMPLETED, COMPLETED]),
         Case {
             fields: with_prompts(),
             ..case(
                 "callee leaves in its private prompt",
                 "caller answer, callee answer, callee hears 2450, callee hang_up",
                 ("4", "callee"),
-                [DONE, DONE],
+                [COMPLETED, COMPLETED],
             )
         },
         // Loss of media counts as a hang-up by that leg.
-        case("the caller's network is gone", "UP, caller mute", ("3", "caller"), [DONE, DONE]),
-        case("the callee's network is gone", "UP, callee mute", ("4", "callee"), [DONE, DONE]),
+        case(
+            "the caller's network is gone",
+            "UP, caller mute",
+            ("3", "caller"),
+            [COMPLETED, COMPLETED],
+        ),
+        case(
+            "the callee's network is gone",
+            "UP, callee mute",
+            ("4", "callee"),
+            [COMPLETED, COMPLETED],
+        ),
         // 5: the maximum duration was reached.
         Case {
             fields: json!({ "maxDuration": "2" }),
-            ..case("as long as it may be", "UP", ("5", "time_limit"), [DONE, DONE])
+            ..case("as long as it may be", "UP", ("5", "time_limit"), [COMPLETED, COMPLETED])
         },
         // Responses that count as ringing.
         Case {
@@ -199,7 +209,7 @@ fn cases() -> Vec<Case> {
                 "183 is ringing, a bare 200 is none",
                 "UP, callee hang_up",
                 ("4", "callee"),
-                [DONE, "initiated answered completed/completed"],
+                [COMPLETED, "initiated answered completed/completed"],
             )
         },
     ]
@@ -267,9 +277,10 @@ async fn every_ending_is_reported_as_documented() {
     let settings = json!({ "calls": { "ring_ms": RING_MS }, "rtp": { "silence_s": 6 } });
     let library = tempfile::tempdir().expect("a folder for the prompts");
     let media = tone_prompts::library_with_long(library.path());
-    let with_long =
+    let use_long_prompts =
         |document: &mut Value| document["accounts"][0]["applications"][0]["media"] = media.clone();
-    let ConversationWorld { world, .. } = &ConversationWorld::start(settings, with_long).await;
+    let ConversationWorld { world, .. } =
+        &ConversationWorld::start(settings, use_long_prompts).await;
     let cases = cases();
     join_all(cases.iter().enumerate().map(|(index, case)| run_case(world, index, case))).await;
 }
@@ -299,7 +310,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
             steps: "THREE, callee hang_up",
             bye_type: "4",
             ended_by: "callee",
-            statuses: [DONE, ""],
+            statuses: [COMPLETED, ""],
         },
         ThreePartyCase {
             name: "the third leaves, the two go on",
@@ -307,7 +318,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
             steps: "THREE, third hang_up, third told completed, caller hang_up",
             bye_type: "3",
             ended_by: "caller",
-            statuses: [DONE, ""],
+            statuses: [COMPLETED, ""],
         },
         ThreePartyCase {
             name: "the caller leaves, the third is the last to go",
@@ -315,7 +326,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
             steps: "THREE, caller hang_up, caller told completed, third hang_up",
             bye_type: "3",
             ended_by: "third_party",
-            statuses: [DONE, ""],
+            statuses: [COMPLETED, ""],
         },
         ThreePartyCase {
             name: "addCall again when two are left",
@@ -324,7 +335,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
                     fourth joins, fourth answer, callee hears 1250, callee hang_up",
             bye_type: "4",
             ended_by: "callee",
-            statuses: [DONE, DONE],
+            statuses: [COMPLETED, COMPLETED],
         },
         ThreePartyCase {
             name: "a third that does not answer in its time",
@@ -362,7 +373,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
     ]
 }
 
-async fn run_three(world: &World, index: usize, case: &ThreePartyCase) {
+async fn run_three_party_case(world: &World, index: usize, case: &ThreePartyCase) {
     let mut handsets = Handsets::new();
     for (party, (name, hz)) in
         [("caller", CALLER_HZ), ("callee", CALLEE_HZ), ("third", THIRD_HZ), ("fourth", 1_250)]
@@ -400,15 +411,18 @@ async fn run_three(world: &World, index: usize, case: &ThreePartyCase) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn only_the_original_callee_ends_it_for_all() {
+async fn only_the_original_callee_ends_a_three_party_call() {
     let ConversationWorld { world, .. } = &ConversationWorld::start(json!({}), |_| {}).await;
     let cases = three_party_cases();
-    join_all(cases.iter().enumerate().map(|(index, case)| run_three(world, index, case))).await;
+    join_all(
+        cases.iter().enumerate().map(|(index, case)| run_three_party_case(world, index, case)),
+    )
+    .await;
 }
 
-/// Each reason for refusal has its own code (RESOLUTIONS.md, "addCall refused").
+/// Each reason for refusal has its own code (docs/spec/RESOLUTIONS.md, "addCall refused").
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_third_party_is_refused_with_a_code_of_its_own() {
+async fn add_call_refusals_have_distinct_codes() {
     let ConversationWorld { world, .. } = &ConversationWorld::start(json!({}), |_| {}).await;
     let carrier = world.carrier();
     let mut handsets = Handsets::new();
@@ -447,9 +461,9 @@ async fn a_third_party_is_refused_with_a_code_of_its_own() {
 /// A click-to-call is refused at once at a limit, because the caller is waiting (RESOLUTIONS.md,
 /// "trunk or account at its limit").
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_click_at_a_limit_is_refused_at_once() {
-    let two_lines = |document: &mut Value| document["trunks"][0]["max_calls"] = 2.into();
-    let ConversationWorld { world, .. } = &ConversationWorld::start(json!({}), two_lines).await;
+async fn click_to_call_at_a_limit_is_refused_at_once() {
+    let two_channels = |document: &mut Value| document["trunks"][0]["max_calls"] = 2.into();
+    let ConversationWorld { world, .. } = &ConversationWorld::start(json!({}), two_channels).await;
     let carrier = world.carrier();
     let caller = Handset::new(carrier, "13800300199", CALLER_HZ, json!({})).await;
     let callee = Handset::new(carrier, "13800300299", CALLEE_HZ, json!({})).await;
@@ -470,7 +484,7 @@ async fn a_click_at_a_limit_is_refused_at_once() {
         assert_eq!(world.carrier().count(number, "invite"), 0, "a refusal never dials");
     }
 
-    // The lines are free again.
+    // The channels are free again.
     let again = Conversation::start(world, &caller, &callee, &json!({})).await;
     assert_eq!(again.cancel().await.body["statusCode"], "00000");
     again.wait_for_cdr().await;
@@ -479,8 +493,8 @@ async fn a_click_at_a_limit_is_refused_at_once() {
 /// A trunk's rate limit causes no refusal: simultaneous requests are dialled one after another.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn simultaneous_clicks_are_paced() {
-    let slow = |document: &mut Value| document["trunks"][0]["max_cps"] = 4.into();
-    let ConversationWorld { world, .. } = &ConversationWorld::start(json!({}), slow).await;
+    let limit_cps = |document: &mut Value| document["trunks"][0]["max_cps"] = 4.into();
+    let ConversationWorld { world, .. } = &ConversationWorld::start(json!({}), limit_cps).await;
     join_all((0..4).map(async |index| {
         let number = |party: usize| format!("1380{party}50{index:02}99");
         let caller = Handset::new(world.carrier(), number(1), CALLER_HZ, json!({})).await;

@@ -45,11 +45,11 @@ const CARRIERS: &[&[&str]] = &[
     // Presses keys during the first content, long before they are accepted.
     &["--press-after-ms", "300"],
 ];
-const DEFAULT: usize = 0;
-const SECOND: usize = 1;
-const BY_INFO: usize = 2;
-const IN_BAND: usize = 3;
-const EARLY: usize = 4;
+const DEFAULT_CARRIER: usize = 0;
+const SECOND_CARRIER: usize = 1;
+const INFO_CARRIER: usize = 2;
+const IN_BAND_CARRIER: usize = 3;
+const EARLY_KEYS_CARRIER: usize = 4;
 
 /// Caller IDs with more than one trunk, or with an unusual one.
 const SILENT_FIRST: &str = "01080001201";
@@ -106,11 +106,11 @@ impl Case {
 fn cases() -> Vec<Case> {
     let case = |name, digits, fields, expected, events| Case {
         name,
-        from: carrier_caller_id(DEFAULT),
+        from: carrier_caller_id(DEFAULT_CARRIER),
         digits,
         fields,
         expected,
-        invites: &[(DEFAULT, 1)],
+        invites: &[(DEFAULT_CARRIER, 1)],
         events,
     };
     let via = |case: Case, from: &str, invites| Case { from: from.to_owned(), invites, ..case };
@@ -119,27 +119,28 @@ fn cases() -> Vec<Case> {
     // The early key must arrive before the last content, even if the carrier stalls.
     let mut contents = vec![json!({ "type": "voice", "content": "prompt1.wav" }); 4];
     contents.push(json!({ "type": "digits", "content": "12" }));
-    let mut long = keys("1", "");
-    long["contents"] = contents.into();
-    let heard: &[&str] = &["invite", "ringing", "answered", "acked", "bye_received", "ended"];
-    let pressed: &[&str] = &["answered", "key", "bye_received", "ended"];
-    let refused: &[&str] = &["invite", "refused", "ended"];
+    let mut long_notice = keys("1", "");
+    long_notice["contents"] = contents.into();
+    let played_events: &[&str] =
+        &["invite", "ringing", "answered", "acked", "bye_received", "ended"];
+    let key_events: &[&str] = &["answered", "key", "bye_received", "ended"];
+    let refused_events: &[&str] = &["invite", "refused", "ended"];
     vec![
-        case("00 listens", "00", none(), ANSWERED, heard),
-        case("any other number listens", "55", none(), ANSWERED, heard),
-        case("one play", "00", json!({ "times": 1 }), ANSWERED, heard),
-        case("01 confirms by RFC 4733", "01", keys("1", ""), confirmed("1"), pressed),
+        case("00 listens", "00", none(), ANSWERED, played_events),
+        case("any other number listens", "55", none(), ANSWERED, played_events),
+        case("one play", "00", json!({ "times": 1 }), ANSWERED, played_events),
+        case("01 confirms by RFC 4733", "01", keys("1", ""), confirmed("1"), key_events),
         via(
-            case("01 confirms by INFO", "01", keys("1", ""), confirmed("1"), pressed),
-            &carrier_caller_id(BY_INFO),
-            &[(BY_INFO, 1)],
+            case("01 confirms by INFO", "01", keys("1", ""), confirmed("1"), key_events),
+            &carrier_caller_id(INFO_CARRIER),
+            &[(INFO_CARRIER, 1)],
         ),
         via(
-            case("01 confirms in-band", "01", keys("1", ""), confirmed("1"), pressed),
-            &carrier_caller_id(IN_BAND),
-            &[(IN_BAND, 1)],
+            case("01 confirms in-band", "01", keys("1", ""), confirmed("1"), key_events),
+            &carrier_caller_id(IN_BAND_CARRIER),
+            &[(IN_BAND_CARRIER, 1)],
         ),
-        case("02 asks for a replay", "02", keys("1", "2"), ANSWERED, pressed),
+        case("02 asks for a replay", "02", keys("1", "2"), ANSWERED, key_events),
         case(
             "03 asks for a replay, then confirms",
             "03",
@@ -147,21 +148,27 @@ fn cases() -> Vec<Case> {
             confirmed("1"),
             &["answered", "key", "key", "bye_received", "ended"],
         ),
-        case("any key confirms", "02", keys("any", ""), confirmed("2"), pressed),
-        case("confirming wins over a replay", "01", keys("any", "any"), confirmed("1"), pressed),
-        case("a key that matches neither is ignored", "01", keys("5", "6"), ANSWERED, pressed),
-        case("a repeat key alone is no confirmation", "02", keys("", "2"), ANSWERED, pressed),
+        case("any key confirms", "02", keys("any", ""), confirmed("2"), key_events),
+        case("confirming wins over a replay", "01", keys("any", "any"), confirmed("1"), key_events),
+        case("a key that matches neither is ignored", "01", keys("5", "6"), ANSWERED, key_events),
+        case("a repeat key alone is no confirmation", "02", keys("", "2"), ANSWERED, key_events),
         via(
-            case("a key before the last content is ignored", "01", long, ANSWERED, pressed),
-            &carrier_caller_id(EARLY),
-            &[(EARLY, 1)],
+            case(
+                "a key before the last content is ignored",
+                "01",
+                long_notice,
+                ANSWERED,
+                key_events,
+            ),
+            &carrier_caller_id(EARLY_KEYS_CARRIER),
+            &[(EARLY_KEYS_CARRIER, 1)],
         ),
         via(
-            case("a key that nobody asked for", "01", none(), ANSWERED, pressed),
-            &carrier_caller_id(EARLY),
-            &[(EARLY, 1)],
+            case("a key that nobody asked for", "01", none(), ANSWERED, key_events),
+            &carrier_caller_id(EARLY_KEYS_CARRIER),
+            &[(EARLY_KEYS_CARRIER, 1)],
         ),
-        case("10 is busy", "10", none(), failed("486", false), refused),
+        case("10 is busy", "10", none(), failed("486", false), refused_events),
         case(
             "11 rings and never answers",
             "11",
@@ -176,9 +183,9 @@ fn cases() -> Vec<Case> {
             failed("603", true),
             &["invite", "ringing", "refused", "acked"],
         ),
-        case("13 is unknown", "13", none(), failed("404", false), refused),
-        case("14 is a carrier failure", "14", none(), failed("503", false), refused),
-        case("15 plays early media, then answers", "15", none(), ANSWERED, heard),
+        case("13 is unknown", "13", none(), failed("404", false), refused_events),
+        case("14 is a carrier failure", "14", none(), failed("503", false), refused_events),
+        case("15 plays early media, then answers", "15", none(), ANSWERED, played_events),
         case(
             "16 hangs up in mid-prompt",
             "16",
@@ -186,67 +193,67 @@ fn cases() -> Vec<Case> {
             ANSWERED,
             &["answered", "bye_sent", "ended", "bye_answered"],
         ),
-        case("17 is a machine", "17", json!({ "times": 1 }), ANSWERED, heard),
-        case("18 answers late", "18", json!({ "times": 1 }), ANSWERED, heard),
+        case("17 is a machine", "17", json!({ "times": 1 }), ANSWERED, played_events),
+        case("18 answers late", "18", json!({ "times": 1 }), ANSWERED, played_events),
         case("19 never replies", "19", none(), failed("", false), &["invite"]),
-        case("20 loses packets", "20", json!({ "times": 1 }), ANSWERED, heard),
+        case("20 loses packets", "20", json!({ "times": 1 }), ANSWERED, played_events),
         via(
-            case("a trunk that is silent is failed over", "00", none(), ANSWERED, heard),
+            case("a trunk that is silent is failed over", "00", none(), ANSWERED, played_events),
             SILENT_FIRST,
-            &[(DEFAULT, 1)],
+            &[(DEFAULT_CARRIER, 1)],
         ),
         via(
-            case("a trunk that nobody is on is failed over", "00", none(), ANSWERED, heard),
+            case("a trunk that nobody is on is failed over", "00", none(), ANSWERED, played_events),
             CLOSED_FIRST,
-            &[(DEFAULT, 1)],
+            &[(DEFAULT_CARRIER, 1)],
         ),
         via(
-            case("SIP over TCP", "01", keys("1", ""), confirmed("1"), pressed),
+            case("SIP over TCP", "01", keys("1", ""), confirmed("1"), key_events),
             OVER_TCP,
-            &[(DEFAULT, 1)],
+            &[(DEFAULT_CARRIER, 1)],
         ),
         via(
-            case("503 is failed over", "14", none(), failed("503", false), refused),
+            case("503 is failed over", "14", none(), failed("503", false), refused_events),
             TWO_CARRIERS,
-            &[(DEFAULT, 1), (SECOND, 1)],
+            &[(DEFAULT_CARRIER, 1), (SECOND_CARRIER, 1)],
         ),
         via(
-            case("486 is not failed over", "10", none(), failed("486", false), refused),
+            case("486 is not failed over", "10", none(), failed("486", false), refused_events),
             TWO_CARRIERS,
-            &[(SECOND, 0), (DEFAULT, 1)],
+            &[(SECOND_CARRIER, 0), (DEFAULT_CARRIER, 1)],
         ),
         via(
             case("who rang is not called again", "12", none(), failed("603", true), &["refused"]),
             TWO_CARRIERS,
-            &[(SECOND, 0), (DEFAULT, 1)],
+            &[(SECOND_CARRIER, 0), (DEFAULT_CARRIER, 1)],
         ),
     ]
 }
 
-/// Adds the unusual trunks and their caller IDs to the tenant's document. `silent` is the port of a
-/// socket that is never read, and `closed` is a port with no listener.
-fn add_special_trunks(document: &mut Value, silent: u16, closed: u16) {
-    let default_uri = document["trunks"][DEFAULT]["uri"].as_str().unwrap().to_owned();
+/// Adds the unusual trunks and their caller IDs to the tenant's document. `silent_port` is the port
+/// of a socket that is never read, and `closed_port` is a port with no listener.
+fn add_special_trunks(document: &mut Value, silent_port: u16, closed_port: u16) {
+    let default_uri = document["trunks"][DEFAULT_CARRIER]["uri"].as_str().unwrap().to_owned();
     let trunks = document["trunks"].as_array_mut().unwrap();
     for trunk in trunks.iter_mut() {
         // All cases start at once, and a rate limit would send them to the next trunk.
         trunk.as_object_mut().unwrap().remove("max_cps");
     }
     for (name, uri) in [
-        ("silent", format!("sip:127.0.0.1:{silent};transport=udp")),
-        ("closed", format!("sip:127.0.0.1:{closed};transport=tcp")),
+        ("silent", format!("sip:127.0.0.1:{silent_port};transport=udp")),
+        ("closed", format!("sip:127.0.0.1:{closed_port};transport=tcp")),
         ("over-tcp", default_uri.replace("=udp", "=tcp")),
     ] {
         trunks.push(json!({ "name": name, "uri": uri }));
     }
-    let lines = document["accounts"][0]["caller_ids"].as_array_mut().unwrap();
+    let caller_ids = document["accounts"][0]["caller_ids"].as_array_mut().unwrap();
     for (number, trunks) in [
         (SILENT_FIRST, ["silent", "carrier-a"].as_slice()),
         (CLOSED_FIRST, &["closed", "carrier-a"]),
         (OVER_TCP, &["over-tcp"]),
         (TWO_CARRIERS, &["carrier-a", "carrier-b"]),
     ] {
-        lines.push(json!({ "number": number, "trunks": trunks }));
+        caller_ids.push(json!({ "number": number, "trunks": trunks }));
     }
 }
 
@@ -286,33 +293,34 @@ async fn run_case(world: &World, case: &Case, to: String) -> Vec<String> {
     fields["userdata"] = case.name.into();
     let accepted = world.api.notice(&to, &fields).await;
     let callback = world.customer.wait_for_result(&accepted.request_id).await;
-    let mut failures = Failures { name: case.name, found: Vec::new() };
+    let mut failures = Failures { name: case.name, messages: Vec::new() };
     check_envelope(&mut failures, &callback, &accepted, case, &to);
     check_result(&mut failures, &callback.json(), case.expected);
     check_record(&mut failures, &callback.json(), &world.api.call(&accepted.call_id).await, case);
     check_network(&mut failures, world, &callback.json(), case, &to).await;
-    if !failures.found.is_empty() {
-        failures.found.push(format!("    (its callback: {})", callback.json()));
+    if !failures.messages.is_empty() {
+        failures.messages.push(format!("    (its callback: {})", callback.json()));
     }
-    failures.found
+    failures.messages
 }
 
 /// Collects the failed checks of one case, to report them together.
 struct Failures {
     name: &'static str,
-    found: Vec<String>,
+    messages: Vec<String>,
 }
 
 impl Failures {
-    fn equal<T: PartialEq + std::fmt::Debug>(&mut self, label: &str, found: T, expected: T) {
-        if found != expected {
-            self.found.push(format!("{}: {label} is {found:?}, expected {expected:?}", self.name));
+    fn check_eq<T: PartialEq + std::fmt::Debug>(&mut self, label: &str, actual: T, expected: T) {
+        if actual != expected {
+            self.messages
+                .push(format!("{}: {label} is {actual:?}, expected {expected:?}", self.name));
         }
     }
 
     fn check(&mut self, condition: bool, label: impl FnOnce() -> String) {
         if !condition {
-            self.found.push(format!("{}: {}", self.name, label()));
+            self.messages.push(format!("{}: {}", self.name, label()));
         }
     }
 }
@@ -325,15 +333,15 @@ fn check_envelope(
     case: &Case,
     to: &str,
 ) {
-    failures.equal("the request line", (&*callback.method, &*callback.path), ("POST", "/cdr"));
-    failures.equal("its signature", callback.verify(), Ok(()));
+    failures.check_eq("the request line", (&*callback.method, &*callback.path), ("POST", "/cdr"));
+    failures.check_eq("its signature", callback.verify(), Ok(()));
     failures.check(callback.header("content-type").starts_with("application/json"), || {
         format!("its type is {:?}", callback.header("content-type"))
     });
     let body = callback.json();
     let fields: BTreeMap<&String, &Value> = body.as_object().unwrap().iter().collect();
     let names: BTreeSet<&str> = fields.keys().map(|name| name.as_str()).collect();
-    failures.equal("the set of fields", names, BTreeSet::from(FIELDS));
+    failures.check_eq("the set of fields", names, BTreeSet::from(FIELDS));
     for (name, value) in fields {
         failures.check(value.is_string(), || format!("{name} is no string but {value}"));
     }
@@ -344,7 +352,7 @@ fn check_envelope(
         ("to", to),
         ("userdata", case.name),
     ] {
-        failures.equal(name, &*callback.field(name), expected);
+        failures.check_eq(name, &*callback.field(name), expected);
     }
 }
 
@@ -355,16 +363,16 @@ fn check_result(failures: &mut Failures, body: &Value, expected: Expected) {
         Expected::Answered { key } => ("0", "", key, true),
         Expected::Failed { reason, rang, .. } => ("1", reason, "", rang),
     };
-    failures.equal("result", text("result"), result);
-    failures.equal("reason", text("reason"), reason);
-    failures.equal("inputkey", text("inputkey"), key);
-    failures.equal("whether ringtime is there", !text("ringtime").is_empty(), rang);
-    failures.equal("whether answertime is there", !text("answertime").is_empty(), result == "0");
+    failures.check_eq("result", text("result"), result);
+    failures.check_eq("reason", text("reason"), reason);
+    failures.check_eq("inputkey", text("inputkey"), key);
+    failures.check_eq("whether ringtime is there", !text("ringtime").is_empty(), rang);
+    failures.check_eq("whether answertime is there", !text("answertime").is_empty(), result == "0");
     let stamps = ["starttime", "ringtime", "answertime", "endtime"].map(|name| (name, text(name)));
     let present = || stamps.iter().filter(|(_, stamp)| !stamp.is_empty());
     for (name, stamp) in present() {
-        let digits = stamp.len() == 14 && stamp.bytes().all(|byte| byte.is_ascii_digit());
-        failures.check(digits, || format!("{name} is {stamp:?}, no 14 digits"));
+        let is_14_digits = stamp.len() == 14 && stamp.bytes().all(|byte| byte.is_ascii_digit());
+        failures.check(is_14_digits, || format!("{name} is {stamp:?}, no 14 digits"));
     }
     let in_order = present().map(|(_, stamp)| stamp).is_sorted();
     failures.check(in_order, || format!("its stamps are out of order: {stamps:?}"));
@@ -374,23 +382,23 @@ fn check_result(failures: &mut Failures, body: &Value, expected: Expected) {
             .to_string(),
         _ => "0".to_owned(),
     };
-    failures.equal("duration", text("duration"), &duration);
+    failures.check_eq("duration", text("duration"), &duration);
 }
 
 /// Checks that the CDR matches the callback and has the expected cause.
 fn check_record(failures: &mut Failures, body: &Value, record: &Value, case: &Case) {
     for name in FIELDS.into_iter().filter(|name| *name != "userdata") {
-        failures.equal(&format!("the record's {name}"), &record[name], &body[name]);
+        failures.check_eq(&format!("the record's {name}"), &record[name], &body[name]);
     }
-    failures.equal("the record's state", record["state"].as_str(), Some("ended"));
-    failures.equal("the record's from", record["from"].as_str(), Some(&*case.from));
+    failures.check_eq("the record's state", record["state"].as_str(), Some("ended"));
+    failures.check_eq("the record's from", record["from"].as_str(), Some(&*case.from));
     match case.expected {
         Expected::Answered { .. } => {
-            failures.equal("callCause", record["callCause"].as_str(), Some("completed"));
+            failures.check_eq("callCause", record["callCause"].as_str(), Some("completed"));
         }
         Expected::Failed { cause, sip, .. } => {
-            failures.equal("callCause", record["callCause"].as_str(), Some(cause));
-            failures.equal("sipCode", record["sipCode"].as_str(), Some(sip));
+            failures.check_eq("callCause", record["callCause"].as_str(), Some(cause));
+            failures.check_eq("sipCode", record["sipCode"].as_str(), Some(sip));
         }
     }
 }
@@ -406,7 +414,7 @@ async fn check_network(
     for (index, carrier) in world.carriers.iter().enumerate() {
         let expected = case.invites.iter().find(|(carrier_index, _)| *carrier_index == index);
         let expected = expected.map_or(0, |(_, count)| *count);
-        failures.equal(
+        failures.check_eq(
             &format!("INVITEs at carrier {index}"),
             carrier.count(to, "invite"),
             expected,
@@ -418,15 +426,19 @@ async fn check_network(
     while !contains_in_order(&carrier.event_kinds(to), case.events) && Instant::now() < deadline {
         tokio::time::sleep(crate::support::POLL_INTERVAL).await;
     }
-    let seen = carrier.event_kinds(to);
-    failures.check(contains_in_order(&seen, case.events), || {
-        format!("the network saw {seen:?}, expected {:?}", case.events)
+    let event_kinds = carrier.event_kinds(to);
+    failures.check(contains_in_order(&event_kinds, case.events), || {
+        format!("the network saw {event_kinds:?}, expected {:?}", case.events)
     });
     let events = carrier.events_for(to);
     let event = |kind: &str| events.iter().find(|event| event["kind"] == kind);
     let Some(invite) = event("invite") else { return };
-    for side in ["from", "identity"] {
-        failures.equal(&format!("the INVITE's {side}"), invite[side].as_str(), Some(&*case.from));
+    for header in ["from", "identity"] {
+        failures.check_eq(
+            &format!("the INVITE's {header}"),
+            invite[header].as_str(),
+            Some(&*case.from),
+        );
     }
     let started = parse_stamp(body["starttime"].as_str().unwrap());
     let invited = event_time(invite);
@@ -436,7 +448,7 @@ async fn check_network(
         format!("starttime is {started}, the INVITE came at {invited}")
     });
     if let Some(cancel) = event("cancel") {
-        failures.equal("whether the CANCEL came in time", &cancel["in_time"], &json!(true));
+        failures.check_eq("whether the CANCEL came in time", &cancel["in_time"], &json!(true));
     }
     if let (Some(answered), Some(ended)) = (event("answered"), event("ended")) {
         let duration: i64 = body["duration"].as_str().unwrap().parse().unwrap_or(-1);
@@ -456,7 +468,7 @@ fn contains_in_order(events: &[String], kinds: &[&str]) -> bool {
     wanted.peek().is_none()
 }
 
-/// Parses a timestamp in the published format.
+/// Parses a timestamp in the public API's format.
 fn parse_stamp(stamp: &str) -> NaiveDateTime {
     NaiveDateTime::parse_from_str(stamp, "%Y%m%d%H%M%S").unwrap_or_default()
 }

@@ -47,7 +47,7 @@ impl Operator {
     }
 }
 
-fn short() -> Value {
+fn single_play() -> Value {
     json!({ "times": 1 })
 }
 
@@ -73,9 +73,9 @@ async fn a_trunk_registers_dies_and_comes_back() {
         trunk.extend(registration.as_object().unwrap().clone());
     };
     let auth_args: &[&str] = &["--register-user", "line", "--register-password", "secret"];
-    let plan =
+    let config =
         WorldConfig { carriers: &[auth_args], tenant: Some(&tenant), ..WorldConfig::default() };
-    let mut world = World::start(plan).await;
+    let mut world = World::start(config).await;
     let operator = Operator::new(&world.node);
 
     let up = operator
@@ -96,7 +96,8 @@ async fn a_trunk_registers_dies_and_comes_back() {
     assert!(!messages.contains("response="), "what a password was made into: {messages}");
     let events = world.carrier().events();
     assert!(events.iter().any(|event| event["kind"] == "registered" && event["user"] == "line"));
-    assert_succeeds(&world, "13800600100", &world.api.notice("13800600100", &short()).await).await;
+    assert_succeeds(&world, "13800600100", &world.api.notice("13800600100", &single_play()).await)
+        .await;
     let after_call = operator.trunk("carrier-a").await;
     assert_eq!(after_call["counts"]["answered"], 1, "{after_call:#}");
     assert!(world.node.metrics().await.contains("yunling_trunk_up{trunk=\"carrier-a\"} 1"));
@@ -105,13 +106,14 @@ async fn a_trunk_registers_dies_and_comes_back() {
     let down = operator.wait_for_state("carrier-a", "down").await;
     assert_eq!(down["why"], "options_silent", "{down:#}");
     assert!(world.node.metrics().await.contains("yunling_trunk_up{trunk=\"carrier-a\"} 0"));
-    let refused = world.api.notice_refused("13800600200", &short()).await;
+    let refused = world.api.notice_refused("13800600200", &single_play()).await;
     assert_eq!(refused.body["statusCode"], "-6", "{refused:?}");
     assert_eq!(world.node.healthz().await.unwrap().0, 200, "a trunk that is down does not count");
 
     world.carriers[0].restart().await;
     operator.wait_for_state("carrier-a", "up").await;
-    assert_succeeds(&world, "13800600300", &world.api.notice("13800600300", &short()).await).await;
+    assert_succeeds(&world, "13800600300", &world.api.notice("13800600300", &single_play()).await)
+        .await;
 }
 
 /// A call fails over to the second trunk when the first rejects it or does not respond.
@@ -128,10 +130,10 @@ async fn refusal_and_silence_fail_over() {
         // Long, because it also applies to the carriers that do reply.
         let settings = json!({ "calls": { "no_reply_ms": 6_000 } });
         let first: &[&str] = &["--invites", mode];
-        let plan = WorldConfig { settings, carriers: &[first, &[]], tenant: Some(&tenant) };
-        let world = World::start(plan).await;
+        let config = WorldConfig { settings, carriers: &[first, &[]], tenant: Some(&tenant) };
+        let world = World::start(config).await;
         let operator = Operator::new(&world.node);
-        let accepted = world.api.notice(to, &short()).await;
+        let accepted = world.api.notice(to, &single_play()).await;
         assert_succeeds(&world, to, &accepted).await;
         assert_eq!(
             (invite_count(&world.carriers[0], to), invite_count(&world.carriers[1], to)),
@@ -152,35 +154,37 @@ async fn a_drained_trunk_keeps_its_call_and_gets_no_other() {
     let mut world =
         World::start(WorldConfig { carriers: &[&[], &[]], ..WorldConfig::default() }).await;
     let operator = Operator::new(&world.node);
-    let (live, next, after) = ("13800620100", "13800620200", "13800620300");
+    let (live, next, after_restart) = ("13800620100", "13800620200", "13800620300");
     // Two plays, each with a 5 s DTMF window.
-    let talking = world.api.notice(live, &json!({ "times": 2, "finishkey": "1" })).await;
-    wait_for_state(&world.api, &talking, "answered").await;
+    let live_notice = world.api.notice(live, &json!({ "times": 2, "finishkey": "1" })).await;
+    wait_for_state(&world.api, &live_notice, "answered").await;
     assert_eq!(operator.trunk("carrier-a").await["load"]["calls"], 1);
 
     assert_eq!(operator.post_trunk_action("carrier-a", "drain").await["draining"], true);
-    assert_succeeds(&world, next, &world.api.notice(next, &short()).await).await;
+    assert_succeeds(&world, next, &world.api.notice(next, &single_play()).await).await;
     assert_eq!(
         (invite_count(&world.carriers[0], next), invite_count(&world.carriers[1], next)),
         (0, 1)
     );
-    assert_succeeds(&world, live, &talking).await;
+    assert_succeeds(&world, live, &live_notice).await;
     let ended = world.carriers[0].wait_for(live, "ended").await;
     assert_eq!(ended["by"], "caller", "it was heard to its end: {ended}");
 
     world.node.kill_9();
     world.node.restart().await;
     assert_eq!(operator.trunk("carrier-a").await["draining"], true, "it survives a kill");
-    assert_succeeds(&world, after, &world.api.notice(after, &short()).await).await;
-    assert_eq!(invite_count(&world.carriers[0], after), 0);
+    assert_succeeds(&world, after_restart, &world.api.notice(after_restart, &single_play()).await)
+        .await;
+    assert_eq!(invite_count(&world.carriers[0], after_restart), 0);
 
     operator.post_trunk_action("carrier-b", "drain").await;
-    let refused = world.api.notice_refused("13800620400", &short()).await;
+    let refused = world.api.notice_refused("13800620400", &single_play()).await;
     assert_eq!(refused.body["statusCode"], "-6", "as if both were down: {refused:?}");
     operator.post_trunk_action("carrier-a", "resume").await;
-    let back = "13800620500";
-    assert_succeeds(&world, back, &world.api.notice(back, &short()).await).await;
-    assert_eq!(invite_count(&world.carriers[0], back), 1);
+    let after_resume = "13800620500";
+    assert_succeeds(&world, after_resume, &world.api.notice(after_resume, &single_play()).await)
+        .await;
+    assert_eq!(invite_count(&world.carriers[0], after_resume), 1);
 }
 
 /// The longest matching prefix of the called number selects among the caller ID's trunks.
@@ -192,16 +196,16 @@ async fn a_route_chooses_the_trunk() {
             { "prefix": "13800637", "trunks": ["carrier-a"] },
         ]);
     };
-    let plan =
+    let config =
         WorldConfig { carriers: &[&[], &[]], tenant: Some(&tenant), ..WorldConfig::default() };
-    let world = World::start(plan).await;
+    let world = World::start(config).await;
     // (number, which carrier gets it)
     for (to, index) in [("13800630100", 1), ("13800637100", 0), ("13900630100", 0)] {
-        assert_succeeds(&world, to, &world.api.notice(to, &short()).await).await;
+        assert_succeeds(&world, to, &world.api.notice(to, &single_play()).await).await;
         assert_eq!(invite_count(&world.carriers[index], to), 1, "{to}");
         assert_eq!(invite_count(&world.carriers[1 - index], to), 0, "{to}");
     }
-    let mut fields = short();
+    let mut fields = single_play();
     fields["from"] = crate::support::tenant::carrier_caller_id(1).into();
     let refused = world.api.notice_refused("13800637200", &fields).await;
     assert_eq!(refused.body["statusCode"], "-5", "{refused:?}");
@@ -217,21 +221,21 @@ async fn a_route_chooses_the_trunk() {
 async fn calls_wait_for_a_trunk_that_comes_back() {
     let tenant = |document: &mut Value| document["trunks"][0]["max_calls"] = 1.into();
     let settings = json!({ "calls": { "queue_max_wait": { "notices_s": 60 } } });
-    let plan = WorldConfig { settings, tenant: Some(&tenant), ..WorldConfig::default() };
-    let world = World::start(plan).await;
+    let config = WorldConfig { settings, tenant: Some(&tenant), ..WorldConfig::default() };
+    let world = World::start(config).await;
     let operator = Operator::new(&world.node);
     let numbers = ["13800640100", "13800640200", "13800640300"];
-    // This call holds the only line until the trunk is drained.
+    // This call holds the only channel until the trunk is drained.
     let first = Handset::new(world.carrier(), numbers[0], CALLEE_HZ, json!({})).await;
     let mut accepted = Vec::new();
     for to in numbers {
-        accepted.push(world.api.notice(to, &short()).await);
+        accepted.push(world.api.notice(to, &single_play()).await);
     }
     world.carrier().wait_for(numbers[0], "invite").await;
     operator.post_trunk_action("carrier-a", "drain").await;
     first.answer().await;
     assert_succeeds(&world, numbers[0], &accepted[0]).await;
-    // Leave time for an incorrect dial on the line that is now free.
+    // Leave time for an incorrect dial on the channel that is now free.
     tokio::time::sleep(Duration::from_secs(2)).await;
     let waiting = numbers.iter().filter(|to| invite_count(world.carrier(), to) == 0).count();
     assert_eq!(waiting, 2, "none is dialled after the drain");
@@ -254,10 +258,14 @@ async fn a_burst_keeps_to_the_limits_of_both_trunks() {
             trunk["max_cps"] = MAX_CPS.into();
         }
     };
-    let quick: &[&str] = &["--answer-after-ms", "100"];
+    let quick_answer_args: &[&str] = &["--answer-after-ms", "100"];
     let settings = json!({ "calls": { "queue_max_wait": { "notices_s": 60 } } });
-    let plan = WorldConfig { settings, carriers: &[quick, quick], tenant: Some(&tenant) };
-    let world = World::start(plan).await;
+    let config = WorldConfig {
+        settings,
+        carriers: &[quick_answer_args, quick_answer_args],
+        tenant: Some(&tenant),
+    };
+    let world = World::start(config).await;
     let mut sent = Vec::new();
     for index in 0..CALLS {
         let to = format!("138006{index:03}00");
@@ -270,15 +278,15 @@ async fn a_burst_keeps_to_the_limits_of_both_trunks() {
     }
     let mut total = 0;
     for carrier in &world.carriers {
-        let (mut up, mut peak, mut starts) = (0_usize, 0, Vec::new());
+        let (mut active_calls, mut peak, mut starts) = (0_usize, 0, Vec::new());
         for event in carrier.events() {
             match event["kind"].as_str().unwrap() {
                 "invite" => {
-                    up += 1;
-                    peak = peak.max(up);
+                    active_calls += 1;
+                    peak = peak.max(active_calls);
                     starts.push(event["at_us"].as_i64().unwrap());
                 }
-                "ended" => up -= 1,
+                "ended" => active_calls -= 1,
                 _ => {}
             }
         }

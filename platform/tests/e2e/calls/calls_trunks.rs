@@ -18,8 +18,8 @@ const CLOSED_FIRST: &str = "01080001303";
 const NARROW: &str = "01080001301";
 const TIGHT: &str = "01080001302";
 
-/// At a trunk's limit a call waits for a line (RESOLUTIONS.md, "at a limit"). It is dialled when
-/// one is free, or fails with result 1, reason 2 after waiting too long.
+/// At a trunk's limit a call waits for a channel (docs/spec/RESOLUTIONS.md, "at a limit"). It is
+/// dialled when one is free, or fails with result 1, reason 2 after waiting too long.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_full_trunk_makes_calls_wait() {
     let tenant = |document: &mut Value| {
@@ -29,8 +29,8 @@ async fn a_full_trunk_makes_calls_wait() {
             trunk["name"] = name.into();
             trunk["max_calls"] = 1.into();
             document["trunks"].as_array_mut().unwrap().push(trunk);
-            let lines = document["accounts"][0]["caller_ids"].as_array_mut().unwrap();
-            lines.push(json!({ "number": number, "trunks": [name] }));
+            let caller_ids = document["accounts"][0]["caller_ids"].as_array_mut().unwrap();
+            caller_ids.push(json!({ "number": number, "trunks": [name] }));
         }
     };
     // Longer than a short call, shorter than a long one.
@@ -44,7 +44,7 @@ async fn a_full_trunk_makes_calls_wait() {
         world.api.notice(to, &fields).await
     };
     let short = || json!({ "times": 1 });
-    // Three plays, each with a window of 5 s.
+    // Three plays, each with a 5 s DTMF window.
     let long = json!({ "times": 3, "finishkey": "1" });
 
     let first = send(NARROW, "13800200100", short()).await;
@@ -61,7 +61,7 @@ async fn a_full_trunk_makes_calls_wait() {
     let ended = world.carrier().wait_for("13800200100", "ended").await;
     let invited = world.carrier().wait_for("13800200200", "invite").await;
     let between_us = at_us(&invited) - at_us(&ended);
-    // The line is freed after the BYE's response and the CDR write.
+    // The channel is freed after the BYE's response and the CDR write.
     assert!((0..=2_000_000).contains(&between_us), "the second was dialled after {between_us} µs");
 
     let callback = world.customer.wait_for_result(&too_late.request_id).await;
@@ -94,8 +94,8 @@ async fn failover_respects_the_next_trunks_rate_limit() {
         let uri = format!("sip:127.0.0.1:{};transport=tcp", ports.named(0));
         let trunks = document["trunks"].as_array_mut().unwrap();
         trunks.push(json!({ "name": "closed", "uri": uri }));
-        let lines = document["accounts"][0]["caller_ids"].as_array_mut().unwrap();
-        lines.push(json!({ "number": CLOSED_FIRST, "trunks": ["closed", "carrier-a"] }));
+        let caller_ids = document["accounts"][0]["caller_ids"].as_array_mut().unwrap();
+        caller_ids.push(json!({ "number": CLOSED_FIRST, "trunks": ["closed", "carrier-a"] }));
     };
     let world = World::start(WorldConfig { tenant: Some(&tenant), ..WorldConfig::default() }).await;
     let fields = json!({ "from": CLOSED_FIRST, "times": 1 });

@@ -15,7 +15,7 @@ use crate::support::audio::tone_prompts::{PROGRESS_TONE_HZ, TO_CALLEE as NOTICE}
 use crate::support::centre::{self, A, CUSTOMERS, HOTLINE, MUSIC, assert_has, merged};
 use crate::support::clients::api::AcceptedNotice;
 use crate::support::clients::conversations::{Conversation, ConversationWorld};
-use crate::support::phones::gateway::{Gateway, Received, SDP, sdp};
+use crate::support::phones::gateway::{Gateway, Received, SDP_CONTENT_TYPE, sdp};
 use crate::support::phones::handsets::{CALLEE_HZ, CALLER_HZ, EARLY_HZ, THIRD_HZ};
 use crate::support::phones::rtp_endpoint::{RtpEndpoint, now_us};
 use crate::support::phones::softphone::Softphone;
@@ -36,10 +36,9 @@ async fn start_with(fields: Value, more_settings: Value) -> (ConversationWorld, 
     let gateway = Gateway::bind().await;
     let trunk =
         merged(json!({ "uri": format!("sip:{}", gateway.address()), "probe_s": 0 }), &fields);
-    let speech =
+    let default_config =
         serde_yaml::from_str::<Value>(include_str!("../../../../deploy/yunling.yaml")).unwrap();
-    let settings =
-        json!({ "speech": speech["speech"], "calls": { "mobile_areas": { "139100099": "021" } } });
+    let settings = json!({ "speech": default_config["speech"], "calls": { "mobile_areas": { "139100099": "021" } } });
     let steps = json!({ "start": { "hang_up": { "say": centre::say(NOTICE) } } });
     let world = ConversationWorld::start(merged(settings, &more_settings), |document| {
         let account = &mut document["accounts"][0];
@@ -70,7 +69,7 @@ async fn capture_invite(world: &World, gateway: &Gateway, to: &str) -> Received 
 }
 
 /// Confirms the notice once the callee hears it, and asserts that the call has exactly one result.
-async fn confirm(
+async fn confirm_notice(
     world: &World,
     gateway: &Gateway,
     endpoint: &RtpEndpoint,
@@ -105,13 +104,15 @@ async fn media_socket() -> (UdpSocket, String) {
 }
 
 /// Starts a click-to-call and answers as the caller. Also returns the callee's INVITE.
-async fn click<'a>(
+async fn start_click_to_call<'a>(
     world: &'a World,
     gateway: &Gateway,
 ) -> (Conversation<'a>, RtpEndpoint, Received) {
     let sid = world.api.click_to_call("13800100050", CALLEE, &json!({})).await;
     let caller = RtpEndpoint::start(CALLER_HZ).await;
-    gateway.respond(&gateway.receive("INVITE").await, 200, SDP, sdp(caller.port(), 1)).await;
+    gateway
+        .respond(&gateway.receive("INVITE").await, 200, SDP_CONTENT_TYPE, sdp(caller.port(), 1))
+        .await;
     let invite = gateway.receive(&format!("INVITE sip:{CALLEE}")).await;
     (Conversation::from_sid(world, &sid), caller, invite)
 }
@@ -119,7 +120,7 @@ async fn click<'a>(
 /// Answers as the callee, and waits until both parties hear each other.
 async fn bridge(gateway: &Gateway, invite: &Received, caller: &RtpEndpoint) -> RtpEndpoint {
     let callee = RtpEndpoint::start(CALLEE_HZ).await;
-    gateway.respond(invite, 200, SDP, sdp(callee.port(), 1)).await;
+    gateway.respond(invite, 200, SDP_CONTENT_TYPE, sdp(callee.port(), 1)).await;
     connected((caller, CALLER_HZ), (&callee, CALLEE_HZ)).await;
     callee
 }
@@ -137,15 +138,15 @@ async fn hang_up(gateway: &Gateway, invite: &Received, conversation: &Conversati
 
 /// Waits until the node has sent this much more audio, which measures time on the node's clock.
 async fn receive_audio(endpoint: &RtpEndpoint, seconds: usize) {
-    let wanted = endpoint.received_audio().frames().len() + seconds * 50;
+    let target_frames = endpoint.received_audio().frames().len() + seconds * 50;
     endpoint
-        .wait_for_audio(&format!("{seconds} s of audio"), |frames| frames.len() >= wanted)
+        .wait_for_audio(&format!("{seconds} s of audio"), |frames| frames.len() >= target_frames)
         .await;
 }
 
 #[tokio::test]
 async fn dialling_rules_apply_only_to_the_called_number() {
-    for (trunk, caller, numbers) in [
+    for (trunk, caller_id, numbers) in [
         (
             json!({ "number_format": { "prefix": "9901" } }),
             "01080001001",
@@ -169,7 +170,7 @@ async fn dialling_rules_apply_only_to_the_called_number() {
             assert_eq!(invite.uri(), format!("sip:{dialled}@{}", gateway.address()));
             for header in ["From", "P-Asserted-Identity"] {
                 assert!(
-                    invite.header(header).starts_with(&format!("<sip:{caller}@")),
+                    invite.header(header).starts_with(&format!("<sip:{caller_id}@")),
                     "{}",
                     invite.text
                 );
@@ -179,7 +180,7 @@ async fn dialling_rules_apply_only_to_the_called_number() {
 }
 
 #[tokio::test]
-async fn an_ims_line_registers_calls_and_is_called_in_its_domain() {
+async fn an_ims_trunk_registers_calls_and_is_called_in_its_domain() {
     let trunk = json!({ "domain": "ims.invalid", "user_phone": true, "from_user": "line7",
         "register": true, "register_user": "line7" });
     let (ConversationWorld { world, .. }, gateway) = &start(trunk).await;
@@ -200,9 +201,14 @@ async fn an_ims_line_registers_calls_and_is_called_in_its_domain() {
     assert!(invite.header("From").starts_with("<sip:line7@ims.invalid;user=phone>;tag="));
     assert_eq!(invite.header("P-Asserted-Identity"), "<sip:01080001001@ims.invalid;user=phone>");
     gateway
-        .respond(&invite, 200, &format!("Contact: <{called}>\r\n{SDP}"), sdp(endpoint.port(), 1))
+        .respond(
+            &invite,
+            200,
+            &format!("Contact: <{called}>\r\n{SDP_CONTENT_TYPE}"),
+            sdp(endpoint.port(), 1),
+        )
         .await;
-    confirm(world, gateway, &endpoint, &notice).await;
+    confirm_notice(world, gateway, &endpoint, &notice).await;
 
     // The hotline is only in To, the body is multipart, and the Contact is unreachable.
     let (endpoint, address) = (RtpEndpoint::start(CALLER_HZ).await, gateway.address());
@@ -214,7 +220,7 @@ async fn an_ims_line_registers_calls_and_is_called_in_its_domain() {
             world.node.sip()
         )
     };
-    let body = format!("--b\r\n{SDP}\r\n{}\r\n--b--\r\n", sdp(endpoint.port(), 1));
+    let body = format!("--b\r\n{SDP_CONTENT_TYPE}\r\n{}\r\n--b--\r\n", sdp(endpoint.port(), 1));
     gateway
         .send(request("INVITE", &format!("<sip:{HOTLINE}@ims.invalid>"), &body), world.node.sip())
         .await;
@@ -232,13 +238,15 @@ async fn newest_sdp_wins_even_in_a_multipart_body() {
     let (endpoint, notice) =
         (RtpEndpoint::start(CALLEE_HZ).await, notice(world, CALLEE, json!({})).await);
     let (invite, (_ringback, early)) = (gateway.receive("INVITE").await, media_socket().await);
-    gateway.respond(&invite, 183, &format!("Require: 100rel\r\nRSeq: 1\r\n{SDP}"), early).await;
+    gateway
+        .respond(&invite, 183, &format!("Require: 100rel\r\nRSeq: 1\r\n{SDP_CONTENT_TYPE}"), early)
+        .await;
     gateway.confirm("PRACK").await;
     let isup = b"--b\r\nContent-Type: application/isup\r\n\r\n\x09\x01\xff\x00\r\n";
-    let media = format!("--b\r\n{SDP}\r\n{}\r\n--b--\r\n", sdp(endpoint.port(), 2));
+    let media = format!("--b\r\n{SDP_CONTENT_TYPE}\r\n{}\r\n--b--\r\n", sdp(endpoint.port(), 2));
     let body = [isup, media.as_bytes()].concat();
     gateway.respond(&invite, 200, "Content-Type: multipart/mixed;boundary=b\r\n", body).await;
-    confirm(world, gateway, &endpoint, &notice).await;
+    confirm_notice(world, gateway, &endpoint, &notice).await;
 }
 
 #[tokio::test]
@@ -249,8 +257,10 @@ async fn a_redirect_within_the_trunk_is_followed() {
     let other = Gateway::bind().await;
     let contact = format!("Contact: <sip:{CALLEE}@{}>\r\n", other.address());
     gateway.respond(&gateway.receive("INVITE").await, 302, &contact, "").await;
-    other.respond(&other.receive("INVITE").await, 200, SDP, sdp(endpoint.port(), 1)).await;
-    confirm(world, &other, &endpoint, &notice).await;
+    other
+        .respond(&other.receive("INVITE").await, 200, SDP_CONTENT_TYPE, sdp(endpoint.port(), 1))
+        .await;
+    confirm_notice(world, &other, &endpoint, &notice).await;
 }
 
 #[tokio::test]
@@ -259,12 +269,12 @@ async fn a_gateway_with_an_unreachable_contact_gets_the_ack_and_the_bye() {
     let (endpoint, notice) =
         (RtpEndpoint::start(CALLEE_HZ).await, notice(world, CALLEE, json!({})).await);
     let (invite, unreachable) = (gateway.receive("INVITE").await, Gateway::bind().await);
-    let headers = format!("Contact: <sip:{}>\r\n{SDP}", unreachable.address());
+    let headers = format!("Contact: <sip:{}>\r\n{SDP_CONTENT_TYPE}", unreachable.address());
     gateway.respond(&invite, 200, &headers, sdp(endpoint.port(), 1)).await;
     unreachable.receive("ACK").await;
     gateway.respond(&invite, 200, &headers, sdp(endpoint.port(), 1)).await;
     gateway.receive("ACK").await;
-    confirm(world, gateway, &endpoint, &notice).await;
+    confirm_notice(world, gateway, &endpoint, &notice).await;
 }
 
 #[tokio::test]
@@ -273,7 +283,7 @@ async fn prompt_is_padded_with_silence() {
     let endpoint = RtpEndpoint::start(CALLEE_HZ).await;
     let notice = notice(world, CALLEE, json!({ "finishkey": "" })).await;
     let (invite, answered_us) = (gateway.receive("INVITE").await, now_us());
-    gateway.respond(&invite, 200, SDP, sdp(endpoint.port(), 1)).await;
+    gateway.respond(&invite, 200, SDP_CONTENT_TYPE, sdp(endpoint.port(), 1)).await;
     gateway.confirm("BYE").await;
     let (heard, bye_us) =
         (endpoint.received_audio().expect_once("the notice", NOTICE.hz), now_us());
@@ -289,7 +299,7 @@ async fn an_answered_call_without_media_is_flagged() {
     let (ConversationWorld { world, .. }, gateway) = &start(json!({})).await;
     let notice = notice(world, CALLEE, json!({ "finishkey": "" })).await;
     let (invite, (_silent, media)) = (gateway.receive("INVITE").await, media_socket().await);
-    gateway.respond(&invite, 200, SDP, media).await;
+    gateway.respond(&invite, 200, SDP_CONTENT_TYPE, media).await;
     gateway.confirm("BYE").await;
     wait_for_result(world, &notice).await;
     let record = world.api.get(&format!("/api/v1/cdrs/{}", notice.call_id)).await.body;
@@ -306,7 +316,7 @@ async fn inband_dtmf_is_detected_although_telephone_event_was_negotiated() {
     let (ConversationWorld { world, .. }, gateway) = &start(json!({})).await;
     let notice = notice(world, CALLEE, json!({})).await;
     let (invite, (socket, media)) = (gateway.receive("INVITE").await, media_socket().await);
-    gateway.respond(&invite, 200, SDP, media).await;
+    gateway.respond(&invite, 200, SDP_CONTENT_TYPE, media).await;
     // DTMF is accepted from the start of the notice's last item.
     let mut packet = [0; 2_000];
     while socket
@@ -322,9 +332,9 @@ async fn inband_dtmf_is_detected_although_telephone_event_was_negotiated() {
 #[tokio::test]
 async fn ringback_follows_early_media_that_stops() {
     let (ConversationWorld { world, .. }, gateway) = &start(json!({})).await;
-    let (_, caller, invite) = click(world, gateway).await;
+    let (_, caller, invite) = start_click_to_call(world, gateway).await;
     let (socket, media) = media_socket().await;
-    gateway.respond(&invite, 183, SDP, media).await;
+    gateway.respond(&invite, 183, SDP_CONTENT_TYPE, media).await;
     send_tones(&socket, &invite, &[f32::from(EARLY_HZ)], 50).await;
     caller.has_heard(EARLY_HZ).await;
     gateway.respond(&invite, 180, "", "").await;
@@ -336,7 +346,7 @@ async fn a_sendonly_hold_without_media_outlasts_the_silence_limit() {
     const SILENCE_S: usize = 3;
     let settings = json!({ "rtp": { "silence_s": SILENCE_S } });
     let (ConversationWorld { world, .. }, gateway) = &start_with(json!({}), settings).await;
-    let (conversation, caller, invite) = click(world, gateway).await;
+    let (conversation, caller, invite) = start_click_to_call(world, gateway).await;
     let callee = bridge(gateway, &invite, &caller).await;
 
     let hold = format!("{}a=sendonly\r\n", sdp(callee.port(), 2));
@@ -358,9 +368,9 @@ async fn media_from_another_address_needs_media_from() {
         [(json!({ "media_from": ["127.0.0.2/31"] }), true), (json!({}), false)]
     {
         let (ConversationWorld { world, .. }, gateway) = &start(trunk).await;
-        let (conversation, caller, invite) = click(world, gateway).await;
+        let (conversation, caller, invite) = start_click_to_call(world, gateway).await;
         let (_silent, media) = media_socket().await;
-        gateway.respond(&invite, 200, SDP, media).await;
+        gateway.respond(&invite, 200, SDP_CONTENT_TYPE, media).await;
         let callee = RtpEndpoint::unannounced("127.0.0.3", invite.media(), CALLEE_HZ).await;
         if is_allowed {
             connected((&caller, CALLER_HZ), (&callee, CALLEE_HZ)).await;
@@ -382,7 +392,7 @@ async fn media_from_another_address_needs_media_from() {
 async fn a_source_that_changes_port_needs_relatch() {
     for (trunk, follows) in [(json!({ "relatch": true }), true), (json!({}), false)] {
         let (ConversationWorld { world, .. }, gateway) = &start(trunk).await;
-        let (conversation, caller, invite) = click(world, gateway).await;
+        let (conversation, caller, invite) = start_click_to_call(world, gateway).await;
         let callee = bridge(gateway, &invite, &caller).await;
 
         // The new source has its own tone, so that late packets of the old one do not count.
@@ -402,7 +412,7 @@ async fn a_source_that_changes_port_needs_relatch() {
 #[tokio::test]
 async fn delayed_dtmf_crosses_a_bridge_once() {
     let (ConversationWorld { world, .. }, gateway) = &start(json!({})).await;
-    let (conversation, caller, invite) = click(world, gateway).await;
+    let (conversation, caller, invite) = start_click_to_call(world, gateway).await;
     let callee = bridge(gateway, &invite, &caller).await;
 
     caller.press_delayed('1', 200);

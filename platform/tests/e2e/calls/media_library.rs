@@ -42,7 +42,7 @@ async fn received_audio(world: &World, to: &str, recording: &str) -> Vec<i16> {
     Carrier::recording(&world.carrier().wait_for(to, "ended").await)
 }
 
-fn rendered(file: &[u8]) -> Vec<i16> {
+fn expected_samples(file: &[u8]) -> Vec<i16> {
     Law::Pcma.decode(&import(file, ImportOptions::default()).unwrap().alaw)
 }
 
@@ -60,9 +60,9 @@ async fn callees_hear_the_uploaded_audio() {
             assert_eq!((status, &replaced["version"]), (StatusCode::OK, &json!(2)), "{replaced}");
         }
         let heard = received_audio(&world, to, "own.mp3").await;
-        let mut listener = RecordingCursor::new(&heard, Law::Pcma);
-        listener.expect(label, &rendered(file));
-        listener.expect_end();
+        let mut cursor = RecordingCursor::new(&heard, Law::Pcma);
+        cursor.expect(label, &expected_samples(file));
+        cursor.expect_end();
         let found = sound::find(&studio, &sound::to_floats(&heard), 0..heard.len());
         assert!(
             found.correlation > MIN_SIMILARITY,

@@ -14,7 +14,7 @@ use crate::support::world::{World, WorldConfig};
 use crate::support::{POLL_INTERVAL, TIMEOUT};
 
 /// The caller ID of the trunk that requires a password.
-const CHALLENGED: &str = "01080001401";
+const CHALLENGED_CALLER_ID: &str = "01080001401";
 const USER: &str = "trunk-user";
 const PASSWORD: &str = "trunk-password";
 const REALM: &str = "gateway.example";
@@ -89,9 +89,10 @@ async fn start_challenger() -> SocketAddr {
             if !request.starts_with("INVITE") {
                 continue;
             }
-            let repeated = ["Via:", "From:", "To:", "Call-ID:", "CSeq:"];
-            let lines =
-                request.lines().filter(|line| repeated.iter().any(|name| line.starts_with(name)));
+            let copied_headers = ["Via:", "From:", "To:", "Call-ID:", "CSeq:"];
+            let lines = request
+                .lines()
+                .filter(|line| copied_headers.iter().any(|name| line.starts_with(name)));
             let head = lines
                 .map(|line| {
                     if line.starts_with("To:") {
@@ -124,8 +125,8 @@ async fn start_world() -> World {
             "name": "challenger", "uri": format!("sip:{gateway}"), "username": USER, "password": PASSWORD,
         });
         document["trunks"].as_array_mut().unwrap().push(trunk);
-        let lines = document["accounts"][0]["caller_ids"].as_array_mut().unwrap();
-        lines.push(json!({ "number": CHALLENGED, "trunks": ["challenger"] }));
+        let caller_ids = document["accounts"][0]["caller_ids"].as_array_mut().unwrap();
+        caller_ids.push(json!({ "number": CHALLENGED_CALLER_ID, "trunks": ["challenger"] }));
         document["accounts"]
             .as_array_mut()
             .unwrap()
@@ -212,7 +213,7 @@ fn packets(capture: &[u8]) -> Vec<&[u8]> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn passwords_are_not_in_a_trace() {
     let world = start_world().await;
-    let conversation = place_call(&world, CHALLENGED, "13800660100").await;
+    let conversation = place_call(&world, CHALLENGED_CALLER_ID, "13800660100").await;
     let trace = wait_for_trace(&world, &conversation).await;
     let expected = ["INVITE", "407", "ACK", "INVITE", "486", "ACK"];
     assert_eq!(start_lines(&trace), expected);
@@ -222,8 +223,8 @@ async fn passwords_are_not_in_a_trace() {
     for secret in [PASSWORD, USER, "response=", "cnonce="] {
         assert!(!text.contains(secret), "{secret}: {text}");
     }
-    let shown = trace.to_string();
-    assert!(!shown.contains(REALM) && !shown.contains("abc123"), "{shown}");
+    let tenant_view = trace.to_string();
+    assert!(!tenant_view.contains(REALM) && !tenant_view.contains("abc123"), "{tenant_view}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -45,9 +45,10 @@ struct Case {
     ladders: [&'static [SippStep]; 4],
     /// Extra click2call fields.
     fields: Value,
-    /// The script to run, as in support/steps.rs. A step is `cancel`, or a party and one of `cue`
-    /// (its ladder continues), `joins`, `told STATUS`, `hears HZ` (now), `heard HZ` (at any time,
-    /// for short tones), `misses HZ` (not now), `press KEY` and `gets KEY`.
+    /// The script to run, as in the `steps` support module. A step is `cancel`, or a party and one
+    /// of `cue` (its ladder continues), `joins`, `told STATUS` (a status callback arrives), `hears
+    /// HZ` (now), `heard HZ` (at any time, for short tones), `misses HZ` (not now), `press KEY` and
+    /// `gets KEY`.
     steps: &'static str,
     bye_type: &'static str,
     ended_by: &'static str,
@@ -58,7 +59,7 @@ struct Case {
 }
 
 /// A phone that answers and finally receives a BYE.
-const UP: &[SippStep] =
+const ANSWERS: &[SippStep] =
     &[ReceiveInvite, Respond(100), Respond(180), RespondWithSdp(200), ReceiveAck, ReceiveBye];
 /// A phone that answers, and hangs up on cue.
 const HANGS_UP: &[SippStep] =
@@ -72,7 +73,7 @@ const ANSWERS_AND_HANGS_UP_ON_CUE: &[SippStep] =
 const NEVER_ANSWERS: &[SippStep] = &[ReceiveInvite, Respond(180), ReceiveCancel];
 
 /// A leg that rang and was answered.
-const DONE: (&str, bool) = ("completed", true);
+const COMPLETED: (&str, bool) = ("completed", true);
 /// Prefixes the steps that add a third party.
 macro_rules! three {
     ($then:literal) => {
@@ -98,13 +99,19 @@ fn case(
 
 /// Returns the cases for each kind of response to the INVITE.
 fn answer_cases() -> Vec<Case> {
-    const CALLEE: (&str, &str) = ("4", "callee");
+    const CALLEE_HUNG_UP: (&str, &str) = ("4", "callee");
     const NOT_REACHED: (&str, &str) = ("2", "callee");
     vec![
         Case {
             steps: "caller hears 450, callee cue, caller hears 850, callee hears 650, callee cue",
             heard: &[&[450, CALLEE_HZ], &[CALLER_HZ]],
-            ..case("180 and an answer", UP, ANSWERS_AND_HANGS_UP_ON_CUE, CALLEE, &[DONE, DONE])
+            ..case(
+                "180 and an answer",
+                ANSWERS,
+                ANSWERS_AND_HANGS_UP_ON_CUE,
+                CALLEE_HUNG_UP,
+                &[COMPLETED, COMPLETED],
+            )
         },
         Case {
             steps: "caller hears 850, callee cue, callee hears 650, callee cue",
@@ -112,7 +119,7 @@ fn answer_cases() -> Vec<Case> {
             heard: &[&[CALLEE_HZ], &[CALLER_HZ]],
             ..case(
                 "183 with media",
-                UP,
+                ANSWERS,
                 &[
                     ReceiveInvite,
                     RespondWithSdp(183),
@@ -122,13 +129,13 @@ fn answer_cases() -> Vec<Case> {
                     Cue,
                     Bye,
                 ],
-                CALLEE,
-                &[DONE, DONE],
+                CALLEE_HUNG_UP,
+                &[COMPLETED, COMPLETED],
             )
         },
         case(
             "183 with media, then 180",
-            UP,
+            ANSWERS,
             &[
                 ReceiveInvite,
                 RespondWithSdp(183),
@@ -139,54 +146,60 @@ fn answer_cases() -> Vec<Case> {
                 ReceiveAck,
                 Bye,
             ],
-            CALLEE,
-            &[DONE, DONE],
+            CALLEE_HUNG_UP,
+            &[COMPLETED, COMPLETED],
         ),
         case(
             "183 without media",
-            UP,
+            ANSWERS,
             &[ReceiveInvite, Respond(183), Pause(200), RespondWithSdp(200), ReceiveAck, Bye],
-            CALLEE,
-            &[DONE, DONE],
+            CALLEE_HUNG_UP,
+            &[COMPLETED, COMPLETED],
         ),
         case(
             "a bare 200",
-            UP,
+            ANSWERS,
             &[ReceiveInvite, RespondWithSdp(200), ReceiveAck, Pause(300), Bye],
-            CALLEE,
-            &[DONE, ("completed", false)],
+            CALLEE_HUNG_UP,
+            &[COMPLETED, ("completed", false)],
         ),
         Case {
             heard: &[&[450], &[]],
             ..case(
                 "busy",
-                UP,
+                ANSWERS,
                 &[ReceiveInvite, Respond(486), ReceiveAck],
                 NOT_REACHED,
-                &[DONE, ("failed", false)],
+                &[COMPLETED, ("failed", false)],
             )
         },
         case(
             "declined after ringing",
-            UP,
+            ANSWERS,
             &[ReceiveInvite, Respond(180), Pause(300), Respond(603), ReceiveAck],
             NOT_REACHED,
-            &[DONE, ("failed", true)],
+            &[COMPLETED, ("failed", true)],
         ),
-        case("nobody answers", UP, NEVER_ANSWERS, NOT_REACHED, &[DONE, ("time-out", true)]),
+        case(
+            "nobody answers",
+            ANSWERS,
+            NEVER_ANSWERS,
+            NOT_REACHED,
+            &[COMPLETED, ("time-out", true)],
+        ),
         case(
             "the network says that nobody answers",
-            UP,
+            ANSWERS,
             &[ReceiveInvite, Respond(180), Respond(480), ReceiveAck],
             NOT_REACHED,
-            &[DONE, ("no-answer", true)],
+            &[COMPLETED, ("no-answer", true)],
         ),
         case(
             "Q.850 says that nobody answers",
-            UP,
+            ANSWERS,
             &[ReceiveInvite, Refuse(503, "Q.850;cause=19"), ReceiveAck],
             NOT_REACHED,
-            &[DONE, ("no-answer", false)],
+            &[COMPLETED, ("no-answer", false)],
         ),
         Case {
             fields: json!({
@@ -198,10 +211,10 @@ fn answer_cases() -> Vec<Case> {
             heard: &[&[1_850, 2_050], &[]],
             ..case(
                 "ringbackMode 1: our voices in place of the network's",
-                UP,
+                ANSWERS,
                 &[ReceiveInvite, RespondWithSdp(183), Cue, Respond(486), ReceiveAck],
                 NOT_REACHED,
-                &[DONE, ("failed", true)],
+                &[COMPLETED, ("failed", true)],
             )
         },
         case(
@@ -238,7 +251,7 @@ fn ending_cases() -> Vec<Case> {
         Case {
             fields: with_greeting(),
             steps: "caller hears 1650, cancel",
-            ..case("cancelled in the greeting", UP, &[], ("1", "api"), &[DONE])
+            ..case("cancelled in the greeting", ANSWERS, &[], ("1", "api"), &[COMPLETED])
         },
         Case {
             steps: "callee told ringing, caller hears 450, caller cue",
@@ -247,37 +260,55 @@ fn ending_cases() -> Vec<Case> {
                 HANGS_UP,
                 NEVER_ANSWERS,
                 ("1", "caller"),
-                &[DONE, ("failed", true)],
+                &[COMPLETED, ("failed", true)],
             )
         },
         Case {
             steps: "callee told ringing, cancel",
             ..case(
                 "cancelled while the callee rings",
-                UP,
+                ANSWERS,
                 NEVER_ANSWERS,
                 ("1", "api"),
-                &[DONE, ("failed", true)],
+                &[COMPLETED, ("failed", true)],
             )
         },
         Case {
             fields: json!({ "calleeVoice": tone_prompts::LONG_TO_CALLEE.name }),
             steps: "callee hears 2450, cancel",
-            ..case("cancelled in a private prompt", UP, UP, ("3", "api"), &[DONE, DONE])
+            ..case(
+                "cancelled in a private prompt",
+                ANSWERS,
+                ANSWERS,
+                ("3", "api"),
+                &[COMPLETED, COMPLETED],
+            )
         },
         Case {
             steps: "caller hears 850, callee hears 650, cancel, cancel",
-            ..case("cancelled in the talk", UP, UP, ("3", "api"), &[DONE, DONE])
+            ..case("cancelled in the talk", ANSWERS, ANSWERS, ("3", "api"), &[COMPLETED, COMPLETED])
         },
         Case {
             fields: json!({ "maxDuration": 2 }),
             steps: "caller heard 850, callee heard 650",
-            ..case("as long as it may be", UP, UP, ("5", "time_limit"), &[DONE, DONE])
+            ..case(
+                "as long as it may be",
+                ANSWERS,
+                ANSWERS,
+                ("5", "time_limit"),
+                &[COMPLETED, COMPLETED],
+            )
         },
         Case {
             fields: json!({ "maxDuration": 62, "lastMinVoice": tone_prompts::LAST_MINUTE.name }),
             steps: "caller heard 2650, callee heard 2650, caller cue",
-            ..case("the last minute is announced", HANGS_UP, UP, ("3", "caller"), &[DONE, DONE])
+            ..case(
+                "the last minute is announced",
+                HANGS_UP,
+                ANSWERS,
+                ("3", "caller"),
+                &[COMPLETED, COMPLETED],
+            )
         },
         Case {
             fields: json!({
@@ -291,10 +322,10 @@ fn ending_cases() -> Vec<Case> {
             heard: &[&[450, CALLEE_HZ, 1_650, 2_250], &[CALLER_HZ, 2_450]],
             ..case(
                 "each prompt to its own",
-                UP,
+                ANSWERS,
                 ANSWERS_AND_HANGS_UP_ON_CUE,
                 ("4", "callee"),
-                &[DONE, DONE],
+                &[COMPLETED, COMPLETED],
             )
         },
     ]
@@ -302,39 +333,57 @@ fn ending_cases() -> Vec<Case> {
 
 /// Returns the cases with three or more parties.
 fn three_party_cases() -> Vec<Case> {
-    const THREE: &[(&str, bool)] = &[DONE, DONE, DONE];
+    const THREE_COMPLETED: &[(&str, bool)] = &[COMPLETED, COMPLETED, COMPLETED];
     vec![
         Case {
-            ladders: [HANGS_UP, UP, ANSWERS_AND_HANGS_UP_ON_CUE, &[]],
+            ladders: [HANGS_UP, ANSWERS, ANSWERS_AND_HANGS_UP_ON_CUE, &[]],
             steps: three!("third cue, third told completed, callee hears 650, caller cue"),
             heard: &[&[450, CALLEE_HZ, THIRD_HZ], &[CALLER_HZ, THIRD_HZ], &[CALLER_HZ, CALLEE_HZ]],
-            ..case("the third leaves, the two go on", &[], &[], ("3", "caller"), THREE)
+            ..case("the third leaves, the two go on", &[], &[], ("3", "caller"), THREE_COMPLETED)
         },
         Case {
-            ladders: [HANGS_UP, UP, ANSWERS_AND_HANGS_UP_ON_CUE, &[]],
+            ladders: [HANGS_UP, ANSWERS, ANSWERS_AND_HANGS_UP_ON_CUE, &[]],
             steps: three!(
                 "caller cue, caller told completed, callee misses 650, third misses 650, \
                  callee hears 1050, third hears 850, third cue"
             ),
-            ..case("the caller leaves, the others go on", &[], &[], ("3", "third_party"), THREE)
+            ..case(
+                "the caller leaves, the others go on",
+                &[],
+                &[],
+                ("3", "third_party"),
+                THREE_COMPLETED,
+            )
         },
         Case {
-            ladders: [UP, HANGS_UP, ANSWERS_ON_CUE, &[]],
+            ladders: [ANSWERS, HANGS_UP, ANSWERS_ON_CUE, &[]],
             steps: three!("callee cue"),
-            ..case("the callee leaves, and that is the end", &[], &[], ("4", "callee"), THREE)
+            ..case(
+                "the callee leaves, and that is the end",
+                &[],
+                &[],
+                ("4", "callee"),
+                THREE_COMPLETED,
+            )
         },
         Case {
-            ladders: [UP, HANGS_UP, ANSWERS_AND_HANGS_UP_ON_CUE, ANSWERS_ON_CUE],
+            ladders: [ANSWERS, HANGS_UP, ANSWERS_AND_HANGS_UP_ON_CUE, ANSWERS_ON_CUE],
             steps: three!(
                 "third cue, third told completed, fourth joins, fourth told ringing, fourth cue, \
                  caller hears 1250, callee hears 1250, fourth hears 650, fourth hears 850, \
                  callee cue"
             ),
-            ..case("added twice", &[], &[], ("4", "callee"), &[DONE, DONE, DONE, DONE])
+            ..case(
+                "added twice",
+                &[],
+                &[],
+                ("4", "callee"),
+                &[COMPLETED, COMPLETED, COMPLETED, COMPLETED],
+            )
         },
         Case {
             ladders: [
-                UP,
+                ANSWERS,
                 HANGS_UP,
                 &[ReceiveInvite, Respond(180), Cue, Respond(486), ReceiveAck],
                 &[],
@@ -346,18 +395,18 @@ fn three_party_cases() -> Vec<Case> {
                 &[],
                 &[],
                 ("4", "callee"),
-                &[DONE, DONE, ("failed", true)],
+                &[COMPLETED, COMPLETED, ("failed", true)],
             )
         },
         Case {
-            ladders: [UP, UP, NEVER_ANSWERS, &[]],
+            ladders: [ANSWERS, ANSWERS, NEVER_ANSWERS, &[]],
             steps: "caller hears 850, third joins, third told ringing, cancel",
             ..case(
                 "cancelled while the third rings",
                 &[],
                 &[],
                 ("3", "api"),
-                &[DONE, DONE, ("failed", true)],
+                &[COMPLETED, COMPLETED, ("failed", true)],
             )
         },
     ]
@@ -387,7 +436,7 @@ fn mid_call_cases() -> Vec<Case> {
                     ReceiveBye,
                 ],
                 ("3", "caller"),
-                &[DONE, DONE],
+                &[COMPLETED, COMPLETED],
             )
         },
         Case {
@@ -420,14 +469,14 @@ fn mid_call_cases() -> Vec<Case> {
                     Bye,
                 ],
                 ("4", "callee"),
-                &[DONE, DONE],
+                &[COMPLETED, COMPLETED],
             )
         },
         Case {
             steps: "caller hears 850, callee hears 650, callee cue, callee cue",
             ..case(
                 "both offer at once",
-                UP,
+                ANSWERS,
                 &[
                     ReceiveInvite,
                     Respond(180),
@@ -439,13 +488,19 @@ fn mid_call_cases() -> Vec<Case> {
                     Bye,
                 ],
                 ("4", "callee"),
-                &[DONE, DONE],
+                &[COMPLETED, COMPLETED],
             )
         },
         Case {
             steps: "caller hears 850, callee hears 650, caller press 5, callee gets 5, \
                     callee press #, caller gets #, caller cue",
-            ..case("keys cross the bridge", HANGS_UP, UP, ("3", "caller"), &[DONE, DONE])
+            ..case(
+                "keys cross the bridge",
+                HANGS_UP,
+                ANSWERS,
+                ("3", "caller"),
+                &[COMPLETED, COMPLETED],
+            )
         },
         Case {
             steps: "caller hears 850, callee hears 650, callee cue, caller gets 7, caller cue",
@@ -462,7 +517,7 @@ fn mid_call_cases() -> Vec<Case> {
                     ReceiveBye,
                 ],
                 ("3", "caller"),
-                &[DONE, DONE],
+                &[COMPLETED, COMPLETED],
             )
         },
     ]
@@ -482,7 +537,7 @@ impl Rig {
     async fn start(cases: usize, library: &Path) -> Self {
         let (customer, ports) = (CustomerServer::start().await, Ports::claim());
         let mut document = tenant::document(&[], &customer.url("/notices"));
-        let (mut trunks, mut lines) = (Vec::new(), Vec::new());
+        let (mut trunks, mut caller_ids) = (Vec::new(), Vec::new());
         for (index, party_index) in
             (0..cases).flat_map(|index| [(index, 0), (index, 1), (index, 2), (index, 3)])
         {
@@ -494,10 +549,10 @@ impl Rig {
             trunks.push(
                 json!({ "name": name, "uri": uri, "number_format": "national", "probe_s": 0 }),
             );
-            lines.push(json!({ "number": line(index, party_index), "trunks": [name] }));
+            caller_ids.push(json!({ "number": caller_id(index, party_index), "trunks": [name] }));
         }
         document["trunks"] = trunks.into();
-        document["accounts"][0]["caller_ids"] = lines.into();
+        document["accounts"][0]["caller_ids"] = caller_ids.into();
         let application = &mut document["accounts"][0]["applications"][0];
         application["status_url"] = customer.url("/status").into();
         application["cdr_url"] = customer.url("/cdr").into();
@@ -532,7 +587,7 @@ fn port_offset(index: usize, party_index: usize) -> u16 {
 }
 
 /// Returns the caller ID that routes to one party of a case.
-fn line(index: usize, party_index: usize) -> String {
+fn caller_id(index: usize, party_index: usize) -> String {
     format!("0108000{party_index}{index:03}")
 }
 
@@ -565,7 +620,8 @@ impl<'a> Scenario<'a> {
             let start = Sipp::start(&name, rig.folder.path(), port, endpoint.port(), ladder);
             sipps.push(if ladder.is_empty() { None } else { Some(start.await) });
         }
-        let mut fields = json!({ "callerCli": line(index, 0), "calleeCli": line(index, 1) });
+        let mut fields =
+            json!({ "callerCli": caller_id(index, 0), "calleeCli": caller_id(index, 1) });
         merge(&mut fields, &case.fields);
         let sid = rig.node.api().click_to_call(&number(index, 0), &number(index, 1), &fields).await;
         Self { rig, case, index, sid, endpoints, sipps }
@@ -609,7 +665,7 @@ impl<'a> Scenario<'a> {
             ["cue"] => self.sipps[party_index].as_ref().expect("it has a ladder").cue().await,
             ["joins"] => {
                 let fields =
-                    json!({ "callee": number, "calleeCli": line(self.index, party_index) });
+                    json!({ "callee": number, "calleeCli": caller_id(self.index, party_index) });
                 self.command("addCall", &fields).await;
             }
             ["told", status] => {
@@ -651,7 +707,7 @@ impl<'a> Scenario<'a> {
             .collect();
         assert_eq!(actual, self.case.legs, "{name}: {record:#}");
         for (leg, party_index) in legs.iter().rev().zip(0..) {
-            assert_eq!(text(leg, "from"), line(self.index, party_index), "{name}: {record:#}");
+            assert_eq!(text(leg, "from"), caller_id(self.index, party_index), "{name}: {record:#}");
         }
         for ((party, _), (endpoint, expected)) in
             PARTIES.iter().zip(self.endpoints.iter().zip(self.case.heard))

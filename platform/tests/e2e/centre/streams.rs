@@ -29,7 +29,7 @@ use crate::support::tenant::{APPID, SECRET};
 use crate::support::world::World;
 
 /// Builds a stream step that leads to `done`, or to `end` on failure.
-fn stream(url: &str, fields: Value) -> Value {
+fn stream_step(url: &str, fields: Value) -> Value {
     let step = json!({ "url": url, "wait_s": 15, "next": ["done"], "otherwise": "end" });
     json!({ "stream": merged(step, &fields) })
 }
@@ -37,11 +37,11 @@ fn stream(url: &str, fields: Value) -> Value {
 /// Builds an account whose flow has `steps`, plus the steps `done` and `end`, which play a prompt
 /// and hang up.
 fn account(steps: Value) -> Value {
-    let ends = json!({
+    let final_steps = json!({
         "done": { "hang_up": { "say": say(PROMPT) } },
         "end": { "hang_up": { "say": say(GOODBYE) } },
     });
-    json!({ "flows": [flow(merged(ends, &steps))], "agents": [A.document(json!({}))] })
+    json!({ "flows": [flow(merged(final_steps, &steps))], "agents": [A.document(json!({}))] })
 }
 
 async fn post(world: &World, path: &str, body: Value) -> Reply {
@@ -51,7 +51,7 @@ async fn post(world: &World, path: &str, body: Value) -> Reply {
 #[tokio::test]
 async fn bot_speaks_receives_dtmf_and_hands_over_with_data() {
     let bot = Bot::start().await;
-    let start = stream(&bot.url(), json!({ "parameters": { "topic": "退款" } }));
+    let start = stream_step(&bot.url(), json!({ "parameters": { "topic": "退款" } }));
     let ConversationWorld { world, .. } = &centre::start(account(json!({ "start": start }))).await;
     let (phone, mut agent) = (A.answering_phone(world).await, Agent::login(world, A).await);
     let (caller, conversation) = call_in(world, 0).await;
@@ -113,7 +113,7 @@ async fn every_failure_takes_otherwise_and_names_its_cause() {
     };
     let mut steps = json!({});
     for (index, url) in urls.iter().enumerate() {
-        steps[name(index)] = stream(url, json!({ "otherwise": name(index + 1) }));
+        steps[name(index)] = stream_step(url, json!({ "otherwise": name(index + 1) }));
     }
     let ConversationWorld { world, .. } = &centre::start(account(steps)).await;
     let (caller, conversation) = call_in(world, 0).await;
@@ -135,7 +135,7 @@ async fn every_failure_takes_otherwise_and_names_its_cause() {
 #[tokio::test]
 async fn invalid_messages_are_skipped_and_the_first_is_in_the_timeline() {
     let bot = Bot::start().await;
-    let steps = json!({ "start": stream(&bot.url(), json!({})) });
+    let steps = json!({ "start": stream_step(&bot.url(), json!({})) });
     let ConversationWorld { world, .. } = &centre::start(account(steps)).await;
     let (caller, conversation) = call_in(world, 0).await;
     let session = bot.session(0).await;
@@ -154,12 +154,12 @@ async fn invalid_messages_are_skipped_and_the_first_is_in_the_timeline() {
 }
 
 #[tokio::test]
-async fn the_address_guard_applies() {
+async fn stream_urls_are_checked_by_the_address_guard() {
     let bot = Bot::start().await;
     let by_name = bot.url().replace("127.0.0.1", "localhost");
     let steps = json!({
-        "start": stream(&bot.url(), json!({ "otherwise": "named" })),
-        "named": stream(&by_name, json!({})),
+        "start": stream_step(&bot.url(), json!({ "otherwise": "named" })),
+        "named": stream_step(&by_name, json!({})),
     });
     let settings = json!({ "callbacks": { "allow": [] } });
     let ConversationWorld { world, .. } =
@@ -174,10 +174,10 @@ async fn the_address_guard_applies() {
 }
 
 #[tokio::test]
-async fn a_listener_hears_both_sides_through_a_queue_and_is_not_heard() {
+async fn a_listen_only_stream_hears_both_sides_through_a_queue_and_is_not_heard() {
     let bot = Bot::start().await;
     let steps = json!({
-        "start": stream(&bot.url(), json!({ "listen_only": true, "next": ["queue"] })),
+        "start": stream_step(&bot.url(), json!({ "listen_only": true, "next": ["queue"] })),
         "queue": { "queue": { "queue": "support", "otherwise": "done" } },
     });
     let ConversationWorld { world, .. } = &centre::start(account(steps)).await;
@@ -205,8 +205,8 @@ async fn the_api_takes_a_waiting_caller_to_a_bot_and_back() {
     caller.has_heard(MUSIC.hz).await;
     let streams = format!("conversations/{}/streams", conversation.sid);
     let http = CustomerServer::start().await;
-    let not_a_socket = http.url("/").replace("http", "ws");
-    for url in ["https://bot.example.com", &not_a_socket] {
+    let non_websocket_url = http.url("/").replace("http", "ws");
+    for url in ["https://bot.example.com", &non_websocket_url] {
         let refused = post(world, &streams, json!({ "url": url })).await;
         assert_eq!(refused.status, 400, "{refused:?}");
         assert!(refused.body.to_string().contains("url"), "{refused:?}");
@@ -256,7 +256,7 @@ async fn the_api_listens_to_a_click_to_call() {
 #[tokio::test]
 async fn an_outbound_call_starts_in_a_flow() {
     let bot = Bot::start().await;
-    let steps = json!({ "start": stream(&bot.url(), json!({})) });
+    let steps = json!({ "start": stream_step(&bot.url(), json!({})) });
     let ConversationWorld { world, .. } = &centre::start(account(steps)).await;
     let callee = customer_phone(world, 0).await;
     let call = json!({
@@ -293,7 +293,7 @@ async fn an_outbound_call_starts_in_a_flow() {
 #[tokio::test]
 async fn a_campaign_gives_each_rows_columns_to_its_flow() {
     let bot = Bot::start().await;
-    let steps = json!({ "start": stream(&bot.url(), json!({})) });
+    let steps = json!({ "start": stream_step(&bot.url(), json!({})) });
     let ConversationWorld { world, .. } = &centre::start(account(steps)).await;
     let customers = [customer_phone(world, 0).await, customer_phone(world, 1).await];
     let numbers = customers.each_ref().map(|customer| customer.number.clone());

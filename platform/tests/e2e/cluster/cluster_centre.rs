@@ -17,10 +17,10 @@ use crate::support::servers::bot::{BOT_HZ, Bot};
 use crate::support::servers::postgres::Server;
 use crate::support::{POLL_INTERVAL, TIMEOUT};
 
-/// Starts two nodes. The first is the account's home, and `world.api` points at the second.
+/// Starts two nodes. The first is the account's home node (which runs its ACD), and `world.api`
+/// points at the second.
 async fn two_nodes(server: &Server) -> (ConversationWorld, Node) {
-    let settings =
-        json!({ "database": { "url": server.database().await }, "calls": { "drain_s": 120 } });
+    let settings = json!({ "database": { "url": server.create_database().await }, "calls": { "drain_s": 120 } });
     let supervisor =
         json!({ "email": "lead@example.com", "password": PASSWORD, "role": "supervisor" });
     let account = json!({
@@ -41,7 +41,7 @@ async fn two_nodes(server: &Server) -> (ConversationWorld, Node) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_voicemail_is_deleted_through_another_node() {
     let server = Server::start().await;
-    let settings = json!({ "database": { "url": server.database().await } });
+    let settings = json!({ "database": { "url": server.create_database().await } });
     let voicemail = json!({ "say": centre::say(centre::PROMPT), "max_s": 5, "next": "end" });
     let steps = json!({ "start": { "voicemail": voicemail }, "end": { "hang_up": {} } });
     let account = json!({ "flows": [centre::flow(steps)] });
@@ -95,26 +95,26 @@ async fn a_draining_home_keeps_its_calls_and_hands_its_agents_over() {
         let a = A.answering_phone(world).await;
         let (mut page, _) = Page::open(&second, A).await.unwrap();
         page.request("login", json!({})).await.unwrap();
-        let talking = dial(world, 0, json!({})).await;
-        connected((&talking, CALLER_HZ), (&a, A.hz)).await;
-        let waiting = dial(world, 1, json!({})).await;
-        waiting.has_heard(MUSIC.hz).await;
+        let talking_caller = dial(world, 0, json!({})).await;
+        connected((&talking_caller, CALLER_HZ), (&a, A.hz)).await;
+        let waiting_caller = dial(world, 1, json!({})).await;
+        waiting_caller.has_heard(MUSIC.hz).await;
 
         world.node.process().signal("TERM");
         while !world.node.log().contains("handed a contact centre over") {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
         // This call arrives at the draining node and is queued at its successor.
-        let later = dial(world, 2, json!({})).await;
-        later.has_heard(MUSIC.hz).await;
-        connected((&talking, CALLER_HZ), (&a, A.hz)).await;
+        let later_caller = dial(world, 2, json!({})).await;
+        later_caller.has_heard(MUSIC.hz).await;
+        connected((&talking_caller, CALLER_HZ), (&a, A.hz)).await;
         assert_eq!(a.count("invite"), 1, "the agent is offered no second call");
 
         Agent::new(world, A).act("hangup").await;
-        waiting.hears_only(&[A.hz]).await;
-        later.hears_only(&[MUSIC.hz]).await;
-        waiting.hang_up().await;
-        later.hears_only(&[A.hz]).await;
+        waiting_caller.hears_only(&[A.hz]).await;
+        later_caller.hears_only(&[MUSIC.hz]).await;
+        waiting_caller.hang_up().await;
+        later_caller.hears_only(&[A.hz]).await;
         assert_eq!(page.until(|_| false).await, None, "the page is told to reconnect");
         let (_, state) = Page::open(&second, A).await.unwrap();
         assert_eq!(state["workStatus"], "1");
@@ -134,8 +134,8 @@ async fn agents_survive_their_home_node_and_get_no_second_call() {
     {
         let a = A.answering_phone(&world).await;
         Agent::login(&world, A).await;
-        let talking = dial(&world, 0, json!({})).await;
-        connected((&talking, CALLER_HZ), (&a, A.hz)).await;
+        let talking_caller = dial(&world, 0, json!({})).await;
+        connected((&talking_caller, CALLER_HZ), (&a, A.hz)).await;
         Agent::login(&world, B).await;
     }
     world.node.kill_9();
@@ -147,8 +147,8 @@ async fn agents_survive_their_home_node_and_get_no_second_call() {
     let (a, b) = (A.answering_phone(&world).await, B.answering_phone(&world).await);
     let caller = dial(&world, 1, json!({ "address": second.sip() })).await;
     connected((&caller, CALLER_HZ), (&b, B.hz)).await;
-    let waiting = dial(&world, 2, json!({ "address": second.sip() })).await;
-    waiting.has_heard(MUSIC.hz).await;
+    let waiting_caller = dial(&world, 2, json!({ "address": second.sip() })).await;
+    waiting_caller.has_heard(MUSIC.hz).await;
     assert_eq!(a.count("invite"), 1, "the agent in the dead node's call stays busy");
 }
 

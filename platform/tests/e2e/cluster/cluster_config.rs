@@ -16,13 +16,13 @@ use crate::support::tenant::{ACCOUNT, APPID};
 use crate::support::world::{World, WorldConfig};
 
 async fn two_nodes(server: &Server) -> (World, Node) {
-    let settings = json!({ "database": { "url": server.database().await } });
-    let plan = WorldConfig {
+    let settings = json!({ "database": { "url": server.create_database().await } });
+    let config = WorldConfig {
         settings,
-        tenant: Some(&campaign::limit_lines(200)),
+        tenant: Some(&campaign::limit_channels(200)),
         ..WorldConfig::default()
     };
-    let world = World::start(plan).await;
+    let world = World::start(config).await;
     let tenant = std::fs::read(world.node.folder().join("tenant.yaml")).unwrap();
     let tenant: Value = serde_json::from_slice(&tenant).unwrap();
     let other = Node::start_beside(&world.node, "10001", &tenant).await;

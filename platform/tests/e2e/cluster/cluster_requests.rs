@@ -18,7 +18,7 @@ use crate::support::world::World;
 use crate::support::{POLL_INTERVAL, TIMEOUT};
 
 async fn two_nodes(server: &Server, change: impl Fn(&mut Value)) -> (ConversationWorld, Node) {
-    let settings = json!({ "database": { "url": server.database().await } });
+    let settings = json!({ "database": { "url": server.create_database().await } });
     let setup = ConversationWorld::start(settings, change).await;
     let second = setup.world.node.add_second().await;
     (setup, second)
@@ -28,13 +28,18 @@ async fn phone(world: &World, n: usize, hz: u16) -> Handset<'_> {
     Handset::new(world.carrier(), &format!("138001{n:03}51"), hz, json!({ "ring_ms": 50 })).await
 }
 
-async fn click(api: &Api, caller: &Handset<'_>, callee: &Handset<'_>, fields: Value) -> String {
+async fn connect_click_to_call(
+    api: &Api,
+    caller: &Handset<'_>,
+    callee: &Handset<'_>,
+    fields: Value,
+) -> String {
     let sid = api.click_to_call(&caller.number, &callee.number, &fields).await;
     connected((caller, CALLER_HZ), (callee, CALLEE_HZ)).await;
     sid
 }
 
-fn digits() -> Value {
+fn digits_notice_fields() -> Value {
     json!({ "contents": [{ "type": "digits", "content": "1" }] })
 }
 
@@ -47,7 +52,7 @@ async fn a_conversation_its_recording_and_an_export_are_used_through_the_other_n
     let server = Server::start().await;
     let (ConversationWorld { world, .. }, second) = &two_nodes(&server, |_| {}).await;
     let (caller, callee) = (phone(world, 0, CALLER_HZ).await, phone(world, 1, CALLEE_HZ).await);
-    let sid = click(&world.api, &caller, &callee, json!({ "record": 2 })).await;
+    let sid = connect_click_to_call(&world.api, &caller, &callee, json!({ "record": 2 })).await;
     let other = second.api();
     let list = format!("/Accounts/{ACCOUNT}/Applications/{APPID}/ctc/Conversations");
     other.poll(&format!("{list}/{sid}"), |body| body["conversation"]["state"] == "connected").await;
@@ -73,13 +78,13 @@ async fn a_conversation_its_recording_and_an_export_are_used_through_the_other_n
     other.ctc_command(&sid, "cancelCall", &Value::Null).await;
     let link =
         text(&Conversation::from_sid(world, &sid).wait_for_cdr().await, "recordingUrl").to_owned();
-    let whole = get(&link).send().await.unwrap().bytes().await.unwrap();
+    let recording_bytes = get(&link).send().await.unwrap().bytes().await.unwrap();
     let other_link = link.replace(&world.node.url(), &second.url());
     assert_ne!(other_link, link);
-    assert_eq!(get(&other_link).send().await.unwrap().bytes().await.unwrap(), whole);
+    assert_eq!(get(&other_link).send().await.unwrap().bytes().await.unwrap(), recording_bytes);
     let partial = get(&other_link).header("range", "bytes=100-199").send().await.unwrap();
     assert_eq!(partial.status(), 206);
-    assert_eq!(partial.bytes().await.unwrap(), whole[100..200]);
+    assert_eq!(partial.bytes().await.unwrap(), recording_bytes[100..200]);
 
     let export_request = json!({ "format": "csv" });
     let created = other.send(Method::POST, "/api/v1/cdr-exports", Some(&export_request)).await;
@@ -108,7 +113,7 @@ async fn a_conversation_its_recording_and_an_export_are_used_through_the_other_n
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_limit_is_exact_wherever_calls_start() {
+async fn call_limit_is_exact_across_nodes() {
     let server = Server::start().await;
     let six_calls =
         |document: &mut Value| document["accounts"][0]["limits"]["max_calls"] = json!(6);
@@ -117,20 +122,20 @@ async fn a_limit_is_exact_wherever_calls_start() {
     for n in 0..3 {
         let caller = phone(world, 2 * n, CALLER_HZ).await;
         let callee = phone(world, 2 * n + 1, CALLEE_HZ).await;
-        sids.push(click(&apis[n % 2], &caller, &callee, json!({})).await);
+        sids.push(connect_click_to_call(&apis[n % 2], &caller, &callee, json!({})).await);
     }
     let (caller, callee) = (phone(world, 8, CALLER_HZ).await, phone(world, 9, CALLEE_HZ).await);
-    let seventh =
+    let over_limit_request =
         json!({ "action": "click2call", "caller": caller.number, "callee": callee.number });
     for api in &apis {
-        assert_ne!(api.post_click_to_call(&seventh).await.body["statusCode"], "00000");
+        assert_ne!(api.post_click_to_call(&over_limit_request).await.body["statusCode"], "00000");
     }
     assert_eq!(caller.count("invite"), 0);
     // Channels freed on the first node become available to the second.
     Conversation::from_sid(world, &sids[0]).cancel().await;
     Conversation::from_sid(world, &sids[0]).wait_for_cdr().await;
     let deadline = std::time::Instant::now() + TIMEOUT;
-    while apis[1].post_click_to_call(&seventh).await.body["statusCode"] != "00000" {
+    while apis[1].post_click_to_call(&over_limit_request).await.body["statusCode"] != "00000" {
         assert!(std::time::Instant::now() < deadline, "the freed channels are not available");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
@@ -144,7 +149,8 @@ async fn keys_tokens_and_resources_are_the_same_on_every_node() {
     let (apis, path) =
         ([world.node.api(), second.api()], format!("/Accounts/{ACCOUNT}/VoiceNotices"));
     for n in 0..20 {
-        let (key, body) = (format!("key-{n}"), notice_body(&format!("139{n:06}10"), &digits()));
+        let (key, body) =
+            (format!("key-{n}"), notice_body(&format!("139{n:06}10"), &digits_notice_fields()));
         let headers = [("idempotency-key", key.as_str())];
         let sent = apis.iter().map(|api| api.try_send(Method::POST, &path, Some(&body), &headers));
         let replies: Vec<_> = join_all(sent).await.into_iter().map(Result::unwrap).collect();
@@ -204,15 +210,15 @@ async fn a_draining_node_passes_new_calls_on_and_a_dead_one_is_taken_over() {
     let sid = {
         let (caller, callee) =
             (phone(&world, 0, CALLER_HZ).await, phone(&world, 1, CALLEE_HZ).await);
-        let sid = click(&first, &caller, &callee, json!({ "record": 2 })).await;
+        let sid = connect_click_to_call(&first, &caller, &callee, json!({ "record": 2 })).await;
         world.node.process().signal("TERM");
         while world.node.healthz().await.unwrap().0 == 200 {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
         let (caller, callee) =
             (phone(&world, 2, CALLER_HZ).await, phone(&world, 3, CALLEE_HZ).await);
-        let fields = digits();
-        let clicked = click(&first, &caller, &callee, json!({}));
+        let fields = digits_notice_fields();
+        let clicked = connect_click_to_call(&first, &caller, &callee, json!({}));
         let (notice, _) = join(first.notice("13900000010", &fields), clicked).await;
         world.customer.wait_for_result(&notice.request_id).await;
         sid

@@ -22,7 +22,7 @@ const NOTICES: usize = 200;
 /// Number suffixes that select the simulated handset's behaviour.
 const BEHAVIOURS: [&str; 5] = ["00", "01", "10", "18", "55"];
 
-fn few_lines(document: &mut serde_json::Value) {
+fn limit_channels(document: &mut serde_json::Value) {
     document["trunks"][0]["max_calls"] = json!(40);
     document["trunks"][0]["max_cps"] = json!(1_000);
 }
@@ -61,16 +61,16 @@ async fn backup_and_restore_on_postgresql() {
 
 async fn back_up_and_restore(server: Option<&Server>) {
     let folder = tempfile::tempdir().unwrap();
-    let fresh = async |name: &str| match server {
-        Some(server) => server.database().await,
+    let fresh_database = async |name: &str| match server {
+        Some(server) => server.create_database().await,
         None => test_database::fresh(&folder.path().join(name)).await,
     };
     let settings = json!({
-        "database": { "url": fresh("first").await },
+        "database": { "url": fresh_database("first").await },
         "calls": { "queue_max_wait": { "notices_s": 600 } },
     });
-    let plan = WorldConfig { settings, tenant: Some(&few_lines), ..WorldConfig::default() };
-    let mut world = World::start(plan).await;
+    let config = WorldConfig { settings, tenant: Some(&limit_channels), ..WorldConfig::default() };
+    let mut world = World::start(config).await;
     std::fs::create_dir(world.node.data_dir().join("recordings")).unwrap();
     std::fs::write(world.node.data_dir().join("recordings/a.wav"), b"RIFF").unwrap();
     let posts = (0..NOTICES).map(|n| {
@@ -81,21 +81,21 @@ async fn back_up_and_restore(server: Option<&Server>) {
     world
         .carrier()
         .wait_until("some calls over", TIMEOUT, |events| {
-            let ended =
-                carrier_calls(events).iter().filter(|phone| phone.ended_by.is_some()).count();
+            let ended = carrier_calls(events).iter().filter(|call| call.ended_by.is_some()).count();
             (ended >= NOTICES / 10).then_some(())
         })
         .await;
     let archive = folder.path().join("yunling.tar");
-    let taken = assert_success(backup(&world.node.config(), &archive, &["--with-secrets"]).await);
-    assert!(taken.stderr.contains("files"), "it tells what it does: {taken:?}");
+    let backup_output =
+        assert_success(backup(&world.node.config(), &archive, &["--with-secrets"]).await);
+    assert!(backup_output.stderr.contains("files"), "it tells what it does: {backup_output:?}");
     let reported_before = results::count_events(&world.customer.callbacks());
     // The node keeps running, and dials some numbers that were still queued in the backup.
-    let called = carrier_calls(&world.carrier().events()).len();
+    let call_count = carrier_calls(&world.carrier().events()).len();
     world
         .carrier()
         .wait_until("more calls", TIMEOUT, |events| {
-            (carrier_calls(events).len() >= (called + 20).min(NOTICES)).then_some(())
+            (carrier_calls(events).len() >= (call_count + 20).min(NOTICES)).then_some(())
         })
         .await;
     world.node.kill_9();
@@ -103,7 +103,7 @@ async fn back_up_and_restore(server: Option<&Server>) {
     let refused = restore(&world.node.config(), &archive, &[]).await;
     assert!(!refused.success && refused.stderr.contains("already exists"), "{refused:?}");
 
-    let second = fresh("second").await;
+    let second = fresh_database("second").await;
     let data_dir = folder.path().join("second");
     world.node.change_settings(&json!({ "data_dir": data_dir, "database": { "url": second } }));
     let restored = assert_success(restore(&world.node.config(), &archive, &[]).await);
@@ -117,7 +117,7 @@ async fn back_up_and_restore(server: Option<&Server>) {
     }
     // Callbacks delivered before the backup are not repeated. All others are delivered at least
     // once.
-    let all: HashSet<&str> = accepted.iter().map(|call| call.request_id.as_str()).collect();
+    let request_ids: HashSet<&str> = accepted.iter().map(|call| call.request_id.as_str()).collect();
     let callbacks = world
         .customer
         .wait_until("result of every notice", TIMEOUT, |callbacks| {
@@ -126,7 +126,9 @@ async fn back_up_and_restore(server: Option<&Server>) {
             (reported.len() == NOTICES).then(|| callbacks.to_vec())
         })
         .await;
-    assert!(callbacks.iter().all(|callback| all.contains(callback.field("requestid").as_str())));
+    assert!(
+        callbacks.iter().all(|callback| request_ids.contains(callback.field("requestid").as_str()))
+    );
     assert!(reported_before < NOTICES, "the backup was taken too late: nothing is proven");
     assert_no_number_called_twice(&carrier_calls(&world.carrier().events()));
     let later = world.api.notice("13900000055", &json!({ "times": 1 })).await;
@@ -176,8 +178,9 @@ async fn full_disk_leaves_no_partial_archive() {
     let archive = disk.path().join("yunling.tar");
     let refused = backup(&world.node.config(), &archive, &[]).await;
     assert!(!refused.success, "{refused:?}");
-    let left: Vec<_> = std::fs::read_dir(disk.path()).unwrap().map(|f| f.unwrap().path()).collect();
-    assert_eq!(left, [disk.path().join("ballast")], "{refused:?}");
+    let remaining_files: Vec<_> =
+        std::fs::read_dir(disk.path()).unwrap().map(|f| f.unwrap().path()).collect();
+    assert_eq!(remaining_files, [disk.path().join("ballast")], "{refused:?}");
     drop(full);
     assert!(world.node.healthz().await.is_some_and(|(status, _)| status == 200));
 }

@@ -26,13 +26,13 @@ use crate::support::{POLL_INTERVAL, TIMEOUT, command, until};
 
 const PASSWORD: &str = "a-long-enough-password";
 
-async fn bare_node(settings: Value) -> Node {
+async fn minimal_node(settings: Value) -> Node {
     Node::start(&settings, &json!({ "accounts": [{ "sid": ACCOUNT, "token": TOKEN }] })).await
 }
 
 #[tokio::test]
 async fn systemd_is_notified_of_readiness_and_shutdown() {
-    let mut node = bare_node(json!({})).await;
+    let mut node = minimal_node(json!({})).await;
     assert!(node.terminate().await.success());
     let path = node.folder().join("notify");
     let systemd = UnixDatagram::bind(&path).unwrap();
@@ -54,7 +54,7 @@ async fn systemd_is_notified_of_readiness_and_shutdown() {
 async fn metrics_have_their_own_listener_and_alarm_counters_start_at_zero() {
     let ports = Ports::claim();
     let address = format!("127.0.0.1:{}", ports.named(0));
-    let node = bare_node(json!({ "http": { "metrics_listen": address } })).await;
+    let node = minimal_node(json!({ "http": { "metrics_listen": address } })).await;
     assert_eq!(node.api().get("/metrics").await.status, 404);
     // A refused request must have its route label too.
     assert_ne!(node.api().get("/api/v1/calls/CA1").await.status, 200);
@@ -108,15 +108,15 @@ async fn metrics_show_waiting_callers_and_agents() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_nginx_sample_passes_everything_but_metrics() {
-    Box::pin(through_nginx("")).await;
+    Box::pin(check_through_nginx("")).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_nginx_sample_works_under_a_path_prefix() {
-    Box::pin(through_nginx("/voice")).await;
+    Box::pin(check_through_nginx("/voice")).await;
 }
 
-async fn through_nginx(prefix: &str) {
+async fn check_through_nginx(prefix: &str) {
     let ports = Ports::claim();
     let origin = format!("https://127.0.0.1:{}", ports.named(0));
     let base = format!("{origin}{prefix}");

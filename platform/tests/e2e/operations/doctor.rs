@@ -20,7 +20,7 @@ use crate::support::{command, tenant};
 struct Installation {
     folder: TempDir,
     _ports: Ports,
-    sip: u16,
+    sip_port: u16,
 }
 
 impl Installation {
@@ -46,14 +46,14 @@ impl Installation {
         };
         write("yunling.yaml", &settings);
         write("tenant.yaml", &tenant);
-        Self { folder, _ports: ports, sip }
+        Self { folder, _ports: ports, sip_port: sip }
     }
 
     fn config(&self) -> String {
         self.folder.path().join("yunling.yaml").to_str().unwrap().to_owned()
     }
 
-    fn data(&self) -> std::path::PathBuf {
+    fn data_dir(&self) -> std::path::PathBuf {
         let data = self.folder.path().join("data");
         std::fs::create_dir_all(&data).unwrap();
         data
@@ -167,7 +167,7 @@ async fn each_fault_is_reported_with_advice() {
     type Damage = fn(&Installation);
     let no_damage: Damage = |_| {};
     let no_change: fn(&mut Value) = |_| {};
-    let large: fn(&mut Value) = |tenant| tenant["trunks"][0]["max_calls"] = json!(50_000);
+    let raise_max_calls: fn(&mut Value) = |tenant| tenant["trunks"][0]["max_calls"] = json!(50_000);
     let blocked_url: fn(&mut Value) = |tenant| {
         tenant["accounts"][0]["applications"][0]["notice_url"] = json!("http://10.0.0.1:9/cdr");
     };
@@ -177,13 +177,13 @@ async fn each_fault_is_reported_with_advice() {
     };
     let bad_uri: fn(&mut Value) = |tenant| tenant["trunks"][0]["uri"] = json!("sip:");
     let readable_key: Damage = |installation| {
-        let key = installation.data().join("secret.key");
+        let key = installation.data_dir().join("secret.key");
         std::fs::write(&key, "test 00\n").unwrap();
         std::fs::set_permissions(&key, std::fs::Permissions::from_mode(0o644)).unwrap();
     };
     let corrupt_database: Damage = |installation| {
         std::fs::write(
-            installation.data().join("yunling.db"),
+            installation.data_dir().join("yunling.db"),
             "this is no database at all".repeat(99),
         )
         .unwrap();
@@ -273,7 +273,7 @@ async fn each_fault_is_reported_with_advice() {
             "too few ports",
             carrier.address(),
             json!({}),
-            large,
+            raise_max_calls,
             no_damage,
             "rtp_ports",
             "the trunks allow 50000",
@@ -384,11 +384,11 @@ async fn each_fault_is_reported_with_advice() {
     }
 
     let installation = Installation::new(carrier.address(), &json!({}), |_| {});
-    let _another = UdpSocket::bind(("127.0.0.1", installation.sip)).unwrap();
+    let _port_holder = UdpSocket::bind(("127.0.0.1", installation.sip_port)).unwrap();
     let (_, report) = doctor(&installation.config()).await;
     assert_eq!(
         failed_checks(&report),
-        [format!("sip udp:127.0.0.1:{}", installation.sip)],
+        [format!("sip udp:127.0.0.1:{}", installation.sip_port)],
         "{report:#}"
     );
 }

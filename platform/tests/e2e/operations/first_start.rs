@@ -88,13 +88,13 @@ impl Installation {
     }
 }
 
-pub(crate) fn succeeds(command: &mut Command) -> String {
+pub(crate) fn assert_succeeds(command: &mut Command) -> String {
     let Output { status, stdout, stderr } = command.output().unwrap();
     assert!(status.success(), "{}", String::from_utf8_lossy(&stderr));
     String::from_utf8(stdout).unwrap()
 }
 
-fn fails(command: &mut Command, expected: &str) {
+fn assert_fails(command: &mut Command, expected: &str) {
     let output = command.output().unwrap();
     let error = String::from_utf8_lossy(&output.stderr);
     assert!(!output.status.success() && error.contains(expected), "{error}");
@@ -108,46 +108,50 @@ pub(crate) fn printed_password(output: &str) -> String {
 #[tokio::test]
 async fn init_and_serve_are_enough_to_sign_in_and_apply() {
     let installation = Installation::new();
-    let password = printed_password(&succeeds(&mut installation.init()));
+    let password = printed_password(&assert_succeeds(&mut installation.init()));
     let config = std::fs::read_to_string(installation.file("yunling.yaml")).unwrap();
     let server = installation.serve().await;
     let token = installation.sign_in(&password).await.unwrap();
     assert_eq!(installation.list_jobs(&token).await, 200);
     assert!(!config.contains(&password) && !server.output().contains(&password));
 
-    fails(&mut installation.init(), "already exists");
-    fails(&mut installation.command("init"), "already has an operator");
+    assert_fails(&mut installation.init(), "already exists");
+    assert_fails(&mut installation.command("init"), "already has an operator");
     assert_eq!(std::fs::read_to_string(installation.file("yunling.yaml")).unwrap(), config);
 
     std::fs::write(installation.file("tenant.yaml"), "accounts: [{ sid: acme }]").unwrap();
     let apply = || installation.command("apply --plan -f tenant.yaml");
-    succeeds(apply().env("YUNLING_TOKEN", "a-tenant-token"));
-    fails(apply().env("YUNLING_OPERATOR_TOKEN", "ylo_wrong"), "401");
+    assert_succeeds(apply().env("YUNLING_TOKEN", "a-tenant-token"));
+    assert_fails(apply().env("YUNLING_OPERATOR_TOKEN", "ylo_wrong"), "401");
 }
 
 #[test]
 fn a_failed_init_can_be_repeated() {
     let installation = Installation::new();
-    fails(
+    assert_fails(
         installation.init().args(["--tls-cert", "a.pem", "--tls-key", "a.key"]),
         "http.tls.certificate",
     );
-    fails(installation.init().env("YUNLING_OPERATOR_PASSWORD", "short"), "password");
-    let output =
-        succeeds(installation.init().env("YUNLING_OPERATOR_PASSWORD", "a-long-enough-password"));
+    assert_fails(installation.init().env("YUNLING_OPERATOR_PASSWORD", "short"), "password");
+    let output = assert_succeeds(
+        installation.init().env("YUNLING_OPERATOR_PASSWORD", "a-long-enough-password"),
+    );
     assert!(!output.contains("a-long-enough-password"), "{output}");
 }
 
 #[tokio::test]
 async fn a_reset_replaces_the_password_and_ends_sessions_while_the_node_runs() {
     let installation = Installation::new();
-    let old = printed_password(&succeeds(&mut installation.init()));
+    let old = printed_password(&assert_succeeds(&mut installation.init()));
     let _server = installation.serve().await;
     let token = installation.sign_in(&old).await.unwrap();
 
-    fails(&mut installation.command("reset-password --email other@example.com"), "no operator");
+    assert_fails(
+        &mut installation.command("reset-password --email other@example.com"),
+        "no operator",
+    );
     let mut reset = installation.command("reset-password --email OPS@example.com --disable-2fa");
-    let new = printed_password(&succeeds(&mut reset));
+    let new = printed_password(&assert_succeeds(&mut reset));
     installation.wait_for_sign_in(&new).await;
     assert_eq!(installation.sign_in(&old).await, None);
     let deadline = Instant::now() + TIMEOUT;
@@ -169,6 +173,6 @@ async fn the_sample_configuration_starts_and_asks_for_an_operator() {
     let server = installation.serve().await;
     let log = server.output();
     assert!(log.contains("no operator can sign in") && !log.contains("sample value"), "{log}");
-    let output = succeeds(&mut installation.command(&format!("init --email {EMAIL}")));
+    let output = assert_succeeds(&mut installation.command(&format!("init --email {EMAIL}")));
     installation.wait_for_sign_in(&printed_password(&output)).await;
 }

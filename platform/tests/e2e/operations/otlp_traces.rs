@@ -65,8 +65,8 @@ fn spans(collector: &CustomerServer) -> HashMap<String, Span> {
                 attributes.iter().find(|pair| pair.key == "service.instance.id").unwrap();
             assert!(format!("{instance:?}").contains("10000"), "{instance:?}");
             let spans = resource.scope_spans.into_iter().flat_map(|scope| scope.spans);
-            let ours = spans.filter(|span| hex::encode(&span.trace_id) == TRACE_ID);
-            found.extend(ours.map(|span| (name_of(&span), span)));
+            let trace_spans = spans.filter(|span| hex::encode(&span.trace_id) == TRACE_ID);
+            found.extend(trace_spans.map(|span| (name_of(&span), span)));
         }
     }
     found
@@ -156,7 +156,7 @@ async fn trace_continues_after_a_restart() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_collector_that_is_gone_costs_only_spans() {
+async fn an_unreachable_collector_loses_only_spans() {
     let collector = CustomerServer::start().await;
     collector.stop_listening();
     let mut world = start_world(&collector.url("")).await;

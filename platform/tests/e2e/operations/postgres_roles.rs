@@ -17,7 +17,7 @@ fn psql(url: &str, sql: &str) {
 }
 
 /// Runs a command with settings that name this database.
-async fn with_database(url: &str, arguments: &[&str]) -> CommandOutput {
+async fn run_with_database(url: &str, arguments: &[&str]) -> CommandOutput {
     let (folder, ports) = (tempfile::tempdir().unwrap(), Ports::claim());
     let settings = json!({
         "node": "10000",
@@ -36,7 +36,7 @@ async fn with_database(url: &str, arguments: &[&str]) -> CommandOutput {
 
 /// Returns the failed database checks, as JSON.
 async fn failed_checks(url: &str) -> String {
-    let output = with_database(url, &["doctor", "--json"]).await;
+    let output = run_with_database(url, &["doctor", "--json"]).await;
     let report: Value = serde_json::from_str(&output.text()).unwrap();
     let is_failed = |check: &&Value| {
         check["verdict"] == "fail" && check["name"].as_str().unwrap().starts_with("database")
@@ -54,8 +54,8 @@ async fn assert_starts(database: Value) {
 async fn a_role_without_create_runs_a_current_schema() {
     let server = Server::start().await;
     for migrate in ["manual", "automatic"] {
-        let admin = server.database().await;
-        let output = with_database(&admin, &["migrate"]).await;
+        let admin = server.create_database().await;
+        let output = run_with_database(&admin, &["migrate"]).await;
         assert!(output.success, "{output:?}");
         let role = format!("runs_{migrate}");
         let url = admin.replace("postgres@", &format!("{role}@"));
@@ -78,7 +78,7 @@ async fn a_role_without_create_runs_a_current_schema() {
 #[tokio::test]
 async fn a_role_migrates_what_an_administrator_prepared() {
     let server = Server::start().await;
-    let admin = server.database().await;
+    let admin = server.create_database().await;
     let url = admin.replace("postgres@", "app@");
     psql(&admin, "CREATE ROLE app LOGIN");
     for (missing, grant) in [
@@ -92,7 +92,7 @@ async fn a_role_migrates_what_an_administrator_prepared() {
     ] {
         let failed = failed_checks(&url).await;
         assert!(failed.contains(missing), "{missing}: {failed}");
-        let output = with_database(&url, &["migrate"]).await;
+        let output = run_with_database(&url, &["migrate"]).await;
         assert!(!output.success && output.stderr.contains(missing), "{missing}: {output:?}");
         psql(&admin, grant);
     }
@@ -103,18 +103,18 @@ async fn a_role_migrates_what_an_administrator_prepared() {
 #[tokio::test]
 async fn another_encoding_is_refused_only_while_the_database_is_empty() {
     let server = Server::start().await;
-    let used = server.database().await;
-    let (base, name) = used.rsplit_once('/').unwrap();
-    psql(&used, "CREATE DATABASE latin ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0");
-    let output = with_database(&format!("{base}/latin"), &["migrate"]).await;
+    let url = server.create_database().await;
+    let (base, name) = url.rsplit_once('/').unwrap();
+    psql(&url, "CREATE DATABASE latin ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0");
+    let output = run_with_database(&format!("{base}/latin"), &["migrate"]).await;
     assert!(!output.success && output.stderr.contains("expected UTF8"), "{output:?}");
 
     // Simulate a database that an earlier release filled.
-    assert!(with_database(&used, &["migrate"]).await.success);
+    assert!(run_with_database(&url, &["migrate"]).await.success);
     let latin1 = "encoding = pg_char_to_encoding('LATIN1'), datcollate = 'C', datctype = 'C'";
-    psql(&used, &format!("UPDATE pg_database SET {latin1} WHERE datname = '{name}'"));
-    let output = with_database(&used, &["migrate"]).await;
+    psql(&url, &format!("UPDATE pg_database SET {latin1} WHERE datname = '{name}'"));
+    let output = run_with_database(&url, &["migrate"]).await;
     assert!(output.success, "{output:?}");
-    let failed = failed_checks(&used).await;
+    let failed = failed_checks(&url).await;
     assert!(failed.contains("database_encoding") && failed.contains("LATIN1"), "{failed}");
 }

@@ -28,7 +28,7 @@ fn psql(url: &str, sql: &str) -> String {
 /// Creates a database with an administrator's extensions and table. Returns the administrator's URL
 /// and the owner's.
 async fn shared_database(server: &Server, role: &str) -> (String, String) {
-    let url = server.database().await;
+    let url = server.create_database().await;
     let name = url.rsplit('/').next().unwrap();
     let sql = format!(
         "CREATE ROLE {role} LOGIN; ALTER DATABASE {name} OWNER TO {role}; \

@@ -42,11 +42,14 @@ async fn kills_during_a_batch_lose_no_number_and_dial_none_twice() {
             })
             .await;
         world.node.kill_9();
-        let up = carrier_calls(&world.carrier().events());
-        let up = up.iter().filter(|phone| phone.ended_by.is_none()).count();
-        let seen = results::count_events(&world.customer.callbacks());
-        println!("kill {kill} with {up} calls up after {seen} results");
-        assert!(seen < to.len(), "the batch was over before kill {kill}: nothing is proven");
+        let active_calls = carrier_calls(&world.carrier().events());
+        let active_calls = active_calls.iter().filter(|call| call.ended_by.is_none()).count();
+        let result_count = results::count_events(&world.customer.callbacks());
+        println!("kill {kill} with {active_calls} calls up after {result_count} results");
+        assert!(
+            result_count < to.len(),
+            "the batch was over before kill {kill}: nothing is proven"
+        );
         world.node.restart().await;
     }
     let done = batch::wait_and_verify(&world, &id, &to).await;

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use crate::support::clients::campaign::{any_hour_settings, limit_lines};
+use crate::support::clients::campaign::{any_hour_settings, limit_channels};
 use crate::support::clients::{batch, campaign};
 use crate::support::phones::carrier_calls::{assert_no_number_called_twice, carrier_calls};
 use crate::support::rng::{is_soak, seeded_rng};
@@ -22,12 +22,12 @@ const BEHAVIOURS: [&str; 6] = ["10", "13", "12", "01", "00", "10"];
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn kills_during_a_campaign_lose_no_number_and_dial_none_twice() {
     let (numbers, kills) = if is_soak() { (5_000, 8) } else { (400, 2) };
-    let plan = WorldConfig {
+    let config = WorldConfig {
         settings: any_hour_settings(),
-        tenant: Some(&limit_lines(60)),
+        tenant: Some(&limit_channels(60)),
         ..WorldConfig::default()
     };
-    let mut world = World::start(plan).await;
+    let mut world = World::start(config).await;
     let mut rng = seeded_rng();
     let to: Vec<String> = (0..numbers)
         .map(|index| format!("138{index:06}{}", BEHAVIOURS[rng.usize(..BEHAVIOURS.len())]))
@@ -44,9 +44,12 @@ async fn kills_during_a_campaign_lose_no_number_and_dial_none_twice() {
             .await;
         tokio::time::sleep(Duration::from_micros(rng.u64(..300_000))).await;
         world.node.kill_9();
-        let seen = results::count_events(&world.customer.callbacks());
-        println!("kill {kill} after {seen} results");
-        assert!(seen < to.len(), "the campaign was over before kill {kill}: nothing is proven");
+        let result_count = results::count_events(&world.customer.callbacks());
+        println!("kill {kill} after {result_count} results");
+        assert!(
+            result_count < to.len(),
+            "the campaign was over before kill {kill}: nothing is proven"
+        );
         world.node.restart().await;
     }
     let done = campaign::wait_until(&world.api, &id, "finished", 10 * TIMEOUT, |progress| {
@@ -63,18 +66,19 @@ async fn kills_during_a_campaign_lose_no_number_and_dial_none_twice() {
     let results = batch::by_number(&world.customer.callbacks(), &id);
     assert_eq!(results.len(), to.len(), "one result each");
     let reached = results.values().filter(|result| result["result"] == "0").count();
-    let counted = ["answered", "confirmed"].map(|name| done["counts"][name].as_u64().unwrap());
-    assert_eq!(counted.iter().sum::<u64>(), reached as u64, "{done}");
+    let answered_counts =
+        ["answered", "confirmed"].map(|name| done["counts"][name].as_u64().unwrap());
+    assert_eq!(answered_counts.iter().sum::<u64>(), reached as u64, "{done}");
     assert!(reached > numbers / 8, "only {reached} were reached: nothing is proven");
 
-    let phones = carrier_calls(&world.carrier().events());
-    assert_no_number_called_twice(&phones);
+    let calls = carrier_calls(&world.carrier().events());
+    assert_no_number_called_twice(&calls);
     // A call may be stored as dialled just before the kill, with its INVITE never sent.
-    let never_dialled = to.len() - phones.len();
+    let never_dialled = to.len() - calls.len();
     assert!(never_dialled < numbers / 10, "{never_dialled} numbers were never called");
     assert_eq!(done["calls"], to.len(), "and each is one call: {done}");
-    for phone in &phones {
-        let is_reached = results[&phone.to]["result"] == "0";
-        assert!(!is_reached || phone.answered_us.is_some(), "{phone:?}");
+    for call in &calls {
+        let is_reached = results[&call.to]["result"] == "0";
+        assert!(!is_reached || call.answered_us.is_some(), "{call:?}");
     }
 }

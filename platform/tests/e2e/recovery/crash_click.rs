@@ -27,9 +27,9 @@ const SAVED_SAMPLES: usize = 14_000;
 /// A conversation that the kill interrupts.
 struct Case {
     name: &'static str,
-    /// The steps to run before the kill (support/steps.rs).
+    /// The steps to run before the kill (see the `steps` support module).
     steps: &'static str,
-    /// The parties dialled by then, each with how its leg must end.
+    /// The parties dialled by then, each with the `by` of the carrier's `ended` event for its leg.
     ends: &'static [(&'static str, &'static str)],
     bye_type: &'static str,
     has_recording: bool,
@@ -74,7 +74,7 @@ async fn a_killed_node_closes_its_conversations_when_it_is_back() {
     let ConversationWorld { mut world, _library } =
         ConversationWorld::start(json!({}), |_| {}).await;
     let mut sids = Vec::new();
-    let numbers = |index: usize, party: usize| format!("1350{party}{index:04}99");
+    let number_of = |index: usize, party: usize| format!("1350{party}{index:04}99");
     let parties = [("caller", CALLER_HZ), ("callee", CALLEE_HZ), ("third", THIRD_HZ)];
     {
         let world = &world;
@@ -82,7 +82,7 @@ async fn a_killed_node_closes_its_conversations_when_it_is_back() {
             join_all(CASES.iter().enumerate().map(async |(index, case)| {
                 let mut handsets = Handsets::new();
                 for (party, (role, hz)) in parties.into_iter().enumerate() {
-                    let number = numbers(index, party);
+                    let number = number_of(index, party);
                     let handset = Handset::new(world.carrier(), number, hz, json!({})).await;
                     handsets.insert(role, handset);
                 }
@@ -115,7 +115,7 @@ async fn a_killed_node_closes_its_conversations_when_it_is_back() {
         for (role, by) in case.ends {
             let party = parties.iter().position(|(candidate, _)| candidate == role).unwrap();
             let remaining = RECOVERY_TIMEOUT.saturating_sub(started.elapsed());
-            let number = numbers(index, party);
+            let number = number_of(index, party);
             let ended = world
                 .carrier()
                 .wait_until(&format!("{name}: the end of {role}"), remaining, |events| {

@@ -21,7 +21,7 @@ use crate::support::{POLL_INTERVAL, TIMEOUT, legs, tenant};
 /// legs.
 const LEGS: u64 = 60_000;
 /// Number of legs in the push test.
-const PUSHED: u64 = 10_000;
+const PUSH_LEGS: u64 = 10_000;
 
 /// A node with CDRs, and the receiver of its pushes.
 struct World {
@@ -38,7 +38,7 @@ impl World {
         document["accounts"][0]["applications"][0]["cdr_url"] = json!(customer.url("/cdr"));
         let node = Node::start(&json!({}), &document).await;
         let url = node.settings()["database"]["url"].as_str().unwrap().to_owned();
-        legs::fill(&url, count).await;
+        legs::insert_legs(&url, count).await;
         let api = node.api();
         Self { node, customer, api }
     }
@@ -74,7 +74,7 @@ impl World {
         }
     }
 
-    async fn ready(&self, id: &str) -> Value {
+    async fn wait_until_ready(&self, id: &str) -> Value {
         self.until(id, "ready", |export| export["state"] == "ready").await
     }
 
@@ -105,50 +105,53 @@ async fn killed_export_resumes_and_produces_the_same_file() {
     }
     let mut killed = Vec::new();
     for (format, baseline) in formats.iter().zip(&baselines) {
-        let export = world.ready(baseline).await;
+        let export = world.wait_until_ready(baseline).await;
         assert_eq!(records(&export), LEGS * 3 / 4, "{format}: {export}");
         killed.push(world.create_export("/api/v1/cdr-exports", &json!({ "format": format })).await);
     }
     for ((format, baseline), killed) in formats.iter().zip(&baselines).zip(&killed) {
-        let mut reached = 0;
+        let mut records_written = 0;
         for _ in 0..kills {
             let is_further =
-                |export: &Value| records(export) > reached || export["state"] == "ready";
-            let seen = world.until(killed, "a checkpoint", is_further).await;
-            if seen["state"] == "ready" {
+                |export: &Value| records(export) > records_written || export["state"] == "ready";
+            let before_kill = world.until(killed, "a checkpoint", is_further).await;
+            if before_kill["state"] == "ready" {
                 break;
             }
             world.kill_and_restart().await;
             kills_during_export += 1;
-            let again = world.export(killed).await;
-            reached = records(&again);
-            assert!(reached >= records(&seen), "{format}: {again} after {seen}");
+            let after_restart = world.export(killed).await;
+            records_written = records(&after_restart);
+            assert!(
+                records_written >= records(&before_kill),
+                "{format}: {after_restart} after {before_kill}"
+            );
         }
-        let export = world.ready(killed).await;
+        let export = world.wait_until_ready(killed).await;
         assert_eq!(records(&export), LEGS * 3 / 4, "{format}: {export}");
-        let same = world.file(killed, format) == world.file(baseline, format);
-        assert!(same, "{format}: the file is another");
+        let is_identical = world.file(killed, format) == world.file(baseline, format);
+        assert!(is_identical, "{format}: the file is another");
     }
     assert!(kills_during_export > 0, "no export was killed in its midst");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_killed_push_sends_each_record_in_exactly_one_callback() {
-    let mut world = World::start(PUSHED).await;
+    let mut world = World::start(PUSH_LEGS).await;
     let kills = if is_soak() { 10 } else { 2 };
     // Push all but the first hundred legs.
-    let first = 100;
+    let first_leg = 100;
     let push = world
-        .create_export("/api/v1/cdrs/push", &json!({ "since": legs::start_time(first) }))
+        .create_export("/api/v1/cdrs/push", &json!({ "since": legs::start_time(first_leg) }))
         .await;
     for kill in 1..=kills {
         let received = world.customer.wait_for_count(kill, TIMEOUT).await;
         assert!(received.len() >= kill);
         world.kill_and_restart().await;
     }
-    let export = world.ready(&push).await;
-    assert_eq!(records(&export), (PUSHED - first) * 3 / 4);
-    let expected: BTreeSet<String> = legs::conversations(first, PUSHED).collect();
+    let export = world.wait_until_ready(&push).await;
+    assert_eq!(records(&export), (PUSH_LEGS - first_leg) * 3 / 4);
+    let expected: BTreeSet<String> = legs::conversations(first_leg, PUSH_LEGS).collect();
     let pushed = world
         .customer
         .wait_until("every record", Duration::from_secs(30), |callbacks| {

@@ -36,12 +36,12 @@ const BEHAVIOURS: [&str; 7] = ["00", "01", "10", "11", "15", "18", "55"];
 const ANSWERING: [&str; 5] = ["00", "01", "15", "18", "55"];
 
 /// Raises the trunk's limits so that only the machine limits the test.
-fn unlimited(document: &mut Value) {
+fn raise_limits(document: &mut Value) {
     document["trunks"][0]["max_calls"] = json!(1_000);
     document["trunks"][0]["max_cps"] = json!(1_000);
 }
 
-fn only_one_line(document: &mut Value) {
+fn only_one_channel(document: &mut Value) {
     document["trunks"][0]["max_calls"] = json!(1);
 }
 
@@ -52,12 +52,12 @@ fn long_queue_wait() -> Value {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn kills_among_200_notices_lose_none_and_dial_none_twice() {
-    let plan = WorldConfig {
+    let config = WorldConfig {
         settings: long_queue_wait(),
-        tenant: Some(&unlimited),
+        tenant: Some(&raise_limits),
         ..WorldConfig::default()
     };
-    let mut test = CrashTest::new(World::start(plan).await);
+    let mut test = CrashTest::new(World::start(config).await);
     let kills = if is_soak() { 30 } else { 3 };
     for kill in 0..kills {
         // Every third kill hits the node while it recovers from the previous one.
@@ -124,7 +124,7 @@ impl CrashTest {
         }
     }
 
-    fn phones(&self) -> Vec<CarrierCall> {
+    fn calls_at_carrier(&self) -> Vec<CarrierCall> {
         carrier_calls(&self.world.carrier().events())
     }
 
@@ -134,8 +134,8 @@ impl CrashTest {
         self.world
             .carrier()
             .wait_until(&name, TIMEOUT, |events| {
-                let phones = carrier_calls(events);
-                let answered = phones.iter().filter(|phone| phone.answered_us.is_some()).count();
+                let calls = carrier_calls(events);
+                let answered = calls.iter().filter(|call| call.answered_us.is_some()).count();
                 (answered >= count).then_some(())
             })
             .await;
@@ -147,24 +147,25 @@ impl CrashTest {
         tokio::time::sleep(delay.saturating_sub(SETTLE_TIME)).await;
         let mut answered: HashSet<String> = HashSet::new();
         if delay > SETTLE_TIME {
-            let up = self.phones().into_iter().filter(|phone| phone.answered_us.is_some());
-            answered.extend(up.map(|phone| phone.to));
+            let active_calls =
+                self.calls_at_carrier().into_iter().filter(|call| call.answered_us.is_some());
+            answered.extend(active_calls.map(|call| call.to));
         }
         tokio::time::sleep(delay.min(SETTLE_TIME)).await;
         self.world.node.kill_9();
-        let ended = self.phones().into_iter().filter(|phone| phone.ended_by.is_some());
-        let ended: HashSet<String> = ended.map(|phone| phone.call).collect();
+        let ended = self.calls_at_carrier().into_iter().filter(|call| call.ended_by.is_some());
+        let ended: HashSet<String> = ended.map(|call| call.call_id).collect();
         // The node's last INVITEs may not be in the carrier's log yet.
         self.world.carrier().catch_up().await;
-        let mut up = self.phones();
-        up.retain(|phone| !ended.contains(&phone.call));
-        println!("killed after {delay:?} with {} calls up", up.len());
-        for phone in up {
-            if answered.contains(&phone.to) {
-                self.had_answered.insert(phone.to.clone());
+        let mut active_calls = self.calls_at_carrier();
+        active_calls.retain(|call| !ended.contains(&call.call_id));
+        println!("killed after {delay:?} with {} calls up", active_calls.len());
+        for call in active_calls {
+            if answered.contains(&call.to) {
+                self.had_answered.insert(call.to.clone());
             }
-            self.interrupted.insert(phone.to);
-            self.orphans.insert(phone.call);
+            self.interrupted.insert(call.to);
+            self.orphans.insert(call.call_id);
         }
     }
 
@@ -184,7 +185,7 @@ impl CrashTest {
             .wait_until("end of every call that was up at the kill", remaining, |events| {
                 carrier_calls(events)
                     .iter()
-                    .all(|phone| !orphans.contains(&phone.call) || phone.ended_by.is_some())
+                    .all(|call| !orphans.contains(&call.call_id) || call.ended_by.is_some())
                     .then_some(())
             })
             .await;
@@ -193,8 +194,8 @@ impl CrashTest {
     /// Waits until all calls have ended, then checks the callbacks, CDRs and carrier events.
     async fn verify(mut self) {
         let mut posted: BTreeMap<String, AcceptedNotice> = BTreeMap::new();
-        while let Some(answered) = self.posts.join_next().await {
-            let (to, accepted) = answered.unwrap();
+        while let Some(joined) = self.posts.join_next().await {
+            let (to, accepted) = joined.unwrap();
             posted.insert(to, accepted);
         }
         assert_eq!(posted.len(), self.posted, "every post was acknowledged");
@@ -208,7 +209,7 @@ impl CrashTest {
         world
             .carrier()
             .wait_until("end of every call", TIMEOUT, |events| {
-                carrier_calls(events).iter().all(|phone| phone.ended_by.is_some()).then_some(())
+                carrier_calls(events).iter().all(|call| call.ended_by.is_some()).then_some(())
             })
             .await;
 
@@ -218,17 +219,17 @@ impl CrashTest {
         let unknown: Vec<_> = results.keys().filter(|id| !requests.contains(id.as_str())).collect();
         assert!(unknown.is_empty(), "results of requests that nobody made: {unknown:?}");
 
-        let phones = self.phones();
-        assert_no_number_called_twice(&phones);
-        assert_all_hung_up(&phones);
-        let phones: HashMap<&str, &CarrierCall> =
-            phones.iter().map(|phone| (phone.to.as_str(), phone)).collect();
+        let calls = self.calls_at_carrier();
+        assert_no_number_called_twice(&calls);
+        assert_all_hung_up(&calls);
+        let calls: HashMap<&str, &CarrierCall> =
+            calls.iter().map(|call| (call.to.as_str(), call)).collect();
         let mut reached = 0;
         for (to, accepted) in &posted {
             let result = results
                 .get(&accepted.request_id)
                 .unwrap_or_else(|| panic!("{to} has no result ({accepted:?})"));
-            self.check(to, result, phones.get(to.as_str()).copied());
+            self.check_result(to, result, calls.get(to.as_str()).copied());
             self.check_record(accepted, result).await;
             reached += usize::from(result["result"] == "0");
         }
@@ -245,28 +246,28 @@ impl CrashTest {
     }
 
     /// Checks a result against the carrier's view of the call.
-    fn check(&self, to: &str, result: &Value, phone: Option<&CarrierCall>) {
+    fn check_result(&self, to: &str, result: &Value, call: Option<&CarrierCall>) {
         assert_eq!(result["to"], to);
-        let answered = phone.is_some_and(|phone| phone.answered_us.is_some());
+        let answered = call.is_some_and(|call| call.answered_us.is_some());
         let behaviour = &to[to.len() - 2..];
         let interrupted = self.interrupted.contains(to);
         let is_reached = result["result"] == "0";
         if is_reached {
-            assert!(answered, "{to} is told to have answered, and did not: {result} {phone:?}");
+            assert!(answered, "{to} is told to have answered, and did not: {result} {call:?}");
             assert!(result["answertime"] != "" && result["reason"] == "", "{result}");
         } else {
             assert!(result["answertime"] == "" && result["duration"] == "0", "{result}");
         }
         if self.had_answered.contains(to) {
-            assert!(is_reached, "{to} had answered before the kill: {result} {phone:?}");
+            assert!(is_reached, "{to} had answered before the kill: {result} {call:?}");
         }
-        if ANSWERING.contains(&behaviour) && phone.is_some() && !interrupted {
-            assert!(is_reached, "{to} was not up at any kill: {result} {phone:?}");
+        if ANSWERING.contains(&behaviour) && call.is_some() && !interrupted {
+            assert!(is_reached, "{to} was not up at any kill: {result} {call:?}");
         }
         match behaviour {
             "10" => assert_eq!(result["reason"], "2", "{result}"),
             // Reason 1 is the ring timeout. A crash would give another reason.
-            "11" if phone.is_some() && !interrupted => {
+            "11" if call.is_some() && !interrupted => {
                 assert_eq!(result["reason"], "1", "{result}")
             }
             _ => {}
@@ -308,7 +309,7 @@ async fn a_phone_that_was_left_ringing_is_cancelled() {
     world.node.kill_9();
     assert_eq!(world.carrier().count(to, "cancel"), 0, "nobody is there to cancel it");
 
-    let cancel = ended_after_restart(&mut world, to, "cancel").await;
+    let cancel = restart_and_wait_for_event(&mut world, to, "cancel").await;
     assert_eq!(cancel["in_time"], true, "{cancel}");
     let result = world.customer.wait_for_result(&accepted.request_id).await.json();
     assert_eq!((&result["result"], &result["reason"]), (&json!("1"), &json!("2")), "{result}");
@@ -329,7 +330,7 @@ async fn a_call_that_was_left_in_mid_prompt_is_hung_up() {
     world.node.kill_9();
     assert_eq!(world.carrier().count(to, "ended"), 0, "the handset is still up");
 
-    ended_after_restart(&mut world, to, "bye_received").await;
+    restart_and_wait_for_event(&mut world, to, "bye_received").await;
     let result = world.customer.wait_for_result(&accepted.request_id).await.json();
     assert_eq!((&result["result"], &result["reason"]), (&json!("0"), &json!("")), "{result}");
     for stamp in ["starttime", "ringtime", "answertime", "endtime"] {
@@ -349,7 +350,7 @@ async fn call_answered_while_the_node_was_down_is_hung_up() {
     world.node.kill_9();
     world.carrier().wait_for(to, "answered").await;
 
-    ended_after_restart(&mut world, to, "bye_received").await;
+    restart_and_wait_for_event(&mut world, to, "bye_received").await;
     world.carrier().wait_for(to, "acked").await;
     world.customer.wait_for_result(&accepted.request_id).await;
     assert_ended_once(&world, to, "caller").await;
@@ -357,12 +358,12 @@ async fn call_answered_while_the_node_was_down_is_hung_up() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn queued_call_is_dialled_after_the_crash() {
-    let plan = WorldConfig {
+    let config = WorldConfig {
         settings: long_queue_wait(),
-        tenant: Some(&only_one_line),
+        tenant: Some(&only_one_channel),
         ..WorldConfig::default()
     };
-    let mut world = World::start(plan).await;
+    let mut world = World::start(config).await;
     let (first, second) = ("13800100100", "13800100255");
     let running = world.api.notice(first, &json!({ "times": 3 })).await;
     wait_for_state(&world.api, &running, "answered").await;
@@ -371,7 +372,7 @@ async fn queued_call_is_dialled_after_the_crash() {
     world.node.kill_9();
     assert_eq!(world.carrier().count(second, "invite"), 0, "the only line is taken");
 
-    ended_after_restart(&mut world, first, "bye_received").await;
+    restart_and_wait_for_event(&mut world, first, "bye_received").await;
     for (accepted, result) in [(&running, "0"), (&waiting, "0")] {
         let callback = world.customer.wait_for_result(&accepted.request_id).await;
         assert_eq!(callback.field("result"), result, "{}", callback.json());
@@ -381,7 +382,7 @@ async fn queued_call_is_dialled_after_the_crash() {
 }
 
 /// Restarts the node and waits for the carrier event that shows the orphaned call was ended.
-async fn ended_after_restart(world: &mut World, to: &str, kind: &str) -> Value {
+async fn restart_and_wait_for_event(world: &mut World, to: &str, kind: &str) -> Value {
     let started = Instant::now();
     world.node.restart().await;
     let remaining = RECOVERY_TIMEOUT.saturating_sub(started.elapsed());

@@ -47,12 +47,12 @@ async fn other_worker_takes_over_from_a_killed_one() {
     let mut document = tenant::document(&[], &customer.url("/result"));
     document["accounts"][0]["caller_ids"] = json!([]);
     document["accounts"][0]["applications"][0]["cdr_url"] = json!(customer.url("/cdr"));
-    let url = server.database().await;
+    let url = server.create_database().await;
     let settings = json!({ "database": { "url": url } });
     // This node serves the API and runs no jobs.
     let mut node = Node::start_as("api", &settings, &document).await;
     let (api, operator) = (node.api(), Operator::new(&node));
-    legs::fill(&url, LEGS).await;
+    legs::insert_legs(&url, LEGS).await;
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
 
     let create_export = async |path: &str, body: &Value| {
@@ -69,8 +69,8 @@ async fn other_worker_takes_over_from_a_killed_one() {
     for (path, status, pushed) in
         [("/healthz", 200, "\"ok\""), ("/metrics", 200, "# TYPE "), ("/api/v1/me", 404, "")]
     {
-        let (found, text) = workers[0].get(path).await;
-        assert!(found == status && text.contains(pushed), "{path}: {found} {text}");
+        let (actual_status, text) = workers[0].get(path).await;
+        assert!(actual_status == status && text.contains(pushed), "{path}: {actual_status} {text}");
     }
     let exporter = exporting_node(&store, &file).await;
     let killed = workers.iter_mut().find(|worker| worker.number() == exporter).unwrap();

@@ -1,4 +1,5 @@
-//! Without an RTP port or a working speech provider, rows wait or their run pauses. None is lost.
+//! Without an RTP port or a working speech provider, calls wait or their batch or campaign pauses.
+//! No number is lost.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
@@ -15,7 +16,7 @@ use crate::support::world::{World, WorldConfig};
 use crate::support::{TIMEOUT, ports, until};
 
 /// Returns busy numbers, whose calls end at once.
-fn numbers(range: std::ops::Range<usize>) -> Vec<String> {
+fn busy_numbers(range: std::ops::Range<usize>) -> Vec<String> {
     range.map(|index| format!("138{index:06}10")).collect()
 }
 
@@ -38,9 +39,9 @@ async fn world_with(provider: &HttpProvider, speech: &Value) -> World {
 
 async fn assert_dialled_once(world: &World, count: usize) {
     world.carrier().catch_up().await;
-    let phones = carrier_calls(&world.carrier().events());
-    assert_eq!(phones.len(), count);
-    assert_no_number_called_twice(&phones);
+    let calls = carrier_calls(&world.carrier().events());
+    assert_eq!(calls.len(), count);
+    assert_no_number_called_twice(&calls);
 }
 
 #[tokio::test]
@@ -48,7 +49,7 @@ async fn a_batch_waits_for_rtp_ports() {
     let pairs = ports::pairs(12);
     let settings = json!({ "rtp": { "ports": format!("{}-{}", pairs.start(), pairs.end()) } });
     let world = World::start(WorldConfig { settings, ..WorldConfig::default() }).await;
-    let id = batch::send(&world.api, &numbers(0..25), &json!({})).await;
+    let id = batch::send(&world.api, &busy_numbers(0..25), &json!({})).await;
     batch::wait_until(&world.api, &id, "finished", TIMEOUT, has_stopped).await;
     assert_dialled_once(&world, 25).await;
 }
@@ -63,8 +64,8 @@ async fn a_provider_that_speaks_no_text_pauses_campaigns_and_batches() {
         provider.refuse(Some(status));
         let world = world_with(&provider, &json!({ "retry_s": 1 })).await;
         let api = &world.api;
-        let id = campaign::start(api, &numbers(0..20), &text_fields("编号{code}")).await;
-        let batch_id = batch::send(api, &numbers(20..25), &text_fields("停水通知")).await;
+        let id = campaign::start(api, &busy_numbers(0..20), &text_fields("编号{code}")).await;
+        let batch_id = batch::send(api, &busy_numbers(20..25), &text_fields("停水通知")).await;
         for run in [
             campaign::wait_until(api, &id, "paused", TIMEOUT, has_stopped).await,
             batch::wait_until(api, &batch_id, "paused", TIMEOUT, has_stopped).await,
@@ -75,12 +76,12 @@ async fn a_provider_that_speaks_no_text_pauses_campaigns_and_batches() {
 
         provider.refuse(None);
         // An earlier failed request may still pause the run again.
-        let resumed = |run: &Value| run["state"] == "finished" && run["pauseReason"].is_null();
+        let has_finished = |run: &Value| run["state"] == "finished" && run["pauseReason"].is_null();
         tokio::time::sleep(Duration::from_secs(1)).await;
         campaign::change(api, &id, "resume").await;
         batch::change(api, &batch_id, "resume").await;
-        campaign::wait_until(api, &id, "finished", TIMEOUT, resumed).await;
-        batch::wait_until(api, &batch_id, "finished", TIMEOUT, resumed).await;
+        campaign::wait_until(api, &id, "finished", TIMEOUT, has_finished).await;
+        batch::wait_until(api, &batch_id, "finished", TIMEOUT, has_finished).await;
         assert_dialled_once(&world, 25).await;
     }
 }
@@ -89,9 +90,12 @@ async fn a_provider_that_speaks_no_text_pauses_campaigns_and_batches() {
 async fn texts_that_a_working_provider_rejects_fail_only_their_rows() {
     let provider = HttpProvider::start().await;
     let world = world_with(&provider, &json!({})).await;
-    let id =
-        campaign::start(&world.api, &numbers(0..10), &text_fields(&format!("{REJECTED}{{code}}")))
-            .await;
+    let id = campaign::start(
+        &world.api,
+        &busy_numbers(0..10),
+        &text_fields(&format!("{REJECTED}{{code}}")),
+    )
+    .await;
     let run = campaign::wait_until(&world.api, &id, "finished", TIMEOUT, has_stopped).await;
     assert_eq!((&run["state"], &run["counts"]["refused"]), (&json!("finished"), &json!(10)));
 }
@@ -101,7 +105,7 @@ async fn retry_after_pauses_every_request_to_the_provider() {
     let provider = HttpProvider::start().await;
     provider.refuse(Some(StatusCode::TOO_MANY_REQUESTS));
     let world = world_with(&provider, &json!({ "concurrency": 1 })).await;
-    let id = campaign::start(&world.api, &numbers(0..20), &text_fields("编号{code}")).await;
+    let id = campaign::start(&world.api, &busy_numbers(0..20), &text_fields("编号{code}")).await;
     until("the provider is asked", || !provider.request_times().is_empty()).await;
     provider.refuse(None);
     campaign::wait_until(&world.api, &id, "finished", TIMEOUT, has_stopped).await;

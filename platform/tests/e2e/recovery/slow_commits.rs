@@ -12,7 +12,7 @@ use crate::support::phones::handsets::{CALLEE_HZ, Handset};
 use crate::support::servers::lock::SqliteWriteLock;
 use crate::support::world::{World, WorldConfig};
 
-fn stall(world: &World) -> SqliteWriteLock {
+fn stall_commits(world: &World) -> SqliteWriteLock {
     SqliteWriteLock::acquire(&world.node.data_dir().join("yunling.db"))
 }
 
@@ -24,7 +24,7 @@ async fn calls_released_by_a_slow_commit_respect_max_cps() {
     let to: Vec<String> = (0..25).map(|index| format!("138{index:06}10")).collect();
     let id = batch::send(&world.api, &to, &json!({})).await;
     world.carrier().wait_for(&to[0], "invite").await;
-    let lock = stall(&world);
+    let lock = stall_commits(&world);
     tokio::time::sleep(Duration::from_secs(3)).await;
     drop(lock);
     batch::wait_until(&world.api, &id, "finished", TIMEOUT, |item| item["state"] == "finished")
@@ -45,7 +45,7 @@ async fn a_handset_whose_answer_was_not_stored_before_a_crash_gets_a_bye() {
         let callee = Handset::new(world.carrier(), number, CALLEE_HZ, json!({})).await;
         let call = world.api.notice(number, &json!({ "times": 3 })).await;
         wait_for_state(&world.api, &call, "ringing").await;
-        let lock = stall(&world);
+        let lock = stall_commits(&world);
         callee.answer().await;
         callee.wait_for("acked").await;
         lock

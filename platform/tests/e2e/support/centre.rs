@@ -217,6 +217,9 @@ pub(crate) fn report_path(name: &str) -> String {
 }
 
 /// Waits until the queue report's totals satisfy `condition`, and returns them.
-pub(crate) async fn queue_totals(world: &World, condition: impl Fn(&Value) -> bool) -> Value {
+pub(crate) async fn wait_for_queue_totals(
+    world: &World,
+    condition: impl Fn(&Value) -> bool,
+) -> Value {
     world.api.poll(&report_path("queues"), |body| condition(&body["total"])).await["total"].take()
 }

@@ -1,7 +1,7 @@
 //! Bulk call records, inserted directly into the database.
 
 use serde_json::Value;
-use yunling_store::{ConnectionTrait as _, Lane, OpenOptions, Store};
+use yunling_store::{ConnectionTrait as _, OpenOptions, Store, WritePriority};
 
 use super::tenant::{ACCOUNT, APPID};
 
@@ -11,14 +11,14 @@ const FIRST_START_US: u64 = 1_790_000_000_000_000;
 
 /// Inserts `count` legs, a multiple of 10,000. Of every four legs, two are notices and two form one
 /// click-to-call.
-pub(crate) async fn fill(url: &str, count: u64) {
+pub(crate) async fn insert_legs(url: &str, count: u64) {
     let store = Store::open(url, OpenOptions::default()).await.unwrap();
     for from in (0..count).step_by(LEGS_PER_INSERT) {
         let sql = insert_sql(from, from + LEGS_PER_INSERT as u64);
-        let filled = store.writer().write(Lane::Bulk, move |tx| {
+        let inserted = store.writer().write(WritePriority::Bulk, move |tx| {
             Box::pin(async move { Ok(tx.execute_unprepared(&sql).await?.rows_affected()) })
         });
-        assert_eq!(filled.await.unwrap(), LEGS_PER_INSERT as u64);
+        assert_eq!(inserted.await.unwrap(), LEGS_PER_INSERT as u64);
     }
     store.close().await.unwrap();
 }

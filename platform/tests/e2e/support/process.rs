@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use super::{POLL_INTERVAL, TIMEOUT};
 
-const MAX_SHOWN_LINES: usize = 120;
+const MAX_PRINTED_LINES: usize = 120;
 
 /// A running child.
 pub(crate) struct Process {
@@ -88,9 +88,14 @@ impl Drop for Process {
         if std::thread::panicking() {
             let output = self.output();
             let lines: Vec<&str> = output.lines().collect();
-            let shown = &lines[lines.len().saturating_sub(MAX_SHOWN_LINES)..];
-            eprintln!("--- {} ({} lines, the last {}) ---", self.name, lines.len(), shown.len());
-            eprintln!("{}", shown.join("\n"));
+            let last_lines = &lines[lines.len().saturating_sub(MAX_PRINTED_LINES)..];
+            eprintln!(
+                "--- {} ({} lines, the last {}) ---",
+                self.name,
+                lines.len(),
+                last_lines.len()
+            );
+            eprintln!("{}", last_lines.join("\n"));
         }
     }
 }

@@ -8,7 +8,7 @@ use super::clients::conversations::Conversation;
 use super::phones::handsets::Handset;
 use super::tenant::{ACCOUNT, APPID, CALLER_ID};
 
-/// The fields of the published status callback.
+/// The fields of the public API's status callback.
 const STATUS_FIELDS: [&str; 12] = [
     "conversationSid",
     "callSid",
@@ -23,7 +23,7 @@ const STATUS_FIELDS: [&str; 12] = [
     "callCause",
     "userData",
 ];
-/// The fields of the published CDR, except its list of legs.
+/// The fields of the public API's CDR, except its list of legs.
 const CDR_FIELDS: [&str; 7] = [
     "conversationSid",
     "accountSid",
@@ -83,14 +83,17 @@ pub(crate) fn check(
 
 fn check_statuses(name: &str, conversation: &Conversation<'_>, user_data: &str) {
     let statuses = conversation.statuses();
-    let mut last = None;
+    let mut last_seq = None;
     for status in &statuses {
         for field in STATUS_FIELDS {
             text(status, field);
         }
         let seq: u32 = text(status, "seq").parse().unwrap();
-        assert!(last.is_none_or(|last| seq > last), "{name}: seq does not rise: {statuses:#?}");
-        last = Some(seq);
+        assert!(
+            last_seq.is_none_or(|last_seq| seq > last_seq),
+            "{name}: seq does not rise: {statuses:#?}"
+        );
+        last_seq = Some(seq);
         for (field, expected) in [
             ("conversationSid", conversation.sid.as_str()),
             ("accountSid", ACCOUNT),
@@ -146,14 +149,14 @@ fn check_leg(name: &str, conversation: &Conversation<'_>, leg: &Value, handset: 
 
 /// Asserts that a SID has 34 characters: a prefix, the node number and digits.
 pub(crate) fn assert_sid(name: &str, prefix: &str, sid: &str) {
-    let digits =
+    let is_numeric =
         sid.strip_prefix(prefix).is_some_and(|rest| rest.bytes().all(|b| b.is_ascii_digit()));
-    assert!(digits && sid.len() == 34, "{name}: {sid:?} is no {prefix}…");
+    assert!(is_numeric && sid.len() == 34, "{name}: {sid:?} is no {prefix}…");
 }
 
 fn assert_timestamp(name: &str, timestamp: &str) {
-    let digits = timestamp.bytes().all(|byte| byte.is_ascii_digit());
-    assert!(digits && timestamp.len() == 14, "{name}: {timestamp:?} is no time");
+    let is_numeric = timestamp.bytes().all(|byte| byte.is_ascii_digit());
+    assert!(is_numeric && timestamp.len() == 14, "{name}: {timestamp:?} is no time");
 }
 
 /// Converts a 14-digit timestamp to seconds since midnight.

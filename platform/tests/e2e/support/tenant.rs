@@ -1,4 +1,4 @@
-//! The tenant's document, with the sample account, application and numbers of the published
+//! The tenant's document, with the sample account, application and numbers of the public API's
 //! specification.
 
 use std::net::SocketAddr;
@@ -43,8 +43,8 @@ pub(crate) fn document(carriers: &[SocketAddr], notice_url: &str) -> Value {
         })
         .collect();
     let names: Vec<String> = (0..carriers.len()).map(name).collect();
-    let mut lines = vec![json!({ "number": CALLER_ID, "trunks": names })];
-    lines.extend(
+    let mut caller_ids = vec![json!({ "number": CALLER_ID, "trunks": names })];
+    caller_ids.extend(
         (0..carriers.len())
             .map(|index| json!({ "number": carrier_caller_id(index), "trunks": [name(index)] })),
     );
@@ -56,7 +56,7 @@ pub(crate) fn document(carriers: &[SocketAddr], notice_url: &str) -> Value {
             "sid": ACCOUNT,
             "token": TOKEN,
             "name": "Demo",
-            "caller_ids": lines,
+            "caller_ids": caller_ids,
             "applications": [{
                 "sid": APPID,
                 "name": "demo",

@@ -22,8 +22,8 @@ impl Call {
         let trying = Message::reply(&self.invite, 100, "Trying", None).to_bytes();
         network.transport.send(&self.route, &trying);
         self.provisional = Some(trying);
-        if let Some(required) = self.invite.header("Require").map(str::to_owned) {
-            self.refuse(network, now, 420, "Bad Extension", Some(("Unsupported", required)));
+        if let Some(extensions) = self.invite.header("Require").map(str::to_owned) {
+            self.refuse(network, now, 420, "Bad Extension", Some(("Unsupported", extensions)));
             return;
         }
         let media_options = match *self.handset.scenario() {
@@ -65,16 +65,16 @@ impl Call {
         if early_media {
             self.attach_sdp(&mut ringing);
         }
-        let tone = self.behaviour().and_then(|behaviour| behaviour.early_hz);
+        let tone_hz = self.behaviour().and_then(|behaviour| behaviour.early_hz);
         if let Some(media) = self.media.as_mut().filter(|_| mode == RingMode::EarlyMedia) {
             media.sender().set_background(network.sounds.ringback.clone());
-            media.sender().set_tone(tone.map(|hz| Tone::new(hz, None)));
+            media.sender().set_tone(tone_hz.map(|hz| Tone::new(hz, None)));
             media.start_sending(now);
         }
         let bytes = ringing.to_bytes();
         network.transport.send(&self.route, &bytes);
         self.provisional = Some(bytes);
-        self.ringing = Some(now);
+        self.ringing_at = Some(now);
         network.events.emit(now, Some(&self.info), &Event::Ringing { code, early_media });
     }
 
@@ -111,16 +111,16 @@ impl Call {
         self.connect(network, now, machine);
     }
 
-    /// Starts the conversation, whichever side answered.
+    /// Marks the call as answered and starts its audio, whichever side answered.
     pub(super) fn connect(&mut self, network: &mut Network, now: Instant, machine: bool) {
-        self.answered = Some(now);
+        self.answered_at = Some(now);
         let behaviour = self.behaviour();
         let Some(media) = &mut self.media else { return };
         let sounds = &network.sounds;
         media.sender().set_background(sounds.background.clone());
         match behaviour {
-            Some(configured) => {
-                let tone = configured.voice_hz.map(|hz| Tone::new(hz, configured.beat_ms));
+            Some(behaviour) => {
+                let tone = behaviour.voice_hz.map(|hz| Tone::new(hz, behaviour.beat_ms));
                 media.sender().set_tone(tone);
             }
             None if machine => media.sender().play(sounds.greeting.clone()),
@@ -134,7 +134,7 @@ impl Call {
             telephone_event: params.dtmf_payload_type.is_some(),
             rtp: media.local_addr().ok(),
             peer_rtp: params.remote,
-            after_ms: milliseconds(self.arrived, now),
+            after_ms: milliseconds(self.started_at, now),
         };
         network.events.emit(now, Some(&self.info), &event);
     }
@@ -154,7 +154,7 @@ impl Call {
             self.end(network, now, "cancel");
             return;
         }
-        let in_time = self.is_pending();
+        let in_time = self.awaits_final_response();
         let reason = cancel.header("Reason").map(str::to_owned);
         network.events.emit(now, Some(&self.info), &Event::Cancel { in_time, reason });
         if in_time {
@@ -168,7 +168,7 @@ impl Call {
             self.final_responses.iter_mut().filter(|reply| reply.cseq == cseq && !reply.acked)
         {
             reply.acked = true;
-            let after_ms = milliseconds(reply.sent, now);
+            let after_ms = milliseconds(reply.sent_at, now);
             network.events.emit(
                 now,
                 Some(&self.info),
@@ -214,7 +214,7 @@ impl Call {
             code,
             bytes,
             route,
-            sent: now,
+            sent_at: now,
             timer,
             acked: false,
         });

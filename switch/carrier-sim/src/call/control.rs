@@ -11,8 +11,8 @@ use crate::status::{CallState, CallStatus};
 
 impl Call {
     /// The call's start time.
-    pub(crate) fn arrived(&self) -> Instant {
-        self.arrived
+    pub(crate) fn started_at(&self) -> Instant {
+        self.started_at
     }
 
     /// The handset's own number.
@@ -23,7 +23,7 @@ impl Call {
     pub(crate) fn status(&mut self, now: Instant) -> CallStatus {
         let activity =
             self.media.as_mut().map(|media| media.receiver().activity(now)).unwrap_or_default();
-        let state = match (self.ended, self.answered, self.ringing) {
+        let state = match (self.ended_at, self.answered_at, self.ringing_at) {
             (Some(_), ..) => CallState::Ended,
             (_, Some(_), _) => CallState::Answered,
             (.., Some(_)) => CallState::Ringing,
@@ -51,8 +51,8 @@ impl Call {
     ) -> Result<(), &'static str> {
         let is_allowed = match command {
             Command::Behave(_) | Command::Dial(_) | Command::Status => true,
-            Command::Answer => self.is_pending() && self.media.is_some(),
-            Command::Refuse { .. } => self.is_pending(),
+            Command::Answer => self.awaits_final_response() && self.media.is_some(),
+            Command::Refuse { .. } => self.awaits_final_response(),
             Command::Mute | Command::Speak => self.media.is_some(),
             Command::HangUp => self.is_connected() || self.placed.is_some(),
             Command::Keys(keys) if !self.script.has_capacity_for(keys) => {
@@ -75,7 +75,7 @@ impl Call {
             Command::Behave(_) | Command::Dial(_) | Command::Status => {}
             Command::Keys(keys) => self.script.append(keys),
             Command::Answer => {
-                self.handset.pick_up(milliseconds(self.arrived, now));
+                self.handset.pick_up(milliseconds(self.started_at, now));
                 self.answer(network, now, false);
             }
             Command::Refuse { code, reason } => {

@@ -18,9 +18,9 @@ impl Call {
     pub(super) fn press(&mut self, network: &mut Network, now: Instant, key: char) {
         let Some(media) = &mut self.media else { return };
         media.receiver().reset_activity(now);
-        let by_event = media.params().dtmf_payload_type.is_some();
+        let has_telephone_event = media.params().dtmf_payload_type.is_some();
         let by = match network.options.keys {
-            DtmfMode::Rfc4733 if by_event => {
+            DtmfMode::Rfc4733 if has_telephone_event => {
                 media.sender().press(key);
                 "rfc4733"
             }
@@ -55,7 +55,7 @@ impl Call {
     pub(crate) fn on_bye(&mut self, network: &mut Network, now: Instant, bye: &Message) {
         let reason = bye.header("Reason").map(str::to_owned);
         network.events.emit(now, Some(&self.info), &Event::ByeReceived { reason });
-        if self.is_pending() {
+        if self.awaits_final_response() {
             // BYE before the answer (early dialog) ends the INVITE too (§15.1.2).
             self.refuse(network, now, 487, "Request Terminated", None);
             return;
@@ -102,7 +102,7 @@ impl Call {
             code,
             bytes,
             route,
-            sent: now,
+            sent_at: now,
             timer,
             acked: false,
         });
@@ -117,7 +117,7 @@ impl Call {
     ) -> Message {
         // Simultaneous offers are glare (RFC 3261 §14.2).
         let is_glare = self.has_pending_reinvite();
-        let Some(media) = self.media.as_mut().filter(|_| self.answered.is_some() && !is_glare)
+        let Some(media) = self.media.as_mut().filter(|_| self.answered_at.is_some() && !is_glare)
         else {
             return Message::reply(request, 491, "Request Pending", None);
         };
@@ -158,17 +158,17 @@ impl Call {
     ) {
         let code = response.code();
         let branch = address::parameter(response.top_via(), "branch").unwrap_or_default();
-        let Some(at) = self.requests.iter().position(|request| request.branch == branch) else {
+        let Some(index) = self.requests.iter().position(|request| request.branch == branch) else {
             return self.resend_ack(network, response);
         };
         if code < 200 {
             // A provisional response stops retransmission only for an INVITE (§17.1.1.2).
-            if self.requests[at].method == "INVITE" {
-                self.requests[at].timer = RetransmitTimer::timeout_only(now);
+            if self.requests[index].method == "INVITE" {
+                self.requests[index].timer = RetransmitTimer::timeout_only(now);
             }
             return;
         }
-        let request = self.requests.swap_remove(at);
+        let request = self.requests.swap_remove(index);
         let event = match request.method {
             "INVITE" => return self.on_reinvite_response(network, now, response, request.branch),
             "CANCEL" => Event::CancelAnswered { code },

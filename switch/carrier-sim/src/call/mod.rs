@@ -48,10 +48,10 @@ pub(crate) struct Call {
     requests: Vec<PendingRequest>,
     last_ack: Option<LastAck>,
     sdp_version: u32,
-    arrived: Instant,
-    ringing: Option<Instant>,
-    answered: Option<Instant>,
-    ended: Option<Instant>,
+    started_at: Instant,
+    ringing_at: Option<Instant>,
+    answered_at: Option<Instant>,
+    ended_at: Option<Instant>,
     ended_by: Option<&'static str>,
     /// The final response to the first INVITE.
     final_code: Option<u16>,
@@ -63,7 +63,7 @@ struct FinalResponse {
     code: u16,
     bytes: Vec<u8>,
     route: Route,
-    sent: Instant,
+    sent_at: Instant,
     timer: RetransmitTimer,
     acked: bool,
 }
@@ -99,9 +99,9 @@ impl Call {
         let to = address::user(uri).to_owned();
         let contact = network.contact(&to, &route);
         let options = &network.options;
-        let configured = network.behaviours.get(&to).copied().map(Scenario::Configured);
+        let configured_scenario = network.behaviours.get(&to).copied().map(Scenario::Configured);
         let scenario = Scenario::from_mode(options.to_invites)
-            .or(configured)
+            .or(configured_scenario)
             .unwrap_or_else(|| Scenario::for_number(&to, options.answer_after_ms));
         let info = CallInfo {
             call: invite.call_id().to_owned(),
@@ -142,10 +142,10 @@ impl Call {
             requests: Vec::new(),
             last_ack: None,
             sdp_version: 1,
-            arrived: now,
-            ringing: None,
-            answered: None,
-            ended: None,
+            started_at: now,
+            ringing_at: None,
+            answered_at: None,
+            ended_at: None,
             ended_by: None,
             final_code: None,
             invite,
@@ -159,12 +159,12 @@ impl Call {
         if let Some(media) = &mut self.media {
             let mut events = std::mem::take(&mut network.media_events);
             media.tick(now, &mut network.scratch, &mut events);
-            for item in events.drain(..) {
-                self.log_media_event(network, now, item);
+            for event in events.drain(..) {
+                self.log_media_event(network, now, event);
             }
             network.media_events = events;
         }
-        let at_ms = milliseconds(self.arrived, now);
+        let at_ms = milliseconds(self.started_at, now);
         let activity = self
             .media
             .as_mut()
@@ -197,19 +197,19 @@ impl Call {
             || !self.requests.is_empty();
         // A caller acknowledges retransmitted final responses until timer D.
         let linger = if self.placed.is_some() { TRANSACTION_TIMEOUT } else { LINGER };
-        self.ended.is_some_and(|ended| now >= ended + linger) && !has_pending
+        self.ended_at.is_some_and(|ended| now >= ended + linger) && !has_pending
     }
 
     pub(crate) fn has_ended(&self) -> bool {
-        self.ended.is_some()
+        self.ended_at.is_some()
     }
 
     /// Ends the media and the recording, and logs the `ended` event.
     pub(crate) fn end(&mut self, network: &mut Network, now: Instant, by: &'static str) {
-        if self.ended.is_some() {
+        if self.ended_at.is_some() {
             return;
         }
-        self.ended = Some(now);
+        self.ended_at = Some(now);
         self.ended_by = Some(by);
         drop(self.take_socket());
         self.handset.stop();
@@ -217,9 +217,9 @@ impl Call {
         for response in self.final_responses.iter_mut().filter(|response| response.code < 300) {
             response.acked = true;
         }
-        let answered_at = self.answered.unwrap_or(now);
-        let rang_ms = self.ringing.map_or(0, |ringing| milliseconds(ringing, answered_at));
-        let talked_ms = self.answered.map_or(0, |answered| milliseconds(answered, now));
+        let ringing_end = self.answered_at.unwrap_or(now);
+        let rang_ms = self.ringing_at.map_or(0, |ringing| milliseconds(ringing, ringing_end));
+        let talked_ms = self.answered_at.map_or(0, |answered| milliseconds(answered, now));
         let media = self.media.take().map(|media| media.finish(now, &mut network.scratch));
         let (rtp, wav) = match media {
             Some((stats, Ok(wav))) => (Some(stats), wav),
@@ -238,12 +238,12 @@ impl Call {
     }
 
     fn is_connected(&self) -> bool {
-        self.answered.is_some() && self.ended.is_none()
+        self.answered_at.is_some() && self.ended_at.is_none()
     }
 
     /// Whether a received INVITE has no final response yet.
-    fn is_pending(&self) -> bool {
-        self.placed.is_none() && self.final_responses.is_empty() && self.ended.is_none()
+    fn awaits_final_response(&self) -> bool {
+        self.placed.is_none() && self.final_responses.is_empty() && self.ended_at.is_none()
     }
 
     /// Whether the number never responds, even to a CANCEL.
@@ -296,7 +296,7 @@ impl Call {
                 }
             }
         }
-        let mut unanswered = false;
+        let mut bye_timed_out = false;
         self.requests.retain_mut(|request| match request.timer.poll(now) {
             TimerAction::Wait => true,
             TimerAction::Retransmit => {
@@ -304,19 +304,19 @@ impl Call {
                 true
             }
             TimerAction::GiveUp => {
-                unanswered |= request.method == "BYE";
+                bye_timed_out |= request.method == "BYE";
                 false
             }
         });
-        if unanswered {
+        if bye_timed_out {
             network.events.emit(now, Some(&self.info), &Event::ByeUnanswered);
         }
-        if no_ack && self.ended.is_none() {
+        if no_ack && self.ended_at.is_none() {
             network.events.emit(now, Some(&self.info), &Event::NoAck);
             // RFC 3261 §13.3.1.4: a session without ACK is ended by BYE.
             self.hang_up(network, now, "no_ack");
         }
-        if self.never_responds() && now >= self.arrived + TRANSACTION_TIMEOUT {
+        if self.never_responds() && now >= self.started_at + TRANSACTION_TIMEOUT {
             self.end(network, now, "never_replied");
         }
     }
@@ -339,7 +339,7 @@ fn user_in(message: &Message, header: &str) -> Option<String> {
 
 /// Returns `<handset>-<call-id>.wav`, with unsafe characters replaced by `_`.
 fn recording_name(info: &CallInfo) -> PathBuf {
-    let safe = |text: &str| -> String {
+    let sanitise = |text: &str| -> String {
         text.chars()
             .map(|c| {
                 if c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_' | '+') {
@@ -351,7 +351,7 @@ fn recording_name(info: &CallInfo) -> PathBuf {
             .take(100)
             .collect()
     };
-    format!("{}-{}.wav", safe(&info.handset), safe(&info.call)).into()
+    format!("{}-{}.wav", sanitise(&info.handset), sanitise(&info.call)).into()
 }
 
 fn milliseconds(from: Instant, to: Instant) -> u64 {

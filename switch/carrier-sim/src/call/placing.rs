@@ -45,9 +45,9 @@ impl Call {
         let socket = network.ports.bind(local.ip())?;
         let rtp = socket.local_addr()?;
         // Unique even across restarts with the same seed.
-        let id = format!("{:x}-{}@{}", network.clock.unix_us(now), rtp.port(), local.ip());
+        let call_id = format!("{:x}-{}@{}", network.clock.unix_us(now), rtp.port(), local.ip());
         // A simulator that answers this call salts with the bare Call-ID.
-        let mut rng = rng::seeded(network.seed, &format!("caller {id}"));
+        let mut rng = rng::seeded(network.seed, &format!("caller {call_id}"));
         let (tag, route) = (rng::token(&mut rng), Route::Udp(dial.address));
         let (user, from) = if dial.withheld {
             ("anonymous", format!("\"Anonymous\" <sip:anonymous@anonymous.invalid>;tag={tag}"))
@@ -55,7 +55,7 @@ impl Call {
             (number, format!("<sip:{number}@{local}>;tag={tag}"))
         };
         let uri = format!("sip:{}@{}", dial.to, dial.address);
-        let mut dialog = Dialog::originate(&id, &from, &uri, &network.contact(user, &route));
+        let mut dialog = Dialog::originate(&call_id, &from, &uri, &network.contact(user, &route));
         let branch = format!("z9hG4bK{}", rng::token(&mut rng));
         let via = Via { transport: route.transport(), sent_by: local.to_string(), branch };
         let behaviour = dial.behaviour(network.behaviours.get(number).copied());
@@ -73,7 +73,7 @@ impl Call {
         network.transport.send(&route, &invite.to_bytes());
 
         let info = CallInfo {
-            call: id,
+            call: call_id,
             handset: number.to_owned(),
             to: dial.to.clone(),
             from: user.to_owned(),
@@ -108,13 +108,14 @@ impl Call {
     }
 
     pub(super) fn tick_placed(&mut self, network: &mut Network, now: Instant) {
-        let Some(placed) = self.placed.as_mut().filter(|_| self.ended.is_none()) else { return };
+        let Some(placed) = self.placed.as_mut().filter(|_| self.ended_at.is_none()) else { return };
         match placed.timer.as_mut().map_or(TimerAction::Wait, |timer| timer.poll(now)) {
             TimerAction::Wait => {}
             TimerAction::Retransmit => network.transport.send(&self.route, &self.invite.to_bytes()),
             TimerAction::GiveUp => return self.end(network, now, "timeout"),
         }
-        if placed.hang_up_after_ms.take_if(|ms| milliseconds(self.arrived, now) >= *ms).is_some() {
+        if placed.hang_up_after_ms.take_if(|ms| milliseconds(self.started_at, now) >= *ms).is_some()
+        {
             self.hang_up_or_cancel(network, now);
         }
     }
@@ -149,8 +150,9 @@ impl Call {
 
     /// Handles a response to any of our requests.
     pub(crate) fn on_response(&mut self, network: &mut Network, now: Instant, response: &Message) {
-        let initial = response.method() == "INVITE" && response.cseq() == self.invite.cseq();
-        let Some(placed) = self.placed.as_mut().filter(|_| initial) else {
+        let is_initial_invite =
+            response.method() == "INVITE" && response.cseq() == self.invite.cseq();
+        let Some(placed) = self.placed.as_mut().filter(|_| is_initial_invite) else {
             return self.on_in_dialog_response(network, now, response);
         };
         let code = response.code();
@@ -185,7 +187,7 @@ impl Call {
         // Without PRACK, a late offer counts only in the 200.
         let early_media =
             !self.invite.body.is_empty() && self.apply_sdp(network, now, &response.body).is_ok();
-        self.ringing.get_or_insert(now);
+        self.ringing_at.get_or_insert(now);
         network.events.emit(now, Some(&self.info), &Event::Ringing { code, early_media });
     }
 
@@ -198,12 +200,13 @@ impl Call {
         abandoned: bool,
     ) {
         let skip_sdp = self.has_ended() || (response.body.is_empty() && self.media.is_some());
-        let media = if skip_sdp { Ok(()) } else { self.apply_sdp(network, now, &response.body) };
+        let sdp_result =
+            if skip_sdp { Ok(()) } else { self.apply_sdp(network, now, &response.body) };
         let route = Route::for_request(self.dialog.next_hop(), &self.route);
         let branch = format!("z9hG4bK{}", rng::token(&mut self.rng));
         let via = Via { transport: route.transport(), branch, ..via };
         self.acknowledge(network, &via, route);
-        if let Err(error) = media {
+        if let Err(error) = sdp_result {
             let error = format!("the SDP of the 200: {error}");
             network.events.emit(now, Some(&self.info), &Event::Fault { error });
             return self.hang_up(network, now, "no_media");
@@ -250,8 +253,11 @@ impl Call {
         sdp: &[u8],
     ) -> Result<(), MediaError> {
         if let Some(media) = &mut self.media {
-            let keys = !network.options.no_telephone_event;
-            media.set_params(sdp::negotiate(sdp, &[media.params().law], keys)?, now);
+            let accepts_telephone_event = !network.options.no_telephone_event;
+            media.set_params(
+                sdp::negotiate(sdp, &[media.params().law], accepts_telephone_event)?,
+                now,
+            );
         } else {
             let codec = self.behaviour().and_then(|behaviour| behaviour.codec);
             self.media = Some(self.open_media(network, now, sdp, (codec, 0.0))?);

@@ -27,9 +27,9 @@ impl Call {
         let Some(media) = &self.media else { return };
         let Ok(local) = media.local_addr() else { return };
         self.sdp_version += 1;
-        let mut wanted = media.params().clone();
-        wanted.direction = direction;
-        let offer = wanted.answer(local, self.sdp_version);
+        let mut offered_params = media.params().clone();
+        offered_params.direction = direction;
+        let offer = offered_params.answer(local, self.sdp_version);
         self.send_request(network, now, "INVITE", Some(("application/sdp", offer)));
         let event = Event::ChangeOffered { direction: direction.name() };
         network.events.emit(now, Some(&self.info), &event);

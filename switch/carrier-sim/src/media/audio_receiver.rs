@@ -119,8 +119,8 @@ impl AudioReceiver {
         Ok(self.path.take())
     }
 
-    fn put(&mut self, header: &Header, audio: bool) -> Result<(), hound::Error> {
-        let samples: &[i16] = if audio { &self.samples } else { &[] };
+    fn put(&mut self, header: &Header, has_audio: bool) -> Result<(), hound::Error> {
+        let samples: &[i16] = if has_audio { &self.samples } else { &[] };
         let mut result = Ok(());
         match &mut self.writer {
             Some(writer) => {

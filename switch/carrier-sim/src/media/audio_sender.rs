@@ -27,12 +27,12 @@ pub(crate) enum PacketContent {
 pub(crate) struct AudioSender {
     law: Law,
     background: Sound,
-    background_at: usize,
+    background_position: usize,
     tone: Option<Tone>,
     queue: VecDeque<Sound>,
     position: usize,
     keys: VecDeque<u8>,
-    step: u16,
+    key_packet_count: u16,
 }
 
 impl AudioSender {
@@ -40,19 +40,19 @@ impl AudioSender {
         Self {
             law,
             background,
-            background_at: 0,
+            background_position: 0,
             tone: None,
             queue: VecDeque::new(),
             position: 0,
             keys: VecDeque::new(),
-            step: 0,
+            key_packet_count: 0,
         }
     }
 
     /// Sets the sound that loops when nothing else is playing.
     pub(crate) fn set_background(&mut self, background: Sound) {
         self.background = background;
-        self.background_at = 0;
+        self.background_position = 0;
     }
 
     /// Sets a tone that replaces the background. `None` restores the background.
@@ -80,22 +80,22 @@ impl AudioSender {
         at: u64,
     ) -> PacketContent {
         if let Some(&event) = self.keys.front() {
-            self.step += 1;
-            if self.step <= KEY_HELD_PACKETS + KEY_END_PACKETS {
-                let ended = self.step > KEY_HELD_PACKETS;
-                let steps = self.step.min(KEY_HELD_PACKETS + 1);
+            self.key_packet_count += 1;
+            if self.key_packet_count <= KEY_HELD_PACKETS + KEY_END_PACKETS {
+                let ended = self.key_packet_count > KEY_HELD_PACKETS;
+                let steps = self.key_packet_count.min(KEY_HELD_PACKETS + 1);
                 let duration = steps * FRAME_SAMPLES as u16;
                 // E bit, and a power of −10 dBm0.
                 let flags = if ended { 0x80 | 10 } else { 10 };
                 let [high, low] = duration.to_be_bytes();
                 return PacketContent::Key {
                     payload: [event, flags, high, low],
-                    first: self.step == 1,
+                    first: self.key_packet_count == 1,
                 };
             }
-            if self.step == KEY_HELD_PACKETS + KEY_END_PACKETS + KEY_GAP_PACKETS {
+            if self.key_packet_count == KEY_HELD_PACKETS + KEY_END_PACKETS + KEY_GAP_PACKETS {
                 self.keys.pop_front();
-                self.step = 0;
+                self.key_packet_count = 0;
             }
         }
         for (byte, at) in frame.iter_mut().zip(at..) {
@@ -117,21 +117,21 @@ impl AudioSender {
             return self.law.encode(tone.sample(at));
         }
         let background = self.background.bytes(self.law);
-        let byte = background[self.background_at % background.len()];
-        self.background_at = (self.background_at + 1) % background.len();
+        let byte = background[self.background_position % background.len()];
+        self.background_position = (self.background_position + 1) % background.len();
         byte
     }
 }
 
-const EVENTS: &str = "0123456789*#ABCD";
+const DTMF_KEYS: &str = "0123456789*#ABCD";
 
 /// The event code of a key (RFC 4733 §3.2).
 pub(crate) fn event_code(key: char) -> Option<u8> {
-    EVENTS.find(key.to_ascii_uppercase()).and_then(|at| u8::try_from(at).ok())
+    DTMF_KEYS.find(key.to_ascii_uppercase()).and_then(|index| u8::try_from(index).ok())
 }
 
 pub(crate) fn key_for_event(event: u8) -> Option<char> {
-    EVENTS.chars().nth(usize::from(event))
+    DTMF_KEYS.chars().nth(usize::from(event))
 }
 
 #[cfg(test)]

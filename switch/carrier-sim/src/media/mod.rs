@@ -56,7 +56,7 @@ impl Default for Scratch {
 /// A media event for the event log.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum MediaEvent {
-    /// The caller pressed a key (telephone-event).
+    /// The peer pressed a key (telephone-event).
     Key(char),
     /// The recording failed, but the call continues.
     RecordingFailed(String),
@@ -104,7 +104,7 @@ pub(crate) struct Media {
     last_received: Instant,
     spacing: SpacingHistogram,
     last_arrival: Option<(u16, i64)>,
-    last_key: Option<u32>,
+    last_key_timestamp: Option<u32>,
     /// Media time since the first packet of the key that is being sent.
     key_elapsed: u32,
     counts: Counters,
@@ -159,7 +159,7 @@ impl Media {
             last_received: now,
             spacing: SpacingHistogram::default(),
             last_arrival: None,
-            last_key: None,
+            last_key_timestamp: None,
             key_elapsed: 0,
             counts: Counters::default(),
         })
@@ -203,8 +203,8 @@ impl Media {
 
     /// Returns the time since the last packet, or `None` while on hold, when none is expected.
     pub(crate) fn idle_for(&self, now: Instant) -> Option<Duration> {
-        let expects = self.params.direction.receives();
-        expects.then(|| now.saturating_duration_since(self.last_received))
+        let expects_rtp = self.params.direction.receives();
+        expects_rtp.then(|| now.saturating_duration_since(self.last_received))
     }
 
     /// Receives pending packets and sends due frames, at most every 20 ms.
@@ -219,8 +219,8 @@ impl Media {
         }
         self.receive(now, scratch, events);
         if self.sending {
-            let late = now.saturating_duration_since(self.next_due);
-            self.counts.sent_late_max = self.counts.sent_late_max.max(late);
+            let lateness = now.saturating_duration_since(self.next_due);
+            self.counts.sent_late_max = self.counts.sent_late_max.max(lateness);
         }
         for _ in 0..MAX_CATCH_UP_FRAMES {
             if now < self.next_due {
@@ -277,9 +277,9 @@ impl Media {
             }
         };
         self.next_header.sequence = header.sequence.wrapping_add(1);
-        let mut written = [0; HEADER_BYTES];
-        header.write(&mut written);
-        packet[..HEADER_BYTES].copy_from_slice(&written);
+        let mut header_bytes = [0; HEADER_BYTES];
+        header.write(&mut header_bytes);
+        packet[..HEADER_BYTES].copy_from_slice(&header_bytes);
         if rng::chance_percent(&mut self.rng, self.loss_percent) {
             self.counts.sent_dropped += 1;
         } else if let Some(remote) = self.params.remote {
@@ -325,14 +325,15 @@ impl Media {
             self.counts.rtcp += 1;
             return;
         }
-        let expected = self.params.remote.map(|remote| remote.ip());
-        let known = |payload_type| {
+        let remote_ip = self.params.remote.map(|remote| remote.ip());
+        let is_negotiated = |payload_type| {
             payload_type == self.params.payload_type()
                 || Some(payload_type) == self.params.dtmf_payload_type
         };
         let (header, payload) = match rtp::read(packet) {
             Some((header, payload))
-                if known(header.payload_type) && (expected.is_none() || source == expected) =>
+                if is_negotiated(header.payload_type)
+                    && (remote_ip.is_none() || source == remote_ip) =>
             {
                 (header, payload)
             }
@@ -343,10 +344,10 @@ impl Media {
         };
         self.last_received = now;
         if let Some(stamp_us) = stamp_us {
-            if let Some((sequence, before_us)) = self.last_arrival
+            if let Some((sequence, previous_us)) = self.last_arrival
                 && sequence.wrapping_add(1) == header.sequence
             {
-                self.spacing.add(u64::try_from(stamp_us - before_us).unwrap_or(0));
+                self.spacing.add(u64::try_from(stamp_us - previous_us).unwrap_or(0));
             }
             self.last_arrival = Some((header.sequence, stamp_us));
         }
@@ -371,10 +372,10 @@ impl Media {
         let &[event, flags, ..] = payload else {
             return None;
         };
-        if flags & 0x80 == 0 || self.last_key == Some(header.timestamp) {
+        if flags & 0x80 == 0 || self.last_key_timestamp == Some(header.timestamp) {
             return None;
         }
-        self.last_key = Some(header.timestamp);
+        self.last_key_timestamp = Some(header.timestamp);
         audio_sender::key_for_event(event).map(MediaEvent::Key)
     }
 
@@ -386,16 +387,16 @@ impl Media {
     ) -> (RtpStats, Result<Option<PathBuf>, hound::Error>) {
         // The call has ended, so any last media events are discarded.
         self.receive(now, scratch, &mut Vec::new());
-        let recorded = self.receiver.finish();
-        let received = self.receiver.track().counts();
+        let recording = self.receiver.finish();
+        let track_counts = self.receiver.track().counts();
         let stats = RtpStats {
-            packets: received.packets,
+            packets: track_counts.packets,
             lost: self.receiver.track().lost(),
             dropped: self.counts.dropped,
-            late: received.late,
-            duplicates: received.duplicates,
-            timestamp_faults: received.timestamp_faults,
-            restarts: received.restarts,
+            late: track_counts.late,
+            duplicates: track_counts.duplicates,
+            timestamp_faults: track_counts.timestamp_faults,
+            restarts: track_counts.restarts,
             foreign: self.counts.foreign,
             rtcp: self.counts.rtcp,
             sent: self.counts.sent,
@@ -404,7 +405,7 @@ impl Media {
                 .unwrap_or(u64::MAX),
             evenness: self.spacing.stats(),
         };
-        (stats, recorded)
+        (stats, recording)
     }
 }
 

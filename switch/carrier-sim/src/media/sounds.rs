@@ -66,8 +66,8 @@ impl Sounds {
 pub(crate) fn dtmf_tone(key: char) -> Option<Sound> {
     const ROWS: [f32; 4] = [697.0, 770.0, 852.0, 941.0];
     const COLUMNS: [f32; 4] = [1209.0, 1336.0, 1477.0, 1633.0];
-    let at = "123A456B789C*0#D".find(key.to_ascii_uppercase())?;
-    let mut samples = tone(&[ROWS[at / 4], COLUMNS[at % 4]], KEY_MS, 7_000.0);
+    let index = "123A456B789C*0#D".find(key.to_ascii_uppercase())?;
+    let mut samples = tone(&[ROWS[index / 4], COLUMNS[index % 4]], KEY_MS, 7_000.0);
     samples.extend(silence(60));
     Some(Sound::new(&samples))
 }
@@ -140,22 +140,22 @@ mod tests {
 
     #[test]
     fn a_key_is_its_two_tones_and_no_other() {
-        let all = [697.0, 770.0, 852.0, 941.0, 1209.0, 1336.0, 1477.0, 1633.0];
-        for (pressed, tones) in [
+        let frequencies = [697.0, 770.0, 852.0, 941.0, 1209.0, 1336.0, 1477.0, 1633.0];
+        for (key, tones) in [
             ('1', [697.0, 1209.0]),
             ('#', [941.0, 1477.0]),
             ('0', [941.0, 1336.0]),
             ('d', [941.0, 1633.0]),
         ] {
             for law in [Law::Pcma, Law::Pcmu] {
-                let samples = decoded(&dtmf_tone(pressed).unwrap(), law);
-                let mut strongest = all;
+                let samples = decoded(&dtmf_tone(key).unwrap(), law);
+                let mut strongest = frequencies;
                 strongest.sort_by(|a, b| {
                     power(&samples[..800], *b).total_cmp(&power(&samples[..800], *a))
                 });
                 let mut two = [strongest[0], strongest[1]];
                 two.sort_by(f32::total_cmp);
-                assert_eq!(two, tones, "{pressed}");
+                assert_eq!(two, tones, "{key}");
                 assert!(
                     power(&samples[..800], two[0]) > 50.0 * power(&samples[..800], strongest[2])
                 );

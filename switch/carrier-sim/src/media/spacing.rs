@@ -11,7 +11,7 @@ const BINS: usize = 2_000;
 pub(crate) struct SpacingHistogram {
     bins: Box<[u32]>,
     gaps: u32,
-    even: u32,
+    gaps_near_20ms: u32,
     max_gap_us: u64,
 }
 
@@ -30,7 +30,7 @@ pub(crate) struct SpacingStats {
 
 impl Default for SpacingHistogram {
     fn default() -> Self {
-        Self { bins: vec![0; BINS].into(), gaps: 0, even: 0, max_gap_us: 0 }
+        Self { bins: vec![0; BINS].into(), gaps: 0, gaps_near_20ms: 0, max_gap_us: 0 }
     }
 }
 
@@ -39,7 +39,7 @@ impl SpacingHistogram {
         let bin = usize::try_from(gap_us / BIN_US).unwrap_or(BINS).min(BINS - 1);
         self.bins[bin] = self.bins[bin].saturating_add(1);
         self.gaps += 1;
-        self.even += u32::from((18_000..=22_000).contains(&gap_us));
+        self.gaps_near_20ms += u32::from((18_000..=22_000).contains(&gap_us));
         self.max_gap_us = self.max_gap_us.max(gap_us);
     }
 
@@ -49,16 +49,16 @@ impl SpacingHistogram {
             spacing_p50_ms: self.percentile_ms(0.50),
             spacing_p99_ms: self.percentile_ms(0.99),
             spacing_max_ms: self.max_gap_us as f64 / 1_000.0,
-            share_20ms: f64::from(self.even) / f64::from(self.gaps),
+            share_20ms: f64::from(self.gaps_near_20ms) / f64::from(self.gaps),
         })
     }
 
     fn percentile_ms(&self, share: f64) -> f64 {
-        let wanted = (f64::from(self.gaps) * share).ceil() as u64;
-        let mut seen = 0;
+        let rank = (f64::from(self.gaps) * share).ceil() as u64;
+        let mut cumulative = 0;
         for (bin, count) in self.bins.iter().enumerate() {
-            seen += u64::from(*count);
-            if seen >= wanted {
+            cumulative += u64::from(*count);
+            if cumulative >= rank {
                 return bin as f64 * BIN_US as f64 / 1_000.0;
             }
         }

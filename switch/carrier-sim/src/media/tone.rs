@@ -29,8 +29,8 @@ impl Tone {
             return 0;
         }
         // A second holds whole periods, so reducing the time keeps the argument small and exact.
-        let within = (at % u64::from(RATE_HZ)) as f64 / f64::from(RATE_HZ);
-        (AMPLITUDE * (TAU * f64::from(self.hz) * within).sin()) as i16
+        let seconds = (at % u64::from(RATE_HZ)) as f64 / f64::from(RATE_HZ);
+        (AMPLITUDE * (TAU * f64::from(self.hz) * seconds).sin()) as i16
     }
 }
 

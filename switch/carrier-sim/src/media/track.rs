@@ -97,7 +97,7 @@ impl Track {
 
     /// Packets missing by sequence number.
     pub(crate) fn lost(&self) -> u64 {
-        self.counts.lost_before + self.stream.as_ref().map_or(0, lost)
+        self.counts.lost_before + self.stream.as_ref().map_or(0, lost_packets)
     }
 
     /// Returns the stream state before this packet, restarted if needed, or `None` for a duplicate.
@@ -127,7 +127,7 @@ impl Track {
                 return Some(stream);
             }
             self.counts.restarts += 1;
-            self.counts.lost_before += lost(&stream);
+            self.counts.lost_before += lost_packets(&stream);
         }
         let end = self
             .pending
@@ -175,12 +175,14 @@ impl Track {
 
 /// Returns the extended (non-wrapping) sequence number and timestamp.
 fn extended(stream: &Stream, header: &Header) -> (i64, i64) {
-    let sequence = i64::from(header.sequence.wrapping_sub(stream.last_sequence as u16) as i16);
-    let timestamp = i64::from(header.timestamp.wrapping_sub(stream.last_timestamp as u32) as i32);
-    (stream.last_sequence + sequence, stream.last_timestamp + timestamp)
+    let sequence_delta =
+        i64::from(header.sequence.wrapping_sub(stream.last_sequence as u16) as i16);
+    let timestamp_delta =
+        i64::from(header.timestamp.wrapping_sub(stream.last_timestamp as u32) as i32);
+    (stream.last_sequence + sequence_delta, stream.last_timestamp + timestamp_delta)
 }
 
-fn lost(stream: &Stream) -> u64 {
+fn lost_packets(stream: &Stream) -> u64 {
     let expected = stream.last_sequence - stream.first_sequence + 1;
     u64::try_from(expected).unwrap_or(0).saturating_sub(stream.packets)
 }

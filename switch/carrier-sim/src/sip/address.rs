@@ -24,8 +24,8 @@ pub(crate) fn tag(value: &str) -> Option<&str> {
 /// A `;name=value` parameter; the value of a bare `;name` is empty.
 pub(crate) fn parameter<'a>(text: &'a str, name: &str) -> Option<&'a str> {
     text.split(';').skip(1).find_map(|pair| {
-        let (found, value) = pair.split_once('=').unwrap_or((pair, ""));
-        found.trim().eq_ignore_ascii_case(name).then(|| value.trim())
+        let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
+        key.trim().eq_ignore_ascii_case(name).then(|| value.trim())
     })
 }
 

@@ -3,7 +3,7 @@
 use crate::sip::address;
 use crate::sip::message::Message;
 
-/// One accepted or ringing call.
+/// The dialog of one received or placed call.
 #[derive(Debug, Clone)]
 pub(crate) struct Dialog {
     call_id: String,
@@ -71,14 +71,14 @@ impl Dialog {
         &self.contact
     }
 
-    /// Updates the remote target from a re-INVITE or UPDATE (§12.2.2).
-    pub(crate) fn refresh_target(&mut self, request: &Message) {
-        if let Some(contact) = request.header("Contact") {
+    /// Updates the remote target from the Contact of a re-INVITE or UPDATE (§12.2.2), or of a 2xx.
+    pub(crate) fn refresh_target(&mut self, message: &Message) {
+        if let Some(contact) = message.header("Contact") {
             self.remote_target = address::uri(contact).to_owned();
         }
     }
 
-    /// The URI to which requests are sent: the first route, else the caller's Contact.
+    /// The URI to which requests are sent: the first route, else the peer's Contact.
     pub(crate) fn next_hop(&self) -> &str {
         self.routes.first().map_or(&self.remote_target, |route| address::uri(route))
     }

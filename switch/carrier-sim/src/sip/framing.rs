@@ -29,13 +29,14 @@ impl Framing {
     /// # Errors
     /// If framing is lost. The caller must close the connection.
     pub(crate) fn next_frame(&mut self) -> Result<Option<Frame>, ParseError> {
-        let blank = self.pending.iter().take_while(|byte| matches!(byte, b'\r' | b'\n')).count();
+        let leading_newlines =
+            self.pending.iter().take_while(|byte| matches!(byte, b'\r' | b'\n')).count();
         if self.pending.starts_with(b"\r\n\r\n") {
             self.pending.drain(..4);
             return Ok(Some(Frame::Ping));
         }
-        if blank > 0 && blank < self.pending.len() {
-            self.pending.drain(..blank);
+        if leading_newlines > 0 && leading_newlines < self.pending.len() {
+            self.pending.drain(..leading_newlines);
         }
         let Some((head, rest)) = split_head(&self.pending) else {
             return if self.pending.len() > MAX_MESSAGE_BYTES {

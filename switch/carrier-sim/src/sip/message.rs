@@ -35,7 +35,7 @@ pub(crate) enum ParseError {
     TooLong(usize),
 }
 
-const MANDATORY: [&str; 5] = ["Via", "From", "To", "Call-ID", "CSeq"];
+const MANDATORY_HEADERS: [&str; 5] = ["Via", "From", "To", "Call-ID", "CSeq"];
 
 impl Message {
     /// A request without headers or body.
@@ -85,7 +85,9 @@ impl Message {
             }
         }
         let mut message = Self { start, headers, body: rest.to_vec() };
-        if let Some(name) = MANDATORY.into_iter().find(|name| message.header(name).is_none()) {
+        if let Some(name) =
+            MANDATORY_HEADERS.into_iter().find(|name| message.header(name).is_none())
+        {
             return Err(ParseError::Missing(name));
         }
         message.cseq()?;
@@ -127,7 +129,7 @@ impl Message {
     pub(crate) fn header(&self, name: &str) -> Option<&str> {
         self.headers
             .iter()
-            .find(|(found, _)| found.eq_ignore_ascii_case(name))
+            .find(|(header_name, _)| header_name.eq_ignore_ascii_case(name))
             .map(|(_, value)| value.as_str())
     }
 
@@ -135,14 +137,14 @@ impl Message {
     pub(crate) fn header_values<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
         self.headers
             .iter()
-            .filter(move |(found, _)| found.eq_ignore_ascii_case(name))
+            .filter(move |(header_name, _)| header_name.eq_ignore_ascii_case(name))
             .map(|(_, value)| value.as_str())
     }
 
     /// Replaces the value of the first header of that name, if there is one.
     pub(crate) fn replace_first(&mut self, name: &str, value: String) {
         if let Some((_, old)) =
-            self.headers.iter_mut().find(|(found, _)| found.eq_ignore_ascii_case(name))
+            self.headers.iter_mut().find(|(header_name, _)| header_name.eq_ignore_ascii_case(name))
         {
             *old = value;
         }
@@ -205,9 +207,11 @@ impl Message {
 pub(crate) fn split_head(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let find = |end: &[u8]| bytes.windows(end.len()).position(|window| window == end);
     match (find(b"\r\n\r\n"), find(b"\n\n")) {
-        (Some(at), Some(bare)) if bare < at => Some((&bytes[..bare], &bytes[bare + 2..])),
-        (Some(at), _) => Some((&bytes[..at], &bytes[at + 4..])),
-        (None, Some(bare)) => Some((&bytes[..bare], &bytes[bare + 2..])),
+        (Some(crlf_at), Some(lf_at)) if lf_at < crlf_at => {
+            Some((&bytes[..lf_at], &bytes[lf_at + 2..]))
+        }
+        (Some(crlf_at), _) => Some((&bytes[..crlf_at], &bytes[crlf_at + 4..])),
+        (None, Some(lf_at)) => Some((&bytes[..lf_at], &bytes[lf_at + 2..])),
         (None, None) => None,
     }
 }
@@ -301,12 +305,12 @@ mod tests {
         let request = Message::parse(INVITE.as_bytes()).unwrap();
         let mut reply = Message::reply(&request, 200, "OK", Some("ours"));
         reply.set_body("text/plain", b"hi".to_vec());
-        let read = Message::parse(&reply.to_bytes()).unwrap();
-        assert_eq!(read.start, StartLine::Response { code: 200, reason: "OK".into() });
-        assert_eq!(read.header("To"), Some("<sip:2@y>;tag=ours"));
-        assert_eq!(read.header("Record-Route"), Some("<sip:p;lr>"));
-        assert_eq!(read.top_via(), request.top_via());
-        assert_eq!((read.method(), &read.body[..]), ("INVITE", &b"hi"[..]));
+        let parsed = Message::parse(&reply.to_bytes()).unwrap();
+        assert_eq!(parsed.start, StartLine::Response { code: 200, reason: "OK".into() });
+        assert_eq!(parsed.header("To"), Some("<sip:2@y>;tag=ours"));
+        assert_eq!(parsed.header("Record-Route"), Some("<sip:p;lr>"));
+        assert_eq!(parsed.top_via(), request.top_via());
+        assert_eq!((parsed.method(), &parsed.body[..]), ("INVITE", &b"hi"[..]));
         assert_eq!(Message::reply(&request, 100, "Trying", None).header("To"), Some("<sip:2@y>"));
     }
 }

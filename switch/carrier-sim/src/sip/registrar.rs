@@ -22,7 +22,7 @@ const MAX_BINDINGS: usize = 10_000;
 pub(crate) struct Registrar {
     /// Expiry times, by user and contact.
     bindings: HashMap<(String, String), Instant>,
-    nonces: u64,
+    nonce_count: u64,
 }
 
 impl Registrar {
@@ -49,8 +49,8 @@ impl Registrar {
                 Some(true) => {}
                 Some(false) => return refuse(403, "Forbidden"),
                 None => {
-                    self.nonces += 1;
-                    let nonce = hex(&Md5::digest(format!("{seed}:{}", self.nonces)));
+                    self.nonce_count += 1;
+                    let nonce = hex(&Md5::digest(format!("{seed}:{}", self.nonce_count)));
                     let (mut reply, event) = refuse(401, "Unauthorized");
                     let challenge = format!(
                         "Digest realm=\"{REALM}\", nonce=\"{nonce}\", algorithm=MD5, qop=\"auth\""
@@ -113,8 +113,8 @@ fn verify_digest(header: &str, username: &str, password: &str) -> bool {
 fn digest_field(header: &str, name: &str) -> Option<String> {
     let fields = header.trim().strip_prefix("Digest")?;
     fields.split(',').find_map(|pair| {
-        let (found, value) = pair.split_once('=')?;
-        found.trim().eq_ignore_ascii_case(name).then(|| value.trim().trim_matches('"').to_owned())
+        let (key, value) = pair.split_once('=')?;
+        key.trim().eq_ignore_ascii_case(name).then(|| value.trim().trim_matches('"').to_owned())
     })
 }
 
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn intervals() {
+    fn applies_default_and_minimum_expiry() {
         let defaults = options(&[]);
         let cases = [
             ("<sip:line@h>", "", 200, 3_600),
@@ -177,9 +177,10 @@ mod tests {
 
     #[test]
     fn challenges_and_verifies_the_password() {
-        let guarded = options(&["--register-user", "line", "--register-password", "secret"]);
+        let auth_options = options(&["--register-user", "line", "--register-password", "secret"]);
         let (mut registrar, now) = (Registrar::default(), Instant::now());
-        let (reply, _) = registrar.on_register(&guarded, 1, now, &register("<sip:line@h>", ""));
+        let (reply, _) =
+            registrar.on_register(&auth_options, 1, now, &register("<sip:line@h>", ""));
         let challenge = reply.header("WWW-Authenticate").unwrap().to_owned();
         let nonce = digest_field(&challenge, "nonce").unwrap();
         let authorization = |password: &str| {
@@ -193,7 +194,7 @@ mod tests {
         };
         for (password, code) in [("secret", 200), ("wrong", 403)] {
             let request = register("<sip:line@h>", &authorization(password));
-            let (reply, _) = registrar.on_register(&guarded, 1, now, &request);
+            let (reply, _) = registrar.on_register(&auth_options, 1, now, &request);
             assert_eq!(reply.code(), code, "{password}");
         }
     }

@@ -15,8 +15,8 @@ pub(crate) struct MediaParams {
     pub(crate) remote: Option<SocketAddr>,
     /// The direction that we answer with.
     pub(crate) direction: Direction,
-    /// Each m-line of the offer, as `media port-count proto`.
-    lines: Vec<String>,
+    /// Each m-line of the offer, without its `m=`.
+    media_lines: Vec<String>,
     audio_index: usize,
     payload_type: u8,
 }
@@ -106,17 +106,19 @@ pub(crate) fn negotiate(
     let offered: Vec<u8> = tokens.skip(1).filter_map(|token| token.parse().ok()).collect();
     let (payload_type, law) = offered
         .iter()
-        .find_map(|&number| {
-            Some((number, law_of(number, section)?)).filter(|(_, law)| laws.contains(law))
+        .find_map(|&offered_type| {
+            Some((offered_type, law_of(offered_type, section)?))
+                .filter(|(_, law)| laws.contains(law))
         })
         .ok_or_else(|| NegotiationError::NoCommonCodec(section.media.to_owned()))?;
-    let dtmf_payload_type = offered.iter().copied().find(|&number| {
+    let dtmf_payload_type = offered.iter().copied().find(|&offered_type| {
         accept_dtmf
-            && encoding(number, section)
+            && encoding(offered_type, section)
                 .is_some_and(|name| name.eq_ignore_ascii_case("telephone-event/8000"))
     });
-    let ip =
-        address(&section.lines).or_else(|| address(&session)).ok_or(NegotiationError::NoAddress)?;
+    let ip = connection_address(&section.lines)
+        .or_else(|| connection_address(&session))
+        .ok_or(NegotiationError::NoAddress)?;
     let direction = |lines: &[&str]| {
         lines.iter().find_map(|line| Direction::answer_to(line.strip_prefix("a=")?))
     };
@@ -127,7 +129,7 @@ pub(crate) fn negotiate(
         direction: direction(&section.lines)
             .or_else(|| direction(&session))
             .unwrap_or(Direction::SendReceive),
-        lines: sections.iter().map(|section| section.media.to_owned()).collect(),
+        media_lines: sections.iter().map(|section| section.media.to_owned()).collect(),
         audio_index,
         payload_type,
     })
@@ -142,34 +144,40 @@ impl MediaParams {
     /// Builds the answer, with our `local` address and a session `version` that increases with each
     /// answer.
     pub(crate) fn answer(&self, local: SocketAddr, version: u32) -> Vec<u8> {
-        let (mut text, port) = (session(local, version), local.port());
-        for (at, line) in self.lines.iter().enumerate() {
+        let (mut text, port) = (session_lines(local, version), local.port());
+        for (index, line) in self.media_lines.iter().enumerate() {
             // Writing to a String cannot fail.
-            let _ = if at == self.audio_index {
-                self.accepted_line(&mut text, port)
+            let _ = if index == self.audio_index {
+                self.write_accepted_stream(&mut text, port)
             } else {
-                refused_line(&mut text, line)
+                write_refused_stream(&mut text, line)
             };
         }
         text.into_bytes()
     }
 
-    fn accepted_line(&self, text: &mut String, port: u16) -> std::fmt::Result {
+    fn write_accepted_stream(&self, text: &mut String, port: u16) -> std::fmt::Result {
         let codecs = [(self.payload_type, self.law)];
-        audio_lines(text, port, &codecs, self.dtmf_payload_type, self.direction)
+        write_audio_stream(text, port, &codecs, self.dtmf_payload_type, self.direction)
     }
 }
 
 /// Builds the offer for a call that we place.
 pub(crate) fn offer(local: SocketAddr, laws: &[Law], with_dtmf: bool) -> Vec<u8> {
     let codecs: Vec<_> = laws.iter().map(|&law| (law.payload_type(), law)).collect();
-    let (mut text, keys) = (session(local, 1), with_dtmf.then_some(101));
+    let (mut text, dtmf_payload_type) = (session_lines(local, 1), with_dtmf.then_some(101));
     // Writing to a String cannot fail.
-    let _ = audio_lines(&mut text, local.port(), &codecs, keys, Direction::SendReceive);
+    let _ = write_audio_stream(
+        &mut text,
+        local.port(),
+        &codecs,
+        dtmf_payload_type,
+        Direction::SendReceive,
+    );
     text.into_bytes()
 }
 
-fn session(local: SocketAddr, version: u32) -> String {
+fn session_lines(local: SocketAddr, version: u32) -> String {
     let family = if local.is_ipv4() { "IP4" } else { "IP6" };
     let (ip, port) = (local.ip(), local.port());
     format!(
@@ -177,29 +185,34 @@ fn session(local: SocketAddr, version: u32) -> String {
     )
 }
 
-fn audio_lines(
+fn write_audio_stream(
     text: &mut String,
     port: u16,
     codecs: &[(u8, Law)],
-    keys: Option<u8>,
+    dtmf_payload_type: Option<u8>,
     direction: Direction,
 ) -> std::fmt::Result {
     write!(text, "m=audio {port} RTP/AVP")?;
-    for number in codecs.iter().map(|&(number, _)| number).chain(keys) {
-        write!(text, " {number}")?;
+    for payload_type in
+        codecs.iter().map(|&(payload_type, _)| payload_type).chain(dtmf_payload_type)
+    {
+        write!(text, " {payload_type}")?;
     }
     text.push_str("\r\n");
-    for (number, law) in codecs {
-        write!(text, "a=rtpmap:{number} {}/8000\r\n", law.name())?;
+    for (payload_type, law) in codecs {
+        write!(text, "a=rtpmap:{payload_type} {}/8000\r\n", law.name())?;
     }
-    if let Some(keys) = keys {
-        write!(text, "a=rtpmap:{keys} telephone-event/8000\r\na=fmtp:{keys} 0-15\r\n")?;
+    if let Some(dtmf_payload_type) = dtmf_payload_type {
+        write!(
+            text,
+            "a=rtpmap:{dtmf_payload_type} telephone-event/8000\r\na=fmtp:{dtmf_payload_type} 0-15\r\n"
+        )?;
     }
     write!(text, "a=ptime:20\r\na={}\r\n", direction.name())
 }
 
 /// Refuses a stream by repeating its m-line with port 0 (RFC 3264 §6).
-fn refused_line(text: &mut String, line: &str) -> std::fmt::Result {
+fn write_refused_stream(text: &mut String, line: &str) -> std::fmt::Result {
     let mut tokens = line.split_whitespace();
     let media = tokens.next().unwrap_or("audio");
     let rest: Vec<&str> = tokens.skip(1).collect();
@@ -212,24 +225,24 @@ fn is_audio(section: &Section) -> bool {
 }
 
 /// The `name/rate` that an rtpmap gives a payload type, without a channel count.
-fn encoding<'a>(number: u8, section: &Section<'a>) -> Option<&'a str> {
+fn encoding<'a>(payload_type: u8, section: &Section<'a>) -> Option<&'a str> {
     section.lines.iter().find_map(|line| {
         let (mapped, name) = line.strip_prefix("a=rtpmap:")?.split_once(' ')?;
-        (mapped.trim().parse() == Ok(number)).then(|| name.trim().trim_end_matches("/1"))
+        (mapped.trim().parse() == Ok(payload_type)).then(|| name.trim().trim_end_matches("/1"))
     })
 }
 
-fn law_of(number: u8, section: &Section) -> Option<Law> {
-    match encoding(number, section) {
+fn law_of(payload_type: u8, section: &Section) -> Option<Law> {
+    match encoding(payload_type, section) {
         Some(name) if name.eq_ignore_ascii_case("PCMA/8000") => Some(Law::Pcma),
         Some(name) if name.eq_ignore_ascii_case("PCMU/8000") => Some(Law::Pcmu),
         Some(_) => None,
         // Static payload types need no rtpmap.
-        None => [Law::Pcma, Law::Pcmu].into_iter().find(|law| law.payload_type() == number),
+        None => [Law::Pcma, Law::Pcmu].into_iter().find(|law| law.payload_type() == payload_type),
     }
 }
 
-fn address(lines: &[&str]) -> Option<IpAddr> {
+fn connection_address(lines: &[&str]) -> Option<IpAddr> {
     lines.iter().find_map(|line| {
         let address = line.strip_prefix("c=IN IP4 ").or_else(|| line.strip_prefix("c=IN IP6 "))?;
         address.split('/').next()?.trim().parse().ok()
@@ -241,11 +254,11 @@ mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
 
-    const BOTH: [Law; 2] = [Law::Pcma, Law::Pcmu];
+    const BOTH_LAWS: [Law; 2] = [Law::Pcma, Law::Pcmu];
     const HEAD: &str = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\n";
 
     fn negotiate_media(media: &str) -> Result<MediaParams, NegotiationError> {
-        negotiate(format!("{HEAD}{media}").as_bytes(), &BOTH, true)
+        negotiate(format!("{HEAD}{media}").as_bytes(), &BOTH_LAWS, true)
     }
 
     #[test]
@@ -268,21 +281,21 @@ mod tests {
                 None,
             ),
         ];
-        for (media, law, keys) in cases {
+        for (media, law, dtmf_payload_type) in cases {
             let params = negotiate_media(media).unwrap();
-            assert_eq!((params.law, params.dtmf_payload_type), (law, keys), "{media}");
+            assert_eq!((params.law, params.dtmf_payload_type), (law, dtmf_payload_type), "{media}");
             assert_eq!(params.remote, Some("127.0.0.1:4000".parse().unwrap()));
         }
-        let only_u =
+        let only_pcmu =
             negotiate(format!("{HEAD}m=audio 4 RTP/AVP 8 0\r\n").as_bytes(), &[Law::Pcmu], true);
-        assert_eq!(only_u.unwrap().law, Law::Pcmu);
-        let no_keys = negotiate(
+        assert_eq!(only_pcmu.unwrap().law, Law::Pcmu);
+        let no_dtmf = negotiate(
             format!("{HEAD}m=audio 4 RTP/AVP 8 101\r\na=rtpmap:101 telephone-event/8000\r\n")
                 .as_bytes(),
-            &BOTH,
+            &BOTH_LAWS,
             false,
         );
-        assert_eq!(no_keys.unwrap().dtmf_payload_type, None);
+        assert_eq!(no_dtmf.unwrap().dtmf_payload_type, None);
     }
 
     #[test]
@@ -298,9 +311,9 @@ mod tests {
         for (media, error) in cases {
             assert_eq!(negotiate_media(media), Err(error));
         }
-        assert_eq!(negotiate(b"", &BOTH, true), Err(NegotiationError::EmptyOffer));
+        assert_eq!(negotiate(b"", &BOTH_LAWS, true), Err(NegotiationError::EmptyOffer));
         assert_eq!(
-            negotiate(b"v=0\r\nm=audio 4 RTP/AVP 8\r\n", &BOTH, true),
+            negotiate(b"v=0\r\nm=audio 4 RTP/AVP 8\r\n", &BOTH_LAWS, true),
             Err(NegotiationError::NoAddress)
         );
     }

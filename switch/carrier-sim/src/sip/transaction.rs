@@ -66,9 +66,9 @@ impl TransactionKey {
             return Self(format!("{branch} {} {method}", address::sent_by(via)));
         }
         // For an RFC 2543 client, use the fields that must not change in a retransmission.
-        let from = request.header("From").and_then(address::tag).unwrap_or_default();
+        let from_tag = request.header("From").and_then(address::tag).unwrap_or_default();
         let cseq = request.cseq().unwrap_or_default();
-        Self(format!("{} {from} {cseq} {via} {method}", request.call_id()))
+        Self(format!("{} {from_tag} {cseq} {via} {method}", request.call_id()))
     }
 }
 

@@ -58,43 +58,43 @@ impl Route {
         connection: Option<ConnectionId>,
     ) -> Self {
         let via = request.top_via().to_owned();
-        let wants_port = address::parameter(&via, "rport").is_some();
-        let declared = SocketAddr::new(source.ip(), address::sent_by_port(&via));
+        let has_rport = address::parameter(&via, "rport").is_some();
+        let via_address = SocketAddr::new(source.ip(), address::sent_by_port(&via));
         if let Some(line) = request.header("Via") {
-            let marked = add_via_source(&via, source, wants_port);
-            let line = line.trim_start().replacen(&via, &marked, 1);
+            let new_via = add_via_source(&via, source, has_rport);
+            let line = line.trim_start().replacen(&via, &new_via, 1);
             request.replace_first("Via", line);
         }
         match connection {
-            Some(_) => Self::Tcp { connection, address: declared },
-            None if wants_port => Self::Udp(source),
-            None => Self::Udp(declared),
+            Some(_) => Self::Tcp { connection, address: via_address },
+            None if has_rport => Self::Udp(source),
+            None => Self::Udp(via_address),
         }
     }
 
     /// Returns the route for a request to `uri`. `dialog_route`, that of the dialog's first
     /// request, supplies the connection, and the address if the URI has a host name.
     pub(crate) fn for_request(uri: &str, dialog_route: &Self) -> Self {
-        let (known, connection) = match dialog_route {
+        let (dialog_address, connection) = match dialog_route {
             Self::Udp(address) => (*address, None),
             Self::Tcp { connection, address } => (*address, *connection),
         };
-        let address = address::socket_address(uri).unwrap_or(known);
+        let address = address::socket_address(uri).unwrap_or(dialog_address);
         if address::wants_tcp(uri) { Self::Tcp { connection, address } } else { Self::Udp(address) }
     }
 }
 
-fn add_via_source(via: &str, source: SocketAddr, wants_port: bool) -> String {
-    let mut marked: Vec<String> = via
+fn add_via_source(via: &str, source: SocketAddr, has_rport: bool) -> String {
+    let mut parts: Vec<String> = via
         .split(';')
         .filter(|parameter| !parameter.trim().eq_ignore_ascii_case("rport"))
         .map(str::to_owned)
         .collect();
-    marked.push(format!("received={}", source.ip()));
-    if wants_port {
-        marked.push(format!("rport={}", source.port()));
+    parts.push(format!("received={}", source.ip()));
+    if has_rport {
+        parts.push(format!("rport={}", source.port()));
     }
-    marked.join(";")
+    parts.join(";")
 }
 
 pub(crate) enum Inbound {
@@ -121,7 +121,7 @@ pub(crate) struct SipTransport {
     listener: TcpListener,
     datagram: Vec<u8>,
     connections: HashMap<ConnectionId, Connection>,
-    last_connection: u64,
+    last_connection_id: u64,
     inbox_sender: mpsc::Sender<ConnectionEvent>,
     inbox: mpsc::Receiver<ConnectionEvent>,
 }
@@ -145,7 +145,7 @@ impl SipTransport {
             listener,
             datagram: vec![0; 65_536],
             connections,
-            last_connection: 0,
+            last_connection_id: 0,
             inbox_sender,
             inbox,
         })
@@ -203,17 +203,22 @@ impl SipTransport {
 
     fn connection_for(
         &mut self,
-        wanted: Option<ConnectionId>,
+        preferred_id: Option<ConnectionId>,
         address: SocketAddr,
     ) -> ConnectionId {
-        let to_address =
-            || self.connections.iter().find(|(_, open)| open.peer == address).map(|(id, _)| *id);
-        if let Some(id) = wanted.filter(|id| self.connections.contains_key(id)).or_else(to_address)
+        let to_address = || {
+            self.connections
+                .iter()
+                .find(|(_, connection)| connection.peer == address)
+                .map(|(id, _)| *id)
+        };
+        if let Some(id) =
+            preferred_id.filter(|id| self.connections.contains_key(id)).or_else(to_address)
         {
             return id;
         }
         self.add_connection(address, TcpStream::connect(address));
-        ConnectionId(self.last_connection)
+        ConnectionId(self.last_connection_id)
     }
 
     fn add_connection(
@@ -221,8 +226,8 @@ impl SipTransport {
         peer: SocketAddr,
         stream: impl Future<Output = io::Result<TcpStream>> + Send + 'static,
     ) {
-        self.last_connection += 1;
-        let id = ConnectionId(self.last_connection);
+        self.last_connection_id += 1;
+        let id = ConnectionId(self.last_connection_id);
         let (outbox, outgoing) = mpsc::channel(OUTBOX_CAPACITY);
         self.connections.insert(id, Connection { peer, outbox });
         let inbox = self.inbox_sender.clone();
@@ -319,7 +324,7 @@ mod tests {
                 "SIP/2.0/UDP h;branch=b;received=127.0.0.2, SIP/2.0/UDP p;branch=c",
             ),
         ];
-        for (via, to, marked) in cases {
+        for (via, to, expected_via) in cases {
             let text = format!(
                 "BYE sip:a SIP/2.0\r\nVia: {via}\r\nFrom: a\r\nTo: b\r\nCall-ID: c\r\nCSeq: 1 BYE\r\n\r\n"
             );
@@ -330,7 +335,7 @@ mod tests {
             };
             let expected: SocketAddr = to.parse().unwrap();
             assert_eq!(address.port(), expected.port(), "{via}");
-            assert_eq!(request.header("Via"), Some(marked), "{via}");
+            assert_eq!(request.header("Via"), Some(expected_via), "{via}");
         }
     }
 }

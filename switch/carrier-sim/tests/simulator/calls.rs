@@ -13,7 +13,7 @@ use crate::support::caller::{Caller, body};
 use crate::support::{Sim, TIMEOUT};
 
 const A_LAW: (&str, &str) = ("8", "");
-const WITH_KEYS: (&str, &str) = ("8 101", "a=rtpmap:101 telephone-event/8000\r\n");
+const WITH_TELEPHONE_EVENT: (&str, &str) = ("8 101", "a=rtpmap:101 telephone-event/8000\r\n");
 
 #[test]
 fn recording_matches_sent_audio_exactly() {
@@ -65,37 +65,38 @@ fn spacing_is_measured_where_packets_arrive() {
 }
 
 /// A square wave that is detected as speech.
-fn loud(at: usize) -> u8 {
+fn loud_sample(at: usize) -> u8 {
     if (at / 10).is_multiple_of(2) { 0xA5 } else { 0x25 }
 }
 
 #[test]
 fn a_key_is_pressed_when_the_prompt_falls_silent() {
     let cases: [(&str, &str, (&str, &str)); 4] = [
-        ("rfc4733", "rfc4733", WITH_KEYS),
+        ("rfc4733", "rfc4733", WITH_TELEPHONE_EVENT),
         ("rfc4733", "inband", A_LAW),
-        ("info", "info", WITH_KEYS),
-        ("inband", "inband", WITH_KEYS),
+        ("info", "info", WITH_TELEPHONE_EVENT),
+        ("inband", "inband", WITH_TELEPHONE_EVENT),
     ];
     std::thread::scope(|scope| {
-        for (at, (keys, by, codecs)) in cases.into_iter().enumerate() {
+        for (index, (dtmf_mode, by, codecs)) in cases.into_iter().enumerate() {
             scope.spawn(move || {
-                let ports = format!("{}-{}", 43_400 + at * 10, 43_409 + at * 10);
-                let sim = Sim::start(&["--answer-after-ms", "0", "--keys", keys, "--rtp", &ports]);
+                let ports = format!("{}-{}", 43_400 + index * 10, 43_409 + index * 10);
+                let sim =
+                    Sim::start(&["--answer-after-ms", "0", "--keys", dtmf_mode, "--rtp", &ports]);
                 let mut caller = Caller::call(sim.address, "13800138003", codecs);
                 caller.await_answer();
-                caller.send_audio_for(1_600, 8, loud);
-                let spoken_us =
+                caller.send_audio_for(1_600, 8, loud_sample);
+                let prompt_us =
                     sim.events().last().map_or(0, |event| event["at_us"].as_i64().unwrap());
                 caller.send_audio_for(1_600, 8, |_| 0xD5);
-                let pressed = sim.wait_for("13800138003", "key", 1);
+                let key_event = sim.wait_for("13800138003", "key", 1);
                 assert_eq!(
-                    (&pressed["key"], &pressed["by"]),
+                    (&key_event["key"], &key_event["by"]),
                     (&Value::from("2"), &Value::from(by))
                 );
-                assert!(pressed["at_us"].as_i64().unwrap() > spoken_us);
+                assert!(key_event["at_us"].as_i64().unwrap() > prompt_us);
                 match by {
-                    "rfc4733" => assert_events(&caller, 2),
+                    "rfc4733" => assert_telephone_event(&caller, 2),
                     "info" => {
                         let info = caller.receive_until("INFO ");
                         assert!(
@@ -109,7 +110,7 @@ fn a_key_is_pressed_when_the_prompt_falls_silent() {
                     }
                     _ => assert_tones(&caller, [697.0, 1_336.0]),
                 }
-                caller.send_audio_for(1_600, 8, loud);
+                caller.send_audio_for(1_600, 8, loud_sample);
                 caller.send_audio_for(1_600, 8, |_| 0xD5);
                 assert_eq!(sim.wait_for("13800138003", "key", 2)["key"], "1");
                 caller.hang_up();
@@ -120,19 +121,21 @@ fn a_key_is_pressed_when_the_prompt_falls_silent() {
 
 /// Asserts that the next DTMF key is `event`, with one timestamp, a growing duration and three end
 /// packets.
-fn assert_events(caller: &Caller, event: u8) {
+fn assert_telephone_event(caller: &Caller, event: u8) {
     let is_key = |packet: &(u8, bool, u16, u32, Vec<u8>)| packet.0 == 101;
     let first = std::iter::repeat_with(|| caller.receive_rtp()).find(is_key).unwrap();
     let packets: Vec<_> =
         std::iter::once(first).chain((0..6).map(|_| caller.receive_rtp())).collect();
     let (start, sequence) = (packets[0].3, packets[0].2);
-    for (at, (payload_type, marker, number, timestamp, payload)) in (0_u16..).zip(&packets) {
-        assert_eq!((*payload_type, *marker, *timestamp), (101, at == 0, start));
-        assert_eq!(*number, sequence.wrapping_add(at));
+    for (index, (payload_type, marker, packet_sequence, timestamp, payload)) in
+        (0_u16..).zip(&packets)
+    {
+        assert_eq!((*payload_type, *marker, *timestamp), (101, index == 0, start));
+        assert_eq!(*packet_sequence, sequence.wrapping_add(index));
         let duration = u16::from_be_bytes([payload[2], payload[3]]);
         assert_eq!(
             (payload[0], payload[1] & 0x80 != 0, duration),
-            (event, at >= 4, (at + 1).min(5) * 160)
+            (event, index >= 4, (index + 1).min(5) * 160)
         );
     }
     let (payload_type, _, _, timestamp, _) = caller.receive_rtp();
@@ -218,7 +221,7 @@ fn simulated_loss_applies_both_ways() {
         Sim::start(&["--answer-after-ms", "0", "--loss-percent", "50", "--rtp", "43800-43899"]);
     let mut caller = Caller::call(sim.address, "13800138020", A_LAW);
     caller.await_answer();
-    caller.send_audio_for(2_000, 8, loud);
+    caller.send_audio_for(2_000, 8, loud_sample);
     caller.hang_up();
     let rtp = sim.wait_for("13800138020", "ended", 1)["rtp"].clone();
     for (lost, delivered) in [("dropped", "packets"), ("sent_dropped", "sent")] {
@@ -282,7 +285,7 @@ fn handset_executes_commands() {
     assert_eq!(send_command(&sim, number, "sing"), "SIP/2.0 400 Bad Request");
     assert_eq!(send_command(&sim, number, behave), "SIP/2.0 200 OK");
 
-    let mut caller = Caller::call(sim.address, number, ("0 8 101", WITH_KEYS.1));
+    let mut caller = Caller::call(sim.address, number, ("0 8 101", WITH_TELEPHONE_EVENT.1));
     let progress = caller.receive_until("SIP/2.0 183");
     assert!(progress.contains("m=audio ") && progress.contains("PCMA"), "{progress}");
     assert_tones(&caller, [1_250.0; 2]);
@@ -290,7 +293,7 @@ fn handset_executes_commands() {
     assert_eq!(send_command(&sim, number, r#""answer""#), "SIP/2.0 200 OK");
     caller.await_answer();
     assert_tones(&caller, [650.0; 2]);
-    caller.send_audio_for(200, 8, loud);
+    caller.send_audio_for(200, 8, loud_sample);
 
     assert_eq!(send_command(&sim, number, r#""hold""#), "SIP/2.0 200 OK");
     let hold = caller.receive_until("INVITE sip:caller@127.0.0.1:");
@@ -315,7 +318,7 @@ fn handset_executes_commands() {
     let wav = sim.wait_for(number, "ended", 1)["wav"].as_str().unwrap().to_owned();
     let packet_log = std::fs::read_to_string(wav.replace(".wav", ".packets")).unwrap();
     assert_eq!(packet_log.lines().count(), 10, "a line a packet");
-    let payload: String = (0..160).map(|at| format!("{:02x}", loud(at))).collect();
+    let payload: String = (0..160).map(|at| format!("{:02x}", loud_sample(at))).collect();
     assert!(packet_log.lines().all(|line| line.ends_with(&payload)), "{packet_log}");
 }
 

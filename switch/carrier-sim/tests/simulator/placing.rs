@@ -12,7 +12,7 @@ use crate::support::{Sim, TIMEOUT};
 
 const CALLER: &str = "13900139000";
 
-fn event(sim: &Sim, handset: &str, kind: &str, count: usize) -> Value {
+fn wait_for_event(sim: &Sim, handset: &str, kind: &str, count: usize) -> Value {
     sim.wait_until(count, kind, |event| event["handset"] == handset && event["kind"] == kind)
 }
 
@@ -35,22 +35,22 @@ async fn a_call_carries_audio_and_keys_until_the_callee_hangs_up() {
         ..Dial::new(sim.address, "400")
     };
     let placed = client.dial(CALLER, dial).await.unwrap();
-    let invite = event(&sim, "400", "invite", 1);
+    let invite = wait_for_event(&sim, "400", "invite", 1);
     assert_eq!(invite["call"], placed.call);
     assert_eq!(invite["source"], sim.address.to_string());
     assert_eq!(invite["from"], CALLER);
-    assert_eq!(event(&sim, CALLER, "answered", 1)["codec"], "PCMU");
+    assert_eq!(wait_for_event(&sim, CALLER, "answered", 1)["codec"], "PCMU");
     hears_sound(client, "400").await;
 
     client.press(CALLER, "9").await.unwrap();
-    let keys = [1, 2, 3, 4].map(|n| event(&sim, "400", "key_heard", n)["key"].clone());
+    let keys = [1, 2, 3, 4].map(|n| wait_for_event(&sim, "400", "key_heard", n)["key"].clone());
     assert_eq!(keys, ["1", "2", "#", "9"]);
-    let at_us = |n| event(&sim, CALLER, "key", n)["at_us"].as_i64().unwrap();
+    let at_us = |n| wait_for_event(&sim, CALLER, "key", n)["at_us"].as_i64().unwrap();
     assert!(at_us(2) - at_us(1) > 1_200_000);
 
     client.hang_up("400").await.unwrap();
-    event(&sim, CALLER, "bye_received", 1);
-    let ended = event(&sim, CALLER, "ended", 1);
+    wait_for_event(&sim, CALLER, "bye_received", 1);
+    let ended = wait_for_event(&sim, CALLER, "ended", 1);
     assert_eq!(ended["by"], "callee");
     assert!(Sim::recording(&ended).iter().any(|&sample| sample > 1_000));
 }
@@ -82,7 +82,7 @@ async fn early_media_is_heard_before_the_answer() {
     hears_sound(client, CALLER).await;
     assert_eq!(client.status(CALLER).await.unwrap().state, CallState::Ringing);
     client.hang_up(CALLER).await.unwrap();
-    assert_eq!(event(&sim, CALLER, "cancel_answered", 1)["code"], 200);
+    assert_eq!(wait_for_event(&sim, CALLER, "cancel_answered", 1)["code"], 200);
 }
 
 #[tokio::test]

@@ -41,7 +41,7 @@ a=rtpmap:101 telephone-event/8000
 ";
 
 fn request(method: &str, branch: &str, to_tag: &str, cseq: u32, body: &str) -> String {
-    let content = if body.is_empty() { "" } else { "Content-Type: application/sdp\n" };
+    let content_type = if body.is_empty() { "" } else { "Content-Type: application/sdp\n" };
     format!(
         "<send{retransmit}><![CDATA[
 
@@ -53,7 +53,7 @@ Call-ID: [call_id]
 CSeq: {cseq} {method}
 Contact: <sip:sipp@[local_ip]:[local_port];transport=[transport]>
 Max-Forwards: 70
-{content}Content-Length: [len]
+{content_type}Content-Length: [len]
 
 {body}]]></send>\n",
         retransmit = if method == "ACK" { "" } else { " retrans=\"500\"" },
@@ -63,17 +63,17 @@ Max-Forwards: 70
 fn scenario(steps: &[Step]) -> String {
     // sipp's own branch changes with each send, so the INVITE's is fixed here, for reuse by CANCEL
     // and the ACK of a failure.
-    let first = "z9hG4bK-[call_id]-one";
+    let invite_branch = "z9hG4bK-[call_id]-one";
     let mut xml =
         String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<scenario name=\"case\">\n");
     for step in steps {
         let fragment = match step {
-            Invite => request("INVITE", first, "", 1, OFFER),
+            Invite => request("INVITE", invite_branch, "", 1, OFFER),
             Receive(code) => format!("<recv response=\"{code}\"/>\n"),
             MayReceive(code) => format!("<recv response=\"{code}\" optional=\"true\"/>\n"),
             Ack => request("ACK", "[branch]", "[peer_tag_param]", 1, ""),
-            AckFailure => request("ACK", first, "[peer_tag_param]", 1, ""),
-            Cancel => request("CANCEL", first, "", 1, ""),
+            AckFailure => request("ACK", invite_branch, "[peer_tag_param]", 1, ""),
+            Cancel => request("CANCEL", invite_branch, "", 1, ""),
             Bye => request("BYE", "[branch]", "[peer_tag_param]", 2, ""),
             ReceiveBye => "<recv request=\"BYE\"/>\n<send><![CDATA[\n\nSIP/2.0 200 OK\n[last_Via:]\n[last_From:]\n\
                  [last_To:]\n[last_Call-ID:]\n[last_CSeq:]\nContent-Length: 0\n\n]]></send>\n"

@@ -64,9 +64,10 @@ impl Leg {
     }
 
     pub(super) fn on_device_timer(&mut self, now: Instant, out: &mut Vec<Output>) {
-        let has_next = self.devices.as_ref().is_some_and(|it| self.next_device(it).is_some());
+        let has_next =
+            self.devices.as_ref().is_some_and(|devices| self.next_device(devices).is_some());
         let (Some(devices), Some(call)) = (&mut self.devices, &mut self.call) else { return };
-        match devices.timer.take().filter(|_| call.is_unanswered()) {
+        match devices.timer.take().filter(|_| call.has_no_response()) {
             Some((_, Step::KeepAlive)) => {
                 // A phone that responds to this has only lost the INVITE, and stays reachable.
                 self.core.registrar.send_keep_alive(&devices.dial.phone, &devices.current);

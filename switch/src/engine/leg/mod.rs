@@ -33,7 +33,7 @@ use super::{Core, TraceGuard, stats};
 use crate::media::{Latching, MediaLeg, MediaParams, Phase};
 use crate::sdp::NegotiatedMedia;
 use crate::sip::call::{Call, Output, Purpose};
-use crate::sip::stack::{ConnectedServer, LostToken, Target};
+use crate::sip::stack::{ConnectedServer, ConnectionLostToken, Target};
 
 pub(super) fn spawn(core: Arc<Core>, setup: Setup, receivers: LegReceivers, reporter: LegReporter) {
     let span = tracing::info_span!("leg", id = %reporter.leg, owner = reporter.owner.0);
@@ -51,13 +51,13 @@ async fn supervise(core: Arc<Core>, setup: Setup, receivers: LegReceivers, repor
         stats: MediaStats::default(),
         call: None,
         inbox: None,
-        trunk: None,
+        peer_target: None,
         answered: false,
         dialled_at: Instant::now(),
         replied: false,
         peer: None,
         latching: Latching::default(),
-        flow: None,
+        inbound_flow: None,
         trace: None,
         phone: None,
         devices: None,
@@ -87,7 +87,7 @@ struct Leg {
     stats: MediaStats,
     call: Option<Call>,
     inbox: Option<Inbox>,
-    trunk: Option<Target>,
+    peer_target: Option<Target>,
     answered: bool,
     dialled_at: Instant,
     replied: bool,
@@ -95,7 +95,7 @@ struct Leg {
     peer: Option<Box<Peer>>,
     latching: Latching,
     /// The connection that a trunk's INVITE arrived on.
-    flow: Option<Target>,
+    inbound_flow: Option<Target>,
     trace: Option<TraceGuard>,
     phone: Option<Box<Phone>>,
     devices: Option<Box<Devices>>,
@@ -109,7 +109,7 @@ struct Leg {
     /// Whether the leg is answered but its current dialog is not.
     is_reconnecting: bool,
     /// Signals the loss of the connection that carries the INVITE, and later the BYE.
-    connection_lost: LostToken,
+    connection_lost: ConnectionLostToken,
 }
 
 /// The reason why a leg's task woke.
@@ -181,10 +181,10 @@ impl Leg {
                 }
                 Wake::Message(envelope) => {
                     let phone = self.phone.as_mut();
-                    if let Some(back) =
-                        phone.map_or(Some(envelope.1), |it| it.observe(call, &envelope))
+                    if let Some(reply_to) =
+                        phone.map_or(Some(envelope.1), |phone| phone.observe(call, &envelope))
                     {
-                        call.on_message(&envelope.0, back, now, &mut out);
+                        call.on_message(&envelope.0, reply_to, now, &mut out);
                     }
                 }
                 Wake::Command(LegCommand::TransferResult(code)) => {
@@ -222,11 +222,11 @@ impl Leg {
     /// new one if possible.
     async fn on_connection_lost(&mut self, out: &mut Vec<Output>) {
         self.connection_lost = None;
-        let (Some(call), Some(trunk)) = (&mut self.call, self.trunk) else { return };
+        let (Some(call), Some(peer_target)) = (&mut self.call, self.peer_target) else { return };
         if call.wants_reconnection() && self.phone.is_none() {
-            match self.core.stack.reconnect(trunk).await {
-                Ok(ConnectedServer { party, lost, .. }) => {
-                    self.connection_lost = lost;
+            match self.core.stack.reconnect(peer_target).await {
+                Ok(ConnectedServer { party, lost: lost_token, .. }) => {
+                    self.connection_lost = lost_token;
                     return call.on_reconnected(party, Instant::now(), out);
                 }
                 Err(error) => tracing::debug!(%error, "failed to reconnect"),
@@ -252,10 +252,10 @@ impl Leg {
                 self.reporter.deliver(EventKind::PlayFinished { play, end });
             }
             (LegCommand::StopPlay(play), Some(media)) => media.stop(play),
-            // The listen set may be given before the answer, and applies from then on.
-            (LegCommand::Hear(sources), _) => {
+            // The audio sources may be given before the answer, and apply from then on.
+            (LegCommand::SetAudioSources(sources), _) => {
                 if let Some(media) = &self.media {
-                    media.hear(sources);
+                    media.set_audio_sources(sources);
                 }
             }
             (LegCommand::AwaitDtmf(on), _) => {
@@ -264,7 +264,7 @@ impl Leg {
                 }
             }
             (LegCommand::SendDtmf(digits), Some(media)) => media.send_dtmf(digits),
-            (LegCommand::Tap(taps), Some(media)) => media.tap(taps),
+            (LegCommand::Tap(taps), Some(media)) => media.set_taps(taps),
             (LegCommand::StopPlay(_) | LegCommand::SendDtmf(_) | LegCommand::Tap(_), None)
             | (LegCommand::TransferResult(_) | LegCommand::Reconnect { .. }, _)
             | (LegCommand::Identify(_), _)
@@ -288,38 +288,38 @@ impl Leg {
                 | Output::StopMedia
                 | Output::Ended(_)
                     if self.is_reconnecting => {}
-                Output::Answered { negotiated: agreement, .. } if self.is_reconnecting => {
+                Output::Answered { negotiated, .. } if self.is_reconnecting => {
                     self.is_reconnecting = false;
-                    outputs.push_front(Output::MediaChanged(agreement));
+                    outputs.push_front(Output::MediaChanged(negotiated));
                 }
                 Output::Redirected(target) => {
-                    (self.trunk, self.connection_lost) = (Some(target), None)
+                    (self.peer_target, self.connection_lost) = (Some(target), None)
                 }
                 Output::Transfer(target) => outputs.extend(self.on_transfer(target)),
                 Output::Forwarded(target) => self.reporter.deliver(EventKind::Forwarded { target }),
                 Output::PeerGone { probed_at } => self.report_gone(probed_at),
                 Output::Trying => {
-                    self.on_reply();
+                    self.note_first_reply();
                     self.reporter.deliver(EventKind::Trying);
                 }
                 Output::Ringing { code, early_media } => {
-                    self.on_reply();
+                    self.note_first_reply();
                     self.reporter.deliver(EventKind::Ringing { code, early_media });
                 }
-                Output::EarlyMedia(agreement) => self.connect(agreement, Phase::Early),
-                Output::Answered { dialog, negotiated: agreement } => {
-                    self.connect(agreement, Phase::Answered);
+                Output::EarlyMedia(negotiated) => self.connect_media(negotiated, Phase::Early),
+                Output::Answered { dialog, negotiated } => {
+                    self.connect_media(negotiated, Phase::Answered);
                     match self.phone.as_ref().and_then(|phone| phone.media_connected()) {
-                        Some(connected) => self.await_media(dialog, agreement, connected),
-                        None => self.report_answer(dialog, agreement),
+                        Some(connected) => self.await_media(dialog, negotiated, connected),
+                        None => self.report_answer(dialog, negotiated),
                     }
                 }
-                Output::MediaChanged(agreement) => {
-                    self.connect(agreement, Phase::Answered);
+                Output::MediaChanged(negotiated) => {
+                    self.connect_media(negotiated, Phase::Answered);
                     self.media_lost_reported = false;
                     match &mut self.connecting {
-                        Some(connecting) => connecting.on_changed(agreement),
-                        None => self.report_hold(!agreement.send),
+                        Some(connecting) => connecting.on_changed(negotiated),
+                        None => self.report_hold(!negotiated.send),
                     }
                 }
                 Output::Dtmf(key) => match &self.media {
@@ -348,7 +348,7 @@ impl Leg {
                     }
                     self.mark_server_failed(&mut termination).await;
                     if termination.sip_code.is_some() {
-                        self.on_reply();
+                        self.note_first_reply();
                     }
                     self.end(termination).await;
                 }
@@ -356,48 +356,48 @@ impl Leg {
         }
     }
 
-    fn report_answer(&mut self, mut dialog: Box<DialogState>, agreement: NegotiatedMedia) {
+    fn report_answer(&mut self, mut dialog: Box<DialogState>, negotiated: NegotiatedMedia) {
         if let Some(phone) = &self.phone {
             dialog.origin = Some(phone.origin());
         }
-        self.on_reply();
+        self.note_first_reply();
         if self.peer.is_some() {
             stats::answered(self.dialled_at.elapsed());
         }
         (self.answered, self.devices) = (true, None);
         let media = Media {
-            codec: agreement.codec,
-            ptime_ms: agreement.ptime_ms,
-            telephone_event: agreement.telephone_event.is_some(),
+            codec: negotiated.codec,
+            ptime_ms: negotiated.ptime_ms,
+            telephone_event: negotiated.telephone_event.is_some(),
         };
         self.reporter.deliver(EventKind::Answered { dialog, media });
-        self.report_hold(!agreement.send);
+        self.report_hold(!negotiated.send);
     }
 
-    fn connect(&self, agreement: NegotiatedMedia, phase: Phase) {
-        let (Some(media), Some(trunk)) = (&self.media, &self.trunk) else { return };
+    fn connect_media(&self, negotiated: NegotiatedMedia, phase: Phase) {
+        let (Some(media), Some(peer_target)) = (&self.media, &self.peer_target) else { return };
         if let Some(Err(error)) = self.phone.as_ref().map(|phone| phone.attach_webrtc(media)) {
             tracing::error!(%error, "cannot start WebRTC: check the announced media address");
             return media.abandon();
         }
-        let mut allowed = vec![agreement.remote.ip()];
-        if !allowed.contains(&trunk.address.ip()) {
-            allowed.push(trunk.address.ip());
+        let mut allowed_sources = vec![negotiated.remote.ip()];
+        if !allowed_sources.contains(&peer_target.address.ip()) {
+            allowed_sources.push(peer_target.address.ip());
         }
         media.connect(MediaParams {
             phase,
-            remote: agreement.remote,
-            remote_rtcp: agreement.remote_rtcp,
-            codec: agreement.codec,
-            telephone_event: agreement.telephone_event,
-            alt_telephone_event: agreement.alt_telephone_event,
-            ptime_ms: agreement.ptime_ms,
-            send: agreement.send,
-            receive: agreement.receive,
-            allowed,
-            dynamic_type: agreement.dynamic_type,
+            remote: negotiated.remote,
+            remote_rtcp: negotiated.remote_rtcp,
+            codec: negotiated.codec,
+            telephone_event: negotiated.telephone_event,
+            alt_telephone_event: negotiated.alt_telephone_event,
+            ptime_ms: negotiated.ptime_ms,
+            send: negotiated.send,
+            receive: negotiated.receive,
+            allowed_sources,
+            dynamic_type: negotiated.dynamic_type,
             latching: self.latching.clone(),
-            srtp: agreement.srtp,
+            srtp: negotiated.srtp,
         });
     }
 
@@ -425,7 +425,7 @@ impl Leg {
         while let Ok(command) = self.commands.try_recv() {
             self.on_command(command);
         }
-        self.reporter.ended(termination, self.stats);
+        self.reporter.report_end(termination, self.stats);
     }
 
     /// Sends one CANCEL or BYE, then the last event without waiting for a response.

@@ -32,7 +32,7 @@ pub(in crate::engine) type PhoneDialogs = Mutex<HashMap<(String, String), (Phone
 pub(super) struct Phone {
     core: Arc<Core>,
     id: PhoneId,
-    dialog: (String, String),
+    dialog_key: (String, String),
     /// The source of the phone's messages. We never use its Contact address or connect to it.
     flow: Target,
     flow_confirmed_at: Instant,
@@ -55,7 +55,7 @@ struct WebPhone {
 
 impl Drop for Phone {
     fn drop(&mut self) {
-        self.core.phone_dialogs.lock().remove(&self.dialog);
+        self.core.phone_dialogs.lock().remove(&self.dialog_key);
     }
 }
 
@@ -71,7 +71,7 @@ impl Phone {
             user_agent: contact.map(|contact| contact.user_agent),
             core: Arc::clone(&leg.core),
             id,
-            dialog,
+            dialog_key: dialog,
             flow,
             flow_confirmed_at: Instant::now(),
             web: None,
@@ -87,7 +87,7 @@ impl Phone {
     pub(super) fn observe(&mut self, call: &Call, envelope: &Envelope) -> Option<Target> {
         let (message, source) = (&envelope.0, envelope.0.source(envelope.1));
         self.core.registrar.on_message(&self.id, source);
-        let is_phone = match message.start_line() {
+        let is_from_this_phone = match message.start_line() {
             StartLine::Request(_) => call.owns(message) && source.transport == self.flow.transport,
             StartLine::Response { .. } if source == self.flow => true,
             StartLine::Response { status, .. } => match self.newer_flow() == Some(source) {
@@ -96,7 +96,7 @@ impl Phone {
                 is_newer => is_newer,
             },
         };
-        if is_phone {
+        if is_from_this_phone {
             (self.flow, self.flow_confirmed_at) = (source, Instant::now());
         }
         if let (Some(web), Some(sdp)) = (&mut self.web, message.sdp()) {
@@ -120,7 +120,10 @@ impl Phone {
             self.web.is_none()
                 && contact.page.is_none()
                 && contact.flow_since > self.flow_confirmed_at
-                && self.user_agent.as_ref().is_none_or(|ours| *ours == contact.user_agent)
+                && self
+                    .user_agent
+                    .as_ref()
+                    .is_none_or(|user_agent| *user_agent == contact.user_agent)
                 && contact.flow.transport == self.flow.transport
         };
         let newer = self.core.registrar.find(&self.id, is_newer)?.flow;
@@ -134,7 +137,7 @@ impl Phone {
 
     pub(super) fn route(&self, hop: Hop) -> Hop {
         match hop {
-            Hop::ReplyTo(back) if back != self.flow => hop,
+            Hop::ReplyTo(reply_to) if reply_to != self.flow => hop,
             _ => Hop::ReplyTo(self.open_flow().unwrap_or(self.flow)),
         }
     }
@@ -150,11 +153,11 @@ impl Phone {
                 && (flow.transport == self.flow.transport
                     || (flow.transport, self.flow.transport) == (Transport::Udp, Transport::Tcp))
         };
-        let is_same = |contact: &Contact| match &self.web {
+        let is_same_phone = |contact: &Contact| match &self.web {
             Some(web) => contact.page == web.dial.page,
             None => contact.page.is_none() && is_usable(contact.flow),
         };
-        self.core.registrar.find(&self.id, is_same).map(|contact| contact.flow)
+        self.core.registrar.find(&self.id, is_same_phone).map(|contact| contact.flow)
     }
 
     /// Sets the WebRTC transport on a WebPhone's media.
@@ -203,14 +206,14 @@ impl Leg {
         attempt: u8,
     ) -> Vec<Output> {
         let core = Arc::clone(&self.core);
-        let Some(rtp) = self.media.as_ref().map(MediaLeg::local) else { return Vec::new() };
+        let Some(rtp) = self.media.as_ref().map(MediaLeg::local_addr) else { return Vec::new() };
         self.retire_dialog().await;
         let (ids, flow) = (core.ids.for_attempt(&dial.leg, attempt), contact.flow);
         let mut phone = Phone::new(self, dial.phone.clone(), &ids, flow);
         self.inbox = Some(Registry::open_inbox(&core.registry, &ids.call_id));
         self.trace = core.tracer.follow(&ids.call_id, dial.owner, &dial.leg, 0);
         let invite = Invite::to_phone(ids, dial, contact.uri.clone(), core.stack.party_for(&flow));
-        let (id, codecs) = (invite.ids.session_id(), vec![Codec::Pcma, Codec::Pcmu]);
+        let (session_id, codecs) = (invite.ids.session_id(), vec![Codec::Pcma, Codec::Pcmu]);
         let session = if flow.is_websocket() {
             let candidate = SocketAddr::new(core.webrtc_address.unwrap_or(rtp.ip()), rtp.port());
             let local = core.certificate.offer(candidate);
@@ -221,11 +224,11 @@ impl Leg {
                 remote: None,
                 connected: CancellationToken::new(),
             });
-            Session::webrtc(id, local, codecs)
+            Session::webrtc(session_id, local, codecs)
         } else {
-            Session::new(id, rtp, codecs)
+            Session::new(session_id, rtp, codecs)
         };
-        (self.phone, self.trunk, self.connection_lost) =
+        (self.phone, self.peer_target, self.connection_lost) =
             (Some(phone), Some(flow), core.stack.lost_token(flow));
         self.is_reconnecting = self.answered;
         let (mut timers, mut out) = (core.timers, Vec::new());
@@ -264,8 +267,8 @@ impl Leg {
             while !call.is_finished() {
                 tokio::select! {
                     Some(envelope) = inbox.recv() => {
-                        if let Some(back) = phone.observe(&call, &envelope) {
-                            call.on_message(&envelope.0, back, Instant::now(), &mut out);
+                        if let Some(reply_to) = phone.observe(&call, &envelope) {
+                            call.on_message(&envelope.0, reply_to, Instant::now(), &mut out);
                         }
                     }
                     () = sleep_until_deadline(call.deadline()) => call.on_time(Instant::now(), &mut out),
@@ -315,7 +318,7 @@ impl Leg {
         self.silent_since = Some(since);
         match &mut self.call {
             // A WebPhone between two dialogs cannot be probed.
-            _ if self.is_reconnecting && now >= since + self.core.timers.probe() => {
+            _ if self.is_reconnecting && now >= since + self.core.timers.probe_timeout() => {
                 self.report_gone(now);
             }
             Some(call) if !self.media_lost_reported => call.probe(now, out),
@@ -329,8 +332,8 @@ impl Leg {
             && !std::mem::replace(&mut self.media_lost_reported, true)
         {
             self.core.registrar.on_timeout(&phone.id, phone.flow, probed_at);
-            let silent = self.silent_since.unwrap_or(probed_at).elapsed();
-            let silent_ms = u64::try_from(silent.as_millis()).unwrap_or(u64::MAX);
+            let silence = self.silent_since.unwrap_or(probed_at).elapsed();
+            let silent_ms = u64::try_from(silence.as_millis()).unwrap_or(u64::MAX);
             self.reporter.deliver(EventKind::MediaLost { silent_ms });
         }
     }

@@ -26,10 +26,12 @@ impl Leg {
         if let Some(phone) = &self.phone {
             return phone.route(hop);
         }
-        let (Some(flow), Some(trunk)) = (self.flow, self.trunk) else { return hop };
+        let (Some(flow), Some(peer_target)) = (self.inbound_flow, self.peer_target) else {
+            return hop;
+        };
         match (hop, self.core.stack.is_connected(&flow)) {
             (Hop::Uri { .. }, true) => Hop::Known(flow),
-            (Hop::ReplyTo(back), false) if back == flow => Hop::Known(trunk),
+            (Hop::ReplyTo(reply_to), false) if reply_to == flow => Hop::Known(peer_target),
             (hop, _) => hop,
         }
     }
@@ -39,13 +41,13 @@ impl Leg {
         outgoing: OutgoingMessage,
     ) -> Option<(Purpose, Unreachable)> {
         let OutgoingMessage { bytes, hop, purpose } = outgoing;
-        let moved = self.phone.as_ref().and_then(|phone| phone.second_hop(&hop, purpose));
+        let phone_hop = self.phone.as_ref().and_then(|phone| phone.second_hop(&hop, purpose));
         let hop = self.route(hop);
         let sender = &self.core.sip_sender;
-        if let Some(second) = moved.or_else(|| self.call.as_ref()?.second_hop(&hop)) {
-            sender.send_best_effort(bytes.clone(), second).await;
+        if let Some(second_hop) = phone_hop.or_else(|| self.call.as_ref()?.second_hop(&hop)) {
+            sender.send_best_effort(bytes.clone(), second_hop).await;
         }
-        if purpose == Purpose::Reply {
+        if purpose == Purpose::BestEffort {
             // Waiting would delay the `Answered` event, which follows the ACK.
             sender.send_best_effort(bytes, hop).await;
             return None;
@@ -54,9 +56,9 @@ impl Leg {
             return None;
         }
         match Box::pin(sender.send(&bytes, &hop)).await {
-            Ok(lost) => {
+            Ok(lost_token) => {
                 if purpose == Purpose::Bye {
-                    self.connection_lost = lost;
+                    self.connection_lost = lost_token;
                 }
                 None
             }

@@ -11,7 +11,7 @@ use yunling_switch_contract::{
 };
 
 use super::{Leg, Phone};
-use crate::engine::inbound::Pending;
+use crate::engine::inbound::PendingInvite;
 use crate::engine::registry::{HangUpLatch, Registry};
 use crate::engine::stats;
 use crate::media::Latching;
@@ -26,7 +26,7 @@ use crate::sip::stack::ConnectedServer;
 pub(in crate::engine) enum Setup {
     Dial(Box<Dial>),
     DialPhone(Box<DialPhone>),
-    Accept(Box<Accept>, Box<Pending>),
+    Accept(Box<Accept>, Box<PendingInvite>),
 }
 
 impl Leg {
@@ -36,8 +36,8 @@ impl Leg {
             Setup::DialPhone(_) | Setup::Accept(..) => None,
         };
         let (leg, owner) = (self.reporter.leg.clone(), self.reporter.owner);
-        let local = match self.core.media.open_with(leg, owner, reservation) {
-            Ok(media) => self.media.insert(media).local(),
+        let rtp_address = match self.core.media.open_with(leg, owner, reservation) {
+            Ok(media) => self.media.insert(media).local_addr(),
             Err(error) => {
                 if let Setup::Accept(_, pending) = setup {
                     tokio::spawn(pending.refuse(Arc::clone(&self.core), 503));
@@ -46,43 +46,46 @@ impl Leg {
             }
         };
         match setup {
-            Setup::Dial(dial) => self.dial(&dial, local, hang_up).await,
+            Setup::Dial(dial) => self.dial(&dial, rtp_address, hang_up).await,
             Setup::DialPhone(dial) => self.dial_phone(*dial, 0).await,
-            Setup::Accept(accept, pending) => self.accept(*accept, *pending, local).await,
+            Setup::Accept(accept, pending) => self.accept(*accept, *pending, rtp_address).await,
         }
     }
 
-    async fn accept(&mut self, accept: Accept, pending: Pending, local: SocketAddr) {
+    async fn accept(&mut self, accept: Accept, pending: PendingInvite, rtp_address: SocketAddr) {
         let (core, server) = (Arc::clone(&self.core), pending.server);
-        let (dialog, back) = (server.dialog(), server.reply_to());
+        let (dialog, reply_to) = (server.dialog(), server.reply_to());
         self.inbox = Some(pending.inbox);
         self.trace = core.tracer.follow(&dialog.call_id, accept.owner, &accept.leg, 0);
         let peer = accept.peer.as_ref();
         let via_port = server.request().header("Via").and_then(|via| Via::parse(via)?.port);
-        let trunk = peer.map_or(back, |peer| core.stack.fallback(back, via_port, peer));
-        (self.trunk, self.flow) = (Some(trunk), Some(back).filter(|back| back.is_reliable()));
+        let peer_target =
+            peer.map_or(reply_to, |peer| core.stack.fallback_target(reply_to, via_port, peer));
+        (self.peer_target, self.inbound_flow) =
+            (Some(peer_target), Some(reply_to).filter(|reply_to| reply_to.is_reliable()));
         let ids = core.ids.inbound(&accept.leg, &dialog);
         if let Source::Phone(id) = pending.source {
-            self.phone = Some(Phone::new(self, id, &ids, back));
+            self.phone = Some(Phone::new(self, id, &ids, reply_to));
         }
         let credentials = peer.and_then(|peer| peer.credentials.clone());
-        let servers = [back.address.ip().to_canonical()].into();
+        let servers = [reply_to.address.ip().to_canonical()].into();
         let authorizer = Authorizer::new(credentials, servers, ids.cnonce.clone());
-        let session = Session::new(ids.session_id(), local, accept.codecs)
+        let session = Session::new(ids.session_id(), rtp_address, accept.codecs)
             .with_srtp(peer.map(|peer| peer.srtp).unwrap_or_default());
         self.latching = peer.map(latching).unwrap_or_default();
-        let invite = Invite::inbound(ids, &dialog, peer, core.stack.party_for(&back));
+        let invite = Invite::inbound(ids, &dialog, peer, core.stack.party_for(&reply_to));
         let mut out = Vec::new();
-        let call = self.call.insert(Call::new(invite, trunk, authorizer, session, core.timers));
+        let call =
+            self.call.insert(Call::new(invite, peer_target, authorizer, session, core.timers));
         call.accept(server, Instant::now(), &mut out);
         self.apply_outputs(out).await;
     }
 
-    async fn dial(&mut self, dial: &Dial, local: SocketAddr, hang_up: &HangUpLatch) {
+    async fn dial(&mut self, dial: &Dial, rtp_address: SocketAddr, hang_up: &HangUpLatch) {
         let core = Arc::clone(&self.core);
         self.peer = Some(Box::new(dial.peer.clone()));
         // Nothing has been sent yet, so a hang-up ends the leg immediately.
-        let prepared = {
+        let connect_result = {
             let srv_seed = core.ids.for_attempt(&dial.leg, dial.attempt).srv_seed();
             let mut connect = pin!(core.stack.connect_trunk(&dial.peer, srv_seed));
             loop {
@@ -94,7 +97,7 @@ impl Leg {
                 }
             }
         };
-        let ConnectedServer { target: trunk, party, lost, servers } = match prepared {
+        let ConnectedServer { target: trunk, party, lost, servers } = match connect_result {
             Ok(Ok(reached)) => reached,
             Ok(Err(error)) => {
                 return self.end_with(TerminationKind::Unreachable, &error.to_string()).await;
@@ -117,11 +120,11 @@ impl Leg {
         self.inbox = Some(Registry::open_inbox(&core.registry, &invite.ids.call_id));
         let call_id = &invite.ids.call_id;
         self.trace = core.tracer.follow(call_id, dial.owner, &dial.leg, dial.attempt);
-        (self.trunk, self.connection_lost) = (Some(trunk), lost);
+        (self.peer_target, self.connection_lost) = (Some(trunk), lost);
         self.dialled_at = Instant::now();
         let credentials = dial.peer.credentials.clone();
         let authorizer = Authorizer::new(credentials, servers, invite.ids.cnonce.clone());
-        let session = Session::new(invite.ids.session_id(), local, dial.codecs.clone())
+        let session = Session::new(invite.ids.session_id(), rtp_address, dial.codecs.clone())
             .with_srtp(dial.peer.srtp);
         self.latching = latching(&dial.peer);
         let mut out = Vec::new();
@@ -143,7 +146,7 @@ impl Leg {
     /// seconds. One that sent Retry-After is avoided for that long, and the platform sees the
     /// Retry-After only if no other server is available.
     pub(super) async fn mark_server_failed(&self, termination: &mut Termination) {
-        let (Some(trunk), Some(peer)) = (&self.trunk, &self.peer) else { return };
+        let (Some(trunk), Some(peer)) = (&self.peer_target, &self.peer) else { return };
         let stack = &self.core.stack;
         if let Some(seconds) = termination.retry_after_s {
             stack.mark_failed_for(self.core.timers.second * seconds, trunk);
@@ -158,7 +161,7 @@ impl Leg {
         }
     }
 
-    pub(super) fn on_reply(&mut self) {
+    pub(super) fn note_first_reply(&mut self) {
         if !std::mem::replace(&mut self.replied, true) && self.peer.is_some() {
             stats::first_reply(self.dialled_at.elapsed());
         }

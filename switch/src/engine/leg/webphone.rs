@@ -22,7 +22,7 @@ pub(super) struct Connecting {
 
 struct Answer {
     dialog: Box<DialogState>,
-    agreement: NegotiatedMedia,
+    negotiated: NegotiatedMedia,
     connected: CancellationToken,
 }
 
@@ -56,9 +56,9 @@ impl Connecting {
         self.answer.as_ref().map(|answer| &answer.connected)
     }
 
-    pub(super) fn on_changed(&mut self, agreement: NegotiatedMedia) {
+    pub(super) fn on_changed(&mut self, negotiated: NegotiatedMedia) {
         if let Some(answer) = &mut self.answer {
-            answer.agreement = agreement;
+            answer.negotiated = negotiated;
         }
     }
 
@@ -84,7 +84,7 @@ impl Leg {
     pub(super) fn await_media(
         &mut self,
         dialog: Box<DialogState>,
-        agreement: NegotiatedMedia,
+        negotiated: NegotiatedMedia,
         connected: CancellationToken,
     ) {
         self.report_trying();
@@ -93,12 +93,12 @@ impl Leg {
             Box::new(Connecting { answer: None, wait: ConnectDeadline::start(second, now) })
         });
         connecting.wait.on_answer(second, now);
-        connecting.answer = Some(Answer { dialog, agreement, connected });
+        connecting.answer = Some(Answer { dialog, negotiated, connected });
     }
 
     pub(super) fn on_media_connected(&mut self) {
         if let Some(answer) = self.connecting.take().and_then(|connecting| connecting.answer) {
-            self.report_answer(answer.dialog, answer.agreement);
+            self.report_answer(answer.dialog, answer.negotiated);
         }
     }
 

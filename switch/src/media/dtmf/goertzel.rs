@@ -143,7 +143,7 @@ impl DtmfDetector {
         let total: f32 = self.energy.iter().sum();
         let share = (low_power + high_power) * BLOCK_LEN as f32 / total.max(1.0);
         let weakest = self.energy.iter().copied().fold(f32::INFINITY, f32::min);
-        let key = low_power >= MIN_POWER
+        let is_key = low_power >= MIN_POWER
             && high_power >= MIN_POWER
             && low_power <= high_power * MAX_LOW_OVER_HIGH
             && high_power <= low_power * MAX_HIGH_OVER_LOW
@@ -151,7 +151,7 @@ impl DtmfDetector {
             && stands_out(low_group, low)
             && stands_out(high_group, high)
             && self.energy.iter().all(|part| weakest >= part * MIN_EVENNESS);
-        BlockAnalysis { low, high, low_power, high_power, share, is_key: key }
+        BlockAnalysis { low, high, low_power, high_power, share, is_key }
     }
 
     fn evaluate(&mut self, block: BlockAnalysis) -> Option<char> {
@@ -166,9 +166,9 @@ impl DtmfDetector {
             }
             self.held = None;
         }
-        let before = std::mem::replace(&mut self.candidate, block.is_key.then_some(block))?;
+        let previous = std::mem::replace(&mut self.candidate, block.is_key.then_some(block))?;
         let block = self.candidate?;
-        if !before.matches(&block) {
+        if !previous.matches(&block) {
             return None;
         }
         self.candidate = None;
@@ -210,9 +210,9 @@ mod tests {
     }
 
     fn tone(key: char, dbm0: f32, ms: f32) -> Segment {
-        let at =
+        let index =
             (0..16).find(|n| KEYS[n / 4][n % 4] == key).unwrap_or_else(|| panic!("{key} is a key"));
-        Segment { low: (TONES_HZ[at / 4], dbm0), high: (TONES_HZ[4 + at % 4], dbm0), ms }
+        Segment { low: (TONES_HZ[index / 4], dbm0), high: (TONES_HZ[4 + index % 4], dbm0), ms }
     }
 
     fn pause(ms: f32) -> Segment {
@@ -245,10 +245,10 @@ mod tests {
         (0..BLOCK_LEN)
             .step_by(3)
             .map(|offset| {
-                let mut line = vec![pause(offset as f32 / 8.0)];
-                line.extend_from_slice(segments);
-                line.push(pause(60.0));
-                detect(&synthesize(&line))
+                let mut signal = vec![pause(offset as f32 / 8.0)];
+                signal.extend_from_slice(segments);
+                signal.push(pause(60.0));
+                detect(&synthesize(&signal))
             })
             .collect()
     }
@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn times_are_as_in_q24() {
+    fn tone_and_pause_durations_follow_q24() {
         assert_detects(&[tone('5', -10.0, 40.0)], "5", "the shortest tone");
         assert_detects(&[tone('5', -10.0, 20.0)], "", "too short a tone");
         assert_detects(&[tone('5', -10.0, 3_000.0)], "5", "a long key is one");
@@ -343,8 +343,8 @@ mod tests {
             *sample = sample.saturating_add(noise(-22.0) as i16);
         }
         assert_eq!(detect(&key), "3");
-        let alone: Vec<i16> = (0..80_000).map(|_| noise(-6.0) as i16).collect();
-        assert_eq!(detect(&alone), "");
+        let noise_only: Vec<i16> = (0..80_000).map(|_| noise(-6.0) as i16).collect();
+        assert_eq!(detect(&noise_only), "");
     }
 
     /// Speech has harmonics of one pitch. Even if two of them match DTMF tones, the others rule it
@@ -373,12 +373,12 @@ mod tests {
 
     #[test]
     fn reset_clears_the_held_key() {
-        let line = synthesize(&[tone('5', -10.0, 51.0)]);
+        let signal = synthesize(&[tone('5', -10.0, 51.0)]);
         let mut detector = DtmfDetector::new();
         let mut keys = String::new();
-        detector.feed(line.iter().copied(), |key| keys.push(key));
+        detector.feed(signal.iter().copied(), |key| keys.push(key));
         detector.reset();
-        detector.feed(line.iter().copied(), |key| keys.push(key));
+        detector.feed(signal.iter().copied(), |key| keys.push(key));
         assert_eq!(keys, "55");
     }
 

@@ -6,8 +6,8 @@ const KEYS: [char; 16] =
 
 /// The event code of a key.
 pub(crate) fn code(key: char) -> Option<u8> {
-    let at = KEYS.iter().position(|one| *one == key.to_ascii_uppercase())?;
-    u8::try_from(at).ok()
+    let index = KEYS.iter().position(|candidate| *candidate == key.to_ascii_uppercase())?;
+    u8::try_from(index).ok()
 }
 
 /// An event up to this far in the past is a late packet of one already reported. Further back, the
@@ -63,19 +63,19 @@ impl TelephoneEvents {
             return Some(key);
         };
         let ahead = timestamp.wrapping_sub(last.timestamp);
-        let signed = ahead.cast_signed();
+        let signed_ahead = ahead.cast_signed();
         if ahead == 0 && code == last.code {
             last.duration = last.duration.max(duration);
             last.ended |= ended;
             return None;
         }
-        if (-STALE_SAMPLES..0).contains(&signed) {
+        if (-STALE_SAMPLES..0).contains(&signed_ahead) {
             return None;
         }
         let continues = code == last.code
             && !marker
             && !last.ended
-            && signed > 0
+            && signed_ahead > 0
             && ahead <= u32::from(last.duration) + SEGMENT_SLACK_SAMPLES;
         let pause = if marker { 0 } else { MIN_PAUSE_SAMPLES };
         let repeats_end = code == last.code
@@ -262,11 +262,11 @@ mod tests {
 
         /// A well-spaced press is reported exactly once if any of its packets arrives.
         #[test]
-        fn each_press_is_reported_once_despite_loss(kept in prop::collection::vec((0u8..12, 1u8..64), 1..12)) {
+        fn each_press_is_reported_once_despite_loss(presses in prop::collection::vec((0u8..12, 1u8..64), 1..12)) {
             let mut events = TelephoneEvents::default();
             let mut detected = String::new();
             let mut pressed = String::new();
-            for (press, (code, mask)) in (0u32..).zip(&kept) {
+            for (press, (code, mask)) in (0u32..).zip(&presses) {
                 pressed.push(KEYS[usize::from(*code)]);
                 for packet in (0u8..6).filter(|packet| mask >> packet & 1 == 1) {
                     let end = if packet >= 3 { 0x80 } else { 0 };

@@ -154,7 +154,7 @@ mod tests {
                 let now = start + Duration::from_millis(20) * u32::from(n);
                 let segment = tone.extend(7, &event(code, n * 160), Codec::Pcmu, &mut frame, now);
                 assert_eq!(segment, Some(ToneSegment { offset: (n - 1) * 160, samples: 160 }));
-                let linear = g711::linear(Codec::Pcmu);
+                let linear = g711::decode_table(Codec::Pcmu);
                 let samples = frame[..160].iter().map(|code| linear[usize::from(*code)]);
                 detector.feed(samples, |key| detected.push(key));
             }

@@ -10,7 +10,7 @@ use yunling_switch_contract::LegId;
 /// The routes among a shard's legs. The cost of a change depends only on the legs that it affects.
 #[derive(Debug, Default)]
 pub(crate) struct AudioRoutes {
-    /// The requested listen sets. They may name legs that are not open.
+    /// The requested audio sources of each listener. They may name legs that are not open.
     sources_by_listener: HashMap<LegId, Vec<LegId>>,
     /// The inverse of `sources_by_listener`.
     listeners_by_source: HashMap<LegId, Vec<LegId>>,
@@ -41,16 +41,16 @@ impl AudioRoutes {
             // The previous leg with this ID can no longer be addressed.
             self.entries[previous as usize].leg = None;
         }
-        let at = leg_index as usize;
-        if at >= self.entries.len() {
-            self.entries.resize_with(at + 1, RouteEntry::default);
+        let index = leg_index as usize;
+        if index >= self.entries.len() {
+            self.entries.resize_with(index + 1, RouteEntry::default);
         }
-        self.entries[at].leg = Some(leg.clone());
+        self.entries[index].leg = Some(leg.clone());
         self.reroute(leg_index);
         self.reroute_listeners(&leg);
     }
 
-    /// Removes an ended leg. Its listen set is dropped, unless another leg with the same ID has
+    /// Removes an ended leg. Its audio sources are dropped, unless another leg with the same ID has
     /// replaced it.
     pub(crate) fn remove_leg(&mut self, leg: &LegId, leg_index: u32) {
         self.clear_routes(leg_index);
@@ -65,12 +65,12 @@ impl AudioRoutes {
         }
     }
 
-    /// Replaces a leg's listen set.
+    /// Replaces the legs that a leg hears.
     pub(crate) fn set_sources(&mut self, leg: LegId, sources: Vec<LegId>) {
         self.remove_sources(&leg);
         if !sources.is_empty() {
-            for other in &sources {
-                let listeners = self.listeners_by_source.entry(other.clone()).or_default();
+            for source in &sources {
+                let listeners = self.listeners_by_source.entry(source.clone()).or_default();
                 if !listeners.contains(&leg) {
                     listeners.push(leg.clone());
                 }
@@ -113,7 +113,7 @@ impl AudioRoutes {
     /// The legs that hear this leg mixed. This scans all legs, but is needed only for DTMF.
     pub(crate) fn mix_listeners(&self, leg_index: u32) -> Vec<u32> {
         let mixes_it = |entry: &&(u32, &RouteEntry)| entry.1.mix_sources.contains(&leg_index);
-        (0..).zip(&self.entries).filter(|entry| mixes_it(&entry)).map(|(at, _)| at).collect()
+        (0..).zip(&self.entries).filter(|entry| mixes_it(&entry)).map(|(index, _)| index).collect()
     }
 
     /// Whether any leg hears this leg mixed.
@@ -126,13 +126,13 @@ impl AudioRoutes {
         self.relay_count > 0
     }
 
-    /// Removes a leg's listen set.
+    /// Removes a leg's audio sources.
     fn remove_sources(&mut self, leg: &LegId) {
-        for other in self.sources_by_listener.remove(leg).unwrap_or_default() {
-            if let Some(listeners) = self.listeners_by_source.get_mut(&other) {
+        for source in self.sources_by_listener.remove(leg).unwrap_or_default() {
+            if let Some(listeners) = self.listeners_by_source.get_mut(&source) {
                 listeners.retain(|listener| listener != leg);
                 if listeners.is_empty() {
-                    self.listeners_by_source.remove(&other);
+                    self.listeners_by_source.remove(&source);
                 }
             }
         }
@@ -156,7 +156,7 @@ impl AudioRoutes {
             .iter()
             .filter_map(|leg| self.sources_by_listener.get(leg))
             .flatten()
-            .filter_map(|other| self.index_by_id.get(other).copied())
+            .filter_map(|source| self.index_by_id.get(source).copied())
             .filter(|leg_index| *leg_index != listener)
             .collect();
         match source_indexes.as_slice() {
@@ -180,8 +180,10 @@ impl AudioRoutes {
         let Some(entry) = self.entries.get_mut(listener as usize) else { return };
         let relay_source = entry.relay_source.take();
         let mix_sources = std::mem::take(&mut entry.mix_sources);
-        if let Some(from) = relay_source {
-            self.entries[from as usize].relay_listeners.retain(|leg_index| *leg_index != listener);
+        if let Some(source) = relay_source {
+            self.entries[source as usize]
+                .relay_listeners
+                .retain(|leg_index| *leg_index != listener);
             self.relay_count -= 1;
         }
         for leg_index in mix_sources {
@@ -205,12 +207,12 @@ mod tests {
     }
 
     /// Builds routes with legs a to d at indexes 0 to 3.
-    fn routes_with(listen_sets: &[(&str, &str)]) -> AudioRoutes {
+    fn routes_with(audio_sources: &[(&str, &str)]) -> AudioRoutes {
         let mut routes = AudioRoutes::default();
         for (leg, leg_index) in ["a", "b", "c", "d"].into_iter().zip(0..) {
             routes.add_leg(id(leg), leg_index);
         }
-        for (leg, sources) in listen_sets {
+        for (leg, sources) in audio_sources {
             routes.set_sources(id(leg), ids(sources));
         }
         routes
@@ -291,7 +293,7 @@ mod tests {
         let mut mixed = vec![false; length];
         for (leg, sources) in &routes.sources_by_listener {
             let Some(listener) = routes.index_of(leg) else { continue };
-            let indexes = sources.iter().filter_map(|other| routes.index_of(other));
+            let indexes = sources.iter().filter_map(|source| routes.index_of(source));
             let source_indexes: Vec<u32> =
                 indexes.filter(|leg_index| *leg_index != listener).collect();
             match source_indexes.as_slice() {

@@ -37,7 +37,7 @@ impl Concealment {
         if history.len() < MIN_HISTORY {
             return Self { samples, used: 0, pitch: MIN_PITCH };
         }
-        let pitch = pitch(history);
+        let pitch = detect_pitch(history);
         let overlap = pitch / 4;
         let past = |back: usize| f32::from(history[history.len() - back]);
         // Loops over the last one, two or three periods, adding one with each frame. A single
@@ -65,7 +65,7 @@ impl Concealment {
         Self { samples, used: 0, pitch }
     }
 
-    pub(crate) fn sample(&mut self) -> i16 {
+    pub(crate) fn next_sample(&mut self) -> i16 {
         self.used += 1;
         self.samples.get(self.used - 1).map_or(0, |sample| *sample as i16)
     }
@@ -75,7 +75,7 @@ impl Concealment {
         let further_frames = self.used.saturating_sub(1) / FRAME;
         let length = (self.pitch / 4 + further_frames * OVERLAP_STEP).min(FRAME).min(audio.len());
         for (at, sample) in audio[..length].iter_mut().enumerate() {
-            *sample = cross_fade(self.sample().into(), (*sample).into(), at, length) as i16;
+            *sample = cross_fade(self.next_sample().into(), (*sample).into(), at, length) as i16;
         }
     }
 
@@ -85,10 +85,10 @@ impl Concealment {
         let reversed = &mut reversed[..future.len().min(HISTORY)];
         reversed.iter_mut().rev().zip(future).for_each(|(slot, sample)| *slot = *sample);
         let mut backward = Self::new(reversed);
-        gap.iter_mut().rev().for_each(|sample| *sample = backward.sample());
+        gap.iter_mut().rev().for_each(|sample| *sample = backward.next_sample());
         let length = gap.len();
         for (at, sample) in gap.iter_mut().enumerate() {
-            *sample = cross_fade(self.sample().into(), (*sample).into(), at, length) as i16;
+            *sample = cross_fade(self.next_sample().into(), (*sample).into(), at, length) as i16;
         }
     }
 }
@@ -99,7 +99,7 @@ fn cross_fade(from: f32, to: f32, at: usize, length: usize) -> f32 {
 }
 
 /// The lag at which the end of `history` has the highest normalised cross-correlation.
-fn pitch(history: &[i16]) -> usize {
+fn detect_pitch(history: &[i16]) -> usize {
     let start = history.len() - WINDOW.min(history.len() - MAX_PITCH);
     let score = |lag: usize| {
         let (mut product, mut energy) = (0_i64, 1_i64);
@@ -131,7 +131,7 @@ mod tests {
             let mut concealment = Concealment::new(&voice[..1_000]);
             for (at, real) in voice[1_000..].iter().enumerate() {
                 let gain = (1.2 - 0.2 * at as f32 / 80.0).clamp(0.0, 1.0);
-                let error = f32::from(concealment.sample()) - f32::from(*real) * gain;
+                let error = f32::from(concealment.next_sample()) - f32::from(*real) * gain;
                 assert!(error.abs() < 2.0, "period {period}, sample {at}: {error}");
             }
         }

@@ -42,32 +42,32 @@ impl DelayEstimator {
         let mut is_newest = true;
         if let Some((newest, newest_due)) = self.newest {
             let by_timestamp = newest_due + i64::from(packet.since(&newest).1);
-            let late = at - by_timestamp - fastest;
+            let lateness = at - by_timestamp - fastest;
             is_newest = !packet.is_behind(&newest);
             let has_jumped = match newest.gap_to(&packet) {
                 Gap::None => false,
-                Gap::Loss(_) => late < -MAX_DELAY,
-                Gap::Pause(_) => late < -MIN_DELAY,
-                Gap::Unknown => is_newest || late < -MIN_DELAY,
+                Gap::Loss(_) => lateness < -MAX_DELAY,
+                Gap::Pause(_) => lateness < -MIN_DELAY,
+                Gap::Unknown => is_newest || lateness < -MIN_DELAY,
             };
-            if !has_jumped && late <= MAX_DELAY {
+            if !has_jumped && lateness <= MAX_DELAY {
                 due = by_timestamp;
             }
         }
         if is_newest {
             self.newest = Some((packet, due));
         }
-        let late = at - due;
-        let (min, max) = self.range.unwrap_or((late, late));
-        self.range = Some((min.min(late), max.max(late)));
+        let lateness = at - due;
+        let (min, max) = self.range.unwrap_or((lateness, lateness));
+        self.range = Some((min.min(lateness), max.max(lateness)));
         due + self.fastest()
     }
 
     /// How long after its on-time arrival a packet should be played.
     pub(crate) fn target(&self) -> i64 {
         let current = self.range.map_or(0, |(_, max)| max - self.fastest());
-        let late = self.expected.max(current);
-        (late + late / 8 + MARGIN).clamp(MIN_DELAY, MAX_DELAY)
+        let lateness = self.expected.max(current);
+        (lateness + lateness / 8 + MARGIN).clamp(MIN_DELAY, MAX_DELAY)
     }
 
     /// The lowest lateness. Negative if a packet in this second was faster than all in the previous
@@ -88,7 +88,7 @@ impl DelayEstimator {
         let recent = self.spreads[..RECENT_S].iter().copied().max().unwrap_or(0);
         let mut sorted = self.spreads;
         sorted.sort_unstable();
-        let [.., second, worst] = sorted;
-        self.expected = recent.max(worst.min(2 * second));
+        let [.., second_worst, worst] = sorted;
+        self.expected = recent.max(worst.min(2 * second_worst));
     }
 }

@@ -101,15 +101,16 @@ impl JitterBuffer {
             return self.queue.pop();
         }
         let gap = last.map_or(Gap::Unknown, |last| last.gap_to(&block.stamp));
-        let wanted = block.at + self.delay.target();
-        let at_least = |due: i64| if wanted - due > TOLERANCE_BELOW { wanted } else { due };
+        let target_start = block.at + self.delay.target();
+        let at_least =
+            |due: i64| if target_start - due > TOLERANCE_BELOW { target_start } else { due };
         let start = match gap {
             Gap::None if end == self.audio_end => {
-                if (-TOLERANCE_BELOW..=TOLERANCE_ABOVE).contains(&(end - wanted)) {
+                if (-TOLERANCE_BELOW..=TOLERANCE_ABOVE).contains(&(end - target_start)) {
                     self.on_target_at = end;
                     end
                 } else if self.played.is_pause(block, end - self.on_target_at) {
-                    wanted
+                    target_start
                 } else {
                     end
                 }
@@ -160,7 +161,7 @@ impl JitterBuffer {
         }
         let gap = self.played.pad(until);
         if let Some(concealment) = &mut self.concealment {
-            gap.fill_with(|| concealment.sample());
+            gap.fill_with(|| concealment.next_sample());
         }
     }
 

@@ -43,7 +43,7 @@ pub(crate) enum PayloadKind {
 pub(crate) struct ClockPair {
     pub(crate) position: i64,
     /// In the unit of [`PacketMeta::arrived`].
-    pub(crate) arrived: u32,
+    pub(crate) kernel_time: u32,
 }
 
 /// A packet that appears older than this (2 s) indicates a step in the kernel's clock.
@@ -52,7 +52,7 @@ const MAX_PACKET_AGE: u32 = 16_000;
 impl ClockPair {
     /// The position at which a packet arrived, however late the shard read it.
     pub(crate) fn arrival(self, meta: &PacketMeta) -> i64 {
-        let waited = self.arrived.wrapping_sub(meta.arrived);
+        let waited = self.kernel_time.wrapping_sub(meta.arrived);
         self.position - if waited > MAX_PACKET_AGE { 0 } else { i64::from(waited) }
     }
 }
@@ -91,7 +91,7 @@ impl PacketBatch {
         if !self.is_wanted {
             return;
         }
-        let from = self.bytes.len();
+        let start = self.bytes.len();
         self.bytes.extend_from_slice(packet.payload);
         self.packets.push(PacketMeta {
             kind,
@@ -100,7 +100,7 @@ impl PacketBatch {
             timestamp: packet.timestamp,
             ssrc: packet.ssrc,
             arrived,
-            payload: from..self.bytes.len(),
+            payload: start..self.bytes.len(),
         });
     }
 
@@ -125,7 +125,7 @@ mod tests {
 
     #[test]
     fn arrival_follows_the_kernel_timestamp() {
-        let now = ClockPair { position: 50_000, arrived: 100 };
+        let now = ClockPair { position: 50_000, kernel_time: 100 };
         let stamps =
             [(100, 50_000), (0, 49_900), (u32::MAX, 49_899), (101, 50_000), (20_000, 50_000)];
         for (arrived, at) in stamps {

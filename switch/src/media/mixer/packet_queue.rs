@@ -109,7 +109,7 @@ impl Stamp {
 
 impl Block {
     pub(crate) fn samples(&self) -> impl ExactSizeIterator<Item = i16> {
-        let linear = g711::linear(self.codec);
+        let linear = g711::decode_table(self.codec);
         self.codes[..usize::from(self.stamp.length)].iter().map(|code| linear[usize::from(*code)])
     }
 }
@@ -133,23 +133,24 @@ impl PacketQueue {
         };
         let Some(index) = self.index_for(&packet) else { return };
         let space = self.capacity - self.blocks.len();
-        for (number, chunk) in payload.chunks(BLOCK).take(space).enumerate() {
-            let offset = (number * BLOCK) as u32;
+        for (block_index, chunk) in payload.chunks(BLOCK).take(space).enumerate() {
+            let offset = (block_index * BLOCK) as u32;
             let timestamp = packet.timestamp.wrapping_add(offset);
             let stamp = Stamp { timestamp, length: chunk.len() as u16, ..packet };
             let mut codes = [0; BLOCK];
             codes[..chunk.len()].copy_from_slice(chunk);
             let block = Block { stamp, at: at + i64::from(offset), codec, codes };
-            self.blocks.insert(index + number, block);
+            self.blocks.insert(index + block_index, block);
         }
     }
 
     fn index_for(&self, packet: &Stamp) -> Option<usize> {
         let end = self.blocks.len();
         let queued = self.blocks.iter().enumerate().map(|(at, block)| (at + 1, &block.stamp));
-        let known = queued.rev().chain(self.popped.iter().map(|stamp| (0, stamp))).take(MAX_SEARCH);
+        let candidates =
+            queued.rev().chain(self.popped.iter().map(|stamp| (0, stamp))).take(MAX_SEARCH);
         let mut index = end;
-        for (after, other) in known.filter(|(_, other)| other.ssrc == packet.ssrc) {
+        for (after, other) in candidates.filter(|(_, other)| other.ssrc == packet.ssrc) {
             match packet.since(other) {
                 (1.., 0..=MAX_ADJACENT_GAP) => return Some(after),
                 (1.., _) => break,

@@ -114,8 +114,8 @@ impl Relay {
     /// Whether a DTMF event is being sent. Nothing else may be sent meanwhile, or it would split
     /// the event.
     pub(crate) fn is_sending_dtmf(&self, now: Instant) -> bool {
-        self.dtmf.is_some_and(|key| {
-            now < key.at + if key.has_ended { DTMF_END_TIMEOUT } else { STALL_TIMEOUT }
+        self.dtmf.is_some_and(|event| {
+            now < event.at + if event.has_ended { DTMF_END_TIMEOUT } else { STALL_TIMEOUT }
         })
     }
 
@@ -150,11 +150,11 @@ impl Relay {
 
     /// Sends the audio that waits for a full packet, if the source has stopped.
     pub(crate) fn flush_if_idle(&mut self, outlet: &mut Outlet<'_>, now: Instant) {
-        if let Some(forwarded) =
-            self.forwarded_at.filter(|forwarded| now >= *forwarded + ACTIVE_TIMEOUT)
+        if let Some(forwarded_at) =
+            self.forwarded_at.filter(|forwarded_at| now >= *forwarded_at + ACTIVE_TIMEOUT)
             && !self.awaits_audio(now)
         {
-            self.flush(outlet, forwarded);
+            self.flush(outlet, forwarded_at);
         }
     }
 
@@ -175,7 +175,7 @@ impl Relay {
     /// Some peers send audio during a DTMF event. It cannot share the stream with the event's tone,
     /// or be repacketised between the event's packets.
     fn overlaps_dtmf(&self, audio: &[u8], params: &MediaParams, now: Instant) -> bool {
-        self.dtmf.is_some_and(|key| !key.has_ended && now < key.at + DTMF_END_TIMEOUT)
+        self.dtmf.is_some_and(|event| !event.has_ended && now < event.at + DTMF_END_TIMEOUT)
             && (params.telephone_event.is_none() || audio.len() != params.frame_samples())
     }
 
@@ -212,13 +212,13 @@ impl Relay {
     ) -> Option<()> {
         let event = payload.first_chunk::<EVENT_LEN>().filter(|event| event[0] < DTMF_CODES)?;
         let source = (meta.ssrc, meta.timestamp);
-        let mut key = self.dtmf.filter(|key| key.source == source).unwrap_or_else(|| {
+        let mut dtmf = self.dtmf.filter(|dtmf| dtmf.source == source).unwrap_or_else(|| {
             self.flush(outlet, now);
             DtmfEvent { source, timestamp: None, has_ended: false, at: now }
         });
-        let ends = !key.has_ended && event[1] & END_BIT != 0;
-        (key.at, key.has_ended) = (now, key.has_ended || ends);
-        let key = self.dtmf.insert(key);
+        let ends = !dtmf.has_ended && event[1] & END_BIT != 0;
+        (dtmf.at, dtmf.has_ended) = (now, dtmf.has_ended || ends);
+        let dtmf = self.dtmf.insert(dtmf);
         let Some(payload_type) = outlet.params.telephone_event else {
             let forwarded = self.forward_as_tone(meta, event, outlet, now);
             if ends {
@@ -228,8 +228,8 @@ impl Relay {
         };
         let mut header = outlet.sender.relay_header(meta, payload_type, 0, now)?;
         // With another timestamp or a marker, the rest would be a second digit.
-        header.marker &= key.timestamp.is_none();
-        header.timestamp = *key.timestamp.get_or_insert(header.timestamp);
+        header.marker &= dtmf.timestamp.is_none();
+        header.timestamp = *dtmf.timestamp.get_or_insert(header.timestamp);
         outlet.buffer[header::HEADER_LEN..][..EVENT_LEN].copy_from_slice(event);
         outlet.send_buffer(header, EVENT_LEN);
         Some(())
@@ -281,9 +281,9 @@ impl Outlet<'_> {
         if codec == self.params.codec {
             body.copy_from_slice(frame);
         } else {
-            let codes = g711::translation(codec, self.params.codec);
-            for (code, meta) in body.iter_mut().zip(frame) {
-                *code = codes[usize::from(*meta)];
+            let codes = g711::translation_table(codec, self.params.codec);
+            for (code, source_code) in body.iter_mut().zip(frame) {
+                *code = codes[usize::from(*source_code)];
             }
         }
         self.send_buffer(header, frame.len());
@@ -325,7 +325,7 @@ mod tests {
                     now += Duration::from_millis(20);
                     if step > 1 && !relay.is_active(now) {
                         assert!(delay_ms > 600, "silence was sent in the middle of a key");
-                        sender.next(8, 160, now);
+                        sender.next_header(8, 160, now);
                     }
                 }
                 let mut meta = PacketMeta::for_test(7, step, 800);

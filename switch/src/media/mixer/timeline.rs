@@ -29,9 +29,9 @@ impl Timeline {
 
     /// Appends samples, and returns them.
     pub(crate) fn extend(&mut self, samples: impl Iterator<Item = i16>) -> &mut [i16] {
-        let before = self.samples.len();
+        let old_len = self.samples.len();
         self.samples.extend(samples);
-        &mut self.samples[before..]
+        &mut self.samples[old_len..]
     }
 
     /// Appends silence up to a position, and returns it.

@@ -51,9 +51,9 @@ struct ActiveRecording {
     begin_command: Option<RecorderCommand>,
     /// Dropped sample pairs before `pending`. They are written as silence, to keep the file in sync
     /// with the clock.
-    skipped: u64,
+    skipped_pairs: u64,
     pending: VecDeque<Chunk>,
-    lost: u64,
+    lost_pairs: u64,
     /// Keeps the owner's legs on this shard.
     _lease: ShardLease,
 }
@@ -82,9 +82,9 @@ impl Recordings {
             stereo: StereoMixer::new(now),
             had_legs: false,
             begin_command: Some(RecorderCommand::Start(id, RecordingOwner { owner, leg }, file)),
-            skipped: 0,
+            skipped_pairs: 0,
             pending: VecDeque::new(),
-            lost: 0,
+            lost_pairs: 0,
             _lease: lease,
         };
         active.stereo.set_legs([left, right]);
@@ -95,9 +95,9 @@ impl Recordings {
 
     /// Ends a recording. Call [`Self::resolve_legs`] afterwards.
     pub(super) fn end(&mut self, id: RecordingId, now: i64) {
-        let Some(at) = self.active.iter().position(|active| active.id == id) else { return };
+        let Some(index) = self.active.iter().position(|active| active.id == id) else { return };
         let is_backlogged = self.is_backlogged();
-        let mut active = self.active.swap_remove(at);
+        let mut active = self.active.swap_remove(index);
         active.advance(now, is_backlogged, &self.link);
         let last = active.stereo.finish(now);
         active.queue(last, is_backlogged);
@@ -109,22 +109,22 @@ impl Recordings {
     /// that a forgotten one cannot fill the disk with silence.
     pub(super) fn resolve_legs(&mut self, index_of: impl Fn(&LegId) -> Option<u32>, now: i64) {
         self.by_leg.iter_mut().for_each(Vec::clear);
-        let mut at = 0;
-        while let Some(active) = self.active.get_mut(at) {
+        let mut index = 0;
+        while let Some(active) = self.active.get_mut(index) {
             let mut has_legs = false;
             for (source, leg) in active.stereo.legs() {
                 let Some(leg_index) = index_of(leg).map(|leg_index| leg_index as usize) else {
                     continue;
                 };
                 self.by_leg.resize_with(self.by_leg.len().max(leg_index + 1), Vec::new);
-                self.by_leg[leg_index].push((at, source));
+                self.by_leg[leg_index].push((index, source));
                 has_legs = true;
             }
             if std::mem::replace(&mut active.had_legs, has_legs) && !has_legs {
                 let id = active.id;
                 self.end(id, now);
             } else {
-                at += 1;
+                index += 1;
             }
         }
     }
@@ -165,15 +165,20 @@ impl Recordings {
     }
 
     /// Whether this leg is being recorded.
-    pub(super) fn records(&self, leg_index: u32) -> bool {
+    pub(super) fn is_recording(&self, leg_index: u32) -> bool {
         self.by_leg.get(leg_index as usize).is_some_and(|recordings| !recordings.is_empty())
     }
 
     /// Adds a leg's packets to its recordings.
     pub(super) fn write(&mut self, leg_index: u32, batch: &PacketBatch, now: ClockPair) {
-        for (active, source) in self.by_leg.get(leg_index as usize).into_iter().flatten() {
+        for (recording_index, source) in self.by_leg.get(leg_index as usize).into_iter().flatten() {
             for (meta, payload) in batch.packets() {
-                self.active[*active].stereo.write(*source, meta, payload, now.arrival(meta));
+                self.active[*recording_index].stereo.write(
+                    *source,
+                    meta,
+                    payload,
+                    now.arrival(meta),
+                );
             }
         }
     }
@@ -216,7 +221,7 @@ impl Recordings {
             if !active.flush(&self.link) {
                 return;
             }
-            let lost_ms = active.lost * 1_000 / u64::from(SAMPLE_RATE_HZ);
+            let lost_ms = active.lost_pairs * 1_000 / u64::from(SAMPLE_RATE_HZ);
             if self.link.send(RecorderCommand::Finish(active.id, lost_ms)).is_err() {
                 return;
             }
@@ -227,7 +232,7 @@ impl Recordings {
 
 impl ActiveRecording {
     fn advance(&mut self, now: i64, is_backlogged: bool, link: &RecorderLink) {
-        while let Some(chunk) = self.stereo.chunk(now) {
+        while let Some(chunk) = self.stereo.next_chunk(now) {
             self.queue(chunk, is_backlogged);
             self.flush(link);
         }
@@ -242,9 +247,9 @@ impl ActiveRecording {
         while self.pending.len() > max
             && let Some(oldest) = self.pending.pop_front()
         {
-            let blocks = (oldest.settled / 2) as u64;
-            self.skipped += blocks;
-            self.lost += blocks;
+            let pairs = (oldest.settled / 2) as u64;
+            self.skipped_pairs += pairs;
+            self.lost_pairs += pairs;
         }
     }
 
@@ -256,11 +261,11 @@ impl ActiveRecording {
             self.begin_command = Some(begin);
             return false;
         }
-        if self.skipped > 0 {
-            if link.send(RecorderCommand::Silence(self.id, self.skipped)).is_err() {
+        if self.skipped_pairs > 0 {
+            if link.send(RecorderCommand::Silence(self.id, self.skipped_pairs)).is_err() {
                 return false;
             }
-            self.skipped = 0;
+            self.skipped_pairs = 0;
         }
         while let Some(Chunk { samples, settled }) = self.pending.pop_front() {
             if let Err(command) = link.send(RecorderCommand::Samples(self.id, samples, settled)) {
@@ -316,7 +321,7 @@ mod tests {
         let mut batch = PacketBatch::default();
         batch.reset(true);
         batch.push(&packet, PayloadKind::Audio(Codec::Pcma), 0);
-        recordings.write(leg_index, &batch, ClockPair { position: now, arrived: 0 });
+        recordings.write(leg_index, &batch, ClockPair { position: now, kernel_time: 0 });
     }
 
     /// Sends this range of packets from legs `a` and `b`.
@@ -346,8 +351,8 @@ mod tests {
                         continue;
                     }
                     RecorderCommand::Samples(_, samples, settled) => (samples, settled),
-                    RecorderCommand::Silence(_, blocks) => {
-                        (vec![0; 2 * blocks as usize], 2 * blocks as usize)
+                    RecorderCommand::Silence(_, pairs) => {
+                        (vec![0; 2 * pairs as usize], 2 * pairs as usize)
                     }
                     RecorderCommand::Finish(_, lost) => {
                         self.lost_ms = Some(lost);
@@ -418,9 +423,11 @@ mod tests {
         assert!(!recordings.none_active(), "nobody was there yet");
         resolve_legs(&mut recordings, &["a"]);
         resolve_legs(&mut recordings, &["x", "b"]);
-        assert!(!recordings.none_active() && !recordings.records(0) && recordings.records(1));
+        assert!(
+            !recordings.none_active() && !recordings.is_recording(0) && recordings.is_recording(1)
+        );
         resolve_legs(&mut recordings, &[]);
-        assert!(recordings.none_active() && !recordings.records(1));
+        assert!(recordings.none_active() && !recordings.is_recording(1));
         assert_eq!(File::default().read(&commands).lost_ms, Some(0));
     }
 
@@ -459,12 +466,12 @@ mod tests {
         start(&mut recordings, 1, ["a", "b"]);
         recordings.end_all(5 * 8_000);
         let reader = std::thread::spawn(move || {
-            let mut got = 0;
+            let mut count = 0;
             while !matches!(commands.recv().expect("the end comes"), RecorderCommand::Finish(_, 0))
             {
-                got += 1;
+                count += 1;
             }
-            got
+            count
         });
         recordings.drain();
         assert!(recordings.is_empty());

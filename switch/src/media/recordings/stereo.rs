@@ -94,7 +94,7 @@ impl StereoMixer {
     }
 
     /// The next chunk, if it is due.
-    pub(crate) fn chunk(&mut self, now: i64) -> Option<Chunk> {
+    pub(crate) fn next_chunk(&mut self, now: i64) -> Option<Chunk> {
         if now < self.due {
             return None;
         }

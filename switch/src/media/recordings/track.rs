@@ -129,9 +129,10 @@ impl Track {
             Gap::Loss(gap) => end + gap,
             Gap::Pause(_) | Gap::Unknown => return,
         };
-        let now = self.anchor(0).unwrap_or(position) - position;
-        let lag = self.lag.get_or_insert(Lag { min: now, max: now, measurements: 0 });
-        (lag.min, lag.max) = (lag.min.min(now), lag.max.max(now));
+        let current_lag = self.anchor(0).unwrap_or(position) - position;
+        let lag =
+            self.lag.get_or_insert(Lag { min: current_lag, max: current_lag, measurements: 0 });
+        (lag.min, lag.max) = (lag.min.min(current_lag), lag.max.max(current_lag));
         lag.measurements += 1;
     }
 
@@ -159,38 +160,38 @@ impl Track {
                 *end += silence;
                 (self.cursor.pending_silence, self.cursor.has_moved) = (None, true);
             }
-            let free = self.audio.end();
+            let audio_end = self.audio.end();
             let (gap, end) = match self.cursor.last {
                 Some((last, end)) => (last.gap_to(&block.stamp), end),
-                None => (Gap::Unknown, free),
+                None => (Gap::Unknown, audio_end),
             };
-            let (position, is_anchored) = if gap == Gap::None && end >= free {
+            let (position, is_anchored) = if gap == Gap::None && end >= audio_end {
                 (end, false)
             } else {
-                let anchor = self.anchor(index).unwrap_or(free);
+                let anchor = self.anchor(index).unwrap_or(audio_end);
                 match gap {
                     Gap::Loss(gap) | Gap::Pause(gap)
-                        if (free..=anchor + MAX_EARLY).contains(&(end + gap)) =>
+                        if (audio_end..=anchor + MAX_EARLY).contains(&(end + gap)) =>
                     {
                         (end + gap, false)
                     }
-                    _ if anchor < free && block.at + self.clock_lead - anchor > MAX_LATE => {
+                    _ if anchor < audio_end && block.at + self.clock_lead - anchor > MAX_LATE => {
                         continue;
                     }
-                    _ => (anchor.max(free), true),
+                    _ => (anchor.max(audio_end), true),
                 }
             };
-            if matches!(gap, Gap::Loss(_)) && end == free && end < until {
+            if matches!(gap, Gap::Loss(_)) && end == audio_end && end < until {
                 let mut concealment = self.audio.concealment();
                 if position - end <= MAX_INTERPOLATED {
                     let mut buffer = [0; HISTORY];
                     let future = self.queue.peek(index, &mut buffer);
                     concealment.interpolate(self.audio.pad(position), future);
                 } else {
-                    self.audio.pad(end + FADE as i64).fill_with(|| concealment.sample());
+                    self.audio.pad(end + FADE as i64).fill_with(|| concealment.next_sample());
                 }
             }
-            let is_interpolated = position > free && position == self.audio.end();
+            let is_interpolated = position > audio_end && position == self.audio.end();
             if position >= until && !is_interpolated {
                 return index;
             }

@@ -24,7 +24,7 @@ pub(crate) type Emit<'a> = &'a mut dyn FnMut(&PacketMeta, &[u8]);
 pub(crate) struct Packetizer {
     grid: Option<Grid>,
     /// Incomplete frames, oldest first.
-    open: Vec<Frame>,
+    open_frames: Vec<Frame>,
     /// The sequence number of the grid's first frame.
     sequence: u16,
 }
@@ -34,7 +34,7 @@ pub(crate) struct Packetizer {
 struct Grid {
     ssrc: u32,
     codec: Codec,
-    frame: usize,
+    frame_samples: usize,
     /// The first packet's timestamp and marker.
     origin: (u32, bool),
     /// The newest packet, and its distance from the origin.
@@ -61,19 +61,19 @@ impl Packetizer {
         self.grid.is_some()
     }
 
-    /// Takes an audio packet, and emits the frames of `frame` samples that it completes.
+    /// Takes an audio packet, and emits the frames of `frame_samples` samples that it completes.
     pub(crate) fn push(
         &mut self,
         meta: &PacketMeta,
         mut payload: &[u8],
-        frame: usize,
+        frame_samples: usize,
         emit: Emit<'_>,
     ) {
         let PayloadKind::Audio(codec) = meta.kind else { return };
         let stamp = Stamp::new(meta, payload.len());
         let continues = |grid: &Grid| {
             let newest = &grid.newest.0;
-            (grid.ssrc, grid.codec, grid.frame) == (meta.ssrc, codec, frame)
+            (grid.ssrc, grid.codec, grid.frame_samples) == (meta.ssrc, codec, frame_samples)
                 && (stamp.is_behind(newest)
                     || matches!(newest.gap_to(&stamp), Gap::None | Gap::Loss(_)))
         };
@@ -83,7 +83,7 @@ impl Packetizer {
         let grid = self.grid.get_or_insert(Grid {
             ssrc: meta.ssrc,
             codec,
-            frame,
+            frame_samples,
             origin: (meta.timestamp, meta.marker),
             newest: (stamp, 0),
             seen: 0,
@@ -91,34 +91,38 @@ impl Packetizer {
             frames: 0,
         });
         let Some(mut position) = grid.locate(stamp) else { return };
-        let length = frame as i64;
-        while let Some(oldest) = self.open.first()
-            && ((oldest.index + 1) * length + MAX_WAIT <= position || self.open.len() >= MAX_OPEN)
+        let length = frame_samples as i64;
+        while let Some(oldest) = self.open_frames.first()
+            && ((oldest.index + 1) * length + MAX_WAIT <= position
+                || self.open_frames.len() >= MAX_OPEN)
         {
             grid.first_open = oldest.index + 1;
             grid.emit(self.sequence, oldest.index, &oldest.codes, emit);
-            self.open.remove(0);
+            self.open_frames.remove(0);
         }
         while !payload.is_empty() {
             let (index, offset) =
                 (position.div_euclid(length), position.rem_euclid(length) as usize);
             let chunk;
-            (chunk, payload) = payload.split_at(payload.len().min(frame - offset));
+            (chunk, payload) = payload.split_at(payload.len().min(frame_samples - offset));
             position += chunk.len() as i64;
             if index < grid.first_open {
                 continue;
             }
-            let at =
-                self.open.binary_search_by_key(&index, |open| open.index).unwrap_or_else(|at| {
-                    self.open.insert(at, Frame { index, filled: 0, codes: [codec.silence(); _] });
+            let at = self
+                .open_frames
+                .binary_search_by_key(&index, |frame| frame.index)
+                .unwrap_or_else(|at| {
+                    self.open_frames
+                        .insert(at, Frame { index, filled: 0, codes: [codec.silence(); _] });
                     at
                 });
-            let open = &mut self.open[at];
-            open.codes[offset..][..chunk.len()].copy_from_slice(chunk);
-            open.filled += chunk.len();
-            if open.filled >= frame {
-                grid.emit(self.sequence, index, &open.codes, emit);
-                self.open.remove(at);
+            let frame = &mut self.open_frames[at];
+            frame.codes[offset..][..chunk.len()].copy_from_slice(chunk);
+            frame.filled += chunk.len();
+            if frame.filled >= frame_samples {
+                grid.emit(self.sequence, index, &frame.codes, emit);
+                self.open_frames.remove(at);
             }
         }
     }
@@ -133,8 +137,8 @@ impl Packetizer {
     /// Ends the talk spurt, and emits its incomplete frames padded with silence.
     pub(crate) fn flush(&mut self, emit: Emit<'_>) {
         let Some(mut grid) = self.grid.take() else { return };
-        for open in self.open.drain(..) {
-            grid.emit(self.sequence, open.index, &open.codes, emit);
+        for frame in self.open_frames.drain(..) {
+            grid.emit(self.sequence, frame.index, &frame.codes, emit);
         }
         self.sequence = self.sequence.wrapping_add(grid.frames as u16);
     }
@@ -161,9 +165,9 @@ impl Grid {
         let (origin, marker) = self.origin;
         // Both numbers wrap.
         let sequence = first_sequence.wrapping_add(index as u16);
-        let timestamp = origin.wrapping_add((index * self.frame as i64) as u32);
+        let timestamp = origin.wrapping_add((index * self.frame_samples as i64) as u32);
         let mut meta = PacketMeta::audio(self.codec, !self.ssrc, sequence, timestamp);
         meta.marker = marker && index == 0;
-        emit(&meta, &codes[..self.frame]);
+        emit(&meta, &codes[..self.frame_samples]);
     }
 }

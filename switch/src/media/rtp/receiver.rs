@@ -66,7 +66,7 @@ enum Payload {
 impl RtpReceiver {
     pub(crate) fn new(params: &MediaParams) -> Self {
         Self {
-            latch: Latch::new(params.remote, params.allowed.clone())
+            latch: Latch::new(params.remote, params.allowed_sources.clone())
                 .with_latching(&params.latching),
             reception: Reception::default(),
             foreign: 0,
@@ -81,7 +81,7 @@ impl RtpReceiver {
 
     /// Applies new parameters after a re-INVITE.
     pub(crate) fn update(&mut self, params: &MediaParams) {
-        self.latch.update(params.remote, params.allowed.clone());
+        self.latch.update(params.remote, params.allowed_sources.clone());
     }
 
     /// Turns in-band DTMF detection on or off.
@@ -111,7 +111,7 @@ impl RtpReceiver {
             Source::Straggler => return,
             Source::Foreign => {
                 self.foreign += 1;
-                meter.foreign();
+                meter.count_foreign();
                 return;
             }
         }
@@ -139,7 +139,7 @@ impl RtpReceiver {
                 }
             }
         }
-        meter.received();
+        meter.count_received();
         match payload {
             Payload::Audio(codec) => {
                 batch.push(&packet, PayloadKind::Audio(codec), datagram.arrived);
@@ -151,7 +151,7 @@ impl RtpReceiver {
                 }
                 self.reception.update_jitter(packet.timestamp, datagram.arrived);
                 if let Some(detector) = &mut self.detector {
-                    let linear = g711::linear(codec);
+                    let linear = g711::decode_table(codec);
                     let samples = packet.payload.iter().map(|code| linear[usize::from(*code)]);
                     let (info_dedup, tone_dedup) = (&mut self.info_dedup, &mut self.tone_dedup);
                     detector.feed(samples, |key| {

@@ -139,8 +139,8 @@ impl Reception {
     pub(crate) fn update_jitter(&mut self, timestamp: u32, arrived: u32) {
         let Some(run) = &mut self.run else { return };
         let transit = arrived.wrapping_sub(timestamp);
-        if let Some(before) = run.transit.replace(transit) {
-            let change = transit.wrapping_sub(before).cast_signed().unsigned_abs();
+        if let Some(previous_transit) = run.transit.replace(transit) {
+            let change = transit.wrapping_sub(previous_transit).cast_signed().unsigned_abs();
             if change <= CLOCK_STEP_SAMPLES {
                 self.jitter_16 = self.jitter_16 + change - ((self.jitter_16 + 8) >> 4);
             }
@@ -154,8 +154,8 @@ impl Reception {
 
     /// The number of packets lost. Duplicates do not offset the loss of another SSRC.
     pub(crate) fn lost(&self) -> u64 {
-        let now = self.run.as_ref().map_or(0, Run::lost);
-        self.lost_before + u64::try_from(now).unwrap_or(0)
+        let current_run = self.run.as_ref().map_or(0, Run::lost);
+        self.lost_before + u64::try_from(current_run).unwrap_or(0)
     }
 
     /// Interarrival jitter, in samples.
@@ -201,7 +201,7 @@ mod tests {
 
     use super::*;
 
-    fn received(sequences: impl IntoIterator<Item = u16>) -> Reception {
+    fn reception_after(sequences: impl IntoIterator<Item = u16>) -> Reception {
         let mut reception = Reception::default();
         for sequence in sequences {
             reception.on_packet(1, sequence);
@@ -223,14 +223,14 @@ mod tests {
             ("two jumped packets in a row restart", &[5, 7, 40_000, 40_001, 40_003], 4, 2),
         ];
         for (name, sequences, taken, lost) in cases {
-            let reception = received(sequences.iter().copied());
+            let reception = reception_after(sequences.iter().copied());
             assert_eq!((reception.received(), reception.lost()), (*taken, *lost), "{name}");
         }
     }
 
     #[test]
     fn a_new_ssrc_restarts_the_run_and_retains_loss() {
-        let mut reception = received([1, 3]);
+        let mut reception = reception_after([1, 3]);
         assert_eq!(reception.on_packet(2, 500), SequenceCheck::NewSource);
         assert_eq!(reception.on_packet(2, 502), SequenceCheck::Accepted);
         assert_eq!((reception.received(), reception.lost()), (4, 2));
@@ -239,7 +239,7 @@ mod tests {
 
     #[test]
     fn a_report_covers_the_time_since_the_last() {
-        let mut reception = received([0, 1, 2, 4]);
+        let mut reception = reception_after([0, 1, 2, 4]);
         let first = reception.report().unwrap();
         assert_eq!(
             (first.fraction_lost, first.cumulative_lost, first.extended_highest),
@@ -260,7 +260,7 @@ mod tests {
 
     #[test]
     fn cycles_are_in_the_extended_sequence_number() {
-        let mut reception = received([65_535, 0, 1]);
+        let mut reception = reception_after([65_535, 0, 1]);
         assert_eq!(reception.report().unwrap().extended_highest, 0x1_0001);
     }
 
@@ -313,7 +313,7 @@ mod tests {
             }
             sequences.push(next.wrapping_add(1));
             let lost = kept.iter().filter(|keep| !**keep).count();
-            prop_assert_eq!(received(sequences).lost(), lost as u64);
+            prop_assert_eq!(reception_after(sequences).lost(), lost as u64);
         }
     }
 }

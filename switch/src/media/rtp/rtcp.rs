@@ -39,7 +39,7 @@ pub(crate) struct PeerReportBlock {
 pub(crate) fn parse(datagram: &[u8], our_ssrc: u32) -> Option<PeerReport> {
     let mut report = PeerReport::default();
     let mut rest = datagram;
-    let mut first = true;
+    let mut is_first = true;
     while let Some((&[flags, kind, high, low], _)) = rest.split_first_chunk::<4>() {
         if flags >> 6 != 2 {
             return None;
@@ -47,10 +47,10 @@ pub(crate) fn parse(datagram: &[u8], our_ssrc: u32) -> Option<PeerReport> {
         let length = (usize::from(u16::from_be_bytes([high, low])) + 1) * 4;
         let (packet, after) = rest.split_at_checked(length)?;
         rest = after;
-        if first && !matches!(kind, SENDER_REPORT | RECEIVER_REPORT) {
+        if is_first && !matches!(kind, SENDER_REPORT | RECEIVER_REPORT) {
             return None;
         }
-        first = false;
+        is_first = false;
         let blocks = match kind {
             SENDER_REPORT => {
                 report.sender_report = Some(u32_at(packet, 10)?);
@@ -72,7 +72,7 @@ pub(crate) fn parse(datagram: &[u8], our_ssrc: u32) -> Option<PeerReport> {
             }
         }
     }
-    if first || !rest.is_empty() { None } else { Some(report) }
+    if is_first || !rest.is_empty() { None } else { Some(report) }
 }
 
 fn u32_at(bytes: &[u8], at: usize) -> Option<u32> {
@@ -209,7 +209,7 @@ mod tests {
         }
     }
 
-    fn full() -> Report<'static> {
+    fn full_report() -> Report<'static> {
         Report {
             ssrc: 0x0102_0304,
             sender: Some(SenderInfo {
@@ -236,12 +236,12 @@ mod tests {
         expected.extend_from_slice(CNAME);
         expected.extend_from_slice(&[0, 0]);
         expected.extend_from_slice(&[0x81, 203, 0, 1, 1, 2, 3, 4]); // BYE
-        assert_eq!(to_bytes(&full()), expected);
+        assert_eq!(to_bytes(&full_report()), expected);
     }
 
     #[test]
     fn without_media_it_is_an_empty_receiver_report() {
-        let report = Report { sender: None, block: None, bye: false, ..full() };
+        let report = Report { sender: None, block: None, bye: false, ..full_report() };
         let bytes = to_bytes(&report);
         assert_eq!(bytes[..8], [0x80, 201, 0, 1, 1, 2, 3, 4]);
         assert_eq!(parse(&bytes, 1), Some(PeerReport::default()));
@@ -249,7 +249,7 @@ mod tests {
 
     #[test]
     fn finds_the_block_for_our_ssrc() {
-        let bytes = to_bytes(&full());
+        let bytes = to_bytes(&full_report());
         let our_stream = PeerReportBlock {
             cumulative_lost: -3,
             extended_highest: 0x1_0002,
@@ -266,7 +266,7 @@ mod tests {
 
     #[test]
     fn broken_compounds_are_refused() {
-        let whole = to_bytes(&full());
+        let whole = to_bytes(&full_report());
         for (name, bytes) in [
             ("empty", vec![]),
             ("cut short", whole[..whole.len() - 1].to_vec()),
@@ -296,7 +296,7 @@ mod tests {
         /// A valid packet with any one byte changed is parsed or refused, without a panic.
         #[test]
         fn a_changed_byte_never_panics(at in 0usize..88, value: u8) {
-            let mut bytes = to_bytes(&full());
+            let mut bytes = to_bytes(&full_report());
             bytes[at] = value;
             let _ = parse(&bytes, 0xAABB_CCDD);
         }

@@ -39,7 +39,7 @@ impl RtcpSession {
         let mut rng = FastRng::new(seed);
         let first_ms = INTERVAL_MS / 4 + rng.below(INTERVAL_MS / 2);
         Self {
-            latch: Latch::new(params.remote_rtcp, params.allowed.clone())
+            latch: Latch::new(params.remote_rtcp, params.allowed_sources.clone())
                 .with_latching(&params.latching),
             cname: cname(),
             rng,
@@ -53,7 +53,7 @@ impl RtcpSession {
 
     /// Applies new parameters after a re-INVITE.
     pub(crate) fn update(&mut self, params: &MediaParams) {
-        self.latch.update(params.remote_rtcp, params.allowed.clone());
+        self.latch.update(params.remote_rtcp, params.allowed_sources.clone());
     }
 
     pub(crate) fn is_due(&self, now: Instant) -> bool {
@@ -113,7 +113,7 @@ impl RtcpSession {
             Source::Straggler => return,
             Source::Foreign => {
                 self.foreign += 1;
-                meter.foreign();
+                meter.count_foreign();
                 return;
             }
         }

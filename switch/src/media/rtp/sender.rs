@@ -40,7 +40,7 @@ struct RelayedStream {
     /// Our timestamp at the end of its latest audio, or at the start of a later event.
     our_end: u32,
     /// The source's timestamp of its latest event.
-    event: Option<u32>,
+    event_timestamp: Option<u32>,
 }
 
 /// A relayed stream whose sequence number jumps this far counts as a new one (RFC 3550 §A.1).
@@ -93,8 +93,8 @@ impl Sender {
             return None;
         }
         let sequence = relayed.our_sequence.wrapping_add_signed(ahead);
-        let later = meta.timestamp.wrapping_sub(relayed.timestamp);
-        let mut timestamp = relayed.our_timestamp.wrapping_add(later);
+        let timestamp_delta = meta.timestamp.wrapping_sub(relayed.timestamp);
+        let mut timestamp = relayed.our_timestamp.wrapping_add(timestamp_delta);
         let mut marker = is_new || meta.marker;
         if ahead > 0 || is_new {
             let mut span = relayed.span.saturating_add_signed(ahead).min(MAX_JUMP);
@@ -112,7 +112,11 @@ impl Sender {
                 our_timestamp: timestamp,
                 span,
                 our_end: later_of(relayed.our_end, timestamp.wrapping_add(samples.into())),
-                event: if samples == 0 { Some(meta.timestamp) } else { relayed.event },
+                event_timestamp: if samples == 0 {
+                    Some(meta.timestamp)
+                } else {
+                    relayed.event_timestamp
+                },
             });
             self.sequence = sequence.wrapping_add(1);
             self.timestamp = later_of(self.timestamp, timestamp.wrapping_add(samples.into()));
@@ -133,8 +137,8 @@ impl Sender {
         samples: u16,
         now: Instant,
     ) -> Option<u32> {
-        let later = meta.timestamp.wrapping_sub(relayed.timestamp);
-        let timestamp = relayed.our_timestamp.wrapping_add(later);
+        let timestamp_delta = meta.timestamp.wrapping_sub(relayed.timestamp);
+        let timestamp = relayed.our_timestamp.wrapping_add(timestamp_delta);
         let since = |earlier: u32| timestamp.wrapping_sub(earlier).cast_signed();
         let lost = meta.sequence.wrapping_sub(relayed.sequence) - 1;
         let expected = relayed.our_end.wrapping_add(u32::from(lost) * u32::from(samples));
@@ -143,9 +147,9 @@ impl Sender {
         }
         let by_clock = self.timestamp_at(now)?;
         if samples == 0 {
-            let has_jumped = relayed.event != Some(meta.timestamp)
+            let has_jumped = relayed.event_timestamp != Some(meta.timestamp)
                 && since(by_clock).unsigned_abs() > MAX_EVENT_OFFSET
-                && later.cast_signed().unsigned_abs() > MAX_EVENT_OFFSET;
+                && timestamp_delta.cast_signed().unsigned_abs() > MAX_EVENT_OFFSET;
             // Two events with one timestamp would be one digit.
             return has_jumped.then(|| later_of(by_clock, expected.wrapping_add(1)));
         }
@@ -180,7 +184,7 @@ impl Sender {
             our_timestamp,
             span: 0,
             our_end: our_timestamp,
-            event: None,
+            event_timestamp: None,
         };
         self.relayed = Some(relayed);
         relayed
@@ -188,7 +192,7 @@ impl Sender {
 
     /// Returns the header for our next packet, which has `samples` samples. After relayed packets,
     /// the timestamp catches up with the clock.
-    pub(crate) fn next(&mut self, payload_type: u8, samples: u16, due: Instant) -> Header {
+    pub(crate) fn next_header(&mut self, payload_type: u8, samples: u16, due: Instant) -> Header {
         if self.relayed.take().is_some() {
             self.marker = true;
             if let Some(by_clock) = self.timestamp_at(due)
@@ -278,8 +282,8 @@ mod tests {
     fn sequence_and_timestamp_wrap() {
         let due = Instant::now();
         let mut sender = Sender::new(7, u16::MAX, u32::MAX - 159);
-        let first = sender.next(8, 160, due);
-        let second = sender.next(8, 160, due);
+        let first = sender.next_header(8, 160, due);
+        let second = sender.next_header(8, 160, due);
         assert_eq!(
             (first.marker, first.sequence, first.timestamp),
             (true, u16::MAX, u32::MAX - 159)
@@ -292,12 +296,12 @@ mod tests {
     fn time_without_packets_moves_the_timestamp_alone() {
         let due = Instant::now();
         let mut sender = Sender::new(7, 0, 0);
-        sender.next(8, 160, due);
+        sender.next_header(8, 160, due);
         sender.skip_on_hold(480);
-        let after = sender.next(8, 160, due);
+        let after = sender.next_header(8, 160, due);
         assert_eq!((after.marker, after.sequence, after.timestamp), (true, 1, 640));
         sender.begin_spurt();
-        assert!(sender.next(8, 160, due).marker);
+        assert!(sender.next_header(8, 160, due).marker);
     }
 
     #[test]
@@ -305,14 +309,14 @@ mod tests {
         let due = Instant::now();
         let mut sender = Sender::new(7, 0, 1_000);
         assert_eq!(sender.timestamp_at(due), None);
-        sender.next(8, 160, due);
+        sender.next_header(8, 160, due);
         assert_eq!(sender.timestamp_at(due + Duration::from_millis(5)), Some(1_040));
     }
 
     #[test]
     fn only_sent_packets_are_counted() {
         let mut sender = Sender::new(7, 0, 0);
-        sender.next(8, 160, Instant::now());
+        sender.next_header(8, 160, Instant::now());
         assert_eq!((sender.packets(), sender.bytes()), (0, 0));
         sender.on_sent(160);
         assert_eq!((sender.packets(), sender.bytes()), (1, 160));
@@ -351,7 +355,7 @@ mod tests {
             (false, 105, 5_800),
         ];
         assert_eq!(relayed, expected.map(Some));
-        let own = sender.next(8, 160, Instant::now());
+        let own = sender.next_header(8, 160, Instant::now());
         assert_eq!((own.marker, own.sequence, own.timestamp), (true, 106, 5_960));
     }
 
@@ -360,7 +364,7 @@ mod tests {
         let mut sender = Sender::new(7, 100, 5_000);
         let start = Instant::now();
         let relayed = sender.relay_header(&packet(1, 9, 9), 8, 160, start).expect("it is new");
-        let own = sender.next(8, 160, start + Duration::from_millis(120));
+        let own = sender.next_header(8, 160, start + Duration::from_millis(120));
         assert_eq!(own.sequence, relayed.sequence + 1);
         assert_eq!(own.timestamp, relayed.timestamp + 960);
         assert!(own.marker);
@@ -372,8 +376,9 @@ mod tests {
         let start = Instant::now();
         let before = sender.relay_header(&packet(1, 9, 1_440), 8, 160, start).expect("it is new");
         (0..500).for_each(|_| sender.skip_on_hold(160));
-        let later = start + Duration::from_secs(10);
-        let after = sender.relay_header(&packet(1, 509, 81_440), 8, 160, later).expect("it is new");
+        let after_hold = start + Duration::from_secs(10);
+        let after =
+            sender.relay_header(&packet(1, 509, 81_440), 8, 160, after_hold).expect("it is new");
         assert_eq!(after.sequence, before.sequence + 1);
         assert_eq!(after.timestamp, before.timestamp + 501 * 160);
         assert!(after.marker);
@@ -385,8 +390,9 @@ mod tests {
         let start = Instant::now();
         sender.relay_header(&packet(1, 9, 1_440), 8, 160, start);
         sender.skip(2_400);
-        let later = start + Duration::from_millis(320);
-        let after = sender.relay_header(&packet(1, 25, 4_000), 8, 160, later).expect("it follows");
+        let after_stall = start + Duration::from_millis(320);
+        let after =
+            sender.relay_header(&packet(1, 25, 4_000), 8, 160, after_stall).expect("it follows");
         assert_eq!((after.sequence, after.timestamp), (116, 7_560));
     }
 
@@ -419,14 +425,14 @@ mod tests {
         assert_eq!((after.sequence, after.timestamp), (102, 5_640), "12 was lost");
         assert_eq!(omitting.relay_header(&packet(1, 10, 1_600), 8, 160, now), None, "it is taken");
         sender.omit(&packet(2, 11, 0));
-        assert_eq!(sender.next(8, 160, now).sequence, 101, "another stream's");
+        assert_eq!(sender.next_header(8, 160, now).sequence, 101, "another stream's");
     }
 
     #[test]
     fn a_new_source_continues_our_numbering() {
         let mut sender = Sender::new(7, 100, 5_000);
         let start = Instant::now();
-        sender.next(8, 160, start);
+        sender.next_header(8, 160, start);
         let first =
             sender.relay_header(&packet(1, 9, 9), 8, 160, start + Duration::from_millis(100));
         let first = first.expect("it is new");

@@ -1,4 +1,4 @@
-//! Assigns all of an owner's legs to one shard, so that they can hear each other.
+//! Assigns all of an owner's legs to one shard (media thread), so that they can hear each other.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -13,7 +13,7 @@ pub(crate) struct ShardAffinity(Mutex<HashMap<Owner, Assignment>>);
 #[derive(Debug)]
 struct Assignment {
     shard: usize,
-    legs: usize,
+    leases: usize,
 }
 
 /// Keeps an owner on its shard until dropped.
@@ -35,12 +35,12 @@ impl ShardAffinity {
         let mut assignments = self.0.lock();
         let shard = match assignments.get_mut(&owner) {
             Some(assignment) => {
-                assignment.legs += 1;
+                assignment.leases += 1;
                 assignment.shard
             }
             None => {
                 let shard = choose()?;
-                assignments.insert(owner, Assignment { shard, legs: 1 });
+                assignments.insert(owner, Assignment { shard, leases: 1 });
                 shard
             }
         };
@@ -63,8 +63,8 @@ impl Drop for ShardLease {
     fn drop(&mut self) {
         let mut assignments = self.affinity.0.lock();
         if let Some(assignment) = assignments.get_mut(&self.owner) {
-            assignment.legs -= 1;
-            if assignment.legs == 0 {
+            assignment.leases -= 1;
+            if assignment.leases == 0 {
                 assignments.remove(&self.owner);
             }
         }

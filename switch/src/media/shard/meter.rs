@@ -40,7 +40,7 @@ impl Meter {
     }
 
     /// Counts a frame that was sent or failed to send.
-    pub(crate) fn frame(&mut self, was_sent: bool, lateness: Duration) {
+    pub(crate) fn count_frame(&mut self, was_sent: bool, lateness: Duration) {
         if was_sent {
             self.sent += 1
         } else {
@@ -51,20 +51,20 @@ impl Meter {
     }
 
     /// Counts a relayed packet that was sent or failed to send.
-    pub(crate) fn relayed(&mut self, was_sent: bool) {
+    pub(crate) fn count_relayed(&mut self, was_sent: bool) {
         if was_sent { self.sent += 1 } else { self.unsent += 1 }
     }
 
-    pub(crate) fn received(&mut self) {
+    pub(crate) fn count_received(&mut self) {
         self.received += 1;
     }
 
-    pub(crate) fn foreign(&mut self) {
+    pub(crate) fn count_foreign(&mut self) {
         self.foreign += 1;
     }
 
     /// Records a shift of the shard's schedule.
-    pub(crate) fn skipped(&mut self, ms: u64) {
+    pub(crate) fn count_skipped(&mut self, ms: u64) {
         self.skipped_ms += ms;
     }
 
@@ -98,8 +98,8 @@ mod tests {
     fn publishing_resets_the_counters() {
         let start = Instant::now();
         let mut meter = Meter::new(3, start);
-        meter.frame(true, Duration::from_millis(30));
-        meter.frame(false, LATE_THRESHOLD);
+        meter.count_frame(true, Duration::from_millis(30));
+        meter.count_frame(false, LATE_THRESHOLD);
         assert_eq!((meter.sent, meter.unsent, meter.late), (1, 1, 1));
         assert!(!meter.is_due(start + INTERVAL / 2));
         assert!(meter.is_due(start + INTERVAL));

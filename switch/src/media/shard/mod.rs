@@ -1,4 +1,5 @@
-//! A shard's thread: waits for a slot or a command, reads received packets and sends due frames.
+//! A shard's (media thread's) loop: waits for a time slot or a command, reads received packets and
+//! sends due frames.
 //!
 //! Long because the loop and the sole owner of a shard's legs belong together.
 
@@ -54,7 +55,7 @@ pub(super) struct Shard {
     legs: Arc<AtomicUsize>,
     poll: Poll,
     entries: Vec<Option<LegEntry>>,
-    free: Vec<u32>,
+    free_indexes: Vec<u32>,
     by_key: HashMap<LegKey, u32>,
     wheel: Wheel,
     schedule: Schedule,
@@ -137,7 +138,7 @@ impl Shard {
             legs,
             poll,
             entries: Vec::new(),
-            free: Vec::new(),
+            free_indexes: Vec::new(),
             by_key: HashMap::new(),
             wheel: Wheel::default(),
             schedule: Schedule { start: now, next: 0, skipped: 0 },
@@ -172,10 +173,10 @@ impl Shard {
     }
 
     fn serve(&mut self) {
-        let mut more = false;
+        let mut has_more_commands = false;
         while !self.stop.load(Ordering::Acquire) {
-            let ready = if more { self.poll.poll_ready() } else { self.sleep() };
-            more = self.process_commands();
+            let ready = if has_more_commands { self.poll.poll_ready() } else { self.sleep() };
+            has_more_commands = self.process_commands();
             self.receive(ready);
             self.send();
             let now = Instant::now();
@@ -223,15 +224,15 @@ impl Shard {
             Command::Open(leg) => self.open(leg),
             Command::Connect(key, params, requested_at) => {
                 let now = Instant::now();
-                let mut first = None;
+                let mut first_period = None;
                 let leg_index = self.with_leg(key, |leg| {
-                    first = leg.connect(*params, requested_at, now).then(|| leg.period());
+                    first_period = leg.connect(*params, requested_at, now).then(|| leg.period());
                 });
-                if let (Some(leg_index), Some(period)) = (leg_index, first) {
+                if let (Some(leg_index), Some(period)) = (leg_index, first_period) {
                     self.wheel.add(leg_index, self.schedule.next, period);
                 }
             }
-            Command::Hear(key, sources) => {
+            Command::SetAudioSources(key, sources) => {
                 let mut leg = None;
                 if self.with_leg(key, |listener| leg = Some(listener.id().clone())).is_some()
                     && let Some(leg) = leg
@@ -265,7 +266,7 @@ impl Shard {
                 self.with_leg(key, |leg| leg.await_dtmf(on));
             }
             Command::Tap(key, taps) => {
-                self.with_leg(key, |leg| leg.tap(taps));
+                self.with_leg(key, |leg| leg.set_taps(taps));
             }
             Command::InfoDtmf(key, dtmf) => {
                 self.with_leg(key, |leg| leg.on_info_dtmf(dtmf));
@@ -278,7 +279,7 @@ impl Shard {
             }
             Command::Close(key) => {
                 if let Some(leg_index) = self.by_key.get(&key).copied() {
-                    if self.recordings.records(leg_index) {
+                    if self.recordings.is_recording(leg_index) {
                         self.read_up_to(READS_TO_DRAIN, leg_index, Port::Rtp);
                     }
                     self.end(leg_index);
@@ -289,7 +290,7 @@ impl Shard {
     }
 
     fn open(&mut self, leg: Box<Leg>) {
-        let leg_index = self.free.pop().unwrap_or_else(|| {
+        let leg_index = self.free_indexes.pop().unwrap_or_else(|| {
             self.entries.push(None);
             u32::try_from(self.entries.len() - 1).expect("there are fewer legs than ports")
         });
@@ -298,9 +299,9 @@ impl Shard {
         if !self.recordings.none_active() {
             self.update_recordings();
         }
-        let watched = self.poll.watch(leg_index, &leg);
+        let watch_result = self.poll.watch(leg_index, &leg);
         self.entries[leg_index as usize] = Some(LegEntry::Live(leg));
-        if let Err(error) = watched {
+        if let Err(error) = watch_result {
             tracing::error!(%error, "failed to poll a leg's sockets; ending the leg");
             self.end(leg_index);
         }
@@ -333,7 +334,9 @@ impl Shard {
     fn read(&mut self, leg_index: u32, port: Port) {
         let is_relayed = !self.routes.relay_listeners(leg_index).is_empty();
         self.batch.reset(
-            is_relayed || self.routes.is_mixed(leg_index) || self.recordings.records(leg_index),
+            is_relayed
+                || self.routes.is_mixed(leg_index)
+                || self.recordings.is_recording(leg_index),
         );
         let ok = catch_leg_panic(&mut self.entries, leg_index, |leg| {
             leg.receive(port, &mut self.recv_buffers, &mut self.batch, &mut self.meter);
@@ -348,8 +351,8 @@ impl Shard {
     /// Delivers a leg's received packets to its listeners and recordings.
     fn distribute(&mut self, leg_index: u32) {
         let is_mixed = self.routes.is_mixed(leg_index);
-        if is_mixed || self.recordings.records(leg_index) {
-            let now = ClockPair { position: self.position(), arrived: now_in_samples() };
+        if is_mixed || self.recordings.is_recording(leg_index) {
+            let now = ClockPair { position: self.position(), kernel_time: now_in_samples() };
             self.recordings.write(leg_index, &self.batch, now);
             if is_mixed
                 && !catch_leg_panic(&mut self.entries, leg_index, |leg| {
@@ -361,7 +364,7 @@ impl Shard {
             }
         }
         let has_info_dtmf =
-            |leg_index: &LegEntry| matches!(leg_index, LegEntry::Live(leg) if leg.has_info_dtmf());
+            |entry: &LegEntry| matches!(entry, LegEntry::Live(leg) if leg.has_info_dtmf());
         if !self.entries[leg_index as usize].as_ref().is_some_and(has_info_dtmf) {
             self.relay(leg_index);
         }
@@ -369,8 +372,8 @@ impl Shard {
 
     /// Relays the batch to the leg's direct listeners, and its DTMF to listeners that hear a mix.
     fn relay(&mut self, leg_index: u32) {
-        for at in 0..self.routes.relay_listeners(leg_index).len() {
-            let listener = self.routes.relay_listeners(leg_index)[at];
+        for index in 0..self.routes.relay_listeners(leg_index).len() {
+            let listener = self.routes.relay_listeners(leg_index)[index];
             if !self.relay_to(listener, false) {
                 break;
             }
@@ -443,9 +446,9 @@ impl Shard {
     /// Serves the slots that are due.
     fn send(&mut self) {
         let now = Instant::now();
-        let skipped_slots = self.schedule.catch_up(now);
-        if skipped_slots > 0 {
-            self.meter.skipped(skipped_slots * SLOT_MS);
+        let newly_skipped = self.schedule.catch_up(now);
+        if newly_skipped > 0 {
+            self.meter.count_skipped(newly_skipped * SLOT_MS);
         }
         let mut legs = std::mem::take(&mut self.due);
         while self.schedule.due(self.schedule.next) <= now {
@@ -454,8 +457,11 @@ impl Shard {
             let (at, skipped) = (self.schedule.due(slot), self.schedule.skipped);
             self.wheel.take(slot, &mut legs);
             for leg_index in legs.drain(..) {
-                let due =
-                    DueFrame { at, skipped, is_relayed: self.routes.has_relay_source(leg_index) };
+                let due = DueFrame {
+                    at,
+                    skipped_slots: skipped,
+                    is_relayed: self.routes.has_relay_source(leg_index),
+                };
                 let (mut period, mut dtmf) = (None, None);
                 let is_mixed = self.mix(leg_index, slot);
                 let background = is_mixed.then_some(&mut self.mix[..]);
@@ -464,9 +470,9 @@ impl Shard {
                     period = Some(leg.period());
                     dtmf = leg.next_info_dtmf(self.schedule.position(slot) as u32);
                 });
-                if let Some(key) = dtmf {
+                if let Some(dtmf_packet) = dtmf {
                     self.batch.reset(true);
-                    self.batch.push(&key.packet(), PayloadKind::Event, now_in_samples());
+                    self.batch.push(&dtmf_packet.packet(), PayloadKind::Event, now_in_samples());
                     self.relay(leg_index);
                 }
                 if is_mixed {
@@ -480,7 +486,7 @@ impl Shard {
             }
         }
         self.due = legs;
-        self.recordings.advance(self.schedule.position_at(now), skipped_slots > 0);
+        self.recordings.advance(self.schedule.position_at(now), newly_skipped > 0);
     }
 
     /// Ends the legs whose commands were lost, and frees those whose handle was dropped.
@@ -503,8 +509,8 @@ impl Shard {
         if self.silence_timeout.is_zero() {
             return;
         }
-        for leg_index in self.entries.iter_mut().flatten() {
-            if let LegEntry::Live(leg) = leg_index {
+        for entry in self.entries.iter_mut().flatten() {
+            if let LegEntry::Live(leg) = entry {
                 leg.check_silence(self.silence_timeout, now);
             }
         }
@@ -549,7 +555,7 @@ impl Shard {
     fn free_entry(&mut self, key: LegKey, leg_index: u32) {
         self.by_key.remove(&key);
         self.entries[leg_index as usize] = None;
-        self.free.push(leg_index);
+        self.free_indexes.push(leg_index);
         self.legs.fetch_sub(1, Ordering::Relaxed);
     }
 }

@@ -39,7 +39,7 @@ pub(crate) struct Poll {
     wake: Arc<EventFd>,
     timer: TimerFd,
     /// When `timer` fires; `None` if it is not set.
-    armed: Option<Instant>,
+    fires_at: Option<Instant>,
     pacer: PollPacer,
     /// Watches `wake` and `timer`.
     control: Epoll,
@@ -65,7 +65,7 @@ impl Poll {
         Ok(Self {
             wake,
             timer,
-            armed: None,
+            fires_at: None,
             pacer: PollPacer::new(Instant::now()),
             control,
             all,
@@ -147,19 +147,19 @@ impl Poll {
     /// Arms the timer to fire by `until`. An earlier pending timer is left alone, because a
     /// spurious wake-up is cheaper. Arming also clears a previous expiry.
     fn arm(&mut self, until: Instant, now: Instant) {
-        if self.armed.is_some_and(|armed| (now..=until).contains(&armed)) {
+        if self.fires_at.is_some_and(|fires_at| (now..=until).contains(&fires_at)) {
             return;
         }
         let after = TimeSpec::from_duration(until.saturating_duration_since(now));
-        let set = self.timer.set(Expiration::OneShot(after), TimerSetTimeFlags::empty());
-        debug_assert!(set.is_ok(), "a timer of ours takes any time");
-        self.armed = Some(until);
+        let result = self.timer.set(Expiration::OneShot(after), TimerSetTimeFlags::empty());
+        debug_assert!(result.is_ok(), "a timer of ours takes any time");
+        self.fires_at = Some(until);
     }
 
     fn disarm(&mut self) {
-        let unset = self.timer.unset();
-        debug_assert!(unset.is_ok(), "a timer of ours can be stopped");
-        self.armed = None;
+        let result = self.timer.unset();
+        debug_assert!(result.is_ok(), "a timer of ours can be stopped");
+        self.fires_at = None;
     }
 
     /// Clears the counter. The read fails harmlessly if it is already clear.

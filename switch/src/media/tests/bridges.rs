@@ -16,7 +16,7 @@ fn alaw_code(value: i16) -> u8 {
 }
 
 fn linear(codec: Codec, code: u8) -> i32 {
-    i32::from(g711::linear(codec)[usize::from(code)])
+    i32::from(g711::decode_table(codec)[usize::from(code)])
 }
 
 /// A prompt that repeats one code.
@@ -26,7 +26,7 @@ fn constant_prompt(code: u8, samples: usize) -> PlayItem {
 }
 
 fn set_sources(leg: &MediaLeg, sources: &str) {
-    leg.hear(sources.split_whitespace().map(LegId::new).collect());
+    leg.set_audio_sources(sources.split_whitespace().map(LegId::new).collect());
 }
 
 /// Sends each peer's code every 20 ms until `done` accepts a packet that the first peer received.
@@ -50,9 +50,9 @@ fn send_until(
                 peer.send(8, &[*code; 160]);
             }
         }
-        for (at, (peer, _)) in peers.iter().enumerate() {
+        for (index, (peer, _)) in peers.iter().enumerate() {
             while let Some(received) = peer.try_receive() {
-                if at == 0 && done(&received) {
+                if index == 0 && done(&received) {
                     set_blocking(peers, true);
                     return received;
                 }
@@ -111,7 +111,7 @@ fn transcodes_between_a_law_and_u_law() {
     let rig = Rig::new(2);
     let (a, mut peer_a) = rig.connected("a");
     let b = rig.open("b");
-    let mut peer_b = Peer::new(b.local());
+    let mut peer_b = Peer::new(b.local_addr());
     b.connect(MediaParams { codec: Codec::Pcmu, ..peer_b.params() });
     set_sources(&b, "a");
     let received =
@@ -127,7 +127,7 @@ fn dtmf_is_relayed_with_the_listeners_payload_type() {
     let rig = Rig::new(2);
     let legs = [("a", 101), ("b", 96)].map(|(name, event)| {
         let leg = rig.open(name);
-        let peer = Peer::new(leg.local());
+        let peer = Peer::new(leg.local_addr());
         leg.connect(MediaParams { telephone_event: Some(event), ..peer.params() });
         (leg, peer)
     });
@@ -180,28 +180,32 @@ fn each_of_three_hears_the_other_two_and_a_monitor_is_not_heard() {
 #[test]
 fn dtmf_reaches_mixer_listeners() {
     retry_if_paused(|| {
-        for events in [Some(EVENT_TYPE), None] {
+        for event_type in [Some(EVENT_TYPE), None] {
             let rig = Rig::new(3);
             let (a, mut peer_a) = rig.connected("a");
             let b = rig.open("b");
-            let mut peer_b = Peer::new(b.local());
-            b.connect(MediaParams { telephone_event: events, ..peer_b.params() });
+            let mut peer_b = Peer::new(b.local_addr());
+            b.connect(MediaParams { telephone_event: event_type, ..peer_b.params() });
             let (_c, mut peer_c) = rig.connected("c");
             set_sources(&b, "a c");
             let codes = [7_000, 1_000, 3_000].map(alaw_code);
-            let mut heard = |done: &mut dyn FnMut(&ReceivedPacket) -> bool| {
+            let mut talk_until = |done: &mut dyn FnMut(&ReceivedPacket) -> bool| {
                 let mut peers =
                     [(&mut peer_b, codes[0]), (&mut peer_a, codes[1]), (&mut peer_c, codes[2])];
                 send_until(&mut peers, |received| done(received))
             };
-            heard(&mut |received| is_level(received, 4_000));
+            talk_until(&mut |received| is_level(received, 4_000));
             a.on_info_dtmf('5');
-            let (mut keys, mut key) = (TelephoneEvents::default(), String::new());
+            let (mut decoder, mut digits) = (TelephoneEvents::default(), String::new());
             let (mut timestamps, mut ends, mut tones) = (Vec::new(), 0, 0);
-            heard(&mut |received| {
+            talk_until(&mut |received| {
                 if received.header.payload_type == EVENT_TYPE {
                     let header = received.header;
-                    key.extend(keys.on_packet(header.marker, header.timestamp, &received.payload));
+                    digits.extend(decoder.on_packet(
+                        header.marker,
+                        header.timestamp,
+                        &received.payload,
+                    ));
                     timestamps.push(header.timestamp);
                     ends += usize::from(received.payload[1] & 0x80 != 0);
                 }
@@ -216,9 +220,9 @@ fn dtmf_reaches_mixer_listeners() {
                 ends == 3 || tones == 8
             });
             timestamps.dedup();
-            let expected = if events.is_some() { ("5", 1, 0) } else { ("", 0, 8) };
-            assert_eq!((key.as_str(), timestamps.len(), tones), expected, "{events:?}");
-            heard(&mut |received| is_level(received, 4_000));
+            let expected = if event_type.is_some() { ("5", 1, 0) } else { ("", 0, 8) };
+            assert_eq!((digits.as_str(), timestamps.len(), tones), expected, "{event_type:?}");
+            talk_until(&mut |received| is_level(received, 4_000));
         }
     });
 }
@@ -228,7 +232,7 @@ fn dtmf_reaches_mixer_listeners() {
 fn long_frames_are_mixed_whole() {
     let rig = Rig::new(3);
     let a = rig.open("a");
-    let mut peer_a = Peer::new(a.local());
+    let mut peer_a = Peer::new(a.local_addr());
     a.connect(MediaParams { ptime_ms: 60, ..peer_a.params() });
     let (_b, mut peer_b) = rig.connected("b");
     let (_c, mut peer_c) = rig.connected("c");
@@ -315,7 +319,7 @@ fn an_announcement_over_a_bridge_is_heard_whole() {
 }
 
 #[test]
-fn an_empty_listen_set_gives_silence() {
+fn no_audio_sources_gives_silence() {
     let rig = Rig::new(2);
     let (a, mut peer_a) = rig.connected("a");
     let (_b, mut peer_b) = rig.connected("b");

@@ -47,7 +47,7 @@ fn settle(peer: &Peer) {
 fn telephone_events_are_reported_once_each() {
     let rig = Rig::new(1);
     let leg = rig.open("rfc4733");
-    let mut peer = Peer::new(leg.local());
+    let mut peer = Peer::new(leg.local_addr());
     leg.connect(MediaParams { telephone_event: Some(EVENT_TYPE), ..peer.params() });
     peer.receive();
     for code in [1, 1, 11, 10] {
@@ -89,7 +89,7 @@ fn in_band_dtmf_is_detected_only_while_awaited() {
 fn tones_count_once_where_telephone_events_were_negotiated() {
     let rig = Rig::new(1);
     let leg = rig.open("negotiated");
-    let mut peer = Peer::new(leg.local());
+    let mut peer = Peer::new(leg.local_addr());
     leg.connect(MediaParams { telephone_event: Some(EVENT_TYPE), ..peer.params() });
     leg.await_dtmf(true);
     peer.receive();
@@ -124,7 +124,7 @@ fn ignores_telephone_events_that_were_not_negotiated() {
 fn accepts_either_sides_telephone_event_payload_type() {
     let rig = Rig::new(1);
     let leg = rig.open("two numbers");
-    let mut peer = Peer::new(leg.local());
+    let mut peer = Peer::new(leg.local_addr());
     let (theirs, ours) = (Some(97), Some(EVENT_TYPE));
     leg.connect(MediaParams {
         telephone_event: theirs,
@@ -144,7 +144,7 @@ fn accepts_either_sides_telephone_event_payload_type() {
 fn ignores_dtmf_while_not_receiving() {
     let rig = Rig::new(1);
     let leg = rig.open("inactive");
-    let mut peer = Peer::new(leg.local());
+    let mut peer = Peer::new(leg.local_addr());
     let params = MediaParams { telephone_event: Some(EVENT_TYPE), ..peer.params() };
     leg.connect(MediaParams { receive: false, ..params.clone() });
     peer.receive();
@@ -161,7 +161,7 @@ fn ignores_dtmf_while_not_receiving() {
 fn a_key_that_comes_by_info_as_well_counts_once() {
     let rig = Rig::new(1);
     let leg = rig.open("both ways");
-    let mut peer = Peer::new(leg.local());
+    let mut peer = Peer::new(leg.local_addr());
     leg.connect(MediaParams { telephone_event: Some(EVENT_TYPE), ..peer.params() });
     peer.receive();
     peer.press(EVENT_TYPE, 1);
@@ -184,13 +184,13 @@ fn a_key_sent_both_ways_is_relayed_once() {
     let rig = Rig::new(2);
     let [(a, mut peer_a), (b, peer_b)] = ["a", "b"].map(|name| {
         let leg = rig.open(name);
-        let peer = Peer::new(leg.local());
+        let peer = Peer::new(leg.local_addr());
         leg.connect(MediaParams { telephone_event: Some(EVENT_TYPE), ..peer.params() });
         (leg, peer)
     });
-    b.hear(vec![LegId::new("a")]);
+    b.set_audio_sources(vec![LegId::new("a")]);
     peer_a.receive();
-    let (mut keys, mut heard) = (TelephoneEvents::default(), String::new());
+    let (mut decoder, mut heard) = (TelephoneEvents::default(), String::new());
     // Sends audio until it is received, which proves that earlier keys have been relayed.
     let mut relay_and_collect = |peer_a: &mut Peer| {
         let start = Instant::now();
@@ -200,7 +200,7 @@ fn a_key_sent_both_ways_is_relayed_once() {
             let received = peer_b.receive();
             if received.header.payload_type == EVENT_TYPE {
                 let header = received.header;
-                heard.extend(keys.on_packet(header.marker, header.timestamp, &received.payload));
+                heard.extend(decoder.on_packet(header.marker, header.timestamp, &received.payload));
             } else if received.payload == [1; 160] {
                 return heard.clone();
             }

@@ -32,10 +32,10 @@ fn early_media_is_one_way_and_reported_once() {
     let rig = Rig::new(2);
     let (caller, mut peer_caller) = rig.connected("caller");
     let callee = rig.open("callee");
-    let mut ringback = Peer::new(callee.local());
-    // The callee's listen set is configured before there is any media.
-    callee.hear(vec![LegId::new("caller")]);
-    caller.hear(vec![LegId::new("callee")]);
+    let mut ringback = Peer::new(callee.local_addr());
+    // The callee's audio sources are set before there is any media.
+    callee.set_audio_sources(vec![LegId::new("caller")]);
+    caller.set_audio_sources(vec![LegId::new("callee")]);
     callee.connect(early_params(&ringback));
     let (item, _) = prompt(1, 160);
     callee.play(PlayId(1), vec![item], PlayMode::Once);
@@ -58,13 +58,13 @@ fn early_media_is_one_way_and_reported_once() {
     assert!((1..=5).contains(&sent_early.len()), "{} packets in some 500 ms", sent_early.len());
 
     // Another fork answers from a different address, while the first continues for a while.
-    let mut answered = Peer::new(callee.local());
-    callee.connect(MediaParams { telephone_event: Some(EVENT_TYPE), ..answered.params() });
-    speak_until_heard(&mut peer_caller, 4, &answered);
+    let mut answering_fork = Peer::new(callee.local_addr());
+    callee.connect(MediaParams { telephone_event: Some(EVENT_TYPE), ..answering_fork.params() });
+    speak_until_heard(&mut peer_caller, 4, &answering_fork);
     ringback.send(8, &[5; 160]);
-    speak_until_heard(&mut answered, 6, &peer_caller);
+    speak_until_heard(&mut answering_fork, 6, &peer_caller);
     ringback.send(8, &[5; 160]);
-    answered.send(8, &[7; 160]);
+    answering_fork.send(8, &[7; 160]);
     let mut heard = Vec::new();
     let start = Instant::now();
     while !heard.contains(&vec![7; 160]) {
@@ -73,7 +73,7 @@ fn early_media_is_one_way_and_reported_once() {
     }
     assert!(!heard.contains(&vec![5; 160]), "the branch that lost is heard no more");
     assert!(drain_payloads(&ringback).iter().all(|payload| payload == &[silence; 160]));
-    answered.press(EVENT_TYPE, 9);
+    answering_fork.press(EVENT_TYPE, 9);
     assert!(matches!(
         rig.next_event_kind(),
         EventKind::Dtmf { key: '9', source: DtmfSource::TelephoneEvent }
@@ -85,11 +85,11 @@ fn new_sdp_moves_early_media() {
     let rig = Rig::new(2);
     let (caller, peer_caller) = rig.connected("caller");
     let callee = rig.open("callee");
-    caller.hear(vec![LegId::new("callee")]);
-    let mut first = Peer::new(callee.local());
+    caller.set_audio_sources(vec![LegId::new("callee")]);
+    let mut first = Peer::new(callee.local_addr());
     callee.connect(early_params(&first));
     speak_until_heard(&mut first, 1, &peer_caller);
-    let mut second = Peer::new(callee.local());
+    let mut second = Peer::new(callee.local_addr());
     callee.connect(early_params(&second));
     speak_until_heard(&mut second, 2, &peer_caller);
     callee.connect(second.params());
@@ -102,17 +102,17 @@ fn new_sdp_moves_early_media() {
 fn media_timeout_starts_at_the_answer() {
     let rig = Rig::with_silence_timeout(1, Duration::from_secs(2));
     let callee = rig.open("callee");
-    let peer = Peer::new(callee.local());
+    let peer = Peer::new(callee.local_addr());
     callee.connect(early_params(&peer));
     let start = Instant::now();
     while start.elapsed() < Duration::from_millis(3_500) {
         assert!(rig.has_no_events(), "silence before the answer is no loss");
         std::thread::sleep(Duration::from_millis(50));
     }
-    let answered = Instant::now();
+    let answered_at = Instant::now();
     callee.connect(peer.params());
     assert!(matches!(rig.next_event_kind(), EventKind::MediaLost { .. }));
-    assert!(answered.elapsed() >= Duration::from_secs(2));
+    assert!(answered_at.elapsed() >= Duration::from_secs(2));
 }
 
 #[test]

@@ -46,7 +46,7 @@ pub(in crate::media) fn hostile_params() -> MediaParams {
         ptime_ms: 20,
         send: true,
         receive: true,
-        allowed: vec!["192.0.2.1".parse().unwrap()],
+        allowed_sources: vec!["192.0.2.1".parse().unwrap()],
         dynamic_type: None,
         latching: Default::default(),
         srtp: None,
@@ -123,7 +123,7 @@ fn survives_arbitrary_packets_in_bounded_memory() {
         let keys = Arc::clone(&sink);
         let events = LegEvents { owner: Owner(1), leg: LegId::new("fuzz"), sink };
         let (mut receiver, mut meter) = (RtpReceiver::new(&params), Meter::new(0, now));
-        let mut reports = RtcpSession::new(&params, 1, now);
+        let mut rtcp_session = RtcpSession::new(&params, 1, now);
         let sender = Sender::new(OUR_SSRC, 1, 1);
         receiver.set_tone_detection(input.first().is_some_and(|first| first & 0x80 != 0));
         let mut batch = PacketBatch::default();
@@ -133,9 +133,9 @@ fn survives_arbitrary_packets_in_bounded_memory() {
             packet_count += 1;
             if is_rtcp {
                 let from = params.remote_rtcp;
-                reports.on_datagram(Datagram { bytes, from, arrived }, &sender, &mut meter);
-                if let Some(batch) = rtcp::parse(bytes, OUR_SSRC) {
-                    let lost = batch.our_stream.map_or(0, |about| about.cumulative_lost);
+                rtcp_session.on_datagram(Datagram { bytes, from, arrived }, &sender, &mut meter);
+                if let Some(report) = rtcp::parse(bytes, OUR_SSRC) {
+                    let lost = report.our_stream.map_or(0, |block| block.cumulative_lost);
                     assert!((-(1 << 23)..1 << 23).contains(&lost), "24 bits are signed: {lost}");
                 }
             } else {

@@ -3,7 +3,7 @@ use std::net::UdpSocket;
 use yunling_switch_contract::{EventKind, MediaStats, PlayEnd, PlayId, PlayItem, PlayMode};
 
 use super::super::{MediaLeg, MediaParams};
-use super::rig::{GATE_MARK, Peer, Rig};
+use super::rig::{BARRIER_MARK, Peer, Rig};
 
 const EVENT_TYPE: u8 = 101;
 const SILENCE: [u8; 160] = [0xD5; 160];
@@ -32,8 +32,8 @@ async fn final_stats(leg: MediaLeg) -> MediaStats {
 async fn latches_to_an_allowed_source_not_named_in_sdp() {
     let rig = Rig::new(1);
     let leg = rig.open("nat");
-    let declared = Peer::new(leg.local());
-    let mut actual = Peer::new(leg.local());
+    let declared = Peer::new(leg.local_addr());
+    let mut actual = Peer::new(leg.local_addr());
     leg.connect(with_events(&declared));
     declared.receive();
     read_all(&rig, &mut actual);
@@ -47,7 +47,7 @@ async fn latches_to_an_allowed_source_not_named_in_sdp() {
 async fn ignores_unknown_sources() {
     let rig = Rig::new(1);
     let leg = rig.open("strangers");
-    let mut peer = Peer::new(leg.local());
+    let mut peer = Peer::new(leg.local_addr());
     leg.connect(with_events(&peer));
     peer.receive();
     let unknown = unknown_source();
@@ -56,7 +56,7 @@ async fn ignores_unknown_sources() {
     }
     read_all(&rig, &mut peer);
     // Once latched, another port of an allowed address is rejected too.
-    let mut other_port = Peer::new(leg.local());
+    let mut other_port = Peer::new(leg.local_addr());
     other_port.press(EVENT_TYPE, 9);
     read_all(&rig, &mut peer);
     assert!(rig.has_no_events(), "the stranger's key was not heard");
@@ -69,13 +69,13 @@ async fn ignores_unknown_sources() {
 async fn invalid_packets_do_not_latch() {
     let rig = Rig::new(1);
     let leg = rig.open("unsound");
-    let mut peer = Peer::new(leg.local());
+    let mut peer = Peer::new(leg.local_addr());
     leg.connect(with_events(&peer));
     peer.receive();
     let noise = UdpSocket::bind("127.0.0.1:0").unwrap();
-    noise.send_to(b"hello", leg.local()).unwrap();
-    noise.send_to(&[0xFF; 200], leg.local()).unwrap();
-    let mut unknown_type = Peer::new(leg.local());
+    noise.send_to(b"hello", leg.local_addr()).unwrap();
+    noise.send_to(&[0xFF; 200], leg.local_addr()).unwrap();
+    let mut unknown_type = Peer::new(leg.local_addr());
     unknown_type.send(77, &SILENCE);
     read_all(&rig, &mut peer);
     assert_eq!(final_stats(leg).await.received_packets, 5);
@@ -87,8 +87,8 @@ async fn invalid_packets_do_not_latch() {
 async fn the_sdp_address_takes_over_from_early_media() {
     let rig = Rig::new(1);
     let leg = rig.open("ringback");
-    let mut ringback = Peer::new(leg.local());
-    let mut peer = Peer::new(leg.local());
+    let mut ringback = Peer::new(leg.local_addr());
+    let mut peer = Peer::new(leg.local_addr());
     leg.connect(with_events(&peer));
     peer.receive();
     read_all(&rig, &mut ringback);
@@ -111,17 +111,17 @@ async fn discards_early_media_queued_in_the_socket() {
     let rig = Rig::new(2);
     let (other, _other_peer) = rig.connected("holds the shard");
     let leg = rig.open("answered");
-    let mut ringback = Peer::new(leg.local());
-    let mut peer = Peer::new(leg.local());
-    let gate = std::sync::Arc::clone(&rig.gate);
-    let held = gate.lock().unwrap();
-    other.play(PlayId(1), vec![PlayItem::Mark(GATE_MARK)], PlayMode::Once);
+    let mut ringback = Peer::new(leg.local_addr());
+    let mut peer = Peer::new(leg.local_addr());
+    let barrier = std::sync::Arc::clone(&rig.barrier);
+    let barrier_guard = barrier.lock().unwrap();
+    other.play(PlayId(1), vec![PlayItem::Mark(BARRIER_MARK)], PlayMode::Once);
     assert!(matches!(rig.next_event_kind(), EventKind::PlayMark { .. }), "the shard stands still");
     for _ in 0..30 {
         ringback.send(8, &SILENCE);
     }
     leg.connect(with_events(&peer));
-    drop(held);
+    drop(barrier_guard);
     rig.expect_finished(PlayId(1), PlayEnd::Completed);
     peer.receive();
     read_all(&rig, &mut peer);
@@ -133,8 +133,8 @@ async fn discards_early_media_queued_in_the_socket() {
 async fn only_a_connect_resets_the_latch() {
     let rig = Rig::new(1);
     let leg = rig.open("moved");
-    let mut old = Peer::new(leg.local());
-    let mut new = Peer::new(leg.local());
+    let mut old = Peer::new(leg.local_addr());
+    let mut new = Peer::new(leg.local_addr());
     leg.connect(with_events(&old));
     old.receive();
     read_all(&rig, &mut old);

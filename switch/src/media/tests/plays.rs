@@ -70,7 +70,7 @@ fn frames_are_paced_for_every_ptime() {
     for (ptime_ms, frames) in [(10u8, 60u32), (20, 30), (30, 20), (40, 15), (60, 10)] {
         let rig = Rig::new(1);
         let leg = rig.open("paced");
-        let peer = super::rig::Peer::new(leg.local());
+        let peer = super::rig::Peer::new(leg.local_addr());
         leg.connect(MediaParams { ptime_ms, ..peer.params() });
         let (item, expected) = prompt(3, usize::from(ptime_ms) * 8 * 5 - 3);
         let first = peer.receive();
@@ -200,7 +200,7 @@ fn a_play_pauses_on_hold_and_resumes() {
 fn a_held_play_can_be_stopped() {
     let rig = Rig::new(1);
     let leg = rig.open("held and stopped");
-    let peer = Peer::new(leg.local());
+    let peer = Peer::new(leg.local_addr());
     leg.connect(MediaParams { send: false, ..peer.params() });
     leg.play(PlayId(1), vec![prompt(1, 160).0], PlayMode::Once);
     leg.stop(PlayId(1));

@@ -7,7 +7,7 @@ use yunling_switch_contract::{
 
 use super::super::g711;
 use super::super::handle::MediaLeg;
-use super::rig::{GATE_MARK, Peer, Rig};
+use super::rig::{BARRIER_MARK, Peer, Rig};
 
 fn recording(id: u64, file: &Path) -> Recording {
     Recording {
@@ -41,7 +41,7 @@ fn send_levels(peers: &mut [(&mut Peer, i16)], duration: Duration) {
     }
 }
 
-fn samples(file: &Path) -> (Vec<i16>, Vec<i16>) {
+fn read_channels(file: &Path) -> (Vec<i16>, Vec<i16>) {
     let bytes = std::fs::read(file).unwrap();
     assert_eq!(&bytes[..4], b"RIFF");
     let declared_len = u32::from_le_bytes(bytes[40..44].try_into().unwrap());
@@ -77,7 +77,7 @@ fn channels_are_separate_in_sync_and_gapless() {
     };
     assert_eq!((recording, lost_ms, failure), (RecordingId(1), 0, None));
     assert_eq!(size_bytes, std::fs::metadata(&file).unwrap().len());
-    let (left, right) = samples(&file);
+    let (left, right) = read_channels(&file);
     assert_eq!(left.len() as u64, duration_ms * 8);
     let (first_left, last_left, left_whole) = find_level(&left, 6_000);
     let (first_right, _, right_whole) = find_level(&right, -9_000);
@@ -94,9 +94,9 @@ fn records_audio_that_arrives_during_a_shard_stall() {
         let (file, rig) = (folder.path().join("a.wav"), Rig::new(1));
         let (leg, mut peer) = connected(&rig, "a");
         assert!(rig.plane.record(recording(1, &file)));
-        let gate = rig.gate.lock().unwrap();
+        let barrier = rig.barrier.lock().unwrap();
         // The end of the silence shows that the shard's clock has passed the last packet.
-        let items = vec![PlayItem::Mark(GATE_MARK), PlayItem::Silence { ms: 400 }];
+        let items = vec![PlayItem::Mark(BARRIER_MARK), PlayItem::Silence { ms: 400 }];
         leg.play(PlayId(1), items, PlayMode::Once);
         assert!(matches!(rig.next_event_kind(), EventKind::PlayMark { .. }));
         let start = Instant::now();
@@ -106,12 +106,12 @@ fn records_audio_that_arrives_during_a_shard_stall() {
             peer.send(8, &[g711::encode(6_000, Codec::Pcma); 160]);
             max_lateness = max_lateness.max(due.elapsed());
         }
-        drop(gate);
+        drop(barrier);
         rig.expect_finished(PlayId(1), PlayEnd::Completed);
         rig.plane.stop_recording(Owner(7), RecordingId(1));
         assert!(matches!(rig.next_event_kind(), EventKind::Recorded { failure: None, .. }));
         if max_lateness < Duration::from_millis(30) && start.elapsed() < Duration::from_secs(1) {
-            let (first, last, is_whole) = find_level(&samples(&file).0, 6_000);
+            let (first, last, is_whole) = find_level(&read_channels(&file).0, 6_000);
             assert!(is_whole && last - first >= 19 * 160, "{first} to {last}");
             return;
         }
@@ -126,8 +126,8 @@ fn packets_still_in_the_socket_at_the_end_are_recorded() {
         let (file, rig) = (folder.path().join("a.wav"), Rig::new(1));
         let (leg, mut peer) = connected(&rig, "a");
         assert!(rig.plane.record(recording(1, &file)));
-        let gate = rig.gate.lock().unwrap();
-        leg.play(PlayId(1), vec![PlayItem::Mark(GATE_MARK)], PlayMode::Once);
+        let barrier = rig.barrier.lock().unwrap();
+        leg.play(PlayId(1), vec![PlayItem::Mark(BARRIER_MARK)], PlayMode::Once);
         assert!(matches!(rig.next_event_kind(), EventKind::PlayMark { .. }));
         (0..30).for_each(|_| peer.send(8, &[g711::encode(6_000, Codec::Pcma); 160]));
         if ends_with_leg {
@@ -135,9 +135,9 @@ fn packets_still_in_the_socket_at_the_end_are_recorded() {
         } else {
             rig.plane.stop_recording(Owner(7), RecordingId(1));
         }
-        drop(gate);
+        drop(barrier);
         while !matches!(rig.next_event_kind(), EventKind::Recorded { .. }) {}
-        let (first, last, is_whole) = find_level(&samples(&file).0, 6_000);
+        let (first, last, is_whole) = find_level(&read_channels(&file).0, 6_000);
         assert_eq!((last + 1 - first, is_whole), (30 * 160, true), "{ends_with_leg}");
     }
 }
@@ -157,7 +157,7 @@ fn late_joiners_are_mixed_into_the_right_channel() {
     std::thread::sleep(Duration::from_millis(150));
     rig.plane.stop_recording(Owner(7), RecordingId(2));
     assert!(matches!(rig.next_event_kind(), EventKind::Recorded { failure: None, .. }));
-    let (_, right) = samples(&file);
+    let (_, right) = read_channels(&file);
     find_level(&right, 7_000);
 }
 
@@ -201,8 +201,8 @@ fn repairs_files_left_by_a_crash() {
         repaired.iter().map(|one| (one.path.clone(), one.duration_ms > 0)).collect();
     let at = |name: &str| folder.path().join("sub").join(name);
     assert_eq!(found, [(at("c.wav"), true), (at("d.wav"), false)]);
-    assert_eq!(samples(&at("c.wav")), samples(&file));
-    assert_eq!(samples(&at("d.wav")).0, []);
+    assert_eq!(read_channels(&at("c.wav")), read_channels(&file));
+    assert_eq!(read_channels(&at("d.wav")).0, []);
     assert!(crate::recording::repair(&folder.path().join("nowhere")).unwrap().is_empty());
 }
 
@@ -224,7 +224,7 @@ fn a_recording_ends_with_its_legs_and_includes_their_last_audio() {
     assert!(matches!(rig.next_event_kind(), EventKind::Recorded { failure: None, lost_ms: 0, .. }));
     // A pause of the machine is recorded as silence.
     let paused_ms = start.elapsed().as_millis().saturating_sub(700) as usize;
-    let (left, _) = samples(&file);
+    let (left, _) = read_channels(&file);
     find_level(&left, 6_000);
     let (_, last, _) = find_level(&left, 2_000);
     assert!(left.len() - last <= 1_600 + 8 * paused_ms, "{last} of {}", left.len());
@@ -243,13 +243,13 @@ fn concurrent_recordings_are_complete_and_in_sync() {
         let owner = Owner(u64::from(n));
         for side in ["a", "b"] {
             let leg = rig.plane.open(LegId::new(format!("{side}{n}")), owner).unwrap();
-            let peer = Peer::new(leg.local());
+            let peer = Peer::new(leg.local_addr());
             leg.connect(peer.params());
             parties.push((leg, peer));
         }
         let names = ["a", "b"].map(|side| LegId::new(format!("{side}{n}")));
         for (at, other) in [(0, 1), (1, 0)] {
-            parties[usize::from(n) * 2 + at].0.hear(vec![names[other].clone()]);
+            parties[usize::from(n) * 2 + at].0.set_audio_sources(vec![names[other].clone()]);
         }
         let [left, right] = names.map(|name| vec![name]);
         assert!(rig.plane.record(Recording {
@@ -279,7 +279,7 @@ fn concurrent_recordings_are_complete_and_in_sync() {
         }
     }
     for n in 0..usize::from(count) {
-        let (left, right) = samples(&folder.path().join(format!("{n}.wav")));
+        let (left, right) = read_channels(&folder.path().join(format!("{n}.wav")));
         let (first_left, last_left, whole_left) = find_level(&left, level(n * 2));
         let (first_right, last_right, whole_right) = find_level(&right, level(n * 2 + 1));
         assert!(whole_left && whole_right, "conversation {n} has a gap");

@@ -34,7 +34,7 @@ fn listener_params(codec: Codec, telephone_event: Option<u8>) -> MediaParams {
         ptime_ms: 20,
         send: true,
         receive: true,
-        allowed: vec!["192.0.2.2".parse().unwrap()],
+        allowed_sources: vec!["192.0.2.2".parse().unwrap()],
         dynamic_type: None,
         latching: Default::default(),
         srtp: None,
@@ -103,7 +103,7 @@ fn relayed_output_is_well_formed_for_any_input() {
         let time_ms = at.duration_since(now).as_millis() as usize;
         assert!(relayed <= 100 + time_ms / 4 + 1, "{relayed} packets in {time_ms} ms");
         assert!(tones <= (time_ms + 100 + 60) * 8, "{tones} samples of tones in {time_ms} ms");
-        let header = sender.next(8, 160, at);
+        let header = sender.next_header(8, 160, at);
         assert_eq!(header.ssrc, OUR_SSRC);
         (relayed.min(15), keys.min(3), tones.min(1))
     });
@@ -114,10 +114,10 @@ fn dtmf_becomes_a_tone_without_telephone_event() {
     retry_if_paused(|| {
         let rig = Rig::new(2);
         let a = rig.open("a");
-        let mut peer_a = Peer::new(a.local());
+        let mut peer_a = Peer::new(a.local_addr());
         a.connect(MediaParams { telephone_event: Some(101), ..peer_a.params() });
         let (b, peer_b) = rig.connected("b");
-        b.hear(vec![LegId::new("a")]);
+        b.set_audio_sources(vec![LegId::new("a")]);
         let start = Instant::now();
         loop {
             assert!(start.elapsed() < TIMEOUT, "nothing is passed on");
@@ -130,14 +130,14 @@ fn dtmf_becomes_a_tone_without_telephone_event() {
             peer_a.send_event(101, 5, n * 160, n == 5);
             std::thread::sleep(Duration::from_millis(20));
         }
-        let mut loud = 0;
+        let mut tone_packets = 0;
         let start = Instant::now();
-        while loud < 5 {
-            assert!(start.elapsed() < TIMEOUT, "{loud} packets of tone");
+        while tone_packets < 5 {
+            assert!(start.elapsed() < TIMEOUT, "{tone_packets} packets of tone");
             let received = peer_b.receive();
             assert_ne!(received.header.payload_type, 101);
             let silence = Codec::Pcma.silence();
-            loud +=
+            tone_packets +=
                 usize::from(received.payload.iter().filter(|code| **code != silence).count() > 100);
         }
         assert!(matches!(rig.next_event_kind(), EventKind::Dtmf { key: '5', .. }));
@@ -149,8 +149,8 @@ fn a_listener_gets_its_own_packet_length_and_the_end_of_a_talk_spurt() {
     let rig = Rig::new(2);
     let (_a, mut peer_a) = rig.connected("a");
     let b = rig.open("b");
-    let peer_b = Peer::new(b.local());
-    b.hear(vec![LegId::new("a")]);
+    let peer_b = Peer::new(b.local_addr());
+    b.set_audio_sources(vec![LegId::new("a")]);
     b.connect(MediaParams { ptime_ms: 30, ..peer_b.params() });
     peer_a.receive();
     peer_b.receive();
@@ -171,8 +171,8 @@ fn no_silence_is_inserted_into_relayed_speech_that_stalls() {
     let rig = Rig::new(2);
     let (_a, mut peer_a) = rig.connected("a");
     let b = rig.open("b");
-    let peer_b = Peer::new(b.local());
-    b.hear(vec![LegId::new("a")]);
+    let peer_b = Peer::new(b.local_addr());
+    b.set_audio_sources(vec![LegId::new("a")]);
     b.connect(peer_b.params());
     peer_b.receive();
     let find = |code: u8| {
@@ -201,8 +201,8 @@ fn no_silence_is_inserted_into_relayed_speech_that_stalls() {
 fn a_key_with_our_payload_type_and_restamped_ends_counts_once_on_both_legs() {
     let rig = Rig::new(2);
     let [a, b] = ["a", "b"].map(|name| rig.open(name));
-    let [mut peer_a, peer_b] = [&a, &b].map(|leg| Peer::new(leg.local()));
-    b.hear(vec![LegId::new("a")]);
+    let [mut peer_a, peer_b] = [&a, &b].map(|leg| Peer::new(leg.local_addr()));
+    b.set_audio_sources(vec![LegId::new("a")]);
     b.connect(MediaParams { telephone_event: Some(LISTENER_EVENT_TYPE), ..peer_b.params() });
     a.connect(MediaParams { alt_telephone_event: Some(101), ..peer_a.params() });
     peer_a.receive();
@@ -239,13 +239,13 @@ fn rtcp_alone_prevents_media_timeout() {
 #[test]
 fn info_dtmf_reaches_listeners() {
     retry_if_paused(|| {
-        for events in [Some(LISTENER_EVENT_TYPE), None] {
+        for event_type in [Some(LISTENER_EVENT_TYPE), None] {
             let rig = Rig::new(2);
             let (a, mut peer_a) = rig.connected("a");
             let b = rig.open("b");
-            let peer_b = Peer::new(b.local());
-            b.connect(MediaParams { telephone_event: events, ..peer_b.params() });
-            b.hear(vec![LegId::new("a")]);
+            let peer_b = Peer::new(b.local_addr());
+            b.connect(MediaParams { telephone_event: event_type, ..peer_b.params() });
+            b.set_audio_sources(vec![LegId::new("a")]);
             let is_speech = |received: &ReceivedPacket| received.payload == [1; 160];
             let mut receive_until_speech = || {
                 let start = Instant::now();
@@ -259,35 +259,38 @@ fn info_dtmf_reaches_listeners() {
             };
             receive_until_speech();
             a.on_info_dtmf('5');
-            let mut keys = telephone_event::TelephoneEvents::default();
-            let (mut pressed, mut loud, mut ends) = (String::new(), 0, 0);
+            let mut decoder = telephone_event::TelephoneEvents::default();
+            let (mut pressed, mut tone_packets, mut ends) = (String::new(), 0, 0);
             let mut last: Option<u16> = None;
             let start = Instant::now();
-            while ends < 3 && loud < 8 {
-                assert!(start.elapsed() < TIMEOUT, "{pressed:?}, {loud} packets of tone");
+            while ends < 3 && tone_packets < 8 {
+                assert!(start.elapsed() < TIMEOUT, "{pressed:?}, {tone_packets} packets of tone");
                 for received in
                     receive_until_speech().iter().filter(|received| !is_speech(received))
                 {
                     let header = received.header;
-                    if Some(header.payload_type) == events {
-                        pressed.extend(keys.on_packet(
+                    if Some(header.payload_type) == event_type {
+                        pressed.extend(decoder.on_packet(
                             header.marker,
                             header.timestamp,
                             &received.payload,
                         ));
                         ends += usize::from(received.payload[1] & 0x80 != 0);
-                        let gap = last.replace(header.sequence);
-                        assert!(gap.is_none_or(|gap| header.sequence == gap.wrapping_add(1)));
+                        let previous = last.replace(header.sequence);
+                        assert!(
+                            previous
+                                .is_none_or(|previous| header.sequence == previous.wrapping_add(1))
+                        );
                     } else {
                         let silence = Codec::Pcma.silence();
                         let sounds =
                             received.payload.iter().filter(|code| **code != silence).count();
-                        loud += usize::from(sounds > 100);
+                        tone_packets += usize::from(sounds > 100);
                     }
                 }
             }
-            let expected = if events.is_some() { ("5", 0) } else { ("", 8) };
-            assert_eq!((pressed.as_str(), loud), expected, "{events:?}");
+            let expected = if event_type.is_some() { ("5", 0) } else { ("", 8) };
+            assert_eq!((pressed.as_str(), tone_packets), expected, "{event_type:?}");
             assert!(matches!(
                 rig.next_event_kind(),
                 EventKind::Dtmf { key: '5', source: DtmfSource::Info }

@@ -26,7 +26,7 @@ fn u32_at(bytes: &[u8], at: usize) -> u32 {
 async fn reports_go_both_ways() {
     let rig = Rig::new(1);
     let leg = rig.open("reports");
-    let mut peer = Peer::new(leg.local());
+    let mut peer = Peer::new(leg.local_addr());
     leg.connect(MediaParams { telephone_event: Some(EVENT_TYPE), ..peer.params() });
     let first = peer.receive();
     for _ in 0..4 {
@@ -36,12 +36,12 @@ async fn reports_go_both_ways() {
     peer.send(8, &SILENCE);
 
     // The peer replies with a sender report that has one of our first 4 packets missing.
-    let ours = receive_report(&peer);
-    assert_eq!((ours[0], ours[1]), (0x81, 200), "a sender report with one block");
-    assert_eq!(u32_at(&ours, 4), first.header.ssrc);
-    assert_eq!(u32_at(&ours, 28), peer.ssrc, "the block is about the peer");
-    assert_eq!(u32_at(&ours, 32) & 0xFF_FFFF, 4, "four packets lost");
-    let theirs = Report {
+    let our_report = receive_report(&peer);
+    assert_eq!((our_report[0], our_report[1]), (0x81, 200), "a sender report with one block");
+    assert_eq!(u32_at(&our_report, 4), first.header.ssrc);
+    assert_eq!(u32_at(&our_report, 28), peer.ssrc, "the block is about the peer");
+    assert_eq!(u32_at(&our_report, 32) & 0xFF_FFFF, 4, "four packets lost");
+    let peer_report = Report {
         ssrc: peer.ssrc,
         sender: Some(SenderInfo {
             ntp: 0x1234_5678_9ABC_DEF0,
@@ -57,14 +57,14 @@ async fn reports_go_both_ways() {
                 extended_highest: u32::from(first.header.sequence) + 3,
                 jitter: 0,
             },
-            SinceSenderReport { last_report: u32_at(&ours, 10), delay: 0 },
+            SinceSenderReport { last_report: u32_at(&our_report, 10), delay: 0 },
         )),
         cname: b"peer@example.com",
         bye: false,
     };
     let mut buffer = [0; rtcp::MAX_LEN];
-    let length = rtcp::build(&theirs, &mut buffer);
-    let to = SocketAddr::new(leg.local().ip(), leg.local().port() + 1);
+    let length = rtcp::build(&peer_report, &mut buffer);
+    let to = SocketAddr::new(leg.local_addr().ip(), leg.local_addr().port() + 1);
     peer.rtcp.send_to(&buffer[..length], to).unwrap();
 
     // A key sent after the report is read in the same pass or a later one.

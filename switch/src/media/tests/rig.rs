@@ -22,20 +22,20 @@ const LOCALHOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 /// The sink panics on this mark's event.
 pub(super) const PANIC_MARK: u32 = 666;
 
-/// The sink waits for [`Rig::gate`] on this mark's event.
-pub(super) const GATE_MARK: u32 = 777;
+/// The sink waits for [`Rig::barrier`] on this mark's event.
+pub(super) const BARRIER_MARK: u32 = 777;
 
 /// A plane with a queue of the events that it delivered.
 pub(super) struct Rig {
     pub(super) plane: MediaPlane,
     events: Receiver<Event>,
-    /// While this is held, the shard blocks at a [`GATE_MARK`].
-    pub(super) gate: Arc<Mutex<()>>,
+    /// While this is held, the shard blocks at a [`BARRIER_MARK`].
+    pub(super) barrier: Arc<Mutex<()>>,
 }
 
 struct Sink {
     events: Mutex<Sender<Event>>,
-    gate: Arc<Mutex<()>>,
+    barrier: Arc<Mutex<()>>,
 }
 
 impl EventSink for Sink {
@@ -47,10 +47,10 @@ impl EventSink for Sink {
             "this panic is part of a test"
         );
         // The test may have ended already.
-        let is_gate = matches!(event.kind, EventKind::PlayMark { mark: GATE_MARK, .. });
+        let is_barrier = matches!(event.kind, EventKind::PlayMark { mark: BARRIER_MARK, .. });
         let _ = self.events.lock().unwrap().send(event);
-        if is_gate {
-            drop(self.gate.lock().unwrap());
+        if is_barrier {
+            drop(self.barrier.lock().unwrap());
         }
     }
 }
@@ -84,10 +84,10 @@ impl Rig {
             silence_timeout,
             shards,
         };
-        let gate = Arc::new(Mutex::new(()));
-        let sink = Arc::new(Sink { events: Mutex::new(sender), gate: Arc::clone(&gate) });
+        let barrier = Arc::new(Mutex::new(()));
+        let sink = Arc::new(Sink { events: Mutex::new(sender), barrier: Arc::clone(&barrier) });
         let plane = MediaPlane::start_with(&config, sink, quarantine).unwrap();
-        Self { plane, events, gate }
+        Self { plane, events, barrier }
     }
 
     pub(super) fn open(&self, name: &str) -> MediaLeg {
@@ -97,7 +97,7 @@ impl Rig {
     /// A leg that is connected to a peer.
     pub(super) fn connected(&self, name: &str) -> (MediaLeg, Peer) {
         let leg = self.open(name);
-        let peer = Peer::new(leg.local());
+        let peer = Peer::new(leg.local_addr());
         leg.connect(peer.params());
         (leg, peer)
     }
@@ -170,7 +170,7 @@ impl Peer {
             ptime_ms: 20,
             send: true,
             receive: true,
-            allowed: vec![LOCALHOST],
+            allowed_sources: vec![LOCALHOST],
             dynamic_type: None,
             latching: Default::default(),
             srtp: None,
@@ -220,14 +220,14 @@ impl Peer {
         loop {
             let sockets = std::fs::read_to_string("/proc/net/udp").expect("the kernel tells");
             // The list is read in pages, and skips rows while other sockets are being closed.
-            let leg = sockets
+            let socket_row = sockets
                 .lines()
                 .map(|line| line.split_ascii_whitespace().collect::<Vec<_>>())
                 .find(|fields| fields.get(1).is_some_and(|local| local.ends_with(&port_suffix)));
-            if leg.as_ref().is_some_and(|leg| leg[4].ends_with(":00000000")) {
+            if socket_row.as_ref().is_some_and(|socket_row| socket_row[4].ends_with(":00000000")) {
                 return;
             }
-            assert!(start.elapsed() < TIMEOUT, "the leg does not read: {leg:?}");
+            assert!(start.elapsed() < TIMEOUT, "the leg does not read: {socket_row:?}");
             std::thread::yield_now();
         }
     }

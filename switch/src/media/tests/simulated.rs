@@ -20,7 +20,7 @@ struct Packet {
 
 impl Packet {
     fn samples(&self) -> impl Iterator<Item = i16> {
-        self.payload.iter().map(|code| g711::linear(Codec::Pcmu)[usize::from(*code)])
+        self.payload.iter().map(|code| g711::decode_table(Codec::Pcmu)[usize::from(*code)])
     }
 }
 
@@ -85,7 +85,7 @@ fn record(sides: [&[Packet]; 2]) -> [Vec<i16>; 2] {
     let (mut file, mut now) = (Vec::new(), 0);
     for (side, packet) in packets {
         now = packet.at;
-        while let Some(chunk) = stereo.chunk(now) {
+        while let Some(chunk) = stereo.next_chunk(now) {
             file.extend(&chunk.samples[..chunk.settled]);
         }
         stereo.write(side, &packet.meta, &packet.payload, now);

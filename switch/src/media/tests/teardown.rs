@@ -6,7 +6,7 @@ use yunling_switch_contract::{
 };
 
 use super::super::plane::{COMMAND_QUEUE_CAPACITY, MediaOpenError};
-use super::rig::{GATE_MARK, PANIC_MARK, Rig, free_ports, prompt};
+use super::rig::{BARRIER_MARK, PANIC_MARK, Rig, free_ports, prompt};
 
 #[tokio::test]
 async fn close_finishes_the_play_and_nothing_comes_after() {
@@ -55,9 +55,12 @@ async fn exhausted_ports_return_after_quarantine() {
     let ports = free_ports(2);
     let rig = Rig::with(ports.clone(), 1, Duration::from_millis(300));
     let (one, two) = (rig.open("one"), rig.open("two"));
-    assert_eq!((one.local().port(), two.local().port()), (*ports.start(), *ports.start() + 2));
-    let refused = rig.plane.open(LegId::new("three"), Owner(1)).err();
-    assert!(matches!(refused, Some(MediaOpenError::AllTaken(_))), "{refused:?}");
+    assert_eq!(
+        (one.local_addr().port(), two.local_addr().port()),
+        (*ports.start(), *ports.start() + 2)
+    );
+    let error = rig.plane.open(LegId::new("three"), Owner(1)).err();
+    assert!(matches!(error, Some(MediaOpenError::AllTaken(_))), "{error:?}");
     one.close().await;
     let quarantined = rig.plane.open(LegId::new("three"), Owner(1)).err();
     assert!(
@@ -70,7 +73,7 @@ async fn exhausted_ports_return_after_quarantine() {
             Err(_) => tokio::task::yield_now().await,
         }
     };
-    assert_eq!(three.local().port(), *ports.start());
+    assert_eq!(three.local_addr().port(), *ports.start());
 }
 
 #[test]
@@ -78,7 +81,7 @@ fn skips_ports_bound_by_another_program() {
     let ports = free_ports(2);
     let _other = UdpSocket::bind(("127.0.0.1", *ports.start() + 1)).unwrap();
     let rig = Rig::with(ports.clone(), 1, Duration::ZERO);
-    assert_eq!(rig.open("one").local().port(), *ports.start() + 2);
+    assert_eq!(rig.open("one").local_addr().port(), *ports.start() + 2);
 }
 
 #[tokio::test]
@@ -121,8 +124,8 @@ async fn closing_the_plane_ends_every_leg() {
             EventKind::PlayFinished { play: PlayId(1), end: PlayEnd::LegEnded }
         ));
     }
-    let refused = rig.plane.open(LegId::new("late"), Owner(1)).err();
-    assert!(matches!(refused, Some(MediaOpenError::Stopped)), "{refused:?}");
+    let error = rig.plane.open(LegId::new("late"), Owner(1)).err();
+    assert!(matches!(error, Some(MediaOpenError::Stopped)), "{error:?}");
     for (leg, _) in legs {
         leg.ended().await;
         leg.close().await;
@@ -136,16 +139,16 @@ async fn closing_the_plane_ends_every_leg() {
 async fn a_full_queue_ends_the_leg() {
     let rig = Rig::new(2);
     let (leg, _peer) = rig.connected("flooded");
-    let gate = rig.gate.lock().unwrap();
-    leg.play(PlayId(1), vec![PlayItem::Mark(GATE_MARK), prompt(1, 80_000).0], PlayMode::Once);
+    let barrier = rig.barrier.lock().unwrap();
+    leg.play(PlayId(1), vec![PlayItem::Mark(BARRIER_MARK), prompt(1, 80_000).0], PlayMode::Once);
     assert!(matches!(rig.next_event_kind(), EventKind::PlayMark { .. }));
     for _ in 0..COMMAND_QUEUE_CAPACITY {
         leg.stop(PlayId(99));
     }
-    let refused = rig.plane.open(LegId::new("late"), Owner(1)).err();
-    assert!(matches!(refused, Some(MediaOpenError::Overloaded)), "{refused:?}");
+    let error = rig.plane.open(LegId::new("late"), Owner(1)).err();
+    assert!(matches!(error, Some(MediaOpenError::Overloaded)), "{error:?}");
     leg.play(PlayId(2), vec![], PlayMode::Once);
-    drop(gate);
+    drop(barrier);
     leg.ended().await;
     rig.expect_finished(PlayId(1), PlayEnd::LegEnded);
     rig.expect_finished(PlayId(2), PlayEnd::LegEnded);

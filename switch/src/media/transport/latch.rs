@@ -130,29 +130,29 @@ impl Latch {
 mod tests {
     use super::*;
 
-    fn at(text: &str) -> SocketAddr {
+    fn addr(text: &str) -> SocketAddr {
         text.parse().unwrap_or_else(|_| panic!("{text} is an address"))
     }
 
     fn latch() -> Latch {
-        Latch::new(at("192.0.2.1:4000"), vec![at("192.0.2.1:0").ip(), at("192.0.2.9:0").ip()])
+        Latch::new(addr("192.0.2.1:4000"), vec![addr("192.0.2.1:0").ip(), addr("192.0.2.9:0").ip()])
     }
 
     #[test]
     fn latches_to_the_first_allowed_source() {
         let mut latch = latch();
-        assert_eq!(latch.destination(), at("192.0.2.1:4000"));
-        assert_eq!(latch.classify(at("198.51.100.7:4000")), Source::Foreign);
-        assert_eq!(latch.classify(at("192.0.2.9:9999")), Source::Candidate);
-        latch.latch_to(at("192.0.2.9:9999"));
-        assert_eq!(latch.destination(), at("192.0.2.9:9999"));
+        assert_eq!(latch.destination(), addr("192.0.2.1:4000"));
+        assert_eq!(latch.classify(addr("198.51.100.7:4000")), Source::Foreign);
+        assert_eq!(latch.classify(addr("192.0.2.9:9999")), Source::Candidate);
+        latch.latch_to(addr("192.0.2.9:9999"));
+        assert_eq!(latch.destination(), addr("192.0.2.9:9999"));
         for (from, source) in [
             ("192.0.2.9:9999", Source::Peer),
             ("192.0.2.9:9998", Source::Foreign),
             ("192.0.2.9:4000", Source::Foreign),
             ("198.51.100.7:4000", Source::Foreign),
         ] {
-            assert_eq!(latch.classify(at(from)), source, "{from}");
+            assert_eq!(latch.classify(addr(from)), source, "{from}");
         }
     }
 
@@ -160,8 +160,8 @@ mod tests {
     fn a_trunk_may_allow_further_ranges() {
         let ranges = vec!["198.51.100.0/24".parse().unwrap_or_default()];
         let mut latch = latch().with_latching(&Latching { ranges, relatch: false });
-        assert_eq!(latch.classify_at(at("203.0.113.5:4000"), 0), Source::Foreign);
-        assert_eq!(latch.classify_at(at("198.51.100.7:4000"), 0), Source::Candidate);
+        assert_eq!(latch.classify_at(addr("203.0.113.5:4000"), 0), Source::Foreign);
+        assert_eq!(latch.classify_at(addr("198.51.100.7:4000"), 0), Source::Candidate);
     }
 
     #[test]
@@ -173,9 +173,13 @@ mod tests {
             (false, "192.0.2.9:7000", 11_601, Source::Foreign),
         ] {
             let mut latch = latch().with_latching(&Latching { relatch, ..Latching::default() });
-            latch.latch_to(at("192.0.2.9:9999"));
-            assert_eq!(latch.classify_at(at("192.0.2.9:9999"), 10_000), Source::Peer);
-            assert_eq!(latch.classify_at(at(from), arrived), source, "{relatch} {from} {arrived}");
+            latch.latch_to(addr("192.0.2.9:9999"));
+            assert_eq!(latch.classify_at(addr("192.0.2.9:9999"), 10_000), Source::Peer);
+            assert_eq!(
+                latch.classify_at(addr(from), arrived),
+                source,
+                "{relatch} {from} {arrived}"
+            );
         }
     }
 
@@ -183,62 +187,65 @@ mod tests {
     fn the_sdp_address_takes_over_once() {
         for first in ["192.0.2.1:6000", "192.0.2.9:9999"] {
             let mut latch = latch();
-            latch.latch_to(at(first));
-            assert_eq!(latch.classify(at("192.0.2.1:4000")), Source::Candidate, "{first}");
-            latch.latch_to(at("192.0.2.1:4000"));
-            assert_eq!(latch.destination(), at("192.0.2.1:4000"));
-            assert_eq!(latch.classify(at(first)), Source::Foreign, "there and not back");
+            latch.latch_to(addr(first));
+            assert_eq!(latch.classify(addr("192.0.2.1:4000")), Source::Candidate, "{first}");
+            latch.latch_to(addr("192.0.2.1:4000"));
+            assert_eq!(latch.destination(), addr("192.0.2.1:4000"));
+            assert_eq!(latch.classify(addr(first)), Source::Foreign, "there and not back");
         }
     }
 
     #[test]
     fn a_disallowed_address_never_takes_over() {
-        let mut latch = Latch::new(at("192.0.2.1:4000"), vec![at("192.0.2.9:0").ip()]);
-        assert_eq!(latch.classify(at("192.0.2.1:4000")), Source::Foreign);
-        latch.latch_to(at("192.0.2.9:9999"));
-        assert_eq!(latch.classify(at("192.0.2.1:4000")), Source::Foreign);
+        let mut latch = Latch::new(addr("192.0.2.1:4000"), vec![addr("192.0.2.9:0").ip()]);
+        assert_eq!(latch.classify(addr("192.0.2.1:4000")), Source::Foreign);
+        latch.latch_to(addr("192.0.2.9:9999"));
+        assert_eq!(latch.classify(addr("192.0.2.1:4000")), Source::Foreign);
     }
 
     #[test]
     fn the_same_sdp_again_keeps_sending_to_the_learnt_address() {
         let mut latch = latch();
-        latch.latch_to(at("192.0.2.9:9999"));
-        latch.update(at("192.0.2.1:4000"), vec![at("192.0.2.1:0").ip(), at("192.0.2.9:0").ip()]);
-        assert_eq!(latch.destination(), at("192.0.2.9:9999"));
-        assert_eq!(latch.classify(at("192.0.2.1:4000")), Source::Candidate);
-        latch.latch_to(at("192.0.2.1:4000"));
-        assert_eq!(latch.classify(at("192.0.2.9:9999")), Source::Foreign);
+        latch.latch_to(addr("192.0.2.9:9999"));
+        latch.update(
+            addr("192.0.2.1:4000"),
+            vec![addr("192.0.2.1:0").ip(), addr("192.0.2.9:0").ip()],
+        );
+        assert_eq!(latch.destination(), addr("192.0.2.9:9999"));
+        assert_eq!(latch.classify(addr("192.0.2.1:4000")), Source::Candidate);
+        latch.latch_to(addr("192.0.2.1:4000"));
+        assert_eq!(latch.classify(addr("192.0.2.9:9999")), Source::Foreign);
     }
 
     #[test]
     fn another_sdp_moves_the_destination_at_once() {
         let mut latch = latch();
-        latch.latch_to(at("192.0.2.9:9999"));
-        latch.update(at("203.0.113.5:6000"), vec![at("203.0.113.5:0").ip()]);
-        assert_eq!(latch.destination(), at("203.0.113.5:6000"));
-        assert_eq!(latch.classify(at("192.0.2.9:9999")), Source::Straggler);
-        assert_eq!(latch.classify(at("203.0.113.5:6000")), Source::Candidate);
+        latch.latch_to(addr("192.0.2.9:9999"));
+        latch.update(addr("203.0.113.5:6000"), vec![addr("203.0.113.5:0").ip()]);
+        assert_eq!(latch.destination(), addr("203.0.113.5:6000"));
+        assert_eq!(latch.classify(addr("192.0.2.9:9999")), Source::Straggler);
+        assert_eq!(latch.classify(addr("203.0.113.5:6000")), Source::Candidate);
     }
 
     #[test]
     fn old_address_is_accepted_again_only_after_the_straggler_limit() {
-        let (before, now) = ("192.0.2.9:9999", "192.0.2.9:6000");
+        let (old_address, new_address) = ("192.0.2.9:9999", "192.0.2.9:6000");
         let mut latch = latch();
-        latch.latch_to(at(before));
-        latch.update(at(now), vec![at(now).ip()]);
+        latch.latch_to(addr(old_address));
+        latch.update(addr(new_address), vec![addr(new_address).ip()]);
         for _ in 0..MAX_STRAGGLERS {
-            assert_eq!(latch.classify(at(before)), Source::Straggler);
+            assert_eq!(latch.classify(addr(old_address)), Source::Straggler);
         }
-        assert_eq!(latch.classify(at(before)), Source::Candidate);
-        latch.latch_to(at(now));
-        assert_eq!(latch.classify(at(before)), Source::Foreign);
+        assert_eq!(latch.classify(addr(old_address)), Source::Candidate);
+        latch.latch_to(addr(new_address));
+        assert_eq!(latch.classify(addr(old_address)), Source::Foreign);
     }
 
     #[test]
     fn an_address_that_is_no_longer_allowed_is_dropped() {
         let mut latch = latch();
-        latch.latch_to(at("192.0.2.9:9999"));
-        latch.update(at("192.0.2.1:4000"), vec![at("192.0.2.1:0").ip()]);
-        assert_eq!(latch.destination(), at("192.0.2.1:4000"));
+        latch.latch_to(addr("192.0.2.9:9999"));
+        latch.update(addr("192.0.2.1:4000"), vec![addr("192.0.2.1:0").ip()]);
+        assert_eq!(latch.destination(), addr("192.0.2.1:4000"));
     }
 }

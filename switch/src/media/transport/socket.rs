@@ -110,7 +110,7 @@ impl LegSockets {
             for _ in 0..DRAIN_LIMIT {
                 match peek_timestamp(socket) {
                     Err(Errno::EAGAIN) => break,
-                    Ok(Some(since)) if since >= before => break,
+                    Ok(Some(arrived_at)) if arrived_at >= before => break,
                     Ok(_) => {
                         // Discard it. Truncation does not matter.
                         let _ = socket.recv_from(&mut [0; 1]);
@@ -152,18 +152,18 @@ pub(crate) struct RecvBuffers {
     headers: MultiHeaders<SockaddrStorage>,
     buffers: Box<[[u8; DATAGRAM_LEN]; BATCH]>,
     /// Datagrams read since [`RecvBuffers::was_full`] was last called.
-    read: usize,
+    read_count: usize,
 }
 
 impl RecvBuffers {
     pub(crate) fn new() -> Self {
         let headers = MultiHeaders::preallocate(BATCH, Some(cmsg_space!(TimeSpec)));
-        Self { headers, buffers: Box::new([[0; DATAGRAM_LEN]; BATCH]), read: 0 }
+        Self { headers, buffers: Box::new([[0; DATAGRAM_LEN]; BATCH]), read_count: 0 }
     }
 
     /// Whether the last read filled every buffer, so that more may be waiting.
     pub(crate) fn was_full(&mut self) -> bool {
-        std::mem::take(&mut self.read) >= BATCH
+        std::mem::take(&mut self.read_count) >= BATCH
     }
 
     /// Reads up to [`BATCH`] datagrams. Errors (an ICMP message, or nothing to read) are ignored.
@@ -180,7 +180,7 @@ impl RecvBuffers {
             return;
         };
         for message in messages {
-            self.read += 1;
+            self.read_count += 1;
             if message.flags.contains(MsgFlags::MSG_TRUNC) {
                 continue;
             }
@@ -251,12 +251,12 @@ mod tests {
         socket: &UdpSocket,
         count: usize,
     ) -> Vec<(Vec<u8>, SocketAddr, u32)> {
-        let mut got = Vec::new();
-        while got.len() < count {
-            recv_buffers.receive(socket, |d| got.push((d.bytes.to_vec(), d.from, d.arrived)));
+        let mut datagrams = Vec::new();
+        while datagrams.len() < count {
+            recv_buffers.receive(socket, |d| datagrams.push((d.bytes.to_vec(), d.from, d.arrived)));
             std::thread::yield_now();
         }
-        got
+        datagrams
     }
 
     #[test]
@@ -270,10 +270,10 @@ mod tests {
             for length in 0..20 {
                 peer.send_to(&vec![7; length], to).unwrap();
             }
-            let got = read(&mut recv_buffers, &local, 20);
-            assert!(got.iter().map(|(bytes, ..)| bytes.len()).eq(0..20));
-            assert!(got.iter().all(|(_, from, _)| *from == peer.local_addr().unwrap()));
-            assert!(got.windows(2).all(|pair| pair[1].2.wrapping_sub(pair[0].2) < 8_000));
+            let datagrams = read(&mut recv_buffers, &local, 20);
+            assert!(datagrams.iter().map(|(bytes, ..)| bytes.len()).eq(0..20));
+            assert!(datagrams.iter().all(|(_, from, _)| *from == peer.local_addr().unwrap()));
+            assert!(datagrams.windows(2).all(|pair| pair[1].2.wrapping_sub(pair[0].2) < 8_000));
         }
     }
 
@@ -291,8 +291,8 @@ mod tests {
             let between = wall_clock::since_epoch();
             (20..23).for_each(send);
             local.drain(between);
-            let got = read(&mut RecvBuffers::new(), socket, 3);
-            assert!(got.iter().map(|(bytes, ..)| bytes[0]).eq(20..23));
+            let datagrams = read(&mut RecvBuffers::new(), socket, 3);
+            assert!(datagrams.iter().map(|(bytes, ..)| bytes[0]).eq(20..23));
         }
     }
 
@@ -303,7 +303,7 @@ mod tests {
         let to = local.local_addr().unwrap();
         peer.send_to(&[1; DATAGRAM_LEN + 1], to).unwrap();
         peer.send_to(&[2; DATAGRAM_LEN], to).unwrap();
-        let got = read(&mut RecvBuffers::new(), &local, 1);
-        assert_eq!(got[0].0, [2; DATAGRAM_LEN]);
+        let datagrams = read(&mut RecvBuffers::new(), &local, 1);
+        assert_eq!(datagrams[0].0, [2; DATAGRAM_LEN]);
     }
 }

@@ -52,12 +52,12 @@ impl Srtp {
         if is_new && self.sources.len() == MAX_SOURCES {
             return None;
         }
-        let plain = match port {
+        let plaintext = match port {
             Port::Rtp => self.inbound.decrypt_rtp(packet).ok()?,
             Port::Rtcp => self.inbound.decrypt_rtcp(packet).ok()?,
         };
         self.sources.extend(is_new.then_some(source));
-        Some(plain)
+        Some(plaintext)
     }
 }
 
@@ -109,15 +109,15 @@ mod tests {
             .map(|(port, packet)| side(1, 2).encrypt(port, packet).unwrap().to_vec());
         let target = Target {
             name: "srtp",
-            cargo_args: "test -p yunling-switch --lib media::srtp",
+            cargo_args: "test -p yunling-switch --lib media::transport::srtp",
             seeds: seeds.to_vec(),
             dictionary: &[],
             max_len: 1_600,
             limits: crate::fuzzing::LIMITS,
         };
         target.run(|input| {
-            let plain = [Port::Rtp, Port::Rtcp].map(|port| side(2, 1).decrypt(port, input));
-            let is_accepted = plain.iter().any(Option::is_some);
+            let plaintext = [Port::Rtp, Port::Rtcp].map(|port| side(2, 1).decrypt(port, input));
+            let is_accepted = plaintext.iter().any(Option::is_some);
             assert_eq!(is_accepted, seeds.iter().any(|seed| seed == input));
             is_accepted
         });

@@ -56,7 +56,7 @@ pub(crate) struct WebRtc {
     received: u64,
     /// Taken and cancelled when ICE and DTLS have connected.
     connected: Option<CancellationToken>,
-    plain: Vec<u8>,
+    decrypted_packet: Vec<u8>,
 }
 
 impl WebRtc {
@@ -108,7 +108,7 @@ impl WebRtc {
             index: PacketIndex::default(),
             received: 0,
             connected: Some(connected),
-            plain: Vec::new(),
+            decrypted_packet: Vec::new(),
         }))
     }
 
@@ -221,10 +221,10 @@ impl WebRtc {
             timestamp: header.timestamp,
             ssrc: *header.ssrc,
         };
-        self.plain.clear();
-        self.plain.extend_from_slice(&header.to_bytes());
-        self.plain.extend_from_slice(payload);
-        &self.plain
+        self.decrypted_packet.clear();
+        self.decrypted_packet.extend_from_slice(&header.to_bytes());
+        self.decrypted_packet.extend_from_slice(payload);
+        &self.decrypted_packet
     }
 }
 
@@ -263,7 +263,7 @@ mod tests {
     #[test]
     fn an_index_is_never_used_twice() {
         let mut index = PacketIndex::default();
-        let found = [65_535, 1, 0, 0, 1, 65_000, 40_000].map(|sequence| index.assign(sequence));
-        assert_eq!(found, [Some(1_000), Some(1_002), Some(1_001), None, None, None, Some(2_002)]);
+        let indexes = [65_535, 1, 0, 0, 1, 65_000, 40_000].map(|sequence| index.assign(sequence));
+        assert_eq!(indexes, [Some(1_000), Some(1_002), Some(1_001), None, None, None, Some(2_002)]);
     }
 }

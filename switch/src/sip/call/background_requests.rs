@@ -54,7 +54,11 @@ impl BackgroundRequests {
             TimerAction::TimedOut => false,
             TimerAction::Retransmit => {
                 let (bytes, hop) = (request.transaction.request().clone(), request.dialog.hop());
-                out.push(Output::Send(OutgoingMessage { bytes, hop, purpose: Purpose::Reply }));
+                out.push(Output::Send(OutgoingMessage {
+                    bytes,
+                    hop,
+                    purpose: Purpose::BestEffort,
+                }));
                 true
             }
             TimerAction::Wait => true,

@@ -194,8 +194,8 @@ impl Call {
     }
 
     /// Whether our INVITE has had no response at all.
-    pub(crate) fn is_unanswered(&self) -> bool {
-        matches!(&self.stage, Stage::Inviting(inviting) if inviting.is_unanswered())
+    pub(crate) fn has_no_response(&self) -> bool {
+        matches!(&self.stage, Stage::Inviting(inviting) if inviting.has_no_response())
     }
 
     /// Whether a request is in the established dialog.
@@ -282,7 +282,7 @@ impl Call {
     /// Sends the held ACK, if any. Called once the answer is stored.
     pub(crate) fn acknowledge(&mut self, out: &mut Vec<Output>) {
         if let Some(HeldAck { bytes, hop, .. }) = self.held_ack.take() {
-            self.send(bytes, hop, Purpose::Reply, out);
+            self.send(bytes, hop, Purpose::BestEffort, out);
         }
     }
 
@@ -424,9 +424,9 @@ impl Call {
         let hop = dialog.hop();
         let ack = dialog.ack(answer.cseq(), &[]);
         self.remember_ack(answer, ack.clone(), hop.clone());
-        self.send(ack, hop.clone(), Purpose::Reply, out);
+        self.send(ack, hop.clone(), Purpose::BestEffort, out);
         let bye = dialog.bye(&[], None);
-        self.send(bye.clone(), hop.clone(), Purpose::Reply, out);
+        self.send(bye.clone(), hop.clone(), Purpose::BestEffort, out);
         let transaction =
             ClientTransaction::non_invite(bye, self.trunk.is_reliable(), &self.timers, now);
         self.background_requests.add(Method::Bye, dialog, transaction);

@@ -37,8 +37,9 @@ pub(crate) enum Purpose {
     Bye,
     /// Our re-INVITE or UPDATE.
     Refresh,
-    /// An ACK, a PRACK or a response. If it is lost, the peer retransmits.
-    Reply,
+    /// An ACK, a PRACK, a response, a probe or a background request. A failure to send it is
+    /// ignored, because a retransmission, ours or the peer's, covers the loss.
+    BestEffort,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -17,9 +17,10 @@ pub(crate) fn contains<'a>(mut values: impl Iterator<Item = &'a str>, tag: &str)
 /// Returns the required options that we do not support, for Unsupported (RFC 3261 §8.2.2.3).
 pub(crate) fn unsupported<'a>(
     required: impl Iterator<Item = &'a str>,
-    known: &[&str],
+    supported: &[&str],
 ) -> Option<String> {
-    let is_unsupported = |tag: &&str| !known.iter().any(|known| tag.eq_ignore_ascii_case(known));
+    let is_unsupported =
+        |tag: &&str| !supported.iter().any(|supported| tag.eq_ignore_ascii_case(supported));
     let unsupported: Vec<&str> = required.flat_map(params::list).filter(is_unsupported).collect();
     (!unsupported.is_empty()).then(|| unsupported.join(", "))
 }

@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn parameters_are_found_without_case() {
+    fn parameter_names_are_case_insensitive() {
         let params = r#";lr;TAG=ab"c;text="a;b";rport"#;
         assert_eq!(param(";lr;TAG=abc", "tag"), Some("abc"));
         assert_eq!(param(r#";text="a;b";rport"#, "text"), Some("a;b"));

@@ -12,10 +12,10 @@ const DEFAULT_PENALTY: Duration = Duration::from_secs(20);
 /// The longest that a server is avoided, whatever it specifies.
 const MAX_PENALTY: Duration = Duration::from_secs(300);
 
-/// At this size, the table is cleared.
+/// At this size, expired entries are dropped. If there are none, the table is cleared.
 const MAX_TARGETS: usize = 1_024;
 
-/// Pure: time is an argument.
+/// When each failed server may be used again. Pure: time is an argument.
 #[derive(Debug, Default)]
 pub(super) struct FailedTargets {
     until: HashMap<(Transport, SocketAddr), Instant>,

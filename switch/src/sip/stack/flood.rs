@@ -286,9 +286,9 @@ mod tests {
     fn a_connection_costs_more_than_a_datagram_but_never_more_than_a_burst() {
         let (mut generous, now) = (limiter(100, 20), Instant::now());
         let source = ip("192.0.2.1");
-        let taken =
+        let admissions =
             (0..9).filter(|_| generous.admit(source, CONNECTION_COST, now) == Verdict::Admit);
-        assert_eq!(taken.count(), 2);
+        assert_eq!(admissions.count(), 2);
         let mut tight = limiter(1, 1);
         assert_eq!(tight.admit(source, CONNECTION_COST, now), Verdict::Admit);
     }
@@ -345,15 +345,15 @@ mod tests {
     #[test]
     fn known_sources_are_bounded_and_expired_ones_are_evicted() {
         let (mut limiter, start) = (limiter(1, 1), Instant::now());
-        let number = |n: usize| IpAddr::V4(Ipv4Addr::from_bits(u32::try_from(n).unwrap()));
+        let address = |n: usize| IpAddr::V4(Ipv4Addr::from_bits(u32::try_from(n).unwrap()));
         for n in 0..=MAX_KNOWN {
-            limiter.mark_known(number(n), start);
+            limiter.mark_known(address(n), start);
         }
         assert_eq!(limiter.known.len(), MAX_KNOWN);
-        assert!(!limiter.is_known(number(MAX_KNOWN).into(), start));
+        assert!(!limiter.is_known(address(MAX_KNOWN).into(), start));
         let later = start + KNOWN_TTL;
-        limiter.mark_known(number(MAX_KNOWN), later);
-        assert!(limiter.is_known(number(MAX_KNOWN).into(), later));
+        limiter.mark_known(address(MAX_KNOWN), later);
+        assert!(limiter.is_known(address(MAX_KNOWN).into(), later));
         assert_eq!(limiter.known.len(), 1);
     }
 
@@ -363,15 +363,15 @@ mod tests {
         let (mut limiter, start) = (limiter(10, 10), Instant::now());
         let flooder = ip("192.0.2.1");
         let mut now = start;
-        let mut taken = admitted(&mut limiter, flooder, 100, now);
+        let mut admitted_count = admitted(&mut limiter, flooder, 100, now);
         for n in 0..200_000u32 {
             now += Duration::from_micros(10);
             let forged = Ipv6Addr::from_bits(u128::from(n) << 64 | 1 << 127).into();
             limiter.admit(forged, 1, now);
-            taken += admitted(&mut limiter, flooder, 1, now);
+            admitted_count += admitted(&mut limiter, flooder, 1, now);
         }
         // The burst plus two seconds at the rate.
-        assert!((29..=31).contains(&taken), "{taken}");
+        assert!((29..=31).contains(&admitted_count), "{admitted_count}");
     }
 
     proptest! {
@@ -384,13 +384,13 @@ mod tests {
         ) {
             let (mut limiter, start) = (limiter(rate, burst), Instant::now());
             let mut at = Duration::ZERO;
-            let mut taken = 0.0;
+            let mut admitted_count = 0.0;
             for gap in gaps_us {
                 at += Duration::from_micros(gap);
                 if limiter.admit(ip("192.0.2.1"), 1, start + at) == Verdict::Admit {
-                    taken += 1.0;
+                    admitted_count += 1.0;
                 }
-                prop_assert!(taken <= f64::from(burst) + at.as_secs_f64() * f64::from(rate) + 1.0);
+                prop_assert!(admitted_count <= f64::from(burst) + at.as_secs_f64() * f64::from(rate) + 1.0);
             }
         }
     }

@@ -89,9 +89,9 @@ fn body_length(head: &[u8]) -> Result<usize, FramingError> {
         }
         let value = std::str::from_utf8(line[colon + 1..].trim_ascii()).unwrap_or_default();
         // `parse` alone would accept a sign.
-        let digits = value.bytes().all(|byte| byte.is_ascii_digit());
-        let value = value.parse().ok().filter(|_| digits).ok_or(FramingError::BadLength)?;
-        if length.is_some_and(|known| known != value) {
+        let is_all_digits = value.bytes().all(|byte| byte.is_ascii_digit());
+        let value = value.parse().ok().filter(|_| is_all_digits).ok_or(FramingError::BadLength)?;
+        if length.is_some_and(|earlier| earlier != value) {
             return Err(FramingError::BadLength);
         }
         length = Some(value);

@@ -101,8 +101,8 @@ impl Message {
         let (start, headers, body, request) = match message {
             SipMessage::Request(request) => {
                 let method = Method::parse(&request.method.to_string());
-                let line = Some((request.method, request.uri));
-                (StartLine::Request(method), request.headers, request.body, line)
+                let request_line = Some((request.method, request.uri));
+                (StartLine::Request(method), request.headers, request.body, request_line)
             }
             SipMessage::Response(response) => {
                 let phrase =

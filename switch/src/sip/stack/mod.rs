@@ -79,7 +79,7 @@ pub(crate) enum Recipient {
 pub(crate) type OnMessage = Box<dyn Fn(Message, Target) -> Recipient + Send + Sync>;
 
 /// Cancelled when a connection is lost. `None` if no connection is used.
-pub(crate) type LostToken = Option<CancellationToken>;
+pub(crate) type ConnectionLostToken = Option<CancellationToken>;
 
 pub(crate) struct StackConfig<'a> {
     pub listen: &'a [SipListen],
@@ -147,19 +147,19 @@ enum BoundSocket {
 }
 
 impl BoundSocket {
-    fn bind(wanted: &SipListen, tls: Option<&TlsServer>) -> Result<(Self, SocketAddr), StartError> {
-        let failed = |source| StartError::Bind { listen: wanted.clone(), source };
-        if wanted.transport == Transport::Udp {
-            let datagrams = Arc::new(Datagrams::bind(wanted.address).map_err(failed)?);
+    fn bind(listen: &SipListen, tls: Option<&TlsServer>) -> Result<(Self, SocketAddr), StartError> {
+        let failed = |source| StartError::Bind { listen: listen.clone(), source };
+        if listen.transport == Transport::Udp {
+            let datagrams = Arc::new(Datagrams::bind(listen.address).map_err(failed)?);
             let local = datagrams.local();
             return Ok((Self::Datagrams(datagrams), local));
         }
-        let server = match (wanted.transport, tls) {
+        let server = match (listen.transport, tls) {
             (Transport::Tls, Some(server)) => Some(server.clone()),
             (Transport::Tls, None) => return Err(StartError::NoTlsIdentity),
             (Transport::Tcp | Transport::Udp, _) => None,
         };
-        let socket = streams::bind(wanted.address).map_err(failed)?;
+        let socket = streams::bind(listen.address).map_err(failed)?;
         let local = socket.local_addr().map_err(failed)?;
         Ok((Self::Streams(socket, server), local))
     }
@@ -176,13 +176,13 @@ impl Stack {
         let server = certificate.as_ref().map(TlsServer::new).transpose()?;
         let mut listeners = Vec::with_capacity(config.listen.len());
         let mut accepting = Vec::new();
-        for (index, wanted) in config.listen.iter().enumerate() {
-            let (bound, local) = BoundSocket::bind(wanted, server.as_ref())?;
-            let advertised = match wanted.advertised {
+        for (index, listen) in config.listen.iter().enumerate() {
+            let (bound, local) = BoundSocket::bind(listen, server.as_ref())?;
+            let advertised = match listen.advertised {
                 Some(address) if address.port() != 0 => address,
                 Some(address) => SocketAddr::new(address.ip(), local.port()),
                 None if local.ip().is_unspecified() => {
-                    return Err(StartError::NoAdvertisedAddress { listen: wanted.clone() });
+                    return Err(StartError::NoAdvertisedAddress { listen: listen.clone() });
                 }
                 None => local,
             };
@@ -193,7 +193,7 @@ impl Stack {
                     None
                 }
             };
-            listeners.push(Listener { transport: wanted.transport, local, advertised, datagrams });
+            listeners.push(Listener { transport: listen.transport, local, advertised, datagrams });
         }
         let listeners: Arc<[Listener]> = listeners.into();
         let stop = CancellationToken::new();
@@ -301,7 +301,7 @@ impl Stack {
         &self,
         bytes: &[u8],
         target: Target,
-    ) -> Result<LostToken, Unreachable> {
+    ) -> Result<ConnectionLostToken, Unreachable> {
         self.flood.mark_known(target.address.ip());
         self.transmit(bytes, target, ConnectMode::ConnectIfNeeded).await
     }
@@ -322,7 +322,7 @@ impl Stack {
     }
 
     /// Returns the token that is cancelled when the TCP or TLS connection to a target closes.
-    pub(crate) fn lost_token(&self, target: Target) -> LostToken {
+    pub(crate) fn lost_token(&self, target: Target) -> ConnectionLostToken {
         self.streams
             .connection(target)
             .filter(|_| !target.is_websocket())
@@ -334,7 +334,7 @@ impl Stack {
         bytes: &[u8],
         target: Target,
         mode: ConnectMode,
-    ) -> Result<LostToken, Unreachable> {
+    ) -> Result<ConnectionLostToken, Unreachable> {
         tracing::trace!(to = %target.address, message = %String::from_utf8_lossy(bytes), "sent");
         let at = Instant::now();
         let (local, lost) = match self.datagrams(&target) {
@@ -392,7 +392,10 @@ enum ConnectMode {
 /// Parses one datagram as the sockets do. Returns `None` if it is silently dropped, or `Err` with
 /// the response that rejects it.
 #[cfg(test)]
-pub(crate) fn read(datagram: &[u8], source: SocketAddr) -> Option<Result<Message, Vec<u8>>> {
+pub(crate) fn parse_datagram(
+    datagram: &[u8],
+    source: SocketAddr,
+) -> Option<Result<Message, Vec<u8>>> {
     match datagrams::parse(datagram, source) {
         datagrams::ParsedDatagram::Message(message) => Message::from_parser(message).ok().map(Ok),
         datagrams::ParsedDatagram::Reject(reply) => Some(Err(reply)),

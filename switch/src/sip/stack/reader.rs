@@ -158,7 +158,7 @@ mod tests {
     struct Peer {
         far: DuplexStream,
         methods: Arc<Mutex<Vec<String>>>,
-        ended: tokio::task::JoinHandle<Result<(), String>>,
+        reader_task: tokio::task::JoinHandle<Result<(), String>>,
     }
 
     fn connect(opened_by: OpenedBy, timeouts: StreamTimeouts) -> Peer {
@@ -169,7 +169,7 @@ mod tests {
         let connection = Connection::new(write_half, TIMEOUT, address, CancellationToken::new());
         let received = Arc::<Mutex<Vec<String>>>::default();
         let methods = Arc::clone(&received);
-        let ended = tokio::spawn(async move {
+        let reader_task = tokio::spawn(async move {
             let handler: StreamHandler = Arc::new(move |message, _, _| {
                 let message = Message::from_parser(message).unwrap();
                 methods.lock().push(message.cseq_method().as_str().to_owned());
@@ -186,7 +186,7 @@ mod tests {
             };
             reader.run(read_half).await
         });
-        Peer { far, methods: received, ended }
+        Peer { far, methods: received, reader_task }
     }
 
     fn short_timeouts() -> StreamTimeouts {
@@ -212,14 +212,14 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_quiet_connection_of_ours_is_kept_alive_as_long_as_it_answers() {
+    async fn an_idle_outbound_connection_is_pinged_until_pongs_stop() {
         let mut peer = connect(OpenedBy::Us, short_timeouts());
         for _ in 0..3 {
             peer.expect("\r\n\r\n").await;
             peer.send("\r\n").await;
         }
         peer.expect("\r\n\r\n").await;
-        let result = timeout(TIMEOUT, peer.ended).await.unwrap().unwrap();
+        let result = timeout(TIMEOUT, peer.reader_task).await.unwrap().unwrap();
         assert_eq!(result, Err("the peer stopped answering keep-alives".to_owned()));
         let mut rest = Vec::new();
         peer.far.read_to_end(&mut rest).await.unwrap();
@@ -232,7 +232,7 @@ mod tests {
         let mut peer = connect(OpenedBy::Peer, short_timeouts());
         let burst = usize::try_from(FloodLimits::default().burst).unwrap();
         peer.send(&"\r\n\r\n".repeat(burst * 10)).await;
-        assert_eq!(timeout(TIMEOUT, peer.ended).await.unwrap().unwrap(), Ok(()));
+        assert_eq!(timeout(TIMEOUT, peer.reader_task).await.unwrap().unwrap(), Ok(()));
         let mut pongs = Vec::new();
         peer.far.read_to_end(&mut pongs).await.unwrap();
         assert!((burst..burst * 5).contains(&(pongs.len() / 2)), "{}", pongs.len() / 2);
@@ -245,7 +245,7 @@ mod tests {
         let mut peer = connect(OpenedBy::Us, StreamTimeouts { idle, ..short_timeouts() });
         let started_at = Instant::now();
         peer.expect("\r\n\r\n\r\n\r\n\r\n\r\n").await;
-        assert_eq!(timeout(TIMEOUT, peer.ended).await.unwrap().unwrap(), Ok(()));
+        assert_eq!(timeout(TIMEOUT, peer.reader_task).await.unwrap().unwrap(), Ok(()));
         assert!(started_at.elapsed() >= idle);
     }
 
@@ -267,7 +267,7 @@ mod tests {
         }
         assert_eq!(*peer.methods.lock(), ["OPTIONS", "BYE"]);
         peer.send("BYE sip:a@b SIP/2.0\r\nX: y\r\n\r\n").await;
-        let result = timeout(TIMEOUT, peer.ended).await.unwrap().unwrap().unwrap_err();
+        let result = timeout(TIMEOUT, peer.reader_task).await.unwrap().unwrap().unwrap_err();
         assert!(result.contains("no Content-Length"), "{result}");
     }
 }

@@ -1,5 +1,5 @@
-//! Repairs datagrams before parsing, so that nothing a peer sends is silently lost (defects 1 to 3
-//! in [`super`]'s list). Pure.
+//! Repairs messages before parsing, because `rsipstack` mishandles non-UTF-8 header bytes, a
+//! missing Content-Length and unknown methods, and would silently lose what the peer sent. Pure.
 
 use std::ops::Range;
 
@@ -87,20 +87,20 @@ pub(super) fn fix_content_length(datagram: &mut Vec<u8>) {
     if has_usable_length(datagram, end) {
         return;
     }
-    let arrived = datagram.len() - (end + 4);
+    let body_len = datagram.len() - (end + 4);
     if let Some(range) = length_header(&datagram[..end]) {
-        datagram.splice(range, format!(" {arrived}").into_bytes());
+        datagram.splice(range, format!(" {body_len}").into_bytes());
     } else {
-        datagram.splice(end..end, format!("\r\nContent-Length: {arrived}").into_bytes());
+        datagram.splice(end..end, format!("\r\nContent-Length: {body_len}").into_bytes());
     }
 }
 
 /// Whether Content-Length is present and no larger than the received body.
 fn has_usable_length(datagram: &[u8], end: usize) -> bool {
-    let arrived = datagram.len() - (end + 4);
+    let body_len = datagram.len() - (end + 4);
     length_header(&datagram[..end])
         .and_then(|range| std::str::from_utf8(&datagram[range]).ok()?.trim().parse::<usize>().ok())
-        .is_some_and(|declared| declared <= arrived)
+        .is_some_and(|declared| declared <= body_len)
 }
 
 /// Returns the index of the CRLF pair that ends the head.

@@ -120,11 +120,11 @@ impl<T: Clone + Send + 'static> DnsCache<T> {
         let answer = timeout(max_wait, async {
             let permit = permits.acquire_owned().await.ok()?;
             // A separate task holds the permit until the lookup finishes.
-            let query_count = tokio::spawn(async move {
+            let task = tokio::spawn(async move {
                 let _permit = permit;
                 query.await
             });
-            query_count.await.ok()?.ok()
+            task.await.ok()?.ok()
         });
         let (found, now) = (answer.await.ok().flatten(), Instant::now());
         match (found, previous) {
@@ -163,10 +163,10 @@ pub(super) struct Resolver {
 }
 
 impl Resolver {
-    pub(super) fn new(queries: DnsLookups) -> Self {
+    pub(super) fn new(lookups: DnsLookups) -> Self {
         Self {
-            addresses: DnsCache::new(queries.addresses),
-            services: DnsCache::new(queries.services),
+            addresses: DnsCache::new(lookups.addresses),
+            services: DnsCache::new(lookups.services),
         }
     }
 
@@ -180,7 +180,7 @@ impl Resolver {
         transport: Transport,
         seed: u64,
     ) -> Result<Vec<(IpAddr, u16)>, Unreachable> {
-        let unknown = || Unreachable::Name(host.to_owned());
+        let unresolved = || Unreachable::Name(host.to_owned());
         let default_port = transport.default_port();
         if let Some(address) = parse_ip_literal(host) {
             return Ok(vec![(address, port.unwrap_or(default_port))]);
@@ -194,17 +194,17 @@ impl Resolver {
                 let services = self.services.records(&name, max_wait).await;
                 if !services.is_empty() {
                     let services = srv::order(&services, seed);
-                    let query_count =
+                    let lookups =
                         services.iter().map(|service| self.host_addresses(&service.host, max_wait));
-                    let found = join_all(query_count).await;
+                    let found = join_all(lookups).await;
                     return merge(&services, found.into_iter().map(Some), host)
-                        .unwrap_or_else(|| Err(unknown()));
+                        .unwrap_or_else(|| Err(unresolved()));
                 }
                 (default_port, max_wait)
             }
         };
         let addresses = self.host_addresses(host, max_wait).await;
-        if addresses.is_empty() { Err(unknown()) } else { Ok(with_port(addresses, port)) }
+        if addresses.is_empty() { Err(unresolved()) } else { Ok(with_port(addresses, port)) }
     }
 
     /// Returns the result of [`Resolver::locate`], if it needs no lookup.
@@ -247,7 +247,7 @@ impl Resolver {
     }
 }
 
-/// Returns the servers' addresses in the servers' order, or `None` if one is not cached.
+/// Returns the servers' addresses in the servers' order, or `None` if those of one are not cached.
 fn merge(
     services: &[&SrvRecord],
     found: impl Iterator<Item = Option<Vec<IpAddr>>>,

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use yunling_switch_contract::{Peer, Transport};
 
 use super::failed_targets::FailedTargets;
-use super::{LostToken, Stack, Target, Unreachable};
+use super::{ConnectionLostToken, Stack, Target, Unreachable};
 use crate::sip::invite::LocalParty;
 
 /// The number of servers to try for one request. Each dead one costs several seconds.
@@ -23,7 +23,7 @@ pub(crate) struct ConnectedServer {
     pub target: Target,
     /// Our address as presented to this server.
     pub party: LocalParty,
-    pub lost: LostToken,
+    pub lost: ConnectionLostToken,
     /// The addresses of all servers that the trunk's name resolves to.
     pub servers: Arc<[IpAddr]>,
 }
@@ -71,7 +71,7 @@ impl Stack {
     }
 
     /// Returns where to connect if the connection of a trunk's INVITE closes (RFC 3261 §18.2.2).
-    pub(crate) fn fallback(
+    pub(crate) fn fallback_target(
         &self,
         mut source: Target,
         via_port: Option<u16>,

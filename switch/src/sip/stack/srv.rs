@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn weights_are_shares() {
+    fn first_choices_are_proportional_to_weight() {
         let services = [service(1, 60, "a"), service(1, 30, "b"), service(1, 10, "c")];
         let mut firsts = [0; 3];
         for seed in 0..10_000 {

@@ -31,7 +31,7 @@ const MAX_CONNECTIONS: usize = 4_096;
 /// Extra connections reserved for known peers, so that unknown ones cannot take them all.
 const KNOWN_HEADROOM: usize = 1_024;
 
-/// Each connection holds buffers and a task.
+/// The connection limit for one unknown source. Each connection holds buffers and a task.
 const MAX_PER_UNKNOWN_SOURCE: usize = 8;
 /// The limit for a trunk, or an office of phones behind one address.
 const MAX_PER_KNOWN_SOURCE: usize = 2_048;
@@ -51,9 +51,9 @@ pub(super) struct StreamTimeouts {
 
 impl StreamTimeouts {
     /// Uses the keep-alive times of RFC 5626 §4.4.1 and an idle timeout of ten minutes.
-    pub(super) const fn new(max_wait: Duration) -> Self {
+    pub(super) const fn new(io_timeout: Duration) -> Self {
         Self {
-            io: max_wait,
+            io: io_timeout,
             keep_alive: Duration::from_secs(95),
             pong: Duration::from_secs(10),
             idle: Duration::from_secs(600),
@@ -87,13 +87,13 @@ impl Connection {
     /// `lost` is cancelled when the connection becomes unusable.
     pub(super) fn new(
         write_half: WriteHalf<Box<dyn ByteStream>>,
-        max_wait: Duration,
+        io_timeout: Duration,
         local: SocketAddr,
         lost: CancellationToken,
     ) -> Self {
         Self {
             write_half: Arc::new(tokio::sync::Mutex::new(write_half)),
-            write_timeout: max_wait,
+            write_timeout: io_timeout,
             local,
             lost,
         }
@@ -260,12 +260,13 @@ impl Streams {
         max_wait: Duration,
     ) -> Result<Connection, Unreachable> {
         let cell = self.cell(target);
-        let network = |error: io::Error| Unreachable::Network(target.address, error.to_string());
+        let network_error =
+            |error: io::Error| Unreachable::Network(target.address, error.to_string());
         let in_handshake = AtomicBool::new(false);
         let opened = cell.get_or_try_init(|| async {
-            let stream = TcpStream::connect(target.address).await.map_err(network)?;
-            stream.set_nodelay(true).map_err(network)?;
-            let local = stream.local_addr().map_err(network)?;
+            let stream = TcpStream::connect(target.address).await.map_err(network_error)?;
+            stream.set_nodelay(true).map_err(network_error)?;
+            let local = stream.local_addr().map_err(network_error)?;
             let byte_stream: Box<dyn ByteStream> = match target.transport {
                 Transport::Tls => {
                     in_handshake.store(true, Ordering::Relaxed);
@@ -283,7 +284,7 @@ impl Streams {
         let opened = timeout(max_wait, opened).await.unwrap_or_else(|_elapsed| {
             Err(match in_handshake.load(Ordering::Relaxed) {
                 true => self.tls.handshake_timed_out(target.listener),
-                false => network(io::ErrorKind::TimedOut.into()),
+                false => network_error(io::ErrorKind::TimedOut.into()),
             })
         });
         match opened {
@@ -357,10 +358,10 @@ impl Streams {
         let connection =
             Connection::new(write_half, self.timeouts.io, local, self.stop.child_token());
         let (streams, cell, peer) = (Arc::clone(self), Arc::clone(cell), target.address);
-        let open = connection.clone();
+        let task_connection = connection.clone();
         tokio::spawn(async move {
             let reader = Reader {
-                connection: &open,
+                connection: &task_connection,
                 target,
                 opened_by,
                 timeouts: streams.timeouts,
@@ -371,7 +372,7 @@ impl Streams {
             // After a reader panic, the connection must close, or it would be written to but never
             // read.
             let read = AssertUnwindSafe(read).catch_unwind();
-            match open.lost.run_until_cancelled(read).await {
+            match task_connection.lost.run_until_cancelled(read).await {
                 Some(Ok(Err(reason))) => {
                     tracing::warn!(%peer, why = %reason, "closed a SIP connection");
                 }
@@ -384,8 +385,8 @@ impl Streams {
                 Some(Ok(Ok(()))) | None => {}
             }
             streams.remove(target, &cell);
-            open.lost.cancel();
-            open.close().await;
+            task_connection.lost.cancel();
+            task_connection.close().await;
         });
         connection
     }
@@ -393,20 +394,24 @@ impl Streams {
     /// Whether the connection limits are reached for an address.
     fn is_full_for(&self, ip: IpAddr) -> bool {
         let connections = self.connections.lock();
-        let (total, per_source) = if self.flood.is_known(ip) {
+        let (max_total, max_per_source) = if self.flood.is_known(ip) {
             (MAX_CONNECTIONS + KNOWN_HEADROOM, MAX_PER_KNOWN_SOURCE)
         } else {
             (MAX_CONNECTIONS, MAX_PER_UNKNOWN_SOURCE)
         };
         let source = Source::from(ip);
-        let held = connections.keys().filter(|(_, peer, _)| Source::from(peer.ip()) == source);
-        connections.len() >= total || held.take(per_source).count() == per_source
+        let from_source =
+            connections.keys().filter(|(_, peer, _)| Source::from(peer.ip()) == source);
+        connections.len() >= max_total || from_source.take(max_per_source).count() == max_per_source
     }
 
     /// Removes this connection, but not a newer one to the same target.
     fn remove(&self, target: Target, cell: &ConnectionCell) {
         let mut connections = self.connections.lock();
-        if connections.get(&connection_key(target)).is_some_and(|known| Arc::ptr_eq(known, cell)) {
+        if connections
+            .get(&connection_key(target))
+            .is_some_and(|current| Arc::ptr_eq(current, cell))
+        {
             connections.remove(&connection_key(target));
         }
     }

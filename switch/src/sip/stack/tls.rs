@@ -115,8 +115,8 @@ impl TlsClient {
             return Err(Unreachable::Tls("the peer's inbound connection is closed".to_owned()));
         };
         let config = self.client_config(&trust).await.map_err(TlsFailure::count)?;
-        let bare = host.trim_start_matches('[').trim_end_matches(']').to_owned();
-        let name = ServerName::try_from(bare).map_err(|_invalid| {
+        let unbracketed_host = host.trim_start_matches('[').trim_end_matches(']').to_owned();
+        let name = ServerName::try_from(unbracketed_host).map_err(|_invalid| {
             TlsFailure::new("name", format!("{host} is not a valid TLS server name")).count()
         })?;
         let handshake = TlsConnector::from(config).connect(name, stream);
@@ -141,7 +141,7 @@ impl TlsClient {
     /// Returns the client configuration for a trust setting. It is cached, because loading
     /// certificates is slow.
     async fn client_config(&self, trust: &TlsTrust) -> Result<Arc<ClientConfig>, TlsFailure> {
-        let state = {
+        let cached = {
             let state = self.state.lock();
             state
                 .clients
@@ -149,7 +149,7 @@ impl TlsClient {
                 .find(|(other, _)| other == trust)
                 .map(|(_, client)| Arc::clone(client))
         };
-        if let Some(client) = state {
+        if let Some(client) = cached {
             return Ok(client);
         }
         let builder = ClientConfig::builder_with_provider(Arc::clone(&self.provider))
@@ -265,11 +265,11 @@ impl TlsFailure {
 /// Summarises a certificate's names for an error message.
 fn summarize_names(presented: &[String]) -> String {
     // rustls writes them as `DnsName("sip.example")`.
-    let bare = |name: &String| name.split('"').nth(1).unwrap_or(name).to_owned();
+    let unquote = |name: &String| name.split('"').nth(1).unwrap_or(name).to_owned();
     match presented {
         [] => "no name".to_owned(),
-        [one] => bare(one),
-        [first, others @ ..] => format!("{} and {} others", bare(first), others.len()),
+        [one] => unquote(one),
+        [first, others @ ..] => format!("{} and {} others", unquote(first), others.len()),
     }
 }
 

@@ -13,7 +13,7 @@ const MAX_WEBSOCKETS: usize = 16_384;
 #[derive(Default)]
 pub(super) struct WebSockets {
     open: HashMap<usize, Arc<WebSocket>>,
-    opened: usize,
+    total_opened: usize,
 }
 
 impl Stack {
@@ -23,8 +23,8 @@ impl Stack {
         if sockets.open.len() >= MAX_WEBSOCKETS || self.stop.is_cancelled() {
             return None;
         }
-        sockets.opened += 1;
-        let listener = Target::FIRST_WEBSOCKET + sockets.opened;
+        sockets.total_opened += 1;
+        let listener = Target::FIRST_WEBSOCKET + sockets.total_opened;
         let target = Target { transport: Transport::Tcp, address: socket.remote, listener };
         sockets.open.insert(listener, Arc::new(socket));
         Some(target)

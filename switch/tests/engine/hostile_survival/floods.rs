@@ -102,7 +102,7 @@ async fn an_unknown_peer_holds_few_connections() {
     });
     let open = open.await.unwrap();
     assert!((1..=8).contains(&open), "{open} connections were served");
-    assert!(rig.switch.is_bound());
+    assert!(rig.switch.is_healthy());
 }
 
 /// Whether the engine responds instead of closing the connection.

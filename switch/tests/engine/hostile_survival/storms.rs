@@ -130,7 +130,7 @@ async fn other_calls_continue_during_a_signalling_storm() {
         neighbour.set_read_timeout(Some(Duration::from_millis(500))).unwrap();
         let unknown_peers = [socket(unique_address(), 0), socket(unique_address(), 0)];
         let started_at = Instant::now();
-        let mut half = 0;
+        let mut halfway_bytes = 0;
         for number in 0..SIP_DATAGRAMS {
             let datagram = mutator.mutate(&seeds, &mut rng);
             let from = match rng.usize(..10) {
@@ -144,12 +144,12 @@ async fn other_calls_continue_during_a_signalling_storm() {
                 barrier(&neighbour, engine, number);
             }
             if number == SIP_DATAGRAMS / 2 {
-                half = resident_bytes();
+                halfway_bytes = resident_bytes();
             }
         }
         barrier(&neighbour, engine, SIP_DATAGRAMS);
         eprintln!("{SIP_DATAGRAMS} datagrams in {:?}", started_at.elapsed());
-        half
+        halfway_bytes
     });
     let memory = [before, storm.await.unwrap(), resident_bytes()];
     let phone_stats = other_phone.stop();
@@ -186,7 +186,7 @@ async fn other_calls_continue_during_a_media_storm() {
         let unknown_peer = socket(unique_address(), 0);
         let packets: Vec<Vec<u8>> = (0..20_000).map(|_| mutator.mutate(&seeds, &mut rng)).collect();
         let started_at = Instant::now();
-        let mut half = 0;
+        let mut halfway_bytes = 0;
         let continues =
             |number: &usize| *number < MEDIA_PACKETS || started_at.elapsed() < MIN_MEDIA_STORM;
         for number in (0..).take_while(continues) {
@@ -202,11 +202,11 @@ async fn other_calls_continue_during_a_media_storm() {
                 _ => rtp.send_to(packet, target_media),
             };
             if number == MEDIA_PACKETS / 2 {
-                half = resident_bytes();
+                halfway_bytes = resident_bytes();
             }
         }
         eprintln!("at least {MEDIA_PACKETS} packets in {:?}", started_at.elapsed());
-        half
+        halfway_bytes
     });
     let memory = [before, storm.await.unwrap(), resident_bytes()];
     let phone_stats = other_phone.stop();
@@ -229,10 +229,10 @@ async fn check_after(rig: &Rig, memory: &[usize; 3], phone_stats: &super::phone:
         phone_stats.max_gap(),
         phone_stats.fraction_within(30) * 100.0
     );
-    let [before, half, end] = *memory;
-    let (growth, late) = (end.saturating_sub(before), end.saturating_sub(half));
+    let [before, halfway_bytes, end] = *memory;
+    let (growth, late_growth) = (end.saturating_sub(before), end.saturating_sub(halfway_bytes));
     assert!(growth < MAX_GROWTH_BYTES, "{} MiB more", growth >> 20);
-    assert!(late <= MAX_LATE_GROWTH_BYTES, "{late} bytes more in the second half");
+    assert!(late_growth <= MAX_LATE_GROWTH_BYTES, "{late_growth} bytes more in the second half");
     assert!(
         phone_stats.gaps.len() > 50,
         "the other call hears nothing: {}",
@@ -254,7 +254,7 @@ async fn check_after(rig: &Rig, memory: &[usize; 3], phone_stats: &super::phone:
     rig.until_ended(&leg).await;
     phone.stop();
     rig.until_idle().await;
-    assert!(rig.switch.is_bound());
+    assert!(rig.switch.is_healthy());
     counters::assert_nothing_panicked();
 }
 

@@ -26,15 +26,15 @@ fn message(row: &Row) -> Vec<u8> {
 async fn udp_torture_outcomes_match_the_table() {
     let rig = Rig::start(UNLIMITED).await;
     let engine = rig.udp();
-    let wrong = tokio::task::spawn_blocking(move || {
+    let mismatches = tokio::task::spawn_blocking(move || {
         let ip = unique_address();
         let sockets = PORTS.map(|port| socket(ip, port));
         let outcome = |row: &Row| send_udp(row, engine, ip, &sockets);
         differences(outcome, |row| row.udp)
     });
-    let wrong = wrong.await.unwrap();
-    assert!(wrong.is_empty(), "{wrong:#?}");
-    assert!(rig.switch.is_bound());
+    let mismatches = mismatches.await.unwrap();
+    assert!(mismatches.is_empty(), "{mismatches:#?}");
+    assert!(rig.switch.is_healthy());
     counters::assert_nothing_panicked();
 }
 
@@ -42,12 +42,12 @@ async fn udp_torture_outcomes_match_the_table() {
 async fn tcp_torture_outcomes_match_the_table() {
     let rig = Rig::start(UNLIMITED).await;
     let engine = rig.tcp();
-    let wrong = tokio::task::spawn_blocking(move || {
+    let mismatches = tokio::task::spawn_blocking(move || {
         differences(|row| send_tcp(row, engine), |row| row.tcp)
     });
-    let wrong = wrong.await.unwrap();
-    assert!(wrong.is_empty(), "{wrong:#?}");
-    assert!(rig.switch.is_bound());
+    let mismatches = mismatches.await.unwrap();
+    assert!(mismatches.is_empty(), "{mismatches:#?}");
+    assert!(rig.switch.is_healthy());
     counters::assert_nothing_panicked();
 }
 

@@ -6,7 +6,8 @@
 pub(crate) enum Outcome {
     /// A response with this status.
     Status(u16),
-    /// Dropped silently and counted under this reason.
+    /// Dropped silently, and counted in `switch_sip_dropped_total` under this label. `torn` is a
+    /// framing error on a stream, and `nobody` is a response that matches no request of ours.
     Dropped(&'static str),
     /// The engine waits for the rest of the message until the stream ends or is idle for too long.
     Incomplete,

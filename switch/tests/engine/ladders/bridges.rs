@@ -27,8 +27,8 @@ fn dial(rig: &Rig, leg: LegId, phone: &Phone) {
         .unwrap();
 }
 
-fn hear(rig: &Rig, leg: LegId, source: LegId) {
-    rig.switch.send(Command::Hear { leg, sources: vec![source] }).unwrap();
+fn set_audio_source(rig: &Rig, leg: LegId, source: LegId) {
+    rig.switch.send(Command::SetAudioSources { leg, sources: vec![source] }).unwrap();
 }
 
 /// Starts a rig with an answered caller leg.
@@ -56,8 +56,8 @@ async fn audio_is_bridged_through_early_media_answer_codec_change_and_hold() {
     let mut callee_phone = Phone::new();
     dial(&rig, callee(), &callee_phone);
     // Set before the callee's media exists.
-    hear(&rig, caller(), callee());
-    hear(&rig, callee(), caller());
+    set_audio_source(&rig, caller(), callee());
+    set_audio_source(&rig, callee(), caller());
     callee_phone.recv_invite();
     callee_phone.respond_with_sdp("183 Session Progress", PCMA);
     rig.until("Ringing 183 early").await;
@@ -100,8 +100,8 @@ async fn only_the_fork_that_answers_is_heard() {
     let (rig, mut caller_phone) = rig_with_caller().await;
     let mut first_branch = Phone::new();
     dial(&rig, callee(), &first_branch);
-    hear(&rig, caller(), callee());
-    hear(&rig, callee(), caller());
+    set_audio_source(&rig, caller(), callee());
+    set_audio_source(&rig, callee(), caller());
     first_branch.recv_invite();
     first_branch.respond_with_sdp("183 Session Progress", PCMA);
     first_branch.assert_heard_by(&caller_phone, (PCMA, 1), (PCMA, 1));
@@ -148,7 +148,7 @@ async fn a_recording_is_reported_when_it_completes_or_fails() {
     callee_phone.respond_with_sdp("200 OK", PCMA);
     callee_phone.sip.recv("ACK");
     rig.until_count("Answered", 2).await;
-    hear(&rig, caller(), callee());
+    set_audio_source(&rig, caller(), callee());
     // Record more than a frame or two, which is all that the steps above take on a fast machine.
     while started_at.elapsed() < Duration::from_millis(200) {
         callee_phone.assert_heard_by(&caller_phone, (PCMA, 1), (PCMA, 1));

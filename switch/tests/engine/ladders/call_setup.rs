@@ -125,7 +125,7 @@ async fn challenges_are_answered() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stale_nonce_is_answered_once_more_and_a_bye_may_be_challenged() {
+async fn a_stale_nonce_is_retried_and_a_bye_may_be_challenged() {
     let challenge = "WWW-Authenticate: Digest realm=\"r\", nonce=\"n1\", qop=\"auth\"\n";
     let stale = "WWW-Authenticate: Digest realm=\"r\", nonce=\"n2\", qop=\"auth\", stale=true\n";
     run_notice(

@@ -9,13 +9,13 @@ use super::support::rig::{Rig, config, wait_for};
 use super::support::scripted_peer::SDP;
 use super::support::user_agent::UserAgent;
 
-fn registered(mut phone: UserAgent) -> UserAgent {
+fn register(mut phone: UserAgent) -> UserAgent {
     phone.register("1001@Acme", "secret", "", 200);
     phone
 }
 
-fn udp(rig: &Rig) -> UserAgent {
-    registered(UserAgent::udp(rig, "127.0.0.1"))
+fn registered_udp_phone(rig: &Rig) -> UserAgent {
+    register(UserAgent::udp(rig, "127.0.0.1"))
 }
 
 /// Returns whether each binding is reachable, oldest first.
@@ -41,7 +41,7 @@ fn hold(phone: &mut UserAgent) {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_unresponsive_device_is_skipped_until_it_responds_again() {
     let rig = Rig::start().await;
-    let (mut older, mut newer) = (udp(&rig), udp(&rig));
+    let (mut older, mut newer) = (registered_udp_phone(&rig), registered_udp_phone(&rig));
     for count in 1..=2 {
         dial(&rig, None);
         let invite = older.recv("INVITE");
@@ -59,7 +59,7 @@ async fn an_unresponsive_device_is_skipped_until_it_responds_again() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_leg_ends_by_itself_after_the_last_device() {
     let rig = Rig::start().await;
-    let (_older, mut newer) = (udp(&rig), udp(&rig));
+    let (_older, mut newer) = (registered_udp_phone(&rig), registered_udp_phone(&rig));
     dial(&rig, None);
     newer.respond_ok("OPTIONS");
     rig.until("Ended").await;
@@ -70,7 +70,7 @@ async fn the_leg_ends_by_itself_after_the_last_device() {
 #[tokio::test(flavor = "multi_thread")]
 async fn any_request_makes_a_timed_out_device_reachable_again() {
     let rig = Rig::start().await;
-    let mut phone = udp(&rig);
+    let mut phone = registered_udp_phone(&rig);
     dial(&rig, None);
     phone.recv("INVITE");
     rig.hang_up(HangUpReason::NoReply);
@@ -87,7 +87,7 @@ async fn any_request_makes_a_timed_out_device_reachable_again() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_next_device_is_called_when_a_ringing_devices_connection_closes() {
     let rig = Rig::start().await;
-    let (mut older, mut newer) = (udp(&rig), registered(UserAgent::tcp(&rig)));
+    let (mut older, mut newer) = (registered_udp_phone(&rig), register(UserAgent::tcp(&rig)));
     dial(&rig, None);
     let invite = newer.recv("INVITE");
     newer.respond(&invite, "180 Ringing", "");
@@ -104,7 +104,7 @@ async fn keep_alives_find_an_idle_phone_that_has_gone_and_come_back() {
     let mut config = config();
     config.timers.second = Duration::from_millis(10);
     let rig = Rig::with(config).await;
-    let mut phone = udp(&rig);
+    let mut phone = registered_udp_phone(&rig);
     phone.respond_ok("OPTIONS");
     wait_for(|| (reachable(&rig) == [false]).then_some(()));
     wait_for(|| {
@@ -116,12 +116,12 @@ async fn keep_alives_find_an_idle_phone_that_has_gone_and_come_back() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_dialog_follows_a_phone_to_its_new_port_but_not_to_another_device() {
     let rig = rig_with_short_silence().await;
-    let mut phone = udp(&rig);
+    let mut phone = registered_udp_phone(&rig);
     dial(&rig, None);
     let invite = phone.recv("INVITE");
     phone.pick_up(&invite, SDP);
     hold(&mut phone);
-    let mut other = udp(&rig);
+    let mut other = registered_udp_phone(&rig);
     let probe = other.recv("OPTIONS");
     other.respond(&probe, "481 Call Does Not Exist", "");
     // The retransmission shows that the 481 did not count.
@@ -129,7 +129,7 @@ async fn a_dialog_follows_a_phone_to_its_new_port_but_not_to_another_device() {
     phone.respond_ok("OPTIONS");
     phone.send("INFO", 7, "", "");
     phone.expect(200, "7 INFO");
-    let mut moved = udp(&rig);
+    let mut moved = registered_udp_phone(&rig);
     rig.hang_up(HangUpReason::Normal);
     moved.respond_ok("BYE");
     rig.until("Ended LocalBye").await;
@@ -138,7 +138,7 @@ async fn a_dialog_follows_a_phone_to_its_new_port_but_not_to_another_device() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_silent_holding_phone_is_probed_until_it_has_gone() {
     let rig = rig_with_short_silence().await;
-    let mut phone = udp(&rig);
+    let mut phone = registered_udp_phone(&rig);
     dial(&rig, None);
     let invite = phone.recv("INVITE");
     phone.pick_up(&invite, &format!("{SDP}a=inactive\r\n"));

@@ -10,7 +10,7 @@ use super::support::rig::{Rig, peer};
 
 const ANSWERED: [Step; 3] = [Recv("INVITE"), RespondSdp("200 OK", AUDIO), Recv("ACK")];
 const OUR_BYE: [Step; 2] = [Recv("BYE"), Respond("200 OK", "")];
-/// A play that outlasts the peer's requests, even if sipp stalls.
+/// The length of a play that outlasts the peer's requests, even if sipp stalls.
 const SCRIPT_MS: u32 = 5_000;
 
 /// Plays for `play_ms` after the answer, and hangs up at the given event.
@@ -81,19 +81,19 @@ async fn hold_resume_offerless_re_invite_and_update_are_accepted() {
         m=audio [media_port] RTP/AVP 8\na=sendonly";
     let resume_sdp = "v=0\no=- 1 3 IN IP4 [local_ip]\ns=-\nc=IN IP4 [local_ip]\nt=0 0\n\
         m=audio [media_port] RTP/AVP 8";
-    let sdp = "Content-Type: application/sdp\n";
+    let content_type = "Content-Type: application/sdp\n";
     let steps = [
         &ANSWERED[..],
         &[
-            SendBody("INVITE", 1, sdp, hold_sdp),
+            SendBody("INVITE", 1, content_type, hold_sdp),
             CheckStatus(200, "a=recvonly"),
             Send("ACK", 1, ""),
-            SendBody("UPDATE", 2, sdp, resume_sdp),
+            SendBody("UPDATE", 2, content_type, resume_sdp),
             CheckStatus(200, "a=sendrecv"),
             // An offerless re-INVITE: our offer is in the 200, and the answer is in the ACK.
             Send("INVITE", 3, ""),
             CheckStatus(200, "m=audio [0-9]+ RTP/AVP 8 0 101"),
-            SendBody("ACK", 3, sdp, resume_sdp),
+            SendBody("ACK", 3, content_type, resume_sdp),
             Send("UPDATE", 4, ""),
             RecvStatus(200),
         ],

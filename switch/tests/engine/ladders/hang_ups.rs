@@ -8,12 +8,12 @@ use super::support::rig::{Rig, over_tcp, peer};
 use super::support::scripted_peer::{SDP, ScriptedPeer};
 use super::support::scripted_tcp_peer::ScriptedTcpPeer;
 
-/// Dials, and hangs up at the event that starts with `line`.
-async fn hang_up_at(steps: &[Step], line: &str, reason: HangUpReason, expected: &[&str]) {
+/// Dials, and hangs up at the event whose text starts with `event`.
+async fn hang_up_at(steps: &[Step], event: &str, reason: HangUpReason, expected: &[&str]) {
     let carrier = Carrier::start(steps).await;
     let rig = Rig::start().await;
     rig.dial(peer(carrier.port));
-    rig.until(line).await;
+    rig.until(event).await;
     rig.hang_up(reason);
     rig.hang_up(HangUpReason::PlatformFault);
     rig.until("Ended").await;
@@ -144,7 +144,7 @@ async fn a_lost_acknowledgement_of_a_failure_is_sent_again_after_the_end() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_carrier_that_ignores_the_cancel_does_not_hold_us_up() {
+async fn the_leg_ends_even_if_the_cancel_gets_no_response() {
     let mut carrier = ScriptedPeer::new();
     let rig = Rig::start().await;
     rig.dial(peer(carrier.port()));
@@ -160,7 +160,7 @@ async fn a_carrier_that_ignores_the_cancel_does_not_hold_us_up() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_bye_that_is_never_answered_does_not_hold_us_up() {
+async fn the_leg_ends_even_if_the_bye_gets_no_response() {
     let mut carrier = ScriptedPeer::new();
     let rig = Rig::start().await;
     rig.dial(peer(carrier.port()));
@@ -273,15 +273,15 @@ async fn a_second_branch_that_answers_is_ended_and_the_first_goes_on() {
     carrier.tag = "other";
     carrier.respond_with_sdp(&invite, "200 OK");
     assert!(carrier.recv("ACK").contains(";tag=other"));
-    let fork = carrier.recv("BYE");
-    assert!(fork.contains(";tag=other"));
-    carrier.respond(&fork, "200 OK");
+    let fork_bye = carrier.recv("BYE");
+    assert!(fork_bye.contains(";tag=other"));
+    carrier.respond(&fork_bye, "200 OK");
     rig.hang_up(HangUpReason::Normal);
     let bye = carrier.recv("BYE");
     assert!(bye.contains(";tag=hand"));
     let via =
         |request: &str| request.lines().find(|line| line.starts_with("Via")).unwrap().to_owned();
-    assert_ne!(via(&fork), via(&bye), "a proxy would take it for a repetition");
+    assert_ne!(via(&fork_bye), via(&bye), "a proxy would take it for a repetition");
     carrier.respond(&bye, "200 OK");
     rig.until("Ended").await;
     rig.assert_ladder(&["Answered PCMA 20", "Ended LocalBye"]);
@@ -301,6 +301,6 @@ async fn closing_the_engine_hangs_up_live_calls() {
     assert!(bye.contains("Reason: Q.850;cause=41"), "{bye}");
     carrier.respond(&bye, "200 OK");
     closing.await.unwrap();
-    assert!(!rig.switch.is_bound());
+    assert!(!rig.switch.is_healthy());
     rig.assert_ladder(&["Answered PCMA 20", "Ended LocalBye"]);
 }

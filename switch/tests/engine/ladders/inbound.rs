@@ -75,19 +75,20 @@ async fn a_call_completes_over_udp_and_tcp() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_source_selects_the_trunks() {
     let rig = Rig::start().await;
-    let mut agents =
+    let mut callers =
         ["127.0.0.1", "127.0.0.1", "127.0.1.7", "127.0.2.7"].map(|ip| UserAgent::udp(&rig, ip));
-    let wide = TrunkPlan { accept_from: vec![([127, 0, 1, 0].into(), 24)], ..trunk("b", 9) };
-    rig.switch.set_trunks(vec![trunk("a", agents[0].address.port()), wide]);
-    for (agent, names) in agents.iter_mut().zip([&["a"][..], &["a", "b"], &["b"]]) {
-        agent.send("INVITE", 1, "", SDP);
+    let subnet_trunk =
+        TrunkPlan { accept_from: vec![([127, 0, 1, 0].into(), 24)], ..trunk("b", 9) };
+    rig.switch.set_trunks(vec![trunk("a", callers[0].address.port()), subnet_trunk]);
+    for (caller, names) in callers.iter_mut().zip([&["a"][..], &["a", "b"], &["b"]]) {
+        caller.send("INVITE", 1, "", SDP);
         let call = rig.incoming();
         assert_eq!(call.source, Source::Trunks(names.iter().map(|name| (*name).into()).collect()));
         rig.switch.refuse(call.id, 404);
-        assert_eq!(agent.expect(404, "1 INVITE"), agent.recv(""), "repeated until the ACK");
+        assert_eq!(caller.expect(404, "1 INVITE"), caller.recv(""), "repeated until the ACK");
     }
-    agents[3].send("INVITE", 1, "", SDP);
-    agents[3].expect(403, "1 INVITE");
+    callers[3].send("INVITE", 1, "", SDP);
+    callers[3].expect(403, "1 INVITE");
     rig.assert_ladder(&[]);
 }
 

@@ -21,20 +21,20 @@ fn invited(peer: Peer) -> Orphan {
     Orphan::Invited { peer, attempt: 0, to: "13800138000".into(), from: "01080001001".into() }
 }
 
-fn reap(rig: &Rig, orphan: Orphan) {
+fn end_orphan(rig: &Rig, orphan: Orphan) {
     let orphan = Box::new(orphan);
-    rig.switch.send(Command::Reap { leg: rig.leg.clone(), owner: Owner(7), orphan }).unwrap();
+    rig.switch.send(Command::EndOrphan { leg: rig.leg.clone(), owner: Owner(7), orphan }).unwrap();
 }
 
 /// Kills an engine in mid-call: its tasks stop, its sockets close, and nothing more is sent to the
 /// carrier.
-async fn killed_at(line: &'static str, port: u16, peer: Peer) -> Rig {
+async fn killed_at(event: &'static str, port: u16, peer: Peer) -> Rig {
     let run_engine = move || {
         let runtime = tokio::runtime::Runtime::new().unwrap();
         let rig = runtime.block_on(async {
             let rig = Rig::with(config_at_port(port)).await;
             rig.dial(peer);
-            rig.until(line).await;
+            rig.until(event).await;
             rig
         });
         runtime.shutdown_timeout(Duration::from_secs(5));
@@ -65,7 +65,7 @@ async fn an_orphaned_ringing_phone_is_cancelled() {
     let (port, peer) = (free_port(), peer(carrier.port));
     drop(killed_at("Ringing", port, peer.clone()).await);
     let rig = restart(port).await;
-    reap(&rig, invited(peer));
+    end_orphan(&rig, invited(peer));
     rig.until("Reaped NeverAnswered").await;
     carrier.assert_passed().await;
     assert_eq!(rig.lines().len(), 1, "{:?}", rig.lines());
@@ -73,7 +73,7 @@ async fn an_orphaned_ringing_phone_is_cancelled() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_orphan_challenged_twice_is_cancelled_by_its_third_cseq() {
-    let unknown = Respond("481 Call/Transaction Does Not Exist", "");
+    let respond_481 = Respond("481 Call/Transaction Does Not Exist", "");
     let carrier = Carrier::start(&[
         Recv("INVITE"),
         Respond(
@@ -87,15 +87,15 @@ async fn an_orphan_challenged_twice_is_cancelled_by_its_third_cseq() {
         Recv("INVITE"),
         Respond("180 Ringing", ""),
         Check("CANCEL", "CSeq: 1 CANCEL"),
-        unknown,
+        respond_481,
         Check("CANCEL", "CSeq: 2 CANCEL"),
-        unknown,
+        respond_481,
         Check("CANCEL", "CSeq: 3 CANCEL"),
         Respond("200 OK", ""),
         Check("CANCEL", "CSeq: 4 CANCEL"),
-        unknown,
+        respond_481,
         Check("CANCEL", "CSeq: 5 CANCEL"),
-        unknown,
+        respond_481,
         Step::RespondToInvite("487 Request Terminated", ""),
         Check("ACK", "CSeq: 3 ACK"),
     ])
@@ -103,7 +103,7 @@ async fn an_orphan_challenged_twice_is_cancelled_by_its_third_cseq() {
     let (port, peer) = (free_port(), with_password(peer(carrier.port)));
     drop(killed_at("Ringing", port, peer.clone()).await);
     let rig = restart(port).await;
-    reap(&rig, invited(peer));
+    end_orphan(&rig, invited(peer));
     rig.until("Reaped NeverAnswered").await;
     carrier.assert_passed().await;
 }
@@ -123,7 +123,7 @@ async fn an_orphan_that_answers_late_is_acknowledged_and_ended() {
     let (port, peer) = (free_port(), peer(carrier.port));
     drop(killed_at("Ringing", port, peer.clone()).await);
     let rig = restart(port).await;
-    reap(&rig, invited(peer));
+    end_orphan(&rig, invited(peer));
     rig.until("Reaped Ended").await;
     carrier.assert_passed().await;
 }
@@ -139,26 +139,26 @@ async fn an_answered_orphan_is_ended_from_its_stored_dialog() {
     ])
     .await;
     let (port, peer) = (free_port(), peer(carrier.port));
-    let dead = killed_at("Answered", port, peer.clone()).await;
-    let dialog = dead.dialog();
-    drop(dead);
+    let killed_rig = killed_at("Answered", port, peer.clone()).await;
+    let dialog = killed_rig.dialog();
+    drop(killed_rig);
     let rig = restart(port).await;
-    reap(&rig, Orphan::Answered { peer, dialog });
+    end_orphan(&rig, Orphan::Answered { peer, dialog });
     rig.until("Reaped Ended").await;
     carrier.assert_passed().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_orphan_unknown_to_the_carrier_ends_in_seconds() {
-    let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
+    let silent_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
     let rig = Rig::start().await;
-    reap(&rig, invited(peer(silent.local_addr().unwrap().port())));
+    end_orphan(&rig, invited(peer(silent_peer.local_addr().unwrap().port())));
     rig.until("Reaped Unknown(Termination { kind: NoReply, sip_code: None").await;
 
     let carrier =
         Carrier::start(&[Recv("CANCEL"), Respond("481 Call/Transaction Does Not Exist", "")]).await;
     let rig = Rig::start().await;
-    reap(&rig, invited(peer(carrier.port)));
+    end_orphan(&rig, invited(peer(carrier.port)));
     rig.until("Reaped Unknown(Termination { kind: NoReply, sip_code: Some(481)").await;
     assert_eq!(rig.lines().len(), 1);
 }
@@ -207,7 +207,7 @@ async fn an_inbound_call_is_ended_whether_answered_or_ringing() {
         };
         let (mut carrier, dialog) = tokio::task::spawn_blocking(run_engine).await.unwrap();
         let rig = Rig::with(config_at_port(port)).await;
-        reap(&rig, Orphan::Answered { peer: peer(carrier.address.port()), dialog });
+        end_orphan(&rig, Orphan::Answered { peer: peer(carrier.address.port()), dialog });
         let bye = carrier.recv("BYE");
         if is_answered {
             carrier.respond(&bye, "200 OK", "");

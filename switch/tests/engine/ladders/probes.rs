@@ -49,13 +49,13 @@ async fn any_response_but_408_and_503_means_alive() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn failed_probes_are_counted_and_reported_with_a_reason() {
-    let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
+    let silent_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
     let rig = Rig::with(fast_timers()).await;
-    let mut refusing = over_tcp(peer(super::support::carrier::free_port()));
-    refusing.name = "refusing".into();
+    let mut refusing_peer = over_tcp(peer(super::support::carrier::free_port()));
+    refusing_peer.name = "refusing".into();
     rig.set_trunks(&[
-        probed_trunk(peer(silent.local_addr().unwrap().port())),
-        probed_trunk(refusing),
+        probed_trunk(peer(silent_peer.local_addr().unwrap().port())),
+        probed_trunk(refusing_peer),
     ]);
     rig.until_trunk("sipp", "Silent", 3).await;
     rig.until_trunk("refusing", "Silent", 3).await;

@@ -100,7 +100,7 @@ async fn sha256_credentials_can_be_retransmitted_but_not_replayed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_office_registers_from_one_address() {
+async fn many_phones_register_from_one_address() {
     for connect in [|rig: &Rig| UserAgent::udp(rig, "127.0.0.1"), UserAgent::tcp] {
         let rig = Rig::start().await;
         let mut office = Vec::new();

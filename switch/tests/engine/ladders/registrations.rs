@@ -127,9 +127,9 @@ async fn a_registrar_that_comes_back_is_found_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn removing_a_trunk_unregisters_only_that_trunk() {
-    let registered = [Recv("REGISTER"), Respond("200 OK", "Expires: 100000\n")];
-    let unregistered = [Check("REGISTER", "Expires: 0"), Respond("200 OK", "")];
-    let steps = [registered, unregistered].concat();
+    let register_steps = [Recv("REGISTER"), Respond("200 OK", "Expires: 100000\n")];
+    let unregister_steps = [Check("REGISTER", "Expires: 0"), Respond("200 OK", "")];
+    let steps = [register_steps, unregister_steps].concat();
     let carriers = [Carrier::start(&steps).await, Carrier::start(&steps).await];
     let rig = Rig::with(fast_timers()).await;
     let plan = |name: &str, port| {
@@ -156,19 +156,20 @@ async fn a_trunk_that_changes_is_not_unregistered_in_between() {
     let register_steps = [Recv("REGISTER"), Respond("200 OK", "Expires: 600\n")];
     let unregister_steps = [Check("REGISTER", "Expires: 0"), Respond("200 OK", "")];
     // sipp treats a new Call-ID as another call.
-    let before = Carrier::start(&register_steps).await;
+    let first_registrar = Carrier::start(&register_steps).await;
     let rig = Rig::with(fast_timers()).await;
-    let plan = registering_trunk(peer(before.port));
+    let plan = registering_trunk(peer(first_registrar.port));
     rig.set_trunks(std::slice::from_ref(&plan));
     rig.until_trunk("sipp", "Registered", 1).await;
-    let port = before.port;
-    before.assert_passed().await;
-    let after = Carrier::at_port(&[register_steps, unregister_steps].concat(), port).await;
+    let port = first_registrar.port;
+    first_registrar.assert_passed().await;
+    let second_registrar =
+        Carrier::at_port(&[register_steps, unregister_steps].concat(), port).await;
     let changed = with_password(plan.peer.clone());
     rig.set_trunks(&[registering_trunk(changed)]);
     rig.until_trunk("sipp", "Registered", 2).await;
     rig.switch.close().await;
-    after.assert_passed().await;
+    second_registrar.assert_passed().await;
     assert_eq!(rig.trunk_lines("sipp"), ["Registered 600", "Registered 600"]);
 }
 
@@ -229,18 +230,19 @@ async fn calls_follow_the_service_route() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_trunk_monitor_is_restarted_after_a_panic() {
     let register_steps = [Recv("REGISTER"), Respond("200 OK", "Expires: 600\n")];
-    let before = Carrier::start(&register_steps).await;
+    let first_registrar = Carrier::start(&register_steps).await;
     let rig = Rig::with(fast_timers()).await;
     rig.panic_at("Registered 600");
-    let port = before.port;
+    let port = first_registrar.port;
     rig.set_trunks(&[registering_trunk(peer(port))]);
     rig.until_trunk("sipp", "Registered", 1).await;
-    before.assert_passed().await;
+    first_registrar.assert_passed().await;
     rig.clear_panic();
     let unregister_steps = [Check("REGISTER", "Expires: 0"), Respond("200 OK", "")];
-    let after = Carrier::at_port(&[register_steps, unregister_steps].concat(), port).await;
+    let second_registrar =
+        Carrier::at_port(&[register_steps, unregister_steps].concat(), port).await;
     rig.until_trunk("sipp", "Registered", 2).await;
-    assert!(rig.switch.is_bound(), "no fault of a trunk's makes the engine unsound");
+    assert!(rig.switch.is_healthy(), "no fault of a trunk's makes the engine unsound");
     rig.switch.close().await;
-    after.assert_passed().await;
+    second_registrar.assert_passed().await;
 }

@@ -14,7 +14,7 @@ use super::support::rig::{Rig, config, peer, with_password};
 
 const WE_REFRESH: &str = "Require: timer\nSession-Expires: 90;refresher=uac\n";
 const PEER_REFRESHES: &str = "Require: timer\nSession-Expires: 90;refresher=uas\n";
-const SDP: &str = "Content-Type: application/sdp\n";
+const SDP_CONTENT_TYPE: &str = "Content-Type: application/sdp\n";
 const PEER_BYE: [Step; 2] = [Send("BYE", 9, ""), RecvStatus(200)];
 const ENDED_BY_PEER: [&str; 2] = ["Answered PCMA 20 keys", "Ended RemoteBye"];
 
@@ -189,7 +189,7 @@ async fn a_peers_refresh_is_accepted_when_the_timer_is_off() {
             Send("UPDATE", 1, "Supported: timer\nSession-Expires: 90;refresher=uac\n"),
             CheckStatus(200, "Session-Expires: 90;refresher=uac"),
             Pause(2_500),
-            SendBody("UPDATE", 2, SDP, "v=0\no=- 1 1 IN IP4 [local_ip]\ns=-\nc=IN IP4 [local_ip]\nt=0 0\nm=audio [media_port] RTP/AVP 8"),
+            SendBody("UPDATE", 2, SDP_CONTENT_TYPE, "v=0\no=- 1 1 IN IP4 [local_ip]\ns=-\nc=IN IP4 [local_ip]\nt=0 0\nm=audio [media_port] RTP/AVP 8"),
             RecvStatus(200),
         ],
         &PEER_BYE[..],

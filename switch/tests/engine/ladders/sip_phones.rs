@@ -95,17 +95,17 @@ async fn media_latches_and_carries_our_digits() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_form_of_hold_is_reported() {
-    let (called, mut callee, invite) = ringing_phone().await;
+    let (callee_rig, mut callee, invite) = ringing_phone().await;
     callee.pick_up(&invite, SDP);
-    let calling = Rig::start().await;
-    let mut caller = UserAgent::udp(&calling, "127.0.0.1");
-    place_call(&calling, &mut caller, SDP);
+    let caller_rig = Rig::start().await;
+    let mut caller = UserAgent::udp(&caller_rig, "127.0.0.1");
+    place_call(&caller_rig, &mut caller, SDP);
     let holds = [
         format!("{SDP}a=sendonly\r\n"),
         format!("{SDP}a=inactive\r\n"),
         SDP.replace("127.0.0.1", "0.0.0.0"),
     ];
-    for (rig, mut phone) in [(called, callee), (calling, caller)] {
+    for (rig, mut phone) in [(callee_rig, callee), (caller_rig, caller)] {
         // The SDP of each re-INVITE and its ACK. The second resume has no offer.
         let steps = holds.iter().flat_map(|hold| {
             let hold = hold.as_str();
@@ -135,10 +135,10 @@ async fn both_lines_receive_the_connected_identity() {
     rig.send(Command::Identify { leg: rig.leg.clone(), user: "138".into() });
     phone.pick_up(&invite, SDP);
     rig.leg = LegId::new("CA2");
-    let mut line = UserAgent::tcp(&rig);
-    place_call(&rig, &mut line, SDP);
+    let mut second_line = UserAgent::tcp(&rig);
+    place_call(&rig, &mut second_line, SDP);
     rig.send(Command::Identify { leg: rig.leg.clone(), user: String::new() });
-    for (mut phone, user) in [(phone, "138"), (line, "anonymous")] {
+    for (mut phone, user) in [(phone, "138"), (second_line, "anonymous")] {
         let request = phone.recv("INVITE");
         assert_eq!(header(&request, "P-Asserted-Identity"), format!("<sip:{user}@127.0.0.1>"));
     }
@@ -150,12 +150,12 @@ async fn the_second_line_may_replace_the_first_and_hang_up_before_the_result() {
     phone.pick_up(&invite, SDP);
     rig.until("Answered").await;
     let (first, dialog) = (std::mem::replace(&mut rig.leg, LegId::new("CA2")), rig.dialog());
-    let mut line = UserAgent::tcp(&rig);
-    place_call(&rig, &mut line, SDP);
+    let mut second_line = UserAgent::tcp(&rig);
+    place_call(&rig, &mut second_line, SDP);
     let replaces = format!("{}%3Bfrom-tag%3Dhand%3Bto-tag%3D{}", dialog.call_id, dialog.local_tag);
-    line.send("REFER", 3, &format!("Refer-To: <sip:138@Acme?Replaces={replaces}>\r\n"), "");
+    second_line.send("REFER", 3, &format!("Refer-To: <sip:138@Acme?Replaces={replaces}>\r\n"), "");
     rig.until(&format!("Transfer 138 Some({first})")).await;
-    line.send("BYE", 4, "", "");
+    second_line.send("BYE", 4, "", "");
     rig.until("Ended RemoteBye").await;
     rig.send(Command::TransferResult { leg: rig.leg.clone(), code: 200 });
     rig.leg = first;
@@ -195,16 +195,16 @@ async fn transfers_are_reported_and_their_results_notified() {
     let (mut rig, mut phone, invite) = ringing_phone().await;
     phone.pick_up(&invite, SDP);
     let first = std::mem::replace(&mut rig.leg, LegId::new("CA2"));
-    let mut line = UserAgent::tcp(&rig);
-    line.identify("1001@Acme");
-    line.authenticate("INVITE", "secret", "", SDP);
+    let mut second_line = UserAgent::tcp(&rig);
+    second_line.identify("1001@Acme");
+    second_line.authenticate("INVITE", "secret", "", SDP);
     let consultation = rig.incoming();
     rig.accept(&consultation);
     rig.answer();
-    line.expect(200, "2 INVITE");
+    second_line.expect(200, "2 INVITE");
     rig.leg = first;
     let replaces = |tag: &str| {
-        format!("Refer-To: <sip:1003@Acme?Replaces={}%3Bto-tag%3D{tag}>\r\n", line.call_id)
+        format!("Refer-To: <sip:1003@Acme?Replaces={}%3Bto-tag%3D{tag}>\r\n", second_line.call_id)
     };
     let expect_notify = |phone: &mut UserAgent, status: &str| {
         while !phone.respond_ok("NOTIFY").contains(&format!("\r\n\r\nSIP/2.0 {status}")) {}
@@ -257,7 +257,7 @@ async fn an_orphan_gets_its_bye_behind_a_nat() {
     phone.pick_up(&invite, SDP);
     rig.until("Answered").await;
     let orphan = Box::new(Orphan::Phone { dialog: rig.dialog() });
-    rig.send(Command::Reap { leg: LegId::new("CA2"), owner: Owner(7), orphan });
+    rig.send(Command::EndOrphan { leg: LegId::new("CA2"), owner: Owner(7), orphan });
     phone.respond_ok("BYE");
     rig.until("Reaped Ended").await;
 }

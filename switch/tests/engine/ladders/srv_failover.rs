@@ -23,16 +23,16 @@ fn trunk(transport: Transport) -> Peer {
     Peer::new("sipp", "carrier.test", transport)
 }
 
-async fn rig(servers: &NameServer) -> Rig {
-    Rig::with(SwitchConfig { dns: Some(vec![servers.address]), ..fast_timers() }).await
+async fn rig(dns: &NameServer) -> Rig {
+    Rig::with(SwitchConfig { dns: Some(vec![dns.address]), ..fast_timers() }).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_refused_connection_fails_over_within_the_same_call() {
     let carrier = Carrier::over_tcp(&CALL).await;
-    let dead = free_port();
+    let dead_port = free_port();
     let service = "_sip._tcp.carrier.test";
-    let dns = NameServer::start(vec![(service, 20, carrier.port), (service, 10, dead)]).await;
+    let dns = NameServer::start(vec![(service, 20, carrier.port), (service, 10, dead_port)]).await;
     let rig = rig(&dns).await;
     rig.dial(trunk(Transport::Tcp));
     rig.until("Answered").await;
@@ -44,16 +44,16 @@ async fn a_refused_connection_fails_over_within_the_same_call() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_server_that_is_silent_is_left_out_of_the_next_call() {
-    let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
+    let silent_server = UdpSocket::bind("127.0.0.1:0").unwrap();
     let carrier = Carrier::start(&CALL).await;
     let service = "_sip._udp.carrier.test";
-    let dead = silent.local_addr().unwrap().port();
-    let dns = NameServer::start(vec![(service, 20, carrier.port), (service, 10, dead)]).await;
+    let dead_port = silent_server.local_addr().unwrap().port();
+    let dns = NameServer::start(vec![(service, 20, carrier.port), (service, 10, dead_port)]).await;
     let mut rig = rig(&dns).await;
     rig.dial(trunk(Transport::Udp));
     // The first server is tried first.
     let mut buffer = [0; 4_000];
-    silent.recv(&mut buffer).unwrap();
+    silent_server.recv(&mut buffer).unwrap();
     assert!(buffer.starts_with(b"INVITE sip:13800138000@carrier.test"));
     rig.hang_up(HangUpReason::NoReply);
     rig.until("Ended NoReply").await;
@@ -68,15 +68,16 @@ async fn a_server_that_is_silent_is_left_out_of_the_next_call() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_server_that_is_unavailable_is_left_out_of_the_next_call() {
     let unavailable = Respond("503 Service Unavailable", "Retry-After: 60\n");
-    let full = Carrier::start(&[Recv("INVITE"), unavailable, Recv("ACK")]).await;
+    let full_server = Carrier::start(&[Recv("INVITE"), unavailable, Recv("ACK")]).await;
     let carrier = Carrier::start(&CALL).await;
     let service = "_sip._udp.carrier.test";
-    let dns = NameServer::start(vec![(service, 1, full.port), (service, 2, carrier.port)]).await;
+    let dns =
+        NameServer::start(vec![(service, 1, full_server.port), (service, 2, carrier.port)]).await;
     let mut rig = rig(&dns).await;
     rig.dial(trunk(Transport::Udp));
     // The trunk stays in use because it has another server.
     rig.until("Ended Rejected 503 \"Service Unavailable\"").await;
-    full.assert_passed().await;
+    full_server.assert_passed().await;
     rig.leg = LegId::new("CA10000202601011200000000000000002");
     rig.dial(trunk(Transport::Udp));
     rig.until("Answered").await;
@@ -87,7 +88,7 @@ async fn a_server_that_is_unavailable_is_left_out_of_the_next_call() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn registrations_fail_over_to_the_next_server_at_once() {
-    let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
+    let silent_server = UdpSocket::bind("127.0.0.1:0").unwrap();
     let carrier = Carrier::start(&[
         Check("REGISTER", "^REGISTER sip:carrier.test SIP.*To: <sip:u1@carrier.test>"),
         Respond("200 OK", "Expires: 600\n"),
@@ -96,8 +97,8 @@ async fn registrations_fail_over_to_the_next_server_at_once() {
     ])
     .await;
     let service = "_sip._udp.carrier.test";
-    let dead = silent.local_addr().unwrap().port();
-    let dns = NameServer::start(vec![(service, 1, dead), (service, 2, carrier.port)]).await;
+    let dead_port = silent_server.local_addr().unwrap().port();
+    let dns = NameServer::start(vec![(service, 1, dead_port), (service, 2, carrier.port)]).await;
     let rig = rig(&dns).await;
     rig.set_trunks(&[registering_trunk(trunk(Transport::Udp))]);
     rig.until_trunk("sipp", "", 1).await;

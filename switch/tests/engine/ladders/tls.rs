@@ -59,7 +59,7 @@ async fn a_whole_call_ended_by_the_peer_goes_over_one_connection() {
     rig.until("Ended").await;
     carrier.assert_passed().await;
     rig.assert_ladder(&["Ringing 180", "Answered PCMA 20 keys", "Ended RemoteBye"]);
-    assert_eq!(relay.accepted(), 1);
+    assert_eq!(relay.handshake_count(), 1);
     assert_eq!(rig.switch.certificate_of(&trunk), Some(identity.certificate.der().to_vec()));
 }
 
@@ -92,7 +92,7 @@ async fn a_pinned_certificate_is_trusted_despite_name_and_expiry() {
 async fn an_untrusted_certificate_is_reported_with_the_reason() {
     let (good, other) = (Identity::new(ADDRESS), Identity::new(ADDRESS));
     let (misnamed, expired) = (Identity::new("other.example"), Identity::expired(ADDRESS));
-    let found = hex::encode(digest(&SHA256, good.certificate.der()));
+    let fingerprint = hex::encode(digest(&SHA256, good.certificate.der()));
     let rows = [
         (
             &misnamed,
@@ -117,7 +117,7 @@ async fn an_untrusted_certificate_is_reported_with_the_reason() {
         (
             &good,
             TlsTrust::Pinned([7; 32]),
-            format!("the trunk's certificate has another fingerprint: {found}"),
+            format!("the trunk's certificate has another fingerprint: {fingerprint}"),
         ),
         (
             &good,
@@ -191,7 +191,7 @@ async fn a_registration_is_renewed_over_a_new_connection() {
     rig.until_trunk("sipp", "Registered", 2).await;
     rig.switch.close().await;
     carrier.assert_passed().await;
-    assert_eq!(relay.accepted(), 2);
+    assert_eq!(relay.handshake_count(), 2);
 }
 
 /// Without our certificate, the connection fails.

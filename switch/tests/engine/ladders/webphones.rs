@@ -1,4 +1,4 @@
-//! WebPhones: SIP over a WebSocket, and WebRTC media.
+//! WebPhones: SIP over a WebSocket, and WebRTC media. A page is a browser tab that runs the phone.
 
 use std::io::{self, Read, Write};
 use std::net::UdpSocket;
@@ -130,11 +130,14 @@ async fn an_answered_leg_survives_its_socket_and_moves_between_pages() {
     rig.dial(peer(customer.sip.port()));
     customer.recv_invite();
     customer.respond_with_sdp("200 OK", PCMA);
-    let other = std::mem::replace(&mut rig.leg, LegId::new("CA2"));
+    let customer_leg = std::mem::replace(&mut rig.leg, LegId::new("CA2"));
     let mut first = open(&rig, "a");
     dial(&rig, Some("a"));
-    rig.send(Command::Hear { leg: rig.leg.clone(), sources: vec![other.clone()] });
-    rig.send(Command::Hear { leg: other, sources: vec![rig.leg.clone()] });
+    rig.send(Command::SetAudioSources {
+        leg: rig.leg.clone(),
+        sources: vec![customer_leg.clone()],
+    });
+    rig.send(Command::SetAudioSources { leg: customer_leg, sources: vec![rig.leg.clone()] });
     let mut echo = Echo::answer(&mut first);
     drop(first);
     assert!(rig.events.bindings.lock().is_empty());
@@ -180,7 +183,7 @@ async fn a_page_whose_media_never_connects_fails_however_often_it_reconnects() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_bye_before_the_media_connects_ends_no_answered_call() {
+async fn a_call_ended_before_its_media_connects_is_not_reported_as_answered() {
     let mut rig = Rig::start().await;
     let mut page = open(&rig, "a");
     dial(&rig, Some("a"));

@@ -29,11 +29,11 @@ pub fn view(document: Signal<Value>, highlights: Highlights, select: OnSelect) -
     let drawing = move || {
         let (names, edges) = graph.get();
         if names.is_empty() {
-            let next = t(
+            let advice = t(
                 "点击“添加步骤”，例如先添加一个按键菜单。",
                 "Choose Add step to begin, for example with a menu.",
             );
-            return empty_state(t("还没有步骤", "No steps yet"), next, nothing());
+            return empty_state(t("还没有步骤", "No steps yet"), advice, nothing());
         }
         let placed = layout(names.len(), &edges);
         let (width, height) = placed.size;

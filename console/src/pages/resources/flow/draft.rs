@@ -41,9 +41,11 @@ impl Draft {
         let is_changed = Memo::new(move |_| *document.read() != *saved.read_value());
         let (validated, id) = (RwSignal::new(schema_form.document()), id.to_owned());
         Effect::new(move |_| {
-            let now = document.get();
-            store(&id, is_changed.get().then_some(&now));
-            if let Ok(timer) = set_timeout_with_handle(move || validated.set(now), DEBOUNCE) {
+            let current_document = document.get();
+            store(&id, is_changed.get().then_some(&current_document));
+            if let Ok(timer) =
+                set_timeout_with_handle(move || validated.set(current_document), DEBOUNCE)
+            {
                 on_cleanup(move || timer.clear());
             }
         });
@@ -52,11 +54,17 @@ impl Draft {
         });
         let problems = Memo::new(move |_| {
             // A blank new flow is not yet a mistake.
-            let found =
+            let server_result =
                 validation.get().filter(|_| !is_new || is_changed.get()).unwrap_or_default();
-            let found = found.problems.into_iter().map(|problem| (problem.field, problem.message));
+            let server_result =
+                server_result.problems.into_iter().map(|problem| (problem.field, problem.message));
             let duplicate = |field| (field, t("名称重复", "Duplicate name").to_owned());
-            schema_form.duplicates().into_iter().map(duplicate).chain(found).collect::<Vec<_>>()
+            schema_form
+                .duplicates()
+                .into_iter()
+                .map(duplicate)
+                .chain(server_result)
+                .collect::<Vec<_>>()
         });
         Effect::new(move |_| schema_form.set_problems(problems.get()));
         let selected = RwSignal::new(None);
@@ -77,7 +85,8 @@ impl Draft {
     }
 
     pub fn is_valid(self) -> bool {
-        !self.is_checking() && self.validation.get().is_some_and(|found| found.problems.is_empty())
+        !self.is_checking()
+            && self.validation.get().is_some_and(|validation| validation.problems.is_empty())
     }
 
     /// The step that a field belongs to. Names may contain dots, so the longest match wins.

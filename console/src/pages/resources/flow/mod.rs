@@ -26,7 +26,7 @@ use crate::lang::t;
 pub fn view(kind: ResourceKind, resource: Load<Resource>) -> AnyView {
     forms::with_description(move |description| {
         resource.show(move |current| {
-            let (mutation, planned) = (Mutation::new(), RwSignal::new_local(None));
+            let (mutation, pending_change) = (Mutation::new(), RwSignal::new_local(None));
             let schema_form = SchemaForm::new(
                 mutation,
                 description.clone(),
@@ -37,10 +37,10 @@ pub fn view(kind: ResourceKind, resource: Load<Resource>) -> AnyView {
             let draft = Draft::new(schema_form, &format!("{} {}", current.key, current.updated_at));
             let save = move |document: Value| {
                 let request = kind.item_request("PUT", &current.key, "").json(&document);
-                plan::request_plan(mutation, request, current.version, None, planned);
+                plan::request_plan(mutation, request, current.version, None, pending_change);
             };
             let editor = editor(kind, draft, mutation, t("预览并保存", "Review and save"), save);
-            view! { {editor}{plan::dialog(planned, resource)} }.into_any()
+            view! { {editor}{plan::dialog(pending_change, resource)} }.into_any()
         })
     })
 }
@@ -48,13 +48,13 @@ pub fn view(kind: ResourceKind, resource: Load<Resource>) -> AnyView {
 /// Creates a flow. It starts with the first application's media library.
 pub fn new(
     kind: ResourceKind,
-    done: impl Fn(WriteResult) + Copy + Send + Sync + 'static,
+    on_created: impl Fn(WriteResult) + Copy + Send + Sync + 'static,
 ) -> AnyView {
     let applications = load(|| list_applications().param("limit", "1"));
     forms::with_description(move |description| {
-        applications.show(move |found| {
+        applications.show(move |list| {
             let (mutation, mut blank) = (Mutation::new(), json!({ "steps": {} }));
-            if let Some(first) = found.resources.first() {
+            if let Some(first) = list.resources.first() {
                 blank["application"] = json!(first.key);
             }
             let draft = Draft::new(
@@ -64,7 +64,7 @@ pub fn new(
             editor(kind, draft, mutation, t("新建", "Create"), move |document| {
                 mutation.run(kind.create(&document).send(), move |written| {
                     draft::store("", None);
-                    done(written);
+                    on_created(written);
                 });
             })
         })
@@ -79,7 +79,7 @@ fn editor(
     save: impl Fn(Value) + 'static,
 ) -> AnyView {
     let can_edit = kind.can_edit();
-    let marks = Highlights {
+    let highlights = Highlights {
         selected: draft.selected,
         invalid: draft.invalid_steps(),
         path: RwSignal::default(),
@@ -96,14 +96,14 @@ fn editor(
     let shows_settings =
         move || (!is_simulating.get() && draft.selected.read().is_none()).to_string();
     let scenario = RwSignal::default();
-    let side = move || {
+    let side_panel = move || {
         if is_simulating.get() {
-            simulator::view(draft, scenario, marks.path)
+            simulator::view(draft, scenario, highlights.path)
         } else {
             inspector::view(draft, can_edit)
         }
     };
-    let unsaved = move || {
+    let discard_button = move || {
         draft.is_changed.get().then(|| {
             let message = t("所有未保存的更改都将丢失。", "All unsaved changes will be lost.");
             confirm(t("放弃更改", "Discard changes"), message, move |_, open| {
@@ -123,12 +123,12 @@ fn editor(
                 <button type="button" aria-pressed=move || is_simulating.get().to_string() on:click=simulate>{icon("try")}{t("模拟器", "Simulator")}</button>
                 <span role="status">{move || status(draft)}</span>
             </div>
-            <div class="stack">{unsaved}{can_edit.then_some(save)}</div>
+            <div class="stack">{discard_button}{can_edit.then_some(save)}</div>
         </div>
         {move || mutation.failure().or(draft.validation.failure()).map(|failure| error_view(&failure, None))}
         <div class="flow">
-            <div>{diagram::view(draft.document.into(), marks, Some(Callback::new(edit)))}{problems(draft, edit)}</div>
-            <div class="panel side">{side}</div>
+            <div>{diagram::view(draft.document.into(), highlights, Some(Callback::new(edit)))}{problems(draft, edit)}</div>
+            <div class="panel side">{side_panel}</div>
         </div>
     }
     .into_any()
@@ -160,8 +160,8 @@ fn status(draft: Draft) -> AnyView {
 /// Each problem opens the form that has its field.
 fn problems(draft: Draft, edit: impl Fn(Option<String>) + Copy + Send + Sync + 'static) -> AnyView {
     let item = move |(field, message): (String, String)| {
-        let shown = field.trim_start_matches("steps.").to_owned();
-        view! { <li><button type="button" on:click=move |_| edit(draft.step_of(&field))>{icon("warn")}<code>{shown}</code>{message}</button></li> }
+        let displayed_field = field.trim_start_matches("steps.").to_owned();
+        view! { <li><button type="button" on:click=move |_| edit(draft.step_of(&field))>{icon("warn")}<code>{displayed_field}</code>{message}</button></li> }
     };
     let items = move || draft.problems.get().into_iter().map(item).collect_view();
     view! { <ul class="flow-problems" aria-label=t("问题", "Problems")>{items}</ul> }.into_any()

@@ -77,10 +77,11 @@ fn run(
         }
         Request::query("/api/v1/flow-simulations", &body)
     });
-    let own = name.clone();
+    let flow_name = name.clone();
     Effect::new(move |_| {
         let events = result.get().unwrap_or_default().events.into_iter();
-        let steps = events.filter(|event| event.r#type.as_str() == "step" && event.flow == own);
+        let steps =
+            events.filter(|event| event.r#type.as_str() == "step" && event.flow == flow_name);
         path.set(steps.map(|event| event.step).collect());
     });
     on_cleanup(move || drop(path.try_set(Vec::new())));
@@ -113,21 +114,23 @@ fn state(state: &str) -> AnyView {
 
 /// The inputs that a state accepts.
 fn controls(state: &str, inputs: Inputs) -> AnyView {
-    let send = move |label: &str, input: Value| {
+    let input_button = move |label: &str, input: Value| {
         view! { <button type="button" on:click=move |_| inputs.update(|inputs| inputs.push(input.clone()))>{label.to_owned()}</button> }.into_any()
     };
-    let key = |key: char| send(&key.to_string(), json!({ "keys": key }));
-    let fail = |cause| send(labels::cause(cause), json!({ "fail": cause }));
+    let key = |key: char| input_button(&key.to_string(), json!({ "keys": key }));
+    let fail = |cause| input_button(labels::cause(cause), json!({ "fail": cause }));
     let buttons = match state {
         "keys" => {
             let timeout =
-                send(t("不按键（超时）", "No input (timeout)"), json!({ "timeout": true }));
+                input_button(t("不按键（超时）", "No input (timeout)"), json!({ "timeout": true }));
             "123456789*0#".chars().map(key).chain([timeout]).collect()
         }
         "ask" | "stream" => vec![fail("error")],
         "queue" => ["full", "late", "nobody"].map(fail).into(),
         "transfer" => vec![fail("no_answer")],
-        "voicemail" => vec![send(t("结束留言", "Finish the message"), json!({ "keys": "#" }))],
+        "voicemail" => {
+            vec![input_button(t("结束留言", "Finish the message"), json!({ "keys": "#" }))]
+        }
         _ => return nothing(),
     };
     view! { {matches!(state, "ask" | "stream").then(|| response(inputs))}<div class="keypad">{buttons}</div> }
@@ -158,8 +161,9 @@ fn line(event: &FlowEvent, flow: &str) -> AnyView {
     let detail = event.detail.as_deref().unwrap_or_default();
     let detail = match event.r#type.as_str() {
         "step" => {
-            let other = (event.flow != flow).then(|| format!("{} / ", event.flow));
-            return view! { <li class="step">{other}{event.step.clone()}</li> }.into_any();
+            let other_flow_prefix = (event.flow != flow).then(|| format!("{} / ", event.flow));
+            return view! { <li class="step">{other_flow_prefix}{event.step.clone()}</li> }
+                .into_any();
         }
         "say" => {
             let parts = event.say.iter().flatten().map(|part| part.content.as_str());

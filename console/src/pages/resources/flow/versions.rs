@@ -14,7 +14,7 @@ use crate::time;
 pub fn view(kind: ResourceKind, resource: Load<Resource>) -> AnyView {
     resource.show(move |flow| {
         let versions = load(move || list_flow_versions(&flow.key));
-        versions.show(move |found| list(kind, resource, found.versions))
+        versions.show(move |history| list(kind, resource, history.versions))
     })
 }
 
@@ -23,7 +23,7 @@ fn list(kind: ResourceKind, resource: Load<Resource>, versions: Vec<FlowVersion>
     if versions.is_empty() {
         return nothing();
     }
-    let chosen = RwSignal::new(0);
+    let selected_index = RwSignal::new(0);
     let rows = versions.iter().enumerate().map(|(index, version)| {
         let action = match index {
             0 => badge(Tone::Good, t("当前版本", "Current")),
@@ -32,7 +32,7 @@ fn list(kind: ResourceKind, resource: Load<Resource>, versions: Vec<FlowVersion>
         };
         view! {
             <li>
-                <button type="button" class="quiet" aria-pressed=move || (chosen.get() == index).to_string() on:click=move |_| chosen.set(index)>
+                <button type="button" class="quiet" aria-pressed=move || (selected_index.get() == index).to_string() on:click=move |_| selected_index.set(index)>
                     <strong>{t("版本 ", "Version ")}{version.version}</strong>{time::timestamp(&version.created_at)}
                 </button>
                 {action}
@@ -40,12 +40,15 @@ fn list(kind: ResourceKind, resource: Load<Resource>, versions: Vec<FlowVersion>
         }
     });
     let rows = rows.collect_view();
-    let current = format!("{:#}", json!(versions[0].document));
-    let document = Memo::new(move |_| json!(versions[chosen.get()].document));
+    let current_json = format!("{:#}", json!(versions[0].document));
+    let document = Memo::new(move |_| json!(versions[selected_index.get()].document));
     let changes = move || {
-        let other = format!("{:#}", document.get());
-        (other != current).then(|| {
-            section(t("回滚后的变化", "What a rollback changes"), plan::diff_view(&current, &other))
+        let selected_json = format!("{:#}", document.get());
+        (selected_json != current_json).then(|| {
+            section(
+                t("回滚后的变化", "What a rollback changes"),
+                plan::diff_view(&current_json, &selected_json),
+            )
         })
     };
     view! {
@@ -64,10 +67,10 @@ fn rollback(kind: ResourceKind, resource: Load<Resource>, to: &FlowVersion) -> A
         "This saves a copy as the newest version. New calls use it; calls in progress are not affected.",
     );
     confirm(t("回滚", "Roll back"), message, move |mutation, open| {
-        let Some(now) = resource.get_untracked() else { return };
-        let request = kind.item_request::<Value>("POST", &now.key, "/rollback").json(&body);
+        let Some(current) = resource.get_untracked() else { return };
+        let request = kind.item_request::<Value>("POST", &current.key, "/rollback").json(&body);
         mutation.run(
-            request.header("If-Match", &format!("\"{}\"", now.version)).send(),
+            request.header("If-Match", &format!("\"{}\"", current.version)).send(),
             move |_| {
                 open.set(false);
                 toast(t("已回滚", "Rolled back"));

@@ -80,8 +80,8 @@ pub(super) fn verify(
     }
     let header = jsonwebtoken::decode_header(token).map_err(|_| TokenError::Invalid)?;
     // Rejects critical extensions (RFC 7515 §4.1.11), since none is supported.
-    let name = header.kid.filter(|_| header.crit.is_none()).ok_or(TokenError::Invalid)?;
-    let key = keys.iter().find(|key| key.id == name).ok_or(TokenError::UnknownKey)?;
+    let key_id = header.kid.filter(|_| header.crit.is_none()).ok_or(TokenError::Invalid)?;
+    let key = keys.iter().find(|key| key.id == key_id).ok_or(TokenError::UnknownKey)?;
     let mut validation = Validation::new(ALGORITHM);
     validation.set_issuer(&[ISSUER]);
     validation.set_audience(&[AUDIENCE]);

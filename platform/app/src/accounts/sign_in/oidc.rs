@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use yunling_domain::Micros;
 use yunling_domain::error_code::{CHOOSE_ACCOUNT, INTERNAL, PROVIDER_REFUSED};
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::invitations::Invitation;
 use yunling_store::accounts::invitations::cross_tenant::find_by_email;
@@ -205,14 +205,14 @@ pub async fn finish(
     };
     let user = active_user(app, account, &email)
         .ok_or_else(|| provider_refused(&format!("{email} is not allowed to sign in")))?;
-    let claimed = UserIdentity {
+    let user_identity = UserIdentity {
         account: account.clone(),
         email: email.clone(),
         issuer: provider.issuer().to_owned(),
         client_id: provider.client_id.clone(),
         subject: identity.subject().to_owned(),
     };
-    if bind(app, claimed).await? == Binding::Conflict {
+    if bind(app, user_identity).await? == Binding::Conflict {
         return Err(provider_refused(&format!(
             "{email} is bound to another subject at this provider, or this subject to another address; a password reset removes the binding"
         )));
@@ -221,13 +221,13 @@ pub async fn finish(
 }
 
 /// Binds the user at the first sign-in. New bindings and mismatches are audited.
-async fn bind(app: &App, claimed: UserIdentity) -> Result<Binding, AppError> {
+async fn bind(app: &App, user_identity: UserIdentity) -> Result<Binding, AppError> {
     let now = app.clock().now();
     let writer = app.store().writer();
     let binding = writer
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
-                let binding = user_identities::bind(tx, &claimed).await?;
+                let binding = user_identities::bind(tx, &user_identity).await?;
                 let action = match binding {
                     Binding::Matches => return Ok(binding),
                     Binding::Created => "identity.bind",
@@ -235,11 +235,11 @@ async fn bind(app: &App, claimed: UserIdentity) -> Result<Binding, AppError> {
                 };
                 let entry = AuditEntry {
                     at: now,
-                    account: claimed.account.clone(),
-                    actor: format!("user {}", claimed.email),
+                    account: user_identity.account.clone(),
+                    actor: format!("user {}", user_identity.email),
                     action: action.to_owned(),
-                    object: format!("user/{}", claimed.email),
-                    detail: json!({ "issuer": claimed.issuer, "subject": claimed.subject }),
+                    object: format!("user/{}", user_identity.email),
+                    detail: json!({ "issuer": user_identity.issuer, "subject": user_identity.subject }),
                 };
                 audit::append(tx, &entry).await?;
                 Ok(binding)
@@ -255,10 +255,10 @@ async fn resolve_accounts(
     app: &App,
     provider: &OidcProvider,
     email: &str,
-    chosen: Option<&str>,
+    chosen_account: Option<&str>,
 ) -> Result<Vec<yunling_domain::AccountId>, AppError> {
     let is_eligible = |account: &yunling_domain::AccountId| {
-        chosen.is_none_or(|chosen| chosen == account.as_str())
+        chosen_account.is_none_or(|chosen_account| chosen_account == account.as_str())
             && provider.serves_account(account.as_str())
     };
     let directory = app.directory();
@@ -267,14 +267,14 @@ async fn resolve_accounts(
     if !accounts.is_empty() {
         return Ok(accounts);
     }
-    let invited = find_by_email(app.store().reader(), email, app.clock().now()).await?;
+    let invitations = find_by_email(app.store().reader(), email, app.clock().now()).await?;
     let is_usable =
         |link: &Invitation| is_eligible(&link.account) && is_creator_authorised(&directory, link);
-    let mut invited: Vec<_> = invited.into_iter().filter(is_usable).collect();
-    if invited.len() > 1 {
-        return Ok(invited.into_iter().map(|link| link.account).collect());
+    let mut invitations: Vec<_> = invitations.into_iter().filter(is_usable).collect();
+    if invitations.len() > 1 {
+        return Ok(invitations.into_iter().map(|link| link.account).collect());
     }
-    let Some(link) = invited.pop() else { return Ok(Vec::new()) };
+    let Some(link) = invitations.pop() else { return Ok(Vec::new()) };
     let account = link.account.clone();
     join_invited(app, link).await?;
     Ok(vec![account])
@@ -336,12 +336,12 @@ fn validate_id_token(
 }
 
 /// Finds the key with this ID. Without an ID, the set must have exactly one key.
-fn find_key(set: &Value, name: Option<&str>) -> Option<DecodingKey> {
+fn find_key(set: &Value, key_id: Option<&str>) -> Option<DecodingKey> {
     let keys = set["keys"].as_array().into_iter().flatten();
     // Parses keys one by one, because a set may contain unsupported key types.
     let keys: Vec<Jwk> = keys.filter_map(|key| Jwk::deserialize(key).ok()).collect();
-    let key = match name {
-        Some(name) => keys.iter().find(|key| key.common.key_id.as_deref() == Some(name))?,
+    let key = match key_id {
+        Some(key_id) => keys.iter().find(|key| key.common.key_id.as_deref() == Some(key_id))?,
         None => keys.first().filter(|_| keys.len() == 1)?,
     };
     DecodingKey::from_jwk(key).ok()

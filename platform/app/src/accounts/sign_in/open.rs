@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::json;
 use yunling_domain::Micros;
 use yunling_domain::error_code::{INTERNAL, SIGN_IN_REFUSED};
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::sessions::Session;
 use yunling_store::accounts::user_auth::UserAuthState;
@@ -99,30 +99,32 @@ pub(crate) async fn open_session(
     };
     let refresh_expires_at = session.expires_at;
     let writer = app.store().writer();
-    let (ended, version) = writer
-        .write(Lane::Live, move |tx| {
+    let (ended_sessions, version) = writer
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 // A later change to the user now waits for this transaction, and then ends the
                 // session.
                 let version = resources::lock_config_version(tx).await?;
                 let Session { account, email, .. } = &session;
                 let max_remaining = MAX_SESSIONS - 1;
-                let ended = sessions::end_oldest(tx, account, email, max_remaining, now).await?;
+                let ended_sessions =
+                    sessions::end_oldest(tx, account, email, max_remaining, now).await?;
                 sessions::insert(tx, &session).await?;
-                let facts = user_auth::get_for_update(tx, &session.account, &session.email);
-                let facts = UserAuthState { last_sign_in_at: Some(now), ..facts.await? };
-                user_auth::put(tx, &facts).await?;
+                let auth_state = user_auth::get_for_update(tx, &session.account, &session.email);
+                let auth_state = UserAuthState { last_sign_in_at: Some(now), ..auth_state.await? };
+                user_auth::put(tx, &auth_state).await?;
                 audit::append(tx, &entry).await?;
-                Ok((ended, version))
+                Ok((ended_sessions, version))
             })
         })
         .await?;
-    for session in ended {
+    for session in ended_sessions {
         app.sign_in_context().cache_session(&session, false, now);
     }
     // The user may have changed while the password was being checked.
     app.catch_up(version).await?;
-    if active_user(app, &user.account, &user.email).is_none_or(|now| now.password != user.password)
+    if active_user(app, &user.account, &user.email)
+        .is_none_or(|latest| latest.password != user.password)
     {
         end_session(app, &signed_in, &signed_in.session).await?;
         return Err(AppError::new(SIGN_IN_REFUSED));

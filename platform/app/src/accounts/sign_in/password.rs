@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::json;
 use yunling_domain::AccountId;
 use yunling_domain::error_code::{INTERNAL, SIGN_IN_REFUSED, TOO_MANY_SIGN_INS};
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 
@@ -142,8 +142,8 @@ fn source_network(client: &ClientInfo) -> String {
 }
 
 fn count_attempt(app: &App, keys: &[(String, ThrottleRule)]) -> Result<(), AppError> {
-    let taken = app.sign_in_context().throttle().count_attempt(keys, app.clock().now());
-    taken.map_err(|wait_s| AppError::new(TOO_MANY_SIGN_INS).retry_after(wait_s))
+    let result = app.sign_in_context().throttle().count_attempt(keys, app.clock().now());
+    result.map_err(|wait_s| AppError::new(TOO_MANY_SIGN_INS).retry_after(wait_s))
 }
 
 /// Audits a rejected sign-in in each account that has this user. An unknown address is audited for
@@ -166,7 +166,7 @@ async fn audit_rejection(app: &App, email: &str, client: &ClientInfo) -> AppErro
     let entries: Vec<_> = accounts.into_iter().map(entry).collect();
     let writer = app.store().writer();
     let written = writer
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 for entry in &entries {
                     audit::append(tx, entry).await?;
@@ -202,8 +202,8 @@ async fn users_with_password(
 
 /// Hashes a new password.
 pub(crate) async fn hash(app: &App, password: PlainSecret) -> Result<PasswordHash, AppError> {
-    let random = app.clone();
-    run_hasher(app, move || PasswordHash::new(&password, random.random())).await
+    let app_handle = app.clone();
+    run_hasher(app, move || PasswordHash::new(&password, app_handle.random())).await
 }
 
 /// Runs hashing on a blocking thread with limited concurrency, because it takes tens of

@@ -7,7 +7,7 @@ use crate::auth::{Scope, Scopes, SignedIn};
 use crate::config::documents::Role;
 use crate::{App, AppError};
 
-/// A signed-in user's profile, as shown in the console.
+/// A signed-in user's profile, as the console displays it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Me {
     pub email: String,
@@ -17,7 +17,7 @@ pub struct Me {
     pub second_factor: bool,
     /// The account's ID and name. `None` for platform operators.
     pub account: Option<(AccountId, String)>,
-    /// The time zone of the account's timestamps in the published API.
+    /// The time zone of the account's timestamps in the public API.
     pub zone: &'static str,
     pub scopes: Vec<Scope>,
 }
@@ -28,7 +28,7 @@ pub struct Me {
 /// Database errors.
 pub async fn get_profile(app: &App, signed_in: &SignedIn) -> Result<Me, AppError> {
     let user = &signed_in.user;
-    let facts = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
+    let auth_state = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
     let account = app.directory().account(&user.account).cloned();
     let zone = account.as_ref().map_or(app.settings().zone.0, |account| account.zone);
     let scopes = match user.role.scopes() {
@@ -39,7 +39,7 @@ pub async fn get_profile(app: &App, signed_in: &SignedIn) -> Result<Me, AppError
         email: user.email.to_string(),
         name: user.name.clone(),
         role: user.role,
-        second_factor: facts.factor.is_some(),
+        second_factor: auth_state.factor.is_some(),
         account: account.map(|account| (account.id.clone(), account.name.clone())),
         zone: zone.name(),
         scopes,

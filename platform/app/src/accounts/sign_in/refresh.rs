@@ -1,7 +1,7 @@
 //! Exchanges a refresh token for the next pair of tokens.
 
 use yunling_domain::error_code::SESSION_ENDED;
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::accounts::sessions;
 use yunling_store::accounts::sessions::cross_tenant;
 
@@ -52,7 +52,7 @@ pub async fn refresh(app: &App, presented: &PlainSecret) -> Result<SessionTokens
             (stored_hash(app, &next), session_expiry(session.created_at, now));
         let writer = app.store().writer();
         let rotated = writer
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     sessions::rotate(tx, &session, &next_hash, now, expires_at).await
                 })

@@ -149,8 +149,8 @@ mod tests {
         ];
         for (hash, later_ms, expected) in cases {
             let hashes = ["under another key".to_owned(), hash.to_owned()];
-            let found = token_status(&session, &hashes, at.plus_ms(later_ms));
-            assert_eq!(found, expected, "{hash} after {later_ms} ms");
+            let status = token_status(&session, &hashes, at.plus_ms(later_ms));
+            assert_eq!(status, expected, "{hash} after {later_ms} ms");
         }
     }
 }

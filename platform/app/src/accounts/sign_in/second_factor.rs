@@ -8,7 +8,7 @@ use yunling_domain::error_code::{
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::user_auth::UserAuthState;
 use yunling_store::accounts::{audit, user_auth};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use super::password::confirm_password;
 use super::throttle::PER_SECOND_FACTOR;
@@ -58,10 +58,10 @@ pub async fn begin_second_factor(
         app.random(),
     );
     let pending = Some(sealed.as_stored().to_owned());
-    update_facts(app, user, None, move |facts| {
-        let is_unset = facts.factor.is_none();
+    update_auth_state(app, user, None, move |auth_state| {
+        let is_unset = auth_state.factor.is_none();
         if is_unset {
-            facts.factor_pending = pending;
+            auth_state.factor_pending = pending;
         }
         is_unset
     })
@@ -80,8 +80,8 @@ pub async fn confirm_second_factor(
     code: &str,
 ) -> Result<Vec<String>, AppError> {
     let user = &signed_in.user;
-    let facts = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
-    let pending = facts.factor_pending.clone().ok_or_else(|| {
+    let auth_state = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
+    let pending = auth_state.factor_pending.clone().ok_or_else(|| {
         AppError::new(CONFLICT).with_detail("two-factor authentication setup has not been started")
     })?;
     count_attempt(app, user)?;
@@ -90,14 +90,14 @@ pub async fn confirm_second_factor(
         AppError::field(SIGN_IN_REFUSED, "code", "the verification code is incorrect or expired")
     })?;
     let codes: Vec<String> = (0..RECOVERY_CODE_COUNT).map(|_| recovery_code(app)).collect();
-    let recovery = codes.iter().map(|code| hash(app, code)).collect();
+    let recovery_hashes = codes.iter().map(|code| hash(app, code)).collect();
     let actor = signed_in.actor().to_string();
-    update_facts(app, user, Some(("second_factor.set", actor)), move |facts| {
-        let is_same = facts.factor_pending.as_ref() == Some(&pending);
+    update_auth_state(app, user, Some(("second_factor.set", actor)), move |auth_state| {
+        let is_same = auth_state.factor_pending.as_ref() == Some(&pending);
         if is_same {
-            facts.factor = facts.factor_pending.take();
-            facts.factor_step = step;
-            facts.recovery_hashes = recovery;
+            auth_state.factor = auth_state.factor_pending.take();
+            auth_state.factor_step = step;
+            auth_state.recovery_hashes = recovery_hashes;
         }
         is_same
     })
@@ -129,10 +129,12 @@ pub(crate) async fn clear_second_factor(
     user: &User,
     actor: &str,
 ) -> Result<(), AppError> {
-    update_facts(app, user, Some(("second_factor.remove", actor.to_owned())), |facts| {
-        let last_sign_in_at = facts.last_sign_in_at;
-        *facts =
-            UserAuthState { last_sign_in_at, ..UserAuthState::empty(&facts.account, &facts.email) };
+    update_auth_state(app, user, Some(("second_factor.remove", actor.to_owned())), |auth_state| {
+        let last_sign_in_at = auth_state.last_sign_in_at;
+        *auth_state = UserAuthState {
+            last_sign_in_at,
+            ..UserAuthState::empty(&auth_state.account, &auth_state.email)
+        };
         true
     })
     .await
@@ -149,17 +151,17 @@ pub(crate) async fn verify_second_factor(
     user: &User,
     code: Option<&str>,
 ) -> Result<(), AppError> {
-    let facts = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
-    let Some(sealed) = &facts.factor else { return Ok(()) };
+    let auth_state = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
+    let Some(sealed) = &auth_state.factor else { return Ok(()) };
     let code = code.ok_or_else(|| AppError::new(SECOND_FACTOR_REQUIRED))?;
     count_attempt(app, user)?;
     let secret = unseal_secret(app, user, sealed)?;
-    let step = totp::matching_step(&secret, code, facts.factor_step, app.clock().now());
+    let step = totp::matching_step(&secret, code, auth_state.factor_step, app.clock().now());
     let (account, email) = (user.account.clone(), user.email.to_string());
     let hashes = hashes(app, code);
     let writer = app.store().writer();
     let accepted = writer
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move { consume_code(tx, &account, &email, step, &hashes).await })
         })
         .await?;
@@ -178,25 +180,25 @@ async fn consume_code(
     step: Option<i64>,
     hashes: &[String],
 ) -> Result<bool, StoreError> {
-    let mut facts = user_auth::get_for_update(tx, account, email).await?;
+    let mut auth_state = user_auth::get_for_update(tx, account, email).await?;
     if let Some(step) = step {
-        if step <= facts.factor_step {
+        if step <= auth_state.factor_step {
             return Ok(false);
         }
-        facts.factor_step = step;
+        auth_state.factor_step = step;
     } else {
-        let unused = facts.recovery_hashes.len();
-        facts.recovery_hashes.retain(|hash| !hashes.contains(hash));
-        if facts.recovery_hashes.len() == unused {
+        let count_before = auth_state.recovery_hashes.len();
+        auth_state.recovery_hashes.retain(|hash| !hashes.contains(hash));
+        if auth_state.recovery_hashes.len() == count_before {
             return Ok(false);
         }
     }
-    user_auth::put(tx, &facts).await?;
+    user_auth::put(tx, &auth_state).await?;
     Ok(true)
 }
 
-/// Updates the user's facts. Fails with `CONFLICT` if `change` returns false.
-async fn update_facts(
+/// Updates the user's authentication state. Fails with `CONFLICT` if `change` returns false.
+async fn update_auth_state(
     app: &App,
     user: &User,
     audit_action: Option<(&'static str, String)>,
@@ -205,13 +207,13 @@ async fn update_facts(
     let (account, email, now) = (user.account.clone(), user.email.to_string(), app.clock().now());
     let writer = app.store().writer();
     let applied = writer
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
-                let mut facts = user_auth::get_for_update(tx, &account, &email).await?;
-                if !change(&mut facts) {
+                let mut auth_state = user_auth::get_for_update(tx, &account, &email).await?;
+                if !change(&mut auth_state) {
                     return Ok(false);
                 }
-                user_auth::put(tx, &facts).await?;
+                user_auth::put(tx, &auth_state).await?;
                 if let Some((action, actor)) = audit_action {
                     let (action, object) = (action.to_owned(), format!("user/{email}"));
                     let entry =
@@ -242,9 +244,9 @@ fn throttle_keys(user: &User) -> [(String, super::throttle::ThrottleRule); 1] {
 }
 
 fn count_attempt(app: &App, user: &User) -> Result<(), AppError> {
-    let taken =
+    let result =
         app.sign_in_context().throttle().count_attempt(&throttle_keys(user), app.clock().now());
-    taken.map_err(|wait_s| AppError::new(TOO_MANY_SIGN_INS).retry_after(wait_s))
+    result.map_err(|wait_s| AppError::new(TOO_MANY_SIGN_INS).retry_after(wait_s))
 }
 
 fn refund_attempt(app: &App, user: &User) {

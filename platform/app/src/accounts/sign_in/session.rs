@@ -5,12 +5,12 @@ use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::sessions::Session;
 use yunling_store::accounts::{audit, sessions};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use crate::auth::SignedIn;
 use crate::{App, AppError};
 
-/// Lists the caller's active sessions, newest first.
+/// Lists the signed-in user's active sessions, newest first.
 ///
 /// # Errors
 /// Database errors.
@@ -19,8 +19,8 @@ pub async fn list_sessions(app: &App, signed_in: &SignedIn) -> Result<Vec<Sessio
     Ok(sessions::list(app.store().reader(), &user.account, &user.email, now).await?)
 }
 
-/// Ends one of the caller's sessions. Its access tokens stop working at once on this node, and
-/// within a second on others.
+/// Ends one of the signed-in user's sessions. Its access tokens stop working at once on this node,
+/// and within a second on others.
 ///
 /// # Errors
 /// `NOT_FOUND` if the user has no such active session.
@@ -63,7 +63,7 @@ async fn store_end(
     let id = session.id.clone();
     let writer = app.store().writer();
     writer
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 let Session { account, email, id, .. } = &session;
                 if sessions::end(tx, account, email, id, now).await? {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use yunling_domain::Micros;
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::accounts::signing_keys;
 
 use super::access_token::TTL_S;
@@ -91,7 +91,7 @@ pub(super) async fn signing_key(app: &App) -> Result<AccessTokenKey, AppError> {
     let oldest = now.plus_ms(-(ROTATION_INTERVAL_MS + TTL_S * 1_000 + CLOCK_SKEW_MS));
     let writer = app.store().writer();
     writer
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move { signing_keys::insert(tx, &row, oldest).await })
         })
         .await?;

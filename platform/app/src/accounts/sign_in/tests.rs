@@ -224,9 +224,9 @@ async fn each_role_acts_only_in_its_permitted_accounts() {
     for (requested, expected) in cases {
         for (person, expected) in people.iter().zip(expected) {
             let granted = person.grant::<ManageUsers>(&directory, requested);
-            let found =
+            let result =
                 granted.as_ref().map(|to| to.account().as_str()).map_err(|error| error.code);
-            assert_eq!(found, expected, "{} in {requested:?}", person.user.email);
+            assert_eq!(result, expected, "{} in {requested:?}", person.user.email);
         }
     }
     let owner = people[1].grant::<ReadCalls>(&directory, None).unwrap();

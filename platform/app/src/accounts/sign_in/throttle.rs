@@ -125,7 +125,7 @@ mod tests {
                 assert_eq!(throttle.count_attempt(&keys, now), Ok(()), "as it was said");
             }
         }
-        // Whole seconds, rounded up.
+        // Whole seconds, rounded down, plus one.
         assert_eq!(waits, [2, 3, 5, 6, 6]);
         assert_eq!(throttle.count_attempt(&keys, now.plus_ms(EXPIRY_MS)), Ok(()));
         assert_eq!(throttle.count_attempt(&keys, now.plus_ms(EXPIRY_MS)), Ok(()), "begins anew");

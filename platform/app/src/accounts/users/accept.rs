@@ -15,7 +15,7 @@ use crate::requests::fields::bad_field;
 use crate::secrets::PlainSecret;
 use crate::{App, AppError};
 
-/// The details shown to the holder of a link.
+/// The details that the holder of a link may see.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LinkInfo {
     pub email: String,
@@ -37,9 +37,9 @@ pub struct AcceptRequest {
 
 async fn find_link(app: &App, token: &PlainSecret) -> Result<Invitation, AppError> {
     let hashes = app.keyring().all_hashes(token).map(|hash| hex::encode(hash.as_bytes())).collect();
-    let found = find_by_token(app.store().reader(), hashes, app.clock().now()).await?;
-    let found = found.filter(|link| is_creator_authorised(&app.directory(), link));
-    found.ok_or_else(|| AppError::new(INVITATION_INVALID))
+    let invitation = find_by_token(app.store().reader(), hashes, app.clock().now()).await?;
+    let invitation = invitation.filter(|link| is_creator_authorised(&app.directory(), link));
+    invitation.ok_or_else(|| AppError::new(INVITATION_INVALID))
 }
 
 /// Describes a link without using it up.

@@ -24,16 +24,16 @@ pub struct UserUpdate {
 /// them too.
 ///
 /// # Errors
-/// `NOT_FOUND`; `SCOPE_MISSING` if the user or the new role has permissions that the caller lacks;
+/// `NOT_FOUND`; `SCOPE_MISSING` if the user or the new role has permissions that the client lacks;
 /// `LAST_ADMIN`; `BAD_PARAMETER`.
 pub async fn change(
     app: &App,
-    caller: &Granted<ManageUsers>,
+    principal: &Granted<ManageUsers>,
     email: &str,
     change: UserUpdate,
 ) -> Result<(), AppError> {
-    let target = EditTarget { account: caller.account(), email, actor: caller.actor() };
-    let scopes = caller.scopes().clone();
+    let target = EditTarget { account: principal.account(), email, actor: principal.actor() };
+    let scopes = principal.scopes().clone();
     edit(app, target, move |stored| {
         let mut stored = stored.ok_or_else(user_not_found)?;
         let mut doc = user_doc(&stored).ok_or_else(user_not_found)?;
@@ -64,7 +64,7 @@ pub async fn change(
     .await
 }
 
-/// Changes the caller's password and ends their other sessions.
+/// Changes the signed-in user's password and ends their other sessions.
 ///
 /// # Errors
 /// `SIGN_IN_REFUSED` if `current` is wrong; `BAD_PARAMETER`; `TOO_MANY_SIGN_INS`.

@@ -35,12 +35,12 @@ pub(crate) async fn authorise_put(
         let detail = "only the user can set the password: create a password reset link instead";
         return Err(AppError::field(BAD_PARAMETER, "password", detail));
     }
-    let wanted: UserDoc = serde_json::from_value(Value::Object(submitted.doc.clone()))
+    let new_user: UserDoc = serde_json::from_value(Value::Object(submitted.doc.clone()))
         .map_err(|error| AppError::new(BAD_PARAMETER).with_detail(error.to_string()))?;
-    ensure_can_grant(scopes, wanted.role)?;
+    ensure_can_grant(scopes, new_user.role)?;
     let before: Vec<UserDoc> = rows.iter().filter_map(user_of_row).collect();
     let others = rows.iter().filter(|row| row.key != submitted.key).filter_map(user_of_row);
-    let after: Vec<UserDoc> = others.chain([wanted]).collect();
+    let after: Vec<UserDoc> = others.chain([new_user]).collect();
     ensure_admin_remains(&before, &after)
 }
 

@@ -7,7 +7,7 @@ use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::{audit, invitations};
 use yunling_store::config::resources;
 use yunling_store::config::resources::{NewResource, Resource};
-use yunling_store::{DatabaseTransaction, Lane, StoreError};
+use yunling_store::{DatabaseTransaction, StoreError, WritePriority};
 
 use super::permissions::ensure_admin_remains;
 use super::revocation::{UserTransition, revoke_stale_access};
@@ -51,8 +51,8 @@ pub(super) async fn edit(
     let EditTarget { account, email, actor } = target;
     let (account, email, actor) = (account.clone(), email.to_owned(), actor.to_owned());
     let writer = app.store().writer();
-    let ended = writer
-        .write(Lane::Live, move |tx| {
+    let ended_sessions = writer
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 // Comes first, because configuration changes are serialised on this row.
                 resources::bump_config_version(tx).await?;
@@ -89,14 +89,14 @@ pub(super) async fn edit(
                 audit::append(tx, &entry).await?;
                 let (before, after) = (stored.as_ref(), edit.doc.as_ref());
                 let transition = UserTransition { account: &account, email: &email, before, after };
-                let ended =
+                let ended_sessions =
                     revoke_stale_access(tx, transition, edit.keep_session.as_deref(), now).await?;
                 write(tx, &account, &email, edit.doc, now).await?;
-                Ok(Ok(ended))
+                Ok(Ok(ended_sessions))
             })
         })
         .await??;
-    for session in ended {
+    for session in ended_sessions {
         app.sign_in_context().cache_session(&session, false, now);
     }
     app.reload_after_commit().await;

@@ -4,7 +4,7 @@ use yunling_domain::error_code::MAIL_NOT_SET_UP;
 use yunling_domain::{AccountId, Lang};
 use yunling_store::accounts::invitations::InvitationPurpose;
 use yunling_store::accounts::{audit, invitations};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use super::link::build_link;
 use super::mail_link::send_link;
@@ -55,7 +55,7 @@ async fn send(app: &App, user: &User, actor: &str, lang: Lang) -> Result<(), Sto
     let (row, entry) = (link.row, link.entry);
     let writer = app.store().writer();
     writer
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 invitations::insert(tx, &row).await?;
                 audit::append(tx, &entry).await

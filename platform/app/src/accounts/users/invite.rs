@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 use yunling_domain::{AccountId, Micros};
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::invitations::{Invitation, InvitationPurpose};
 use yunling_store::accounts::{audit, invitations};
@@ -41,53 +41,61 @@ pub struct IssuedLink {
 /// Invites a user. A new invitation replaces an earlier one.
 ///
 /// # Errors
-/// `BAD_PARAMETER`; `SCOPE_MISSING` if the role has permissions that the caller lacks; `CONFLICT`
+/// `BAD_PARAMETER`; `SCOPE_MISSING` if the role has permissions that the client lacks; `CONFLICT`
 /// if the user exists or the account is at its user limit; `Idempotency-Key` errors.
 pub async fn invite(
     app: &App,
-    caller: &Granted<ManageUsers>,
+    principal: &Granted<ManageUsers>,
     email: &str,
     role: Role,
     name: Option<&str>,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<IssuedLink>, AppError> {
-    let repeatable = IdempotentRequest::new(app, caller, INVITE_ROUTE, idempotency);
-    if let Some(earlier) = repeatable.find_replay().await? {
-        return Ok(earlier);
+    let idempotent_request = IdempotentRequest::new(app, principal, INVITE_ROUTE, idempotency);
+    if let Some(replay) = idempotent_request.find_replay().await? {
+        return Ok(replay);
     }
     let email = email.parse::<Email>().map_err(|problem| bad_field("email", problem))?.to_string();
-    ensure_can_grant(caller.scopes(), role)?;
+    ensure_can_grant(principal.scopes(), role)?;
     let name = name.map(str::trim).filter(|name| !name.is_empty());
     let name =
         name.map(|name| name.parse::<Text<128>>().map_err(|problem| bad_field("name", problem)));
-    if app.directory().user(caller.account(), &email).is_some() {
+    if app.directory().user(principal.account(), &email).is_some() {
         return Err(AppError::field(CONFLICT, "email", "this user already exists in the account"));
     }
     let name = name.transpose()?.map(|name| name.to_string());
-    check_user_limit(app, caller.account(), &email).await?;
-    issue_link(app, caller, InvitationPurpose::Invitation, (email, role, name), repeatable).await
+    check_user_limit(app, principal.account(), &email).await?;
+    issue_link(
+        app,
+        principal,
+        InvitationPurpose::Invitation,
+        (email, role, name),
+        idempotent_request,
+    )
+    .await
 }
 
 /// Creates a password reset link for a user.
 ///
 /// # Errors
-/// `NOT_FOUND`; `SCOPE_MISSING` if the user has permissions that the caller lacks;
+/// `NOT_FOUND`; `SCOPE_MISSING` if the user has permissions that the client lacks;
 /// `Idempotency-Key` errors.
 pub async fn reset_password(
     app: &App,
-    caller: &Granted<ManageUsers>,
+    principal: &Granted<ManageUsers>,
     email: &str,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<IssuedLink>, AppError> {
-    let repeatable = IdempotentRequest::new(app, caller, RESET_ROUTE, idempotency);
-    if let Some(earlier) = repeatable.find_replay().await? {
-        return Ok(earlier);
+    let idempotent_request = IdempotentRequest::new(app, principal, RESET_ROUTE, idempotency);
+    if let Some(replay) = idempotent_request.find_replay().await? {
+        return Ok(replay);
     }
     let directory = app.directory();
-    let user = directory.user(caller.account(), email).ok_or_else(user_not_found)?;
-    ensure_can_change(caller.scopes(), user.role)?;
+    let user = directory.user(principal.account(), email).ok_or_else(user_not_found)?;
+    ensure_can_change(principal.scopes(), user.role)?;
     let recipient = (email.to_owned(), user.role, user.name.clone());
-    issue_link(app, caller, InvitationPurpose::PasswordReset, recipient, repeatable).await
+    issue_link(app, principal, InvitationPurpose::PasswordReset, recipient, idempotent_request)
+        .await
 }
 
 /// Lists pending invitations, newest first.
@@ -96,10 +104,10 @@ pub async fn reset_password(
 /// Database errors.
 pub async fn list_invitations(
     app: &App,
-    caller: &Granted<ManageUsers>,
+    principal: &Granted<ManageUsers>,
 ) -> Result<Vec<Invitation>, AppError> {
     let links =
-        invitations::list(app.store().reader(), caller.account(), app.clock().now()).await?;
+        invitations::list(app.store().reader(), principal.account(), app.clock().now()).await?;
     Ok(links.into_iter().filter(|link| link.purpose == InvitationPurpose::Invitation).collect())
 }
 
@@ -107,13 +115,17 @@ pub async fn list_invitations(
 ///
 /// # Errors
 /// `NOT_FOUND` if the account has no pending invitation with this ID.
-pub async fn withdraw(app: &App, caller: &Granted<ManageUsers>, id: &str) -> Result<(), AppError> {
-    let (account, id) = (caller.account().clone(), id.to_owned());
+pub async fn withdraw(
+    app: &App,
+    principal: &Granted<ManageUsers>,
+    id: &str,
+) -> Result<(), AppError> {
+    let (account, id) = (principal.account().clone(), id.to_owned());
     let entry =
-        audit_entry(app, caller, "invitation.withdraw", format!("invitation/{id}"), json!({}));
+        audit_entry(app, principal, "invitation.withdraw", format!("invitation/{id}"), json!({}));
     let writer = app.store().writer();
     let existed = writer
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 let existed = invitations::delete(tx, &account, &id).await?;
                 if existed {
@@ -123,20 +135,20 @@ pub async fn withdraw(app: &App, caller: &Granted<ManageUsers>, id: &str) -> Res
             })
         })
         .await?;
-    let missing = "pending invitation not found";
-    existed.then_some(()).ok_or_else(|| AppError::new(NOT_FOUND).with_detail(missing))
+    let detail = "pending invitation not found";
+    existed.then_some(()).ok_or_else(|| AppError::new(NOT_FOUND).with_detail(detail))
 }
 
 async fn issue_link(
     app: &App,
-    caller: &Granted<ManageUsers>,
+    principal: &Granted<ManageUsers>,
     purpose: InvitationPurpose,
     recipient: (String, Role, Option<String>),
-    repeatable: IdempotentRequest,
+    idempotent_request: IdempotentRequest,
 ) -> Result<IdempotentOutcome<IssuedLink>, AppError> {
-    let new_link = build_link(app, (caller.account(), caller.actor()), purpose, recipient);
+    let new_link = build_link(app, (principal.account(), principal.actor()), purpose, recipient);
     let (issued, row, entry) = (new_link.issued, new_link.row, new_link.entry);
-    repeatable
+    idempotent_request
         .write(issued, move |tx| {
             Box::pin(async move {
                 invitations::insert(tx, &row).await?;
@@ -156,15 +168,15 @@ pub(super) fn role_name(role: Role) -> String {
 
 fn audit_entry(
     app: &App,
-    caller: &Granted<ManageUsers>,
+    principal: &Granted<ManageUsers>,
     action: &str,
     object: String,
     detail: serde_json::Value,
 ) -> AuditEntry {
     AuditEntry {
         at: app.clock().now(),
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: action.to_owned(),
         object,
         detail,
@@ -180,8 +192,8 @@ fn audit_entry(
 async fn check_user_limit(app: &App, account: &AccountId, email: &str) -> Result<(), AppError> {
     let (reader, now) = (app.store().reader(), app.clock().now());
     let users = resources::count(reader, ResourceKind::User.as_str(), account.as_str()).await?;
-    let others = invitations::count_others_invited(reader, account, email, now).await?;
-    if users + others < MAX_PER_KIND {
+    let other_invitations = invitations::count_others_invited(reader, account, email, now).await?;
+    if users + other_invitations < MAX_PER_KIND {
         return Ok(());
     }
     Err(limit_reached("users and pending invitations", MAX_PER_KIND))

@@ -38,21 +38,22 @@ pub struct UserView {
 ///
 /// # Errors
 /// Database errors.
-pub async fn list(app: &App, caller: &Granted<ManageUsers>) -> Result<Vec<UserView>, AppError> {
-    let (reader, account) = (app.store().reader(), caller.account());
+pub async fn list(app: &App, principal: &Granted<ManageUsers>) -> Result<Vec<UserView>, AppError> {
+    let (reader, account) = (app.store().reader(), principal.account());
     let rows =
         resources::list_for_account(reader, ResourceKind::User.as_str(), account.as_str()).await?;
-    let facts = user_auth::list(reader, account).await?;
-    let facts: HashMap<_, _> = facts.into_iter().map(|user| (user.email.clone(), user)).collect();
+    let auth_state = user_auth::list(reader, account).await?;
+    let auth_state: HashMap<_, _> =
+        auth_state.into_iter().map(|user| (user.email.clone(), user)).collect();
     let mut users: Vec<_> = rows
         .into_iter()
         .filter_map(|row| {
             let columns = (row.kind.as_str(), row.account_sid, row.key);
             let stored = StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner).ok()?;
             let doc = user_doc(&stored)?;
-            let facts = facts.get(&stored.key);
+            let auth_state = auth_state.get(&stored.key);
             let has_password = stored.secrets.contains_key(&SecretName::Password);
-            let last_sign_in_at = facts.and_then(|facts| facts.last_sign_in_at);
+            let last_sign_in_at = auth_state.and_then(|auth_state| auth_state.last_sign_in_at);
             Some(UserView {
                 name: doc.name.as_ref().map(ToString::to_string),
                 role: doc.role,
@@ -63,7 +64,7 @@ pub async fn list(app: &App, caller: &Granted<ManageUsers>) -> Result<Vec<UserVi
                 } else {
                     UserState::Invited
                 },
-                second_factor: facts.is_some_and(|facts| facts.factor.is_some()),
+                second_factor: auth_state.is_some_and(|auth_state| auth_state.factor.is_some()),
                 last_sign_in_at,
                 managed_by: stored.owner.to_string(),
                 email: stored.key,

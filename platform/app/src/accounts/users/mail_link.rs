@@ -16,14 +16,14 @@ use crate::{App, mail};
 /// email is stored before this returns.
 pub async fn mail_link(
     app: &App,
-    caller: &Granted<ManageUsers>,
+    principal: &Granted<ManageUsers>,
     purpose: InvitationPurpose,
     link: &IdempotentOutcome<IssuedLink>,
     lang: Lang,
 ) {
     if !link.replayed {
-        let creator = caller.user().map(|creator| &*creator.user.email);
-        send_link(app, (caller.account(), creator), purpose, &link.outcome, lang).await;
+        let creator = principal.user().map(|creator| &*creator.user.email);
+        send_link(app, (principal.account(), creator), purpose, &link.outcome, lang).await;
     }
 }
 

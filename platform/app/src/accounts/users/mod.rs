@@ -1,4 +1,4 @@
-//! User management. A caller cannot grant permissions that they lack or change a user who has more,
+//! User management. A client cannot grant permissions that it lacks or change a user who has more,
 //! and an account always keeps a user who can manage users.
 
 mod accept;

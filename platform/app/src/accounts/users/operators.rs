@@ -25,7 +25,7 @@ pub fn an_operator_can_sign_in(app: &App) -> bool {
 /// `BAD_PARAMETER` for an invalid password; `CONFLICT` if the operator exists.
 pub async fn create_operator(
     app: &App,
-    caller: &Operator,
+    operator: &Operator,
     email: &Email,
     password: PlainSecret,
 ) -> Result<(), AppError> {
@@ -42,7 +42,7 @@ pub async fn create_operator(
     };
     let mut doc = new_stored_doc(&platform, &user);
     password.store_in(&mut doc);
-    let target = EditTarget { account: &platform, email: email.as_str(), actor: caller.actor() };
+    let target = EditTarget { account: &platform, email: email.as_str(), actor: operator.actor() };
     edit(app, target, move |stored| {
         if stored.is_some() {
             return Err(AppError::new(CONFLICT).with_detail("this operator already exists"));
@@ -65,13 +65,13 @@ pub async fn create_operator(
 /// `BAD_PARAMETER` for an invalid password; `NOT_FOUND`.
 pub async fn set_operator_password(
     app: &App,
-    caller: &Operator,
+    operator: &Operator,
     email: &Email,
     password: PlainSecret,
 ) -> Result<(), AppError> {
     let password = NewPassword::new(app, password, "password").await?;
     let platform = AccountId::new("");
-    let target = EditTarget { account: &platform, email: email.as_str(), actor: caller.actor() };
+    let target = EditTarget { account: &platform, email: email.as_str(), actor: operator.actor() };
     edit(app, target, move |stored| {
         let mut doc = stored.ok_or_else(|| {
             AppError::new(NOT_FOUND).with_detail("no operator has this email address")

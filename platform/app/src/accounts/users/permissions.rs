@@ -109,8 +109,8 @@ mod tests {
         ];
         for (granter, grantable) in cases {
             for role in [Operator, Owner, Admin, Analyst, Supervisor, Agent] {
-                let found = ensure_can_grant(&granter.scopes(), role).is_ok();
-                assert_eq!(found, grantable.contains(&role), "{granter:?} to {role:?}");
+                let can_grant = ensure_can_grant(&granter.scopes(), role).is_ok();
+                assert_eq!(can_grant, grantable.contains(&role), "{granter:?} to {role:?}");
             }
         }
     }
@@ -140,9 +140,9 @@ mod tests {
             ("", "agent", ok),
         ];
         for (before, after, expected) in cases {
-            let found =
+            let result =
                 ensure_admin_remains(&users(before), &users(after)).map_err(|error| error.code);
-            assert_eq!(found, expected, "{before:?} to {after:?}");
+            assert_eq!(result, expected, "{before:?} to {after:?}");
         }
     }
 }

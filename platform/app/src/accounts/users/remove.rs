@@ -14,11 +14,15 @@ use crate::{App, AppError};
 /// Removes a user from the account and ends their sessions.
 ///
 /// # Errors
-/// `NOT_FOUND`; `SCOPE_MISSING` if the user has permissions that the caller lacks; `LAST_ADMIN`;
+/// `NOT_FOUND`; `SCOPE_MISSING` if the user has permissions that the client lacks; `LAST_ADMIN`;
 /// `CONFLICT` if a file manages the user and would recreate them.
-pub async fn remove(app: &App, caller: &Granted<ManageUsers>, email: &str) -> Result<(), AppError> {
-    let target = EditTarget { account: caller.account(), email, actor: caller.actor() };
-    let scopes = caller.scopes().clone();
+pub async fn remove(
+    app: &App,
+    principal: &Granted<ManageUsers>,
+    email: &str,
+) -> Result<(), AppError> {
+    let target = EditTarget { account: principal.account(), email, actor: principal.actor() };
+    let scopes = principal.scopes().clone();
     edit(app, target, move |stored| {
         let stored = stored.ok_or_else(user_not_found)?;
         let doc = user_doc(&stored).ok_or_else(user_not_found)?;
@@ -38,16 +42,16 @@ pub async fn remove(app: &App, caller: &Granted<ManageUsers>, email: &str) -> Re
 /// another.
 ///
 /// # Errors
-/// `NOT_FOUND`; `SCOPE_MISSING` if the user has permissions that the caller lacks.
+/// `NOT_FOUND`; `SCOPE_MISSING` if the user has permissions that the client lacks.
 pub async fn remove_second_factor(
     app: &App,
-    caller: &Granted<ManageUsers>,
+    principal: &Granted<ManageUsers>,
     email: &str,
 ) -> Result<(), AppError> {
     let directory = app.directory();
-    let user = directory.user(caller.account(), email).ok_or_else(user_not_found)?;
-    ensure_can_change(caller.scopes(), user.role)?;
-    clear_second_factor(app, user, caller.actor()).await
+    let user = directory.user(principal.account(), email).ok_or_else(user_not_found)?;
+    ensure_can_change(principal.scopes(), user.role)?;
+    clear_second_factor(app, user, principal.actor()).await
 }
 
 /// Removes the second factor of a platform operator, whom no account manages.

@@ -2,7 +2,7 @@ use std::sync::Arc;
 
 use yunling_domain::{AccountId, Micros};
 use yunling_store::cdrs::exports::{Export, ExportFormat, cross_tenant};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use super::file;
 use crate::ports::ObjectError;
@@ -48,7 +48,7 @@ async fn expire_chunk(app: &App, node: &str, now: Micros) -> Result<u64, StoreEr
             let id = export.request.id.clone();
             app.store()
                 .writer()
-                .write_with_backpressure(Lane::Bulk, move |tx| {
+                .write_with_backpressure(WritePriority::Bulk, move |tx| {
                     Box::pin(async move { cross_tenant::mark_expired(tx, &id).await })
                 })
                 .await?;
@@ -66,11 +66,12 @@ async fn purge_rows(
 ) -> Result<(), StoreError> {
     loop {
         let account = account.cloned();
-        let purging = app.store().writer().write_with_backpressure(Lane::Bulk, move |tx| {
-            Box::pin(
-                async move { cross_tenant::purge(tx, account.as_ref(), before, CHUNK_SIZE).await },
-            )
-        });
+        let purging =
+            app.store().writer().write_with_backpressure(WritePriority::Bulk, move |tx| {
+                Box::pin(async move {
+                    cross_tenant::purge(tx, account.as_ref(), before, CHUNK_SIZE).await
+                })
+            });
         if purging.await? < CHUNK_SIZE {
             return Ok(());
         }

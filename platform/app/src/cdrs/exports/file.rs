@@ -1,4 +1,5 @@
-//! Writes one slice of an export that has a file.
+//! Writes one slice of an export that has a file: a limited number of pages, while the worker holds
+//! the export's lease.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -12,15 +12,19 @@ const KEY_PURPOSE: &str = "export links";
 
 /// Returns the file's name in the folder, in the object store and in links.
 pub(super) fn file_name(export: &Export) -> String {
-    let ordered = &export.request;
-    format!("{}.{}", ordered.id, format::extension(ordered.format))
+    let request = &export.request;
+    format!("{}.{}", request.id, format::extension(request.format))
 }
 
-/// Returns a new link if there is a finished file and the caller may see all of its contents.
-pub fn link_for<S: ScopeKind>(app: &App, caller: &Granted<S>, export: &Export) -> Option<String> {
+/// Returns a new link if there is a finished file and the client may see all of its contents.
+pub fn link_for<S: ScopeKind>(
+    app: &App,
+    principal: &Granted<S>,
+    export: &Export,
+) -> Option<String> {
     let has_file = export.state_at(app.clock().now()) == ExportState::Ready
         && export.request.format != ExportFormat::Push;
-    (has_file && order::ensure_can_read(caller, export).is_ok()).then(|| signed_url(app, export))
+    (has_file && order::ensure_can_read(principal, export).is_ok()).then(|| signed_url(app, export))
 }
 
 /// Returns a link that is valid for `exports.link_s`.

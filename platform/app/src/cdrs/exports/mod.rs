@@ -22,9 +22,9 @@ mod worker;
 
 pub use expire::expire;
 pub use link::{check_link, link_for};
-pub use open::{Download, find_by_link, open, open_for_caller};
+pub use open::{Download, find_by_link, open, open_for_principal};
 pub use order::{ExportRequest, cancel, get, list, order};
-pub(crate) use push::{MAX_RECORDS, batch, by_application, push_url};
+pub(crate) use push::{MAX_RECORDS, batch_callback, by_application, push_url};
 pub use schedule::{
     ExportScheduleRequest, MAX_SCHEDULES, add_schedule, delete_schedule, fire_due, list_schedules,
 };

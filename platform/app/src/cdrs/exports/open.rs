@@ -53,16 +53,16 @@ pub async fn find_by_link(app: &App, id: &str, name: &str) -> Result<Export, App
 /// Opens the account's export, in full or for a `Range` header.
 ///
 /// # Errors
-/// `NOT_FOUND`; `SCOPE_MISSING` if the file shows more than the caller may see; the errors of
+/// `NOT_FOUND`; `SCOPE_MISSING` if the file shows more than the client may see; the errors of
 /// [`open`].
-pub async fn open_for_caller<S: ScopeKind>(
+pub async fn open_for_principal<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
+    principal: &Granted<S>,
     id: &str,
     range: Option<&str>,
 ) -> Result<Download, AppError> {
-    let export = order::get(app, caller, id).await?;
-    order::ensure_can_read(caller, &export)?;
+    let export = order::get(app, principal, id).await?;
+    order::ensure_can_read(principal, &export)?;
     open(app, &export, range).await
 }
 
@@ -101,20 +101,20 @@ pub async fn open(app: &App, export: &Export, range: Option<&str>) -> Result<Dow
 
 /// A localised file is named after the days that it covers, or else the day of the export.
 fn download_name(app: &App, export: &Export) -> String {
-    let ordered = &export.request;
-    let title = match ordered.format.language() {
+    let request = &export.request;
+    let title = match request.format.language() {
         Some(Lang::Zh) => "话单",
         Some(Lang::En) => "call-records",
         None => return link::file_name(export),
     };
     let directory = app.directory();
     let zone =
-        directory.account(&ordered.account).map_or(app.settings().zone.0, |account| account.zone);
-    let range = ordered.filter.started;
-    let last = range.to.map_or(ordered.created_at, |end| end.plus_ms(-1)).date(zone);
+        directory.account(&request.account).map_or(app.settings().zone.0, |account| account.zone);
+    let range = request.filter.started;
+    let last = range.to.map_or(request.created_at, |end| end.plus_ms(-1)).date(zone);
     let first = range.from.map(|start| start.date(zone)).filter(|first| *first < last);
     let first = first.map(|first| format!("{first}_")).unwrap_or_default();
-    format!("{title}_{first}{last}.{}", format::extension(ordered.format))
+    format!("{title}_{first}{last}.{}", format::extension(request.format))
 }
 
 type ByteStream = Pin<Box<dyn AsyncRead + Send>>;

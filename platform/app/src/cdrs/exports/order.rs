@@ -5,7 +5,7 @@ use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::cdrs::exports::{Export, ExportFormat, NewExport};
 use yunling_store::cdrs::{CdrFilter, exports};
-use yunling_store::{Lane, Page, PageRequest};
+use yunling_store::{Page, PageRequest, WritePriority};
 
 use super::notify;
 use crate::auth::{Granted, Scope, ScopeKind};
@@ -36,80 +36,80 @@ impl ExportRequest {
     }
 
     /// Returns what the records may show. A push shows the same as callbacks.
-    pub(super) fn visibility<S: ScopeKind>(&self, caller: &Granted<S>) -> Visibility {
+    pub(super) fn visibility<S: ScopeKind>(&self, principal: &Granted<S>) -> Visibility {
         if self.format == ExportFormat::Push {
             return Visibility::CALLBACK;
         }
-        Visibility::for_scopes(caller.scopes())
+        Visibility::for_scopes(principal.scopes())
     }
 }
 
-/// Orders an export of the records that match the filter. The file omits what the caller may not
+/// Creates an export of the records that match the filter. The file omits what the client may not
 /// see now.
 ///
 /// # Errors
-/// `TOO_MANY_EXPORTS`; `SCOPE_MISSING`, `BAD_PARAMETER` or `NO_CDR_URL` if the caller may not
+/// `TOO_MANY_EXPORTS`; `SCOPE_MISSING`, `BAD_PARAMETER` or `NO_CDR_URL` if the client may not
 /// request callbacks or the application cannot receive them; `Idempotency-Key` errors.
 pub async fn order<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
-    wanted: ExportRequest,
+    principal: &Granted<S>,
+    request: ExportRequest,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<Export>, AppError> {
-    let route = if wanted.format == ExportFormat::Push { cdrs::push::ROUTE } else { ROUTE };
-    let repeatable = IdempotentRequest::new(app, caller, route, idempotency);
-    let ordered = match repeatable.find_replay().await? {
+    let route = if request.format == ExportFormat::Push { cdrs::push::ROUTE } else { ROUTE };
+    let idempotent_request = IdempotentRequest::new(app, principal, route, idempotency);
+    let created = match idempotent_request.find_replay().await? {
         Some(earlier) => earlier,
-        None => store(app, caller, wanted, repeatable).await?,
+        None => store(app, principal, request, idempotent_request).await?,
     };
     // A replay also returns the current state.
-    let outcome = get(app, caller, &ordered.outcome).await?;
-    Ok(IdempotentOutcome { outcome, replayed: ordered.replayed })
+    let outcome = get(app, principal, &created.outcome).await?;
+    Ok(IdempotentOutcome { outcome, replayed: created.replayed })
 }
 
 /// Stores the export and returns its ID.
 async fn store<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
-    wanted: ExportRequest,
-    repeatable: IdempotentRequest,
+    principal: &Granted<S>,
+    request: ExportRequest,
+    idempotent_request: IdempotentRequest,
 ) -> Result<IdempotentOutcome<String>, AppError> {
-    let account = caller.account().clone();
+    let account = principal.account().clone();
     if exports::count_unfinished(app.store().reader(), &account).await? >= MAX_OPEN {
         let detail = format!("the account already has {MAX_OPEN} queued or running exports");
         return Err(AppError::new(TOO_MANY_EXPORTS).with_detail(detail).retry_after(RETRY_AFTER_S));
     }
-    notify::validate(app, caller, &wanted)?;
-    let visibility = wanted.visibility(caller);
+    notify::validate(app, principal, &request)?;
+    let visibility = request.visibility(principal);
     let now = app.clock().now();
-    let new = NewExport {
+    let export = NewExport {
         id: app.ids().mint(IdKind::Export),
         account: account.clone(),
-        actor: caller.actor().to_owned(),
-        format: wanted.format,
-        filter: CdrFilter { masked_numbers: !visibility.numbers, ..wanted.filter },
+        actor: principal.actor().to_owned(),
+        format: request.format,
+        filter: CdrFilter { masked_numbers: !visibility.numbers, ..request.filter },
         sees_numbers: visibility.numbers,
         sees_recordings: visibility.recordings,
         schedule: None,
-        notify_application: wanted.notify_application,
+        notify_application: request.notify_application,
         created_at: now,
         due_at: now,
     };
     let entry = AuditEntry {
         at: now,
         account,
-        actor: caller.actor().to_owned(),
+        actor: principal.actor().to_owned(),
         action: "cdr_export.create".to_owned(),
-        object: format!("cdr_export/{}", new.id),
+        object: format!("cdr_export/{}", export.id),
         detail: json!({
-            "format": new.format.public_name(), "filter": new.filter,
-            "notifyApplication": new.notify_application.as_ref().map(ToString::to_string),
+            "format": export.format.public_name(), "filter": export.filter,
+            "notifyApplication": export.notify_application.as_ref().map(ToString::to_string),
         }),
     };
-    repeatable
-        .write(new.id.clone(), move |tx| {
+    idempotent_request
+        .write(export.id.clone(), move |tx| {
             Box::pin(async move {
-                exports::insert(tx, &new).await?;
+                exports::insert(tx, &export).await?;
                 audit::append(tx, &entry).await
             })
         })
@@ -122,10 +122,10 @@ async fn store<S: ScopeKind>(
 /// `NOT_FOUND`, also for another account's export.
 pub async fn get<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
+    principal: &Granted<S>,
     id: &str,
 ) -> Result<Export, AppError> {
-    let found = exports::get(app.store().reader(), caller.account(), id).await?;
+    let found = exports::get(app.store().reader(), principal.account(), id).await?;
     found.ok_or_else(|| export_not_found(id))
 }
 
@@ -135,10 +135,10 @@ pub async fn get<S: ScopeKind>(
 /// Database errors.
 pub async fn list<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
+    principal: &Granted<S>,
     page: &PageRequest,
 ) -> Result<Page<Export>, AppError> {
-    Ok(exports::list(app.store().reader(), caller.account(), page).await?)
+    Ok(exports::list(app.store().reader(), principal.account(), page).await?)
 }
 
 /// Cancels an export. Its file is deleted soon after. Idempotent.
@@ -147,33 +147,33 @@ pub async fn list<S: ScopeKind>(
 /// `NOT_FOUND`.
 pub async fn cancel<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
+    principal: &Granted<S>,
     id: &str,
 ) -> Result<Export, AppError> {
-    let (account, cancelled, now) = (caller.account().clone(), id.to_owned(), app.clock().now());
+    let (account, export_id, now) = (principal.account().clone(), id.to_owned(), app.clock().now());
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
-            Box::pin(async move { exports::cancel(tx, &account, &cancelled, now).await })
+        .write(WritePriority::Live, move |tx| {
+            Box::pin(async move { exports::cancel(tx, &account, &export_id, now).await })
         })
         .await?;
-    get(app, caller, id).await
+    get(app, principal, id).await
 }
 
-/// Checks that the caller may see everything in an export, whose creator may have had more scopes.
+/// Checks that the client may see everything in an export, whose creator may have had more scopes.
 ///
 /// # Errors
 /// `SCOPE_MISSING`.
 pub(super) fn ensure_can_read<S: ScopeKind>(
-    caller: &Granted<S>,
+    principal: &Granted<S>,
     export: &Export,
 ) -> Result<(), AppError> {
-    let ordered = &export.request;
-    for (is_shown, scope) in [
-        (ordered.sees_numbers, Scope::ReadNumbers),
-        (ordered.sees_recordings, Scope::ReadRecordings),
+    let request = &export.request;
+    for (is_included, scope) in [
+        (request.sees_numbers, Scope::ReadNumbers),
+        (request.sees_recordings, Scope::ReadRecordings),
     ] {
-        if is_shown && !caller.scopes().includes(scope) {
+        if is_included && !principal.scopes().includes(scope) {
             let detail = format!("this file requires the scope {scope}");
             return Err(AppError::new(SCOPE_MISSING).with_detail(detail));
         }

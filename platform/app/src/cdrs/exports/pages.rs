@@ -38,13 +38,13 @@ pub(super) struct PageReader(mpsc::Receiver<Result<RecordPage, StoreError>>);
 impl PageReader {
     pub(super) fn spawn(
         app: &App,
-        ordered: &NewExport,
+        export: &NewExport,
         after: Option<Cursor>,
         pace: ExportPace,
     ) -> Self {
         let ((found_tx, found), (pages_tx, pages)) = (mpsc::channel(1), mpsc::channel(1));
-        tokio::spawn(find_rows(app.clone(), ordered.clone(), after, pace, found_tx));
-        tokio::spawn(add_details(app.clone(), ordered.clone(), found, pages_tx));
+        tokio::spawn(find_rows(app.clone(), export.clone(), after, pace, found_tx));
+        tokio::spawn(add_details(app.clone(), export.clone(), found, pages_tx));
         Self(pages)
     }
 
@@ -57,19 +57,19 @@ impl PageReader {
 
 async fn find_rows(
     app: App,
-    ordered: NewExport,
+    export: NewExport,
     mut after: Option<Cursor>,
     pace: ExportPace,
-    to: mpsc::Sender<Result<SearchPage, StoreError>>,
+    found_tx: mpsc::Sender<Result<SearchPage, StoreError>>,
 ) {
     loop {
         let (limit, scanned_rows) = (pace.page_records, pace.scanned_rows);
-        let part =
+        let window =
             SearchWindow { after: after.as_ref(), limit, skip: 0, max_scanned_rows: scanned_rows };
         let found =
-            cdrs::find(app.store().reader(), &ordered.account, &ordered.filter, &part).await;
+            cdrs::find(app.store().reader(), &export.account, &export.filter, &window).await;
         after = found.as_ref().ok().and_then(|found| found.next.clone());
-        if to.send(found).await.is_err() || after.is_none() {
+        if found_tx.send(found).await.is_err() || after.is_none() {
             return;
         }
     }
@@ -77,20 +77,20 @@ async fn find_rows(
 
 async fn add_details(
     app: App,
-    ordered: NewExport,
-    mut from: mpsc::Receiver<Result<SearchPage, StoreError>>,
-    to: mpsc::Sender<Result<RecordPage, StoreError>>,
+    export: NewExport,
+    mut found_rx: mpsc::Receiver<Result<SearchPage, StoreError>>,
+    pages_tx: mpsc::Sender<Result<RecordPage, StoreError>>,
 ) {
     let visibility =
-        Visibility { numbers: ordered.sees_numbers, recordings: ordered.sees_recordings };
-    while let Some(found) = from.recv().await {
+        Visibility { numbers: export.sees_numbers, recordings: export.sees_recordings };
+    while let Some(found) = found_rx.recv().await {
         let page = async {
             let SearchPage { rows, next, scanned_until } = found?;
-            let details = compose::load_details(&app, &ordered.account, visibility, &rows).await?;
+            let details = compose::load_details(&app, &export.account, visibility, &rows).await?;
             let reached_at = scanned_until.or(rows.last().map(|row| row.started_at));
             Ok(RecordPage { rows, details, reached_at, next })
         };
-        if to.send(page.await).await.is_err() {
+        if pages_tx.send(page.await).await.is_err() {
             return;
         }
     }

@@ -1,5 +1,5 @@
-//! Pushes a range of records again, with up to 500 in each callback (RESOLUTIONS, CDR push,
-//! re-push, batch push, query).
+//! Pushes a range of records again, with up to 500 in each callback (docs/spec/RESOLUTIONS.md, CDR
+//! push, re-push, batch push, query).
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use yunling_domain::records::cdr::CdrObject;
 use yunling_domain::{AccountId, ApplicationId, Micros};
 use yunling_store::cdrs::exports::{Export, LeaseHolder, Progress, cross_tenant};
 use yunling_store::deliveries::{self, DeliveryState, NewDelivery, UrlSource};
-use yunling_store::{Cursor, Lane, StoreError};
+use yunling_store::{Cursor, StoreError, WritePriority};
 
 use super::pages::PageReader;
 use super::worker::{self, ExportPace, SliceError, SliceOutcome};
@@ -39,7 +39,7 @@ pub(super) async fn write_slice(
     let stored = progress.checkpoint.clone();
     let mut checkpoint: Checkpoint =
         stored.and_then(|stored| serde_json::from_value(stored).ok()).unwrap_or_default();
-    let ordered = &export.request;
+    let request = &export.request;
     let pace = ExportPace { page_records: pace.page_records.min(MAX_RECORDS as u64), ..*pace };
     let mut pages = None;
     for _ in 0..pace.pages_per_slice {
@@ -50,15 +50,15 @@ pub(super) async fn write_slice(
         if is_backlogged(app, export, checkpoint.callbacks).await? {
             return Ok(SliceOutcome::Continue(now.plus_ms(POLL_INTERVAL_MS)));
         }
-        let start = || PageReader::spawn(app, ordered, checkpoint.after.clone(), pace);
+        let start = || PageReader::spawn(app, request, checkpoint.after.clone(), pace);
         let page = pages.get_or_insert_with(start).next().await?;
         let mut callbacks = Vec::new();
-        for (application, records) in by_application(&page.records(app, &ordered.account)) {
-            let Some(url) = push_url(app, &ordered.account, &application) else { continue };
+        for (application, records) in by_application(&page.records(app, &request.account)) {
+            let Some(url) = push_url(app, &request.account, &application) else { continue };
             progress.records += records.len() as u64;
             checkpoint.callbacks += 1;
-            let id = callback_id(&ordered.id, checkpoint.callbacks);
-            callbacks.push(batch(id, application, url, &records, now));
+            let id = callback_id(&request.id, checkpoint.callbacks);
+            callbacks.push(batch_callback(id, application, url, &records, now));
         }
         progress.reached_at = page.reached_at.or(progress.reached_at);
         checkpoint.after = page.next;
@@ -76,7 +76,7 @@ pub(super) async fn write_slice(
 }
 
 /// Builds a `cdr.batch` callback with these records.
-pub(crate) fn batch(
+pub(crate) fn batch_callback(
     id: String,
     application: ApplicationId,
     url: String,
@@ -140,16 +140,16 @@ async fn save_checkpoint(
     callbacks: Vec<NewDelivery>,
 ) -> Result<bool, StoreError> {
     worker::extend_lease(app, holder);
-    let (ordered, holder, progress) = (export.request.clone(), holder.clone(), progress.clone());
+    let (request, holder, progress) = (export.request.clone(), holder.clone(), progress.clone());
     app.store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move {
-                if !cross_tenant::save_progress(tx, &ordered.id, &holder, &progress).await? {
+                if !cross_tenant::save_progress(tx, &request.id, &holder, &progress).await? {
                     return Ok(false);
                 }
                 for callback in &callbacks {
-                    deliveries::insert(tx, &ordered.account, callback).await?;
+                    deliveries::insert(tx, &request.account, callback).await?;
                 }
                 Ok(true)
             })

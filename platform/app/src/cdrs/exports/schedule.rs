@@ -10,7 +10,7 @@ use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::cdrs::export_schedules::{ExportSchedule, cross_tenant};
 use yunling_store::cdrs::exports::NewExport;
 use yunling_store::cdrs::{CdrFilter, export_schedules};
-use yunling_store::{Lane, StoreError, TimeRange};
+use yunling_store::{StoreError, TimeRange, WritePriority};
 
 use super::notify;
 use super::order::ExportRequest;
@@ -41,21 +41,21 @@ pub struct ExportScheduleRequest {
 ///
 /// # Errors
 /// `BAD_PARAMETER` for an invalid zone, or a cron expression that is invalid or never fires;
-/// `TOO_MANY_EXPORTS`; `SCOPE_MISSING` if the caller may not request callbacks; `NO_CDR_URL` if the
+/// `TOO_MANY_EXPORTS`; `SCOPE_MISSING` if the client may not request callbacks; `NO_CDR_URL` if the
 /// application cannot receive them; `Idempotency-Key` errors.
 pub async fn add_schedule<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
-    wanted: ExportScheduleRequest,
+    principal: &Granted<S>,
+    request: ExportScheduleRequest,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<ExportSchedule>, AppError> {
-    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
-    let added = match repeatable.find_replay().await? {
+    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    let added = match idempotent_request.find_replay().await? {
         Some(earlier) => earlier,
-        None => store(app, caller, wanted, repeatable).await?,
+        None => store(app, principal, request, idempotent_request).await?,
     };
     // A replay also returns the current state.
-    let mut schedules = list_schedules(app, caller).await?.into_iter();
+    let mut schedules = list_schedules(app, principal).await?.into_iter();
     let outcome = schedules.find(|schedule| schedule.id == added.outcome);
     let outcome = outcome.ok_or_else(|| schedule_not_found(&added.outcome))?;
     Ok(IdempotentOutcome { outcome, replayed: added.replayed })
@@ -64,22 +64,22 @@ pub async fn add_schedule<S: ScopeKind>(
 /// Stores the schedule and returns its ID.
 async fn store<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
-    wanted: ExportScheduleRequest,
-    repeatable: IdempotentRequest,
+    principal: &Granted<S>,
+    request: ExportScheduleRequest,
+    idempotent_request: IdempotentRequest,
 ) -> Result<IdempotentOutcome<String>, AppError> {
-    let account = caller.account().clone();
-    let order = wanted.export;
-    notify::validate(app, caller, &order)?;
+    let account = principal.account().clone();
+    let export = request.export;
+    notify::validate(app, principal, &export)?;
     let account_zone =
         app.directory().account(&account).map_or(app.settings().zone.0, |account| account.zone);
-    let zone = match &wanted.zone {
+    let zone = match &request.zone {
         Some(name) => parse_zone(name)
             .map_err(|error| AppError::field(BAD_PARAMETER, "zone", error.to_string()))?,
         None => account_zone,
     };
     let bad_cron = |detail: String| AppError::field(BAD_PARAMETER, "cron", detail);
-    let parsed = wanted.cron.parse::<Cron>();
+    let parsed = request.cron.parse::<Cron>();
     let cron = parsed.map_err(|error| bad_cron(error.to_string()))?;
     let now = app.clock().now();
     let next_at = cron
@@ -90,30 +90,30 @@ async fn store<S: ScopeKind>(
             format!("the account has reached its limit of {MAX_SCHEDULES} export schedules");
         return Err(AppError::new(TOO_MANY_EXPORTS).with_detail(detail));
     }
-    let visibility = order.visibility(caller);
+    let visibility = export.visibility(principal);
     let schedule = ExportSchedule {
         id: app.ids().mint(IdKind::Export),
         account: account.clone(),
-        actor: caller.actor().to_owned(),
+        actor: principal.actor().to_owned(),
         cron: cron.to_string(),
         zone: zone.name().to_owned(),
-        format: order.format,
+        format: export.format,
         filter: CdrFilter {
             masked_numbers: !visibility.numbers,
             started: TimeRange::default(),
-            ..order.filter
+            ..export.filter
         },
         sees_numbers: visibility.numbers,
         sees_recordings: visibility.recordings,
         created_at: now,
         covered_to: now,
         next_at,
-        notify_application: order.notify_application,
+        notify_application: export.notify_application,
     };
     let entry = AuditEntry {
         at: now,
         account,
-        actor: caller.actor().to_owned(),
+        actor: principal.actor().to_owned(),
         action: "cdr_export_schedule.create".to_owned(),
         object: format!("cdr_export_schedule/{}", schedule.id),
         detail: json!({
@@ -122,7 +122,7 @@ async fn store<S: ScopeKind>(
             "notifyApplication": schedule.notify_application.as_ref().map(ToString::to_string),
         }),
     };
-    repeatable
+    idempotent_request
         .write(schedule.id.clone(), move |tx| {
             Box::pin(async move {
                 export_schedules::insert(tx, &schedule).await?;
@@ -138,9 +138,9 @@ async fn store<S: ScopeKind>(
 /// Database errors.
 pub async fn list_schedules<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
+    principal: &Granted<S>,
 ) -> Result<Vec<ExportSchedule>, AppError> {
-    Ok(export_schedules::list(app.store().reader(), caller.account()).await?)
+    Ok(export_schedules::list(app.store().reader(), principal.account()).await?)
 }
 
 /// Deletes a schedule, but not its exports.
@@ -149,24 +149,24 @@ pub async fn list_schedules<S: ScopeKind>(
 /// `NOT_FOUND`.
 pub async fn delete_schedule<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
+    principal: &Granted<S>,
     id: &str,
 ) -> Result<(), AppError> {
     let entry = AuditEntry {
         at: app.clock().now(),
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: "cdr_export_schedule.delete".to_owned(),
         object: format!("cdr_export_schedule/{id}"),
         detail: json!({}),
     };
-    let (account, schedule) = (caller.account().clone(), id.to_owned());
+    let (account, schedule_id) = (principal.account().clone(), id.to_owned());
     let is_deleted = app
         .store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
-                let is_deleted = export_schedules::delete(tx, &account, &schedule).await?;
+                let is_deleted = export_schedules::delete(tx, &account, &schedule_id).await?;
                 if is_deleted {
                     audit::append(tx, &entry).await?;
                 }
@@ -181,7 +181,7 @@ fn schedule_not_found(id: &str) -> AppError {
     AppError::new(NOT_FOUND).with_detail(format!("export schedule {id} not found"))
 }
 
-/// Orders an export for each due schedule, and returns their count. A schedule that missed several
+/// Creates an export for each due schedule, and returns their count. A schedule that missed several
 /// periods gets one export for all of them.
 ///
 /// # Errors
@@ -213,7 +213,7 @@ pub async fn fire_due(app: &App) -> Result<u64, StoreError> {
         let was_fired = app
             .store()
             .writer()
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move {
                     cross_tenant::fire(tx, &schedule, &export, covered_to, next_at).await
                 })

@@ -24,9 +24,9 @@ impl StallTracker {
         let mark = (progress.records, progress.reached_at);
         let mut entries = self.0.lock();
         entries.retain(|_, (_, since)| now.ms_since(*since) < ENTRY_TTL_MS);
-        let (at, since) = entries.entry(export.to_owned()).or_insert((mark, now));
-        if *at != mark {
-            (*at, *since) = (mark, now);
+        let (last_mark, since) = entries.entry(export.to_owned()).or_insert((mark, now));
+        if *last_mark != mark {
+            (*last_mark, *since) = (mark, now);
         }
         now.ms_since(*since)
     }
@@ -40,7 +40,7 @@ mod tests {
     fn only_the_time_without_progress_counts() {
         let tracker = StallTracker::default();
         // (export, records, minute, minutes without progress)
-        let stops = [
+        let failures = [
             ("a", 0, 0, 0),
             ("a", 0, 9, 9),
             ("b", 0, 9, 0),
@@ -48,7 +48,7 @@ mod tests {
             ("a", 5, 90, 80),
             ("b", 0, 90, 81),
         ];
-        for (export, records, minute, expected) in stops {
+        for (export, records, minute, expected) in failures {
             let progress = Progress { records, ..Progress::default() };
             let stalled_ms =
                 tracker.record_failure(export, &progress, Micros(0).plus_ms(minute * 60_000));

@@ -9,7 +9,7 @@ use yunling_domain::{AccountId, Micros};
 use yunling_store::cdrs::exports::cross_tenant::ExportEnd;
 use yunling_store::cdrs::exports::{Export, ExportFormat, LeaseHolder, Progress, cross_tenant};
 use yunling_store::jobs::JobInfo;
-use yunling_store::{ConnectionTrait, Lane, StoreError, attempts, cdrs, deliveries};
+use yunling_store::{ConnectionTrait, StoreError, WritePriority, attempts, cdrs, deliveries};
 
 use super::{file, notify, push};
 use crate::jobs::{AttemptError, JobError};
@@ -24,7 +24,7 @@ const RETRY_DELAY_MS: i64 = 10_000;
 /// How often a scheduled export checks whether its period's calls have ended.
 const ACTIVE_CALLS_POLL_MS: i64 = 30_000;
 /// How long after its start a call may be redialled, after which its row shows only the last time.
-/// Three trunks in a row may each time out after 30 s, and a leg may wait for a line.
+/// Three trunks in a row may each time out after 30 s, and a leg may wait for a channel.
 const REDIAL_WINDOW_MS: i64 = 120_000;
 /// An export fails after making no progress for this long.
 const STALL_TIMEOUT_MS: i64 = 24 * 3_600 * 1_000;
@@ -97,7 +97,7 @@ pub async fn write_due(app: &App, pace: &ExportPace) -> Result<u32, StoreError> 
 /// Runs one slice of the export that has been due longest. Returns false if none is due.
 pub(super) async fn write_one(app: &App, pace: &ExportPace) -> Result<bool, StoreError> {
     let Some((export, holder)) = claim(app).await? else { return Ok(false) };
-    let work = JobInfo {
+    let job = JobInfo {
         queue: QUEUE.to_owned(),
         subject: export.request.id.clone(),
         payload: json!({ "exportId": export.request.id }),
@@ -107,7 +107,7 @@ pub(super) async fn write_one(app: &App, pace: &ExportPace) -> Result<bool, Stor
     let (export, lease) = (Arc::new(export), holder.clone());
     let (task_app, task_export, pace) = (app.clone(), Arc::clone(&export), *pace);
     let slice = async move { run_slice(&task_app, &task_export, holder, &pace).await };
-    match jobs::attempt(app, work, slice).await {
+    match jobs::attempt(app, job, slice).await {
         Ok(()) => {}
         // Otherwise the client would wait for ever. Running its dead letter restarts the export.
         Err(AttemptError::Held) => fail(app, &export, lease, CRASH_FAILURE).await?,
@@ -136,7 +136,7 @@ pub(super) async fn claim(app: &App) -> Result<Option<(Export, LeaseHolder)>, St
     let claimed = app
         .store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move { cross_tenant::claim(tx, &claimant, now).await })
         })
         .await?;
@@ -211,12 +211,12 @@ fn retention_days(app: &App, account: &AccountId) -> u32 {
 
 /// Whether a scheduled export must wait for active calls from its period, which have no record yet.
 async fn waits_for_calls(app: &App, export: &Export) -> Result<bool, StoreError> {
-    let ordered = &export.request;
-    let Some(to) = ordered.filter.started.to.filter(|_| ordered.schedule.is_some()) else {
+    let request = &export.request;
+    let Some(to) = request.filter.started.to.filter(|_| request.schedule.is_some()) else {
         return Ok(false);
     };
     let (reader, before) = (app.store().reader(), to.plus_ms(REDIAL_WINDOW_MS));
-    attempts::cross_tenant::is_any_dialled_before(reader, &ordered.account, before).await
+    attempts::cross_tenant::is_any_dialled_before(reader, &request.account, before).await
 }
 
 async fn release(
@@ -228,7 +228,7 @@ async fn release(
     let id = id.to_owned();
     app.store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move { cross_tenant::release(tx, &id, &holder, due_at).await })
         })
         .await
@@ -262,7 +262,7 @@ async fn finish(
     let is_ours = app
         .store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move {
                 if let Some(final_progress) = final_progress {
                     cross_tenant::save_progress(tx, &id, &holder, &final_progress).await?;
@@ -318,7 +318,7 @@ pub(super) async fn save_progress(
     let (id, holder, progress) = (export.request.id.clone(), holder.clone(), progress.clone());
     app.store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move { cross_tenant::save_progress(tx, &id, &holder, &progress).await })
         })
         .await

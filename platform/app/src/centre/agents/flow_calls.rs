@@ -1,4 +1,4 @@
-//! Outbound calls that start in a flow. They wait for a line like voice notifications.
+//! Outbound calls that start in a flow. They wait for a channel like voice notifications.
 
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -7,14 +7,14 @@ use yunling_domain::centre::Name;
 use yunling_domain::centre::operation::Params;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, CallId, ConversationId, IdKind, RequestId, error_code};
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::requests::NewRequest;
 use yunling_store::{RequestKind, attempts, requests};
 
 use super::queue_calls::{DialParams, unknown_reference};
 use crate::auth::Dial;
 use crate::compliance::{callee_caps, caller_id_pools};
-use crate::outbound::notices::submit::check_gate;
+use crate::outbound::notices::submit::check_policy;
 use crate::requests::capacity::{self, ReserveMode};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError, Granted};
@@ -35,18 +35,19 @@ pub fn has_flow(app: &App, account: &AccountId, flow: &str) -> bool {
 /// Validates and stores a call, and returns its conversation's ID.
 pub async fn submit(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     params: Params<'_>,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<ConversationId>, AppError> {
-    let repeatable = IdempotentRequest::new(app, caller, "createFlowCall", idempotency);
-    if let Some(earlier) = repeatable.find_replay().await? {
+    let idempotent_request = IdempotentRequest::new(app, principal, "createFlowCall", idempotency);
+    if let Some(earlier) = idempotent_request.find_replay().await? {
         return Ok(earlier);
     }
     app.ensure_accepting_requests()?;
     let (directory, now) = (app.directory(), app.clock().now());
-    let account =
-        directory.account(caller.account()).ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
+    let account = directory
+        .account(principal.account())
+        .ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
     let DialParams { application, to, from, caller_id_pool } = DialParams::parse(account, params)?;
     let spec = FlowSpec {
         flow: params.required("flow", 64)?.trim().into(),
@@ -56,13 +57,19 @@ pub async fn submit(
         return Err(unknown_reference("flow"));
     }
     let userdata = params.text("userData", 256)?;
-    let callee = callee_caps::callee_facts(app, account, RequestKind::Flow, &to, now).await?;
+    let callee = callee_caps::callee_details(app, account, RequestKind::Flow, &to, now).await?;
     let pool = ("fromPool", caller_id_pool.as_deref());
-    let pooled = caller_id_pools::choose_requested(app, account, application, pool, &to).await?;
-    let passed =
-        check_gate(app, application, (&to, callee), pooled.as_ref().or(from.as_ref()), now)?;
+    let pool_caller_id =
+        caller_id_pools::choose_requested(app, account, application, pool, &to).await?;
+    let approval = check_policy(
+        app,
+        application,
+        (&to, callee),
+        pool_caller_id.as_ref().or(from.as_ref()),
+        now,
+    )?;
     let max_wait_s = app.settings().calls.queue_max_wait.notices_s;
-    let queue = (&**account, AttemptLane::Notice);
+    let queue = (&**account, DialPriority::Notice);
     let reservation =
         capacity::reserve(app, queue, (1, ReserveMode::OnCommit), now, (max_wait_s / 2).max(1))
             .await?;
@@ -75,7 +82,7 @@ pub async fn submit(
         to_raw: to.to_string(),
         userdata,
         urls: json!({}),
-        from_number: Some(passed.from.to_string()),
+        from_number: Some(approval.from.to_string()),
         api_version: "v1".to_owned(),
         created_at: now,
     };
@@ -85,17 +92,17 @@ pub async fn submit(
         request_id: request.id.clone(),
         account: account.id.clone(),
         application: application.id.clone(),
-        lane: AttemptLane::Notice,
+        priority: DialPriority::Notice,
         to_number: to.stored(),
-        to_shown: to.to_string(),
-        from_number: Some(passed.from.stored()),
-        due_at: passed.due_at,
-        deadline_at: passed.due_at.plus_ms(i64::from(max_wait_s) * 1_000),
-        rule: Some(passed.rule.to_owned()),
+        to_as_entered: to.to_string(),
+        from_number: Some(approval.from.stored()),
+        due_at: approval.due_at,
+        deadline_at: approval.due_at.plus_ms(i64::from(max_wait_s) * 1_000),
+        rule: Some(approval.rule.to_owned()),
         created_at: now,
         info: Some(LegInfo::customer(false)),
     };
-    let response = repeatable
+    let response = idempotent_request
         .write(attempt.conversation_id.clone(), move |tx| {
             Box::pin(async move {
                 requests::insert(tx, &request).await?;

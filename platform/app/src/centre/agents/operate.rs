@@ -8,14 +8,14 @@ use yunling_domain::centre::acd::{AgentView, QueueView};
 use yunling_domain::centre::operation::{Action, BadParam, Operation, Params, Refused};
 use yunling_domain::{AccountId, ConversationId, Number, error_code};
 use yunling_store::accounts::audit::AuditEntry;
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use super::centre;
 use crate::accounts::sign_in;
 use crate::auth::{Dial, ReadCalls};
 use crate::config::directory::Account;
 use crate::ports::AgentRef;
-use crate::requests::gate;
+use crate::requests::policy_check;
 use crate::secrets::{PlainSecret, SealedValue};
 use crate::{App, AppError, Granted};
 
@@ -77,7 +77,7 @@ pub fn check_destination(
         .account(&agent.account)
         .and_then(|account| account.routing.agents.get(&agent.number))
         .ok_or_else(agent_not_found)?;
-    match gate::check_party(
+    match policy_check::check_party(
         app,
         application,
         (field, to),
@@ -140,22 +140,22 @@ pub async fn operate(
 /// also change another agent's status. An API credential acts as any agent.
 pub async fn operate_as(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     number: &str,
     action: &str,
     params: Params<'_>,
 ) -> Result<Option<ConversationId>, AppError> {
     let directory = app.directory();
-    let account = directory.account(caller.account()).ok_or_else(agent_not_found)?;
+    let account = directory.account(principal.account()).ok_or_else(agent_not_found)?;
     let config = account.routing.agents.get(number).ok_or_else(agent_not_found)?;
     let parsed = Action::parse(action, params).map_err(|error| {
         if error.field == "op" { BadParam { field: "action".to_owned(), ..error } } else { error }
     })?;
     if matches!(parsed.operation, Operation::Supervise { .. }) {
-        caller.scopes().ensure_can_listen()?;
+        principal.scopes().ensure_can_listen()?;
     }
     let is_status = matches!(parsed.operation, Operation::Status(_));
-    let user = caller.user().map(|user| &user.user);
+    let user = principal.user().map(|user| &user.user);
     let is_own = user.is_some_and(|user| {
         user.account == account.id && config.user.as_deref() == Some(&*user.email)
     });
@@ -164,9 +164,9 @@ pub async fn operate_as(
     }
     app.forward_to_centre(&account.id, Some(number)).await?;
     let agent = agent_ref(app, account, config, params.text("appSid", 64)?)?;
-    let conversation = operate(app, &agent, caller.actor(), None, parsed).await?;
+    let conversation = operate(app, &agent, principal.actor(), None, parsed).await?;
     if is_status && !is_own {
-        audit(app, &account.id, caller.actor(), action, number, json!({})).await?;
+        audit(app, &account.id, principal.actor(), action, number, json!({})).await?;
     }
     Ok(conversation)
 }
@@ -215,7 +215,7 @@ async fn audit(
     };
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move { yunling_store::accounts::audit::append(tx, &entry).await })
         })
         .await
@@ -224,23 +224,23 @@ async fn audit(
 /// Returns one agent's live state.
 pub async fn get_state(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     number: &str,
 ) -> Result<AgentView, AppError> {
     app.directory()
-        .account(caller.account())
+        .account(principal.account())
         .filter(|account| account.routing.agents.contains_key(number))
         .ok_or_else(agent_not_found)?;
-    app.forward_to_centre(caller.account(), Some(number)).await?;
-    centre(app)?.agent(caller.account(), number).ok_or_else(agent_not_found)
+    app.forward_to_centre(principal.account(), Some(number)).await?;
+    centre(app)?.agent(principal.account(), number).ok_or_else(agent_not_found)
 }
 
 /// Returns the live state of every queue and agent.
 pub async fn get_wallboard(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
 ) -> Result<(Vec<QueueView>, Vec<AgentView>), AppError> {
-    app.forward_to_centre(caller.account(), None).await?;
+    app.forward_to_centre(principal.account(), None).await?;
     let centre = centre(app)?;
-    Ok((centre.queues(caller.account()), centre.agents(caller.account())))
+    Ok((centre.queues(principal.account()), centre.agents(principal.account())))
 }

@@ -1,4 +1,4 @@
-//! Back-end outbound: customers who are dialled when an agent of a queue is free.
+//! Queue calls: outbound calls to customers, dialled when an agent of the queue is free.
 
 use std::sync::Arc;
 
@@ -8,15 +8,15 @@ use yunling_domain::centre::operation::Params;
 use yunling_domain::{ApplicationId, ConversationId, IdKind, Number, error_code, policy};
 use yunling_store::centre::queue_calls;
 use yunling_store::centre::queue_calls::QueueCall;
-use yunling_store::{Lane, RequestKind, StoreError};
+use yunling_store::{RequestKind, StoreError, WritePriority};
 
 use super::centre;
 use crate::auth::{Dial, ReadCalls};
 use crate::compliance::{callee_caps, number_privacy};
 use crate::config::directory::{Account, Application};
 use crate::conversations::ownership;
-use crate::requests::gate;
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
+use crate::requests::policy_check;
 use crate::{App, AppError, Granted};
 
 /// Limit on the customers of one queue that wait to be dialled.
@@ -58,25 +58,26 @@ pub(super) fn unknown_reference(field: &str) -> AppError {
 /// Validates and stores a call, and returns the ID that its conversation will have.
 pub async fn submit(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     params: Params<'_>,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<ConversationId>, AppError> {
-    let repeatable = IdempotentRequest::new(app, caller, "createQueueCall", idempotency);
-    if let Some(earlier) = repeatable.find_replay().await? {
+    let idempotent_request = IdempotentRequest::new(app, principal, "createQueueCall", idempotency);
+    if let Some(earlier) = idempotent_request.find_replay().await? {
         return Ok(earlier);
     }
     app.ensure_accepting_requests()?;
     let (directory, now) = (app.directory(), app.clock().now());
-    let account =
-        directory.account(caller.account()).ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
+    let account = directory
+        .account(principal.account())
+        .ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
     let DialParams { application, to, from, caller_id_pool } = DialParams::parse(account, params)?;
     let (queue, _) = account
         .routing
         .queues
         .get_key_value(params.required("queue", 64)?.as_str())
         .ok_or_else(|| unknown_reference("queue"))?;
-    gate::check_party(app, application, ("to", &to), ("from", from.as_ref()), now)?;
+    policy_check::check_party(app, application, ("to", &to), ("from", from.as_ref()), now)?;
     if let Some((code, rule)) = callee_refusal(app, account, &to).await? {
         return Err(AppError::field(code, "to", rule.en()));
     }
@@ -100,21 +101,21 @@ pub async fn submit(
         from,
         caller_id_pool,
         ticket: Ticket {
-            priority: Ticket::BACKGROUND,
+            priority: Ticket::BACKGROUND_PRIORITY,
             ..Ticket::new(Arc::clone(queue), application.id.clone(), now)
         },
         variables: Variables::new(),
         user_data: params.text("userData", 256)?,
         is_call_back: false,
         is_masked: false,
-        created_by: caller.user().map(|user| user.user.email.to_string()),
+        created_by: principal.user().map(|user| user.user.email.to_string()),
         tries: 0,
         due_at: now,
     };
-    let (id, stored) = (account.id.clone(), call.clone());
-    let response = repeatable
+    let (account_id, stored) = (account.id.clone(), call.clone());
+    let response = idempotent_request
         .write(call.id.clone(), move |tx| {
-            Box::pin(async move { queue_calls::insert(tx, &id, &stored).await })
+            Box::pin(async move { queue_calls::insert(tx, &account_id, &stored).await })
         })
         .await?;
     if !response.replayed {
@@ -130,25 +131,26 @@ pub async fn callee_refusal(
     to: &Number,
 ) -> Result<Option<(yunling_domain::ErrorCode, policy::Rule)>, StoreError> {
     Ok(policy::check_callee(
-        callee_caps::callee_facts(app, account, RequestKind::Notice, to, app.clock().now()).await?,
+        callee_caps::callee_details(app, account, RequestKind::Notice, to, app.clock().now())
+            .await?,
     )
     .err())
 }
 
-/// Lists pending calls and call-backs, oldest first, each with the number that the caller may see.
+/// Lists pending calls and call-backs, oldest first, each with the number that the client may see.
 pub async fn list(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
 ) -> Result<Vec<(QueueCall, String)>, AppError> {
     let with_visible_number = |call: QueueCall| {
-        let to = if call.is_masked && !number_privacy::can_see_numbers(caller) {
+        let to = if call.is_masked && !number_privacy::can_see_numbers(principal) {
             yunling_domain::numbers::masked(call.to.national())
         } else {
             call.to.to_string()
         };
         (call, to)
     };
-    Ok(queue_calls::all(app.store().reader(), caller.account())
+    Ok(queue_calls::all(app.store().reader(), principal.account())
         .await?
         .into_iter()
         .map(with_visible_number)
@@ -156,9 +158,13 @@ pub async fn list(
 }
 
 /// Withdraws a call that is not being dialled.
-pub async fn cancel(app: &App, caller: &Granted<Dial>, id: ConversationId) -> Result<(), AppError> {
-    let account = caller.account().clone();
-    if let Some(user) = caller.limited_user()
+pub async fn cancel(
+    app: &App,
+    principal: &Granted<Dial>,
+    id: ConversationId,
+) -> Result<(), AppError> {
+    let account = principal.account().clone();
+    if let Some(user) = principal.limited_user()
         && let Some(call) = queue_calls::get(app.store().reader(), &account, &id).await?
         && call.created_by.as_deref() != Some(&*user.user.email)
     {
@@ -173,7 +179,7 @@ pub async fn cancel(app: &App, caller: &Granted<Dial>, id: ConversationId) -> Re
     Ok(app
         .store()
         .writer()
-        .write_with_backpressure(Lane::Live, move |tx| {
+        .write_with_backpressure(WritePriority::Live, move |tx| {
             Box::pin(async move { queue_calls::delete(tx, &account, &id).await })
         })
         .await?)

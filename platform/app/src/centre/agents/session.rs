@@ -165,11 +165,11 @@ impl AgentSession {
             .filter(|agent| agent.works_for(application))
             .ok_or_else(sign_in_refused)?;
         let is_valid = match &self.proof {
-            Proof::Password(used) => account
+            Proof::Password(fingerprint) => account
                 .agent_secrets
                 .get(&**number)
                 .and_then(|secrets| secrets.password.as_ref())
-                .is_some_and(|(_, current)| current.as_str() == used),
+                .is_some_and(|(_, current)| current.as_str() == fingerprint),
             Proof::Credential(id) => directory.has_credential(&account.id, id),
             Proof::Token { credential, stamp } => {
                 directory.has_credential(&account.id, credential)

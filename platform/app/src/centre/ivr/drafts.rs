@@ -31,7 +31,7 @@ impl From<Problem> for AppError {
 /// Returns the problems that would prevent a flow from being saved.
 pub async fn validate(
     app: &App,
-    caller: &Granted<ReadSettings>,
+    principal: &Granted<ReadSettings>,
     document: Value,
 ) -> Result<Vec<Problem>, AppError> {
     let flow: FlowDoc = match parse("", &document) {
@@ -39,7 +39,7 @@ pub async fn validate(
         Err(first) => return Ok(type_errors(document, first)),
     };
     let (_, mut stored) = current_rows(app).await?;
-    let account = caller.account().as_str();
+    let account = principal.account().as_str();
     stored.retain(|doc| doc.account == account);
     let document_problems =
         flow.problems().into_iter().map(|(field, message)| (field.to_string(), message));
@@ -51,12 +51,12 @@ pub async fn validate(
 /// Runs a call through a stored flow, or through a draft that replaces the flow of its name.
 pub async fn simulate(
     app: &App,
-    caller: &Granted<ReadSettings>,
+    principal: &Granted<ReadSettings>,
     flow: Option<String>,
     draft: Option<Value>,
     call: Call<'_>,
 ) -> Result<Simulation, AppError> {
-    let mut routing = app.directory().routing_of(caller.account());
+    let mut routing = app.directory().routing_of(principal.account());
     let name = match (flow, draft) {
         (Some(name), None) if routing.flows.contains_key(name.as_str()) => name,
         (Some(_), None) => {
@@ -64,7 +64,7 @@ pub async fn simulate(
         }
         (None, Some(draft)) => {
             let flow: FlowDoc = parse("document", &draft)?;
-            if let Some(first) = validate(app, caller, draft).await?.into_iter().next() {
+            if let Some(first) = validate(app, principal, draft).await?.into_iter().next() {
                 return Err(Problem { field: format!("document.{}", first.field), ..first }.into());
             }
             let compiled = compile(&fields(&flow))
@@ -84,9 +84,9 @@ pub async fn simulate(
 }
 
 /// Uses the YAML reader, as saving does, because it reports field paths.
-fn parse<T: DeserializeOwned>(at: &str, value: &Value) -> Result<T, Problem> {
+fn parse<T: DeserializeOwned>(path: &str, value: &Value) -> Result<T, Problem> {
     yaml::parse("document", &value.to_string()).map(|(parsed, _)| parsed).map_err(|error| Problem {
-        field: format!("{at}.{}", error.path).trim_matches('.').to_owned(),
+        field: format!("{path}.{}", error.path).trim_matches('.').to_owned(),
         message: error.problem,
     })
 }

@@ -148,22 +148,22 @@ impl Scenario {
             inputs: &self.inputs,
         };
         match simulator::simulate(Arc::clone(routing), &self.flow, call) {
-            Ok(found) => self.expect.mismatches(&found, &path.key("expect")),
+            Ok(simulation) => self.expect.mismatches(&simulation, &path.key("expect")),
             Err(problem) => vec![(path.clone(), format!("{}: {}", problem.field, problem.message))],
         }
     }
 }
 
 impl Expectation {
-    fn mismatches(&self, found: &Simulation, path: &FieldPath) -> Vec<(FieldPath, String)> {
-        let steps: Vec<&str> = found
+    fn mismatches(&self, simulation: &Simulation, path: &FieldPath) -> Vec<(FieldPath, String)> {
+        let steps: Vec<&str> = simulation
             .events
             .iter()
             .filter(|event| event.kind == "step")
             .map(|event| &*event.step)
             .collect();
-        let prompts = found.events.iter().filter_map(|event| event.say.as_ref());
-        let spoken: Vec<&str> = prompts
+        let prompts = simulation.events.iter().filter_map(|event| event.say.as_ref());
+        let prompt_texts: Vec<&str> = prompts
             .flat_map(|prompt| &prompt.contents)
             .map(|(content, _)| content.text())
             .collect();
@@ -173,14 +173,18 @@ impl Expectation {
                 mismatches.push((at, format!("expected {expected}, found {actual}")));
             }
         };
-        check(path.key("state"), json!(self.state), json!(found.state));
-        check(path.key("target"), json!(self.target), json!(found.target));
-        check(path.key("flow"), json!(self.flow), json!(found.flow));
-        check(path.key("step"), json!(self.step), json!(found.step));
+        check(path.key("state"), json!(self.state), json!(simulation.state));
+        check(path.key("target"), json!(self.target), json!(simulation.target));
+        check(path.key("flow"), json!(self.flow), json!(simulation.flow));
+        check(path.key("step"), json!(self.step), json!(simulation.step));
         check(path.key("steps"), json!(self.steps), json!(steps));
-        check(path.key("said"), json!(self.said), json!(spoken));
+        check(path.key("said"), json!(self.said), json!(prompt_texts));
         for (name, value) in &self.variables {
-            check(path.key("variables").key(name), json!(value), json!(found.variables.get(name)));
+            check(
+                path.key("variables").key(name),
+                json!(value),
+                json!(simulation.variables.get(name)),
+            );
         }
         mismatches
     }

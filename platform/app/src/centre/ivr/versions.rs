@@ -14,21 +14,21 @@ use crate::{App, AppError, Granted};
 /// Returns the retained versions, newest first.
 pub async fn list(
     app: &App,
-    caller: &Granted<ReadSettings>,
+    principal: &Granted<ReadSettings>,
     flow: &str,
 ) -> Result<Vec<FlowVersion>, AppError> {
-    load_versions(app, caller.account(), flow).await
+    load_versions(app, principal.account(), flow).await
 }
 
 /// Saves an earlier document as a new version, with the checks and audit entry of any write.
 pub async fn roll_back(
     app: &App,
-    caller: &Granted<WriteSettings>,
+    principal: &Granted<WriteSettings>,
     flow: &str,
     version: i64,
     condition: Precondition,
 ) -> Result<FlowVersion, AppError> {
-    let found = load_versions(app, caller.account(), flow)
+    let found = load_versions(app, principal.account(), flow)
         .await?
         .into_iter()
         .find(|candidate| candidate.version == version);
@@ -39,9 +39,10 @@ pub async fn roll_back(
             format!("flow version {version} not found"),
         ));
     };
-    let (editor, sent) = (ResourceEditor::from(caller), SubmittedDocument::Json(document));
-    let saved =
-        resources::put(app, &editor, ResourceKind::Flow, flow, sent, condition).await?.resource;
+    let (editor, submitted) = (ResourceEditor::from(principal), SubmittedDocument::Json(document));
+    let saved = resources::put(app, &editor, ResourceKind::Flow, flow, submitted, condition)
+        .await?
+        .resource;
     Ok(FlowVersion {
         version: saved.version,
         document: saved.document.into(),

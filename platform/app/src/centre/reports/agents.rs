@@ -32,10 +32,10 @@ pub struct AgentSummary {
 /// Reports on the agents who were signed in or had calls.
 pub async fn report(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     range: TimeRange,
 ) -> Result<AgentReport, AppError> {
-    let account = caller.account();
+    let account = principal.account();
     let window = Window::new(app, account, range, Interval::Day)?;
     let agents =
         reports::agents(app.store().reader(), account, &window.range, app.clock().now()).await?;
@@ -82,15 +82,15 @@ impl AgentReport {
 /// An agent's periods, newest first. A deleted agent's history stays readable.
 pub async fn get_history(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     agent: &str,
     range: TimeRange,
     page: &PageRequest,
 ) -> Result<Page<Period>, AppError> {
     let found =
-        reports::history(app.store().reader(), caller.account(), agent, range, page).await?;
+        reports::history(app.store().reader(), principal.account(), agent, range, page).await?;
     if found.rows.is_empty()
-        && !app.directory().routing_of(caller.account()).agents.contains_key(agent)
+        && !app.directory().routing_of(principal.account()).agents.contains_key(agent)
     {
         return Err(AppError::new(NOT_FOUND).with_detail(format!("agent {agent:?} not found")));
     }

@@ -45,17 +45,17 @@ impl QueueStats {
         }
     }
 
-    fn share(&self, count: i64) -> Option<f64> {
-        let base = self.offered - self.short_abandoned - self.call_backs - self.closed;
-        (base > 0).then(|| count as f64 / base as f64)
+    fn fraction_of_eligible(&self, count: i64) -> Option<f64> {
+        let eligible = self.offered - self.short_abandoned - self.call_backs - self.closed;
+        (eligible > 0).then(|| count as f64 / eligible as f64)
     }
 
     pub fn service_level(&self) -> Option<f64> {
-        self.share(self.answered_in_target)
+        self.fraction_of_eligible(self.answered_in_target)
     }
 
     pub fn abandon_rate(&self) -> Option<f64> {
-        self.share(self.abandoned - self.short_abandoned)
+        self.fraction_of_eligible(self.abandoned - self.short_abandoned)
     }
 
     pub fn average_speed_of_answer_ms(&self) -> Option<i64> {

@@ -35,12 +35,12 @@ pub struct QueueSummary {
 /// Reports on the queues and intervals that had calls.
 pub async fn report(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     range: TimeRange,
     interval: Interval,
     queue: Option<&str>,
 ) -> Result<QueueReport, AppError> {
-    let account = caller.account();
+    let account = principal.account();
     let window = Window::new(app, account, range, interval)?;
     let groups =
         reports::visits(app.store().reader(), account, &window.bounds(interval), queue).await?;

@@ -30,12 +30,12 @@ pub struct MonthlyUsage {
 /// `BAD_PARAMETER` for an invalid month.
 pub async fn get_monthly_usage(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     month: Option<&str>,
     application: Option<&str>,
 ) -> Result<MonthlyUsage, AppError> {
-    let (reader, account) = (app.store().reader(), caller.account());
-    let zone = app.directory().account(account).map_or(app.settings().zone.0, |known| known.zone);
+    let (reader, account) = (app.store().reader(), principal.account());
+    let zone = app.directory().account(account).map_or(app.settings().zone.0, |config| config.zone);
     let first_day = match month {
         Some(month) => parse_month(month),
         None => app.clock().now().date(zone).with_day(1),
@@ -52,7 +52,7 @@ pub async fn get_monthly_usage(
     let dates = first_day.iter_days().take_while(|date| *date < end);
     let mut days: BTreeMap<NaiveDate, Usage> = dates.map(|date| (date, Usage::default())).collect();
     let mut total = Usage::default();
-    for (at, usage) in call_counts::by_quarter(reader, account, filter).await? {
+    for (at, usage) in call_counts::by_quarter_hour(reader, account, filter).await? {
         *days.entry(at.date(zone)).or_default() += usage;
         total += usage;
     }

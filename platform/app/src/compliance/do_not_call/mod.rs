@@ -7,7 +7,7 @@ use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::compliance::do_not_call;
 use yunling_store::compliance::do_not_call::DoNotCallEntry;
-use yunling_store::{Lane, Page, PageRequest, StoreError};
+use yunling_store::{Page, PageRequest, StoreError, WritePriority};
 
 use crate::auth::{Granted, ReadCalls, SendNotices};
 use crate::requests::fields::parse_dialable_number;
@@ -34,13 +34,13 @@ fn clean_note(text: &str) -> String {
 /// `BAD_NUMBER`; `BAD_PARAMETER` for an invalid cursor.
 pub async fn list_numbers(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     number: Option<&str>,
     page: &PageRequest,
 ) -> Result<Page<DoNotCallEntry>, AppError> {
     let number = number.map(|text| parse_number("number", text)).transpose()?;
     let reader = app.store().reader();
-    Ok(do_not_call::list(reader, caller.account(), number.as_deref(), page).await?)
+    Ok(do_not_call::list(reader, principal.account(), number.as_deref(), page).await?)
 }
 
 /// Adds a number and returns whether it is new. An existing entry is unchanged. Once this returns,
@@ -50,35 +50,35 @@ pub async fn list_numbers(
 /// `BAD_NUMBER`.
 pub async fn add_number(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     number: &str,
-    text: &str,
+    note: &str,
 ) -> Result<bool, AppError> {
     let now = app.clock().now();
     let number = parse_number("number", number)?;
-    let listed = DoNotCallEntry {
+    let list_entry = DoNotCallEntry {
         number: number.clone(),
-        note: clean_note(text),
-        added_by: caller.actor().to_owned(),
+        note: clean_note(note),
+        added_by: principal.actor().to_owned(),
         added_at: now,
     };
-    let entry = AuditEntry {
+    let audit_entry = AuditEntry {
         at: now,
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: "do_not_call.add".to_owned(),
         object: format!("do_not_call/{number}"),
-        detail: serde_json::json!({ "note": listed.note }),
+        detail: serde_json::json!({ "note": list_entry.note }),
     };
-    let account = caller.account().clone();
+    let account = principal.account().clone();
     let added = app
         .store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
-                let added = do_not_call::add(tx, &account, &[listed], now).await?;
+                let added = do_not_call::add(tx, &account, &[list_entry], now).await?;
                 if added > 0 {
-                    audit::append(tx, &entry).await?;
+                    audit::append(tx, &audit_entry).await?;
                 }
                 Ok::<_, StoreError>(added)
             })
@@ -94,23 +94,23 @@ pub async fn add_number(
 /// `BAD_NUMBER`; `NOT_FOUND` if the number is not listed.
 pub async fn remove_number(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     number: &str,
 ) -> Result<(), AppError> {
     let number = parse_number("number", number)?;
     let entry = AuditEntry {
         at: app.clock().now(),
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: "do_not_call.remove".to_owned(),
         object: format!("do_not_call/{number}"),
         detail: serde_json::json!({}),
     };
-    let account = caller.account().clone();
+    let account = principal.account().clone();
     let removed = app
         .store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 let removed = do_not_call::remove(tx, &account, &number).await?;
                 if removed {

@@ -11,7 +11,7 @@ const PAGE: PageRequest = PageRequest { after: None, limit: 10 };
 #[tokio::test]
 async fn adds_and_removes_numbers_in_any_format() {
     let world = World::open().await;
-    let (editor, reader) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
+    let (editor, reader) = (world.principal::<SendNotices>(), world.principal::<ReadCalls>());
     let app = &world.app;
     assert!(add_number(app, &editor, "138 0010 0001", " asked us by mail ").await.unwrap());
     assert!(!add_number(app, &editor, "+8613800100001", "again").await.unwrap());
@@ -31,7 +31,7 @@ async fn adds_and_removes_numbers_in_any_format() {
 #[tokio::test]
 async fn upload_accepts_or_rejects_each_line() {
     let world = World::open().await;
-    let (editor, reader) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
+    let (editor, reader) = (world.principal::<SendNotices>(), world.principal::<ReadCalls>());
     let app = &world.app;
     add_number(app, &editor, "13800100001", "").await.unwrap();
     let mut file =
@@ -53,7 +53,7 @@ async fn upload_accepts_or_rejects_each_line() {
 #[tokio::test]
 async fn every_number_of_an_untidy_file_is_listed() {
     let world = World::open().await;
-    let (editor, reader) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
+    let (editor, reader) = (world.principal::<SendNotices>(), world.principal::<ReadCalls>());
     let cases = [
         ("cr-line-ends.csv", 3),
         ("direction-marks.csv", 3),

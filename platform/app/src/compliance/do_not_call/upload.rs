@@ -8,7 +8,7 @@ use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::compliance::do_not_call;
 use yunling_store::compliance::do_not_call::DoNotCallEntry;
-use yunling_store::{BULK_ROWS, Lane, StoreError};
+use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use super::clean_note;
 use crate::auth::{Granted, SendNotices};
@@ -42,17 +42,17 @@ pub struct UploadReport {
 /// `BAD_PARAMETER` if the file is empty or not text; a database error.
 pub async fn upload_numbers(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     file: ListFile,
 ) -> Result<UploadReport, AppError> {
-    let (now, actor) = (app.clock().now(), caller.actor().to_owned());
-    let (listed, mut report) = read_in_background(file, actor.clone(), now).await?;
+    let (now, actor) = (app.clock().now(), principal.actor().to_owned());
+    let (entries, mut report) = read_in_background(file, actor.clone(), now).await?;
     let writer = app.store().writer();
-    for chunk in listed.chunks(BULK_ROWS) {
-        let (account, chunk) = (caller.account().clone(), chunk.to_vec());
+    for chunk in entries.chunks(BULK_ROWS) {
+        let (account, chunk) = (principal.account().clone(), chunk.to_vec());
         let count = chunk.len() as u64;
         let added = writer
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move { do_not_call::add(tx, &account, &chunk, now).await })
             })
             .await?;
@@ -61,14 +61,14 @@ pub async fn upload_numbers(
     }
     let entry = AuditEntry {
         at: now,
-        account: caller.account().clone(),
+        account: principal.account().clone(),
         actor,
         action: "do_not_call.upload".to_owned(),
         object: "do_not_call".to_owned(),
         detail: serde_json::json!({ "added": report.added, "rejected": report.rejected }),
     };
     writer
-        .write_with_backpressure(Lane::Live, move |tx| {
+        .write_with_backpressure(WritePriority::Live, move |tx| {
             Box::pin(async move { audit::append(tx, &entry).await })
         })
         .await
@@ -83,18 +83,18 @@ pub async fn upload_numbers(
 /// `BAD_PARAMETER` if the file is empty or not text.
 pub async fn preview(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     file: ListFile,
 ) -> Result<ImportPreview, AppError> {
-    let (listed, mut report) =
-        read_in_background(file, caller.actor().to_owned(), app.clock().now()).await?;
+    let (entries, mut report) =
+        read_in_background(file, principal.actor().to_owned(), app.clock().now()).await?;
     report.reasons.truncate(PREVIEW_REASONS);
     let row =
         |entry: &DoNotCallEntry| (numbers::display_entry(&entry.number), vec![entry.note.clone()]);
     Ok(ImportPreview {
         columns: report.columns,
-        rows: listed.iter().take(PREVIEW_ROWS).map(row).collect(),
-        numbers: listed.len() as u64,
+        rows: entries.iter().take(PREVIEW_ROWS).map(row).collect(),
+        numbers: entries.len() as u64,
         duplicates: report.duplicates,
         rejected: report.rejected,
         reasons: report.reasons,
@@ -107,8 +107,8 @@ async fn read_in_background(
     now: Micros,
 ) -> Result<(Vec<DoNotCallEntry>, UploadReport), AppError> {
     if file.bytes.is_empty() {
-        let expected = "the file is empty: expected a number on each line";
-        return Err(AppError::field(BAD_PARAMETER, "body", expected));
+        let detail = "the file is empty: expected a number on each line";
+        return Err(AppError::field(BAD_PARAMETER, "body", detail));
     }
     let task = background::run(move || read(&file, &added_by, now));
     task.await.unwrap_or_else(|error| {
@@ -123,14 +123,14 @@ fn read(
     now: Micros,
 ) -> Result<(Vec<DoNotCallEntry>, UploadReport), AppError> {
     let text = file.text()?;
-    let (mut listed, mut report) = (Vec::new(), UploadReport::default());
+    let (mut entries, mut report) = (Vec::new(), UploadReport::default());
     let mut seen = HashSet::new();
     for row in csv::do_not_call::rows(&text) {
         let note = clean_note(&row.note);
         for number in row.numbers.iter().map(Number::stored) {
             if seen.insert(number.clone()) {
                 let (note, added_by) = (note.clone(), added_by.to_owned());
-                listed.push(DoNotCallEntry { number, note, added_by, added_at: now });
+                entries.push(DoNotCallEntry { number, note, added_by, added_at: now });
             } else {
                 report.duplicates += 1;
             }
@@ -145,5 +145,5 @@ fn read(
             }
         }
     }
-    Ok((listed, report))
+    Ok((entries, report))
 }

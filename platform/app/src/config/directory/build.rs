@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use yunling_domain::campaign::{CallerIdRules, Caps, ContentTemplate};
 use yunling_domain::centre::Routing;
-use yunling_domain::policy::{CallerIdFacts, RouteTable, voice_destinations};
+use yunling_domain::policy::{CallerIdDetails, RouteTable, voice_destinations};
 use yunling_domain::speech::Pronunciations;
 use yunling_domain::time::calendar::Calendar;
 use yunling_domain::{AccountId, ApplicationId, NumberFormat, admission};
@@ -161,7 +161,7 @@ impl<'a> Children<'a> {
                     .extend(parse_doc::<CallerIdDoc>(stored)),
                 ResourceKind::CallerIdPool => {
                     let pool = parse_doc::<CallerIdPoolDoc>(stored);
-                    let pool = pool.map(|pool| (stored.key.clone(), pool.lines()));
+                    let pool = pool.map(|pool| (stored.key.clone(), pool.to_rules()));
                     children.caller_id_pools.entry(account).or_default().extend(pool);
                 }
                 ResourceKind::Pronunciation => {
@@ -200,9 +200,9 @@ impl<'a> Children<'a> {
                 | ResourceKind::InboundNumber => {}
             }
         }
-        for lines in children.caller_ids.values_mut() {
-            lines.sort_by(|a, b| {
-                let position = |line: &CallerIdDoc| line.position.unwrap_or(u32::MAX);
+        for caller_ids in children.caller_ids.values_mut() {
+            caller_ids.sort_by(|a, b| {
+                let position = |caller_id: &CallerIdDoc| caller_id.position.unwrap_or(u32::MAX);
                 (position(a), a.number.0.0.national()).cmp(&(position(b), b.number.0.0.national()))
             });
         }
@@ -218,14 +218,15 @@ fn account(
     inputs: &BuildInputs<'_>,
 ) -> Account {
     let limits = doc.limits.clone().unwrap_or_default();
-    let lines = children.caller_ids.remove(id.as_str()).unwrap_or_default();
+    let caller_ids = children.caller_ids.remove(id.as_str()).unwrap_or_default();
     let applications = children.applications.remove(id.as_str()).unwrap_or_default();
     let applications = applications.into_iter().map(|(stored, application)| {
         let media = children
             .media
             .remove(&(stored.account.as_str(), stored.key.as_str()))
             .unwrap_or_default();
-        let built = self::application(stored, &application, &lines, trunks, media, inputs.keyring);
+        let built =
+            self::application(stored, &application, &caller_ids, trunks, media, inputs.keyring);
         (built.id.clone(), Arc::new(built))
     });
     Account {
@@ -264,7 +265,7 @@ fn admission_limits(limits: &Limits) -> admission::Limits {
 fn application(
     stored: &StoredDoc,
     doc: &ApplicationDoc,
-    lines: &[CallerIdDoc],
+    caller_ids: &[CallerIdDoc],
     trunks: &BTreeMap<Arc<str>, Arc<Trunk>>,
     media: BTreeMap<String, MediaRef>,
     keyring: &Keyring,
@@ -273,7 +274,7 @@ fn application(
     let url = |url: &Option<crate::config::yaml::Parsed<crate::config::documents::CallbackUrl>>| {
         url.as_ref().map(|url| Arc::<str>::from(url.as_str()))
     };
-    let open_classes: Option<BTreeSet<_>> =
+    let allowed_classes: Option<BTreeSet<_>> =
         doc.destinations.as_ref().map(|classes| classes.iter().map(|class| class.0.0).collect());
     Application {
         id: ApplicationId::new(sid),
@@ -290,8 +291,11 @@ fn application(
         origins: doc.origins.iter().flatten().map(ToString::to_string).collect(),
         semantic_status: doc.semantic_status.unwrap_or(false),
         answerime: doc.answerime.unwrap_or(false),
-        open_classes: open_classes.unwrap_or_else(voice_destinations),
-        caller_ids: lines.iter().map(|line| caller_id(line, sid, trunks)).collect(),
+        allowed_classes: allowed_classes.unwrap_or_else(voice_destinations),
+        caller_ids: caller_ids
+            .iter()
+            .map(|caller_id_doc| caller_id(caller_id_doc, sid, trunks))
+            .collect(),
         webhook_secrets: webhook_secrets(stored, keyring),
         media,
     }
@@ -299,17 +303,17 @@ fn application(
 
 /// Omits trunks that are disabled or deleted.
 fn caller_id(
-    line: &CallerIdDoc,
+    doc: &CallerIdDoc,
     appid: &str,
     trunks: &BTreeMap<Arc<str>, Arc<Trunk>>,
-) -> CallerIdFacts {
-    CallerIdFacts {
-        number: line.number.0.0.clone(),
-        allowed_for_application: line
+) -> CallerIdDetails {
+    CallerIdDetails {
+        number: doc.number.0.0.clone(),
+        allowed_for_application: doc
             .applications
             .as_ref()
             .is_none_or(|allowed| allowed.iter().any(|sid| sid.as_str() == appid)),
-        trunks: line
+        trunks: doc
             .trunks
             .iter()
             .map(|name| name.as_str())
@@ -361,8 +365,8 @@ fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
 }
 
 fn register_as(doc: &TrunkDoc) -> Option<RegisterAs> {
-    let named = doc.register_user.as_ref().map(ToString::to_string);
-    let user = named.or_else(|| doc.username.as_ref().map(ToString::to_string));
+    let register_user = doc.register_user.as_ref().map(ToString::to_string);
+    let user = register_user.or_else(|| doc.username.as_ref().map(ToString::to_string));
     let expires_s = doc.register_expires_s.map_or(DEFAULT_EXPIRES_S, |expires| expires.get());
     doc.register.unwrap_or(false).then_some(())?;
     Some(RegisterAs { user: user?, expires_s })

@@ -134,7 +134,7 @@ fn add_one(
 }
 
 /// An account's agents, keyed by `pstn_number` in stored form. An agent who is "offline on duty" is
-/// reached on this number (RESOLUTIONS, click-to-dial from a CRM page).
+/// reached on this number (docs/spec/RESOLUTIONS.md, click-to-dial from a CRM page).
 #[derive(Debug, Default)]
 pub struct AgentPhones(HashMap<String, Vec<AgentNumber>>);
 

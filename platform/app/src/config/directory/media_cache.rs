@@ -42,7 +42,7 @@ struct Lru {
     audio: HashMap<Arc<str>, (Audio, u64)>,
     bytes: usize,
     /// Incremented on every use.
-    tick: u64,
+    use_counter: u64,
 }
 
 impl MediaCache {
@@ -91,9 +91,9 @@ impl MediaCache {
 
 impl Lru {
     fn get(&mut self, sha256: &str) -> Option<Audio> {
-        self.tick += 1;
+        self.use_counter += 1;
         let (audio, last_used) = self.audio.get_mut(sha256)?;
-        *last_used = self.tick;
+        *last_used = self.use_counter;
         Some(audio.clone())
     }
 
@@ -101,9 +101,11 @@ impl Lru {
         if audio.bytes() > capacity_bytes {
             return;
         }
-        self.tick += 1;
+        self.use_counter += 1;
         self.bytes += audio.bytes();
-        if let Some((replaced, _)) = self.audio.insert(Arc::clone(sha256), (audio, self.tick)) {
+        if let Some((replaced, _)) =
+            self.audio.insert(Arc::clone(sha256), (audio, self.use_counter))
+        {
             self.bytes -= replaced.bytes();
         }
         while self.bytes > capacity_bytes {

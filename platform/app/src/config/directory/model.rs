@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use yunling_domain::admission::Limits;
 use yunling_domain::campaign::{CallerIdRules, Caps, ContentTemplate};
-use yunling_domain::policy::CallerIdFacts;
+use yunling_domain::policy::CallerIdDetails;
 use yunling_domain::speech::Pronunciations;
 use yunling_domain::{AccountId, ApplicationId, NumberClass, NumberFormat};
 
@@ -31,7 +31,7 @@ pub struct Account {
     pub parent: Option<AccountId>,
     /// Limits on concurrent calls and call rate.
     pub limits: Limits,
-    /// The maximum number of calls waiting for a line.
+    /// The maximum number of calls waiting for a channel.
     pub queue_max_len: u32,
     /// Limits on unsolicited calls to one callee.
     pub callee_caps: Caps,
@@ -99,9 +99,9 @@ pub struct Application {
     /// Whether result callbacks carry `answerime` too.
     pub answerime: bool,
     /// The classes of numbers that it may call.
-    pub open_classes: BTreeSet<NumberClass>,
+    pub allowed_classes: BTreeSet<NumberClass>,
     /// The account's caller IDs in order, with this application's permission to use each.
-    pub caller_ids: Vec<CallerIdFacts>,
+    pub caller_ids: Vec<CallerIdDetails>,
     /// The secrets that sign callbacks, newest first: one, or two during rotation. Empty only if a
     /// secret could not be unsealed.
     pub webhook_secrets: Vec<WebhookSecret>,

@@ -106,7 +106,7 @@ document! {
         pub max_calls: Option<Positive>,
         /// Maximum new calls per second.
         pub max_cps: Option<Positive>,
-        /// Maximum calls waiting for a line. Default: the node's `calls.queue_max_len`.
+        /// Maximum calls waiting for a free channel. Default: the node's `calls.queue_max_len`.
         pub queue_max_len: Option<Positive>,
         /// Maximum calls to one callee per day in the callee's time zone, across notifications, batches
         /// and campaigns.

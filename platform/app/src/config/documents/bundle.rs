@@ -224,8 +224,8 @@ fn identify(
             identified_as(&application.sid, &application)
         }
         ResourceKind::CallerId => {
-            let line: CallerIdDoc = parsed(doc)?;
-            identified_as(&line.number, &line)
+            let caller_id: CallerIdDoc = parsed(doc)?;
+            identified_as(&caller_id.number, &caller_id)
         }
         ResourceKind::CallerIdPool => identify_as::<CallerIdPoolDoc>(doc)?,
         ResourceKind::Pronunciation => identify_as::<PronunciationDoc>(doc)?,

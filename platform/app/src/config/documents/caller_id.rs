@@ -12,7 +12,7 @@ document! {
     /// A caller ID that an account can use.
     pub struct CallerIdDoc {
         /// The phone number (see "Numbers" in docs/spec/RESOLUTIONS.md).
-        pub number: Parsed<LineNumber>,
+        pub number: Parsed<PhoneNumber>,
         /// The trunks that carry this caller ID, in failover order.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub trunks: Vec<Parsed<Name>>,
@@ -35,12 +35,12 @@ impl CallerIdDoc {
     }
 }
 
-/// A number usable as a caller ID: any valid number except an emergency number. Displays in
-/// national form.
+/// A caller ID, inbound number or destination: any valid number except an emergency number.
+/// Displays in national form.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LineNumber(pub Number);
+pub struct PhoneNumber(pub Number);
 
-impl FromStr for LineNumber {
+impl FromStr for PhoneNumber {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -55,7 +55,7 @@ impl FromStr for LineNumber {
     }
 }
 
-impl fmt::Display for LineNumber {
+impl fmt::Display for PhoneNumber {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.0.national())
     }

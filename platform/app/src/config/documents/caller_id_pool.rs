@@ -2,7 +2,7 @@ use yunling_domain::campaign::{CallerIdRules, RestRule};
 
 use super::document::{Reference, field_problem, first_duplicate};
 use super::schema::document;
-use super::{Document, LineNumber, Name, ResourceKind, Within};
+use super::{Document, Name, PhoneNumber, ResourceKind, Within};
 use crate::config::yaml::{FieldPath, Parsed, Text};
 
 document! {
@@ -13,7 +13,7 @@ document! {
         /// A display name.
         pub title: Option<Parsed<Text<128>>>,
         /// The account's caller IDs in this pool, in order.
-        pub numbers: Vec<Parsed<LineNumber>>,
+        pub numbers: Vec<Parsed<PhoneNumber>>,
         /// Whether to use the caller IDs in turn. Default: false, which uses the first eligible one.
         pub rotate: Option<bool>,
         /// Whether to reuse the caller ID that last called the callee. Default: false.
@@ -40,7 +40,7 @@ document! {
 
 impl CallerIdPoolDoc {
     /// Converts the pool to the selection rules that campaigns use.
-    pub(crate) fn lines(&self) -> CallerIdRules {
+    pub(crate) fn to_rules(&self) -> CallerIdRules {
         CallerIdRules {
             numbers: self.numbers.iter().map(|number| number.0.0.stored()).collect(),
             rotate: self.rotate.unwrap_or(false),

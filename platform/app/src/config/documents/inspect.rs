@@ -22,8 +22,8 @@ pub(crate) fn references(kind: ResourceKind, fields: &Fields) -> Vec<Reference> 
         ResourceKind::Flow => for_type::<FlowDoc>(fields),
         ResourceKind::InboundNumber => for_type::<InboundNumberDoc>(fields),
         ResourceKind::CallerId => {
-            let line = read::<CallerIdDoc>(fields).ok();
-            line.iter().flat_map(CallerIdDoc::references).collect()
+            let caller_id = read::<CallerIdDoc>(fields).ok();
+            caller_id.iter().flat_map(CallerIdDoc::references).collect()
         }
         ResourceKind::Trunk
         | ResourceKind::Account
@@ -92,8 +92,8 @@ fn for_type<D: Serialize + DeserializeOwned>(fields: &Fields) -> Result<Mapping,
 fn without_nulls(value: Value) -> Value {
     match value {
         Value::Mapping(fields) => {
-            let written = fields.into_iter().filter(|(_, value)| !value.is_null());
-            Value::Mapping(written.map(|(name, value)| (name, without_nulls(value))).collect())
+            let non_null = fields.into_iter().filter(|(_, value)| !value.is_null());
+            Value::Mapping(non_null.map(|(name, value)| (name, without_nulls(value))).collect())
         }
         Value::Sequence(items) => Value::Sequence(items.into_iter().map(without_nulls).collect()),
         other => other,

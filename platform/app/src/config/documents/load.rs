@@ -71,13 +71,13 @@ fn load_files(files: &[PathBuf], skips_secrets: bool) -> Result<Vec<DocumentFile
     let env = |name: &str| std::env::var(name).ok();
     let (mut documents, mut errors) = (Vec::new(), FileErrors::default());
     for file in files {
-        let shown = file.display().to_string();
+        let file_name = file.display().to_string();
         let dir = file.parent().unwrap_or(Path::new("."));
         let context = LoadContext { dir: Some(dir), env: &env, skips_secrets };
         let outcome = match std::fs::read_to_string(file) {
-            Ok(text) => read_with_context(&shown, &text, context),
+            Ok(text) => read_with_context(&file_name, &text, context),
             Err(error) => Err(FileErrors::one(FileError::for_file(
-                &shown,
+                &file_name,
                 format!("cannot be read: {error}"),
             ))),
         };
@@ -163,7 +163,7 @@ impl Loader<'_> {
         }
         let mut resolved = trunk.clone();
         if let Some(tls) = &mut resolved.tls {
-            self.inline_authorities(&at.key("tls"), tls);
+            self.inline_ca_certificates(&at.key("tls"), tls);
         }
         self.add(
             at,
@@ -175,7 +175,7 @@ impl Loader<'_> {
     }
 
     /// Inlines the CA certificates into the document, whatever their source.
-    fn inline_authorities(&mut self, at: &FieldPath, tls: &mut TlsDoc) {
+    fn inline_ca_certificates(&mut self, at: &FieldPath, tls: &mut TlsDoc) {
         let inline = tls.ca.as_ref().map(|ca| SecretField::Given(PlainSecret::new(ca.as_str())));
         let found = self.secret(at, tls.ca_source(inline.as_ref()), |text| {
             text.expose().parse::<CaCertificates>().err()
@@ -223,9 +223,9 @@ impl Loader<'_> {
         for (index, application) in account.applications.iter().enumerate() {
             self.application(&at.key("applications").index(index), sid, application);
         }
-        for (index, line) in account.caller_ids.iter().enumerate() {
+        for (index, caller_id) in account.caller_ids.iter().enumerate() {
             let position = (account.existing != Some(true)).then_some(index);
-            self.caller_id(&at.key("caller_ids").index(index), sid, position, line);
+            self.caller_id(&at.key("caller_ids").index(index), sid, position, caller_id);
         }
         self.add_all(at, sid, &account.caller_id_pools);
         self.add_all(at, sid, &account.pronunciations);
@@ -240,8 +240,8 @@ impl Loader<'_> {
     }
 
     /// Checks that a document with `existing: true` has no field but its sid.
-    fn check_existing(&mut self, at: &FieldPath, kind: ResourceKind, own: &Fields) {
-        if let Some(field) = own.keys().find(|field| *field != "sid") {
+    fn check_existing(&mut self, at: &FieldPath, kind: ResourceKind, doc: &Fields) {
+        if let Some(field) = doc.keys().find(|field| *field != "sid") {
             let problem = format!(
                 "with `existing: true` the {kind} is not changed: expected only its sid and child resources"
             );
@@ -311,9 +311,9 @@ impl Loader<'_> {
         at: &FieldPath,
         account: &str,
         position: Option<usize>,
-        line: &CallerIdDoc,
+        doc: &CallerIdDoc,
     ) {
-        let mut resolved = line.clone();
+        let mut resolved = doc.clone();
         let position = position.map(|position| u32::try_from(position).unwrap_or(u32::MAX));
         resolved.position = resolved.position.or(position);
         match (resolved.trunk.take(), resolved.trunks.is_empty()) {
@@ -323,7 +323,7 @@ impl Loader<'_> {
             }
             (None, _) => {}
         }
-        let key = line.number.to_string();
+        let key = doc.number.to_string();
         self.add(at, "number", (ResourceKind::CallerId, account, &key), fields(&resolved), None);
     }
 
@@ -427,11 +427,11 @@ impl Loader<'_> {
             }
         };
         let problem = match std::fs::metadata(&path) {
-            Ok(found) if !found.is_file() => format!("{} is not a file", path.display()),
-            Ok(found) if found.len() > MAX_MEDIA_BYTES => format!(
+            Ok(metadata) if !metadata.is_file() => format!("{} is not a file", path.display()),
+            Ok(metadata) if metadata.len() > MAX_MEDIA_BYTES => format!(
                 "{} has {} bytes: expected at most {MAX_MEDIA_BYTES}",
                 path.display(),
-                found.len()
+                metadata.len()
             ),
             Ok(_) => match std::fs::read(&path) {
                 Ok(bytes) => return Some(bytes.into()),
@@ -453,8 +453,8 @@ pub(crate) fn fields(doc: &impl Serialize) -> Fields {
     fn without_nulls(value: Value) -> Value {
         match value {
             Value::Object(fields) => {
-                let written = fields.into_iter().filter(|(_, value)| !value.is_null());
-                Value::Object(written.map(|(name, value)| (name, without_nulls(value))).collect())
+                let non_null = fields.into_iter().filter(|(_, value)| !value.is_null());
+                Value::Object(non_null.map(|(name, value)| (name, without_nulls(value))).collect())
             }
             Value::Array(items) => Value::Array(items.into_iter().map(without_nulls).collect()),
             other => other,

@@ -9,11 +9,11 @@ fn read_in(dir: &Path, text: &str) -> Result<DocumentFile, FileErrors> {
 }
 
 fn docs(file: &DocumentFile) -> Vec<serde_json::Value> {
-    let shown = file.resources.iter().map(|resource| {
+    let summaries = file.resources.iter().map(|resource| {
         let secrets: Vec<&str> = resource.secrets.iter().map(|(name, _)| name.as_str()).collect();
         json!([resource.kind, resource.account, resource.key, resource.doc, secrets])
     });
-    shown.collect()
+    summaries.collect()
 }
 
 #[test]

@@ -23,7 +23,7 @@ mod user;
 pub use account::{AccountDoc, AccountStatus, Limits};
 pub use application::{ApplicationDoc, DestinationClass, MediaDoc, MediaFile};
 pub use bundle::BundleError;
-pub use caller_id::{CallerIdDoc, LineNumber};
+pub use caller_id::{CallerIdDoc, PhoneNumber};
 pub use caller_id_pool::{CallerIdPoolDoc, RestDoc};
 pub use centre::agent::{AgentDoc, AgentPhone};
 pub use centre::destination::DestinationDoc;

@@ -13,9 +13,9 @@ use yunling_domain::{Lang, NumberFormat};
 use super::{
     AccountDoc, AgentDoc, AgentNumber, ApplicationDoc, AreaCode, CaCertificates, CallbackUrl,
     CallerIdDoc, CallerIdPoolDoc, CertificateFingerprint, DestinationClass, DtmfKey, Email,
-    FlowDoc, FromDomain, InboundNumberDoc, LineNumber, MediaDoc, MediaName, MessageTemplateDoc,
-    Name, Positive, PronunciationDoc, QueueDoc, RegisterUser, RouteDoc, ScheduleDoc, SecretField,
-    Sid, StreamUrl, TrunkDoc, TrunkUri, UserDoc, WebOrigin, Within,
+    FlowDoc, FromDomain, InboundNumberDoc, MediaDoc, MediaName, MessageTemplateDoc, Name,
+    PhoneNumber, Positive, PronunciationDoc, QueueDoc, RegisterUser, RouteDoc, ScheduleDoc,
+    SecretField, Sid, StreamUrl, TrunkDoc, TrunkUri, UserDoc, WebOrigin, Within,
 };
 use crate::config::settings::Cidr;
 use crate::config::yaml::{Parsed, Text, Zone};
@@ -77,7 +77,7 @@ impl Field {
 
     /// Whether the API accepts the field. Children are separate documents, and a submitted document
     /// cannot refer to local files.
-    fn is_sent(&self) -> bool {
+    fn is_accepted_by_api(&self) -> bool {
         self.is_secret || !self.has_serde_flag("skip_serializing")
     }
 }
@@ -89,7 +89,7 @@ pub(crate) fn object(schemas: &mut Schemas, name: &str, doc: &[&str], fields: &[
         // Insert a placeholder first, because a field may refer back to this type.
         schemas.insert(name.clone(), Value::Null);
         let (mut properties, mut required) = (Map::new(), Vec::new());
-        for field in fields.iter().filter(|field| field.is_sent()) {
+        for field in fields.iter().filter(|field| field.is_accepted_by_api()) {
             let schema = (field.schema)(schemas);
             let name = field.name.trim_start_matches("r#");
             properties.insert(name.to_owned(), with_description(schema, field.doc));
@@ -266,7 +266,7 @@ scalars! {
     CallbackUrl = { "type": "string", "format": "uri", "maxLength": 2048 };
     StreamUrl = { "type": "string", "format": "uri", "maxLength": 2048 };
     WebOrigin = { "type": "string", "maxLength": 256 };
-    LineNumber = { "type": "string" };
+    PhoneNumber = { "type": "string" };
     Zone = { "type": "string" };
     TimeOfDay = { "type": "string", "pattern": "^[0-2][0-9]:[0-5][0-9]$" };
     AreaCode = { "type": "string", "pattern": "^0[0-9]{2,3}$" };

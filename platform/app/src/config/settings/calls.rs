@@ -8,7 +8,8 @@ use yunling_domain::time::calendar::Calendar;
 use crate::config::documents::AreaCode;
 use crate::config::yaml::Parsed;
 
-/// `calls:` — timers and limits of calls (RESOLUTIONS.md, "Voice surface" and "Why a leg failed").
+/// `calls:` — timers and limits of calls (docs/spec/RESOLUTIONS.md, "Voice surface" and "Why a leg
+/// failed").
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Calls {
@@ -24,9 +25,10 @@ pub struct Calls {
     pub max_plays: u8,
     /// How many times a captcha is read out.
     pub captcha_times: u8,
-    /// How long a call may wait for a free line.
+    /// How long a call may wait for a free channel.
     pub queue_max_wait: QueueMaxWait,
-    /// The maximum number of an account's calls waiting for a line. Further requests are refused.
+    /// The maximum number of an account's calls waiting for a channel. Further requests are
+    /// refused.
     pub queue_max_len: u32,
     /// The share of each account and trunk call limit that batches leave free for captchas, notices
     /// and other live calls.

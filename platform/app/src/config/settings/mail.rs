@@ -42,13 +42,13 @@ impl FromStr for Sender {
             Some((name, email)) => (name.trim(), email),
             None => ("", trimmed),
         };
-        let expected =
+        let to_error =
             |_| format!("expected a sender such as Yunling <voice@example.com>, found {text:?}");
-        let email = email.parse::<Email>().map_err(expected)?;
+        let email = email.parse::<Email>().map_err(to_error)?;
         if name.is_empty() {
             return Ok(Self { name: None, email });
         }
-        Ok(Self { name: Some(name.parse::<Text<64>>().map_err(expected)?), email })
+        Ok(Self { name: Some(name.parse::<Text<64>>().map_err(to_error)?), email })
     }
 }
 

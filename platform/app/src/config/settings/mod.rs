@@ -51,7 +51,7 @@ pub struct Settings {
     /// The directory for the node's database, secret key and recordings.
     pub data_dir: PathBuf,
     pub database: Database,
-    /// The HTTP server for the published API, admin API and console.
+    /// The HTTP server for the public API, admin API and console.
     pub http: Http,
     pub sip: Sip,
     pub rtp: Rtp,

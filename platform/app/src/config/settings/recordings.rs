@@ -112,8 +112,8 @@ impl Recordings {
     /// Returns the first invalid key and what was expected.
     pub(super) fn first_problem(&self) -> Option<(&'static str, String)> {
         let Some(s3) = &self.s3 else {
-            let missing = self.store == StoreKind::S3;
-            return missing.then(|| {
+            let is_required = self.store == StoreKind::S3;
+            return is_required.then(|| {
                 let expected = "expected endpoint, bucket, access_key and secret_key for store: s3";
                 ("s3", expected.to_owned())
             });

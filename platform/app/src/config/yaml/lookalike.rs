@@ -11,8 +11,8 @@ pub(super) fn add_hint(text: &str, error: FileError) -> FileError {
     });
     let Some((line, column, cause)) = found else {
         // Inside braces the character becomes part of a key.
-        let is_key = error.problem.starts_with("unknown field");
-        return match error.problem.chars().find_map(describe).filter(|_| is_key) {
+        let is_unknown_field = error.problem.starts_with("unknown field");
+        return match error.problem.chars().find_map(describe).filter(|_| is_unknown_field) {
             Some(cause) => FileError { problem: format!("{cause}; {}", error.problem), ..error },
             None => error,
         };
@@ -24,8 +24,8 @@ pub(super) fn add_hint(text: &str, error: FileError) -> FileError {
 
 /// The byte offset and description of such a character before the line's value.
 fn find_in_line(line: &str) -> Option<(usize, String)> {
-    let is_key = |c: char| c.is_ascii_alphanumeric() || "_-\"'".contains(c);
-    let rest = line.trim_start_matches([' ', '-']).trim_start_matches(is_key);
+    let is_key_char = |c: char| c.is_ascii_alphanumeric() || "_-\"'".contains(c);
+    let rest = line.trim_start_matches([' ', '-']).trim_start_matches(is_key_char);
     let rest = rest.trim_start_matches(' ');
     let rest = rest.strip_prefix(':').unwrap_or(rest);
     Some((line.len() - rest.len(), describe(rest.chars().next()?)?))

@@ -66,7 +66,11 @@ impl Outline {
             // It also panics on a tag directly before a comma, as in `[!a, b]`.
             let event = catch_unwind(AssertUnwindSafe(|| parser.parse())).map_err(|_| {
                 let at = scan.outline.nodes.last().map(|node| node.at);
-                located(file, at, "invalid tag: put text that starts with ! in quotes".to_owned())
+                error_at_mark(
+                    file,
+                    at,
+                    "invalid tag: put text that starts with ! in quotes".to_owned(),
+                )
             })?;
             let event = event.map_err(|error| {
                 let describe_mark = |at: Option<Mark>| {
@@ -78,13 +82,14 @@ impl Outline {
                     .unwrap_or_default();
                 let context = error.context().map(|context| format!(", {context}{start}"));
                 let problem = format!("{}{at}{}", error.problem(), context.unwrap_or_default());
-                located(file, error.problem_mark(), problem)
+                error_at_mark(file, error.problem_mark(), problem)
             })?;
             if event.data == EventData::StreamEnd {
                 return Ok(scan.outline);
             }
             let at = event.start_mark;
-            scan.event(event.data, at).map_err(|problem| located(file, Some(at), problem))?;
+            scan.handle_event(event.data, at)
+                .map_err(|problem| error_at_mark(file, Some(at), problem))?;
         }
     }
 
@@ -96,11 +101,11 @@ impl Outline {
             node = *child;
         }
         let at = self.nodes.get(node).map(|node| node.at);
-        FileError { path: path.to_string(), ..located(&self.file, at, problem.into()) }
+        FileError { path: path.to_string(), ..error_at_mark(&self.file, at, problem.into()) }
     }
 }
 
-fn located(file: &str, at: Option<Mark>, problem: String) -> FileError {
+fn error_at_mark(file: &str, at: Option<Mark>, problem: String) -> FileError {
     FileError {
         line: at.map(|at| at.line as usize + 1),
         column: at.map(|at| at.column as usize + 1),
@@ -121,7 +126,7 @@ struct Scan {
 }
 
 impl Scan {
-    fn event(&mut self, event: EventData, at: Mark) -> Result<(), String> {
+    fn handle_event(&mut self, event: EventData, at: Mark) -> Result<(), String> {
         let is_map = matches!(event, EventData::MappingStart { .. });
         match event {
             EventData::Scalar { anchor, tag, value, .. } => {

@@ -24,7 +24,7 @@ impl Merge for EndWrite {
     async fn write_all(tx: &DatabaseTransaction, ends: &[Self]) -> Result<Vec<bool>, StoreError> {
         let endings: Vec<_> = ends.iter().map(|end| (&end.row.account, &end.ending)).collect();
         let is_new = finish_attempts(tx, &endings).await?;
-        let (mut singles, mut results) = (Vec::new(), Vec::new());
+        let (mut single_requests, mut batch_results) = (Vec::new(), Vec::new());
         for (Self { row, ending, conversation_end, result, traceparent }, is_first) in
             ends.iter().zip(&is_new)
         {
@@ -42,16 +42,19 @@ impl Merge for EndWrite {
                 conversation_ends::finish(tx, &row.account, conversation_end).await?;
             }
             match result {
-                RequestResult::Single => singles.push((&row.account, &row.request_id)),
-                // Feed jobs finish batch and campaign requests, after the last number.
-                RequestResult::Batch(outcome) => results.push((&row.request_id, at, *outcome)),
+                RequestResult::Single => single_requests.push((&row.account, &row.request_id)),
+                // The jobs that queue a batch's or campaign's numbers finish its request, after the
+                // last number.
+                RequestResult::Batch(outcome) => {
+                    batch_results.push((&row.request_id, at, *outcome))
+                }
                 RequestResult::Campaign(ended) => {
                     campaigns::record_result(tx, &row.call_id, ended).await?;
                 }
             }
         }
-        requests::finish_all(tx, &singles).await?;
-        batches::record_results(tx, &results).await?;
+        requests::finish_all(tx, &single_requests).await?;
+        batches::record_results(tx, &batch_results).await?;
         Ok(is_new)
     }
 }

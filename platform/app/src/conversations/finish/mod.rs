@@ -1,13 +1,14 @@
 //! The one transaction that ends a conversation: its rows, a CDR per leg, its event log and its
-//! callback. The program supplies the callback and what the end means for its request.
+//! callback. The conversation's program (its call type's state machine) determines the callback and
+//! what the end means for its request.
 
+mod details;
 mod end;
-mod facts;
 mod multi_leg;
 mod notice;
 
+pub use details::{ConversationDetails, LegRecord, role_of};
 use end::EndWrite;
-pub use facts::{ConversationFacts, LegRecord, role_of};
 use yunling_domain::batch::BatchOutcome;
 use yunling_domain::callback::duration_s;
 use yunling_domain::campaign::CallResult;
@@ -16,9 +17,9 @@ use yunling_domain::event::ConversationEvent;
 use yunling_store::attempts::{AttemptEnding, NewAttempt};
 use yunling_store::cdrs::calls::Cdr;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
-use yunling_store::conversations::{EventLog, NewConversation};
+use yunling_store::conversations::{EndedConversation, EventLog};
 use yunling_store::deliveries::NewDelivery;
-use yunling_store::{Lane, RequestKind, StoreError, Urgency, campaigns, requests};
+use yunling_store::{RequestKind, StoreError, Urgency, WritePriority, campaigns, requests};
 
 use crate::App;
 use crate::requests::cache::request_of;
@@ -48,43 +49,43 @@ enum RequestResult {
 /// A database error. The calling code must retry, or the conversation's records are lost.
 pub async fn finish(
     app: &App,
-    facts: &ConversationFacts,
+    details: &ConversationDetails,
     events: &[ConversationEvent],
 ) -> Result<bool, StoreError> {
-    let (row, ended_at) = (facts.attempt.queued.clone(), facts.ended_at());
+    let (row, ended_at) = (details.attempt.queued.clone(), details.ended_at());
     let request = request_of(app, &row).await?;
     let kind = request.kind;
     let Records { calls, callbacks, conversation_end, result } =
-        records(app, facts, request).await?;
+        records(app, details, request).await?;
     // A campaign number that is requeued does not count as a call.
-    let is_call =
+    let counts_as_call =
         !matches!(&result, RequestResult::Campaign(ended) if ended.result == CallResult::PutBack);
     let ending = AttemptEnding {
-        attempt_id: facts.attempt.id,
+        attempt_id: details.attempt.id,
         ended_at,
-        calls: if is_call { calls } else { Vec::new() },
-        conversation: is_call.then_some(NewConversation {
+        calls: if counts_as_call { calls } else { Vec::new() },
+        conversation: counts_as_call.then_some(EndedConversation {
             id: row.conversation_id.clone(),
             application: row.application.clone(),
             kind,
-            started_at: events.first().map_or(facts.legs[0].started_at, |event| event.at),
+            started_at: events.first().map_or(details.legs[0].started_at, |event| event.at),
             ended_at,
             event_log: EventLog::pack(&events)?,
         }),
-        deliveries: if is_call { callbacks } else { Vec::new() },
+        deliveries: if counts_as_call { callbacks } else { Vec::new() },
     };
     let has_callback = !ending.deliveries.is_empty();
     // A user or an agent's desktop may be waiting for the end of a multi-leg conversation.
     let urgency = if row.is_multi_leg() { Urgency::Now } else { Urgency::NextTick };
     let (conversation_end, traceparent) =
-        (conversation_end.filter(|_| is_call), trace_context::current());
+        (conversation_end.filter(|_| counts_as_call), trace_context::current());
     let end = EndWrite { row, ending, conversation_end, result, traceparent };
-    let is_first = app.store().writer().merge(Lane::Record, urgency, end).await?;
+    let is_first = app.store().writer().merge(WritePriority::Normal, urgency, end).await?;
     if kind != RequestKind::Batch {
-        app.request_cache().forget(&facts.attempt.queued);
+        app.request_cache().forget(&details.attempt.queued);
     }
-    if is_first && is_call {
-        count_metrics(facts, kind);
+    if is_first && counts_as_call {
+        count_metrics(details, kind);
         if has_callback {
             app.wake().deliveries();
         }
@@ -94,29 +95,29 @@ pub async fn finish(
 
 async fn records(
     app: &App,
-    facts: &ConversationFacts,
+    details: &ConversationDetails,
     mut request: requests::NewRequest,
 ) -> Result<Records, StoreError> {
-    Ok(match facts.summary {
+    Ok(match details.summary {
         Summary::Notice { input_key } => {
-            notice::records(app, facts, &mut request, input_key).await?
+            notice::records(app, details, &mut request, input_key).await?
         }
         // A queue campaign: leg 0 gives the campaign's result, and all legs make the CDR.
         Summary::MultiLeg { ending, hangup_reason } if request.kind == RequestKind::Campaign => {
             let Records { mut callbacks, result, .. } =
-                notice::records(app, facts, &mut request, None).await?;
+                notice::records(app, details, &mut request, None).await?;
             // A campaign's own `cdrUrl` is for its results; the CDR goes to the application.
             request.urls = serde_json::json!({});
             let Records { calls, callbacks: cdr, conversation_end, .. } =
-                multi_leg::records(app, facts, &request, ending, hangup_reason);
+                multi_leg::records(app, details, &request, ending, hangup_reason);
             callbacks.extend(cdr);
-            for (callback, seq) in callbacks.iter_mut().zip(facts.seq..) {
+            for (callback, seq) in callbacks.iter_mut().zip(details.seq..) {
                 callback.seq = seq;
             }
             Records { calls, callbacks, conversation_end, result }
         }
         Summary::MultiLeg { ending, hangup_reason } => {
-            multi_leg::records(app, facts, &request, ending, hangup_reason)
+            multi_leg::records(app, details, &request, ending, hangup_reason)
         }
     })
 }
@@ -130,10 +131,10 @@ fn base_cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
         request_id: row.request_id.clone(),
         application: row.application.clone(),
         kind,
-        from_number: leg.line.clone(),
+        from_number: leg.caller_id.clone(),
         to_number: match leg.number.as_str() {
             // A batch entry that is not a number.
-            "" => leg.shown.chars().take(MAX_CALLEE_CHARS).collect(),
+            "" => leg.number_as_entered.chars().take(MAX_CALLEE_CHARS).collect(),
             number => number.to_owned(),
         },
         trunk: leg.trunk.as_deref().map(str::to_owned),
@@ -162,8 +163,8 @@ fn base_cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
     }
 }
 
-fn count_metrics(facts: &ConversationFacts, kind: RequestKind) {
-    for leg in &facts.legs {
+fn count_metrics(details: &ConversationDetails, kind: RequestKind) {
+    for leg in &details.legs {
         metrics::counter!(
             "yunling_calls_ended_total",
             "kind" => kind.as_str(),
@@ -172,7 +173,7 @@ fn count_metrics(facts: &ConversationFacts, kind: RequestKind) {
         )
         .increment(1);
     }
-    if let Summary::MultiLeg { ending, .. } = facts.summary {
+    if let Summary::MultiLeg { ending, .. } = details.summary {
         let bye_type = ending.bye_type.number().to_string();
         metrics::counter!("yunling_talks_ended_total", "bye_type" => bye_type).increment(1);
     }

@@ -2,29 +2,29 @@
 
 use yunling_domain::conversation::{CdrCallback, Ending, Role};
 use yunling_domain::numbers::masked;
-use yunling_domain::records::cdr::{CdrEnding, CdrFacts, CdrObject};
+use yunling_domain::records::cdr::{CdrEnding, CdrInput, CdrObject};
 use yunling_store::cdrs::calls::Cdr;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 use yunling_store::requests::NewRequest;
 
-use super::{ConversationFacts, LegRecord, Records, RequestResult, base_cdr};
+use super::{ConversationDetails, LegRecord, Records, RequestResult, base_cdr};
 use crate::App;
 use crate::callbacks::urls;
-use crate::cdrs::compose::{callee_answered, leg_facts};
+use crate::cdrs::compose::{callee_answered, leg_input};
 use crate::compliance::number_privacy::national;
 
 pub(super) fn records(
     app: &App,
-    facts: &ConversationFacts,
+    details: &ConversationDetails,
     request: &NewRequest,
     ending: Ending,
     hangup_reason: &'static str,
 ) -> Records {
     let (row, recording, directory) =
-        (&facts.attempt.queued, facts.recording.as_ref(), app.directory());
+        (&details.attempt.queued, details.recording.as_ref(), app.directory());
     let account = directory.account(&row.account);
-    let is_leg_masked = |leg: &LegRecord| facts.is_masked && leg.role != Role::Caller;
+    let is_leg_masked = |leg: &LegRecord| details.is_masked && leg.role != Role::Caller;
     let call = |leg: &LegRecord| {
         // Naming the agent would reveal a masked number.
         let phones = account.filter(|_| !is_leg_masked(leg)).map(|account| &account.agent_phones);
@@ -36,20 +36,25 @@ pub(super) fn records(
             ..call
         }
     };
-    let calls: Vec<Cdr> = facts.legs.iter().map(call).collect();
+    let calls: Vec<Cdr> = details.legs.iter().map(call).collect();
 
-    let shown =
-        |leg: &LegRecord| if is_leg_masked(leg) { masked(&leg.shown) } else { leg.shown.clone() };
-    let from = |call: &Cdr| match facts.is_masked && call.is_inbound() {
+    let displayed_to = |leg: &LegRecord| {
+        if is_leg_masked(leg) {
+            masked(&leg.number_as_entered)
+        } else {
+            leg.number_as_entered.clone()
+        }
+    };
+    let displayed_from = |call: &Cdr| match details.is_masked && call.is_inbound() {
         true => masked(&national(&call.from_number)),
         false => national(&call.from_number),
     };
-    let numbers: Vec<_> = calls.iter().map(from).zip(facts.legs.iter().map(shown)).collect();
-    let legs = calls
-        .iter()
-        .zip(&numbers)
-        .map(|(call, (from, to))| leg_facts(call, from, to, Some(&facts.dispositions)));
-    let cdr = CdrFacts {
+    let numbers: Vec<_> =
+        calls.iter().map(displayed_from).zip(details.legs.iter().map(displayed_to)).collect();
+    let legs = calls.iter().zip(&numbers).map(|(call, (displayed_from, to))| {
+        leg_input(call, displayed_from, to, Some(&details.dispositions))
+    });
+    let cdr = CdrInput {
         account: row.account.as_str(),
         application: row.application.as_str(),
         conversation: row.conversation_id.as_str(),
@@ -76,12 +81,12 @@ pub(super) fn records(
         id: format!("msg_{}", row.conversation_id),
         application: row.application.clone(),
         conversation_id: Some(row.conversation_id.clone()),
-        seq: facts.seq,
+        seq: details.seq,
         kind: format!("{}.cdr", request.kind.as_str()),
         url,
         url_source,
         body,
-        created_at: facts.ended_at(),
+        created_at: details.ended_at(),
     });
     let conversation_end = Some(ConversationEnd {
         conversation: row.conversation_id.clone(),
@@ -90,9 +95,9 @@ pub(super) fn records(
         bye_type: ending.bye_type,
         ended_by: ending.by.as_str().to_owned(),
         hangup_reason: hangup_reason.to_owned(),
-        bridged_at: facts.bridged_at,
+        bridged_at: details.bridged_at,
         recording: recording.map(|recording| recording.id.clone()),
-        ended_at: facts.ended_at(),
+        ended_at: details.ended_at(),
     });
     Records {
         calls,

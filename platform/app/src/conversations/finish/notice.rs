@@ -1,33 +1,33 @@
 //! The end of a notice: its result callback, and its result in a batch or campaign.
 
 use yunling_domain::batch::{BatchOutcome, NumberResult};
-use yunling_domain::callback::{ResultCallback, ResultFacts, ResultKind};
-use yunling_domain::campaign::{CallFacts, CallResult, CallerIdRules};
+use yunling_domain::callback::{ResultCallback, ResultCallbackInput, ResultKind};
+use yunling_domain::campaign::{CallDetails, CallResult, CallerIdRules};
 use yunling_domain::policy::Rule;
 use yunling_store::cdrs::calls::Cdr;
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 use yunling_store::requests::NewRequest;
 use yunling_store::{RequestKind, StoreError, campaigns};
 
-use super::{ConversationFacts, Records, RequestResult, base_cdr};
+use super::{ConversationDetails, Records, RequestResult, base_cdr};
 use crate::App;
 use crate::callbacks::urls;
 
 pub(super) async fn records(
     app: &App,
-    facts: &ConversationFacts,
+    details: &ConversationDetails,
     request: &mut NewRequest,
     input_key: Option<char>,
 ) -> Result<Records, StoreError> {
-    let (row, leg) = (&facts.attempt.queued, &facts.legs[0]);
+    let (row, leg) = (&details.attempt.queued, &details.legs[0]);
     let call = Cdr { input_key: input_key.map(String::from), ..base_cdr(row, leg, request.kind) };
     let result = match request.kind {
         RequestKind::Campaign => {
-            let mut ended = campaign_result(facts, &call);
+            let mut ended = campaign_result(details, &call);
             let reader = app.store().reader();
             if let Some(number) = campaigns::cross_tenant::dial_details(reader, &leg.call).await? {
                 if ended.result == CallResult::Refused
-                    && has_other_caller_id(app, facts, &number.rules.caller_ids)
+                    && has_other_caller_id(app, details, &number.rules.caller_ids)
                 {
                     ended.result = CallResult::PutBack;
                 }
@@ -50,24 +50,28 @@ pub(super) async fn records(
         | RequestKind::Flow
         | RequestKind::Queue => RequestResult::Single,
     };
-    let callbacks = callback(app, facts, request, input_key).into_iter().collect();
+    let callbacks = callback(app, details, request, input_key).into_iter().collect();
     Ok(Records { calls: vec![call], callbacks, conversation_end: None, result })
 }
 
 /// Whether the call was refused only because its caller ID was removed, and its campaign has another.
-fn has_other_caller_id(app: &App, facts: &ConversationFacts, lines: &CallerIdRules) -> bool {
-    let (row, directory) = (&facts.attempt.queued, app.directory());
+fn has_other_caller_id(
+    app: &App,
+    details: &ConversationDetails,
+    caller_id_rules: &CallerIdRules,
+) -> bool {
+    let (row, directory) = (&details.attempt.queued, app.directory());
     let rules = [Rule::CallerIdOwned, Rule::CallerIdForApplication].map(|rule| Some(rule.name()));
-    rules.contains(&facts.legs[0].rule.as_deref())
+    rules.contains(&details.legs[0].rule.as_deref())
         && directory.application(&row.account, &row.application).is_some_and(|application| {
             let mut ids = application.caller_ids.iter().filter(|id| id.allowed_for_application);
-            ids.any(|id| lines.numbers.contains(&id.number.stored()))
+            ids.any(|id| caller_id_rules.numbers.contains(&id.number.stored()))
         })
 }
 
-fn campaign_result(facts: &ConversationFacts, call: &Cdr) -> campaigns::CampaignCallEnd {
-    let leg = &facts.legs[0];
-    let result = CallResult::from_facts(&CallFacts {
+fn campaign_result(details: &ConversationDetails, call: &Cdr) -> campaigns::CampaignCallEnd {
+    let leg = &details.legs[0];
+    let result = CallResult::from_details(&CallDetails {
         answered: leg.answered_at.is_some(),
         confirmed: call.input_key.is_some(),
         reason: call.reason,
@@ -76,7 +80,7 @@ fn campaign_result(facts: &ConversationFacts, call: &Cdr) -> campaigns::Campaign
         fault: leg.fault,
         end: leg.termination.as_ref().map(|termination| termination.kind),
         // After a restore, a row marked as invited may have been dialled.
-        dialled: leg.attempts > 0 || facts.attempt.invited_at.is_some(),
+        dialled: leg.attempts > 0 || details.attempt.invited_at.is_some(),
         rule: leg.rule.as_deref(),
     });
     campaigns::CampaignCallEnd {
@@ -85,29 +89,29 @@ fn campaign_result(facts: &ConversationFacts, call: &Cdr) -> campaigns::Campaign
         ended_at: leg.ended_at,
         talk_s: call.duration_s,
         result,
-        from_number: Some(leg.line.clone()).filter(|line| !line.is_empty()),
+        from_number: Some(leg.caller_id.clone()).filter(|caller_id| !caller_id.is_empty()),
     }
 }
 
 fn callback(
     app: &App,
-    facts: &ConversationFacts,
+    details: &ConversationDetails,
     request: &NewRequest,
     input_key: Option<char>,
 ) -> Option<NewDelivery> {
-    let (row, leg, directory) = (&facts.attempt.queued, &facts.legs[0], app.directory());
+    let (row, leg, directory) = (&details.attempt.queued, &details.legs[0], app.directory());
     let application = directory.application(&row.account, &row.application).map(AsRef::as_ref);
     let (url, url_source) = urls::resolve(&request.urls, UrlSource::Notice, application)?;
     let (kind, name) = match request.kind == RequestKind::Captcha {
         true => (ResultKind::Captcha, "captcha.result"),
         false => (ResultKind::Notice, "notice.result"),
     };
-    let body = ResultCallback::new(&ResultFacts {
+    let body = ResultCallback::new(&ResultCallbackInput {
         kind,
         request_id: row.request_id.as_str(),
         call_id: (leg.attempts > 0).then(|| leg.call.as_str()),
         app_id: row.application.as_str(),
-        to: &leg.shown,
+        to: &leg.number_as_entered,
         started_at: leg.started_at,
         ring_at: leg.ring_at,
         answered_at: leg.answered_at,

@@ -31,7 +31,7 @@ async fn submit(world: &World, extra_fields: Value) -> (AcceptedCall, Attempt) {
     let request = NoticeRequest::from_body(body.to_string().as_bytes()).unwrap();
     let accepted = crate::outbound::notices::submit(
         &world.app,
-        &world.caller(),
+        &world.principal(),
         &request,
         RequestMetadata::default(),
     )
@@ -45,7 +45,7 @@ async fn submit(world: &World, extra_fields: Value) -> (AcceptedCall, Attempt) {
     (accepted, attempt)
 }
 
-fn answered_call(attempt: Attempt) -> ConversationFacts {
+fn answered_call(attempt: Attempt) -> ConversationDetails {
     let start = attempt.queued.created_at.plus_ms(100);
     let leg = LegRecord {
         attempts: 1,
@@ -53,13 +53,13 @@ fn answered_call(attempt: Attempt) -> ConversationFacts {
         answered_at: Some(start.plus_ms(5_000)),
         ended_at: start.plus_ms(15_000),
         trunk: Some("carrier-a".into()),
-        line: "01080001001".into(),
+        caller_id: "01080001001".into(),
         media_stats: Some(json!({"lost": 0})),
         cause: CallCause::Completed,
         termination: Some(Termination::new(yunling_domain::EndKind::LocalBye)),
         ..LegRecord::undialled(&attempt.queued, Party::FIRST, start, Fault::Nobody)
     };
-    ConversationFacts::new(attempt, Summary::Notice { input_key: Some('1') }, vec![leg])
+    ConversationDetails::new(attempt, Summary::Notice { input_key: Some('1') }, vec![leg])
 }
 
 fn event_log(at: Micros) -> Vec<ConversationEvent> {
@@ -70,15 +70,15 @@ fn event_log(at: Micros) -> Vec<ConversationEvent> {
 async fn answered_call_stores_cdr_event_log_and_one_callback() {
     let world = World::open().await;
     let (accepted, attempt) = submit(&world, json!({})).await;
-    let reader = world.caller::<ReadCalls>();
+    let reader = world.principal::<ReadCalls>();
     let live = cdrs::get_call(&world.app, &reader, &accepted.call_id).await.unwrap();
     assert!(matches!(live, CallView::Live(_)));
     let conversation = attempt.queued.conversation_id.clone();
 
-    let facts = answered_call(attempt);
-    let events = event_log(facts.legs[0].started_at);
-    assert!(finish(&world.app, &facts, &events).await.unwrap());
-    assert!(!finish(&world.app, &facts, &events).await.unwrap(), "a second time changes nothing");
+    let details = answered_call(attempt);
+    let events = event_log(details.legs[0].started_at);
+    assert!(finish(&world.app, &details, &events).await.unwrap());
+    assert!(!finish(&world.app, &details, &events).await.unwrap(), "a second time changes nothing");
     assert_eq!(world.wake.deliveries.load(Ordering::Relaxed), 1);
 
     let CallView::Ended(record) =
@@ -99,7 +99,7 @@ async fn answered_call_stores_cdr_event_log_and_one_callback() {
     assert_eq!(all.rows.len(), 1);
 
     let deliveries =
-        callbacks::list(&world.app, &world.caller(), &DeliveryFilter::default(), &PAGE)
+        callbacks::list(&world.app, &world.principal(), &DeliveryFilter::default(), &PAGE)
             .await
             .unwrap();
     let delivery = &deliveries.rows[0].event;
@@ -123,13 +123,13 @@ async fn undialled_call_is_reported_without_call_id() {
         Fault::TenantConfiguration,
     );
     let leg = LegRecord { rule: Some("queue_wait".into()), ..leg };
-    let facts = ConversationFacts::new(attempt, Summary::Notice { input_key: None }, vec![leg]);
-    assert!(finish(&world.app, &facts, &[]).await.unwrap());
+    let details = ConversationDetails::new(attempt, Summary::Notice { input_key: None }, vec![leg]);
+    assert!(finish(&world.app, &details, &[]).await.unwrap());
     let id = format!("msg_{}", accepted.call_id);
-    let (delivery, attempts) = callbacks::get(&world.app, &world.caller(), &id).await.unwrap();
+    let (delivery, attempts) = callbacks::get(&world.app, &world.principal(), &id).await.unwrap();
     assert_eq!((delivery.event.url.as_str(), attempts.len()), ("https://own.example/x", 0));
     insta::assert_snapshot!(delivery.event.body);
-    let call = cdrs::get_call(&world.app, &world.caller(), &accepted.call_id).await.unwrap();
+    let call = cdrs::get_call(&world.app, &world.principal(), &accepted.call_id).await.unwrap();
     assert!(
         matches!(call, CallView::Ended(record) if record.rule.as_deref() == Some("queue_wait"))
     );
@@ -146,7 +146,7 @@ async fn no_callback_without_a_url() {
     assert!(finish(&world.app, &answered_call(attempt), &[]).await.unwrap());
     assert_eq!(world.wake.deliveries.load(Ordering::Relaxed), 0);
     let deliveries =
-        callbacks::list(&world.app, &world.caller(), &DeliveryFilter::default(), &PAGE)
+        callbacks::list(&world.app, &world.principal(), &DeliveryFilter::default(), &PAGE)
             .await
             .unwrap();
     assert!(deliveries.rows.is_empty());
@@ -162,7 +162,7 @@ async fn answerime_is_sent_if_enabled_and_times_use_the_account_zone() {
     let (accepted, attempt) = submit(&world, json!({})).await;
     assert!(finish(&world.app, &answered_call(attempt), &[]).await.unwrap());
     let id = format!("msg_{}", accepted.call_id);
-    let (delivery, _) = callbacks::get(&world.app, &world.caller(), &id).await.unwrap();
+    let (delivery, _) = callbacks::get(&world.app, &world.principal(), &id).await.unwrap();
     let body: Value = serde_json::from_str(&delivery.event.body).unwrap();
     assert_eq!(body["answerime"], body["answertime"]);
     let expected = world.app.clock().now().plus_ms(5_100).stamp14(chrono_tz::UTC);
@@ -205,7 +205,7 @@ async fn other_accounts_cannot_read_or_resend() {
     let none = callbacks::resend(app, &resender, all, None).await.unwrap();
     assert_eq!(none.outcome, 0);
 
-    let one = callbacks::resend(app, &world.caller(), Resend::One(id), None).await.unwrap();
+    let one = callbacks::resend(app, &world.principal(), Resend::One(id), None).await.unwrap();
     assert_eq!(one.outcome, 1);
     let account = AccountId::new(ACCOUNT);
     let entries = yunling_store::accounts::audit::list(

@@ -107,9 +107,9 @@ impl Entry {
         n: u32,
         attempt: &DeliveryAttempt,
     ) -> Self {
-        let caused = &delivery.event;
+        let callback = &delivery.event;
         let is_delivered = attempt.status.is_some_and(|status| (200..300).contains(&status));
-        let (event, latency) = (&caused.kind, attempt.latency_ms);
+        let (event, latency) = (&callback.kind, attempt.latency_ms);
         let outcome = match (attempt.status, attempt.error.as_deref()) {
             (Some(status), _) => status.to_string(),
             (None, error) => error.unwrap_or("?").to_owned(),
@@ -137,9 +137,9 @@ impl Entry {
             leg: None,
             title,
             detail: json!({
-                "deliveryId": caused.id,
+                "deliveryId": callback.id,
                 "event": event,
-                "url": caused.url,
+                "url": callback.url,
                 "status": attempt.status,
                 "latencyMs": latency,
                 "error": attempt.error,

@@ -44,7 +44,7 @@ pub(crate) async fn read_event_log(
             {
                 return Ok(Some(EventLogSnapshot { events, is_ended: false, is_local: false }));
             }
-            let (at, to) = (first.queued.created_at, first.queued.to_shown);
+            let (at, to) = (first.queued.created_at, first.queued.to_as_entered);
             let body = EventBody::Accepted { to };
             let accepted = ConversationEvent { seq: 0, at, party: None, body };
             return Ok(Some(EventLogSnapshot {

@@ -16,10 +16,10 @@ use crate::{App, AppError};
 /// `MANY_CONVERSATIONS` for a batch or campaign; `NOT_FOUND` for a request without a call.
 pub(super) async fn find(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &str,
 ) -> Result<ConversationId, AppError> {
-    let (reader, account) = (app.store().reader(), caller.account());
+    let (reader, account) = (app.store().reader(), principal.account());
     let call = CallId::new(id);
     if let Some(record) = calls::get(reader, account, &call).await? {
         return Ok(record.conversation_id);

@@ -44,13 +44,13 @@ enum Stage {
 /// `NOT_FOUND`, `MANY_CONVERSATIONS`; `TOO_MANY_STREAMS`.
 pub async fn follow(
     app: &App,
-    caller: Granted<ReadCalls>,
+    principal: Granted<ReadCalls>,
     id: &str,
 ) -> Result<TimelineFollower, AppError> {
-    let conversation = find(app, &caller, id).await?;
+    let conversation = find(app, &principal, id).await?;
     let start =
-        conversation_starts::get(app.store().reader(), caller.account(), &conversation).await?;
-    let events = conversations::follow(app, caller, conversation, None).await?;
+        conversation_starts::get(app.store().reader(), principal.account(), &conversation).await?;
+    let events = conversations::follow(app, principal, conversation, None).await?;
     Ok(TimelineFollower {
         app: app.clone(),
         is_multi_leg: start.is_some(),
@@ -98,8 +98,8 @@ impl TimelineFollower {
 
     /// Queues new post-call entries. Returns whether every callback has been attempted.
     async fn poll(&mut self) -> Result<bool, StoreError> {
-        let (caller, conversation) = (self.events.caller(), self.events.conversation());
-        let post_call = PostCall::read(&self.app, caller, conversation).await?;
+        let (principal, conversation) = (self.events.principal(), self.events.conversation());
+        let post_call = PostCall::read(&self.app, principal, conversation).await?;
         let mut entries = post_call.entries();
         entries.sort_by_key(|entry| (entry.at, entry.seq));
         self.ready.extend(entries.into_iter().filter(|entry| self.sent.insert(entry.seq)));

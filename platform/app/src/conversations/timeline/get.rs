@@ -57,13 +57,17 @@ pub struct Timeline {
 /// # Errors
 /// `NOT_FOUND`, also for another account's conversation; `MANY_CONVERSATIONS` for a batch or
 /// campaign.
-pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<Timeline, AppError> {
-    let (reader, account) = (app.store().reader(), caller.account());
-    let conversation = find(app, caller, id).await?;
+pub async fn get(
+    app: &App,
+    principal: &Granted<ReadCalls>,
+    id: &str,
+) -> Result<Timeline, AppError> {
+    let (reader, account) = (app.store().reader(), principal.account());
+    let conversation = find(app, principal, id).await?;
     let mut event_log =
         read_event_log(app, account, &conversation).await?.ok_or_else(|| not_found(id))?;
     let (source, post_call) =
-        read_rows(app, caller, &conversation).await?.ok_or_else(|| not_found(id))?;
+        read_rows(app, principal, &conversation).await?.ok_or_else(|| not_found(id))?;
     let request = requests::get(reader, account, &source.request).await?;
     // A request is stored before its calls and deleted after them.
     let request = request.ok_or_else(|| not_found(id))?.accepted;
@@ -79,7 +83,7 @@ pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<Tim
         false => post_call.records.iter().map(Leg::from_cdr).collect(),
     };
     let masked =
-        number_privacy::masked_conversations(app, caller, [conversation.clone()].into()).await?;
+        number_privacy::masked_conversations(app, principal, [conversation.clone()].into()).await?;
     let (from, to) = parties(&request, &legs, !masked.is_empty());
     if let Some(start) = masked.first() {
         legs.iter_mut().for_each(|leg| leg.mask(kind, start));
@@ -124,13 +128,13 @@ struct LegSource {
 /// Reads a conversation's rows: its attempts while it is live, and its CDRs afterwards.
 async fn read_rows(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     conversation: &ConversationId,
 ) -> Result<Option<(LegSource, PostCall)>, StoreError> {
-    let (reader, account) = (app.store().reader(), caller.account());
+    let (reader, account) = (app.store().reader(), principal.account());
     // Read attempts first, so that a conversation that ends meanwhile is found in its CDRs.
     let rows = attempts::for_live_conversation(reader, account, conversation).await?;
-    let post_call = PostCall::read(app, caller, conversation).await?;
+    let post_call = PostCall::read(app, principal, conversation).await?;
     let from_cdr = post_call.records.first().map(|record| record.request_id.clone());
     let request = from_cdr.or(rows.first().map(|row| row.queued.request_id.clone()));
     Ok(request.map(|request| (LegSource { request, rows }, post_call)))
@@ -141,10 +145,10 @@ fn outcome(legs: &[Leg], records: &[Cdr]) -> (bool, Option<LocalisedText>) {
     let first = records.first().filter(|first| first.role.is_some());
     let Some(bye_type) = first.and_then(|first| first.bye_type) else {
         // Click-to-call is judged by its callee, or by its caller if the callee was never dialled.
-        let subject = legs.iter().find(|leg| leg.party == "callee").or(legs.first());
+        let deciding_leg = legs.iter().find(|leg| leg.party == "callee").or(legs.first());
         let is_answered =
-            subject.is_some_and(|leg| leg.party == "callee" && leg.answered_at.is_some());
-        return (is_answered, subject.and_then(|leg| leg.failure_reason.clone()));
+            deciding_leg.is_some_and(|leg| leg.party == "callee" && leg.answered_at.is_some());
+        return (is_answered, deciding_leg.and_then(|leg| leg.failure_reason.clone()));
     };
     // A contact-centre call succeeds when it is bridged, whichever phones rang before.
     if callee_answered(bye_type) {
@@ -182,8 +186,9 @@ fn stored_parties(request: &NewRequest, legs: &[Leg]) -> (Option<String>, String
         return (Some(spec.caller.number), spec.callee.number);
     }
     let only_leg = legs.first();
-    let line = only_leg.and_then(|leg| leg.line.clone()).or_else(|| request.from_number.clone());
-    (line, only_leg.map_or_else(|| request.to_raw.clone(), |leg| leg.number.clone()))
+    let caller_id =
+        only_leg.and_then(|leg| leg.caller_id.clone()).or_else(|| request.from_number.clone());
+    (caller_id, only_leg.map_or_else(|| request.to_raw.clone(), |leg| leg.number.clone()))
 }
 
 /// Returns a conversation's state, which is that of its most advanced leg.

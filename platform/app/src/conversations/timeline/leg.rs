@@ -27,7 +27,7 @@ pub struct Leg {
     /// The called number, in stored form or masked.
     pub number: String,
     /// The caller ID, in stored form.
-    pub line: Option<String>,
+    pub caller_id: Option<String>,
     /// The last trunk tried.
     pub trunk: Option<String>,
     /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
@@ -38,7 +38,7 @@ pub struct Leg {
     pub ring_at: Option<Micros>,
     pub answered_at: Option<Micros>,
     pub ended_at: Option<Micros>,
-    /// The published cause, once the leg has ended.
+    /// The cause, as the public API reports it, once the leg has ended.
     pub outcome: Option<String>,
     /// The reason why the leg was not answered.
     pub failure_reason: Option<LocalisedText>,
@@ -82,7 +82,7 @@ impl Leg {
             agent: record.agent.clone(),
             queue: record.queue.clone(),
             number: record.to_number.clone(),
-            line: Some(record.from_number.clone()).filter(|line| !line.is_empty()),
+            caller_id: Some(record.from_number.clone()).filter(|caller_id| !caller_id.is_empty()),
             trunk: record.trunk.clone(),
             state: "ended",
             started_at: Some(record.started_at),
@@ -109,7 +109,7 @@ impl Leg {
             agent: info.and_then(|info| info.agent.as_deref()).map(str::to_owned),
             queue: info.and_then(|info| info.queue.as_deref()).map(str::to_owned),
             number: queued.to_number.clone(),
-            line: queued.from_number.clone(),
+            caller_id: queued.from_number.clone(),
             trunk: attempt.trunk.clone(),
             state: state(attempt),
             started_at: attempt.invited_at,
@@ -127,7 +127,7 @@ impl Leg {
     /// Masks the called numbers of a masked conversation, and an inbound caller's number.
     pub(super) fn mask(&mut self, kind: RequestKind, start: &ConversationStart) {
         if kind == RequestKind::Inbound && self.seq == 0 {
-            self.line = self.line.as_deref().map(number_privacy::mask_stored);
+            self.caller_id = self.caller_id.as_deref().map(number_privacy::mask_stored);
         }
         if self.call != start.caller_call {
             self.number = number_privacy::mask_stored(&self.number);

@@ -36,10 +36,10 @@ pub struct LiveConversation {
 /// The database read fails.
 pub async fn list_live(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     limit: u32,
 ) -> Result<Vec<LiveConversation>, AppError> {
-    let (reader, account) = (app.store().reader(), caller.account());
+    let (reader, account) = (app.store().reader(), principal.account());
     let rows = attempts::list_active(reader, account, u64::from(limit)).await?;
     let request_ids: BTreeSet<RequestId> =
         rows.iter().map(|row| row.queued.request_id.clone()).collect();
@@ -49,7 +49,7 @@ pub async fn list_live(
         found.into_iter().map(|request| (request.accepted.id.clone(), request)).collect();
     let conversations: BTreeSet<ConversationId> =
         rows.iter().map(|row| row.queued.conversation_id.clone()).collect();
-    let masked = number_privacy::masked_conversations(app, caller, conversations).await?;
+    let masked = number_privacy::masked_conversations(app, principal, conversations).await?;
     let masked: BTreeSet<ConversationId> =
         masked.into_iter().map(|start| start.conversation).collect();
     let mut by_conversation: BTreeMap<ConversationId, Vec<Attempt>> = BTreeMap::new();

@@ -1,5 +1,5 @@
-//! A conversation's timeline: its request, the gate's decision, each leg's events and media
-//! quality, and every callback attempt. [`get`] reads it and [`follow`] streams it live.
+//! A conversation's timeline: its request, the outbound policy's decision, each leg's events and
+//! media quality, and every callback attempt. [`get`] reads it and [`follow`] streams it live.
 
 mod entry;
 mod event_log;

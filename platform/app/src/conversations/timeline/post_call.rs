@@ -26,20 +26,20 @@ pub(super) struct PostCall {
 impl PostCall {
     pub(super) async fn read(
         app: &App,
-        caller: &Granted<ReadCalls>,
+        principal: &Granted<ReadCalls>,
         conversation: &ConversationId,
     ) -> Result<Self, StoreError> {
-        let (reader, account) = (app.store().reader(), caller.account());
+        let (reader, account) = (app.store().reader(), principal.account());
         let mut records = calls::for_conversation(reader, account, conversation).await?;
         records.sort_by_key(|record| record.leg);
-        let item = std::slice::from_ref(conversation);
-        let mut recordings = recordings::for_conversations(reader, account, item).await?;
-        let deliveries = match caller.scopes().includes(Scope::ReadDeliveries) {
+        let conversations = std::slice::from_ref(conversation);
+        let mut recordings = recordings::for_conversations(reader, account, conversations).await?;
+        let deliveries = match principal.scopes().includes(Scope::ReadDeliveries) {
             true => {
                 // A finished recording has its own callback.
                 let recording_callback_ids: Vec<String> = recordings
                     .iter()
-                    .map(|item| format!("msg_{}", item.initial.id))
+                    .map(|recording| format!("msg_{}", recording.initial.id))
                     .flat_map(|id| [crate::recordings::voicemail_callback::callback_id(&id), id])
                     .collect();
                 deliveries::for_conversation(reader, account, conversation, &recording_callback_ids)
@@ -47,7 +47,7 @@ impl PostCall {
             }
             false => Vec::new(),
         };
-        if !caller.scopes().includes(Scope::ReadRecordings) {
+        if !principal.scopes().includes(Scope::ReadRecordings) {
             recordings.clear();
         }
         Ok(Self { records, recordings, deliveries })
@@ -62,14 +62,14 @@ impl PostCall {
 
     /// Returns the media quality and callback attempts as timeline entries.
     pub(super) fn entries(&self) -> Vec<Entry> {
-        let measured = self.records.iter().map(Leg::from_cdr);
-        let measured = measured.filter_map(|leg| Entry::from_quality(&leg));
+        let quality_entries = self.records.iter().map(Leg::from_cdr);
+        let quality_entries = quality_entries.filter_map(|leg| Entry::from_quality(&leg));
         let callbacks =
             self.deliveries.iter().zip(0..).flat_map(|((delivery, attempts), index)| {
                 attempts.iter().zip(0..).map(move |(attempt, n)| {
                     Entry::from_delivery_attempt(index, delivery, n, attempt)
                 })
             });
-        measured.chain(callbacks).collect()
+        quality_entries.chain(callbacks).collect()
     }
 }

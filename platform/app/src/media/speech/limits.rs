@@ -62,16 +62,17 @@ impl Limits {
         urgency: Urgency,
     ) -> Vec<OwnedSemaphorePermit> {
         let top_account = account.parent.as_ref().unwrap_or(&account.id).clone();
-        let new = || Arc::new(Semaphore::new(self.concurrency));
-        let account_slots =
-            Arc::clone(self.account_slots.lock().entry((top_account, urgency)).or_insert_with(new));
+        let new_semaphore = || Arc::new(Semaphore::new(self.concurrency));
+        let account_slots = Arc::clone(
+            self.account_slots.lock().entry((top_account, urgency)).or_insert_with(new_semaphore),
+        );
         let background = urgency.is_background().then(|| Arc::clone(&self.background));
         let mut permits = Vec::new();
-        for queue in
+        for semaphore in
             [Some(account_slots), background, Some(Arc::clone(&self.slots))].into_iter().flatten()
         {
             // The semaphores are never closed.
-            permits.extend(queue.acquire_owned().await);
+            permits.extend(semaphore.acquire_owned().await);
         }
         permits
     }

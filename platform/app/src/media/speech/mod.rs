@@ -58,6 +58,8 @@ pub(crate) fn to_script(app: &App, account: &Account, text: &str, lang: Lang) ->
     speech::expand(&account.pronunciations.apply(text), lang, &app.settings().speech.grammar())
 }
 
+/// Checks that a text-to-speech provider is configured.
+///
 /// # Errors
 /// `SPEECH_NOT_SET_UP` for `field`, with the remedy.
 pub(crate) fn require_provider(app: &App, field: &str) -> Result<(), AppError> {
@@ -191,7 +193,7 @@ pub(crate) async fn synthesise_now(
 /// errors of [`synthesise_for_call`].
 pub async fn preview(
     app: &App,
-    caller: &Granted<WriteMedia>,
+    principal: &Granted<WriteMedia>,
     (text, lang): (String, Lang),
     variables: &Variables,
 ) -> Result<Vec<u8>, AppError> {
@@ -200,7 +202,7 @@ pub async fn preview(
     let item = item.fill(0, variables);
     let item = [item
         .map_err(|error| AppError::field(UNSPEAKABLE, "text", error.into_index_and_message().1))?];
-    let account = app.directory().account(caller.account()).cloned();
+    let account = app.directory().account(principal.account()).cloned();
     let speech =
         synthesise_now(app, &account.ok_or_else(|| AppError::new(NOT_FOUND))?, &item).await?;
     Ok(speech.0.values().flat_map(|audio| preview_wav(&audio.alaw)).collect())

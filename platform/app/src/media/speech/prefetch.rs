@@ -14,9 +14,9 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(15);
 
 /// Synthesises new fixed texts after each configuration change, for as long as the node runs.
 pub async fn prefetch_prompts(app: App) {
-    let (mut changes, mut done) = (app.watch_directory(), HashSet::new());
+    let (mut changes, mut done_keys) = (app.watch_directory(), HashSet::new());
     loop {
-        let is_complete = synthesise_new(&app, &mut done).await;
+        let is_complete = synthesise_new(&app, &mut done_keys).await;
         tokio::select! {
             changed = changes.changed() => if changed.is_err() { return },
             () = tokio::time::sleep(RETRY_INTERVAL), if !is_complete => {}
@@ -26,16 +26,16 @@ pub async fn prefetch_prompts(app: App) {
 
 /// Synthesises each text only once, so prompts that exceed the cache do not keep the provider busy.
 /// Returns false if any needs a retry.
-async fn synthesise_new(app: &App, done: &mut HashSet<Arc<str>>) -> bool {
-    let (directory, previous) = (app.directory(), std::mem::take(done));
-    let mut fixed = Vec::new();
+async fn synthesise_new(app: &App, done_keys: &mut HashSet<Arc<str>>) -> bool {
+    let (directory, previous) = (app.directory(), std::mem::take(done_keys));
+    let mut fixed_texts = Vec::new();
     for account in directory.accounts().filter(|account| !account.suspended) {
         let texts = account.routing.prompt_items().filter(|item| item.kind == "text");
         let texts = texts.filter_map(|item| item.fill(0, &Variables::new()).ok());
-        fixed.extend(texts.map(|(content, lang)| (account, content, lang)));
+        fixed_texts.extend(texts.map(|(content, lang)| (account, content, lang)));
     }
     let mut is_complete = true;
-    for (account, content, lang) in fixed {
+    for (account, content, lang) in fixed_texts {
         let key =
             synthesis::cache_key(account, &to_script(app, account, content.text(), lang), lang);
         if !previous.contains(&key) {
@@ -47,7 +47,7 @@ async fn synthesise_new(app: &App, done: &mut HashSet<Arc<str>>) -> bool {
                 continue;
             }
         }
-        done.insert(key);
+        done_keys.insert(key);
     }
     is_complete
 }

@@ -105,7 +105,7 @@ impl Synthesis {
     }
 
     /// Distinguishes a bad text from a misconfigured provider, which returns the same status for an
-    /// unknown voice or model. The caller must hold a slot.
+    /// unknown voice or model. The calling code must hold a slot.
     async fn check_provider(&self, lang: Lang) -> Result<(), AppError> {
         match self.request(test_text(lang), lang).await {
             Err(error) if error.code == TEXT_REJECTED => Err(AppError::new(SPEECH_NOT_SET_UP)
@@ -167,7 +167,7 @@ pub(super) async fn get_or_synthesise(
     }
     let (synthesis, key) = (app.synthesis(), cache_key(account, &script, lang));
     let audio = loop {
-        let (mut outcome, new) = {
+        let (mut outcome, new_sender) = {
             // A job fills the cache before it leaves `pending`, so one of the two has the text.
             let mut pending = synthesis.pending.lock();
             if let Some(audio) = synthesis.cached(&key) {
@@ -182,7 +182,7 @@ pub(super) async fn get_or_synthesise(
                 (outcome, Some(sender))
             }
         };
-        if let Some(sender) = new {
+        if let Some(sender) = new_sender {
             let (app, account, key) = (app.clone(), Arc::clone(account), Arc::clone(&key));
             let job = Job { app, account, key, script: script.clone(), lang, urgency };
             tokio::spawn(job.run(sender));

@@ -33,15 +33,15 @@ impl BatchAction {
 /// pausing or resuming a cancelled one.
 pub async fn change(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     id: &RequestId,
-    change: BatchAction,
+    action: BatchAction,
 ) -> Result<BatchView, AppError> {
     let now = app.clock().now();
-    let (account, request) = (caller.account().clone(), id.clone());
-    control::apply(app, caller, id, change.audit_action(), move |tx| {
+    let (account, request) = (principal.account().clone(), id.clone());
+    control::apply(app, principal, id, action.audit_action(), move |tx| {
         Box::pin(async move {
-            Ok(match change {
+            Ok(match action {
                 BatchAction::Pause => batches::pause(tx, &account, &request).await?,
                 BatchAction::Resume => batches::resume(tx, &account, &request, now).await?,
                 BatchAction::Cancel => batches::cancel(tx, &account, &request, now).await?,
@@ -49,5 +49,5 @@ pub async fn change(
         })
     })
     .await?;
-    view(app, caller, id).await
+    view(app, principal, id).await
 }

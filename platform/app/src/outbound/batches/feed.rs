@@ -6,12 +6,12 @@ use std::collections::{BTreeSet, HashMap};
 use yunling_domain::batch::{Backlog, CANCELLED_RULE, RATE_WINDOW_MS};
 use yunling_domain::policy::Rule;
 use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number, batch};
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::batches::cross_tenant::{
     LiveBatch, PARKED, finish, list_live, roll_up, roll_up_status, take_numbers, upcoming,
 };
 use yunling_store::batches::{Batch, BatchNumber, BatchState};
-use yunling_store::{BULK_ROWS, Lane, StoreError, attempts};
+use yunling_store::{BULK_ROWS, StoreError, WritePriority, attempts};
 
 use crate::App;
 use crate::compliance::caller_id_pools;
@@ -37,13 +37,13 @@ pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> 
     let (reader, mut accounts) = (app.store().reader(), BTreeSet::new());
     for live in list_live(reader, None).await? {
         let is_due = accounts.contains(&live.batch.account) || backlog(app, &live).is_some() || {
-            let found = roll_up_status(
+            let status = roll_up_status(
                 reader,
                 &live.batch.request_id,
                 rate_window_start(app.clock().now()),
             )
             .await?;
-            found.is_complete || found.has_older
+            status.is_complete || status.has_older
         };
         if is_due {
             accounts.insert(live.batch.account);
@@ -64,7 +64,7 @@ pub async fn feed(app: &App, account: Option<&AccountId>) -> Result<FeedReport, 
         .collect();
     let backlogs: Vec<Backlog> = pending.iter().map(|(_, backlog)| backlog.clone()).collect();
     let max_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
-    let shares = batch::shares(&backlogs, max_rows);
+    let shares = batch::feed_counts(&backlogs, max_rows);
     let joining: BTreeSet<AccountId> = backlogs
         .into_iter()
         .zip(&shares)
@@ -123,12 +123,13 @@ async fn queue(
     for (batch, share) in &plan {
         caller_ids.push(CallerIds::choose(app, batch, *share).await?);
     }
-    // Lines may be idle until these rows are queued, and bulk work can wait for eight transactions.
-    let lane = if joining.is_empty() { Lane::Bulk } else { Lane::Record };
+    // Channels may be idle until these rows are queued, and bulk work can wait for eight
+    // transactions.
+    let priority = if joining.is_empty() { WritePriority::Bulk } else { WritePriority::Normal };
     let tx_app = app.clone();
     app.store()
         .writer()
-        .write_with_backpressure(lane, move |tx| {
+        .write_with_backpressure(priority, move |tx| {
             Box::pin(async move {
                 let mut taken = Vec::new();
                 for ((batch, share), caller_ids) in plan.into_iter().zip(caller_ids) {
@@ -185,9 +186,9 @@ fn new_attempt(
         request_id: batch.request_id.clone(),
         account: batch.account.clone(),
         application: batch.application.clone(),
-        lane: AttemptLane::Batch,
+        priority: DialPriority::Batch,
         to_number: number.to_number,
-        to_shown: number.to_shown,
+        to_as_entered: number.to_as_entered,
         from_number,
         due_at: now,
         // A batch has no deadline. For a cancelled one, the dispatcher only writes results.
@@ -206,11 +207,11 @@ fn new_attempt(
 pub async fn add_up_and_finish(app: &App, batches: &[LiveBatch]) -> Result<(), StoreError> {
     let now = app.clock().now();
     for live in batches {
-        let found =
+        let status =
             roll_up_status(app.store().reader(), &live.batch.request_id, rate_window_start(now))
                 .await?;
-        if found.is_complete || found.has_older {
-            let before = if found.is_complete { Micros(i64::MAX) } else { rate_window_start(now) };
+        if status.is_complete || status.has_older {
+            let before = if status.is_complete { Micros(i64::MAX) } else { rate_window_start(now) };
             add_up_batch(app, live, before, now).await?;
         }
     }
@@ -233,7 +234,7 @@ async fn add_up_batch(
         let (added, finished) = app
             .store()
             .writer()
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move {
                     let added = roll_up(tx, &id, before, RESULTS_PER_WRITE).await?;
                     Ok((added, finish(tx, &id, now).await?))

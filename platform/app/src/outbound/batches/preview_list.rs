@@ -1,6 +1,6 @@
 //! Reads a file of numbers for a batch, in the formats of a campaign's list.
 
-use yunling_domain::campaign::{CampaignContents, Entry, read_roster};
+use yunling_domain::campaign::{CampaignContents, Entry, read_number_list};
 use yunling_domain::csv::ColumnRole;
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 
@@ -22,15 +22,17 @@ pub async fn preview_list(app: &App, file: ListFile) -> Result<(ImportPreview, S
             repeat_key: None,
             finish_voice: None,
         };
-        let mut roster = read_roster(&file.text()?, &no_message, |_| true, limit)
+        let mut number_list = read_number_list(&file.text()?, &no_message, |_| true, limit)
             .map_err(|error| AppError::field(BAD_PARAMETER, "body", error.to_string()))?;
         // A batch has no values per number.
-        for column in roster.columns.iter_mut().filter(|item| item.role != ColumnRole::Number) {
+        for column in number_list.columns.iter_mut().filter(|item| item.role != ColumnRole::Number)
+        {
             column.role = ColumnRole::Ignored;
         }
-        let numbers: Vec<&str> = roster.entries.iter().map(|item| item.number.national()).collect();
+        let numbers: Vec<&str> =
+            number_list.entries.iter().map(|item| item.number.national()).collect();
         let to = numbers.join(",");
-        Ok((ImportPreview::from_roster(roster, |_: &Entry| Vec::new()), to))
+        Ok((ImportPreview::from_number_list(number_list, |_: &Entry| Vec::new()), to))
     });
     reading.await.unwrap_or_else(|error| {
         tracing::error!(%error, "failed to read a batch's list");

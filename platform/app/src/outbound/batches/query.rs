@@ -44,21 +44,21 @@ pub(crate) fn not_found(id: &RequestId) -> AppError {
 /// `NOT_FOUND`, also for another account's batch.
 pub async fn get(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &RequestId,
 ) -> Result<BatchView, AppError> {
-    view(app, caller, id).await
+    view(app, principal, id).await
 }
 
 /// [`get`] for any scope, such as after a change.
 pub(crate) async fn view<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
+    principal: &Granted<S>,
     id: &RequestId,
 ) -> Result<BatchView, AppError> {
     let now = app.clock().now();
     let since = now.plus_ms(-RATE_WINDOW_MS);
-    let found = batches::get(app.store().reader(), caller.account(), id, since).await?;
+    let found = batches::get(app.store().reader(), principal.account(), id, since).await?;
     found.map(|progress| BatchView::new(app, progress, now)).ok_or_else(|| not_found(id))
 }
 
@@ -68,12 +68,12 @@ pub(crate) async fn view<S: ScopeKind>(
 /// `BAD_PARAMETER` for an invalid cursor.
 pub async fn list(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     page: &PageRequest,
 ) -> Result<Page<BatchView>, AppError> {
     let now = app.clock().now();
     let since = now.plus_ms(-RATE_WINDOW_MS);
-    let found = batches::list(app.store().reader(), caller.account(), since, page).await?;
+    let found = batches::list(app.store().reader(), principal.account(), since, page).await?;
     let rows = found.rows.into_iter().map(|progress| BatchView::new(app, progress, now)).collect();
     Ok(Page { rows, next: found.next })
 }

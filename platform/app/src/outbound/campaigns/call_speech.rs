@@ -1,11 +1,11 @@
-//! Synthesises an outbound call's texts before it takes a line.
+//! Synthesises an outbound call's texts before it reserves a channel.
 
 use serde::Deserialize;
 use yunling_domain::Lang;
 use yunling_domain::campaign::{CampaignContents, Variables};
 use yunling_domain::contents::{Content, NoticeSpec};
 use yunling_domain::error_code::TEXT_REJECTED;
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::campaigns::cross_tenant::dial_details;
 use yunling_store::{RequestKind, batches, campaigns};
 
@@ -32,9 +32,9 @@ pub async fn synthesise_call(
         return Ok(Some(SynthesisedTexts::default()));
     };
     let contents = contents(app, &account, row).await.unwrap_or_default();
-    let urgency = if row.lane == AttemptLane::Batch { Urgency::Bulk } else { Urgency::Notice };
+    let urgency = if row.priority == DialPriority::Batch { Urgency::Bulk } else { Urgency::Notice };
     match speech::synthesise_for_call(app, &account, &contents, urgency).await {
-        Err(error) if row.lane == AttemptLane::Batch && error.code != TEXT_REJECTED => {
+        Err(error) if row.priority == DialPriority::Batch && error.code != TEXT_REJECTED => {
             // If pausing fails, the row's next attempt tries again.
             if let Err(error) = pause(app, row, error.code.name).await {
                 tracing::warn!(%error, request = %row.request_id, "failed to pause a batch or campaign");

@@ -41,17 +41,17 @@ impl CampaignAction {
 /// `BAD_PARAMETER` if its recurrence never fires or its end has passed.
 pub async fn change_campaign(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     id: &RequestId,
-    change: CampaignAction,
+    action: CampaignAction,
 ) -> Result<CampaignView, AppError> {
     let now = app.clock().now();
-    let found = campaigns::get(app.store().reader(), caller.account(), id).await?;
+    let found = campaigns::get(app.store().reader(), principal.account(), id).await?;
     let campaign = found.ok_or_else(|| not_found(id))?.campaign;
-    let first_fire = match change {
+    let first_fire = match action {
         CampaignAction::Start => {
             ensure_not_ended(&campaign, now)?;
-            check_pending_limit(app, caller).await?;
+            check_pending_limit(app, principal).await?;
             first_fire(&campaign, now)?
         }
         CampaignAction::Resume => {
@@ -60,11 +60,11 @@ pub async fn change_campaign(
         }
         CampaignAction::Pause | CampaignAction::Cancel => None,
     };
-    let missed = missed_fire(&campaign, now).filter(|_| change == CampaignAction::Resume);
-    let (account, request) = (caller.account().clone(), id.clone());
-    control::apply(app, caller, id, change.audit_action(), move |tx| {
+    let missed = missed_fire(&campaign, now).filter(|_| action == CampaignAction::Resume);
+    let (account, request) = (principal.account().clone(), id.clone());
+    control::apply(app, principal, id, action.audit_action(), move |tx| {
         Box::pin(async move {
-            Ok(match change {
+            Ok(match action {
                 CampaignAction::Start => {
                     campaigns::start(tx, &account, &request, first_fire, now).await?
                 }
@@ -83,7 +83,7 @@ pub async fn change_campaign(
         })
     })
     .await?;
-    view(app, caller, id).await
+    view(app, principal, id).await
 }
 
 /// After the end time, every number would be closed at once and irreversibly.
@@ -100,9 +100,10 @@ fn ensure_not_ended(campaign: &Campaign, now: Micros) -> Result<(), AppError> {
 }
 
 /// Numbers in drafts count, because they are stored too.
-async fn check_pending_limit(app: &App, caller: &Granted<SendNotices>) -> Result<(), AppError> {
+async fn check_pending_limit(app: &App, principal: &Granted<SendNotices>) -> Result<(), AppError> {
     let limit = app.settings().calls.batch_max_waiting;
-    let (_, waiting) = campaigns::count_unfinished(app.store().reader(), caller.account()).await?;
+    let (_, waiting) =
+        campaigns::count_unfinished(app.store().reader(), principal.account()).await?;
     if waiting > u64::from(limit) {
         let detail =
             format!("the account's campaigns have {waiting} pending numbers: the limit is {limit}");

@@ -31,33 +31,33 @@ const MAX_UNFINISHED: u64 = 200;
 /// many unfinished campaigns; `Idempotency-Key` errors.
 pub async fn create_campaign(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     definition: &CampaignDefinition,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<CampaignView>, AppError> {
-    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
-    let created = match repeatable.find_replay().await? {
+    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    let created = match idempotent_request.find_replay().await? {
         Some(earlier) => earlier,
-        None => validate_and_store(app, caller, definition, repeatable).await?,
+        None => validate_and_store(app, principal, definition, idempotent_request).await?,
     };
     // A replay also returns the current state.
-    let outcome = view(app, caller, &created.outcome).await?;
+    let outcome = view(app, principal, &created.outcome).await?;
     Ok(IdempotentOutcome { outcome, replayed: created.replayed })
 }
 
 async fn validate_and_store(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     definition: &CampaignDefinition,
-    repeatable: IdempotentRequest,
+    idempotent_request: IdempotentRequest,
 ) -> Result<IdempotentOutcome<RequestId>, AppError> {
     app.ensure_accepting_requests()?;
     let directory = app.directory();
     let account =
-        directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+        directory.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let appid = FieldText::Text(definition.appid.clone());
     let application = notices::submit::find_application(account, &appid)?;
-    let checked = definition::validate(app, account, application, definition)?;
+    let validated = definition::validate(app, account, application, definition)?;
     let (unfinished, _) = campaigns::count_unfinished(app.store().reader(), &account.id).await?;
     if unfinished >= MAX_UNFINISHED {
         let detail = format!(
@@ -67,16 +67,16 @@ async fn validate_and_store(
     }
     let now = app.clock().now();
     let id = RequestId::new(app.ids().mint(IdKind::Request));
-    let stored_urls = callback_urls(&checked, application);
+    let stored_urls = callback_urls(&validated, application);
     let request = NewRequest {
         id: id.clone(),
         account: account.id.clone(),
         application: application.id.clone(),
         kind: RequestKind::Campaign,
-        spec: serde_json::to_value(&checked.contents)
+        spec: serde_json::to_value(&validated.contents)
             .expect("contents are texts and numbers, which become JSON"),
         to_raw: String::new(),
-        userdata: checked.userdata,
+        userdata: validated.userdata,
         urls: stored_urls,
         from_number: None,
         api_version: String::new(),
@@ -86,20 +86,20 @@ async fn validate_and_store(
         id: id.clone(),
         account: account.id.clone(),
         application: application.id.clone(),
-        name: checked.name,
-        rules: checked.rules,
-        cron: checked.cron.map(String::from),
+        name: validated.name,
+        rules: validated.rules,
+        cron: validated.cron.map(String::from),
         created_at: now,
     };
     let entry = AuditEntry {
         at: now,
         account: account.id.clone(),
-        actor: caller.actor().to_owned(),
+        actor: principal.actor().to_owned(),
         action: "campaign.create".to_owned(),
         object: format!("campaign/{id}"),
         detail: serde_json::json!({ "name": new.name }),
     };
-    repeatable
+    idempotent_request
         .write(id, move |tx| {
             Box::pin(async move {
                 requests::insert(tx, &request).await?;
@@ -112,10 +112,10 @@ async fn validate_and_store(
 
 /// Returns a campaign's callback URLs, as stored with its request.
 pub(super) fn callback_urls(
-    checked: &definition::ValidDefinition,
+    validated: &definition::ValidDefinition,
     application: &Application,
 ) -> serde_json::Value {
-    let mut urls = urls_to_store(checked.cdr_url.clone(), None, application);
-    urls[FINISHED_URL_KEY] = checked.finished_url.clone().into();
+    let mut urls = urls_to_store(validated.cdr_url.clone(), None, application);
+    urls[FINISHED_URL_KEY] = validated.finished_url.clone().into();
     urls
 }

@@ -14,7 +14,7 @@ use yunling_domain::contents::MAX_CONTENTS;
 use yunling_domain::error_code::{
     CALLER_ID_NOT_FOR_APPLICATION, CALLER_ID_NOT_OWNED, NO_CALLER_ID, UNSPEAKABLE,
 };
-use yunling_domain::requests::parameter::{DEFAULT_TIMES, userdata};
+use yunling_domain::requests::parameter::{DEFAULT_TIMES, validate_userdata};
 use yunling_domain::time::cron::Cron;
 use yunling_domain::time::parse_zone;
 use yunling_domain::{Lang, Micros};
@@ -154,7 +154,7 @@ pub(super) fn validate(
         .check((hours.from, hours.to))
         .map_err(|problem| bad_field(problem.field.clone(), problem.problem))?;
     let user_data = definition.userdata.as_deref().filter(|text| !text.is_empty());
-    let address = |field: &str, text: &Option<String>| {
+    let parse_url = |field: &str, text: &Option<String>| {
         let text = text.clone().filter(|text| !text.trim().is_empty());
         parse_callback_url(field, &text.map_or(FieldText::Absent, FieldText::Text))
     };
@@ -162,9 +162,13 @@ pub(super) fn validate(
         name: name.to_owned(),
         contents,
         rules,
-        userdata: user_data.map(userdata).transpose().map_err(parameter_error)?.map(str::to_owned),
-        cdr_url: address("cdrUrl", &definition.cdr_url)?,
-        finished_url: address("finishedUrl", &definition.finished_url)?,
+        userdata: user_data
+            .map(validate_userdata)
+            .transpose()
+            .map_err(parameter_error)?
+            .map(str::to_owned),
+        cdr_url: parse_url("cdrUrl", &definition.cdr_url)?,
+        finished_url: parse_url("finishedUrl", &definition.finished_url)?,
         cron: parse_optional_field("cron", definition.cron.as_deref())?,
     })
 }
@@ -280,7 +284,7 @@ fn rules(
         zones,
         retries: retries.collect::<Result<_, AppError>>()?,
         caps: definition.caps,
-        caller_ids: lines(account, application, definition)?,
+        caller_ids: caller_id_rules(account, application, definition)?,
         has_key,
         flow: flow(account, definition)?,
         queue: queue(account, definition)?,
@@ -289,7 +293,7 @@ fn rules(
 
 /// Returns the caller IDs and the rules for choosing one. A pool is copied, so later changes to it
 /// do not affect the campaign.
-fn lines(
+fn caller_id_rules(
     account: &Account,
     application: &Application,
     definition: &CampaignDefinition,

@@ -114,11 +114,11 @@ async fn a_campaign_is_retained_as_long_as_its_cdrs() {
     assert_eq!(crate::cdrs::expire(&world.app).await.unwrap(), 1);
     assert_eq!(expire::expire_campaigns(&world.app).await.unwrap(), 1);
     assert_eq!(expire::expire_campaigns(&world.app).await.unwrap(), 0);
-    let gone =
-        query::get_campaign(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap_err();
-    assert_eq!(gone.code, NOT_FOUND);
+    let error =
+        query::get_campaign(&world.app, &world.principal::<ReadCalls>(), &id).await.unwrap_err();
+    assert_eq!(error.code, NOT_FOUND);
     assert_eq!(view_of(&world, &running).await.progress.dispatched, 1, "what goes on stays");
-    let page = query::list_campaigns(&world.app, &world.caller(), None, &PAGE).await.unwrap();
+    let page = query::list_campaigns(&world.app, &world.principal(), None, &PAGE).await.unwrap();
     assert_eq!(page.rows.len(), 1);
 }
 
@@ -140,30 +140,30 @@ async fn deleted_accounts_campaigns_are_cancelled_and_expire() {
     assert_eq!(expire::expire_campaigns(&world.app).await.unwrap(), 3);
 }
 
-async fn notice(world: &World, to: &str) -> Result<notices::submit::AcceptedCall, AppError> {
+async fn submit_notice(world: &World, to: &str) -> Result<notices::submit::AcceptedCall, AppError> {
     let body = json!({
         "appid": APPID, "to": to, "contents": [{ "type": "digits", "content": "1" }],
     });
     let request = NoticeRequest::from_body(body.to_string().as_bytes())?;
-    let caller = world.caller::<SendNotices>();
-    notices::submit(&world.app, &caller, &request, RequestMetadata::default()).await
+    let principal = world.principal::<SendNotices>();
+    notices::submit(&world.app, &principal, &request, RequestMetadata::default()).await
 }
 
 #[tokio::test]
 async fn do_not_call_blocks_notices_but_not_captchas() {
     let world = World::open().await;
-    let caller = world.caller::<SendNotices>();
-    do_not_call::add_number(&world.app, &caller, "+86 138 0010 0001", "").await.unwrap();
-    let error = notice(&world, "13800100001").await.unwrap_err();
+    let principal = world.principal::<SendNotices>();
+    do_not_call::add_number(&world.app, &principal, "+86 138 0010 0001", "").await.unwrap();
+    let error = submit_notice(&world, "13800100001").await.unwrap_err();
     assert_eq!(error.code, DO_NOT_CALL);
-    notice(&world, "13800100002").await.unwrap();
+    submit_notice(&world, "13800100002").await.unwrap();
     let body = json!({ "appid": APPID, "to": "13800100001", "code": "1234" }).to_string();
     let captcha = notices::captcha::CaptchaRequest::from_body(body.as_bytes()).unwrap();
-    notices::submit_captcha(&world.app, &caller, &captcha, RequestMetadata::default())
+    notices::submit_captcha(&world.app, &principal, &captcha, RequestMetadata::default())
         .await
         .unwrap();
-    do_not_call::remove_number(&world.app, &caller, "13800100001").await.unwrap();
-    notice(&world, "13800100001").await.unwrap();
+    do_not_call::remove_number(&world.app, &principal, "13800100001").await.unwrap();
+    submit_notice(&world, "13800100001").await.unwrap();
 }
 
 #[tokio::test]
@@ -173,24 +173,24 @@ async fn account_caps_count_every_unsolicited_call() {
         TENANT.replace("queue_max_len: 3 }", "queue_max_len: 3, calls_per_callee_a_day: 1 }");
     world.apply(&capped).await.unwrap();
     let (first, second) = ("13800000000", "13800000001");
-    let accepted = notice(&world, first).await.unwrap();
-    notice(&world, first).await.unwrap();
+    let accepted = submit_notice(&world, first).await.unwrap();
+    submit_notice(&world, first).await.unwrap();
     let attempt = open_attempts(&world, &accepted.request_id).await.pop().unwrap();
     end_call(&world, attempt, CallResult::Answered, None).await;
-    assert_eq!(notice(&world, first).await.unwrap_err().code, CALLEE_AT_LIMIT);
+    assert_eq!(submit_notice(&world, first).await.unwrap_err().code, CALLEE_AT_LIMIT);
 
     // The account's caps apply to a campaign without its own, and notices count towards them.
     let id = start_campaign(&world, &definition(), &list_of(2)).await;
     assert_eq!(run_feed(&world).await.queued, 1);
     let rows =
-        report::list_numbers(&world.app, &world.caller(), &id, &Default::default(), None, 10)
+        report::list_numbers(&world.app, &world.principal(), &id, &Default::default(), None, 10)
             .await
             .unwrap();
     assert_eq!(rows[0].rule.as_deref(), Some("day_cap"), "{rows:?}");
     end_all(&world, &id, CallResult::NoAnswer).await;
-    assert_eq!(notice(&world, second).await.unwrap_err().code, CALLEE_AT_LIMIT);
+    assert_eq!(submit_notice(&world, second).await.unwrap_err().code, CALLEE_AT_LIMIT);
     world.clock.advance_ms(DAY_MS);
-    notice(&world, second).await.unwrap();
+    submit_notice(&world, second).await.unwrap();
     assert_eq!(run_feed(&world).await.queued, 1, "the other one is called the next day");
 }
 
@@ -200,23 +200,23 @@ async fn a_call_that_ends_while_calls_are_counted_counts_once() {
     let capped =
         TENANT.replace("queue_max_len: 3 }", "queue_max_len: 3, calls_per_callee_a_day: 2 }");
     world.apply(&capped).await.unwrap();
-    let accepted = notice(&world, "13800000000").await.unwrap();
+    let accepted = submit_notice(&world, "13800000000").await.unwrap();
     let attempt = open_attempts(&world, &accepted.request_id).await.pop().unwrap();
     end_call(&world, attempt, CallResult::Answered, None).await;
     // Simulates a reader that sees the call first as active and then as ended.
     world.execute("UPDATE attempt SET state = 3, invited_at = created_at").await;
-    notice(&world, "13800000000").await.unwrap();
+    submit_notice(&world, "13800000000").await.unwrap();
 }
 
 #[tokio::test]
 async fn the_calls_of_batches_and_notices_count_for_a_campaigns_caps() {
     let world = World::open().await;
-    let accepted = notice(&world, "13800000000").await.unwrap();
+    let accepted = submit_notice(&world, "13800000000").await.unwrap();
     let attempt = open_attempts(&world, &accepted.request_id).await.pop().unwrap();
     end_call(&world, attempt, CallResult::Busy, None).await;
     let capped = CampaignDefinition { caps: Caps { a_day: Some(1), a_week: None }, ..definition() };
     let id = start_campaign(&world, &capped, &list_of(2)).await;
-    let plan = plan::plan_campaign(&world.app, &world.caller(), &id).await.unwrap();
+    let plan = plan::plan_campaign(&world.app, &world.principal(), &id).await.unwrap();
     assert_eq!((plan.now, plan.later.values().sum::<u32>()), (1, 1));
     assert_eq!(plan.never, BTreeMap::new());
     assert_eq!(run_feed(&world).await.queued, 1);

@@ -2,7 +2,7 @@
 
 use yunling_domain::{AccountId, Micros, RequestId};
 use yunling_store::campaigns::cross_tenant::{finished_before, purge, purge_rows};
-use yunling_store::{BULK_ROWS, Lane, StoreError};
+use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use crate::{App, cdrs};
 
@@ -47,7 +47,7 @@ async fn purge_campaign(
     loop {
         let (tenant, campaign) = (account.clone(), id.clone());
         let purged = writer
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move { purge_rows(tx, &tenant, &campaign, max_rows).await })
             })
             .await?;
@@ -57,7 +57,7 @@ async fn purge_campaign(
     }
     let (tenant, campaign) = (account.clone(), id.clone());
     writer
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move { purge(tx, &tenant, &campaign).await })
         })
         .await

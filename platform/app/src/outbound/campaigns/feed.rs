@@ -1,5 +1,6 @@
-//! Settles ended calls, queues due numbers and retries, and finishes campaigns. All state is in the
-//! database, so a crash between two steps neither loses nor repeats work.
+//! The campaign feed: applies ended calls' results, queues due numbers and retries for the
+//! dispatcher, and finishes campaigns. All state is in the database, so a crash between two steps
+//! neither loses nor repeats work.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
@@ -11,7 +12,7 @@ use yunling_domain::campaign::{
 };
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number};
-use yunling_store::attempts::{self, AttemptLane, NewAttempt};
+use yunling_store::attempts::{self, DialPriority, NewAttempt};
 use yunling_store::campaigns::cross_tenant::{
     CountDelta, NewCampaignCall, add_caller_id_usage, add_counts, caller_id_calls, caller_id_usage,
     close, defer, due, due_cutoff, has_due, has_unsettled, insert_calls, list_live, lock_running,
@@ -19,7 +20,7 @@ use yunling_store::campaigns::cross_tenant::{
 };
 use yunling_store::campaigns::{Campaign, CampaignState, DueNumber};
 use yunling_store::compliance::do_not_call;
-use yunling_store::{BULK_ROWS, DatabaseTransaction, Lane, StoreError};
+use yunling_store::{BULK_ROWS, DatabaseTransaction, StoreError, WritePriority};
 
 use super::{pacing, recur, settle};
 use crate::{App, compliance};
@@ -105,28 +106,29 @@ pub async fn feed_campaigns(
         advanced.await.or_else(|error| skip_or_fail(campaign, error))?;
     }
     let mut report = CampaignFeedReport { live: campaigns.len(), queued: 0 };
-    // Only campaigns with due numbers share the account's window.
-    let mut calling = Vec::new();
+    // Only campaigns with due numbers share the account's limit on queued attempts.
+    let mut due_campaigns = Vec::new();
     for campaign in &campaigns {
         if has_numbers_due(app, campaign, app.clock().now()).await? {
-            calling.push(campaign);
+            due_campaigns.push(campaign);
         }
     }
-    if calling.is_empty() {
+    if due_campaigns.is_empty() {
         return Ok(report);
     }
-    let waiting = queued_counts(app.store().reader(), account).await?;
-    let backlogs: Vec<Backlog> = calling
+    let queued_by_campaign = queued_counts(app.store().reader(), account).await?;
+    let backlogs: Vec<Backlog> = due_campaigns
         .iter()
         .map(|campaign| Backlog {
             account: campaign.account.clone(),
             is_cancelled: false,
-            queued: waiting.get(&campaign.id).copied().unwrap_or_default(),
+            queued: queued_by_campaign.get(&campaign.id).copied().unwrap_or_default(),
             remaining: campaign.total.saturating_sub(campaign.done()),
         })
         .collect();
     let max_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
-    for (campaign, share) in calling.into_iter().zip(batch::shares(&backlogs, max_rows)) {
+    for (campaign, share) in due_campaigns.into_iter().zip(batch::feed_counts(&backlogs, max_rows))
+    {
         if share > 0 {
             let result = queue_due_numbers(app, campaign, share, app.clock().now()).await;
             report.queued += result.or_else(|error| skip_or_fail(campaign, error).map(|()| 0))?;
@@ -168,7 +170,7 @@ pub(super) async fn queue_due_numbers(
     let (tx_app, campaign) = (app.clone(), campaign.clone());
     app.store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move {
                 // The campaign may have been paused, changed and resumed since it was read. If so,
                 // the next pass handles it.
@@ -253,7 +255,7 @@ impl DecisionInputs {
     ) -> Decision {
         let past_calls = self.past_calls.get(&number.to_number).map_or(&[][..], Vec::as_slice);
         let area_code = rules.caller_ids.local_presence.then(|| area::code_of(to)).flatten();
-        let facts = DecisionInput {
+        let input = DecisionInput {
             to,
             area: number.area.as_deref().or(area_code),
             do_not_call: self.do_not_call_numbers.contains(&number.to_number),
@@ -262,19 +264,19 @@ impl DecisionInputs {
             past: past_calls,
             pool: &self.pool,
         };
-        decide(rules, &facts, now)
+        decide(rules, &input, now)
     }
 
     /// Counts one more use of a caller ID.
     pub(super) fn record_use(&mut self, from: &str) {
-        if let Some(line) = self.pool.iter_mut().find(|line| line.number == from) {
-            line.calls += 1;
+        if let Some(caller_id) = self.pool.iter_mut().find(|caller_id| caller_id.number == from) {
+            caller_id.calls += 1;
         }
     }
 }
 
 /// Loads the current state of the caller IDs that the application may still use. If it may use
-/// none, returns them all, so that the gate reports the reason.
+/// none, returns them all, so that the outbound policy check reports the reason.
 pub(super) async fn load_pool(
     app: &App,
     campaign: &Campaign,
@@ -382,12 +384,12 @@ fn new_attempt(
         request_id: campaign.id.clone(),
         account: campaign.account.clone(),
         application: campaign.application.clone(),
-        lane: AttemptLane::Batch,
+        priority: DialPriority::Batch,
         to_number: number.to_number.clone(),
-        to_shown: number.to_shown.clone(),
+        to_as_entered: number.to_as_entered.clone(),
         from_number: from,
         due_at: now,
-        // A number that gets no line before calling hours end is put back.
+        // A number that gets no channel before calling hours end is put back.
         deadline_at: until,
         rule: Some(CALLED_RULE.to_owned()),
         created_at: now,

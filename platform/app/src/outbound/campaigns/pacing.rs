@@ -29,10 +29,10 @@ pub(super) async fn dial_capacity(
     if spare_agents() == 0 {
         return Ok(0);
     }
-    let mut sharing = list_live(connection, Some(&campaign.account)).await?;
-    sharing.retain(|other| other.rules.queue == campaign.rules.queue);
+    let mut same_queue_campaigns = list_live(connection, Some(&campaign.account)).await?;
+    same_queue_campaigns.retain(|other| other.rules.queue == campaign.rules.queue);
     let mut unconnected = attempts::unconnected_requests(connection, &campaign.account).await?;
-    unconnected.retain(|request| sharing.iter().any(|other| other.id == *request));
+    unconnected.retain(|request| same_queue_campaigns.iter().any(|other| other.id == *request));
     // Agents are read last: a customer connected meanwhile is counted twice, never missed.
     Ok(spare_agents().saturating_sub(unconnected.len()))
 }

@@ -1,12 +1,12 @@
-//! A campaign's dry run: which numbers would be called now, later or never, and which the gate
-//! would reject, assuming that no call is answered. A recurring campaign is evaluated at its next
-//! fire time. Nothing is changed.
+//! A campaign's dry run: which numbers would be called now, later or never, and which the outbound
+//! policy would reject, assuming that no call is answered. A recurring campaign is evaluated at its
+//! next fire time. Nothing is changed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use yunling_domain::campaign::{Decision, Rule, Rules};
-use yunling_domain::policy::{self, CalleeFacts, GateInput};
+use yunling_domain::policy::{self, CalleeDetails, PolicyInput};
 use yunling_domain::{Micros, Number, RequestId};
 use yunling_store::campaigns::{self, Campaign, DueNumber};
 
@@ -49,7 +49,7 @@ pub enum DryRunOutcome {
     },
     /// The number would not be called again.
     Never { rule: Rule },
-    /// The campaign would call the number, but the gate would reject it.
+    /// The campaign would call the number, but the outbound policy would reject it.
     Refused { rule: policy::Rule },
 }
 
@@ -60,13 +60,13 @@ pub struct DryRun {
     pub at: Micros,
     /// The count of pending numbers, all of which were evaluated.
     pub waiting: u32,
-    /// Numbers that would be called now, as lines allow.
+    /// Numbers that would be called now, as free channels allow.
     pub now: u32,
     /// Deferred numbers, by hour.
     pub later: BTreeMap<Micros, u32>,
     /// Numbers that would not be called, by rule.
     pub never: BTreeMap<&'static str, u32>,
-    /// Numbers that the gate would reject, by rule.
+    /// Numbers that the outbound policy would reject, by rule.
     pub refused: BTreeMap<&'static str, u32>,
     /// The first numbers in detail.
     pub numbers: Vec<DryRunNumber>,
@@ -78,18 +78,18 @@ pub struct DryRun {
 /// `NOT_FOUND`, also for another account's campaign.
 pub async fn plan_campaign(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &RequestId,
 ) -> Result<DryRun, AppError> {
-    let campaign = query::get_campaign(app, caller, id).await?.progress.campaign;
+    let campaign = query::get_campaign(app, principal, id).await?.progress.campaign;
     let directory = app.directory();
-    let application = directory.application(caller.account(), &campaign.application).cloned();
+    let application = directory.application(principal.account(), &campaign.application).cloned();
     let (now, rules) = (plan_time(&campaign, app.clock().now()), effective_rules(app, &campaign));
     let mut plan = DryRun { at: now, ..DryRun::default() };
     let (reader, mut after) = (app.store().reader(), None);
     let mut pool = load_pool(app, &campaign).await?;
     loop {
-        let page = campaigns::upcoming(reader, caller.account(), id, after, PAGE_SIZE).await?;
+        let page = campaigns::upcoming(reader, principal.account(), id, after, PAGE_SIZE).await?;
         let Some(last) = page.last() else { return Ok(plan) };
         after = Some(last.n);
         let mut inputs = DecisionInputs::gather(reader, &campaign, &page, pool, now).await?;
@@ -101,7 +101,7 @@ pub async fn plan_campaign(
                 plan_number(app, &rules, application.as_ref(), &mut inputs, &to, &number, now);
             plan.count(&outcome);
             if plan.numbers.len() < MAX_LISTED {
-                plan.numbers.push(DryRunNumber { n: number.n, to: number.to_shown, outcome });
+                plan.numbers.push(DryRunNumber { n: number.n, to: number.to_as_entered, outcome });
             }
         }
         pool = inputs.pool;
@@ -142,17 +142,17 @@ fn plan_number(
     };
     let from = from.and_then(|from| Number::parse_dialable(&from).ok());
     let (directory, trunks_down) = (app.directory(), app.trunks().known_down());
-    let facts = GateInput {
+    let policy_input = PolicyInput {
         to,
         from: from.as_ref(),
         caller_ids: &application.caller_ids,
-        allowed_classes: &application.open_classes,
+        allowed_classes: &application.allowed_classes,
         routes: directory.routes(),
         trunks_down: &trunks_down,
         // The campaign's own decision has already applied these.
-        callee: CalleeFacts::default(),
+        callee: CalleeDetails::default(),
     };
-    match policy::decide(&facts, now) {
+    match policy::decide(&policy_input, now) {
         policy::Decision::Allow { from, .. } => {
             DryRunOutcome::Called { from: from.national().to_owned() }
         }

@@ -1,6 +1,6 @@
 //! Decides a campaign call's content, and whether it may still be dialled. This runs just before
 //! dialling, so that a pause, a do-not-call entry, narrower hours or a resting caller ID also apply
-//! to calls that are waiting for a line.
+//! to calls that are waiting for a channel.
 
 use serde_json::Value;
 use yunling_domain::campaign::{
@@ -60,10 +60,10 @@ pub async fn prepare_call(
         tracing::error!(detail, call = %call, "failed to read the rows of a campaign call");
         AppError::new(INTERNAL).with_detail("failed to read the campaign's rows")
     };
-    let found = dial_details(app.store().reader(), call).await?;
-    let found =
-        found.ok_or_else(|| unreadable("the call does not belong to a campaign".to_owned()))?;
-    match found.state {
+    let details = dial_details(app.store().reader(), call).await?;
+    let details =
+        details.ok_or_else(|| unreadable("the call does not belong to a campaign".to_owned()))?;
+    match details.state {
         CampaignState::Running => {}
         CampaignState::Paused | CampaignState::Draft | CampaignState::Loading => {
             return Ok(PreparedCall::Withhold(PAUSED_RULE));
@@ -72,14 +72,14 @@ pub async fn prepare_call(
             return Ok(PreparedCall::Withhold(CANCELLED_RULE));
         }
     }
-    if found.is_do_not_call {
+    if details.is_do_not_call {
         return Ok(PreparedCall::Withhold(Rule::DoNotCall.name()));
     }
-    if is_caller_id_resting(app, attempt, &found.rules.caller_ids).await? {
+    if is_caller_id_resting(app, attempt, &details.rules.caller_ids).await? {
         return Ok(PreparedCall::Withhold(Rule::CallerIdsRest.name()));
     }
-    let (queue, flow) = (found.rules.queue.clone(), found.rules.flow.clone());
-    if !is_in_hours(app, attempt, found.rules)
+    let (queue, flow) = (details.rules.queue.clone(), details.rules.flow.clone());
+    if !is_in_hours(app, attempt, details.rules)
         || queue.as_ref().is_some_and(|queue| !is_queue_open(app, attempt, queue))
         || flow.as_ref().is_some_and(|flow| !has_flow(app, &attempt.account, flow))
     {
@@ -88,7 +88,7 @@ pub async fn prepare_call(
     let contents: CampaignContents =
         serde_json::from_value(spec).map_err(|error| unreadable(error.to_string()))?;
     let variables: Variables =
-        serde_json::from_value(found.variables).map_err(|error| unreadable(error.to_string()))?;
+        serde_json::from_value(details.variables).map_err(|error| unreadable(error.to_string()))?;
     let spec = contents
         .fill(&variables)
         .map_err(|error| AppError::new(UNSPEAKABLE).with_detail(error.to_string()))?;
@@ -97,7 +97,7 @@ pub async fn prepare_call(
     }
     let request =
         requests::get(app.store().reader(), &attempt.account, &attempt.request_id).await?;
-    let user_data = found.userdata.or_else(|| request?.accepted.userdata);
+    let user_data = details.userdata.or_else(|| request?.accepted.userdata);
     Ok(match (queue, flow) {
         (Some(queue), _) => {
             PreparedCall::Queue { queue, greeting: spec.contents, variables, user_data }
@@ -109,7 +109,7 @@ pub async fn prepare_call(
     })
 }
 
-/// The queue may have closed or been deleted while the call waited for a line.
+/// The queue may have closed or been deleted while the call waited for a channel.
 fn is_queue_open(app: &App, attempt: &NewAttempt, queue: &str) -> bool {
     app.directory().account(&attempt.account).is_some_and(|account| {
         let routing = &account.routing;
@@ -130,13 +130,15 @@ fn is_in_hours(app: &App, attempt: &NewAttempt, mut rules: Rules) -> bool {
 }
 
 /// Whether the call's caller ID has started resting while the call, and perhaps hundreds of others,
-/// waited for a line.
+/// waited for a channel.
 async fn is_caller_id_resting(
     app: &App,
     attempt: &NewAttempt,
-    lines: &CallerIdRules,
+    caller_id_rules: &CallerIdRules,
 ) -> Result<bool, AppError> {
-    let (Some(rest), Some(from)) = (lines.rest, &attempt.from_number) else { return Ok(false) };
+    let (Some(rest), Some(from)) = (caller_id_rules.rest, &attempt.from_number) else {
+        return Ok(false);
+    };
     let reader = app.store().reader();
     let calls = caller_id_calls(reader, &attempt.account, from, rest.over_calls).await?;
     Ok(rest.rests_until(&calls).is_some_and(|until| until > app.clock().now()))

@@ -22,14 +22,14 @@ use crate::{App, AppError};
 /// would reject.
 pub async fn preview_list(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     id: &RequestId,
     file: ListFile,
 ) -> Result<ImportPreview, AppError> {
-    let (roster, contents) = upload_list::parse_list(app, caller, id, file).await?;
+    let (number_list, contents) = upload_list::parse_list(app, principal, id, file).await?;
     let directory = app.directory();
-    let account = directory.account(caller.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
-    Ok(ImportPreview::from_roster(roster, |entry: &Entry| {
+    let account = directory.account(principal.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
+    Ok(ImportPreview::from_number_list(number_list, |entry: &Entry| {
         let items = contents.fill(&entry.variables).map(|spec| spec.contents).unwrap_or_default();
         items.iter().map(|(content, lang)| content_text(app, account, content, *lang)).collect()
     }))
@@ -59,15 +59,15 @@ const ALAW_SILENCE: u8 = 0xd5;
 /// cannot be spoken; `UNKNOWN_MEDIA`; text-to-speech errors.
 pub async fn preview_message(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     id: &RequestId,
     variables: &Variables,
 ) -> Result<Vec<u8>, AppError> {
-    let view = super::query::view(app, caller, id).await?;
+    let view = super::query::view(app, principal, id).await?;
     let directory = app.directory();
     let (account, application) = directory
-        .account(caller.account())
-        .zip(directory.application(caller.account(), &view.progress.campaign.application))
+        .account(principal.account())
+        .zip(directory.application(principal.account(), &view.progress.campaign.application))
         .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let spec = view
         .contents

@@ -35,35 +35,35 @@ pub struct CampaignView {
 /// `NOT_FOUND`, also for another account's campaign.
 pub async fn get_campaign(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &RequestId,
 ) -> Result<CampaignView, AppError> {
-    view(app, caller, id).await
+    view(app, principal, id).await
 }
 
 /// [`get_campaign`] for any scope, such as after a change.
 pub(super) async fn view<S: ScopeKind>(
     app: &App,
-    caller: &Granted<S>,
+    principal: &Granted<S>,
     id: &RequestId,
 ) -> Result<CampaignView, AppError> {
     let reader = app.store().reader();
-    let progress = campaigns::get(reader, caller.account(), id).await?;
-    let request = requests::get(reader, caller.account(), id).await?;
+    let progress = campaigns::get(reader, principal.account(), id).await?;
+    let request = requests::get(reader, principal.account(), id).await?;
     let (Some(progress), Some(request)) = (progress, request) else { return Err(not_found(id)) };
     let contents = serde_json::from_value(request.accepted.spec).map_err(|error| {
         tracing::error!(%error, request = %id, "invalid stored campaign");
         AppError::new(INTERNAL)
     })?;
     let stored_numbers = if progress.campaign.state == CampaignState::Loading {
-        Some(campaigns::stored_after(reader, id, progress.campaign.total).await?)
+        Some(campaigns::count_stored_after(reader, id, progress.campaign.total).await?)
     } else {
         None
     };
     let urls = request.accepted.urls;
     let url = |name: &str| urls.get(name).and_then(|url| url.as_str()).map(str::to_owned);
     let directory = app.directory();
-    let application = directory.application(caller.account(), &progress.campaign.application);
+    let application = directory.application(principal.account(), &progress.campaign.application);
     let resolved =
         callbacks::urls::resolve(&urls, UrlSource::Notice, application.map(AsRef::as_ref));
     Ok(CampaignView {
@@ -83,9 +83,9 @@ pub(super) async fn view<S: ScopeKind>(
 /// `BAD_PARAMETER` for an invalid cursor.
 pub async fn list_campaigns(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     parent: Option<&RequestId>,
     page: &PageRequest,
 ) -> Result<Page<CampaignProgress>, AppError> {
-    Ok(campaigns::list(app.store().reader(), caller.account(), parent, page).await?)
+    Ok(campaigns::list(app.store().reader(), principal.account(), parent, page).await?)
 }

@@ -11,7 +11,7 @@ use yunling_domain::conversation::centre::{LegInfo, LegRole};
 use yunling_domain::conversation::{ByeType, EndedBy, Ending, Party, Summary};
 use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::{AccountId, CallId, ConversationId, Fault};
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::attempts::{self, NewAttempt};
 use yunling_store::centre::queue_calls::QueueCall;
 use yunling_store::requests::RequestState;
@@ -19,7 +19,7 @@ use yunling_store::requests::RequestState;
 use super::prepare_call::{self, PreparedCall};
 use super::tests::{definition, list_of, open_attempts, run_feed, start_campaign, view_of};
 use super::{CampaignDefinition, create};
-use crate::conversations::finish::{ConversationFacts, LegRecord};
+use crate::conversations::finish::{ConversationDetails, LegRecord};
 use crate::outbound::notices;
 use crate::ports::{AgentRef, Centre, OperationFuture};
 use crate::testing::fakes::{ACCOUNT, TENANT, World};
@@ -105,7 +105,7 @@ async fn connect(world: &World, customer: &NewAttempt) -> NewAttempt {
         ..customer.clone()
     };
     let (row, lease) = (agent.clone(), (world.app.settings().node.0, customer.deadline_at));
-    let written = world.app.store().writer().write(Lane::Live, move |tx| {
+    let written = world.app.store().writer().write(WritePriority::Live, move |tx| {
         Box::pin(async move { attempts::insert_started(tx, &row, lease, None, None).await })
     });
     written.await.unwrap();
@@ -133,8 +133,11 @@ async fn campaigns_share_the_spare_agents_of_an_open_queue() {
 #[tokio::test]
 async fn a_connected_call_counts_once_and_sends_its_result_and_cdr() {
     let (world, _) = open(1, 0).await;
-    let own = CampaignDefinition { cdr_url: Some("https://example.com/results".into()), ..sales() };
-    let id = start_campaign(&world, &own, "number,userdata\n13800000001,a\n13800000002,b\n").await;
+    let with_result_url =
+        CampaignDefinition { cdr_url: Some("https://example.com/results".into()), ..sales() };
+    let id =
+        start_campaign(&world, &with_result_url, "number,userdata\n13800000001,a\n13800000002,b\n")
+            .await;
     assert_eq!(run_feed(&world).await.queued, 1);
     let attempt = open_attempts(&world, &id).await.remove(0);
     let (app, row) = (&world.app, attempt.queued.clone());
@@ -156,24 +159,24 @@ async fn a_connected_call_counts_once_and_sends_its_result_and_cdr() {
     });
     let ending = Ending { bye_type: ByeType::CallerHungUp, by: EndedBy::Caller };
     let summary = Summary::MultiLeg { ending, hangup_reason: "remote_bye" };
-    let facts = ConversationFacts::new(attempt, summary, legs.into());
-    assert!(conversations::finish(app, &facts, &[]).await.unwrap());
+    let details = ConversationDetails::new(attempt, summary, legs.into());
+    assert!(conversations::finish(app, &details, &[]).await.unwrap());
 
     assert!(open_attempts(&world, &id).await.is_empty(), "both legs have ended");
     assert_eq!(
-        notices::get(app, &world.caller(), &id).await.unwrap().state,
+        notices::get(app, &world.principal(), &id).await.unwrap().state,
         RequestState::Accepted
     );
     assert_eq!(run_feed(&world).await.queued, 1);
     let campaign = view_of(&world, &id).await.progress.campaign;
     assert_eq!((campaign.calls, campaign.count(NumberResult::Answered)), (1, 1));
-    let record = cdrs::get(app, &world.caller(), "CA-agent").await.unwrap();
+    let record = cdrs::get(app, &world.principal(), "CA-agent").await.unwrap();
     assert_eq!((record.cdrs.len(), &*record.ended_by, &*record.user_data), (2, "caller", "a"));
-    for (subject_id, url) in
+    for (event_id, url) in
         [(row.call_id.as_str(), "/results"), (row.conversation_id.as_str(), "/full")]
     {
         let (sent, _) =
-            callbacks::get(app, &world.caller(), &format!("msg_{subject_id}")).await.unwrap();
+            callbacks::get(app, &world.principal(), &format!("msg_{event_id}")).await.unwrap();
         assert!(sent.event.url.ends_with(url) && sent.event.body.contains("\"a\""), "{sent:?}");
     }
 }
@@ -185,7 +188,7 @@ async fn an_unknown_queue_and_keys_are_refused() {
         (CampaignDefinition { queue: Some("nowhere".into()), ..sales() }, "queue"),
         (CampaignDefinition { finishkey: Some("1".into()), ..sales() }, "finishkey"),
     ] {
-        let error = create::create_campaign(&world.app, &world.caller(), &invalid, None)
+        let error = create::create_campaign(&world.app, &world.principal(), &invalid, None)
             .await
             .err()
             .unwrap();

@@ -8,7 +8,7 @@ use yunling_store::campaigns::cross_tenant::{
     skip_occurrence,
 };
 use yunling_store::campaigns::{Campaign, CampaignState};
-use yunling_store::{BULK_ROWS, Lane, StoreError};
+use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use crate::App;
 
@@ -35,9 +35,10 @@ async fn fire_if_due(app: &App, campaign: &Campaign, cron: &str) -> Result<(), S
     if has_unfinished_run(app.store().reader(), &campaign.id).await? {
         tracing::warn!(request = %campaign.id, "skipped a recurring campaign's run because the previous run is still active");
         let id = campaign.id.clone();
-        let skipped = app.store().writer().write_with_backpressure(Lane::Bulk, move |tx| {
-            Box::pin(async move { skip_occurrence(tx, &id, due, next).await })
-        });
+        let skipped =
+            app.store().writer().write_with_backpressure(WritePriority::Bulk, move |tx| {
+                Box::pin(async move { skip_occurrence(tx, &id, due, next).await })
+            });
         return skipped.await;
     }
     let run = NewRun {
@@ -50,7 +51,7 @@ async fn fire_if_due(app: &App, campaign: &Campaign, cron: &str) -> Result<(), S
     let started = app
         .store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move { begin_run(tx, &parent, &run).await })
         })
         .await?;
@@ -76,7 +77,7 @@ pub(super) fn next_fire_time(campaign: &Campaign, cron: &str, now: Micros) -> Op
 /// Finishes a campaign that has no further fire time.
 async fn finish_recurring(app: &App, campaign: &Campaign, now: Micros) -> Result<(), StoreError> {
     let id = campaign.id.clone();
-    let ended = app.store().writer().write_with_backpressure(Lane::Bulk, move |tx| {
+    let ended = app.store().writer().write_with_backpressure(WritePriority::Bulk, move |tx| {
         Box::pin(async move { end_recurring(tx, &id, now).await })
     });
     ended.await
@@ -89,7 +90,7 @@ async fn copy_list(app: &App, run: &Campaign, parent: &RequestId) -> Result<(), 
         let copied = app
             .store()
             .writer()
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move {
                     let copied = copy_entries(tx, &id, &from, max_rows).await?;
                     if copied == 0 {

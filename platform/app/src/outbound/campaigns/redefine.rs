@@ -6,7 +6,7 @@ use yunling_domain::error_code::{CONFLICT, UNKNOWN_APPLICATION};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::campaigns::{self, CampaignState, CampaignTransition, Redefinition};
-use yunling_store::{BULK_ROWS, Lane, StoreError};
+use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use super::change::first_fire;
 use super::definition::{self, CampaignDefinition, ValidDefinition};
@@ -26,51 +26,51 @@ use crate::{App, AppError};
 /// [`create_campaign`](super::create::create_campaign).
 pub async fn redefine_campaign(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     id: &RequestId,
     definition: &CampaignDefinition,
 ) -> Result<CampaignView, AppError> {
-    let (now, current) = (app.clock().now(), view(app, caller, id).await?);
+    let (now, current) = (app.clock().now(), view(app, principal, id).await?);
     let campaign = &current.progress.campaign;
     if !campaign.state.is_editable() {
         return Err(wrong_state(campaign.state));
     }
-    let (checked, urls) = validate(app, caller, &current, definition)?;
+    let (validated, urls) = validate(app, principal, &current, definition)?;
     let entry = AuditEntry {
         at: now,
-        account: caller.account().clone(),
-        actor: caller.actor().to_owned(),
+        account: principal.account().clone(),
+        actor: principal.actor().to_owned(),
         action: "campaign.change".to_owned(),
         object: format!("campaign/{id}"),
-        detail: serde_json::json!({ "changed": changed_fields(&current, &checked) }),
+        detail: serde_json::json!({ "changed": changed_fields(&current, &validated) }),
     };
-    let mut changed = campaign.clone();
-    (changed.name, changed.rules) = (checked.name, checked.rules);
-    let next_fire_at = first_fire(&changed, now)?;
-    let new = Redefinition { name: changed.name, rules: changed.rules, next_fire_at, urls };
+    let mut updated = campaign.clone();
+    (updated.name, updated.rules) = (validated.name, validated.rules);
+    let next_fire_at = first_fire(&updated, now)?;
+    let new = Redefinition { name: updated.name, rules: updated.rules, next_fire_at, urls };
     // Runs first, in separate transactions: a crash in between only causes numbers to be evaluated
     // again.
     reset_deferrals(app, id).await?;
-    let (account, request) = (caller.account().clone(), id.clone());
-    let changed = app
+    let (account, request) = (principal.account().clone(), id.clone());
+    let transition = app
         .store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
-                let changed = campaigns::redefine(tx, &account, &request, &new).await?;
-                if changed == Some(CampaignTransition::Applied) {
+                let transition = campaigns::redefine(tx, &account, &request, &new).await?;
+                if transition == Some(CampaignTransition::Applied) {
                     audit::append(tx, &entry).await?;
                 }
-                Ok(changed)
+                Ok(transition)
             })
         })
         .await?;
-    match changed {
+    match transition {
         None => Err(not_found(id)),
         Some(CampaignTransition::NotAllowedIn(state)) => Err(wrong_state(state)),
         Some(
             CampaignTransition::Applied | CampaignTransition::Unchanged | CampaignTransition::Empty,
-        ) => view(app, caller, id).await,
+        ) => view(app, principal, id).await,
     }
 }
 
@@ -84,13 +84,13 @@ fn wrong_state(state: CampaignState) -> AppError {
 /// Returns the validated definition, and the callback URLs to store with it.
 fn validate(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     current: &CampaignView,
     definition: &CampaignDefinition,
 ) -> Result<(ValidDefinition, serde_json::Value), AppError> {
     let directory = app.directory();
     let account =
-        directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+        directory.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let appid = FieldText::Text(definition.appid.clone());
     let application = notices::submit::find_application(account, &appid)?;
     let immutable = |field: &str| {
@@ -100,14 +100,14 @@ fn validate(
     if application.id != current.progress.campaign.application {
         return Err(immutable("appid"));
     }
-    let mut checked = definition::validate(app, account, application, definition)?;
+    let mut validated = definition::validate(app, account, application, definition)?;
     // An absent or unchanged `cdrUrl` stays as it is; an empty one inherits the application's again.
     if definition.cdr_url.is_none() || definition.cdr_url == current.inherited_cdr_url {
-        checked.cdr_url.clone_from(&current.cdr_url);
+        validated.cdr_url.clone_from(&current.cdr_url);
     }
-    let urls = super::create::callback_urls(&checked, application);
-    match changed_immutable_field(current, &checked) {
-        None => Ok((checked, urls)),
+    let urls = super::create::callback_urls(&validated, application);
+    match changed_immutable_field(current, &validated) {
+        None => Ok((validated, urls)),
         Some(field) => Err(immutable(field)),
     }
 }
@@ -115,32 +115,32 @@ fn validate(
 /// Returns the first immutable field that differs.
 fn changed_immutable_field(
     current: &CampaignView,
-    wanted: &ValidDefinition,
+    requested: &ValidDefinition,
 ) -> Option<&'static str> {
-    let (old, new) = (&current.contents, &wanted.contents);
-    let cron = wanted.cron.clone().map(String::from);
+    let (old, new) = (&current.contents, &requested.contents);
+    let cron = requested.cron.clone().map(String::from);
     let fields = [
-        ("queue", current.progress.campaign.rules.queue == wanted.rules.queue),
-        ("flow", current.progress.campaign.rules.flow == wanted.rules.flow),
+        ("queue", current.progress.campaign.rules.queue == requested.rules.queue),
+        ("flow", current.progress.campaign.rules.flow == requested.rules.flow),
         ("contents", old.contents == new.contents),
         ("times", old.times == new.times),
         ("finishkey", old.finish_key == new.finish_key),
         ("repeatkey", old.repeat_key == new.repeat_key),
         ("finishvoice", old.finish_voice == new.finish_voice),
-        ("userdata", current.userdata == wanted.userdata),
-        ("finishedUrl", current.finished_url == wanted.finished_url),
+        ("userdata", current.userdata == requested.userdata),
+        ("finishedUrl", current.finished_url == requested.finished_url),
         ("cron", current.progress.campaign.cron == cron),
     ];
     fields.into_iter().find(|(_, is_same)| !is_same).map(|(field, _)| field)
 }
 
 /// Lists the changed fields for the audit log.
-fn changed_fields(current: &CampaignView, wanted: &ValidDefinition) -> Vec<&'static str> {
+fn changed_fields(current: &CampaignView, requested: &ValidDefinition) -> Vec<&'static str> {
     let campaign = &current.progress.campaign;
-    let (old, new) = (&campaign.rules, &wanted.rules);
+    let (old, new) = (&campaign.rules, &requested.rules);
     let fields = [
-        ("name", campaign.name != wanted.name),
-        ("cdrUrl", current.cdr_url != wanted.cdr_url),
+        ("name", campaign.name != requested.name),
+        ("cdrUrl", current.cdr_url != requested.cdr_url),
         ("startsAt", old.schedule.starts_at != new.schedule.starts_at),
         ("endsAt", old.schedule.ends_at != new.schedule.ends_at),
         ("windows", old.schedule.windows != new.schedule.windows),
@@ -165,7 +165,7 @@ async fn reset_deferrals(app: &App, id: &RequestId) -> Result<(), StoreError> {
         let reset = app
             .store()
             .writer()
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move { campaigns::reset_deferred(tx, &campaign, max_rows).await })
             })
             .await?;

@@ -23,7 +23,7 @@ async fn try_redefine(
     id: &RequestId,
     definition: &CampaignDefinition,
 ) -> Result<CampaignView, AppError> {
-    redefine::redefine_campaign(&world.app, &world.caller::<SendNotices>(), id, definition).await
+    redefine::redefine_campaign(&world.app, &world.principal::<SendNotices>(), id, definition).await
 }
 
 #[tokio::test]
@@ -39,8 +39,8 @@ async fn a_paused_campaign_resumes_with_its_new_rules() {
         caller_ids: vec!["01080001001".to_owned()],
         ..definition()
     };
-    let running = try_redefine(&world, &id, &longer).await.unwrap_err();
-    assert_eq!((running.code, running.field.as_deref()), (CONFLICT, None));
+    let error = try_redefine(&world, &id, &longer).await.unwrap_err();
+    assert_eq!((error.code, error.field.as_deref()), (CONFLICT, None));
     apply_action(&world, &id, CampaignAction::Pause).await;
     for _ in 0..2 {
         let view = try_redefine(&world, &id, &longer).await.unwrap();
@@ -61,8 +61,8 @@ async fn a_stale_feed_pass_queues_nothing() {
     let id = start_campaign(&world, &definition(), &list_of(3)).await;
     let before = view_of(&world, &id).await.progress.campaign;
     apply_action(&world, &id, CampaignAction::Pause).await;
-    let other_line = vec!["01080001001".to_owned()];
-    let new = CampaignDefinition { caller_ids: other_line, ..definition() };
+    let other_caller_ids = vec!["01080001001".to_owned()];
+    let new = CampaignDefinition { caller_ids: other_caller_ids, ..definition() };
     try_redefine(&world, &id, &new).await.unwrap();
     apply_action(&world, &id, CampaignAction::Resume).await;
     let now = world.app.clock().now();

@@ -72,11 +72,11 @@ impl CampaignResults {
 /// `NOT_FOUND`, also for another account's campaign.
 pub async fn get_report(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &RequestId,
 ) -> Result<CampaignResults, AppError> {
-    let (reader, account) = (app.store().reader(), caller.account());
-    let progress = query::get_campaign(app, caller, id).await?.progress;
+    let (reader, account) = (app.store().reader(), principal.account());
+    let progress = query::get_campaign(app, principal, id).await?.progress;
     let outcomes = campaigns::outcomes(reader, account, id).await?;
     let hours = campaigns::hourly_stats(reader, account, id).await?;
     Ok(CampaignResults { progress, outcomes, hours })
@@ -88,7 +88,7 @@ pub async fn get_report(
 /// `NOT_FOUND`, also for another account's campaign.
 pub async fn list_numbers(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &RequestId,
     filter: &NumberFilter,
     after: Option<u32>,
@@ -96,7 +96,7 @@ pub async fn list_numbers(
 ) -> Result<Vec<NumberRow>, AppError> {
     let reader = app.store().reader();
     let rows =
-        campaigns::numbers(reader, caller.account(), id, filter, after, u64::from(limit)).await;
+        campaigns::numbers(reader, principal.account(), id, filter, after, u64::from(limit)).await;
     rows.map_err(|error| to_app_error(error, id))
 }
 
@@ -123,12 +123,12 @@ pub struct CsvChunk {
 /// `NOT_FOUND`, also for another account's campaign.
 pub async fn export_numbers(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &RequestId,
     after: Option<u32>,
 ) -> Result<CsvChunk, AppError> {
     let rows =
-        list_numbers(app, caller, id, &NumberFilter::default(), after, MAX_PAGE_SIZE).await?;
+        list_numbers(app, principal, id, &NumberFilter::default(), after, MAX_PAGE_SIZE).await?;
     let mut text = String::new();
     if after.is_none() {
         let header = ["number", "userdata", "state", "result", "rule", "calls", "nextAt"];
@@ -141,7 +141,7 @@ pub async fn export_numbers(
         csv::push_record(
             &mut text,
             [
-                row.to_shown.as_str(),
+                row.to_as_entered.as_str(),
                 row.userdata.as_deref().unwrap_or_default(),
                 state_name(row),
                 row.result.map_or("", |result| result.name()),
@@ -170,14 +170,14 @@ pub fn state_name(row: &NumberRow) -> &'static str {
 /// `NOT_FOUND`, also for another account's campaign.
 pub async fn export_rejected(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &RequestId,
     after: Option<u32>,
     lang: Lang,
 ) -> Result<CsvChunk, AppError> {
     let reader = app.store().reader();
     let limit = u64::from(MAX_PAGE_SIZE);
-    let rows = campaigns::rejected(reader, caller.account(), id, after, limit).await;
+    let rows = campaigns::rejected(reader, principal.account(), id, after, limit).await;
     let rows = rows.map_err(|error| to_app_error(error, id))?;
     let mut text = String::new();
     if after.is_none() && rows.is_empty() {

@@ -41,7 +41,7 @@ async fn a_retry_does_not_wait_for_the_rest_of_the_list() {
     end_open_calls(&world, &id, CallResult::Confirmed).await;
     world.clock.advance_ms(11 * MINUTE_MS);
     assert_eq!(run_feed(&world).await.queued, 256, "of 289");
-    assert_eq!(open_attempts(&world, &id).await[0].queued.to_shown, "13800000000");
+    assert_eq!(open_attempts(&world, &id).await[0].queued.to_as_entered, "13800000000");
 }
 
 #[tokio::test]
@@ -61,13 +61,17 @@ async fn numbers_are_added_and_none_is_lost_or_called_twice() {
     end_open_calls(&world, &id, CallResult::Confirmed).await;
     apply_action(&world, &id, CampaignAction::Pause).await;
     assert_eq!(add_numbers(&id, &list_of(4)).await.unwrap(), (2, 4, 2));
-    let whole = upload_as(&world, &id, ListMode::Replace, list_of(1).as_bytes()).await;
-    assert_eq!(whole.unwrap_err().code, CONFLICT, "what became of its numbers would be forgotten");
+    let replacement = upload_as(&world, &id, ListMode::Replace, list_of(1).as_bytes()).await;
+    assert_eq!(
+        replacement.unwrap_err().code,
+        CONFLICT,
+        "what became of its numbers would be forgotten"
+    );
     apply_action(&world, &id, CampaignAction::Resume).await;
     assert_eq!(run_feed(&world).await.queued, 2);
-    let shown: Vec<String> =
-        open_attempts(&world, &id).await.into_iter().map(|row| row.queued.to_shown).collect();
-    assert_eq!(shown, ["13800000000", "13800000003"]);
+    let queued_numbers: Vec<String> =
+        open_attempts(&world, &id).await.into_iter().map(|row| row.queued.to_as_entered).collect();
+    assert_eq!(queued_numbers, ["13800000000", "13800000003"]);
 }
 
 #[tokio::test]
@@ -97,7 +101,7 @@ async fn a_recurring_campaign_takes_a_new_list_and_reports_skipped_runs() {
     assert_eq!((imported.added, imported.counts.total), (3, 3));
     assert_eq!(view_of(&world, &id).await.progress.campaign.state, CampaignState::Paused);
     let resumed = apply_action(&world, &id, CampaignAction::Resume).await.progress.campaign;
-    let plan = plan::plan_campaign(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap();
+    let plan = plan::plan_campaign(&world.app, &world.principal::<ReadCalls>(), &id).await.unwrap();
     assert_eq!((Some(plan.at), plan.now), (resumed.next_fire_at, 3), "as it will be at nine");
     world.clock.advance_ms(19 * HOUR_MS);
     // A run takes three passes: creation, copying the list, and feeding.
@@ -129,8 +133,8 @@ async fn a_campaign_finishes_at_its_end_and_cannot_start_after_it() {
     let view = view_of(&world, &id).await;
     assert_eq!(view.progress.campaign.state, CampaignState::Finished);
     assert_eq!(count(&view, NumberResult::NoAnswer), 1);
-    let caller = world.caller::<SendNotices>();
-    let error = change::change_campaign(&world.app, &caller, &late, CampaignAction::Start)
+    let principal = world.principal::<SendNotices>();
+    let error = change::change_campaign(&world.app, &principal, &late, CampaignAction::Start)
         .await
         .unwrap_err();
     assert_eq!(error.field.as_deref(), Some("endsAt"));
@@ -193,7 +197,7 @@ async fn narrowed_hours_apply_to_queued_calls() {
     end_call(&world, attempt, CallResult::PutBack, Some("calling_window")).await;
     world.clock.advance_ms(MINUTE_MS);
     assert_eq!(run_feed(&world).await.queued, 0);
-    let plan = plan::plan_campaign(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap();
+    let plan = plan::plan_campaign(&world.app, &world.principal::<ReadCalls>(), &id).await.unwrap();
     assert_eq!(plan.never, [("calling_window", 1)].into());
     world.app = world.reopen_with_settings(default_settings).await;
     assert_eq!(run_feed(&world).await.queued, 1, "the hours are back");
@@ -212,14 +216,14 @@ async fn a_callee_sees_the_same_caller_id_for_half_a_year() {
         (179, &both[..], "+861080001002"),
         (181, &both[..], "+861080001001"),
     ];
-    for (days, caller_ids, shown) in cases {
+    for (days, caller_ids, expected) in cases {
         world.clock.advance_ms(days * DAY_MS);
         let rules =
             CampaignDefinition { caller_ids: caller_ids.to_vec(), sticky: true, ..definition() };
         let id = start_campaign(&world, &rules, &list_of(1)).await;
         run_feed(&world).await;
         let attempt = open_attempts(&world, &id).await.pop().unwrap();
-        assert_eq!(attempt.queued.from_number.as_deref(), Some(shown), "after {days} days");
+        assert_eq!(attempt.queued.from_number.as_deref(), Some(expected), "after {days} days");
         end_call(&world, attempt, CallResult::Confirmed, None).await;
     }
 }
@@ -229,22 +233,26 @@ async fn a_call_that_lost_its_caller_id_gets_another_one() {
     let world = World::open().await;
     world.apply(&TENANT.replace(", applications: [\"22\"]", "")).await.unwrap();
     let caller_ids = ["01080001002", "01080001001"].map(str::to_owned).to_vec();
-    let mut other = retry("busy", &[10]);
-    other.other_caller_id = true;
-    let rules = CampaignDefinition { caller_ids, retries: vec![other], ..definition() };
+    let mut retry_rule = retry("busy", &[10]);
+    retry_rule.other_caller_id = true;
+    let rules = CampaignDefinition { caller_ids, retries: vec![retry_rule], ..definition() };
     let id = start_campaign(&world, &rules, &list_of(1)).await;
-    let shown = async |result, rule: Option<&str>| {
+    let caller_id_used = async |result, rule: Option<&str>| {
         run_feed(&world).await;
         let attempt = open_attempts(&world, &id).await.pop().unwrap();
-        let shown = attempt.queued.from_number.clone().unwrap();
+        let caller_id_used = attempt.queued.from_number.clone().unwrap();
         end_call(&world, attempt, result, rule).await;
         run_feed(&world).await;
         world.clock.advance_ms(11 * MINUTE_MS);
-        shown
+        caller_id_used
     };
-    assert_eq!(shown(CallResult::Busy, None).await, "+861080001002");
-    assert_eq!(shown(CallResult::PutBack, Some("queue_max_wait")).await, "+861080001001");
-    assert_eq!(shown(CallResult::PutBack, None).await, "+861080001001", "it is still avoided");
+    assert_eq!(caller_id_used(CallResult::Busy, None).await, "+861080001002");
+    assert_eq!(caller_id_used(CallResult::PutBack, Some("queue_max_wait")).await, "+861080001001");
+    assert_eq!(
+        caller_id_used(CallResult::PutBack, None).await,
+        "+861080001001",
+        "it is still avoided"
+    );
     // The caller ID is removed while the call waits.
     let id =
         start_campaign(&world, &CampaignDefinition { retries: vec![], ..rules }, &list_of(1)).await;

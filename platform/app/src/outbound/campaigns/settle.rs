@@ -1,7 +1,7 @@
 //! Applies ended calls' results to their numbers, and closes the numbers of a cancelled campaign.
 
 use yunling_domain::campaign::{
-    CallResult, FinishedCallback, FinishedFacts, NumberResult, RetryCounts, Rule, Rules,
+    CallResult, FinishedCallback, FinishedCallbackInput, NumberResult, RetryCounts, Rule, Rules,
 };
 use yunling_domain::{AccountId, Micros, RequestId};
 use yunling_store::campaigns::cross_tenant::{
@@ -10,7 +10,7 @@ use yunling_store::campaigns::cross_tenant::{
 };
 use yunling_store::campaigns::{self, Campaign, CampaignState};
 use yunling_store::deliveries::{self, NewDelivery};
-use yunling_store::{BULK_ROWS, DatabaseTransaction, Lane, StoreError, requests};
+use yunling_store::{BULK_ROWS, DatabaseTransaction, StoreError, WritePriority, requests};
 
 use super::FINISHED_URL_KEY;
 use crate::App;
@@ -43,7 +43,7 @@ async fn settle_chunk(app: &App, campaign: &Campaign, max_rows: u32) -> Result<u
     let (id, rules) = (campaign.id.clone(), campaign.rules.clone());
     app.store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move {
                 let calls = take_ended(tx, &id, max_rows).await?;
                 let mut counts = CountDelta::default();
@@ -90,7 +90,7 @@ async fn close_chunk(app: &App, campaign: &Campaign, max_rows: u32) -> Result<()
     let id = campaign.id.clone();
     app.store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move { close_waiting(tx, &id, max_rows).await })
         })
         .await
@@ -104,7 +104,7 @@ async fn finish_if_done(app: &App, campaign: &Campaign) -> Result<(), StoreError
     let finished = app
         .store()
         .writer()
-        .write_with_backpressure(Lane::Bulk, move |tx| {
+        .write_with_backpressure(WritePriority::Bulk, move |tx| {
             Box::pin(async move {
                 if !finish(tx, &id, now).await? {
                     return Ok(false);
@@ -136,7 +136,7 @@ async fn finished_callback(
     let url = request.accepted.urls.get(FINISHED_URL_KEY).and_then(|url| url.as_str());
     let Some(url) = url else { return Ok(None) };
     let campaign = &progress.campaign;
-    let body = FinishedCallback::new(&FinishedFacts {
+    let body = FinishedCallback::new(&FinishedCallbackInput {
         id: id.as_str(),
         run_of: campaign.parent.as_ref().map(RequestId::as_str),
         name: &campaign.name,

@@ -12,7 +12,7 @@ use yunling_domain::error_code::{BAD_PARAMETER, CALLER_ID_NOT_FOR_APPLICATION, C
 use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::{AccountId, EndKind, Fault, Lang, Micros, Termination};
 use yunling_store::attempts;
-use yunling_store::attempts::{Attempt, AttemptLane, for_request};
+use yunling_store::attempts::{Attempt, DialPriority, for_request};
 use yunling_store::campaigns::{CampaignState, ListCounts, ListMode};
 
 use super::change::{self, CampaignAction};
@@ -21,7 +21,7 @@ use super::plan::DryRunOutcome;
 use super::query::CampaignView;
 use super::*;
 use crate::auth::{ReadCalls, SendNotices};
-use crate::conversations::finish::{ConversationFacts, LegRecord};
+use crate::conversations::finish::{ConversationDetails, LegRecord};
 use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 use crate::{cdrs, conversations};
 
@@ -56,12 +56,12 @@ async fn upload(world: &World, id: &RequestId, file: &[u8]) -> Result<ListCounts
 pub(super) async fn upload_as(
     world: &World,
     id: &RequestId,
-    kind: ListMode,
+    mode: ListMode,
     file: &[u8],
 ) -> Result<upload_list::ImportedList, AppError> {
-    let caller = world.caller::<SendNotices>();
-    let permit = world.app.batch_capacity().acquire(caller.account())?;
-    upload_list::upload_list(&world.app, &caller, id, kind, file.into(), permit).await
+    let principal = world.principal::<SendNotices>();
+    let permit = world.app.batch_capacity().acquire(principal.account())?;
+    upload_list::upload_list(&world.app, &principal, id, mode, file.into(), permit).await
 }
 
 pub(super) async fn create_draft(
@@ -69,9 +69,9 @@ pub(super) async fn create_draft(
     definition: &CampaignDefinition,
     list: &str,
 ) -> RequestId {
-    let caller = world.caller::<SendNotices>();
+    let principal = world.principal::<SendNotices>();
     let view =
-        create::create_campaign(&world.app, &caller, definition, None).await.unwrap().outcome;
+        create::create_campaign(&world.app, &principal, definition, None).await.unwrap().outcome;
     let id = view.progress.campaign.id;
     upload(world, &id, list.as_bytes()).await.unwrap();
     id
@@ -90,13 +90,15 @@ pub(super) async fn start_campaign(
 pub(super) async fn apply_action(
     world: &World,
     id: &RequestId,
-    change: CampaignAction,
+    action: CampaignAction,
 ) -> CampaignView {
-    change::change_campaign(&world.app, &world.caller::<SendNotices>(), id, change).await.unwrap()
+    change::change_campaign(&world.app, &world.principal::<SendNotices>(), id, action)
+        .await
+        .unwrap()
 }
 
 pub(super) async fn view_of(world: &World, id: &RequestId) -> CampaignView {
-    query::get_campaign(&world.app, &world.caller::<ReadCalls>(), id).await.unwrap()
+    query::get_campaign(&world.app, &world.principal::<ReadCalls>(), id).await.unwrap()
 }
 
 pub(super) async fn run_feed(world: &World) -> CampaignFeedReport {
@@ -159,8 +161,8 @@ pub(super) async fn end_call(
     let mut leg = leg(&attempt, result, world.app.clock().now());
     leg.rule = rule.map(str::to_owned).or(leg.rule);
     let input_key = (result == CallResult::Confirmed).then_some('1');
-    let facts = ConversationFacts::new(attempt, Summary::Notice { input_key }, vec![leg]);
-    assert!(conversations::finish(&world.app, &facts, &[]).await.unwrap());
+    let details = ConversationDetails::new(attempt, Summary::Notice { input_key }, vec![leg]);
+    assert!(conversations::finish(&world.app, &details, &[]).await.unwrap());
 }
 
 /// Ends calls together. One by one, each would wait for its own delayed commit.
@@ -199,7 +201,10 @@ async fn a_list_is_called_by_its_rules_and_counted() {
 
     let attempts = open_attempts(&world, &id).await;
     let first = &attempts[0].queued;
-    assert_eq!((first.lane, first.to_shown.as_str()), (AttemptLane::Batch, "13800000000"));
+    assert_eq!(
+        (first.priority, first.to_as_entered.as_str()),
+        (DialPriority::Batch, "13800000000")
+    );
     let nine_in_the_evening = world.app.clock().now().plus_ms(7 * 3_600_000);
     assert_eq!(first.deadline_at, nine_in_the_evening, "no call after the hours");
     let spec = serde_json::to_value(&view.contents).unwrap();
@@ -226,7 +231,7 @@ async fn a_list_is_called_by_its_rules_and_counted() {
     world.clock.advance_ms(30_000);
     assert_eq!(run_feed(&world).await.queued, 1);
     let again = open_attempts(&world, &id).await.pop().unwrap();
-    assert_eq!(again.queued.to_shown, "13800000002");
+    assert_eq!(again.queued.to_as_entered, "13800000002");
     end_call(&world, again, CallResult::Busy, None).await;
     assert_eq!(run_feed(&world).await.live, 1);
     assert_eq!(run_feed(&world).await.live, 0, "it is finished");
@@ -234,7 +239,8 @@ async fn a_list_is_called_by_its_rules_and_counted() {
     assert_eq!(view.progress.campaign.state, CampaignState::Finished);
     assert_eq!(view.progress.campaign.count(NumberResult::Busy), 1);
 
-    let report = report::get_report(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap();
+    let report =
+        report::get_report(&world.app, &world.principal::<ReadCalls>(), &id).await.unwrap();
     assert_eq!((report.total_calls(), report.answered(), report.talk_s()), (5, 2, 40));
     assert_eq!(report.hours.len(), 1);
     let csv = report.to_csv(chrono_tz::Asia::Shanghai);
@@ -245,22 +251,23 @@ async fn a_list_is_called_by_its_rules_and_counted() {
 #[tokio::test]
 async fn rejected_rows_are_returned_with_their_reasons() {
     let world = World::open().await;
-    let caller = world.caller::<SendNotices>();
+    let principal = world.principal::<SendNotices>();
     let id = create_draft(&world, &definition(), "number,amount\n1,1\n13800000001,much\n").await;
-    let empty =
-        change::change_campaign(&world.app, &caller, &id, CampaignAction::Start).await.unwrap_err();
-    assert_eq!(empty.code, CONFLICT);
+    let error = change::change_campaign(&world.app, &principal, &id, CampaignAction::Start)
+        .await
+        .unwrap_err();
+    assert_eq!(error.code, CONFLICT);
     let list = "number,amount,userdata\n13800000001,1,a\n13800000001,2,b\nx,3,c\n";
     let counts = upload(&world, &id, list.as_bytes()).await.unwrap();
     assert_eq!((counts.total, counts.rejected, counts.duplicates), (1, 1, 1));
-    let read_caller = world.caller::<ReadCalls>();
+    let read_principal = world.principal::<ReadCalls>();
     let first =
-        report::export_rejected(&world.app, &read_caller, &id, None, Lang::En).await.unwrap();
+        report::export_rejected(&world.app, &read_principal, &id, None, Lang::En).await.unwrap();
     let header = "number,amount,userdata,rejectedReason,rejectedLine\r\n";
     assert!(first.text.starts_with(&format!("{header}x,3,c,")), "{}", first.text);
     assert!(first.text.ends_with(",4\r\n"), "{}", first.text);
     assert_eq!(first.text.lines().count(), 2, "the list before is forgotten: {}", first.text);
-    let rest = report::export_rejected(&world.app, &read_caller, &id, first.after, Lang::En)
+    let rest = report::export_rejected(&world.app, &read_principal, &id, first.after, Lang::En)
         .await
         .unwrap();
     assert_eq!((rest.text.as_str(), rest.after), ("", None));
@@ -274,8 +281,8 @@ async fn rejected_rows_are_returned_with_their_reasons() {
     let gbk = b"\xba\xc5\xc2\xeb,amount\n13800000001,1\n13800000002,2\n";
     assert_eq!(upload(&world, &id, gbk).await.unwrap().total, 2, "as Excel saves it in Chinese");
     apply_action(&world, &id, CampaignAction::Start).await;
-    let late = upload(&world, &id, list.as_bytes()).await;
-    assert_eq!(late.unwrap_err().code, CONFLICT);
+    let late_request = upload(&world, &id, list.as_bytes()).await;
+    assert_eq!(late_request.unwrap_err().code, CONFLICT);
 }
 
 #[tokio::test]
@@ -306,27 +313,28 @@ async fn a_replaced_list_does_not_count_towards_the_limit() {
     let mut settings = world.app.settings().clone();
     settings.calls.batch_max_waiting = 4;
     let app = world.reopen_with_settings(settings).await;
-    let caller = world.caller::<SendNotices>();
+    let principal = world.principal::<SendNotices>();
     for (rows, is_accepted) in [(4, true), (5, false)] {
-        let permit = app.batch_capacity().acquire(caller.account()).unwrap();
+        let permit = app.batch_capacity().acquire(principal.account()).unwrap();
         let file = list_of(rows).into_bytes().into();
         let uploaded =
-            upload_list::upload_list(&app, &caller, &id, ListMode::Replace, file, permit).await;
+            upload_list::upload_list(&app, &principal, &id, ListMode::Replace, file, permit).await;
         assert_eq!(uploaded.is_ok(), is_accepted, "{rows}");
     }
 }
 
 #[tokio::test]
-async fn a_number_without_a_line_is_put_back_without_a_record() {
+async fn a_number_without_a_channel_is_put_back_without_a_record() {
     let world = World::open().await;
     let id = start_campaign(&world, &definition(), &list_of(1)).await;
     run_feed(&world).await;
-    let attempts = open_attempts(&world, &id).await.pop().unwrap();
-    end_call(&world, attempts, CallResult::PutBack, Some("queue_max_wait")).await;
-    let read_caller = world.caller::<ReadCalls>();
+    let attempt = open_attempts(&world, &id).await.pop().unwrap();
+    end_call(&world, attempt, CallResult::PutBack, Some("queue_max_wait")).await;
+    let read_principal = world.principal::<ReadCalls>();
     let page = yunling_store::PageRequest { after: None, limit: 10 };
-    let calls =
-        crate::outbound::notices::list_calls(&world.app, &read_caller, &id, &page).await.unwrap();
+    let calls = crate::outbound::notices::list_calls(&world.app, &read_principal, &id, &page)
+        .await
+        .unwrap();
     assert!(calls.rows.is_empty(), "no record of a call that was none");
     world.clock.advance_ms(60_000);
     assert_eq!(run_feed(&world).await.queued, 1, "it is called after all");
@@ -334,12 +342,14 @@ async fn a_number_without_a_line_is_put_back_without_a_record() {
     end_call(&world, again, CallResult::Refused, Some("destination_class")).await;
     run_feed(&world).await;
     assert_eq!(counts(&view_of(&world, &id).await), BTreeMap::from([("refused", 1)]));
-    let calls =
-        crate::outbound::notices::list_calls(&world.app, &read_caller, &id, &page).await.unwrap();
-    assert_eq!(calls.rows.len(), 1, "what the gate refused for good is told");
-    let rows = report::list_numbers(&world.app, &read_caller, &id, &Default::default(), None, 10)
+    let calls = crate::outbound::notices::list_calls(&world.app, &read_principal, &id, &page)
         .await
         .unwrap();
+    assert_eq!(calls.rows.len(), 1, "what the gate refused for good is told");
+    let rows =
+        report::list_numbers(&world.app, &read_principal, &id, &Default::default(), None, 10)
+            .await
+            .unwrap();
     assert_eq!(rows[0].rule.as_deref(), Some("destination_class"), "and stands with the number");
 }
 
@@ -348,10 +358,10 @@ async fn a_possibly_dialled_number_is_not_put_back() {
     let world = World::open().await;
     let id = start_campaign(&world, &definition(), &list_of(1)).await;
     run_feed(&world).await;
-    let mut attempts = open_attempts(&world, &id).await.pop().unwrap();
+    let mut attempt = open_attempts(&world, &id).await.pop().unwrap();
     // A restored row is marked like this if its call may have been made after the backup.
-    attempts.invited_at = Some(world.app.clock().now());
-    end_call(&world, attempts, CallResult::PutBack, None).await;
+    attempt.invited_at = Some(world.app.clock().now());
+    end_call(&world, attempt, CallResult::PutBack, None).await;
     world.clock.advance_ms(60_000);
     assert_eq!(run_feed(&world).await.queued, 0);
     assert_eq!(counts(&view_of(&world, &id).await), BTreeMap::from([("failed", 1)]));
@@ -369,7 +379,7 @@ async fn a_call_record_has_the_rows_own_userdata_or_else_the_campaigns() {
         let call = attempt.queued.call_id.clone();
         end_call(&world, attempt, result, Some("destination_class")).await;
         run_feed(&world).await;
-        let record = cdrs::get(&world.app, &world.caller::<ReadCalls>(), call.as_str()).await;
+        let record = cdrs::get(&world.app, &world.principal::<ReadCalls>(), call.as_str()).await;
         assert_eq!(record.unwrap().user_data, expected);
     }
 }
@@ -407,10 +417,11 @@ async fn a_campaign_is_paused_resumed_and_cancelled() {
     let view = view_of(&world, &id).await;
     assert_eq!(counts(&view), BTreeMap::from([("cancelled", 299), ("confirmed", 1)]));
     assert_eq!(view.progress.campaign.state, CampaignState::Cancelled);
-    let late = change::change_campaign(&world.app, &world.caller(), &id, CampaignAction::Resume)
-        .await
-        .unwrap_err();
-    assert_eq!(late.code, CONFLICT);
+    let late_request =
+        change::change_campaign(&world.app, &world.principal(), &id, CampaignAction::Resume)
+            .await
+            .unwrap_err();
+    assert_eq!(late_request.code, CONFLICT);
 }
 
 #[tokio::test]
@@ -424,9 +435,12 @@ async fn a_caller_id_that_was_taken_away_is_replaced_by_the_others() {
             .await;
     world.apply(TENANT).await.unwrap();
     assert_eq!(run_feed(&world).await.queued, 2);
-    let shown: Vec<_> =
+    let caller_ids_used: Vec<_> =
         open_attempts(&world, &id).await.into_iter().map(|row| row.queued.from_number).collect();
-    assert_eq!(shown, [Some("+861080001001".to_owned()), Some("+861080001001".to_owned())]);
+    assert_eq!(
+        caller_ids_used,
+        [Some("+861080001001".to_owned()), Some("+861080001001".to_owned())]
+    );
 }
 
 #[tokio::test]
@@ -437,24 +451,24 @@ async fn caps_and_do_not_call_apply_across_campaigns() {
     assert_eq!(run_feed(&world).await.queued, 2);
     let second = start_campaign(&world, &capped, &list_of(3)).await;
     assert_eq!(run_feed(&world).await.queued, 1, "two of them have had their call of the day");
-    let write_caller = world.caller::<SendNotices>();
-    crate::compliance::do_not_call::add_number(&world.app, &write_caller, "13800000002", "")
+    let write_principal = world.principal::<SendNotices>();
+    crate::compliance::do_not_call::add_number(&world.app, &write_principal, "13800000002", "")
         .await
         .unwrap();
-    let attempts = open_attempts(&world, &second).await.pop().unwrap();
+    let attempt = open_attempts(&world, &second).await.pop().unwrap();
     assert_eq!(
-        attempts.queued.rule.as_deref(),
+        attempt.queued.rule.as_deref(),
         Some("do_not_call"),
         "what waits for a line is stopped"
     );
-    end_call(&world, attempts, CallResult::PutBack, Some("do_not_call")).await;
+    end_call(&world, attempt, CallResult::PutBack, Some("do_not_call")).await;
     world.clock.advance_ms(DAY_MS);
     assert_eq!(run_feed(&world).await.queued, 2);
     let view = view_of(&world, &second).await;
     assert_eq!(counts(&view), BTreeMap::from([("refused", 1)]));
-    let read_caller = world.caller::<ReadCalls>();
+    let read_principal = world.principal::<ReadCalls>();
     let rows =
-        report::list_numbers(&world.app, &read_caller, &second, &Default::default(), None, 10)
+        report::list_numbers(&world.app, &read_principal, &second, &Default::default(), None, 10)
             .await
             .unwrap();
     assert_eq!(rows[2].rule.as_deref(), Some("do_not_call"));
@@ -466,11 +480,12 @@ async fn a_dry_run_reports_outcomes_and_changes_nothing() {
     let world = World::open().await;
     let list = "number,amount\n13800000001,1\n13800000002,1\n+442071234567,1\n+85221234567,1\n";
     let id = create_draft(&world, &definition(), list).await;
-    let (write_caller, read_caller) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
-    crate::compliance::do_not_call::add_number(&world.app, &write_caller, "13800000002", "")
+    let (write_principal, read_principal) =
+        (world.principal::<SendNotices>(), world.principal::<ReadCalls>());
+    crate::compliance::do_not_call::add_number(&world.app, &write_principal, "13800000002", "")
         .await
         .unwrap();
-    let plan = plan::plan_campaign(&world.app, &read_caller, &id).await.unwrap();
+    let plan = plan::plan_campaign(&world.app, &read_principal, &id).await.unwrap();
     assert_eq!((plan.waiting, plan.now), (4, 1));
     assert_eq!(plan.never, BTreeMap::from([("do_not_call", 1)]));
     assert_eq!(plan.refused, BTreeMap::from([("destination_class", 1)]));
@@ -487,11 +502,12 @@ async fn a_dry_run_reports_outcomes_and_changes_nothing() {
 #[tokio::test]
 async fn a_recurring_campaign_calls_its_list_each_time() {
     let world = World::open().await;
-    let caller = world.caller::<SendNotices>();
+    let principal = world.principal::<SendNotices>();
     let never = CampaignDefinition { cron: Some("0 9 30 2 *".to_owned()), ..definition() };
     let id = create_draft(&world, &never, &list_of(1)).await;
-    let error =
-        change::change_campaign(&world.app, &caller, &id, CampaignAction::Start).await.unwrap_err();
+    let error = change::change_campaign(&world.app, &principal, &id, CampaignAction::Start)
+        .await
+        .unwrap_err();
     assert_eq!(error.field.as_deref(), Some("cron"));
 
     let daily = CampaignDefinition { cron: Some("0 9 * * *".to_owned()), ..definition() };
@@ -503,9 +519,11 @@ async fn a_recurring_campaign_calls_its_list_each_time() {
     );
     let page = yunling_store::PageRequest { after: None, limit: 10 };
     let runs = async |count: usize| {
-        let read_caller = world.caller::<ReadCalls>();
-        let found =
-            query::list_campaigns(&world.app, &read_caller, Some(&id), &page).await.unwrap().rows;
+        let read_principal = world.principal::<ReadCalls>();
+        let found = query::list_campaigns(&world.app, &read_principal, Some(&id), &page)
+            .await
+            .unwrap()
+            .rows;
         assert_eq!(found.len(), count);
         found
     };
@@ -606,14 +624,14 @@ async fn invalid_definitions_name_the_field() {
             "endsAt",
         ),
     ];
-    let caller = world.caller::<SendNotices>();
+    let principal = world.principal::<SendNotices>();
     for (definition, field) in cases {
         let error =
-            create::create_campaign(&world.app, &caller, &definition, None).await.unwrap_err();
+            create::create_campaign(&world.app, &principal, &definition, None).await.unwrap_err();
         assert_eq!(error.field.as_deref(), Some(field), "{error}");
     }
     let others = CampaignDefinition { caller_ids: vec!["01080001002".into()], ..base() };
-    let error = create::create_campaign(&world.app, &caller, &others, None).await.unwrap_err();
+    let error = create::create_campaign(&world.app, &principal, &others, None).await.unwrap_err();
     assert_eq!(error.code, CALLER_ID_NOT_FOR_APPLICATION);
 }
 
@@ -663,7 +681,7 @@ async fn a_simulated_month_respects_hours_and_caps() {
                 _ => CallResult::Failed,
             };
             let now = world.app.clock().now();
-            calls.entry(attempt.queued.to_shown.clone()).or_default().push(now);
+            calls.entry(attempt.queued.to_as_entered.clone()).or_default().push(now);
             ends.push(end_call(&world, attempt, result, None));
         }
         join_all(ends).await;
@@ -679,11 +697,12 @@ async fn a_simulated_month_respects_hours_and_caps() {
         for (at, day) in times.iter().zip(&days) {
             let hour: u32 = at.stamp14(zone)[8..10].parse().unwrap();
             assert!((9..18).contains(&hour) && day != "20261125", "{number} at {day} {hour}");
-            let same = days.iter().filter(|other| *other == day).count();
-            assert!(same <= 2, "{number} was called {same} times on {day}");
+            let calls_that_day = days.iter().filter(|other| *other == day).count();
+            assert!(calls_that_day <= 2, "{number} was called {calls_that_day} times on {day}");
         }
     }
-    let report = report::get_report(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap();
+    let report =
+        report::get_report(&world.app, &world.principal::<ReadCalls>(), &id).await.unwrap();
     assert_eq!(report.total_calls(), campaign.calls);
     assert_eq!(report.hours.iter().map(|hour| hour.calls).sum::<u32>(), campaign.calls);
 }

@@ -1,10 +1,10 @@
 //! Imports a campaign's list from a CSV file, replacing or extending the current list.
 
-use yunling_domain::campaign::{CampaignContents, Roster, read_roster};
+use yunling_domain::campaign::{CampaignContents, NumberList, read_number_list};
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};
 use yunling_domain::{AccountId, RequestId};
 use yunling_store::campaigns::{self, CampaignState, ListCounts, ListMode, NewEntry, cross_tenant};
-use yunling_store::{BULK_ROWS, Lane, StoreError};
+use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use super::not_found;
 use crate::auth::{Granted, SendNotices};
@@ -12,8 +12,8 @@ use crate::outbound::batches::submit::BatchPermit;
 use crate::requests::list_text::ListFile;
 use crate::{App, AppError, background};
 
-/// A node counts as dead once its number has not been held for this long. This allows for database
-/// outages and clock skew.
+/// A node counts as dead once it has not held its node number for this long. This allows for
+/// database outages and clock skew.
 const DEAD_NODE_AFTER_MS: i64 = 10 * 60 * 1_000;
 
 /// The result of a list import.
@@ -35,21 +35,27 @@ pub struct ImportedList {
 /// `QUEUE_FULL` if the account has too many numbers.
 pub async fn upload_list(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     id: &RequestId,
-    kind: ListMode,
+    mode: ListMode,
     file: ListFile,
     permit: BatchPermit,
 ) -> Result<ImportedList, AppError> {
     app.ensure_accepting_requests()?;
-    let (roster, _) = parse_list(app, caller, id, file).await?;
-    check_pending_limit(app, caller.account(), id, kind, saturating_u32(roster.entries.len()))
-        .await?;
+    let (number_list, _) = parse_list(app, principal, id, file).await?;
+    check_pending_limit(
+        app,
+        principal.account(),
+        id,
+        mode,
+        saturating_u32(number_list.entries.len()),
+    )
+    .await?;
     // Spawned, so that the import completes even if the client disconnects.
-    let (app, account, id) = (app.clone(), caller.account().clone(), id.clone());
+    let (app, account, id) = (app.clone(), principal.account().clone(), id.clone());
     let storing = tokio::spawn(async move {
         let _permit = permit;
-        store(&app, &account, &id, kind, roster).await
+        store(&app, &account, &id, mode, number_list).await
     });
     storing.await.unwrap_or_else(|error| {
         tracing::error!(%error, "failed to store a campaign's list");
@@ -64,14 +70,14 @@ fn saturating_u32(count: usize) -> u32 {
 /// Parses on a background thread, because 100,000 rows take a while.
 pub(super) async fn parse_list(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     id: &RequestId,
     file: ListFile,
-) -> Result<(Roster, CampaignContents), AppError> {
-    let view = super::query::view(app, caller, id).await?;
+) -> Result<(NumberList, CampaignContents), AppError> {
+    let view = super::query::view(app, principal, id).await?;
     let directory = app.directory();
     let application = directory
-        .application(caller.account(), &view.progress.campaign.application)
+        .application(principal.account(), &view.progress.campaign.application)
         .cloned()
         .ok_or_else(|| {
             AppError::new(CONFLICT).with_detail("the campaign's application was deleted")
@@ -80,9 +86,9 @@ pub(super) async fn parse_list(
     let reading = background::run(move || {
         let text = file.text()?;
         let has_media = |name: &str| application.media.contains_key(name);
-        let roster = read_roster(&text, &view.contents, has_media, limit)
+        let number_list = read_number_list(&text, &view.contents, has_media, limit)
             .map_err(|error| AppError::field(BAD_PARAMETER, "body", error.to_string()))?;
-        Ok((roster, view.contents))
+        Ok((number_list, view.contents))
     });
     reading.await.unwrap_or_else(|error| {
         tracing::error!(%error, "failed to read a campaign's list");
@@ -94,12 +100,12 @@ async fn check_pending_limit(
     app: &App,
     account: &AccountId,
     id: &RequestId,
-    kind: ListMode,
+    mode: ListMode,
     total: u32,
 ) -> Result<(), AppError> {
     let (reader, limit) = (app.store().reader(), app.settings().calls.batch_max_waiting);
     let (_, mut waiting) = campaigns::count_unfinished(reader, account).await?;
-    if kind == ListMode::Replace {
+    if mode == ListMode::Replace {
         let replaced = campaigns::get(reader, account, id).await?;
         let replaced = replaced.map_or(0, |found| u64::from(found.campaign.total));
         waiting = waiting.saturating_sub(replaced);
@@ -117,21 +123,21 @@ async fn store(
     app: &App,
     account: &AccountId,
     id: &RequestId,
-    kind: ListMode,
-    roster: Roster,
+    mode: ListMode,
+    number_list: NumberList,
 ) -> Result<ImportedList, AppError> {
     let (tenant, campaign, node) = (account.clone(), id.clone(), app.settings().node.0);
     let opened = app
         .store()
         .writer()
-        .write(Lane::Live, move |tx| {
-            Box::pin(async move { campaigns::begin_list(tx, &tenant, &campaign, kind, node).await })
+        .write(WritePriority::Live, move |tx| {
+            Box::pin(async move { campaigns::begin_list(tx, &tenant, &campaign, mode, node).await })
         })
         .await?;
     if !opened {
-        return Err(rejection(app, account, id, kind).await?);
+        return Err(rejection(app, account, id, mode).await?);
     }
-    let stored = import(app, account, id, roster).await;
+    let stored = import(app, account, id, number_list).await;
     if let Err(error) = &stored {
         tracing::warn!(%error, request = %id, "failed to import a campaign's list");
         abort_import(app, account, id).await;
@@ -144,20 +150,20 @@ async fn rejection(
     app: &App,
     account: &AccountId,
     id: &RequestId,
-    kind: ListMode,
+    mode: ListMode,
 ) -> Result<AppError, AppError> {
     let found = campaigns::get(app.store().reader(), account, id).await?;
     let Some(campaign) = found.map(|found| found.campaign) else { return Ok(not_found(id)) };
-    let accepts_kind = match kind {
+    let accepts_mode = match mode {
         ListMode::Replace => campaign.state == CampaignState::Draft || campaign.cron.is_some(),
         ListMode::Append => true,
     };
-    if campaign.parent.is_none() && campaign.state.is_editable() && accepts_kind {
+    if campaign.parent.is_none() && campaign.state.is_editable() && accepts_mode {
         let detail = "the list is being copied for a run: try again shortly";
         return Ok(AppError::new(CONFLICT).with_detail(detail));
     }
     let state = campaign.state.as_str();
-    let detail = match (&campaign.parent, kind) {
+    let detail = match (&campaign.parent, mode) {
         (Some(parent), _) => format!("a run uses the list of its recurring campaign, {parent}"),
         (None, ListMode::Replace) => format!(
             "only a draft or a paused recurring campaign can have its list replaced, and this one is {state}"
@@ -179,7 +185,7 @@ async fn drop_stale_rows(app: &App, id: &RequestId) -> Result<(), StoreError> {
         let dropped = app
             .store()
             .writer()
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move { campaigns::drop_entries(tx, &campaign, max_rows).await })
             })
             .await?;
@@ -193,27 +199,27 @@ async fn import(
     app: &App,
     account: &AccountId,
     id: &RequestId,
-    mut roster: Roster,
+    mut number_list: NumberList,
 ) -> Result<ImportedList, StoreError> {
     let writer = app.store().writer();
     drop_stale_rows(app, id).await?;
     // Nothing else changes the list while it loads. A replaced list has been deleted by now.
     let listed = campaigns::listed_numbers(app.store().reader(), id).await?;
-    let parsed_count = roster.entries.len();
-    roster.entries.retain(|entry| !listed.contains(&entry.number.stored()));
-    let (before, added) = (saturating_u32(listed.len()), saturating_u32(roster.entries.len()));
+    let parsed_count = number_list.entries.len();
+    number_list.entries.retain(|entry| !listed.contains(&entry.number.stored()));
+    let (before, added) = (saturating_u32(listed.len()), saturating_u32(number_list.entries.len()));
     let imported = ImportedList {
         added,
         counts: ListCounts {
             total: before + added,
-            rejected: saturating_u32(roster.rejected.len()),
-            duplicates: roster.duplicates + saturating_u32(parsed_count) - added,
+            rejected: saturating_u32(number_list.rejected.len()),
+            duplicates: number_list.duplicates + saturating_u32(parsed_count) - added,
         },
     };
-    let entries = roster.entries.into_iter().zip(before..).map(|(entry, n)| NewEntry {
+    let entries = number_list.entries.into_iter().zip(before..).map(|(entry, n)| NewEntry {
         n,
         to_number: entry.number.stored(),
-        to_shown: entry.number.national().to_owned(),
+        to_as_entered: entry.number.national().to_owned(),
         variables: serde_json::json!(entry.variables),
         userdata: entry.userdata,
         area: entry.area,
@@ -226,8 +232,8 @@ async fn import(
         })
         .await
         .map_err(|stopped| stopped.error)?;
-    let header = (0, String::new(), roster.header);
-    let rows = roster.rejected.into_iter().map(|row| (row.line, row.reason, row.row));
+    let header = (0, String::new(), number_list.header);
+    let rows = number_list.rejected.into_iter().map(|row| (row.line, row.reason, row.row));
     let rejected = std::iter::once(header).chain(rows);
     let campaign = id.clone();
     writer
@@ -239,7 +245,7 @@ async fn import(
         .map_err(|stopped| stopped.error)?;
     let (tenant, campaign) = (account.clone(), id.clone());
     writer
-        .write_with_backpressure(Lane::Live, move |tx| {
+        .write_with_backpressure(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 campaigns::complete_list(tx, &tenant, &campaign, imported.counts).await
             })
@@ -256,7 +262,7 @@ async fn abort_import(app: &App, account: &AccountId, id: &RequestId) {
         let (tenant, campaign) = (account.clone(), id.clone());
         let writer = app.store().writer();
         writer
-            .write_with_backpressure(Lane::Live, move |tx| {
+            .write_with_backpressure(WritePriority::Live, move |tx| {
                 Box::pin(async move { campaigns::abort_list(tx, &tenant, &campaign).await })
             })
             .await

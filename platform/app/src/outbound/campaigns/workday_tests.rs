@@ -37,8 +37,8 @@ async fn a_campaign_follows_its_schedule_as_it_is_edited() {
 async fn the_national_calendar_holds_for_campaigns_that_opt_in() {
     let mut world = World::open().await;
     let national = CampaignDefinition { national_calendar: true, ..definition() };
-    let caller = world.caller::<SendNotices>();
-    let error = create::create_campaign(&world.app, &caller, &national, None).await.unwrap_err();
+    let principal = world.principal::<SendNotices>();
+    let error = create::create_campaign(&world.app, &principal, &national, None).await.unwrap_err();
     assert_eq!(error.field.as_deref(), Some("nationalCalendar"), "none is set");
 
     let mut settings = world.app.settings().clone();

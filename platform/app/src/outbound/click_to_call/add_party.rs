@@ -13,44 +13,44 @@ use crate::compliance::caller_id_pools;
 use crate::conversations::{find, ownership};
 use crate::ports::{Command, CommandError};
 use crate::requests::click_spec::AddCallSpec;
-use crate::requests::gate;
+use crate::requests::policy_check;
 use crate::{App, AppError};
 
-/// Validates the request, applies the gate and dials the third party. Returns the new call's ID
-/// without waiting for an answer.
+/// Validates the request, applies the outbound policy and dials the third party. Returns the new
+/// call's ID without waiting for an answer.
 ///
 /// # Errors
 /// [`AppError`]: an invalid request; `NOT_BRIDGED`, `ALREADY_THREE`, `CONVERSATION_ENDED`; a limit;
 /// `CONVERSATION_ELSEWHERE`.
 pub async fn add_party(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     application: &ApplicationId,
     conversation: &ConversationId,
     request: &ClickRequest,
 ) -> Result<CallId, AppError> {
-    let account = caller.account();
+    let account = principal.account();
     let start = find::find_click_to_call(app, account, application, conversation, None).await?;
-    ownership::require_own_call(app, caller, &start).await?;
+    ownership::require_own_call(app, principal, &start).await?;
     app.forward_to_conversation(account, conversation).await?;
     let directory = app.directory();
     let application = directory
         .application(account, application)
         .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
-    let checked = validate::addition(request, application)?;
+    let checked = validate::validate_addition(request, application)?;
     let tenant = directory.account(account).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let pool = ("calleeCliPool", checked.callee_pool.as_deref());
-    let pooled =
+    let pool_caller_id =
         caller_id_pools::choose_requested(app, tenant, application, pool, &checked.callee).await?;
     if conversation_ends::get(app.store().reader(), account, conversation).await?.is_some() {
         return Err(AppError::new(CONVERSATION_ENDED));
     }
     find::require_local(app, &start).await?;
-    let (callee, _) = gate::check_party(
+    let (callee, _) = policy_check::check_party(
         app,
         application,
         ("callee", &checked.callee),
-        ("calleeCli", pooled.as_ref().or(checked.callee_cli.as_ref())),
+        ("calleeCli", pool_caller_id.as_ref().or(checked.callee_cli.as_ref())),
         app.clock().now(),
     )?;
     let addition = AddCallSpec {
@@ -61,7 +61,7 @@ pub async fn add_party(
         timeout_s: checked.timeout_s,
     };
     let Some(conversations) = app.conversations() else { return Err(AppError::new(NOT_BRIDGED)) };
-    let pacing = gate::PacingWait::new(app);
+    let pacing = policy_check::PacingWait::new(app);
     loop {
         match conversations
             .send(account, conversation, Command::AddParty(Box::new(addition.clone())))
@@ -83,7 +83,7 @@ fn to_app_error(error: CommandError) -> AppError {
         }
         CommandError::Refused(AddRefusal::AlreadyThree) => AppError::new(ALREADY_THREE),
         CommandError::Refused(AddRefusal::Ended) => AppError::new(CONVERSATION_ENDED),
-        CommandError::Busy(busy) => gate::busy_error(busy),
+        CommandError::Busy(busy) => policy_check::busy_error(busy),
         CommandError::Stream(_) => AppError::new(INTERNAL),
     }
 }

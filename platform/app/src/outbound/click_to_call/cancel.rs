@@ -4,7 +4,7 @@
 use yunling_domain::{ApplicationId, ConversationId};
 use yunling_store::conversations::conversation_ends;
 use yunling_store::conversations::conversation_starts::ConversationStart;
-use yunling_store::{Lane, StoreError, attempts};
+use yunling_store::{StoreError, WritePriority, attempts};
 
 use crate::auth::{Dial, Granted, PageGrant};
 use crate::conversations::{find, ownership};
@@ -21,14 +21,14 @@ use crate::{App, AppError};
 /// `UNKNOWN_APPLICATION`, `NOT_FOUND`; `SCOPE_MISSING` if an agent cancels another user's call.
 pub async fn cancel(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     application: &ApplicationId,
     conversation: &ConversationId,
     page: Option<&PageGrant>,
 ) -> Result<(), AppError> {
-    let account = caller.account();
+    let account = principal.account();
     let start = find::find_any(app, account, application, conversation, page).await?;
-    ownership::require_own_call(app, caller, &start).await?;
+    ownership::require_own_call(app, principal, &start).await?;
     // Not forwarded: the mark works even if the conversation's node is unreachable.
     let local = app
         .conversations()
@@ -56,7 +56,7 @@ async fn mark_cancelled(app: &App, start: &ConversationStart) -> Result<(), Stor
     let (request, conversation) = (start.request.clone(), start.conversation.clone());
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 let (account, request, conversation) = (&account, &request, &conversation);
                 if !attempts::mark_cancelled(tx, account, request, conversation, now).await? {

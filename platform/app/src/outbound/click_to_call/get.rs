@@ -48,10 +48,10 @@ pub struct LegView {
     pub seq: usize,
     pub call: CallId,
     /// The caller ID, in stored form.
-    pub line: String,
+    pub caller_id: String,
     /// The called number, in stored form or masked.
     pub number: String,
-    /// The published `callStatus`; `None` until the leg is dialled.
+    /// The public API's `callStatus`; `None` until the leg is dialled.
     pub status: Option<CallStatus>,
     /// The time of the first dial.
     pub started_at: Option<Micros>,
@@ -59,7 +59,7 @@ pub struct LegView {
     pub ring_at: Option<Micros>,
     pub answered_at: Option<Micros>,
     pub ended_at: Option<Micros>,
-    /// The published `cause`, once the leg has ended.
+    /// The public API's `cause`, once the leg has ended.
     pub cause: Option<String>,
     /// The final SIP status, once the leg has ended.
     pub sip_code: Option<u16>,
@@ -71,12 +71,12 @@ pub struct LegView {
 /// `UNKNOWN_APPLICATION`; `NOT_FOUND`, also for a conversation that belongs to another owner.
 pub async fn get(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     application: &ApplicationId,
     conversation: &ConversationId,
     page: Option<&PageGrant>,
 ) -> Result<ConversationView, AppError> {
-    let account = caller.account();
+    let account = principal.account();
     let start = find::find_click_to_call(app, account, application, conversation, page).await?;
     app.forward_to_conversation(account, conversation).await?;
     let reader = app.store().reader();
@@ -112,7 +112,7 @@ pub async fn get(
             }
         }
     };
-    if start.masked && !number_privacy::can_see_numbers(caller) {
+    if start.masked && !number_privacy::can_see_numbers(principal) {
         for leg in legs.iter_mut().filter(|leg| leg.call != start.caller_call) {
             leg.number = number_privacy::mask_stored(&leg.number);
         }
@@ -120,7 +120,7 @@ pub async fn get(
     }
     let mut recording = recordings::summary_for_conversation(app, account, conversation).await?;
     // The link alone grants access to the recording.
-    if !caller.scopes().includes(Scope::ReadRecordings)
+    if !principal.scopes().includes(Scope::ReadRecordings)
         && let Some(recording) = &mut recording
     {
         recording.url = None;
@@ -132,7 +132,7 @@ fn legs_from_live(live: &ConversationState) -> Vec<LegView> {
     let view = |leg: &LiveLeg| LegView {
         seq: leg.party.0.into(),
         call: leg.call.clone(),
-        line: leg.line.clone(),
+        caller_id: leg.caller_id.clone(),
         number: leg.number.clone(),
         status: Some(leg.status),
         started_at: Some(leg.started_at),
@@ -149,7 +149,7 @@ fn legs_from_cdrs(calls: &[Cdr]) -> Vec<LegView> {
     let view = |(seq, record): (usize, &Cdr)| LegView {
         seq,
         call: record.call_id.clone(),
-        line: record.from_number.clone(),
+        caller_id: record.from_number.clone(),
         number: record.to_number.clone(),
         status: Some(CallStatus::Completed),
         started_at: Some(record.started_at),
@@ -166,7 +166,7 @@ fn legs_from_attempts(attempts: &[Attempt]) -> Vec<LegView> {
     let view = |(seq, attempt): (usize, &Attempt)| LegView {
         seq,
         call: attempt.queued.call_id.clone(),
-        line: attempt.queued.from_number.clone().unwrap_or_default(),
+        caller_id: attempt.queued.from_number.clone().unwrap_or_default(),
         number: attempt.queued.to_number.clone(),
         status: status(attempt),
         started_at: attempt.invited_at,

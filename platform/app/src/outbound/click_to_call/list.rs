@@ -38,17 +38,17 @@ pub struct ConversationSummary {
 /// `UNKNOWN_APPLICATION`; `BAD_PARAMETER` for an invalid cursor.
 pub async fn list(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     application: &ApplicationId,
     filter: ConversationStartFilter,
-    visitor: Option<&auth::PageGrant>,
+    page_grant: Option<&auth::PageGrant>,
     page: &PageRequest,
 ) -> Result<Page<ConversationSummary>, AppError> {
-    let account = caller.account();
+    let account = principal.account();
     if app.directory().application(account, application).is_none() {
         return Err(AppError::new(UNKNOWN_APPLICATION));
     }
-    let subject = visitor.map(|page| page.subject.clone());
+    let subject = page_grant.map(|page| page.subject.clone());
     let filter = ConversationStartFilter { subject: subject.or(filter.subject), ..filter };
     let reader = app.store().reader();
     let found = conversation_starts::list(reader, account, application, &filter, page).await?;
@@ -65,15 +65,17 @@ pub async fn list(
     let ends = conversation_ends::get_many(reader, account, &conversations).await?;
     let mut ends: HashMap<_, _> =
         ends.into_iter().map(|end| (end.conversation.clone(), end)).collect();
-    let unknown: Vec<RequestId> = found
+    let unresolved_requests: Vec<RequestId> = found
         .rows
         .iter()
         .filter(|start| !ends.contains_key(&start.conversation))
         .filter(|start| !live.contains_key(&start.conversation))
         .map(|start| start.request.clone())
         .collect();
-    let dialled: HashMap<_, _> =
-        attempts::dialled_requests(reader, account, &unknown).await?.into_iter().collect();
+    let dialled: HashMap<_, _> = attempts::dialled_requests(reader, account, &unresolved_requests)
+        .await?
+        .into_iter()
+        .collect();
     if let Some(nodes) = app.nodes() {
         let mut by_node: HashMap<&str, Vec<_>> = HashMap::new();
         for start in &found.rows {
@@ -86,7 +88,7 @@ pub async fn list(
     let requests = requests::get_many(reader, account, &request_ids).await?;
     let mut requests: HashMap<_, _> =
         requests.into_iter().map(|request| (request.accepted.id.clone(), request)).collect();
-    let sees_all = number_privacy::can_see_numbers(caller);
+    let sees_numbers = number_privacy::can_see_numbers(principal);
     let rows = found.rows.into_iter().map(|start| {
         let end = ends.remove(&start.conversation);
         let request = requests.remove(&start.request);
@@ -100,10 +102,11 @@ pub async fn list(
         let user_data = accepted.as_ref().and_then(|request| request.userdata.clone());
         let spec =
             accepted.and_then(|request| serde_json::from_value::<ClickSpec>(request.spec).ok());
-        let (caller, callee) = spec.map(|spec| (spec.caller.shown, spec.callee)).unzip();
-        let callee = callee.map(|side| match start.masked && !sees_all {
-            true => number_privacy::mask_stored(&side.number),
-            false => side.shown,
+        let (caller, callee) =
+            spec.map(|spec| (spec.caller.number_as_entered, spec.callee)).unzip();
+        let callee = callee.map(|party| match start.masked && !sees_numbers {
+            true => number_privacy::mask_stored(&party.number),
+            false => party.number_as_entered,
         });
         ConversationSummary {
             start,

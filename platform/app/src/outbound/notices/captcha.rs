@@ -1,5 +1,6 @@
-//! VoiceCaptchas: accepts a request for one call that reads out a code (RESOLUTIONS, captcha).
-//! Captchas have their own lane, ahead of notices and batches, with a short maximum wait.
+//! VoiceCaptchas: accepts a request for one call that reads out a code (docs/spec/RESOLUTIONS.md,
+//! captcha). Captchas have their own dial priority, ahead of notices and batches, with a short
+//! maximum wait.
 
 use yunling_domain::Lang;
 use yunling_domain::contents::NoticeSpec;
@@ -13,20 +14,21 @@ use crate::outbound::notices;
 use crate::requests::fields::{FieldText, json_fields, optional, parse_dialable_number, required};
 use crate::{App, AppError, requests};
 
-/// The request's fields, named as in the published interface.
+/// The request's fields, named as in the public API.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct CaptchaRequest {
     pub appid: FieldText,
     pub code: FieldText,
     pub to: FieldText,
     pub from: FieldText,
-    /// Additive `fromPool`: a caller-ID pool, instead of `from`.
+    /// `fromPool`, an extension to the original API: a caller-ID pool, instead of `from`.
     pub from_pool: FieldText,
     pub lang: FieldText,
     pub userdata: FieldText,
-    /// Additive `cdrUrl`: where the result callback goes, instead of the application's URL.
+    /// `cdrUrl`, an extension to the original API: where the result callback goes, instead of the
+    /// application's URL.
     pub cdr_url: FieldText,
-    /// Additive `statusUrl`.
+    /// `statusUrl`, an extension to the original API.
     pub status_url: FieldText,
 }
 
@@ -52,39 +54,40 @@ impl CaptchaRequest {
     }
 }
 
-/// Validates a captcha request, checks the gate, and stores the request and its attempt in one
-/// transaction.
+/// Validates a captcha request, checks the outbound policy, and stores the request and its attempt
+/// in one transaction.
 ///
 /// # Errors
 /// [`AppError`]: `-3` for the appid, `-2` for a missing field, `-4` for an invalid one, `-5` and
 /// `-6` as for a notice. A rejected request causes no call and no callback.
 pub async fn submit_captcha(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     request: &CaptchaRequest,
-    envelope: RequestMetadata,
+    metadata: RequestMetadata,
 ) -> Result<AcceptedCall, AppError> {
     let times = app.settings().calls.captcha_times;
     let check = |_: &_, _: &_| validate_request(request, times);
     notices::submit::submit_single(
         app,
         SingleCallKind::Captcha,
-        caller,
+        principal,
         &request.appid,
         check,
-        envelope,
+        metadata,
     )
     .await
 }
 
-/// Reports missing fields before invalid ones, each in the published order.
+/// Reports missing fields before invalid ones, each in the order of the API specification.
 fn validate_request(
     request: &CaptchaRequest,
     times: u8,
 ) -> Result<ValidatedNotice<Callee>, AppError> {
     let code = required("code", &request.code)?;
     let to = required("to", &request.to)?;
-    let code = parameter::captcha_code(code.trim()).map_err(requests::fields::parameter_error)?;
+    let code =
+        parameter::validate_captcha_code(code.trim()).map_err(requests::fields::parameter_error)?;
     let to = validate::parse_callee(to)?;
     let from = optional("from", &request.from)?
         .map(|text| parse_dialable_number("from", text))
@@ -92,7 +95,7 @@ fn validate_request(
     let lang = optional("lang", &request.lang)?
         .map_or(Ok(Lang::default()), |text| validate::parse_lang("lang", text))?;
     let userdata = optional("userdata", &request.userdata)?
-        .map(parameter::userdata)
+        .map(parameter::validate_userdata)
         .transpose()
         .map_err(requests::fields::parameter_error)?;
     Ok(ValidatedNotice {

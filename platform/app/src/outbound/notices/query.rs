@@ -19,13 +19,13 @@ use crate::{App, AppError};
 /// `NOT_FOUND`, also for another account's request.
 pub async fn get(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     id: &RequestId,
 ) -> Result<Request, AppError> {
-    let found = requests::get(app.store().reader(), caller.account(), id).await?;
+    let found = requests::get(app.store().reader(), principal.account(), id).await?;
     let mut found = found
         .ok_or_else(|| AppError::new(NOT_FOUND).with_detail(format!("request {id} not found")))?;
-    number_privacy::mask_request(caller, &mut found);
+    number_privacy::mask_request(principal, &mut found);
     Ok(found)
 }
 
@@ -36,28 +36,28 @@ pub async fn get(
 /// `NOT_FOUND` if the account has no such request; `BAD_PARAMETER` for an invalid cursor.
 pub async fn list_calls(
     app: &App,
-    caller: &Granted<ReadCalls>,
+    principal: &Granted<ReadCalls>,
     request: &RequestId,
     page: &PageRequest,
 ) -> Result<Page<CallView>, AppError> {
-    let found = get(app, caller, request).await?;
+    let found = get(app, principal, request).await?;
     let reader = app.store().reader();
     let is_bulk = matches!(found.accepted.kind, RequestKind::Batch | RequestKind::Campaign);
     // Read before the CDRs, so that a call that ends between the two reads is found there.
     let attempts = if is_bulk {
         Vec::new()
     } else {
-        attempts::for_request(reader, caller.account(), request).await?
+        attempts::for_request(reader, principal.account(), request).await?
     };
     let filter = CallFilter { request_id: Some(request.clone()), ..CallFilter::default() };
-    let mut ended = calls::list(reader, caller.account(), &filter, page).await?;
-    number_privacy::mask_cdrs(app, caller, &mut ended.rows).await?;
+    let mut ended = calls::list(reader, principal.account(), &filter, page).await?;
+    number_privacy::mask_cdrs(app, principal, &mut ended.rows).await?;
     let mut rows: Vec<CallView> =
         ended.rows.into_iter().map(|record| CallView::Ended(Box::new(record))).collect();
     if rows.is_empty() {
         for mut attempt in attempts {
             if attempt.state != AttemptState::Ended {
-                number_privacy::mask_attempt(app, caller, &mut attempt).await?;
+                number_privacy::mask_attempt(app, principal, &mut attempt).await?;
                 rows.push(CallView::Live(Box::new(attempt)));
             }
         }

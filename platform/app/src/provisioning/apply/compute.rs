@@ -231,15 +231,20 @@ fn merge_secrets(
 ) -> MergedSecrets {
     let mut merged = MergedSecrets::default();
     for &(name, rule) in secrets_of(resource.kind) {
-        let given = resource.secrets.iter().find(|(of, _)| *of == name).map(|(_, secret)| secret);
+        let given = resource
+            .secrets
+            .iter()
+            .find(|(given_name, _)| *given_name == name)
+            .map(|(_, secret)| secret);
         let stored = row.and_then(|row| row.secrets.get(&name));
         let base = bases.get(&name);
         let unchanged = if resource.unchanged_secrets.contains(&name) { stored } else { None };
-        let file = given.map(fingerprint_of).or_else(|| unchanged?.fingerprint().cloned());
+        let file_fingerprint =
+            given.map(fingerprint_of).or_else(|| unchanged?.fingerprint().cloned());
         let fingerprints = Fingerprints {
             base,
             stored: stored.and_then(|stored| stored.fingerprint()),
-            file: file.as_ref(),
+            file: file_fingerprint.as_ref(),
         };
         let verdict = decide_secret(rule, fingerprints, options.force);
         let effect = match verdict {
@@ -264,11 +269,14 @@ fn merge_secrets(
                 merged.retained.extend(stored.map(|stored| (name, stored.clone())));
             }
         }
-        let next_base =
-            if verdict == SecretAction::Conflict { base.cloned() } else { file.clone() };
-        merged.base.extend(next_base.map(|fingerprint_of| (name, fingerprint_of)));
+        let next_base = if verdict == SecretAction::Conflict {
+            base.cloned()
+        } else {
+            file_fingerprint.clone()
+        };
+        merged.base.extend(next_base.map(|fingerprint| (name, fingerprint)));
         if let Some(effect) = effect {
-            let fingerprint = file.filter(|_| effect == SecretEffect::Set);
+            let fingerprint = file_fingerprint.filter(|_| effect == SecretEffect::Set);
             step.secrets.push(SecretChange { name, effect, fingerprint });
         }
     }

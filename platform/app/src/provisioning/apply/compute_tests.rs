@@ -29,13 +29,13 @@ fn plan_of(stored: &[StoredDoc], files: &[DocumentFile], options: PlanOptions) -
 /// Stores a plan's writes, with fake sealed secrets.
 fn execute(stored: &mut Vec<StoredDoc>, plan: Plan) {
     for step in plan.steps {
-        let at = stored.iter().position(|row| {
+        let index = stored.iter().position(|row| {
             (row.kind, row.account.as_str(), row.key.as_str())
                 == (step.kind, step.account.as_str(), step.key.as_str())
         });
         match step.write {
             None => {}
-            Some(Write::Delete) => drop(stored.remove(at.unwrap())),
+            Some(Write::Delete) => drop(stored.remove(index.unwrap())),
             Some(Write::Put(put)) => {
                 let Put { mut row, new_secrets, .. } = *put;
                 for (name, secret) in new_secrets {
@@ -44,8 +44,8 @@ fn execute(stored: &mut Vec<StoredDoc>, plan: Plan) {
                         .map_or_else(|| Fingerprint::from_text("minted"), fingerprint_secret);
                     row.secrets.insert(name, sealed(fingerprint));
                 }
-                match at {
-                    Some(at) => stored[at] = row,
+                match index {
+                    Some(index) => stored[index] = row,
                     None => stored.push(row),
                 }
             }
@@ -219,21 +219,24 @@ fn prune_requires_an_explicit_set_name() {
 
 #[test]
 fn dangling_reference_is_reported_with_its_location() {
-    let line = "accounts: [{ sid: a, caller_ids: [{ number: \"13800100001\", trunk: t, applications: [x] }] }]\n";
-    let plan = plan_of(&[], &[file(line)], NO_FORCE);
+    let tenant_yaml = "accounts: [{ sid: a, caller_ids: [{ number: \"13800100001\", trunk: t, applications: [x] }] }]\n";
+    let plan = plan_of(&[], &[file(tenant_yaml)], NO_FORCE);
     let messages: Vec<String> =
         plan.problems.iter().map(|p| format!("{}: {}", p.at, p.problem)).collect();
     insta::assert_snapshot!(messages.join("\n"));
     let stored = applied(TRUNK);
-    let without = line.replace(", applications: [x]", "");
+    let without_applications = tenant_yaml.replace(", applications: [x]", "");
     assert!(
-        plan_of(&stored, &[file(&without)], NO_FORCE).problems.is_empty(),
+        plan_of(&stored, &[file(&without_applications)], NO_FORCE).problems.is_empty(),
         "a stored trunk will do"
     );
-    let lines =
-        plan_of(&stored, &[DocumentFile { set: "lines".into(), ..file(&without) }], NO_FORCE);
+    let caller_id_plan = plan_of(
+        &stored,
+        &[DocumentFile { set: "lines".into(), ..file(&without_applications) }],
+        NO_FORCE,
+    );
     let mut stored = stored;
-    execute(&mut stored, lines);
+    execute(&mut stored, caller_id_plan);
     let gone = plan_of(&stored, &[file("trunks: []\n")], PRUNE);
     assert_eq!(gone.problems.len(), 1, "a trunk that a line needs does not go: {gone}");
 }
@@ -277,9 +280,9 @@ fn a_sid_or_inbound_number_of_another_account_is_refused() {
     let mut stored = Vec::new();
     execute(&mut stored, plan_of(&[], &[file(&account("a", "x", "01080001001"))], NO_FORCE));
     assert!(problems_of(&stored, &account("b", "y", "01080001002")).is_empty());
-    let same = account("b", "x", "+86 10 8000 1001");
+    let duplicate = account("b", "x", "+86 10 8000 1001");
     assert_eq!(
-        problems_of(&stored, &same),
+        problems_of(&stored, &duplicate),
         [
             "sid \"x\" is used by another account",
             "number \"01080001001\" is used by another account"
@@ -287,9 +290,9 @@ fn a_sid_or_inbound_number_of_another_account_is_refused() {
     );
 
     // Duplicates that an earlier release stored do not keep a node from applying its files.
-    execute(&mut stored, plan_of(&[], &[file(&same)], NO_FORCE));
-    assert!(problems_of(&stored, &same).is_empty());
-    assert_eq!(problems_of(&stored, &same.replace("sid: x", "sid: x, name: new")).len(), 1);
+    execute(&mut stored, plan_of(&[], &[file(&duplicate)], NO_FORCE));
+    assert!(problems_of(&stored, &duplicate).is_empty());
+    assert_eq!(problems_of(&stored, &duplicate.replace("sid: x", "sid: x, name: new")).len(), 1);
 }
 
 #[test]

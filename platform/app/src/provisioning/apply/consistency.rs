@@ -78,14 +78,13 @@ impl<'a> Rules<'a> {
     /// Returns the invalid field and the cause. Never names the other account.
     fn check(&self, id: ResourceId<'a>) -> Option<(String, String)> {
         let (kind, _, key) = id;
-        let is_shared =
-            self.account_counts.get(&(kind, key)).is_some_and(|account_counts| *account_counts > 1);
-        let taken = |field: &str| {
+        let is_shared = self.account_counts.get(&(kind, key)).is_some_and(|count| *count > 1);
+        let already_used = |field: &str| {
             Some((field.to_owned(), format!("{field} {key:?} is used by another account")))
         };
         let field = match kind {
-            ResourceKind::Application if is_shared => return taken("sid"),
-            ResourceKind::InboundNumber if is_shared => return taken("number"),
+            ResourceKind::Application if is_shared => return already_used("sid"),
+            ResourceKind::InboundNumber if is_shared => return already_used("number"),
             ResourceKind::InboundNumber => "to",
             ResourceKind::Queue => "when_nobody",
             ResourceKind::Flow => "steps",

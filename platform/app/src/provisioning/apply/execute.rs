@@ -9,7 +9,7 @@ use yunling_store::config::resources::NewResource;
 use yunling_store::config::{media_blobs, resources};
 use yunling_store::requests::idempotency;
 use yunling_store::requests::idempotency::{KeyState, StoredResponse};
-use yunling_store::{DatabaseTransaction, Lane, StoreError};
+use yunling_store::{DatabaseTransaction, StoreError, WritePriority};
 
 use super::compute::{PlanOptions, compute, compute_removal};
 use super::plan::{Action, Plan, Problem, Put, Step, Write};
@@ -186,7 +186,7 @@ async fn store_media(app: &App, plan: &mut Plan) -> Result<(), StoreError> {
         {
             app.store()
                 .writer()
-                .write_with_backpressure(Lane::Bulk, move |tx| {
+                .write_with_backpressure(WritePriority::Bulk, move |tx| {
                     Box::pin(async move { media_blobs::put(tx, &stored_name, blob).await })
                 })
                 .await?;
@@ -314,7 +314,7 @@ async fn commit(
     let written = app
         .store()
         .writer()
-        .write_with_backpressure(Lane::Live, move |tx| {
+        .write_with_backpressure(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 if resources::lock_config_version(tx).await? != version {
                     return Ok(None);

@@ -68,7 +68,7 @@ async fn external_change_is_detected_by_version() {
         .app
         .store()
         .writer()
-        .write(Lane::Live, |tx| {
+        .write(WritePriority::Live, |tx| {
             Box::pin(async move { resources::delete(tx, "trunk", "", "carrier-a").await })
         })
         .await
@@ -180,7 +180,7 @@ async fn documents_import_audio_and_preserve_api_uploads() {
     assert!(plan.problems[0].problem.contains("truncated"), "{plan}");
 
     // An upload through the API stays in place until the document changes.
-    let caller = Operator::authenticated("test").in_account(AccountId::new("a"));
+    let principal = Operator::authenticated("test").in_account(AccountId::new("a"));
     let upload = Upload {
         application: ApplicationId::new("b"),
         name: "x".to_owned(),
@@ -188,7 +188,7 @@ async fn documents_import_audio_and_preserve_api_uploads() {
         level: yunling_assets::LevelMode::Normalised,
         condition: Precondition::Unconditional,
     };
-    media::upload(&world.app, &caller, upload).await.unwrap();
+    media::upload(&world.app, &principal, upload).await.unwrap();
     let uploaded = sha256();
     world.apply(&document("file: hello.mp3, normalise: false")).await.unwrap();
     assert_eq!(sha256(), uploaded);
@@ -196,13 +196,13 @@ async fn documents_import_audio_and_preserve_api_uploads() {
 
 /// `deploy/tenant.yaml`, with the commented examples under the account enabled.
 fn example_tenant() -> String {
-    let manual = include_str!("../../../../../deploy/tenant.yaml");
+    let text = include_str!("../../../../../deploy/tenant.yaml");
     let is_yaml = |line: &str| {
         let key = line.split_once(':').map_or("", |(key, _)| key);
         line.starts_with("  ")
             || !key.is_empty() && key.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_')
     };
-    let (before, examples) = manual.split_at(manual.find("    # caller_id_pools:").unwrap());
+    let (before, examples) = text.split_at(text.find("    # caller_id_pools:").unwrap());
     let examples = examples.lines().filter_map(|line| line.strip_prefix("    # "));
     let examples = examples.filter(|line| is_yaml(line)).map(|line| format!("    {line}\n"));
     let media = "        media: [{ name: prompt1.wav, file: ./prompt1.wav }]\n";

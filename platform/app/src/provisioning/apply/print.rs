@@ -19,14 +19,14 @@ impl fmt::Display for Plan {
         for problem in &self.problems {
             writeln!(f, "  ✗ {}: {}", problem.at, problem.problem)?;
         }
-        let open = self.steps.iter().filter(|step| step.has_open_conflict()).count();
+        let open_conflicts = self.steps.iter().filter(|step| step.has_open_conflict()).count();
         write!(
             f,
             "{} to create, {} to change, {} to delete, {} with conflicts, {} unchanged",
             self.count(Action::Create),
             self.count(Action::Change) + self.count(Action::Adopt),
             self.count(Action::Delete),
-            open,
+            open_conflicts,
             self.count(Action::Unchanged)
         )?;
         if !self.problems.is_empty() {

@@ -54,9 +54,10 @@ pub async fn create(
     let response = idempotency
         .clone()
         .map(|key| key.with_response(&account, kind.list_name(), &CreatedSid { sid: sid.clone() }));
-    let sent = SubmittedDocument::Json(document);
-    let put = put_idempotent(app, editor, (kind, &sid), sent, Precondition::MustNotExist, response)
-        .await?;
+    let submitted = SubmittedDocument::Json(document);
+    let put =
+        put_idempotent(app, editor, (kind, &sid), submitted, Precondition::MustNotExist, response)
+            .await?;
     match (put, &idempotency) {
         (Some(put), _) => Ok(CreateOutcome { put, replayed: false }),
         // A concurrent duplicate of this request committed first.

@@ -4,7 +4,7 @@ use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::config::resources;
 use yunling_store::config::resources::NewResource;
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use super::query::parse_stored;
 use super::{ResourceEditor, ResourceView, get, permissions};
@@ -57,7 +57,7 @@ pub async fn detach(
     };
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 resources::upsert(tx, &new, Some(version), now).await?;
                 audit::append(tx, &entry).await?;

@@ -80,8 +80,8 @@ pub struct ResourceEditor {
 }
 
 impl From<&Granted<ReadSettings>> for ResourceReader {
-    fn from(caller: &Granted<ReadSettings>) -> Self {
-        Self { account: caller.account().to_string(), area: Area::Account }
+    fn from(principal: &Granted<ReadSettings>) -> Self {
+        Self { account: principal.account().to_string(), area: Area::Account }
     }
 }
 
@@ -92,55 +92,55 @@ impl From<&Operator> for ResourceReader {
 }
 
 impl From<&Granted<ManageAccounts>> for ResourceReader {
-    fn from(caller: &Granted<ManageAccounts>) -> Self {
-        Self { account: caller.account().to_string(), area: Area::SubAccounts }
+    fn from(principal: &Granted<ManageAccounts>) -> Self {
+        Self { account: principal.account().to_string(), area: Area::SubAccounts }
     }
 }
 
 impl From<&Granted<ManageUsers>> for ResourceReader {
-    fn from(caller: &Granted<ManageUsers>) -> Self {
-        Self { account: caller.account().to_string(), area: Area::Users }
+    fn from(principal: &Granted<ManageUsers>) -> Self {
+        Self { account: principal.account().to_string(), area: Area::Users }
     }
 }
 
 impl From<&Granted<ReadMedia>> for ResourceReader {
-    fn from(caller: &Granted<ReadMedia>) -> Self {
-        Self { account: caller.account().to_string(), area: Area::Media }
+    fn from(principal: &Granted<ReadMedia>) -> Self {
+        Self { account: principal.account().to_string(), area: Area::Media }
     }
 }
 
 impl From<&Granted<WriteSettings>> for ResourceEditor {
-    fn from(caller: &Granted<WriteSettings>) -> Self {
-        Self::new(caller, Area::Account)
+    fn from(principal: &Granted<WriteSettings>) -> Self {
+        Self::new(principal, Area::Account)
     }
 }
 
 impl From<&Granted<ManageAccounts>> for ResourceEditor {
-    fn from(caller: &Granted<ManageAccounts>) -> Self {
-        Self::new(caller, Area::SubAccounts)
+    fn from(principal: &Granted<ManageAccounts>) -> Self {
+        Self::new(principal, Area::SubAccounts)
     }
 }
 
 /// Changes to users are further restricted by [`users`](crate::accounts::users).
 impl From<&Granted<ManageUsers>> for ResourceEditor {
-    fn from(caller: &Granted<ManageUsers>) -> Self {
-        Self::new(caller, Area::Users)
+    fn from(principal: &Granted<ManageUsers>) -> Self {
+        Self::new(principal, Area::Users)
     }
 }
 
 impl From<&Granted<WriteMedia>> for ResourceEditor {
-    fn from(caller: &Granted<WriteMedia>) -> Self {
-        Self::new(caller, Area::Media)
+    fn from(principal: &Granted<WriteMedia>) -> Self {
+        Self::new(principal, Area::Media)
     }
 }
 
 impl ResourceEditor {
-    fn new<S: ScopeKind>(caller: &Granted<S>, area: Area) -> Self {
+    fn new<S: ScopeKind>(principal: &Granted<S>, area: Area) -> Self {
         Self {
-            reader: ResourceReader { account: caller.account().to_string(), area },
-            actor: caller.actor().into(),
-            is_operator: caller.is_operator(),
-            scopes: caller.scopes().clone(),
+            reader: ResourceReader { account: principal.account().to_string(), area },
+            actor: principal.actor().into(),
+            is_operator: principal.is_operator(),
+            scopes: principal.scopes().clone(),
         }
     }
 }
@@ -162,6 +162,8 @@ impl ResourceReader {
         if kind == ResourceKind::Account { key } else { &self.account }
     }
 
+    /// Loads a resource's row, if it exists.
+    ///
     /// # Errors
     /// `NOT_FOUND` for a kind outside the reader's area, and for an existing account that is not
     /// the reader's sub-account.

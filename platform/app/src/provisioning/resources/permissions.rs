@@ -40,6 +40,8 @@ const fn is_operator_assigned(kind: ResourceKind) -> bool {
     matches!(kind, ResourceKind::CallerId | ResourceKind::InboundNumber)
 }
 
+/// Checks that the editor may make the change in a plan step.
+///
 /// # Errors
 /// `OPERATORS_SETTING` with the field.
 pub(super) fn check_change(
@@ -98,11 +100,10 @@ fn check_destinations(change: &FieldChange, stored: Option<&ResourceView>) -> Re
     };
     let before = classes(stored.and_then(|stored| stored.document.get("destinations")));
     let defaults = voice_destinations();
-    let opened = classes(change.new.as_ref()).into_iter().find(|class| {
-        !before.contains(class)
-            && !defaults.iter().any(|defaults| defaults.name() == class.as_str())
+    let newly_enabled = classes(change.new.as_ref()).into_iter().find(|class| {
+        !before.contains(class) && !defaults.iter().any(|default| default.name() == class.as_str())
     });
-    match opened {
+    match newly_enabled {
         Some(class) => Err(AppError::field(
             OPERATORS_SETTING,
             "destinations",
@@ -130,17 +131,18 @@ pub(super) async fn check_create(
     if editor.is_operator {
         return Ok(());
     }
-    let own = editor.reader.account.as_str();
+    let own_account = editor.reader.account.as_str();
     if kind != ResourceKind::Account {
-        return check_quota(app, kind, own).await;
+        return check_quota(app, kind, own_account).await;
     }
     let past_credentials = credentials::list(app.store().reader(), &AccountId::new(key)).await?;
     if !past_credentials.is_empty() {
         return Err(editor.reader.not_found(kind, key));
     }
     // Concurrent requests may slightly exceed the limit.
-    let (directory, own) = (app.directory(), AccountId::new(own));
-    let children = directory.accounts().filter(|account| account.parent.as_ref() == Some(&own));
+    let (directory, own_account) = (app.directory(), AccountId::new(own_account));
+    let children =
+        directory.accounts().filter(|account| account.parent.as_ref() == Some(&own_account));
     if children.count() as u64 >= MAX_SUB_ACCOUNTS {
         return Err(limit_reached("sub-accounts", MAX_SUB_ACCOUNTS));
     }

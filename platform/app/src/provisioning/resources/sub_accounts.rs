@@ -71,8 +71,8 @@ pub(super) fn check_change(
         let detail = "the account is suspended, and only the platform operator can reactivate it";
         return Err(AppError::field(OPERATORS_SETTING, STATUS, detail));
     }
-    let limits_change = step.changes.iter().any(|change| change.field.starts_with("limits"));
-    if step.action != Action::Create && !limits_change {
+    let changes_limits = step.changes.iter().any(|change| change.field.starts_with("limits"));
+    if step.action != Action::Create && !changes_limits {
         return Ok(());
     }
     let directory = app.directory();

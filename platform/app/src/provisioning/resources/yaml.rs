@@ -15,14 +15,15 @@ impl ResourceView {
     /// # Errors
     /// `INTERNAL` if this release cannot read the document; the cause is logged.
     pub fn to_yaml(&self) -> Result<String, AppError> {
-        let failed = |error: String| {
+        let internal_error = |error: String| {
             tracing::error!(kind = %self.kind, key = %self.key, error, "failed to read a stored resource");
             AppError::new(INTERNAL)
         };
-        let mut document = to_ordered_mapping(self.kind, &self.document).map_err(failed)?;
+        let mut document = to_ordered_mapping(self.kind, &self.document).map_err(internal_error)?;
         for (name, fingerprint) in &self.secrets {
-            let shown = [("set", Value::Bool(true)), ("fingerprint", fingerprint.as_str().into())];
-            document.insert(name.as_str().into(), mapping(shown).into());
+            let redacted =
+                [("set", Value::Bool(true)), ("fingerprint", fingerprint.as_str().into())];
+            document.insert(name.as_str().into(), mapping(redacted).into());
         }
         let entries = Value::Sequence(vec![document.into()]);
         let (list, entries) = match (self.kind, self.key.split_once('/')) {
@@ -49,7 +50,8 @@ impl ResourceView {
             }
         };
         let file = mapping([("set", CONSOLE.into()), lists]);
-        let text = serde_yaml::to_string(&file).map_err(|error| failed(error.to_string()))?;
+        let text =
+            serde_yaml::to_string(&file).map_err(|error| internal_error(error.to_string()))?;
         let Self { kind, version, owner, .. } = self;
         Ok(format!("# {kind}, version {version}, managed by {owner}\n{text}"))
     }

@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use yunling_domain::AccountId;
 use yunling_domain::error_code::INTERNAL;
 use yunling_store::requests::idempotency::{KeyState, store_response};
-use yunling_store::{DatabaseTransaction, Lane, StoreError};
+use yunling_store::{DatabaseTransaction, StoreError, WritePriority};
 
 use super::{Idempotency, competing_response, find_response, sha256};
 use crate::auth::{Granted, ScopeKind};
@@ -42,19 +42,19 @@ pub(crate) struct IdempotentRequest {
 }
 
 impl IdempotentRequest {
-    /// The same key from another caller counts as a different request, because the response may
+    /// The same key from another client counts as a different request, because the response may
     /// hold secrets meant only for the first.
     pub(crate) fn new<S: ScopeKind>(
         app: &App,
-        caller: &Granted<S>,
+        principal: &Granted<S>,
         route: &'static str,
         idempotency: Option<Idempotency>,
     ) -> Self {
         let idempotency = idempotency.map(|Idempotency { key, body_sha }| {
-            let body_sha = sha256(format!("{body_sha} {}", caller.actor()).as_bytes());
+            let body_sha = sha256(format!("{body_sha} {}", principal.actor()).as_bytes());
             Idempotency { key, body_sha }
         });
-        Self { app: app.clone(), account: caller.account().clone(), route, idempotency }
+        Self { app: app.clone(), account: principal.account().clone(), route, idempotency }
     }
 
     /// Returns the original outcome if this request is a repeat.
@@ -85,15 +85,15 @@ impl IdempotentRequest {
         F: for<'t> FnOnce(&'t DatabaseTransaction) -> Work<'t> + Send + 'static,
     {
         let now = self.app.clock().now();
-        let given = self.idempotency.clone();
-        let stored_response = given.map(|idempotency_key| {
-            idempotency_key.with_response(&self.account, self.route, &self.seal(&outcome))
+        let idempotency = self.idempotency.clone();
+        let stored_response = idempotency.map(|idempotency| {
+            idempotency.with_response(&self.account, self.route, &self.seal(&outcome))
         });
         let written = self
             .app
             .store()
             .writer()
-            .write(Lane::Live, move |tx| {
+            .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     let key_state = store_response(tx, stored_response.as_ref(), now).await?;
                     if key_state == KeyState::New {
@@ -153,7 +153,7 @@ impl IdempotentRequest {
 
     /// Binds a sealed response to its key, so that it cannot be unsealed if copied to another.
     fn seal_context(&self) -> String {
-        let key = self.idempotency.as_ref().map_or("", |given| given.key.as_str());
+        let key = self.idempotency.as_ref().map_or("", |idempotency| idempotency.key.as_str());
         format!("idempotency/{}/{}/{key}", self.account, self.route)
     }
 }
@@ -169,27 +169,27 @@ mod tests {
     use crate::testing::fakes::{ACCOUNT, World};
 
     fn request_by(world: &World, actor: &str) -> IdempotentRequest {
-        let caller =
+        let principal =
             Operator::authenticated(actor).in_account::<ManageKeys>(AccountId::new(ACCOUNT));
         let idempotency = Idempotency::new("k", b"{}").unwrap();
-        IdempotentRequest::new(&world.app, &caller, "test", Some(idempotency))
+        IdempotentRequest::new(&world.app, &principal, "test", Some(idempotency))
     }
 
     #[tokio::test]
-    async fn response_is_replayed_to_the_same_caller_and_stored_sealed() {
+    async fn response_is_replayed_to_the_same_client_and_stored_sealed() {
         let world = World::open().await;
         let first = request_by(&world, "a").store_outcome("secret".to_owned()).await.unwrap();
         assert_eq!(first, IdempotentOutcome { outcome: "secret".to_owned(), replayed: false });
-        let late = request_by(&world, "a").store_outcome("another".to_owned()).await.unwrap();
-        assert_eq!(late, IdempotentOutcome { outcome: "secret".to_owned(), replayed: true });
-        let again = request_by(&world, "a");
-        assert_eq!(again.find_replay::<String>().await.unwrap(), Some(late));
+        let replay = request_by(&world, "a").store_outcome("another".to_owned()).await.unwrap();
+        assert_eq!(replay, IdempotentOutcome { outcome: "secret".to_owned(), replayed: true });
+        let repeat = request_by(&world, "a");
+        assert_eq!(repeat.find_replay::<String>().await.unwrap(), Some(replay));
         let error = request_by(&world, "b").find_replay::<String>().await.unwrap_err();
         assert_eq!(error.code, IDEMPOTENCY_CONFLICT);
 
-        let given = again.idempotency.as_ref().unwrap();
-        let key = given.stored_key(&again.account, again.route);
-        match lookup(world.app.store().reader(), &key, &given.body_sha).await.unwrap() {
+        let idempotency = repeat.idempotency.as_ref().unwrap();
+        let key = idempotency.stored_key(&repeat.account, repeat.route);
+        match lookup(world.app.store().reader(), &key, &idempotency.body_sha).await.unwrap() {
             KeyState::Completed { response, .. } => {
                 assert!(!response.contains("secret"), "{response}")
             }

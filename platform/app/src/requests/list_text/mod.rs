@@ -9,7 +9,7 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
-use yunling_domain::campaign::{Entry, Roster};
+use yunling_domain::campaign::{Entry, NumberList};
 use yunling_domain::csv::Column;
 use yunling_domain::error_code::BAD_PARAMETER;
 
@@ -82,7 +82,8 @@ fn decode(file: &[u8]) -> Result<Cow<'_, str>, AppError> {
     let invalid = |problem: &str| AppError::field(BAD_PARAMETER, "body", problem);
     if file.starts_with(b"PK\x03\x04") {
         let mut text = workbook::to_csv(file).map_err(|problem| invalid(&problem))?;
-        // The cells are exact, so the reader need not detect anything. No line is added.
+        // Declares the separator, so that the CSV reader need not detect it. The prefix adds no
+        // line, so line numbers remain row numbers.
         text.insert_str(0, "sep=,");
         return Ok(Cow::Owned(text));
     }
@@ -131,16 +132,19 @@ pub struct ImportPreview {
 
 impl ImportPreview {
     /// `texts` returns the values to show beside a number.
-    pub(crate) fn from_roster(roster: Roster, texts: impl Fn(&Entry) -> Vec<String>) -> Self {
+    pub(crate) fn from_number_list(
+        list: NumberList,
+        texts: impl Fn(&Entry) -> Vec<String>,
+    ) -> Self {
         let row = |entry: &Entry| (entry.number.national().to_owned(), texts(entry));
-        let reasons = roster.rejected.iter().take(PREVIEW_REASONS);
+        let reasons = list.rejected.iter().take(PREVIEW_REASONS);
         Self {
-            rows: roster.entries.iter().take(PREVIEW_ROWS).map(row).collect(),
-            numbers: roster.entries.len() as u64,
-            duplicates: roster.duplicates.into(),
-            rejected: roster.rejected.len() as u64,
+            rows: list.entries.iter().take(PREVIEW_ROWS).map(row).collect(),
+            numbers: list.entries.len() as u64,
+            duplicates: list.duplicates.into(),
+            rejected: list.rejected.len() as u64,
             reasons: reasons.map(|row| (row.line, row.reason.clone())).collect(),
-            columns: roster.columns,
+            columns: list.columns,
         }
     }
 }

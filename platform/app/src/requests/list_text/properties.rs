@@ -7,13 +7,13 @@ use encoding_rs::GB18030;
 use proptest::prelude::*;
 use proptest::sample::select;
 use yunling_domain::Lang;
-use yunling_domain::campaign::{CampaignContents, ContentTemplate, Roster, read_roster};
+use yunling_domain::campaign::{CampaignContents, ContentTemplate, NumberList, read_number_list};
 use yunling_domain::csv::do_not_call;
 
 use super::ListFile;
 use super::workbook::tests::workbook;
 
-fn roster(file: &ListFile) -> Roster {
+fn read_list(file: &ListFile) -> NumberList {
     let amount = ContentTemplate {
         kind: "money".to_owned(),
         content: "{金额}".to_owned(),
@@ -28,7 +28,7 @@ fn roster(file: &ListFile) -> Roster {
         repeat_key: None,
         finish_voice: None,
     };
-    read_roster(&file.text().unwrap(), &contents, |_| true, 100_000).unwrap()
+    read_number_list(&file.text().unwrap(), &contents, |_| true, 100_000).unwrap()
 }
 
 fn encode(text: &str, encoding: &str) -> ListFile {
@@ -46,7 +46,7 @@ fn encode(text: &str, encoding: &str) -> ListFile {
 
 #[derive(Debug, Clone)]
 struct Row {
-    /// From 8 on, the number is invalid.
+    /// The number's last digit. For 8 and 9, the number is made invalid.
     callee: u8,
     amount: &'static str,
     /// Written as it is, stray quotes included.
@@ -106,7 +106,7 @@ proptest! {
         ]),
     ) {
         let file = encode(&to_text(&rows, separator), encoding);
-        let read = roster(&file);
+        let read = read_list(&file);
         let counted = read.entries.len() + read.duplicates as usize + read.rejected.len();
         prop_assert_eq!(counted, rows.len());
         let is_valid =
@@ -151,24 +151,24 @@ fn untidy_list(rows: usize) -> ListFile {
 }
 
 fn campaign_rows(file: &ListFile) -> usize {
-    let read = roster(file);
-    read.entries.len() + read.duplicates as usize + read.rejected.len()
+    let list = read_list(file);
+    list.entries.len() + list.duplicates as usize + list.rejected.len()
 }
 
 #[test]
-fn a_campaign_list_costs_linearly() {
+fn campaign_list_import_cost_is_linear() {
     assert_linear(untidy_list, campaign_rows);
 }
 
 #[test]
-fn a_do_not_call_list_costs_linearly() {
+fn do_not_call_list_import_cost_is_linear() {
     assert_linear(untidy_list, |file| {
         do_not_call::rows(&file.text().unwrap()).flat_map(|row| row.numbers).count()
     });
 }
 
 #[test]
-fn a_workbook_costs_linearly() {
+fn workbook_import_cost_is_linear() {
     let sheet = |rows: usize| {
         let text = |text: &str| format!(r#"<c t="inlineStr"><is><t>{text}</t></is></c>"#);
         let row = |n: usize| format!("<row><c><v>138{n:08}</v></c><c><v>8</v></c></row>");

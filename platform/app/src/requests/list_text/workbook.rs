@@ -25,17 +25,17 @@ pub(super) fn to_csv(file: &[u8]) -> Result<String, String> {
     if names.len() > MAX_SHEETS {
         return Err(format!("the workbook has more than {MAX_SHEETS} sheets"));
     }
-    let mut found: Option<(String, String)> = None;
+    let mut data_sheet: Option<(String, String)> = None;
     for name in names {
         let text = sheet_to_csv(&mut workbook, &name)?;
-        if let (Some((first, _)), false) = (&found, text.is_empty()) {
+        if let (Some((first, _)), false) = (&data_sheet, text.is_empty()) {
             return Err(format!(
                 "the sheets {first:?} and {name:?} both have data: upload each as its own file"
             ));
         }
-        found = found.or((!text.is_empty()).then_some((name, text)));
+        data_sheet = data_sheet.or((!text.is_empty()).then_some((name, text)));
     }
-    found.map(|(_, text)| text).ok_or_else(|| "the workbook is empty".to_owned())
+    data_sheet.map(|(_, text)| text).ok_or_else(|| "the workbook is empty".to_owned())
 }
 
 fn unreadable(error: impl Display) -> String {
@@ -45,11 +45,11 @@ fn unreadable(error: impl Display) -> String {
 /// Unpacks every part, because the sizes that an archive declares may be false.
 fn check_unpacked_size(file: &[u8]) -> Result<(), String> {
     let mut archive = zip::ZipArchive::new(Cursor::new(file)).map_err(unreadable)?;
-    let mut left = MAX_UNPACKED_MIB << 20;
+    let mut remaining_bytes = MAX_UNPACKED_MIB << 20;
     for index in 0..archive.len() {
-        let mut part = archive.by_index(index).map_err(unreadable)?.take(left + 1);
+        let mut part = archive.by_index(index).map_err(unreadable)?.take(remaining_bytes + 1);
         let bytes = io::copy(&mut part, &mut io::sink()).map_err(unreadable)?;
-        left = left
+        remaining_bytes = remaining_bytes
             .checked_sub(bytes)
             .ok_or_else(|| format!("the workbook unpacks to more than {MAX_UNPACKED_MIB} MiB"))?;
     }

@@ -29,20 +29,21 @@ impl<W: Write> ArchiveWriter<W> {
 
     /// Adds a file, ignoring data appended after it is opened. A missing file is skipped.
     pub(super) fn add(&mut self, name: &str, file: &Path) -> Result<(), BackupError> {
-        let mut open = match File::open(file) {
+        let mut source_file = match File::open(file) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
             other => other.map_err(BackupError::io("cannot read", file))?,
         };
-        let meta = open.metadata().map_err(BackupError::io("cannot read", file))?;
+        let meta = source_file.metadata().map_err(BackupError::io("cannot read", file))?;
         let bytes = meta.len();
         let mut header = self.header(bytes);
-        let mut content = HashingReader::new((&mut open).take(bytes));
+        let mut content = HashingReader::new((&mut source_file).take(bytes));
         self.tar
             .append_data(&mut header, name, &mut content)
             .map_err(BackupError::io("cannot archive", file))?;
         if content.bytes != bytes {
-            let shrunk = io::Error::other("the file was truncated while it was being read");
-            return Err(BackupError::io("cannot archive", file)(shrunk));
+            let truncation_error =
+                io::Error::other("the file was truncated while it was being read");
+            return Err(BackupError::io("cannot archive", file)(truncation_error));
         }
         let sha256 = content.finish();
         self.manifest.entries.push(ManifestEntry { path: name.to_owned(), bytes, sha256 });
@@ -97,10 +98,10 @@ pub(super) fn unpack(file: &Path, destination: &Path) -> Result<Manifest, Backup
 }
 
 fn read(file: &Path, destination: Option<&Path>) -> Result<Manifest, BackupError> {
-    let open = File::open(file).map_err(BackupError::io("cannot read", file))?;
-    let mut archive = Archive::new(io::BufReader::with_capacity(1 << 20, open));
+    let archive_file = File::open(file).map_err(BackupError::io("cannot read", file))?;
+    let mut archive = Archive::new(io::BufReader::with_capacity(1 << 20, archive_file));
     let damaged = |error: io::Error| BackupError::Damaged(format!("{}: {error}", file.display()));
-    let mut found = Vec::new();
+    let mut entries = Vec::new();
     let mut manifest: Option<Manifest> = None;
     for entry in archive.entries().map_err(damaged)? {
         let mut entry = entry.map_err(damaged)?;
@@ -123,12 +124,12 @@ fn read(file: &Path, destination: Option<&Path>) -> Result<Manifest, BackupError
             Some(destination) => write_out(&mut content, &destination.join(&name))?,
         }
         let bytes = content.bytes;
-        found.push(ManifestEntry { path: name, bytes, sha256: content.finish() });
+        entries.push(ManifestEntry { path: name, bytes, sha256: content.finish() });
     }
     let manifest = manifest.ok_or_else(|| {
         BackupError::Damaged(format!("{} is missing: the archive is truncated", Manifest::NAME))
     })?;
-    compare(&found, &manifest)?;
+    compare(&entries, &manifest)?;
     Ok(manifest)
 }
 

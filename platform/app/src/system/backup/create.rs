@@ -107,8 +107,8 @@ fn write_archive(
             destination.sync_all().map_err(BackupError::io("cannot write", &path))?;
             drop(destination);
             progress("verifying the archive");
-            let found = archive::verify(&path)?;
-            if found != manifest {
+            let verified_manifest = archive::verify(&path)?;
+            if verified_manifest != manifest {
                 return Err(BackupError::Damaged("the archive failed verification".to_owned()));
             }
             temp.persist(file)?;
@@ -155,8 +155,8 @@ fn write_entries<W: Write>(
         .into_inner()
         .map_err(io::IntoInnerError::into_error)
         .map_err(BackupError::io("cannot write", path))?;
-    let (count, bytes) = (manifest.entries.len(), format_size(manifest.total_bytes()));
-    progress(&format!("{count} files, {bytes}"));
+    let (count, size_text) = (manifest.entries.len(), format_size(manifest.total_bytes()));
+    progress(&format!("{count} files, {size_text}"));
     Ok((destination, manifest))
 }
 

@@ -28,7 +28,7 @@ pub(super) fn list_files(
     data_dir: &Path,
     sqlite: Option<&Path>,
 ) -> Result<Vec<BackupFile>, BackupError> {
-    let mut found = Vec::new();
+    let mut files = Vec::new();
     let mut unvisited = vec![PathBuf::new()];
     while let Some(folder) = unvisited.pop() {
         let full_path = data_dir.join(&folder);
@@ -55,14 +55,14 @@ pub(super) fn list_files(
                     let not_utf8 = std::io::Error::other("the file name is not UTF-8");
                     return Err(BackupError::io("cannot archive", &path)(not_utf8));
                 };
-                found.push(BackupFile { name: format!("data/{name}"), path });
+                files.push(BackupFile { name: format!("data/{name}"), path });
             } else {
                 tracing::warn!(path = %path.display(), "skipped a backup entry that is not a file or folder");
             }
         }
     }
-    found.sort_by(|a, b| a.name.cmp(&b.name));
-    Ok(found)
+    files.sort_by(|a, b| a.name.cmp(&b.name));
+    Ok(files)
 }
 
 /// Whether a top-level entry of the data directory is excluded from the listing.

@@ -19,7 +19,7 @@ pub(super) struct PendingLoad {
     psql: Client,
     input: ChildStdin,
     /// The number of queued calls that will not be dialled.
-    pub(super) held: u64,
+    pub(super) held_calls: u64,
 }
 
 impl PendingLoad {
@@ -56,18 +56,18 @@ impl PendingLoad {
         let mut psql = Client::start("psql", command, dump, &manual_command)?;
         let mut input = psql.child.stdin.take().expect("standard input is piped");
 
-        let mut held = None;
+        let mut held_calls = None;
         if send_dump(&mut script.output, &mut input).await.is_ok() {
             script.wait().await?;
-            held = finalise(&mut input, &mut psql.output, hold).await;
+            held_calls = finalise(&mut input, &mut psql.output, hold).await;
         }
-        let Some(held) = held else {
+        let Some(held_calls) = held_calls else {
             drop(input);
             psql.wait().await?;
             let message = "exited before the dump was loaded".to_owned();
             return Err(BackupError::Tool { program: "psql", message });
         };
-        Ok(Self { psql, input, held })
+        Ok(Self { psql, input, held_calls })
     }
 
     pub(super) async fn commit(self) -> Result<(), BackupError> {
@@ -110,8 +110,8 @@ async fn finalise(
         .ok()?;
     let mut lines = output.lines();
     loop {
-        if let Some(held) = lines.next_line().await.ok()??.strip_prefix("held|") {
-            return held.parse().ok();
+        if let Some(held_calls) = lines.next_line().await.ok()??.strip_prefix("held|") {
+            return held_calls.parse().ok();
         }
     }
 }

@@ -12,14 +12,14 @@ pub(super) struct Mover {
     /// Distinguishes this restore from others.
     stamp: i64,
     /// Directories that hold the replaced files.
-    aside: Vec<PathBuf>,
+    aside_dirs: Vec<PathBuf>,
     /// Each move so far: from, to.
-    moved: Vec<(PathBuf, PathBuf)>,
+    moves: Vec<(PathBuf, PathBuf)>,
 }
 
 impl Mover {
     pub(super) fn new(stamp: i64) -> Self {
-        Self { stamp, aside: Vec::new(), moved: Vec::new() }
+        Self { stamp, aside_dirs: Vec::new(), moves: Vec::new() }
     }
 
     /// Moves `from` to `to`, first setting aside anything at `to`.
@@ -34,7 +34,7 @@ impl Mover {
             }
             other => other.map_err(BackupError::io("cannot move into place", to)),
         }?;
-        self.moved.push((from.to_owned(), to.to_owned()));
+        self.moves.push((from.to_owned(), to.to_owned()));
         Ok(())
     }
 
@@ -48,16 +48,16 @@ impl Mover {
         fs::create_dir_all(&folder).map_err(BackupError::io("cannot create", &folder))?;
         let to = folder.join(path.file_name().unwrap_or_default());
         fs::rename(path, &to).map_err(BackupError::io("cannot move aside", path))?;
-        self.moved.push((path.to_owned(), to));
-        if !self.aside.contains(&folder) {
-            self.aside.push(folder);
+        self.moves.push((path.to_owned(), to));
+        if !self.aside_dirs.contains(&folder) {
+            self.aside_dirs.push(folder);
         }
         Ok(())
     }
 
     pub(super) fn finish(mut self) -> Vec<PathBuf> {
-        self.moved.clear();
-        std::mem::take(&mut self.aside)
+        self.moves.clear();
+        std::mem::take(&mut self.aside_dirs)
     }
 }
 
@@ -65,10 +65,10 @@ impl Drop for Mover {
     fn drop(&mut self) {
         // Best effort: a file that cannot be moved back stays in its directory, which is then not
         // removed.
-        for (from, to) in self.moved.iter().rev() {
+        for (from, to) in self.moves.iter().rev() {
             let _ = fs::rename(to, from);
         }
-        for folder in &self.aside {
+        for folder in &self.aside_dirs {
             let _ = fs::remove_dir(folder);
         }
     }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use yunling_domain::{Micros, NodeNumber};
 use yunling_store::cluster::lease;
 use yunling_store::db::{backup, restore_target};
-use yunling_store::{Lane, OpenOptions, SchemaState, Store};
+use yunling_store::{OpenOptions, SchemaState, Store, WritePriority};
 
 use super::files::RESTORING;
 use super::load::PendingLoad;
@@ -39,9 +39,9 @@ pub struct RestoreOptions {
 pub struct RestoreReport {
     pub manifest: Manifest,
     /// The number of queued calls that will not be dialled.
-    pub held: u64,
+    pub held_calls: u64,
     /// Directories that hold the replaced data.
-    pub aside: Vec<PathBuf>,
+    pub aside_dirs: Vec<PathBuf>,
     /// The key file is in neither the archive nor the data directory, so the operator must supply
     /// it.
     pub key_is_missing: bool,
@@ -92,12 +92,12 @@ pub async fn restore(
     let damaged = |_| BackupError::Damaged(format!("invalid node number {:?}", manifest.node));
     let node: NodeNumber = manifest.node.parse().map_err(damaged)?;
     let hold = (options.queued == QueuedCalls::Hold).then_some((node, Micros(manifest.taken_at)));
-    let (held, load) = match &target {
+    let (held_calls, load) = match &target {
         Some(_) => {
             backup::check_sqlite(&copy).await?;
-            let held = finalise_sqlite(&format!("sqlite://{}", copy.display()), hold).await?;
+            let held_calls = finalise_sqlite(&format!("sqlite://{}", copy.display()), hold).await?;
             backup::checkpoint_wal(&copy).await?;
-            (held, None)
+            (held_calls, None)
         }
         None => {
             progress("restoring the database");
@@ -106,7 +106,7 @@ pub async fn restore(
                 return Err(BackupError::NodesRunning(existing.live_nodes));
             }
             let load = PendingLoad::begin(url, &copy, hold).await?;
-            (load.held, Some(load))
+            (load.held_calls, Some(load))
         }
     };
     progress("moving files into place");
@@ -130,7 +130,7 @@ pub async fn restore(
     // The other secrets are regenerated if missing.
     let key = settings.data_dir.join(Keyring::FILE_NAME);
     let key_is_missing = !key.exists();
-    Ok(RestoreReport { held, aside: mover.finish(), key_is_missing, manifest })
+    Ok(RestoreReport { held_calls, aside_dirs: mover.finish(), key_is_missing, manifest })
 }
 
 /// Migrates the restored database and clears its leases. With `hold`, also prevents queued calls
@@ -140,20 +140,22 @@ async fn finalise_sqlite(
     hold: Option<(NodeNumber, Micros)>,
 ) -> Result<u64, BackupError> {
     let store = Store::open(url, OpenOptions::default()).await?;
-    let held = store
+    let held_calls = store
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 lease::delete_all(tx).await?;
                 match hold {
-                    Some((node, taken_at)) => backup::hold_queued(tx, node, taken_at).await,
+                    Some((node, taken_at)) => {
+                        backup::mark_queued_interrupted(tx, node, taken_at).await
+                    }
                     None => Ok(0),
                 }
             })
         })
         .await;
     store.close().await?;
-    Ok(held?)
+    Ok(held_calls?)
 }
 
 fn refuse_running(settings: &Settings, database: Option<&Path>) -> Result<(), BackupError> {

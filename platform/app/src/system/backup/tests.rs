@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use tempfile::TempDir;
 use yunling_domain::Micros;
-use yunling_store::{ConnectionTrait, Lane, OpenOptions, Store, StoreError};
+use yunling_store::{ConnectionTrait, OpenOptions, Store, StoreError, WritePriority};
 
 use super::*;
 use crate::config::settings::Settings;
@@ -83,7 +83,7 @@ fn silent() -> Progress {
 
 async fn execute(store: &Store, sql: &str) {
     let sql = sql.to_owned();
-    let done = store.writer().write(Lane::Live, move |tx| {
+    let done = store.writer().write(WritePriority::Live, move |tx| {
         Box::pin(async move { Ok::<_, StoreError>(tx.execute_unprepared(&sql).await.map(drop)?) })
     });
     done.await.unwrap();
@@ -91,7 +91,7 @@ async fn execute(store: &Store, sql: &str) {
 
 async fn consume_marker(settings: &Settings) -> bool {
     let store = Store::open(&settings.database.url, OpenOptions::default()).await.unwrap();
-    let done = store.writer().write(Lane::Live, |tx| {
+    let done = store.writer().write(WritePriority::Live, |tx| {
         Box::pin(async move {
             let sql = "UPDATE meta SET value = 42 WHERE key = 'ping' AND value = 41";
             Ok::<_, StoreError>(tx.execute_unprepared(sql).await?.rows_affected() == 1)
@@ -109,7 +109,7 @@ async fn backup_round_trips() {
     assert_eq!(verify(&rig.archive()).unwrap(), manifest);
     assert_eq!(rig.files("."), ["data/recordings/1.wav", "data/secret.key", "data/y.db", "y.tar"]);
     let restored = rig.restore("new", false).await.unwrap();
-    assert!(restored.aside.is_empty() && !restored.key_is_missing, "{restored:?}");
+    assert!(restored.aside_dirs.is_empty() && !restored.key_is_missing, "{restored:?}");
     assert_eq!(rig.files("new"), ["recordings/1.wav", "secret.key", "y.db"]);
     assert!(consume_marker(&rig.settings("new")).await, "its rows are there");
 }
@@ -138,14 +138,15 @@ async fn queued_calls_are_held() {
     }
     store.close().await.unwrap();
     rig.backup(BackupSecrets::Included).await.unwrap();
-    assert_eq!(rig.restore("new", false).await.unwrap().held, 2);
+    assert_eq!(rig.restore("new", false).await.unwrap().held_calls, 2);
     let url = rig.settings("new").database.url;
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
-    let left = yunling_store::attempts::cross_tenant::unfinished(
+    let unfinished = yunling_store::attempts::cross_tenant::unfinished(
         store.reader(),
         rig.settings("new").node.0,
     );
-    let invited: Vec<_> = left.await.unwrap().iter().map(|row| row.invited_at.unwrap().0).collect();
+    let invited: Vec<_> =
+        unfinished.await.unwrap().iter().map(|row| row.invited_at.unwrap().0).collect();
     assert_eq!(invited, [NOW.0, NOW.0], "they are this node's, and are not dialled");
     store.close().await.unwrap();
 }
@@ -154,8 +155,8 @@ async fn queued_calls_are_held() {
 async fn existing_archive_is_not_overwritten() {
     let rig = Rig::new().await;
     rig.backup(BackupSecrets::LeftOut).await.unwrap();
-    let refused = rig.backup(BackupSecrets::LeftOut).await.unwrap_err();
-    assert!(matches!(refused, BackupError::Exists(..)), "{refused}");
+    let error = rig.backup(BackupSecrets::LeftOut).await.unwrap_err();
+    assert!(matches!(error, BackupError::Exists(..)), "{error}");
 }
 
 #[tokio::test]
@@ -164,12 +165,12 @@ async fn existing_data_is_replaced_only_by_force_and_set_aside() {
     rig.backup(BackupSecrets::LeftOut).await.unwrap();
     assert!(consume_marker(&rig.settings("data")).await);
     fs::write(rig.folder.path().join("data/recordings/1.wav"), "later").unwrap();
-    let refused = rig.restore("data", false).await.unwrap_err();
-    assert!(matches!(refused, BackupError::Exists(..)), "{refused}");
+    let error = rig.restore("data", false).await.unwrap_err();
+    assert!(matches!(error, BackupError::Exists(..)), "{error}");
     assert!(!consume_marker(&rig.settings("data")).await, "nothing was replaced");
     let restored = rig.restore("data", true).await.unwrap();
     let aside = format!("before-restore-{}", NOW.0);
-    assert_eq!(restored.aside, [rig.folder.path().join("./data").join(&aside)]);
+    assert_eq!(restored.aside_dirs, [rig.folder.path().join("./data").join(&aside)]);
     assert!(consume_marker(&rig.settings("data")).await, "the old rows are back");
     let replaced = fs::read(rig.folder.path().join("data").join(aside).join("recordings/1.wav"));
     assert_eq!(replaced.unwrap(), b"later");
@@ -181,18 +182,18 @@ async fn existing_data_is_replaced_only_by_force_and_set_aside() {
 async fn a_damaged_archive_is_refused_before_anything_is_replaced() {
     let rig = Rig::new().await;
     rig.backup(BackupSecrets::Included).await.unwrap();
-    let whole = fs::read(rig.archive()).unwrap();
+    let intact = fs::read(rig.archive()).unwrap();
     let find = |needle: &str| {
-        whole.windows(needle.len()).position(|window| window == needle.as_bytes()).unwrap()
+        intact.windows(needle.len()).position(|window| window == needle.as_bytes()).unwrap()
     };
     let flipped = |at: usize| {
-        let mut bytes = whole.clone();
+        let mut bytes = intact.clone();
         bytes[at] ^= 1;
         bytes
     };
     let patched = |from: &str, to: &str| {
         assert_eq!(from.len(), to.len());
-        let mut bytes = whole.clone();
+        let mut bytes = intact.clone();
         let at = find(from);
         bytes[at..at + to.len()].copy_from_slice(to.as_bytes());
         bytes
@@ -200,8 +201,8 @@ async fn a_damaged_archive_is_refused_before_anything_is_replaced() {
     let cases: [(&str, Vec<u8>, &str); 7] = [
         ("a page of the database", flipped(512 + 4_096), "does not match the manifest"),
         ("a recording", patched("one\0", "ONE\0"), "does not match the manifest"),
-        ("cut in the middle", whole[..whole.len() / 2].to_vec(), "damaged"),
-        ("cut before the manifest", whole[..find("manifest.json")].to_vec(), "truncated"),
+        ("cut in the middle", intact[..intact.len() / 2].to_vec(), "damaged"),
+        ("cut before the manifest", intact[..find("manifest.json")].to_vec(), "truncated"),
         ("of a newer format", patched("\"format\": 1", "\"format\": 9"), "use a newer release"),
         (
             "of a newer schema",
@@ -212,8 +213,8 @@ async fn a_damaged_archive_is_refused_before_anything_is_replaced() {
     ];
     for (name, bytes, expected) in cases {
         fs::write(rig.archive(), bytes).unwrap();
-        let refused = rig.restore("data", true).await.unwrap_err().to_string();
-        assert!(refused.contains(expected), "{name}: {refused}");
+        let error = rig.restore("data", true).await.unwrap_err().to_string();
+        assert!(error.contains(expected), "{name}: {error}");
         assert!(rig.files("data").iter().all(|file| !file.starts_with("before-")), "{name}");
         assert!(rig.files("data").iter().all(|file| !file.starts_with("restoring-")), "{name}");
     }
@@ -232,8 +233,8 @@ async fn path_traversal_is_rejected() {
         let mut tar = tar::Builder::new(Vec::new());
         tar.append(&header, &b"x"[..]).unwrap();
         fs::write(rig.archive(), tar.into_inner().unwrap()).unwrap();
-        let refused = rig.restore("new", false).await.unwrap_err().to_string();
-        assert!(refused.contains("leaves the target folder"), "{name}: {refused}");
+        let error = rig.restore("new", false).await.unwrap_err().to_string();
+        assert!(error.contains("leaves the target folder"), "{name}: {error}");
     }
     assert!(!Path::new("/tmp/escaped").exists());
 }
@@ -255,8 +256,8 @@ async fn a_running_node_is_neither_restored_over_nor_disturbed() {
     )
     .await
     .unwrap();
-    let refused = rig.restore("data", true).await.unwrap_err();
-    assert!(matches!(refused, BackupError::Running(_)), "{refused}");
+    let error = rig.restore("data", true).await.unwrap_err();
+    assert!(matches!(error, BackupError::Running(_)), "{error}");
     lease.release().await.unwrap();
     store.close().await.unwrap();
 }

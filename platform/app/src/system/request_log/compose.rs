@@ -20,7 +20,7 @@ pub(super) fn is_success(exchange: &Exchange) -> bool {
     exchange.status < 400 && code.is_none_or(|code| code.bytes().all(|digit| digit == b'0'))
 }
 
-pub(super) fn to_row(exchange: Exchange, caller: ApiClient, body_bytes: usize) -> ApiRequest {
+pub(super) fn to_row(exchange: Exchange, client: ApiClient, body_bytes: usize) -> ApiRequest {
     let is_success = is_success(&exchange);
     let response = &exchange.response_body;
     let response_field = |name| string_field(response, name);
@@ -47,13 +47,13 @@ pub(super) fn to_row(exchange: Exchange, caller: ApiClient, body_bytes: usize) -
     path.truncate(path.floor_char_boundary(MAX_PATH_BYTES));
     ApiRequest {
         id: exchange.id,
-        account: caller.account,
+        account: client.account,
         at: exchange.at,
         method: exchange.method,
         status: exchange.status,
         error_code: error_code.map(str::to_owned),
         latency_ms: exchange.latency_ms,
-        credential: caller.credential,
+        credential: client.credential,
         address: exchange.address,
         request_id: response_field("requestid")
             .or_else(|| response_field("conversationSid"))

@@ -45,10 +45,11 @@ pub(super) fn identify_client(
     let token = header.trim().split_once(char::is_whitespace)?.1.trim();
     if token.starts_with(browser_token::PREFIX) {
         let (account, application) = (path_account?, application.unwrap_or_default());
-        let page = browser_token::authenticate(app, token, account.as_str(), &application).ok();
-        return match page {
-            Some((known, _)) => {
-                Some(ApiClient { account, credential: Some(known.credential.to_string()) })
+        let authenticated =
+            browser_token::authenticate(app, token, account.as_str(), &application).ok();
+        return match authenticated {
+            Some((principal, _)) => {
+                Some(ApiClient { account, credential: Some(principal.credential.to_string()) })
             }
             None => unauthenticated(account),
         };
@@ -57,7 +58,7 @@ pub(super) fn identify_client(
     Some(ApiClient { account, credential: Some(credential) })
 }
 
-/// Extracts the account and application from a path of the published interface.
+/// Extracts the account and application from a path of the public API.
 fn ids_in_path(path: &str) -> (Option<AccountId>, Option<String>) {
     let path = path.split('?').next().unwrap_or_default();
     let mut segments = path.split('/').skip_while(|segment| *segment != "Accounts").skip(1);
@@ -81,12 +82,12 @@ mod tests {
             let text = format!("{user}:{token}");
             format!("Basic {}", base64::engine::general_purpose::STANDARD.encode(text))
         };
-        let own = format!("/v1/Accounts/{ACCOUNT}/VoiceNotices?x=1");
-        for (header, path, account, is_known) in [
+        let account_path = format!("/v1/Accounts/{ACCOUNT}/VoiceNotices?x=1");
+        for (header, path, account, has_credential) in [
             (Some(basic(ACCOUNT, TOKEN)), "/api/v1/calls", Some(ACCOUNT), true),
-            (Some(basic(ACCOUNT, "wrong")), own.as_str(), Some(ACCOUNT), false),
+            (Some(basic(ACCOUNT, "wrong")), account_path.as_str(), Some(ACCOUNT), false),
             (Some(basic("nobody", TOKEN)), "/api/v1/calls", None, false),
-            (None, own.as_str(), Some(ACCOUNT), false),
+            (None, account_path.as_str(), Some(ACCOUNT), false),
             (None, "/api/v1/calls", None, false),
             (Some(format!("Bearer {TOKEN}")), "/api/v1/calls", Some(ACCOUNT), true),
             (Some("Bearer eyJhbGciOi.J9.x".to_owned()), "/api/v1/calls", None, false),
@@ -95,7 +96,11 @@ mod tests {
             let found = identify_client(&world.app, header.as_ref(), path);
             let found =
                 found.map(|client| (client.account.to_string(), client.credential.is_some()));
-            assert_eq!(found, account.map(|account| (account.to_owned(), is_known)), "{path}");
+            assert_eq!(
+                found,
+                account.map(|account| (account.to_owned(), has_credential)),
+                "{path}"
+            );
         }
         let (account, application) = ids_in_path("/Accounts/a/Applications/b/ctc/Conversations?x");
         assert_eq!((account.unwrap().as_str(), application.as_deref()), ("a", Some("b")));

@@ -79,10 +79,10 @@ fn count_dropped(reason: &'static str, count: u64) {
 /// `BAD_PARAMETER` for an invalid cursor.
 pub async fn list(
     app: &App,
-    caller: &Granted<ReadAudit>,
+    principal: &Granted<ReadAudit>,
     filter: &ApiRequestFilter,
     page: &PageRequest,
 ) -> Result<Page<ApiRequest>, AppError> {
-    let (reader, account) = (app.store().reader(), caller.account());
+    let (reader, account) = (app.store().reader(), principal.account());
     Ok(api_requests::list(reader, account, filter, page, MAX_SCANNED_ROWS).await?)
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use yunling_store::requests::api_requests::ApiRequest;
 use yunling_store::requests::api_requests::cross_tenant::{insert, purge};
-use yunling_store::{BULK_ROWS, Lane, StoreError};
+use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use super::rate_limit::{LogRateLimiter, RequestClass};
 use super::{Exchange, compose, count_dropped, identify};
@@ -38,7 +38,7 @@ pub async fn run_writer(app: App) {
         let written = app
             .store()
             .writer()
-            .write(Lane::Bulk, move |tx| Box::pin(async move { insert(tx, &rows).await }))
+            .write(WritePriority::Bulk, move |tx| Box::pin(async move { insert(tx, &rows).await }))
             .await;
         if let Err(error) = written {
             tracing::warn!(%error, count, "failed to write the request log");
@@ -49,17 +49,17 @@ pub async fn run_writer(app: App) {
 
 fn admit_row(app: &App, limiter: &mut LogRateLimiter, exchange: Exchange) -> Option<ApiRequest> {
     let settings = app.settings().request_log;
-    let caller = identify::identify_client(app, exchange.authorization.as_ref(), &exchange.path)?;
-    let kind = match (&caller.credential, compose::is_success(&exchange)) {
+    let client = identify::identify_client(app, exchange.authorization.as_ref(), &exchange.path)?;
+    let kind = match (&client.credential, compose::is_success(&exchange)) {
         (None, _) => RequestClass::Unauthenticated,
         (Some(_), true) => RequestClass::Success,
         (Some(_), false) => RequestClass::Failure,
     };
-    if !limiter.admit(&caller.account, kind, exchange.at, settings.per_account_per_s) {
+    if !limiter.admit(&client.account, kind, exchange.at, settings.per_account_per_s) {
         count_dropped("pace", 1);
         return None;
     }
-    Some(compose::to_row(exchange, caller, settings.body_bytes()))
+    Some(compose::to_row(exchange, client, settings.body_bytes()))
 }
 
 /// Deletes rows past the configured retention, in batches, and returns their number.
@@ -68,15 +68,15 @@ fn admit_row(app: &App, limiter: &mut LogRateLimiter, exchange: Exchange) -> Opt
 /// The database cannot be written.
 pub async fn expire(app: &App) -> Result<u64, StoreError> {
     let days = i64::from(app.settings().request_log.keep_days);
-    let before = app.clock().now().plus_days(-days);
+    let cutoff = app.clock().now().plus_days(-days);
     let batch_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
     let mut deleted = 0;
     loop {
         let purged = app
             .store()
             .writer()
-            .write_with_backpressure(Lane::Bulk, move |tx| {
-                Box::pin(async move { purge(tx, before, batch_rows).await })
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
+                Box::pin(async move { purge(tx, cutoff, batch_rows).await })
             })
             .await?;
         deleted += purged;

@@ -1,4 +1,8 @@
-//! One agent's state: sign-in, calls, wrap-up and misses.
+//! One agent's state: sign-in, calls, wrap-up (after-call work) and missed calls.
+//!
+//! An agent is *on duty* if signed in, or configured to take calls on their PSTN phone while signed
+//! off. After a failed offer, queues *skip* the agent for a while. A *page* is a browser tab that
+//! runs the agent's WebPhone.
 
 use std::sync::Arc;
 
@@ -8,10 +12,10 @@ use crate::centre::{Agent, Name, PhoneType, Routing};
 use crate::{ApplicationId, ConversationId, Micros};
 
 /// Lets the last call's BYE or CANCEL arrive before the next INVITE.
-const GUARD_MS: i64 = 300;
-const RETRY_MS: i64 = 5_000;
+const RING_GUARD_MS: i64 = 300;
+const RETRY_SKIP_MS: i64 = 5_000;
 const OFF_DUTY_SKIP_MS: i64 = 60_000;
-const UNREACHABLE_MS: i64 = 10_000;
+const UNREACHABLE_AFTER_MS: i64 = 10_000;
 
 // Causes of automatic pauses.
 const MISSED: &str = "missed";
@@ -25,8 +29,8 @@ pub(super) struct AgentState {
     pub(super) sign_in: Option<SignIn>,
     /// More than one only if a PSTN phone is called directly while it is busy.
     pub(super) calls: Vec<ConversationId>,
-    /// The outbound entry whose customer is being dialled for this agent. Blocks only queue
-    /// routing.
+    /// The outbound queue entry (such as a call-back) whose customer is being dialled for this
+    /// agent. It blocks offers from queues, but not direct calls.
     pub(super) held_for: Option<ConversationId>,
     pub(super) is_sip_registered: bool,
     /// Set while the agent is signed in on a SIP phone that is not registered.
@@ -40,17 +44,17 @@ pub(super) struct AgentState {
     pub(super) ring_from: Micros,
     pub(super) is_talking: bool,
     wrap_up: Option<WrapUp>,
-    missed: u32,
+    missed_calls: u32,
     skip_until: Option<Micros>,
-    stored: (Activity, Option<SignIn>),
-    since: Micros,
+    last_reported: (Activity, Option<SignIn>),
+    activity_since: Micros,
 }
 
 #[derive(Debug)]
 struct WrapUp {
     since: Micros,
     until: Micros,
-    visit: Option<(ConversationId, u16)>,
+    queue_visit: Option<(ConversationId, u16)>,
 }
 
 impl AgentState {
@@ -69,10 +73,10 @@ impl AgentState {
             ring_from: now,
             is_talking: false,
             wrap_up: None,
-            missed: 0,
+            missed_calls: 0,
             skip_until: None,
-            stored: (Activity::SignedOff, None),
-            since: now,
+            last_reported: (Activity::SignedOff, None),
+            activity_since: now,
         }
     }
 
@@ -84,7 +88,7 @@ impl AgentState {
     pub(super) fn can_serve(&self, now: Micros) -> bool {
         let Some(SignIn { phone, pause, .. }) = &self.sign_in else { return self.is_on_duty() };
         let is_reloading = *phone == PhoneType::Browser
-            && self.no_page_since.is_some_and(|since| now.ms_since(since) < UNREACHABLE_MS);
+            && self.no_page_since.is_some_and(|since| now.ms_since(since) < UNREACHABLE_AFTER_MS);
         !matches!(pause.as_deref(), Some(MISSED | UNREACHABLE | NO_AUDIO | NO_MICROPHONE))
             && (self.is_phone_available(*phone) || is_reloading || self.is_talking)
     }
@@ -97,7 +101,8 @@ impl AgentState {
         }
     }
 
-    /// A registered SIP phone takes direct calls even when its agent is signed off.
+    /// Returns the phone that a call would ring now, if it is available. A registered SIP phone
+    /// takes direct calls even when its agent is signed off.
     fn phone(&self) -> Option<PhoneType> {
         let phone = match &self.sign_in {
             Some(sign_in) => sign_in.phone,
@@ -142,12 +147,12 @@ impl AgentState {
 
     pub(super) fn occupy(&mut self, id: &ConversationId, now: Micros, effects: &mut Vec<Effect>) {
         self.calls.push(id.clone());
-        self.store(now, effects);
+        self.report_change(now, effects);
     }
 
     pub(super) fn mark_bridged(&mut self, now: Micros, effects: &mut Vec<Effect>) {
         self.finish_wrap_up(now, effects);
-        (self.is_talking, self.missed) = (true, 0);
+        (self.is_talking, self.missed_calls) = (true, 0);
         self.calls_today += 1;
     }
 
@@ -162,10 +167,10 @@ impl AgentState {
         let Some(index) = self.calls.iter().position(|call| call == id) else { return };
         self.calls.remove(index);
         self.is_talking &= !self.calls.is_empty();
-        self.ring_from = now.plus_ms(GUARD_MS);
+        self.ring_from = now.plus_ms(RING_GUARD_MS);
         let skip_ms = match outcome {
             Release::Withdrawn => 0,
-            Release::Unavailable | Release::NoChannel => RETRY_MS,
+            Release::Unavailable | Release::NoChannel => RETRY_SKIP_MS,
             Release::NoAudio => {
                 self.pause(NO_AUDIO, effects);
                 0
@@ -174,7 +179,7 @@ impl AgentState {
                 routing.queues.get(queue).map_or(1, |queue| queue.pause_after_missed),
                 effects,
             ),
-            Release::Talked { visit } => {
+            Release::Talked { queue_visit: visit } => {
                 let wrap_up_s =
                     |queue: &Name| routing.queues.get(queue).map(|queue| queue.wrap_up_s);
                 let seconds = match visit {
@@ -188,9 +193,9 @@ impl AgentState {
                     self.wrap_up = Some(WrapUp {
                         since: now,
                         until: now.plus_ms(i64::from(seconds) * 1_000),
-                        visit,
+                        queue_visit: visit,
                     });
-                    self.emit("completed", Some(seconds), effects);
+                    self.emit_status("completed", Some(seconds), effects);
                 }
                 0
             }
@@ -199,12 +204,12 @@ impl AgentState {
     }
 
     /// Counts a missed call and returns how long to skip the agent, in milliseconds.
-    fn record_miss(&mut self, limit: u32, effects: &mut Vec<Effect>) -> i64 {
-        self.missed += 1;
-        if self.missed < limit {
-            return RETRY_MS;
+    fn record_miss(&mut self, pause_after: u32, effects: &mut Vec<Effect>) -> i64 {
+        self.missed_calls += 1;
+        if self.missed_calls < pause_after {
+            return RETRY_SKIP_MS;
         }
-        self.missed = 0;
+        self.missed_calls = 0;
         self.pause(MISSED, effects);
         if self.sign_in.is_some() { 0 } else { OFF_DUTY_SKIP_MS }
     }
@@ -212,7 +217,7 @@ impl AgentState {
     fn pause(&mut self, cause: &str, effects: &mut Vec<Effect>) {
         if let Some(SignIn { pause: pause @ None, .. }) = &mut self.sign_in {
             *pause = Some(cause.to_owned());
-            self.emit("pause", None, effects);
+            self.emit_status("pause", None, effects);
         }
     }
 
@@ -224,7 +229,7 @@ impl AgentState {
         effects: &mut Vec<Effect>,
     ) -> Result<(), Refused> {
         let is_in_call = !self.calls.is_empty();
-        let (name, next) = match (change, self.sign_in.clone()) {
+        let (event_name, next_sign_in) = match (change, self.sign_in.clone()) {
             (StatusChange::Login { phone, is_ready }, current) => {
                 let phone = phone.unwrap_or(self.config.phone);
                 if is_in_call && current.as_ref().is_some_and(|current| current.phone != phone) {
@@ -236,19 +241,19 @@ impl AgentState {
                 }
                 let pause = (!is_ready)
                     .then(|| current.and_then(|current| current.pause).unwrap_or_default());
-                let next = Some(SignIn { application: application.clone(), phone, pause });
+                let next_sign_in = Some(SignIn { application: application.clone(), phone, pause });
                 // Pages repeat `login` after a reload, which must not end wrap-up.
-                if next == self.sign_in {
+                if next_sign_in == self.sign_in {
                     return Ok(());
                 }
                 (self.skip_until, self.no_sip_since) = (None, None);
-                ("login", next)
+                ("login", next_sign_in)
             }
             (StatusChange::Logout, None) => return Ok(()),
             (_, None) => return Err(Refused::SignedOff),
             (StatusChange::Logout, _) if is_in_call => return Err(Refused::InCall),
             (StatusChange::Logout, _) => {
-                self.emit("logout", None, effects);
+                self.emit_status("logout", None, effects);
                 ("logout", None)
             }
             (StatusChange::Ready, Some(SignIn { phone: PhoneType::Browser, .. }))
@@ -263,20 +268,22 @@ impl AgentState {
                 ("pause", Some(SignIn { pause: Some(cause), ..current }))
             }
         };
-        if self.end_wrap_up(now, effects) || next != self.sign_in {
-            (self.sign_in, self.missed, self.idle_since) = (next, 0, now);
-            self.emit(name, None, effects);
+        if self.end_wrap_up(now, effects) || next_sign_in != self.sign_in {
+            (self.sign_in, self.missed_calls, self.idle_since) = (next_sign_in, 0, now);
+            self.emit_status(event_name, None, effects);
         }
         Ok(())
     }
 
     fn end_wrap_up(&mut self, now: Micros, effects: &mut Vec<Effect>) -> bool {
-        let Some(WrapUp { since, visit, .. }) = self.wrap_up.take() else { return false };
+        let Some(WrapUp { since, queue_visit: visit, .. }) = self.wrap_up.take() else {
+            return false;
+        };
         effects.extend(visit.map(|(conversation, visit)| Effect::WrappedUp {
             agent: Arc::clone(&self.config.number),
             conversation,
-            visit,
-            ms: now.ms_since(since),
+            queue_visit: visit,
+            duration_ms: now.ms_since(since),
         }));
         self.idle_since = now;
         true
@@ -285,7 +292,7 @@ impl AgentState {
     pub(super) fn finish_wrap_up(&mut self, now: Micros, effects: &mut Vec<Effect>) {
         if self.end_wrap_up(now, effects) {
             let is_paused = self.sign_in.as_ref().is_some_and(|sign_in| sign_in.pause.is_some());
-            self.emit(if is_paused { "pause" } else { "autoReady" }, None, effects);
+            self.emit_status(if is_paused { "pause" } else { "autoReady" }, None, effects);
         }
     }
 
@@ -295,7 +302,7 @@ impl AgentState {
             self.finish_wrap_up(now, effects);
         }
         self.check_phone(now, effects);
-        self.store(now, effects);
+        self.report_change(now, effects);
     }
 
     /// Pauses an agent whose phone cannot take calls, and resumes when the SIP phone or microphone
@@ -304,21 +311,23 @@ impl AgentState {
         let phone = self.sign_in.as_ref().map(|sign_in| sign_in.phone);
         let lacks_sip = phone == Some(PhoneType::Sip) && !self.is_sip_registered;
         self.no_sip_since = lacks_sip.then(|| self.no_sip_since.unwrap_or(now));
-        let (phone, gone_since, recoverable) = match phone {
+        let (phone, gone_since, recoverable_cause) = match phone {
             Some(phone @ PhoneType::Sip) => (phone, self.no_sip_since, UNREACHABLE),
             Some(phone @ PhoneType::Browser) => (phone, self.no_page_since, NO_MICROPHONE),
             Some(PhoneType::Pstn) | None => return,
         };
         if self.is_phone_available(phone) {
             let pause = self.sign_in.as_mut().map(|sign_in| &mut sign_in.pause);
-            if pause.is_some_and(|pause| pause.take_if(|cause| cause == recoverable).is_some()) {
+            if pause
+                .is_some_and(|pause| pause.take_if(|cause| cause == recoverable_cause).is_some())
+            {
                 self.idle_since = now;
-                self.emit("ready", None, effects);
+                self.emit_status("ready", None, effects);
             }
         } else if self.activity() == Activity::Ready {
             match gone_since {
                 None => self.pause(NO_MICROPHONE, effects),
-                Some(since) if now.ms_since(since) >= UNREACHABLE_MS => {
+                Some(since) if now.ms_since(since) >= UNREACHABLE_AFTER_MS => {
                     self.pause(UNREACHABLE, effects)
                 }
                 Some(_) => {}
@@ -326,17 +335,17 @@ impl AgentState {
         }
     }
 
-    /// Signed-off agents have no status events.
-    fn emit(&self, name: &'static str, wrap_up_s: Option<u32>, effects: &mut Vec<Effect>) {
+    /// Emits a status event, unless the agent is signed off.
+    fn emit_status(&self, name: &'static str, wrap_up_s: Option<u32>, effects: &mut Vec<Effect>) {
         let event = self.sign_in.clone().map(|sign_in| StatusEvent { name, sign_in, wrap_up_s });
         effects.extend(event.map(|event| Effect::Status(Arc::clone(&self.config.number), event)));
     }
 
-    pub(super) fn store(&mut self, now: Micros, effects: &mut Vec<Effect>) {
+    pub(super) fn report_change(&mut self, now: Micros, effects: &mut Vec<Effect>) {
         let activity = self.activity();
-        if (activity, &self.sign_in) != (self.stored.0, &self.stored.1) {
-            (self.stored, self.since) = ((activity, self.sign_in.clone()), now);
-            effects.push(Effect::Changed {
+        if (activity, &self.sign_in) != (self.last_reported.0, &self.last_reported.1) {
+            (self.last_reported, self.activity_since) = ((activity, self.sign_in.clone()), now);
+            effects.push(Effect::AgentChanged {
                 agent: Arc::clone(&self.config.number),
                 activity,
                 sign_in: self.sign_in.clone(),
@@ -349,7 +358,7 @@ impl AgentState {
             agent: Arc::clone(&self.config),
             sign_in: self.sign_in.clone(),
             activity: self.activity(),
-            since: self.since,
+            since: self.activity_since,
             phone: self.phone(),
             is_sip_registered: self.is_sip_registered,
             conversation: self.calls.first().cloned(),
@@ -357,9 +366,9 @@ impl AgentState {
         }
     }
 
-    pub(super) fn wait_for_channel(&mut self, now: Micros) {
+    pub(super) fn skip_if_pstn(&mut self, now: Micros) {
         if self.phone() == Some(PhoneType::Pstn) {
-            self.skip_until = self.skip_until.max(Some(now.plus_ms(RETRY_MS)));
+            self.skip_until = self.skip_until.max(Some(now.plus_ms(RETRY_SKIP_MS)));
         }
     }
 }

@@ -1,4 +1,8 @@
 //! The ACD's requests, events and effects.
+//!
+//! A conversation joins a queue with a [`Ticket`]. The ACD then either *offers* the call to agents,
+//! whom it reserves until the conversation releases them, or *diverts* the caller (the queue is
+//! full, closed or unstaffed). A *queue visit* is one stay of a call in a queue.
 
 use std::sync::Arc;
 
@@ -11,7 +15,7 @@ use crate::{ApplicationId, ConversationId, Micros, Number};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AcdRequest {
     Enqueue(Ticket),
-    /// Leave the queue. Offered agents are released separately.
+    /// Leave the queue. Agents who were offered the call are released separately.
     Leave {
         is_answered: bool,
     },
@@ -30,14 +34,16 @@ pub enum AcdRequest {
     Ended,
 }
 
-/// A caller's entry in a queue.
+/// A customer's entry in a queue: their priority, required skills and time of entry.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ticket {
     pub queue: Name,
-    /// Counts the conversation's queue visits, so that a stale event is recognised.
-    pub visit: u16,
+    /// Counts the times that the conversation has joined a queue, so that an event for an earlier
+    /// ticket is recognised.
+    #[serde(rename = "visit")]
+    pub seq: u16,
     pub application: ApplicationId,
-    /// 1 to 10, or [`Ticket::BACKGROUND`].
+    /// 1 to 10, or [`Ticket::BACKGROUND_PRIORITY`].
     pub priority: u32,
     pub skills: Skills,
     pub entered_at: Micros,
@@ -52,13 +58,13 @@ pub struct Ticket {
 
 impl Ticket {
     pub const DEFAULT_PRIORITY: u32 = 5;
-    /// Customers who have not been dialled yet wait behind every caller.
-    pub const BACKGROUND: u32 = 0;
+    /// The priority of customers who have not been dialled yet, who wait behind every caller.
+    pub const BACKGROUND_PRIORITY: u32 = 0;
 
     pub fn new(queue: Name, application: ApplicationId, entered_at: Micros) -> Self {
         Self {
             queue,
-            visit: 0,
+            seq: 0,
             application,
             priority: Self::DEFAULT_PRIORITY,
             skills: Skills::new(),
@@ -70,12 +76,12 @@ impl Ticket {
     }
 }
 
-/// The conditions for dialling a customer who is not on the line.
+/// When the customer of an outbound queue entry, such as a call-back, may be dialled.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Outbound {
+pub struct DialConditions {
     pub not_before: Micros,
     /// The customer's own call, which must end first.
-    pub after: Option<ConversationId>,
+    pub after_call: Option<ConversationId>,
 }
 
 /// How an agent's part in a call ended.
@@ -91,8 +97,9 @@ pub enum Release {
     NoChannel,
     /// The agent rejected a queue's call or let it ring.
     Missed { queue: Name },
-    /// Starts wrap-up. `visit` is the queue and the visit's number.
-    Talked { visit: Option<(Name, u16)> },
+    /// The agent talked, so wrap-up starts. `queue_visit` is the queue that connected the call and
+    /// the visit's number.
+    Talked { queue_visit: Option<(Name, u16)> },
 }
 
 /// An event from the ACD to a conversation.
@@ -100,12 +107,12 @@ pub enum Release {
 pub enum AcdEvent {
     /// Ring these agents. They stay reserved until released.
     Offer {
-        visit: u16,
+        ticket_seq: u16,
         agents: Vec<Assignment>,
         decision: Decision,
     },
     Diverted {
-        visit: u16,
+        ticket_seq: u16,
         exit: Exit,
     },
     Position {
@@ -122,7 +129,8 @@ pub struct Assignment {
     pub phone: PhoneType,
 }
 
-/// How a queue visit ended.
+/// How a queue visit ended. `Late` is the maximum wait, and `Nobody` means that no agent was on
+/// duty.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Exit {
@@ -184,7 +192,7 @@ pub enum Effect {
     CallBackServed(ConversationId),
     Status(Name, StatusEvent),
     /// Store the agent's state and start a period in their history.
-    Changed {
+    AgentChanged {
         agent: Name,
         activity: Activity,
         sign_in: Option<SignIn>,
@@ -192,12 +200,12 @@ pub enum Effect {
     WrappedUp {
         agent: Name,
         conversation: ConversationId,
-        visit: u16,
-        ms: i64,
+        queue_visit: u16,
+        duration_ms: i64,
     },
 }
 
-/// A published status event.
+/// An agent status event of the public API.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StatusEvent {
     pub name: &'static str,
@@ -257,7 +265,7 @@ pub struct AgentView {
 pub struct QueueView {
     pub queue: Arc<Queue>,
     pub is_open: bool,
-    /// Callers on the line.
+    /// Callers waiting on the phone.
     pub waiting: usize,
     pub longest_wait_ms: i64,
     /// Call-backs and other customers still to be dialled.

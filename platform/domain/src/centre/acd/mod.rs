@@ -1,6 +1,12 @@
 //! Automatic call distribution: one account's agents and queues.
 //!
 //! The ACD is the only owner of agent state, so no agent is offered two calls.
+//!
+//! A queue has two kinds of entry, each described by a [`Ticket`]: callers who are waiting on the
+//! phone, and *outbound* entries, which are customers to dial once an agent is free (call-backs,
+//! for example). An *offer* reserves agents and tells the conversation to ring them. To *divert* a
+//! caller is to remove them from the queue unanswered, so that the conversation routes them
+//! elsewhere.
 
 mod agent;
 mod messages;
@@ -12,7 +18,7 @@ use std::sync::Arc;
 
 use self::agent::AgentState;
 pub use self::messages::{
-    AcdEvent, AcdRequest, Activity, AgentView, Assignment, Decision, Effect, Exit, Outbound,
+    AcdEvent, AcdRequest, Activity, AgentView, Assignment, Decision, DialConditions, Effect, Exit,
     QueueView, Reason, Release, SignIn, StatusEvent, Ticket,
 };
 use self::queue::{Match, QueueState};
@@ -31,8 +37,9 @@ pub struct Acd {
     agents: Vec<AgentState>,
     queues: Vec<QueueState>,
     today: Micros,
-    /// Offers, each held until its agents' phones have cleared their last call.
-    offers: Vec<(Micros, ConversationId, AcdEvent)>,
+    /// Offers and the times to send them. Each waits until its agents' phones have cleared their
+    /// last call.
+    pending_offers: Vec<(Micros, ConversationId, AcdEvent)>,
     effects: Vec<Effect>,
 }
 
@@ -51,7 +58,7 @@ impl Acd {
             agent.config = Arc::clone(config);
             self.agents.push(agent);
         }
-        self.effects.extend(agents.into_keys().map(|agent| Effect::Changed {
+        self.effects.extend(agents.into_keys().map(|agent| Effect::AgentChanged {
             agent,
             activity: Activity::SignedOff,
             sign_in: None,
@@ -80,7 +87,7 @@ impl Acd {
         }
     }
 
-    fn index(&self, number: &str) -> Option<usize> {
+    fn agent_index(&self, number: &str) -> Option<usize> {
         self.agents.binary_search_by(|agent| (*agent.config.number).cmp(number)).ok()
     }
 
@@ -89,7 +96,7 @@ impl Acd {
         number: &str,
         apply: impl FnOnce(&mut AgentState, &mut Vec<Effect>) -> T,
     ) -> Option<T> {
-        let index = self.index(number)?;
+        let index = self.agent_index(number)?;
         Some(apply(&mut self.agents[index], &mut self.effects))
     }
 
@@ -147,12 +154,17 @@ impl Acd {
     }
 
     /// Queues a customer to be dialled when an agent is free.
-    pub fn add_outbound(&mut self, id: &ConversationId, ticket: Ticket, mut outbound: Outbound) {
+    pub fn add_outbound(
+        &mut self,
+        id: &ConversationId,
+        ticket: Ticket,
+        mut outbound: DialConditions,
+    ) {
         if let Some(queue) = self.queues.iter_mut().find(|queue| queue.config.name == ticket.queue)
         {
-            if ticket.caller.is_some() && outbound.after.is_none() {
-                let on_line = queue.callers().find(|entry| entry.ticket.caller == ticket.caller);
-                outbound.after = on_line.map(|entry| entry.id.clone());
+            if ticket.caller.is_some() && outbound.after_call.is_none() {
+                let live_call = queue.callers().find(|entry| entry.ticket.caller == ticket.caller);
+                outbound.after_call = live_call.map(|entry| entry.id.clone());
             }
             queue.insert(id, ticket, Some(outbound));
         }
@@ -169,23 +181,23 @@ impl Acd {
         match request {
             AcdRequest::Enqueue(ticket) => self.enqueue(id, ticket, now),
             AcdRequest::Leave { is_answered } => {
-                let (queue, index) = self.find(id)?;
+                let (queue, index) = self.find_entry(id)?;
                 let entry = queue.entries.remove(index)?;
                 if is_answered {
-                    queue.record_wait(now.ms_since(entry.since));
-                    let served: Vec<_> =
+                    queue.record_wait(now.ms_since(entry.waiting_since));
+                    let served_call_backs: Vec<_> =
                         queue.call_backs(&entry.ticket).map(|entry| entry.id.clone()).collect();
-                    queue
-                        .entries
-                        .retain(|other| !other.offered.is_empty() || !served.contains(&other.id));
-                    self.effects.extend(served.into_iter().map(Effect::CallBackServed));
+                    queue.entries.retain(|other| {
+                        !other.offered_agents.is_empty() || !served_call_backs.contains(&other.id)
+                    });
+                    self.effects.extend(served_call_backs.into_iter().map(Effect::CallBackServed));
                 }
             }
             AcdRequest::Position => {
-                let (queue, index) = self.find(id)?;
+                let (queue, index) = self.find_entry(id)?;
                 return Some(AcdEvent::Position {
                     position: queue.customers_ahead(index) + 1,
-                    wait_min: queue.wait_min(now.ms_since(queue.entries[index].since)),
+                    wait_min: queue.wait_min(now.ms_since(queue.entries[index].waiting_since)),
                 });
             }
             AcdRequest::Reserve(number) => {
@@ -208,20 +220,22 @@ impl Acd {
             })?,
             AcdRequest::Release(number, outcome) => {
                 if outcome == Release::NoChannel {
-                    self.agents.iter_mut().for_each(|agent| agent.wait_for_channel(now));
+                    self.agents.iter_mut().for_each(|agent| agent.skip_if_pstn(now));
                 }
                 self.with_agent(&number, |agent, effects| {
                     agent.release(id, &outcome, &routing, now, effects)
                 });
-                let (queue, index) = self.find(id)?;
+                let (queue, index) = self.find_entry(id)?;
                 let entry = &mut queue.entries[index];
-                entry.offered.remove(entry.offered.iter().position(|offered| *offered == number)?);
-                entry.tried.retain(|tried| *tried != number);
-                entry.tried.push(number);
+                entry
+                    .offered_agents
+                    .remove(entry.offered_agents.iter().position(|offered| *offered == number)?);
+                entry.tried_agents.retain(|tried| *tried != number);
+                entry.tried_agents.push(number);
             }
             AcdRequest::Ended => {
                 self.request(id, AcdRequest::Leave { is_answered: false }, now);
-                self.offers.retain(|(_, offered, _)| offered != id);
+                self.pending_offers.retain(|(_, offered, _)| offered != id);
                 for agent in &mut self.agents {
                     agent.held_for.take_if(|held| held == id);
                     while agent.calls.contains(id) {
@@ -234,7 +248,7 @@ impl Acd {
                     .flat_map(|queue| &mut queue.entries)
                     .filter_map(|entry| entry.outbound.as_mut())
                 {
-                    if outbound.after.take_if(|after| after == id).is_some() {
+                    if outbound.after_call.take_if(|after| after == id).is_some() {
                         outbound.not_before = now.plus_ms(CALL_BACK_DELAY_MS);
                     }
                 }
@@ -243,7 +257,7 @@ impl Acd {
         None
     }
 
-    fn find(&mut self, id: &ConversationId) -> Option<(&mut QueueState, usize)> {
+    fn find_entry(&mut self, id: &ConversationId) -> Option<(&mut QueueState, usize)> {
         self.queues.iter_mut().find_map(|queue| {
             let index = queue.entries.iter().position(|entry| entry.id == *id)?;
             Some((queue, index))
@@ -252,10 +266,10 @@ impl Acd {
 
     fn enqueue(&mut self, id: &ConversationId, mut ticket: Ticket, now: Micros) {
         self.request(id, AcdRequest::Leave { is_answered: false }, now);
-        let held = self
+        let reservation = self
             .agents
             .iter_mut()
-            .position(|agent| agent.held_for.take_if(|held| held == id).is_some());
+            .position(|agent| agent.held_for.take_if(|reservation| reservation == id).is_some());
         let Some(index) = self.queues.iter().position(|queue| queue.config.name == ticket.queue)
         else {
             return self.effects.push(divert(id, &ticket, Exit::Closed));
@@ -263,30 +277,35 @@ impl Acd {
         let queue = &mut self.queues[index];
         // A caller with a pending call-back takes its queue position, and the call-back is not
         // dialled meanwhile.
-        for promised in queue.call_backs(&ticket.clone()) {
-            ticket.entered_at = ticket.entered_at.min(promised.ticket.entered_at);
-            ticket.priority = ticket.priority.max(promised.ticket.priority);
-            promised.outbound.iter_mut().for_each(|outbound| outbound.after = Some(id.clone()));
+        for call_back in queue.call_backs(&ticket.clone()) {
+            ticket.entered_at = ticket.entered_at.min(call_back.ticket.entered_at);
+            ticket.priority = ticket.priority.max(call_back.ticket.priority);
+            call_back
+                .outbound
+                .iter_mut()
+                .for_each(|outbound| outbound.after_call = Some(id.clone()));
         }
         let entry = queue.insert(id, ticket, None);
-        queue.entries[entry].since = now;
+        queue.entries[entry].waiting_since = now;
         // The queue limit does not apply if a free agent can take the caller.
-        if held.is_none()
+        if reservation.is_none()
             && queue.config.max_waiting.is_some_and(|max| queue.callers().count() > max)
             && queue
                 .next_match(&self.agents, &self.routing, now)
-                .is_none_or(|found| found.entry != entry)
+                .is_none_or(|matched| matched.entry != entry)
         {
-            let refused = queue.entries.remove(entry);
-            return self.effects.extend(refused.map(|entry| divert(id, &entry.ticket, Exit::Full)));
+            let diverted = queue.entries.remove(entry);
+            return self
+                .effects
+                .extend(diverted.map(|entry| divert(id, &entry.ticket, Exit::Full)));
         }
         if let Some(member) = queue
             .members
             .iter()
-            .find(|(agent, _)| Some(*agent) == held && self.agents[*agent].is_free())
+            .find(|(agent, _)| Some(*agent) == reservation && self.agents[*agent].is_free())
         {
-            let found = queue.build_match(entry, &[*member], Reason::Reserved, &self.agents);
-            self.offer(index, found, now);
+            let matched = queue.build_match(entry, &[*member], Reason::Reserved, &self.agents);
+            self.offer(index, matched, now);
         }
     }
 
@@ -306,19 +325,19 @@ impl Acd {
             let matches = self.queues.iter().enumerate().filter_map(|(index, queue)| {
                 Some((index, queue.next_match(&self.agents, &self.routing, now)?))
             });
-            let first = matches.min_by_key(|(index, found)| {
+            let first = matches.min_by_key(|(index, matched)| {
                 let queue = &self.queues[*index];
-                let ticket = &queue.entries[found.entry].ticket;
+                let ticket = &queue.entries[matched.entry].ticket;
                 (
-                    ticket.priority == Ticket::BACKGROUND,
+                    ticket.priority == Ticket::BACKGROUND_PRIORITY,
                     Reverse(queue.config.priority),
                     ticket.entered_at,
                 )
             });
-            let Some((queue, found)) = first else { break };
-            self.offer(queue, found, now);
+            let Some((queue, matched)) = first else { break };
+            self.offer(queue, matched, now);
         }
-        let due = self.offers.extract_if(.., |(at, ..)| *at <= now);
+        let due = self.pending_offers.extract_if(.., |(at, ..)| *at <= now);
         self.effects.extend(due.map(|(_, id, offer)| Effect::Notify(id, offer)));
         std::mem::take(&mut self.effects)
     }
@@ -326,26 +345,30 @@ impl Acd {
     fn offer(&mut self, queue: usize, Match { entry, agents, decision }: Match, now: Micros) {
         let queue = &mut self.queues[queue];
         if decision.reason == Reason::Strategy {
-            queue.cursors.insert(decision.tier, agents[0] + 1);
+            queue.round_robin_cursors.insert(decision.tier, agents[0] + 1);
         }
         let entry = &mut queue.entries[entry];
-        entry.offered.clone_from(&decision.agents);
+        entry.offered_agents.clone_from(&decision.agents);
         let id = entry.id.clone();
         if entry.outbound.is_some() {
             self.agents[agents[0]].held_for = Some(id.clone());
             return self.effects.push(Effect::Dial(id));
         }
-        let at = agents.iter().map(|index| self.agents[*index].ring_from).max().unwrap_or(now);
+        let ring_at = agents.iter().map(|index| self.agents[*index].ring_from).max().unwrap_or(now);
         let agents = agents
             .into_iter()
             .filter_map(|index| self.agents[index].reserve(&id, now, &mut self.effects).ok())
             .collect();
-        self.offers.push((at, id, AcdEvent::Offer { visit: entry.ticket.visit, agents, decision }));
+        self.pending_offers.push((
+            ring_at,
+            id,
+            AcdEvent::Offer { ticket_seq: entry.ticket.seq, agents, decision },
+        ));
     }
 
     /// Returns one agent's state.
     pub fn agent(&self, number: &str) -> Option<AgentView> {
-        Some(self.agents[self.index(number)?].view())
+        Some(self.agents[self.agent_index(number)?].view())
     }
 
     /// Returns every agent's state, ordered by number.
@@ -366,7 +389,7 @@ impl Acd {
                 waiting,
                 longest_wait_ms: queue
                     .callers()
-                    .map(|entry| now.ms_since(entry.since))
+                    .map(|entry| now.ms_since(entry.waiting_since))
                     .max()
                     .unwrap_or(0),
                 to_dial: queue.customers_ahead(queue.entries.len()) - waiting,
@@ -381,8 +404,8 @@ impl Acd {
     /// preserved.
     pub fn postpone_dial(&mut self, id: &ConversationId, until: Micros) {
         self.agents.iter_mut().for_each(|agent| drop(agent.held_for.take_if(|held| held == id)));
-        let Some((queue, index)) = self.find(id) else { return };
-        queue.entries[index].offered.clear();
+        let Some((queue, index)) = self.find_entry(id) else { return };
+        queue.entries[index].offered_agents.clear();
         for outbound in queue.entries.iter_mut().filter_map(|entry| entry.outbound.as_mut()) {
             outbound.not_before = outbound.not_before.max(until);
         }
@@ -390,5 +413,5 @@ impl Acd {
 }
 
 fn divert(id: &ConversationId, ticket: &Ticket, exit: Exit) -> Effect {
-    Effect::Notify(id.clone(), AcdEvent::Diverted { visit: ticket.visit, exit })
+    Effect::Notify(id.clone(), AcdEvent::Diverted { ticket_seq: ticket.seq, exit })
 }

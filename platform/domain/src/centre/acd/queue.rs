@@ -1,17 +1,22 @@
-//! One queue: orders its callers, and chooses agents for the first one that can be served.
+//! One queue: orders its entries, and chooses agents for the first one that can be served.
+//!
+//! An entry is a caller waiting on the phone or, if `outbound` is set, a customer to dial once an
+//! agent is free, such as a call-back. The queue's *members* are its agents; those in a
+//! lower-numbered *tier* are offered calls first.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::sync::Arc;
 
 use super::agent::AgentState;
-use super::{Decision, Outbound, Reason, Ticket};
+use super::{Decision, DialConditions, Reason, Ticket};
 use crate::centre::{Agent, Name, Queue, Routing, Strategy};
 use crate::{ConversationId, Micros};
 
 /// The maximum number of phones that `ring_all` rings at once.
 const MAX_RING_ALL: usize = 50;
-/// `{wait_min}` is the mean wait of this many answered calls.
+/// The expected wait in announcements (`{wait_min}`) is based on the mean wait of this many
+/// answered calls.
 const RECENT_WAITS: usize = 10;
 
 #[derive(Debug)]
@@ -22,7 +27,7 @@ pub(super) struct QueueState {
     /// By priority, then by time of entry.
     pub(super) entries: VecDeque<Entry>,
     /// Where round robin continues in each tier.
-    pub(super) cursors: BTreeMap<u32, usize>,
+    pub(super) round_robin_cursors: BTreeMap<u32, usize>,
     recent_waits_ms: VecDeque<i64>,
 }
 
@@ -31,12 +36,12 @@ pub(super) struct Entry {
     pub(super) id: ConversationId,
     pub(super) ticket: Ticket,
     /// When this wait started. The ticket's `entered_at` may be earlier.
-    pub(super) since: Micros,
-    pub(super) outbound: Option<Outbound>,
+    pub(super) waiting_since: Micros,
+    pub(super) outbound: Option<DialConditions>,
     /// The agents currently reserved for this entry.
-    pub(super) offered: Vec<Name>,
+    pub(super) offered_agents: Vec<Name>,
     /// Agents who did not take the call, oldest first. They rank behind all others.
-    pub(super) tried: Vec<Name>,
+    pub(super) tried_agents: Vec<Name>,
 }
 
 /// An entry and the agents to offer it to, by index.
@@ -52,7 +57,7 @@ impl QueueState {
             config,
             members: Vec::new(),
             entries: VecDeque::new(),
-            cursors: BTreeMap::new(),
+            round_robin_cursors: BTreeMap::new(),
             recent_waits_ms: VecDeque::new(),
         }
     }
@@ -61,14 +66,23 @@ impl QueueState {
         &mut self,
         id: &ConversationId,
         ticket: Ticket,
-        outbound: Option<Outbound>,
+        outbound: Option<DialConditions>,
     ) -> usize {
         let order = |ticket: &Ticket| (Reverse(ticket.priority), ticket.entered_at);
         let index = self.entries.partition_point(|entry| order(&entry.ticket) <= order(&ticket));
         let tried = ticket.transferred_by.iter().cloned().collect();
         let (id, since) = (id.clone(), ticket.entered_at);
-        self.entries
-            .insert(index, Entry { id, since, ticket, outbound, offered: Vec::new(), tried });
+        self.entries.insert(
+            index,
+            Entry {
+                id,
+                waiting_since: since,
+                ticket,
+                outbound,
+                offered_agents: Vec::new(),
+                tried_agents: tried,
+            },
+        );
         index
     }
 
@@ -83,15 +97,16 @@ impl QueueState {
 
     /// Counts the customers ahead of `index`. A caller who also has a call-back counts once.
     pub(super) fn customers_ahead(&self, index: usize) -> usize {
-        let on_line: HashSet<&ConversationId> = self.callers().map(|entry| &entry.id).collect();
+        let live_calls: HashSet<&ConversationId> = self.callers().map(|entry| &entry.id).collect();
         let is_duplicate = |entry: &Entry| {
-            let own_call = entry.outbound.as_ref().and_then(|outbound| outbound.after.as_ref());
-            own_call.is_some_and(|id| on_line.contains(id))
+            let own_call =
+                entry.outbound.as_ref().and_then(|outbound| outbound.after_call.as_ref());
+            own_call.is_some_and(|id| live_calls.contains(id))
         };
         self.entries.iter().take(index).filter(|entry| !is_duplicate(entry)).count()
     }
 
-    /// Returns the callers who are on the line.
+    /// Returns the callers who are waiting on the phone, without the outbound entries.
     pub(super) fn callers(&self) -> impl Iterator<Item = &Entry> {
         self.entries.iter().filter(|entry| entry.outbound.is_none())
     }
@@ -119,64 +134,70 @@ impl QueueState {
             .entries
             .iter()
             .enumerate()
-            .filter(|(_, entry)| entry.offered.is_empty())
+            .filter(|(_, entry)| entry.offered_agents.is_empty())
             .peekable();
         waiting.peek()?;
-        let free: Vec<(usize, u32)> =
+        let free_agents: Vec<(usize, u32)> =
             self.members.iter().copied().filter(|(index, _)| agents[*index].is_free()).collect();
-        free.first()?;
+        free_agents.first()?;
         let may_dial = routing.is_open(&self.config, now);
-        // Callers with the same needs get the same result, so each set of needs is tried once.
-        let mut unservable = Vec::new();
+        // Callers with the same needs (skills and application) get the same result, so each set of
+        // needs is tried once.
+        let mut unservable_needs = Vec::new();
         for (index, entry) in waiting {
             let ticket = &entry.ticket;
             if entry.outbound.as_ref().is_some_and(|outbound| {
-                !may_dial || outbound.after.is_some() || now < outbound.not_before
+                !may_dial || outbound.after_call.is_some() || now < outbound.not_before
             }) {
                 continue;
             }
-            let last = ticket.last_agent.as_ref().filter(|last| !entry.tried.contains(last));
-            let last = last
-                .and_then(|last| {
-                    free.binary_search_by(|(index, _)| agents[*index].config.number.cmp(last)).ok()
+            let last_agent = ticket
+                .last_agent
+                .as_ref()
+                .filter(|last_agent| !entry.tried_agents.contains(last_agent));
+            let last_agent = last_agent
+                .and_then(|last_agent| {
+                    free_agents
+                        .binary_search_by(|(index, _)| agents[*index].config.number.cmp(last_agent))
+                        .ok()
                 })
-                .map(|found| free[found]);
-            let last =
-                last.filter(|(index, _)| agents[*index].config.works_for(&ticket.application));
+                .map(|found| free_agents[found]);
+            let last_agent = last_agent
+                .filter(|(index, _)| agents[*index].config.works_for(&ticket.application));
             let skills_waived = self.config.any_skill_after_s.is_some_and(|after_s| {
                 now.ms_since(ticket.entered_at) >= i64::from(after_s) * 1_000
             });
             let needs = (&ticket.skills, &ticket.application, skills_waived);
-            if last.is_none() && unservable.contains(&needs) {
+            if last_agent.is_none() && unservable_needs.contains(&needs) {
                 continue;
             }
             let qualifies = |agent: &Agent| {
                 agent.works_for(&ticket.application)
                     && (skills_waived
                         || self
-                            .skills(ticket)
+                            .required_skills(ticket)
                             .all(|(skill, level)| agent.skills.get(skill) >= Some(level)))
             };
-            let qualified: Vec<_> = free
+            let qualified: Vec<_> = free_agents
                 .iter()
                 .copied()
                 .filter(|(index, _)| qualifies(&agents[*index].config))
                 .collect();
-            let (chosen, reason) = match last {
-                Some(last) => (vec![last], Reason::LastCall),
+            let (chosen, reason) = match last_agent {
+                Some(last_agent) => (vec![last_agent], Reason::LastCall),
                 None => (self.choose(entry, &qualified, agents), Reason::Strategy),
             };
             if !chosen.is_empty() {
                 let mut found = self.build_match(index, &chosen, reason, agents);
                 found.decision = Decision {
-                    free: free.len(),
+                    free: free_agents.len(),
                     qualified: qualified.len(),
                     skills_waived,
                     ..found.decision
                 };
                 return Some(found);
             }
-            unservable.push(needs);
+            unservable_needs.push(needs);
         }
         None
     }
@@ -205,7 +226,10 @@ impl QueueState {
         Match { entry, agents: chosen.iter().map(|(index, _)| *index).collect(), decision }
     }
 
-    fn skills<'a>(&'a self, ticket: &'a Ticket) -> impl Iterator<Item = (&'a Name, &'a u32)> {
+    fn required_skills<'a>(
+        &'a self,
+        ticket: &'a Ticket,
+    ) -> impl Iterator<Item = (&'a Name, &'a u32)> {
         self.config.skills.iter().chain(&ticket.skills)
     }
 
@@ -220,19 +244,19 @@ impl QueueState {
             let by_strategy = match self.config.strategy {
                 Strategy::LongestIdle | Strategy::RingAll => 0,
                 Strategy::RoundRobin => {
-                    index.wrapping_sub(self.cursors.get(&tier).copied().unwrap_or(0))
+                    index.wrapping_sub(self.round_robin_cursors.get(&tier).copied().unwrap_or(0))
                 }
                 Strategy::FewestCalls => agent.calls_today as usize,
                 Strategy::BestSkilled => {
                     usize::MAX
                         - self
-                            .skills(&entry.ticket)
+                            .required_skills(&entry.ticket)
                             .filter_map(|(skill, _)| agent.config.skills.get(skill))
                             .sum::<u32>() as usize
                 }
             };
             (
-                entry.tried.iter().position(|tried| *tried == agent.config.number),
+                entry.tried_agents.iter().position(|tried| *tried == agent.config.number),
                 tier,
                 by_strategy,
                 agent.idle_since,

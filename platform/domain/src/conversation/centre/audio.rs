@@ -1,5 +1,10 @@
 //! Audio routing for a contact-centre call. It is derived from the state after every event, so it
 //! cannot drift.
+//!
+//! Each leg is a *line* of a phone; the SIP phone of the owner (the agent handling the customer)
+//! may have two. Lines are put into groups whose members hear each other: the main group, and a
+//! secondary group for a second line's own call. A *holding* line is one that its phone has put on
+//! hold.
 
 use super::members::{Member, MemberRole};
 use super::{Centre, Stage};
@@ -10,8 +15,8 @@ use crate::conversation::{Party, Segment};
 #[derive(Debug, Clone, Copy)]
 struct GroupLine {
     party: Party,
-    /// The first line of the same phone.
-    phone: Party,
+    /// The first line of the same phone, which identifies that phone.
+    first_line: Party,
     is_holding: bool,
 }
 
@@ -20,7 +25,7 @@ struct GroupLine {
 pub(super) struct AudioGroups {
     main: Vec<GroupLine>,
     /// A second line and the party that it has called.
-    side: Vec<GroupLine>,
+    secondary: Vec<GroupLine>,
     /// Whether the customer is in the main group, and so hears another party.
     pub(super) has_customer: bool,
 }
@@ -28,9 +33,11 @@ pub(super) struct AudioGroups {
 impl AudioGroups {
     /// Returns the other phones' lines in a line's group. A holding line has none.
     fn partners(&self, party: Party) -> impl Iterator<Item = &GroupLine> {
-        [&self.main, &self.side].into_iter().flat_map(move |group| {
-            let own = group.iter().find(|line| line.party == party && !line.is_holding);
-            group.iter().filter(move |line| own.is_some_and(|own| own.phone != line.phone))
+        [&self.main, &self.secondary].into_iter().flat_map(move |group| {
+            let own_line = group.iter().find(|line| line.party == party && !line.is_holding);
+            group.iter().filter(move |line| {
+                own_line.is_some_and(|own_line| own_line.first_line != line.first_line)
+            })
         })
     }
 
@@ -45,22 +52,23 @@ impl AudioGroups {
 }
 
 impl Centre {
-    pub(super) fn groups(&self, core: &Core) -> AudioGroups {
+    pub(super) fn audio_groups(&self, core: &Core) -> AudioGroups {
         let mut groups = AudioGroups::default();
         if !self.is_connected() {
             return groups;
         }
-        let has_line = self.second_line().is_some();
+        let has_second_line = self.second_line().is_some();
         let is_conference =
-            self.side_target().is_some_and(|second| second.role == MemberRole::IN_CONFERENCE);
+            self.secondary_target().is_some_and(|target| target.role == MemberRole::IN_CONFERENCE);
         for member in self.members.iter().filter(|member| core.is_up(member.party)) {
             let (party, is_holding) = (member.party, member.is_holding);
-            let line = GroupLine { party, phone: self.first_line_of(member).party, is_holding };
+            let line =
+                GroupLine { party, first_line: self.first_line_of(member).party, is_holding };
             match member.role {
                 MemberRole::SecondLine { .. } | MemberRole::Consulted { .. }
-                    if has_line && !is_conference =>
+                    if has_second_line && !is_conference =>
                 {
-                    groups.side.push(line)
+                    groups.secondary.push(line)
                 }
                 MemberRole::Owner
                 | MemberRole::SecondLine { .. }
@@ -69,14 +77,16 @@ impl Centre {
                 _ => {}
             }
         }
-        let is_private = self.side_target().is_some() && !is_conference && !has_line;
-        groups.has_customer =
-            !self.is_held && !is_private && groups.main.iter().any(|line| !line.is_holding);
+        let is_customer_excluded =
+            self.secondary_target().is_some() && !is_conference && !has_second_line;
+        groups.has_customer = !self.is_held
+            && !is_customer_excluded
+            && groups.main.iter().any(|line| !line.is_holding);
         if groups.has_customer {
             let party = self.customer();
             let is_holding =
                 self.members.iter().any(|member| member.party == party && member.is_holding);
-            groups.main.push(GroupLine { party, phone: party, is_holding });
+            groups.main.push(GroupLine { party, first_line: party, is_holding });
         }
         groups
     }
@@ -87,69 +97,70 @@ impl Centre {
 
     /// Returns the party that is waiting for an answer, and the leg whose early media it may hear.
     fn ringback_parties(&self, core: &Core) -> Option<(Party, Option<Party>)> {
-        if matches!(self.stage, Stage::Forwarding { .. }) {
-            // Skip an agent's mobile, which is not the number that the caller dialled.
-            let is_number =
+        if matches!(self.stage, Stage::RingingDirect { .. }) {
+            // Only an outside number's early media is relayed. An agent's mobile is not the number
+            // that the caller dialled.
+            let is_outside_number =
                 |member: &&Member| member.role == MemberRole::Offered && member.number.is_some();
             return Some((
                 self.routed_party(),
-                self.members.iter().find(is_number).map(|member| member.party),
+                self.members.iter().find(is_outside_number).map(|member| member.party),
             ));
         }
         let listener = self.second_line().or(self.owner())?.party;
         let dialled = match self.stage {
             Stage::Dialling => self.customer(),
-            _ => self.side_target()?.party,
+            _ => self.secondary_target()?.party,
         };
         (!core.is_up(dialled)).then_some((listener, Some(dialled)))
     }
 
     pub(super) fn route_audio(&self, groups: &AudioGroups, core: &mut Core) {
-        let dialling = self.ringback_parties(core);
-        let early = dialling.and_then(|(listener, dialled)| {
-            Some((listener, dialled.filter(|_| dialled == self.early_audio)?))
+        let ringback_legs = self.ringback_parties(core);
+        let early_media_route = ringback_legs.and_then(|(listener, dialled)| {
+            Some((listener, dialled.filter(|_| dialled == self.early_audio_leg)?))
         });
         let customer = self.customer();
-        if self.is_parked {
+        if self.hears_hold_music {
             self.play_music(customer, Segment::HoldMusic, core);
         } else if self.is_connected() {
             core.stop_play(customer);
         }
-        // Flows and queues control the audio of their own parties.
+        // Flows and queues control the audio of the parties that they route or ring.
         let lines = self.members.iter().filter(|member| {
-            !matches!(member.role, MemberRole::Offered | MemberRole::Caller)
-                && Some(member.party) != self.routed_line()
-                && Some(member.party) != dialling.map(|(listener, _)| listener)
+            !matches!(member.role, MemberRole::Offered | MemberRole::CallingAgent)
+                && Some(member.party) != self.routed_second_line()
+                && Some(member.party) != ringback_legs.map(|(listener, _)| listener)
         });
         let tones = lines.map(|member| {
             let has_failed = member.role == MemberRole::SecondLine { has_failed: true }
-                || matches!(self.stage, Stage::NotReached);
+                || matches!(self.stage, Stage::CustomerNotReached);
             let music = groups.is_left_on_hold(member.party).then_some(Segment::HoldMusic);
             (member.party, if has_failed { Some(Segment::BusyTone) } else { music })
         });
-        let ringback = early.is_none().then_some(Segment::RingbackTone);
-        for (party, tone) in tones.chain(dialling.map(|(listener, _)| (listener, ringback))) {
+        let ringback = early_media_route.is_none().then_some(Segment::RingbackTone);
+        for (party, tone) in tones.chain(ringback_legs.map(|(listener, _)| (listener, ringback))) {
             match tone {
                 Some(tone) if self.should_play(party, tone, core) => core.play(party, tone),
                 Some(_) => {}
                 None => core.stop_play(party),
             }
         }
-        let mut one_way = self.supervision_routes(groups, core);
-        one_way.extend(early);
+        let mut one_way_routes = self.supervision_routes(groups, core);
+        one_way_routes.extend(early_media_route);
         let is_muted = |party| {
             self.members
                 .iter()
                 .any(|member| member.party == party && self.first_line_of(member).is_muted)
         };
         core.route_audio(|listener, speaker| {
-            (groups.connects(listener, speaker) || one_way.contains(&(listener, speaker)))
+            (groups.connects(listener, speaker) || one_way_routes.contains(&(listener, speaker)))
                 && !is_muted(speaker)
         });
     }
 
-    /// Returns (listener, speaker) pairs: supervisors hear the call, and a coached agent hears the
-    /// supervisor.
+    /// Returns (listener, speaker) pairs: supervisors hear the call, and in whisper mode the agent
+    /// hears the supervisor.
     fn supervision_routes(&self, groups: &AudioGroups, core: &Core) -> Vec<(Party, Party)> {
         let mut pairs = Vec::new();
         for member in self

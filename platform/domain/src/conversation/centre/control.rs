@@ -1,4 +1,7 @@
 //! Call control by agents and supervisors. A refused command changes nothing.
+//!
+//! The *owner* is the agent handling the customer. The *secondary call* is the consultation or
+//! transfer that the owner has started.
 
 use std::sync::Arc;
 
@@ -23,19 +26,20 @@ impl Centre {
                 self.supervise(agent, member, mode, target, core)
             }
             (_, None) => Err(Refused::NoCall),
-            (Command::Control(control), Some(member)) => self.control(&member, control, core),
+            (Command::Control(control), Some(member)) => self.apply_control(&member, control, core),
             (Command::SecondLine(to), Some(member)) => self.open_second_line(&member, to, core),
         };
-        // A command that needs an agent gets its response once the ACD has replied.
+        // A command that rings another agent gets its response once the ACD has reserved that
+        // agent, or failed to.
         self.is_reply_pending =
-            self.reserving.as_ref().is_some_and(|part| *part != MemberRole::Offered);
+            self.reserving_role.as_ref().is_some_and(|role| *role != MemberRole::Offered);
         if !self.is_reply_pending {
-            core.push_effect(Effect::Reply(result));
+            core.push_effect(Effect::CommandReply(result));
         }
     }
 
     pub(super) fn on_reserved(&mut self, mut assignment: Option<Assignment>, core: &mut Core) {
-        let Some(part) = self.reserving.take() else { return };
+        let Some(role) = self.reserving_role.take() else { return };
         if let Some(Assignment { agent, .. }) =
             assignment.take_if(|reserved| !reserved.agent.works_for(&self.application))
         {
@@ -46,28 +50,28 @@ impl Centre {
         }
         let is_command = std::mem::take(&mut self.is_reply_pending);
         if is_command {
-            core.push_effect(Effect::Reply(
+            core.push_effect(Effect::CommandReply(
                 assignment.as_ref().map(drop).ok_or(Refused::TargetUnavailable),
             ));
         }
         match assignment {
-            Some(assignment) => self.add_agent(assignment, part, core),
-            None if part == MemberRole::Offered => self.fall_back(core),
-            None if matches!(part, MemberRole::Supervisor { .. }) => {}
-            // A refused command changes nothing.
-            None => self.after_side_call(false, is_command, core),
+            Some(assignment) => self.add_agent(assignment, role, core),
+            None if role == MemberRole::Offered => self.fall_back(core),
+            None if matches!(role, MemberRole::Supervisor { .. }) => {}
+            // A refused command must change nothing, so any hold stays.
+            None => self.after_secondary_call(false, is_command, core),
         }
     }
 
-    pub(super) fn may_redirect(&self, member: &Member, core: &Core) -> bool {
+    pub(super) fn may_transfer(&self, member: &Member, core: &Core) -> bool {
         member.role == MemberRole::Owner
             && member.is_bridged
-            && self.side_target().is_none()
+            && self.secondary_target().is_none()
             && self.second_line().is_none()
             && core.spare_legs() >= 2
     }
 
-    pub(super) fn control(
+    pub(super) fn apply_control(
         &mut self,
         member: &Member,
         control: CallControl,
@@ -75,12 +79,12 @@ impl Centre {
     ) -> Result<(), Refused> {
         let (party, action) = (member.party, control.name());
         let is_owner = member.role == MemberRole::Owner && member.is_bridged;
-        let second = self
-            .side_target()
+        let secondary = self
+            .secondary_target()
             .filter(|_| is_owner)
-            .map(|second| (second.party, second.role.clone()));
-        let routed_line = self.routed_line().filter(|_| is_owner);
-        match (control, second) {
+            .map(|secondary| (secondary.party, secondary.role.clone()));
+        let routed_second_line = self.routed_second_line().filter(|_| is_owner);
+        match (control, secondary) {
             (CallControl::HangUp, _) => self.leave(party, HangUpReason::Requested, core),
             (CallControl::Bridge, _) if member.awaits_bridge && core.is_up(party) => {
                 self.accept_offer(party, core)
@@ -89,10 +93,10 @@ impl Centre {
             (CallControl::Hold(on), None | Some((_, MemberRole::IN_CONFERENCE)))
                 if is_owner && on != self.is_on_hold() && (on || self.is_held) =>
             {
-                self.hold(on, core)
+                self.set_hold(on, core)
             }
             (CallControl::Mute(on), _) if core.is_up(party) && on != member.is_muted => {
-                self.member(party).into_iter().for_each(|member| member.is_muted = on);
+                self.member_mut(party).into_iter().for_each(|member| member.is_muted = on);
                 member.notify(AgentEvent::Mute(on), core);
             }
             (CallControl::Transfer(to) | CallControl::Consult(to), _)
@@ -102,11 +106,11 @@ impl Centre {
                 return Err(Refused::TargetUnavailable);
             }
             (CallControl::Transfer(to @ (Destination::Queue(_) | Destination::Flow(_))), _)
-                if self.may_redirect(member, core) =>
+                if self.may_transfer(member, core) =>
             {
                 self.transfer_to_routing(to, core)
             }
-            (CallControl::Transfer(to), _) if self.may_redirect(member, core) => {
+            (CallControl::Transfer(to), _) if self.may_transfer(member, core) => {
                 self.hops = 0;
                 self.ring_destination(to, MemberRole::Transfer, core)
             }
@@ -116,44 +120,47 @@ impl Centre {
                 self.hops = 0;
                 self.ring_destination(to, MemberRole::CONSULTED, core)
             }
-            (CallControl::ConsultCancel, None) if routed_line.is_some() => {
+            (CallControl::ConsultCancel, None) if routed_second_line.is_some() => {
                 self.end_second_line(HangUpReason::Requested, core)
             }
-            (CallControl::ConsultCancel, Some((second, _))) => {
-                self.leave(second, HangUpReason::Requested, core)
+            (CallControl::ConsultCancel, Some((secondary, _))) => {
+                self.leave(secondary, HangUpReason::Requested, core)
             }
-            (CallControl::ConsultComplete, second)
-                if routed_line.is_some()
-                    || matches!(second, Some((_, MemberRole::Consulted { .. }))) =>
+            (CallControl::ConsultComplete, secondary)
+                if routed_second_line.is_some()
+                    || matches!(secondary, Some((_, MemberRole::Consulted { .. }))) =>
             {
                 self.finish_refer(200, core);
                 self.complete_consultation(party, core);
             }
-            (CallControl::Conference, Some((second, part)))
-                if part == MemberRole::CONSULTED && core.is_up(second) =>
+            (CallControl::Conference, Some((secondary, role)))
+                if role == MemberRole::CONSULTED && core.is_up(secondary) =>
             {
-                self.member(second)
+                self.member_mut(secondary)
                     .into_iter()
-                    .for_each(|second| second.role = MemberRole::IN_CONFERENCE);
-                self.update_leg(second, core, |leg| leg.role = LegRole::Handler);
-                self.hold(false, core);
+                    .for_each(|secondary| secondary.role = MemberRole::IN_CONFERENCE);
+                self.update_leg(secondary, core, |leg| leg.role = LegRole::Handler);
+                self.set_hold(false, core);
                 member.notify(AgentEvent::Conference, core);
             }
             // If the agent has called a flow or queue, the digits go to it.
             (CallControl::SendDtmf(digits), _)
-                if (party == self.routed_party() || routed_line.is_some())
+                if (party == self.routed_party() || routed_second_line.is_some())
                     && self.accepts_dtmf() =>
             {
-                let routed = self.routed_party();
+                let routed_party = self.routed_party();
                 for key in digits.chars() {
                     if self.accepts_dtmf() && !core.is_ending() {
-                        self.on_routed_event(routed, LegEvent::Dtmf(key), core);
+                        self.on_routed_event(routed_party, LegEvent::Dtmf(key), core);
                     }
                 }
             }
-            (CallControl::SendDtmf(digits), second) if is_owner => core.push_effect(
-                Effect::SendDtmf(second.map_or(self.customer(), |(second, _)| second), digits),
-            ),
+            (CallControl::SendDtmf(digits), secondary) if is_owner => {
+                core.push_effect(Effect::SendDtmf(
+                    secondary.map_or(self.customer(), |(secondary, _)| secondary),
+                    digits,
+                ))
+            }
             _ => return Err(Refused::CallState),
         }
         if let Some(agent) = member.agent() {
@@ -166,7 +173,7 @@ impl Centre {
         matches!(self.stage, Stage::Flow | Stage::Voicemail { .. } | Stage::Waiting(_))
     }
 
-    pub(super) fn hold(&mut self, on: bool, core: &mut Core) {
+    pub(super) fn set_hold(&mut self, on: bool, core: &mut Core) {
         self.is_held = on;
         self.report_hold(core);
     }
@@ -196,11 +203,11 @@ impl Centre {
         {
             return Err(Refused::TargetUnavailable);
         }
-        let part = MemberRole::Supervisor { mode, agent };
+        let role = MemberRole::Supervisor { mode, agent };
         let has_capacity = self.members.len() < MAX_MEMBERS && core.spare_legs() > 0;
-        match member.and_then(|member| self.member(member.party)) {
+        match member.and_then(|member| self.member_mut(member.party)) {
             Some(member) if matches!(member.role, MemberRole::Supervisor { .. }) => {
-                member.role = part;
+                member.role = role;
                 member.notify_supervisor(
                     if core.is_up(member.party) { "connected" } else { "ringing" },
                     core,
@@ -208,7 +215,7 @@ impl Centre {
             }
             Some(_) => return Err(Refused::InCall),
             None if has_capacity => {
-                self.ring_destination(Destination::Agent(Arc::clone(supervisor)), part, core)
+                self.ring_destination(Destination::Agent(Arc::clone(supervisor)), role, core)
             }
             None => return Err(Refused::CallState),
         }

@@ -1,8 +1,12 @@
 //! Rings agents and outside numbers, and connects them to the customer.
+//!
+//! Each joins the call as a [`Member`]. The one who is connected becomes the *owner*, who handles
+//! the customer. An *originating* agent is one who starts the call, from PhoneKit or from a phone's
+//! keypad.
 
 use std::sync::Arc;
 
-use super::members::{EventSubject, Member, MemberRole};
+use super::members::{Member, MemberRole, ReportedCall};
 use super::{Centre, Effect, LegInfo, LegRole, Origin, Stage, Subtype, Target};
 use crate::centre::acd::{AcdRequest, Assignment, Exit};
 use crate::centre::{Destination, Name, PhoneType, Prompt};
@@ -19,13 +23,13 @@ impl Centre {
     pub(super) fn ring_destination(&mut self, to: Destination, role: MemberRole, core: &mut Core) {
         match to {
             Destination::Number(to) => self.add_member(
-                Target::Number { to, by: self.owner().and_then(Member::agent) },
+                Target::Number { to, caller_id_agent: self.owner().and_then(Member::agent) },
                 None,
                 role,
                 core,
             ),
             Destination::Agent(agent) => {
-                self.reserving = Some(role);
+                self.reserving_role = Some(role);
                 core.push_effect(Effect::Acd(AcdRequest::Reserve(agent)));
             }
             Destination::Queue(_) | Destination::Flow(_) => {}
@@ -41,7 +45,7 @@ impl Centre {
             _ => false,
         };
         let is_consulted = role == MemberRole::CONSULTED
-            || (role == MemberRole::Offered && self.line_call.is_some());
+            || (role == MemberRole::Offered && self.second_line_call.is_some());
         let colleague = self.owner().filter(|_| is_consulted).and_then(Member::agent);
         let target = phone_target(&assignment, auto_answer, colleague);
         self.add_member(target, Some(assignment), role, core);
@@ -49,8 +53,8 @@ impl Centre {
 
     /// The ring timeout of the current destination.
     pub(super) fn ring_s(&self) -> Option<u32> {
-        match (&self.stage, &self.visit) {
-            (Stage::Forwarding { ring_s }, _) => Some(*ring_s),
+        match (&self.stage, &self.queue_visit) {
+            (Stage::RingingDirect { ring_s }, _) => Some(*ring_s),
             (Stage::Waiting(_), Some(visit)) => Some(visit.queue.ring_s),
             _ => None,
         }
@@ -83,34 +87,38 @@ impl Centre {
             endpoint,
             is_inbound: false,
             agent: member.agent(),
-            queue: self.visit_key(&member).map(|(queue, _)| queue),
+            queue: self.queue_visit_key(&member).map(|(queue, _)| queue),
         };
         let party = self.add_leg(target, info, Some(ring_s), core);
         member.party = party;
         if member.awaits_bridge {
             core.effects.arm(Timer::Bridge(party), ring_s * 1_000);
         }
-        let (own_subtype, side_subtype) = match member.role {
-            MemberRole::Offered if self.line_call.is_some() => (Some(Subtype::ConsultIn), None),
+        let (own_subtype, secondary_subtype) = match member.role {
+            MemberRole::Offered if self.second_line_call.is_some() => {
+                (Some(Subtype::ConsultIn), None)
+            }
             MemberRole::Offered if self.transferred_by.is_some() => (Some(Subtype::Transfer), None),
             MemberRole::Offered => (Some(Subtype::Agent), None),
             MemberRole::Transfer => (Some(Subtype::Transfer), Some(Subtype::Transfer)),
             MemberRole::Consulted { .. } => (Some(Subtype::ConsultIn), Some(Subtype::ConsultOut)),
             _ => (None, None),
         };
-        let caller = self.members.iter().find(|other| other.role == MemberRole::Caller);
+        let calling_agent =
+            self.members.iter().find(|other| other.role == MemberRole::CallingAgent);
         let co_agent = self.owner().and_then(Member::agent).or(self.transferred_by.clone());
-        let co_agent = co_agent.or(caller.and_then(Member::agent));
-        member.own_subject = own_subtype.map(|subtype| EventSubject::new(party, subtype, co_agent));
-        if let (Some(subtype), Some(owner)) = (side_subtype, self.owner_mut()) {
-            owner.side_subject = Some(EventSubject::new(party, subtype, member.agent()));
+        let co_agent = co_agent.or(calling_agent.and_then(Member::agent));
+        member.reported_call =
+            own_subtype.map(|subtype| ReportedCall::new(party, subtype, co_agent));
+        if let (Some(subtype), Some(owner)) = (secondary_subtype, self.owner_mut()) {
+            owner.reported_secondary_call = Some(ReportedCall::new(party, subtype, member.agent()));
         }
         member.notify_supervisor("ringing", core);
         self.members.push(member);
         self.report_leg_event(party, "initiated", core);
     }
 
-    pub(super) fn add_originator(
+    pub(super) fn add_originating_agent(
         &mut self,
         assignment: Assignment,
         is_keypad: bool,
@@ -131,12 +139,12 @@ impl Centre {
         };
         let party = self.add_leg(target, info, None, core);
         let subtype = if is_keypad || is_browser { Subtype::Customer } else { Subtype::Agent };
-        let own_subject = Some(EventSubject {
+        let reported_call = Some(ReportedCall {
             has_rung: is_keypad || is_browser,
-            ..EventSubject::new(party, subtype, None)
+            ..ReportedCall::new(party, subtype, None)
         });
         self.members.push(Member {
-            own_subject,
+            reported_call,
             ..Member::new(party, MemberRole::Owner, Some(assignment))
         });
         // Answering first lets the agent hear the carrier's announcements.
@@ -149,31 +157,31 @@ impl Centre {
     }
 
     /// Dials the destination once the originating agent has answered.
-    fn on_originator_answered(&mut self, agent: &Member, core: &mut Core) {
+    fn on_originating_agent_answered(&mut self, agent: &Member, core: &mut Core) {
         let Origin::Agent { to, .. } = self.origin.clone() else { return };
         if agent
-            .own_subject
+            .reported_call
             .as_ref()
-            .is_some_and(|own_subject| own_subject.subtype == Subtype::Agent)
+            .is_some_and(|reported_call| reported_call.subtype == Subtype::Agent)
         {
             self.report_leg_event(agent.party, "answered", core);
         }
         let (customer, role) = match to.clone() {
             Destination::Number(to) => (
                 self.add_leg(
-                    Target::Number { to, by: agent.agent() },
+                    Target::Number { to, caller_id_agent: agent.agent() },
                     LegInfo::customer(false),
                     None,
                     core,
                 ),
                 MemberRole::Owner,
             ),
-            _ => (agent.party, MemberRole::Caller),
+            _ => (agent.party, MemberRole::CallingAgent),
         };
         self.customer = Some(customer);
         self.members = vec![Member {
             role,
-            own_subject: Some(EventSubject::new(customer, Subtype::Customer, None)),
+            reported_call: Some(ReportedCall::new(customer, Subtype::Customer, None)),
             ..agent.clone()
         }];
         self.report_leg_event(customer, "initiated", core);
@@ -183,17 +191,18 @@ impl Centre {
     }
 
     pub(super) fn on_member_event(&mut self, party: Party, event: LegEvent, core: &mut Core) {
-        let Some(member) = self.member(party).cloned() else { return };
+        let Some(member) = self.member_mut(party).cloned() else { return };
         match (event, &member.role) {
             (LegEvent::Ringing { .. }, _) => {
                 self.report_ringing(party, core);
-                // An agent who calls a colleague also gets the ringing event.
-                if member.role == MemberRole::Offered && self.is_caller_waiting() {
+                // An agent who calls a colleague, and so is the customer, also gets the ringing
+                // event.
+                if member.role == MemberRole::Offered && self.is_calling_agent_waiting() {
                     self.report_ringing(self.customer(), core);
                 }
             }
             (LegEvent::Answered, MemberRole::Owner) if self.customer.is_none() => {
-                self.on_originator_answered(&member, core)
+                self.on_originating_agent_answered(&member, core)
             }
             (LegEvent::Answered, MemberRole::Offered) if member.awaits_bridge => {
                 self.report_leg_event(party, "answered", core);
@@ -201,7 +210,7 @@ impl Centre {
             }
             (LegEvent::Answered, MemberRole::Offered) => self.accept_offer(party, core),
             (LegEvent::Played(..), MemberRole::Offered)
-                if !member.awaits_bridge && !member.is_ready =>
+                if !member.awaits_bridge && !member.is_ready_to_bridge =>
             {
                 self.connect(party, core)
             }
@@ -225,29 +234,33 @@ impl Centre {
     }
 
     /// Whether the customer is an agent whose call is still unanswered.
-    fn is_caller_waiting(&self) -> bool {
-        self.members.iter().any(|member| member.role == MemberRole::Caller && !member.is_bridged)
+    fn is_calling_agent_waiting(&self) -> bool {
+        self.members
+            .iter()
+            .any(|member| member.role == MemberRole::CallingAgent && !member.is_bridged)
     }
 
     pub(super) fn bridge_member(&mut self, party: Party, core: &mut Core) {
-        let Some(member) = self.member(party) else { return };
-        member.bridge(core);
-        let subject = member.own_subject.as_ref().map_or(party, |own_subject| own_subject.party);
-        self.report_leg_event(subject, "answered", core);
+        let Some(member) = self.member_mut(party) else { return };
+        member.mark_bridged(core);
+        let reported_party =
+            member.reported_call.as_ref().map_or(party, |reported_call| reported_call.party);
+        self.report_leg_event(reported_party, "answered", core);
     }
 
-    /// The first agent to accept wins, and hears the queue's prompt before the bridge.
+    /// The first agent to accept an offered call wins. They hear the queue's `agent_hears` prompt,
+    /// if any, before the bridge.
     pub(super) fn accept_offer(&mut self, party: Party, core: &mut Core) {
         core.effects.disarm(Timer::Bridge(party));
-        self.remove_all(
+        self.remove_members(
             |member| member.role == MemberRole::Offered && member.party != party,
             HangUpReason::AnsweredElsewhere,
             core,
         );
-        let Some(member) = self.member(party) else { return };
+        let Some(member) = self.member_mut(party) else { return };
         member.awaits_bridge = false;
         let needs_tone = member.answers_silently();
-        match (&self.stage, &self.visit) {
+        match (&self.stage, &self.queue_visit) {
             (Stage::Waiting(_), Some(visit)) if !visit.queue.agent_hears.is_empty() => core
                 .play_prompt(
                     party,
@@ -263,21 +276,21 @@ impl Centre {
     }
 
     pub(super) fn connect(&mut self, party: Party, core: &mut Core) {
-        let routed = self.routed_party();
-        let Some(member) = self.member(party) else { return };
-        member.is_ready = true;
+        let routed_party = self.routed_party();
+        let Some(member) = self.member_mut(party) else { return };
+        member.is_ready_to_bridge = true;
         let agent = member.agent();
-        if !core.is_up(routed) {
-            return core.push_effect(Effect::Answer(routed));
+        if !core.is_up(routed_party) {
+            return core.push_effect(Effect::Answer(routed_party));
         }
-        if let (Stage::Waiting(_), Some(visit)) = (&self.stage, &mut self.visit) {
+        if let (Stage::Waiting(_), Some(visit)) = (&self.stage, &mut self.queue_visit) {
             visit.record.agent = visit.record.agent.take().or(agent);
             self.close_visit(Exit::Answered, core);
         }
         (self.stage, self.ivr, self.hops) = (Stage::Connected, None, 0);
         core.effects.disarm(Timer::MaxDuration);
-        core.effects.push(Output::AwaitDtmf { party: routed, on: false });
-        if self.line_call.is_some() {
+        core.effects.push(Output::AwaitDtmf { party: routed_party, on: false });
+        if self.second_line_call.is_some() {
             return self.connect_second_line(party, core);
         }
         if self.active_visit().map_or(self.record, |visit| visit.queue.record != Some(false)) {
@@ -286,15 +299,15 @@ impl Centre {
             core.stop_recording();
         }
         core.bridged_at.get_or_insert(self.context.now);
-        if self.is_caller_waiting() {
-            self.bridge_member(routed, core);
+        if self.is_calling_agent_waiting() {
+            self.bridge_member(routed_party, core);
         }
         self.bridge_member(party, core);
         self.make_owner(party, core);
     }
 
     pub(super) fn make_owner(&mut self, party: Party, core: &mut Core) {
-        if let Some(member) = self.member(party) {
+        if let Some(member) = self.member_mut(party) {
             member.role = MemberRole::Owner;
         }
         self.is_held = false;
@@ -305,8 +318,8 @@ impl Centre {
     pub(super) fn complete_transfer(&mut self, party: Party, core: &mut Core) {
         self.bridge_member(party, core);
         self.finish_refer(200, core);
-        self.remove_all(
-            |member| member.party != party && member.role != MemberRole::Caller,
+        self.remove_members(
+            |member| member.party != party && member.role != MemberRole::CallingAgent,
             HangUpReason::Normal,
             core,
         );
@@ -316,7 +329,9 @@ impl Centre {
 
 fn phone_target(assignment: &Assignment, auto_answer: bool, colleague: Option<Name>) -> Target {
     match assignment.agent.pstn_number.clone() {
-        Some(to) if assignment.phone == PhoneType::Pstn => Target::Number { to, by: None },
+        Some(to) if assignment.phone == PhoneType::Pstn => {
+            Target::Number { to, caller_id_agent: None }
+        }
         _ => Target::Phone { auto_answer, colleague },
     }
 }

@@ -1,9 +1,13 @@
-//! Continues or ends the call when an agent or outside number leaves it.
+//! Continues or ends the call when a member (an agent or outside number) leaves it.
+//!
+//! When the *owner*, the member handling the customer, leaves, the customer passes to the target of
+//! a transfer or consultation, or to a barging supervisor. If there is none, the call ends, unless
+//! the owner left by accident; the customer is then queued again.
 
 use std::sync::Arc;
 
-use super::members::{EventSubject, Member, MemberRole};
-use super::{AgentEvent, Centre, Effect, LegRole, Stage, Subtype, Visit};
+use super::members::{Member, MemberRole, ReportedCall};
+use super::{AgentEvent, Centre, Effect, LegRole, QueueVisit, Stage, Subtype};
 use crate::EndKind;
 use crate::centre::acd::{AcdRequest, Exit, Release};
 use crate::centre::operation::Supervision;
@@ -16,7 +20,7 @@ use crate::records::call_cause::CallCause;
 impl Centre {
     /// Removes a member and decides how the call continues.
     pub(super) fn leave(&mut self, party: Party, reason: HangUpReason, core: &mut Core) {
-        match self.member(party).cloned() {
+        match self.member_mut(party).cloned() {
             Some(owner) if owner.role == MemberRole::Owner => {
                 return self.on_owner_left(&owner, reason, core);
             }
@@ -25,12 +29,12 @@ impl Centre {
             }
             _ => {}
         }
-        let Some(member) = self.remove(party, reason, core) else { return };
+        let Some(member) = self.remove_member(party, reason, core) else { return };
         if self.follow_forward(&member, core) {
             return;
         }
         match member.role {
-            MemberRole::Offered if matches!(self.stage, Stage::Forwarding { .. }) => {
+            MemberRole::Offered if matches!(self.stage, Stage::RingingDirect { .. }) => {
                 // A full ring timeout has passed, so this is not a tight loop.
                 if core.leg(party).and_then(|leg| leg.hangup_reason())
                     == Some(HangUpReason::RingTimeout.name())
@@ -39,8 +43,8 @@ impl Centre {
                 }
                 self.fall_back(core);
             }
-            MemberRole::Caller => self.on_customer_left(party, core),
-            MemberRole::Transfer | MemberRole::Consulted { .. } => self.after_side_call(
+            MemberRole::CallingAgent => self.on_customer_left(party, core),
+            MemberRole::Transfer | MemberRole::Consulted { .. } => self.after_secondary_call(
                 member.is_bridged,
                 member.role == MemberRole::IN_CONFERENCE,
                 core,
@@ -53,13 +57,13 @@ impl Centre {
     }
 
     /// Continues the call after a failed transfer or a finished consultation.
-    pub(super) fn after_side_call(
+    pub(super) fn after_secondary_call(
         &mut self,
         was_answered: bool,
         keeps_hold: bool,
         core: &mut Core,
     ) {
-        let keeps_hold = keeps_hold || self.refer.is_some();
+        let keeps_hold = keeps_hold || self.pending_refer.is_some();
         self.finish_refer(480, core);
         match (self.owner(), self.second_line()) {
             (None, _) => self.return_to_queue(core),
@@ -68,38 +72,42 @@ impl Centre {
             }
             (_, Some(_)) => self.fail_second_line(core),
             (_, None) if keeps_hold => {}
-            (_, None) => self.hold(false, core),
+            (_, None) => self.set_hold(false, core),
         }
     }
 
     fn on_owner_left(&mut self, owner: &Member, reason: HangUpReason, core: &mut Core) {
         let is_lost = core.leg(owner.party).is_some_and(Leg::is_lost);
-        // A customer dialled by the agent (the first leg) is not sent to a queue.
+        // If the owner has the first leg, they dialled the customer, who is then not sent to a
+        // queue for lack of audio.
         let was_never_heard = owner.has_no_audio && owner.party != Party::FIRST;
-        let is_unintended =
-            (is_lost && self.is_parked) || was_never_heard || self.has_just_failed_transfer(owner);
+        let is_unintended_exit = (is_lost && self.hears_hold_music)
+            || was_never_heard
+            || self.has_just_failed_transfer(owner);
         if is_lost || !self.hang_up_completes_transfer(owner) {
-            let is_alone = !is_lost && !is_unintended && self.barging_supervisor(core).is_none();
-            if is_alone && self.has_private_line() {
+            let is_plain_hang_up =
+                !is_lost && !is_unintended_exit && self.barging_supervisor(core).is_none();
+            if is_plain_hang_up && self.second_line_has_own_call() {
                 core.hang_up(owner.party, reason);
                 return self.continue_second_line(owner.party, core);
             }
-            if self.side_target().is_none_or(|target| target.role != MemberRole::IN_CONFERENCE) {
+            if self.secondary_target().is_none_or(|target| target.role != MemberRole::IN_CONFERENCE)
+            {
                 self.end_second_line(HangUpReason::OtherPartyLeft, core);
-                self.remove_all(
+                self.remove_members(
                     |member| member.role == MemberRole::CONSULTED,
                     HangUpReason::OtherPartyLeft,
                     core,
                 );
             }
         }
-        self.remove(owner.party, reason, core);
+        self.remove_member(owner.party, reason, core);
         match self.hand_over(owner, core) {
             true => {}
             false if was_never_heard && self.is_only_handler(owner.party) => {
                 self.undo_answer(owner.party, core)
             }
-            false if is_unintended => self.return_to_queue(core),
+            false if is_unintended_exit => self.return_to_queue(core),
             false => self.end_after(owner.party, core),
         }
     }
@@ -113,33 +121,37 @@ impl Centre {
     fn undo_answer(&mut self, owner: Party, core: &mut Core) {
         core.bridged_at = None;
         self.update_leg(owner, core, |leg| leg.role = LegRole::Offered);
-        if let Some(Visit { agent, talk_ms, hold_ms, shares, .. }) =
-            self.visit.as_mut().map(|visit| &mut visit.record)
+        if let Some(QueueVisit { agent, talk_ms, hold_ms, agent_times, .. }) =
+            self.queue_visit.as_mut().map(|visit| &mut visit.record)
         {
-            (*agent, *talk_ms, *hold_ms, *shares) = (None, 0, 0, Vec::new());
+            (*agent, *talk_ms, *hold_ms, *agent_times) = (None, 0, 0, Vec::new());
         }
         self.transferred_by = None;
         self.release_customer(core);
         if !self.requeue(core) {
             return self.say_goodbye(Segment::AgentsBusy, core);
         }
-        if let Some(visit) = &mut self.visit {
-            (visit.record.exit, visit.is_returned) = (None, false);
-            core.push_effect(Effect::Visit(visit.record.clone()));
+        if let Some(visit) = &mut self.queue_visit {
+            (visit.record.exit, visit.is_requeued) = (None, false);
+            core.push_effect(Effect::StoreQueueVisit(visit.record.clone()));
         }
     }
 
-    /// Whether hanging up completes the owner's consultation. With two lines, this requires that
-    /// the customer is on hold and that the active line's call stays inside the contact centre.
+    /// Whether hanging up completes the owner's consultation as a transfer. If the phone has a
+    /// second line, the customer's line must be on hold, the second line active, and no outside
+    /// number in the call.
     fn hang_up_completes_transfer(&self, owner: &Member) -> bool {
         self.second_line().is_none_or(|line| {
-            let is_outside = self.members.iter().any(|member| member.number.is_some());
-            owner.is_holding && !line.is_holding && !is_outside && self.has_private_line()
+            let has_outside_number = self.members.iter().any(|member| member.number.is_some());
+            owner.is_holding
+                && !line.is_holding
+                && !has_outside_number
+                && self.second_line_has_own_call()
         })
     }
 
     pub(super) fn complete_consultation(&mut self, owner: Party, core: &mut Core) {
-        if let Some(owner) = self.remove(owner, HangUpReason::Normal, core) {
+        if let Some(owner) = self.remove_member(owner, HangUpReason::Normal, core) {
             self.hand_over(&owner, core);
         }
     }
@@ -154,14 +166,14 @@ impl Centre {
     /// Passes the customer to the next party after the owner has left. Returns false if there is
     /// none.
     fn hand_over(&mut self, owner: &Member, core: &mut Core) -> bool {
-        (self.transferred_by, self.refer) = (owner.agent(), None);
-        if self.routed_line().is_some() {
+        (self.transferred_by, self.pending_refer) = (owner.agent(), None);
+        if self.routed_second_line().is_some() {
             self.route_customer_instead(core);
             return true;
         }
         self.merge_second_line(core);
-        let next = self.side_target().or(self.barging_supervisor(core)).map(|next| next.party);
-        let Some(next) = next.and_then(|next| self.member(next)) else { return false };
+        let next = self.secondary_target().or(self.barging_supervisor(core)).map(|next| next.party);
+        let Some(next) = next.and_then(|next| self.member_mut(next)) else { return false };
         let party = next.party;
         if matches!(next.role, MemberRole::Consulted { .. }) {
             core.push_effect(Effect::ShowCustomer(party));
@@ -173,8 +185,8 @@ impl Centre {
         }
         next.notify_supervisor("ended", core);
         next.role = MemberRole::Transfer;
-        next.own_subject
-            .get_or_insert(EventSubject::new(party, Subtype::Transfer, owner.agent()))
+        next.reported_call
+            .get_or_insert(ReportedCall::new(party, Subtype::Transfer, owner.agent()))
             .subtype = Subtype::Transfer;
         if core.is_up(party) {
             self.complete_transfer(party, core);
@@ -204,33 +216,46 @@ impl Centre {
     pub(super) fn release_customer(&mut self, core: &mut Core) {
         self.end_second_line(HangUpReason::Normal, core);
         self.close_visit(Exit::Answered, core);
-        self.remove_all(|member| member.role != MemberRole::Caller, HangUpReason::Normal, core);
+        self.remove_members(
+            |member| member.role != MemberRole::CallingAgent,
+            HangUpReason::Normal,
+            core,
+        );
         (self.stage, self.is_held) = (Stage::Flow, false);
     }
 
     /// Removes matching members, newest first, so that a consultation's last event precedes its
     /// owner's.
-    pub(super) fn remove_all(
+    pub(super) fn remove_members(
         &mut self,
         predicate: impl Fn(&Member) -> bool,
         reason: HangUpReason,
         core: &mut Core,
     ) {
         while let Some(member) = self.members.iter().rfind(|member| predicate(member)) {
-            self.remove(member.party, reason, core);
+            self.remove_member(member.party, reason, core);
         }
     }
 
     /// Hangs up a member, sends the last events, and releases its agent.
-    fn remove(&mut self, party: Party, reason: HangUpReason, core: &mut Core) -> Option<Member> {
+    fn remove_member(
+        &mut self,
+        party: Party,
+        reason: HangUpReason,
+        core: &mut Core,
+    ) -> Option<Member> {
         let member =
             self.members.remove(self.members.iter().position(|member| member.party == party)?);
         let outcome = |party| core.leg(party).and_then(|leg| leg.outcome());
         let own_outcome = outcome(party);
-        let is_about_customer =
-            member.own_subject.as_ref().is_some_and(|own| own.subtype == Subtype::Customer);
-        let final_event = match outcome(member.own_subject.as_ref().map_or(party, |own| own.party))
-            .map(|outcome| outcome.cause)
+        let is_about_customer = member
+            .reported_call
+            .as_ref()
+            .is_some_and(|reported_call| reported_call.subtype == Subtype::Customer);
+        let final_event = match outcome(
+            member.reported_call.as_ref().map_or(party, |reported_call| reported_call.party),
+        )
+        .map(|outcome| outcome.cause)
         {
             _ if member.is_bridged => ("completed", ""),
             Some(CallCause::Completed) => ("failed", "failed"),
@@ -243,18 +268,28 @@ impl Centre {
         core.effects.disarm(Timer::Bridge(party));
         core.hang_up(party, reason);
         for index in 0..self.members.len() {
-            if let Some(side) = self.members[index].side_subject.take_if(|side| side.party == party)
+            if let Some(secondary_call) = self.members[index]
+                .reported_secondary_call
+                .take_if(|secondary_call| secondary_call.party == party)
             {
-                self.emit_call_event(&self.members[index], &side, final_event, false, core);
+                self.emit_call_event(
+                    &self.members[index],
+                    &secondary_call,
+                    final_event,
+                    false,
+                    core,
+                );
             }
         }
-        if let Some(side) =
-            member.side_subject.as_ref().filter(|side| side.subtype == Subtype::ConsultOut)
+        if let Some(secondary_call) = member
+            .reported_secondary_call
+            .as_ref()
+            .filter(|secondary_call| secondary_call.subtype == Subtype::ConsultOut)
         {
-            self.emit_call_event(&member, side, ("completed", ""), false, core);
+            self.emit_call_event(&member, secondary_call, ("completed", ""), false, core);
         }
-        if let Some(own) = &member.own_subject {
-            self.emit_call_event(&member, own, final_event, true, core);
+        if let Some(reported_call) = &member.reported_call {
+            self.emit_call_event(&member, reported_call, final_event, true, core);
         }
         member.notify_supervisor("ended", core);
         let is_missed = match &own_outcome {
@@ -262,9 +297,9 @@ impl Centre {
             None => matches!(reason, HangUpReason::RingTimeout | HangUpReason::Requested),
         };
         let end_kind = own_outcome.as_ref().map(|outcome| outcome.termination.kind);
-        let release = match (self.visit_key(&member), &self.stage) {
+        let release = match (self.queue_visit_key(&member), &self.stage) {
             _ if member.has_no_audio || end_kind == Some(EndKind::MediaFailed) => Release::NoAudio,
-            (visit, _) if member.is_bridged => Release::Talked { visit },
+            (visit, _) if member.is_bridged => Release::Talked { queue_visit: visit },
             (Some((queue, _)), Stage::Waiting(_))
                 if is_missed && member.role == MemberRole::Offered =>
             {
@@ -281,13 +316,13 @@ impl Centre {
             _ => Release::Withdrawn,
         };
         if let Some(agent) = member.agent() {
-            let is_listener = |other: &Member| match &other.role {
+            let is_listening_supervisor = |other: &Member| match &other.role {
                 MemberRole::Supervisor { mode, agent: target_agent } => {
                     *target_agent == agent && *mode != Supervision::Barge
                 }
                 _ => false,
             };
-            self.remove_all(is_listener, HangUpReason::OtherPartyLeft, core);
+            self.remove_members(is_listening_supervisor, HangUpReason::OtherPartyLeft, core);
             core.push_effect(Effect::Acd(AcdRequest::Release(agent, release)));
         }
         Some(member)

@@ -1,4 +1,8 @@
-//! The parties other than the customer, and their call events.
+//! A call's *members*: the legs of agents, supervisors and outside numbers. Also the call events
+//! that are sent to their agents.
+//!
+//! An agent's events report on up to two calls: their own, and a *secondary call*, which is a
+//! transfer or consultation that they started.
 
 use std::sync::Arc;
 
@@ -32,7 +36,7 @@ pub(super) enum MemberRole {
         has_failed: bool,
     },
     /// An agent who called a colleague, queue or flow, and so is the customer.
-    Caller,
+    CallingAgent,
 }
 
 impl MemberRole {
@@ -40,12 +44,12 @@ impl MemberRole {
     pub(super) const IN_CONFERENCE: Self = Self::Consulted { is_in_conference: true };
 }
 
-/// One line of a phone.
+/// An agent, supervisor or outside number in the call. A phone with two lines is two members.
 #[derive(Debug, Clone)]
 pub(super) struct Member {
     pub(super) party: Party,
     pub(super) role: MemberRole,
-    /// Absent for an outside number.
+    /// The agent and their phone. Absent for an outside number or a second line.
     pub(super) assignment: Option<Assignment>,
     /// Set for an outside number.
     pub(super) number: Option<Number>,
@@ -58,30 +62,30 @@ pub(super) struct Member {
     pub(super) refer_failed_at: Option<Micros>,
     /// The destination to which the phone has forwarded the call.
     pub(super) forward_to: Option<Destination>,
-    /// The member has picked up and heard the prompt.
-    pub(super) is_ready: bool,
+    /// The member has picked up and heard any `agent_hears` prompt or tone.
+    pub(super) is_ready_to_bridge: bool,
     pub(super) is_bridged: bool,
     /// The SIP phone auto-answers, so the call waits for the `bridge` command.
     pub(super) awaits_bridge: bool,
-    /// The leg that this member's own call events describe.
-    pub(super) own_subject: Option<EventSubject>,
-    /// The transfer or consultation that this member started.
-    pub(super) side_subject: Option<EventSubject>,
+    /// The call that this member's own call events report.
+    pub(super) reported_call: Option<ReportedCall>,
+    /// The transfer or consultation that this member started, which their call events also report.
+    pub(super) reported_secondary_call: Option<ReportedCall>,
     /// The hold state last sent to the agent.
     pub(super) reported_hold: bool,
     pub(super) reported_parties: Vec<PartyView>,
 }
 
-/// A leg as an agent's call events describe it.
+/// The call that an agent's call event reports: its leg, its subtype and the other agent involved.
 #[derive(Debug, Clone)]
-pub(super) struct EventSubject {
+pub(super) struct ReportedCall {
     pub(super) party: Party,
     pub(super) subtype: Subtype,
     pub(super) co_agent: Option<Name>,
     pub(super) has_rung: bool,
 }
 
-impl EventSubject {
+impl ReportedCall {
     pub(super) fn new(party: Party, subtype: Subtype, co_agent: Option<Name>) -> Self {
         Self { party, subtype, co_agent, has_rung: false }
     }
@@ -99,11 +103,11 @@ impl Member {
             has_no_audio: false,
             refer_failed_at: None,
             forward_to: None,
-            is_ready: false,
+            is_ready_to_bridge: false,
             is_bridged: false,
             awaits_bridge: false,
-            own_subject: None,
-            side_subject: None,
+            reported_call: None,
+            reported_secondary_call: None,
             reported_hold: false,
             reported_parties: Vec::new(),
         }
@@ -139,7 +143,7 @@ impl Member {
         }
     }
 
-    pub(super) fn bridge(&mut self, core: &mut Core) {
+    pub(super) fn mark_bridged(&mut self, core: &mut Core) {
         if !std::mem::replace(&mut self.is_bridged, true)
             && let Some(agent) = self.agent()
         {
@@ -149,7 +153,7 @@ impl Member {
 }
 
 impl Centre {
-    pub(super) fn member(&mut self, party: Party) -> Option<&mut Member> {
+    pub(super) fn member_mut(&mut self, party: Party) -> Option<&mut Member> {
         self.members.iter_mut().find(|member| member.party == party)
     }
 
@@ -161,15 +165,15 @@ impl Centre {
         self.members.iter_mut().find(|member| member.role == MemberRole::Owner)
     }
 
-    /// The target of the transfer or consultation in progress.
-    pub(super) fn side_target(&self) -> Option<&Member> {
+    /// The target of the secondary call: the transfer or consultation in progress.
+    pub(super) fn secondary_target(&self) -> Option<&Member> {
         self.members.iter().find(|member| {
             matches!(member.role, MemberRole::Transfer | MemberRole::Consulted { .. })
         })
     }
 
-    /// The queue and visit number that a member serves.
-    pub(super) fn visit_key(&self, member: &Member) -> Option<(Name, u16)> {
+    /// Returns the queue and number of the queue visit (one stay in a queue) that a member serves.
+    pub(super) fn queue_visit_key(&self, member: &Member) -> Option<(Name, u16)> {
         let visit = match member.role {
             MemberRole::Offered | MemberRole::Consulted { .. } => self.active_visit(),
             _ => self.active_customer_visit(),
@@ -180,7 +184,7 @@ impl Centre {
     pub(super) fn emit_call_event(
         &self,
         member: &Member,
-        subject: &EventSubject,
+        reported: &ReportedCall,
         (name, cause): (&'static str, &'static str),
         is_last: bool,
         core: &mut Core,
@@ -193,7 +197,7 @@ impl Centre {
         } else {
             "ringing"
         };
-        let EventSubject { party, subtype, co_agent, .. } = subject.clone();
+        let ReportedCall { party, subtype, co_agent, .. } = reported.clone();
         let is_bridged = member.is_bridged && name == "answered";
         member.notify(
             AgentEvent::Call(CallEvent {
@@ -202,12 +206,12 @@ impl Centre {
                 party,
                 state,
                 is_bridged,
-                can_control: member.role != MemberRole::Caller,
+                can_control: member.role != MemberRole::CallingAgent,
                 cause,
                 co_agent,
                 phone,
                 is_own_leg: party == member.party,
-                visit: self.visit_key(member),
+                queue_visit: self.queue_visit_key(member),
             }),
             core,
         );
@@ -216,25 +220,23 @@ impl Centre {
     /// Sends a leg's event to each agent whose call events describe that leg.
     pub(super) fn report_leg_event(&self, party: Party, name: &'static str, core: &mut Core) {
         for member in &self.members {
-            for subject in member
-                .own_subject
+            for reported in member
+                .reported_call
                 .iter()
-                .chain(&member.side_subject)
-                .filter(|subject| subject.party == party)
+                .chain(&member.reported_secondary_call)
+                .filter(|reported| reported.party == party)
             {
-                self.emit_call_event(member, subject, (name, ""), false, core);
+                self.emit_call_event(member, reported, (name, ""), false, core);
             }
         }
     }
 
     pub(super) fn report_ringing(&mut self, party: Party, core: &mut Core) {
         let mut is_new = false;
-        for subject in self
-            .members
-            .iter_mut()
-            .flat_map(|member| member.own_subject.iter_mut().chain(&mut member.side_subject))
-        {
-            is_new |= subject.party == party && !std::mem::replace(&mut subject.has_rung, true);
+        for reported in self.members.iter_mut().flat_map(|member| {
+            member.reported_call.iter_mut().chain(&mut member.reported_secondary_call)
+        }) {
+            is_new |= reported.party == party && !std::mem::replace(&mut reported.has_rung, true);
         }
         if is_new {
             self.report_leg_event(party, "ringing", core);

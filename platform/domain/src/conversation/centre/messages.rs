@@ -1,4 +1,8 @@
 //! The plan, inputs and effects of a contact-centre call.
+//!
+//! The *customer* is the party being served. The *routed leg* is the one that flows and queues act
+//! on: the customer's, or the *second line* of an agent's SIP phone that has dialled a flow or
+//! queue. The *back end* is the tenant's server.
 
 use std::sync::Arc;
 
@@ -43,7 +47,7 @@ pub enum Origin {
 pub enum Message {
     Acd(AcdEvent),
     /// The result of [`Effect::CallWebhook`].
-    Reply(Result<ivr::Reply, String>),
+    WebhookReply(Result<ivr::Reply, String>),
     /// The result of [`Effect::StartStream`], or the end of a [`Message::JoinStream`] stream.
     /// `None` is a failure.
     StreamDone(Option<ivr::Reply>),
@@ -56,7 +60,8 @@ pub enum Message {
     },
     /// The result of [`Effect::StoreCallBack`].
     CallBackStored(bool),
-    /// Produces exactly one [`Effect::Reply`], unless the call is ending.
+    /// An agent's command. Produces exactly one [`Effect::CommandReply`], unless the call is
+    /// ending.
     Command(Name, Command),
     /// A SIP phone held or resumed a leg.
     PhoneHold(Party, bool),
@@ -92,7 +97,7 @@ pub enum Effect {
     Ring(Party),
     Answer(Party),
     /// Load the audio of the next `Prompt` or `QueueMusic` segment.
-    Load(Prompt),
+    LoadPrompt(Prompt),
     Acd(AcdRequest),
     /// POST to an `ask` step's URL, or else to the application's `inbound_url`.
     CallWebhook {
@@ -105,18 +110,18 @@ pub enum Effect {
     /// Close the current stream. No [`Message::StreamDone`] follows.
     StopStream,
     /// The next recording is a voicemail, taken at this flow and step.
-    Voicemail(Name, Name),
+    MarkVoicemail(Name, Name),
     StoreCallBack(Ticket),
-    Visit(Visit),
+    StoreQueueVisit(QueueVisit),
     Agent(Name, AgentEvent),
-    Reply(Result<(), Refused>),
+    CommandReply(Result<(), Refused>),
     ReferResult(Party, u16),
     SendDtmf(Party, String),
     /// Show the customer on a phone that was showing a colleague.
     ShowCustomer(Party),
-    /// The customer has left, and the second line's call to this destination continues. The party
-    /// becomes the customer.
-    SecondCall(Party, Destination),
+    /// The customer's call has ended, and the second line's call to this destination continues as a
+    /// call of its own. The party becomes the customer.
+    ContinueSecondLine(Party, Destination),
 }
 
 /// The far end of a new leg.
@@ -124,8 +129,8 @@ pub enum Effect {
 pub enum Target {
     /// The INVITE that has just arrived.
     Incoming,
-    /// A number over a trunk. `by` is the agent whose caller ID applies.
-    Number { to: Number, by: Option<Name> },
+    /// A number over a trunk. `caller_id_agent` is the agent whose caller ID applies.
+    Number { to: Number, caller_id_agent: Option<Name> },
     /// The SIP phone or WebPhone named in the leg's info. It displays `colleague`, or else the
     /// customer.
     Phone { auto_answer: bool, colleague: Option<Name> },
@@ -176,9 +181,9 @@ impl LegRole {
     }
 }
 
-/// One stay in a queue, the unit of queue reports.
+/// One stay of a call in a queue, the unit of queue reports.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Visit {
+pub struct QueueVisit {
     pub number: u16,
     pub queue: Name,
     pub entered_at: Micros,
@@ -191,30 +196,31 @@ pub struct Visit {
     pub talk_ms: i64,
     pub hold_ms: i64,
     /// `talk_ms` and `hold_ms`, split by the agent who handled the customer.
-    pub shares: Vec<Share>,
+    pub agent_times: Vec<AgentTimes>,
 }
 
-/// One agent's part of a visit.
+/// One agent's talk and hold time in a queue visit.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Share {
+pub struct AgentTimes {
     pub agent: Name,
     pub talk_ms: i64,
     pub hold_ms: i64,
 }
 
-impl Visit {
-    /// Adds talk or hold time to the visit, and to the owning agent's share.
+impl QueueVisit {
+    /// Adds talk or hold time to the visit, and to the times of `owner`, the agent handling the
+    /// customer.
     pub(super) fn add_time(&mut self, owner: Option<Name>, is_held: bool, ms: i64) {
         let (talk_ms, hold_ms) = if is_held { (0, ms) } else { (ms, 0) };
         self.talk_ms += talk_ms;
         self.hold_ms += hold_ms;
         let Some(agent) = owner else { return };
-        match self.shares.iter_mut().find(|share| share.agent == agent) {
-            Some(share) => {
-                share.talk_ms += talk_ms;
-                share.hold_ms += hold_ms;
+        match self.agent_times.iter_mut().find(|times| times.agent == agent) {
+            Some(times) => {
+                times.talk_ms += talk_ms;
+                times.hold_ms += hold_ms;
             }
-            None => self.shares.push(Share { agent, talk_ms, hold_ms }),
+            None => self.agent_times.push(AgentTimes { agent, talk_ms, hold_ms }),
         }
     }
 }
@@ -261,7 +267,7 @@ pub enum PartyState {
     Held,
 }
 
-/// The call-specific part of a published call event.
+/// The call-specific part of a call event of the public API.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CallEvent {
     pub name: &'static str,
@@ -278,8 +284,8 @@ pub struct CallEvent {
     pub cause: &'static str,
     pub co_agent: Option<Name>,
     pub phone: PhoneType,
-    /// The queue and the visit's number.
-    pub visit: Option<(Name, u16)>,
+    /// The queue and the queue visit's number.
+    pub queue_visit: Option<(Name, u16)>,
 }
 
 impl CallEvent {
@@ -294,7 +300,8 @@ impl CallEvent {
     }
 }
 
-/// The published `callSubtype`.
+/// The public API's `callSubtype`. `ConsultIn` is for the agent who is consulted, and `ConsultOut`
+/// for the one who consults.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Subtype {
     Customer = 1,

@@ -1,4 +1,17 @@
 //! The contact-centre program: a customer passes through flows and queues to agents.
+//!
+//! Terms used in this module:
+//! - *Customer*: the party being served, whoever placed the call. An agent who calls a colleague,
+//!   queue or flow is the customer of that call.
+//! - *Member*: the leg of an agent, a supervisor or an outside number.
+//! - *Owner*: the member who is handling the customer.
+//! - *Offer*: a queue's call ringing the agents whom the ACD has reserved for it.
+//! - *Secondary call*: a consultation or transfer that the owner has started.
+//! - *Second line*: another call from the owner's SIP phone, placed while the customer is on hold.
+//! - *Routed party*: the party that flows and queues act on: the customer, or a second line that
+//!   has dialled a flow or queue.
+//! - *Queue visit*: one stay of a call in a queue.
+//! - *Hop*: one move to a flow, queue, agent or number. Hops are counted to stop routing loops.
 
 mod audio;
 mod control;
@@ -15,10 +28,10 @@ mod stream;
 
 use self::members::{Member, MemberRole};
 pub use self::messages::{
-    AgentEvent, CallEvent, Command, Effect, LegInfo, LegRole, Message, Origin, PartyKind,
-    PartyState, PartyView, Plan, Share, Subtype, Target, Visit,
+    AgentEvent, AgentTimes, CallEvent, Command, Effect, LegInfo, LegRole, Message, Origin,
+    PartyKind, PartyState, PartyView, Plan, QueueVisit, Subtype, Target,
 };
-use self::queue::{PlayedPrompts, QueueVisit, Waiting};
+use self::queue::{PlayedPrompts, QueueVisitState, Waiting};
 use self::second_line::SecondLineCall;
 use crate::campaign::Variables;
 use crate::centre::acd::{AcdEvent, Exit, Ticket};
@@ -46,51 +59,55 @@ pub(super) struct Centre {
     origin: Origin,
     application: ApplicationId,
     record: bool,
-    dial: DialOptions,
+    dial_options: DialOptions,
     context: Context,
     stage: Stage,
     /// `None` until an agent who calls out has picked up.
     customer: Option<Party>,
     /// Indexed by party.
     legs: Vec<LegInfo>,
-    /// The live legs other than the customer's.
+    /// The live legs of agents, supervisors and outside numbers. The customer's is among them only
+    /// if the customer is an agent.
     members: Vec<Member>,
     ivr: Option<Ivr>,
     /// The current or last queue visit.
-    visit: Option<Box<QueueVisit>>,
-    next_visit: u16,
-    next_ticket: u16,
+    queue_visit: Option<Box<QueueVisitState>>,
+    next_visit_number: u16,
+    next_ticket_seq: u16,
     played_prompts: PlayedPrompts,
-    line_call: Option<Box<SecondLineCall>>,
-    /// When a voice agent or an outbound flow took the call, which counts as a connection.
+    second_line_call: Option<Box<SecondLineCall>>,
+    /// When a voice agent (a two-way stream) or an outbound call's flow took the call. This counts
+    /// as connected, although no agent answered.
     served_at: Option<Micros>,
     hops: u32,
-    /// Set by `holdCall`. A phone's own hold belongs to its line.
+    /// Whether the customer is held by `holdCall`. A hold from the phone itself is
+    /// [`Member::is_holding`].
     is_held: bool,
     /// Whether a connected customer hears music instead of the agents.
-    is_parked: bool,
+    hears_hold_music: bool,
     /// Agents get the list of parties once a third party has joined.
     has_had_third_party: bool,
     /// The leg being dialled, once its early media flows.
-    early_audio: Option<Party>,
+    early_audio_leg: Option<Party>,
     /// Music and tones that could not be played, and are not tried again.
     unplayable: Vec<(Party, Segment)>,
-    /// The role of the agent whom the ACD is reserving.
-    reserving: Option<MemberRole>,
+    /// The role of the agent whom the ACD has been asked to reserve.
+    reserving_role: Option<MemberRole>,
     is_reply_pending: bool,
-    /// A REFER that awaits its result.
-    refer: Option<Party>,
+    /// The leg whose REFER awaits its result.
+    pending_refer: Option<Party>,
     transferred_by: Option<Name>,
     /// Set when the customer's call ends. A busy tone or a second line may outlast it.
     ending: Option<(Ending, &'static str)>,
 }
 
-/// The routed party's stage. See [`Centre::routed_party`].
+/// The stage of the routed party: the one that flows and queues act on. See
+/// [`Centre::routed_party`].
 #[derive(Debug)]
 enum Stage {
     Dialling,
     /// The customer whom an agent dialled was not reached.
-    NotReached,
+    CustomerNotReached,
     RequestingRoute,
     /// We have sent 200 and continue once media is negotiated.
     Answering(Destination),
@@ -106,7 +123,7 @@ enum Stage {
     },
     Welcome(Ticket),
     Waiting(Waiting),
-    Forwarding {
+    RingingDirect {
         ring_s: u32,
     },
     Connected,
@@ -120,28 +137,28 @@ impl Centre {
             origin,
             application,
             record,
-            dial,
+            dial_options: dial,
             context: Context { routing, variables, ..Context::default() },
             stage: Stage::Dialling,
             customer: None,
             legs: Vec::new(),
             members: Vec::new(),
             ivr: None,
-            visit: None,
-            next_visit: 0,
-            next_ticket: 0,
+            queue_visit: None,
+            next_visit_number: 0,
+            next_ticket_seq: 0,
             played_prompts: PlayedPrompts::default(),
-            line_call: None,
+            second_line_call: None,
             served_at: None,
             hops: 0,
             is_held: false,
-            is_parked: false,
+            hears_hold_music: false,
             has_had_third_party: false,
-            early_audio: None,
+            early_audio_leg: None,
             unplayable: Vec::new(),
-            reserving: None,
+            reserving_role: None,
             is_reply_pending: false,
-            refer: None,
+            pending_refer: None,
             transferred_by: None,
             ending: None,
         }
@@ -157,7 +174,7 @@ impl Centre {
 
     /// Whether the customer is with an agent, on hold or not.
     fn is_connected(&self) -> bool {
-        matches!(self.stage, Stage::Connected) || self.line_call.is_some()
+        matches!(self.stage, Stage::Connected) || self.second_line_call.is_some()
     }
 
     pub(super) fn summary(&self) -> Summary {
@@ -177,9 +194,9 @@ impl Centre {
                     self.play_music(party, Segment::RingbackTone, core);
                 }
             }
-            Event::Leg(party, LegEvent::EarlyAudio) => self.early_audio = Some(party),
+            Event::Leg(party, LegEvent::EarlyAudio) => self.early_audio_leg = Some(party),
             Event::Leg(party, LegEvent::EarlyAudioStopped) => {
-                self.early_audio.take_if(|flowing| *flowing == party);
+                self.early_audio_leg.take_if(|flowing| *flowing == party);
             }
             Event::Leg(party, LegEvent::MediaLost { .. })
                 if self.customer == Some(party) && !self.is_connected() =>
@@ -214,7 +231,7 @@ impl Centre {
             Event::Timer(Timer::Bridge(party)) => {
                 self.leave(party, HangUpReason::RingTimeout, core)
             }
-            Event::Timer(Timer::BusyTone) if matches!(self.stage, Stage::NotReached) => {
+            Event::Timer(Timer::BusyTone) if matches!(self.stage, Stage::CustomerNotReached) => {
                 self.end_after(self.customer(), core)
             }
             Event::Timer(Timer::BusyTone) => {
@@ -231,18 +248,18 @@ impl Centre {
                 core,
             ),
         }
-        self.settle(core);
+        self.update_audio_and_reports(core);
     }
 
     pub(super) fn on_message(&mut self, message: Message, core: &mut Core) {
         self.advance_clock(core);
         match message {
-            Message::Acd(AcdEvent::Offer { visit, agents, decision }) => {
-                self.on_offer(visit, agents, decision, core)
+            Message::Acd(AcdEvent::Offer { ticket_seq, agents, decision }) => {
+                self.on_offer(ticket_seq, agents, decision, core)
             }
             _ if core.is_ending() => {}
-            Message::Acd(AcdEvent::Diverted { visit, exit }) => {
-                if self.is_waiting(visit) {
+            Message::Acd(AcdEvent::Diverted { ticket_seq, exit }) => {
+                if self.is_waiting(ticket_seq) {
                     self.divert(exit, core);
                 }
             }
@@ -250,7 +267,7 @@ impl Centre {
                 self.on_position(position, wait_min, core)
             }
             Message::Acd(AcdEvent::Reserved(assignment)) => self.on_reserved(assignment, core),
-            Message::Reply(reply) => self.on_webhook_reply(reply, core),
+            Message::WebhookReply(reply) => self.on_webhook_reply(reply, core),
             Message::StreamConnected => self.mark_served(),
             Message::StreamDone(reply) => self.on_stream_done(reply, core),
             Message::JoinStream { max_s, otherwise } => self.join_stream(max_s, otherwise, core),
@@ -260,31 +277,33 @@ impl Centre {
             Message::Forwarded(party, to) => self.on_forwarded(party, to),
             Message::Refer(party, control) => self.on_refer(party, control, core),
         }
-        self.settle(core);
+        self.update_audio_and_reports(core);
     }
 
-    /// Derives what every party hears and sees from the new state.
-    fn settle(&mut self, core: &mut Core) {
+    /// Derives who hears whom from the new state, and reports holds and parties to the agents.
+    fn update_audio_and_reports(&mut self, core: &mut Core) {
         if self.customer.is_none() || core.is_ending() {
             return;
         }
-        let groups = self.groups(core);
-        self.is_parked = self.is_connected() && !groups.has_customer;
+        let groups = self.audio_groups(core);
+        self.hears_hold_music = self.is_connected() && !groups.has_customer;
         self.route_audio(&groups, core);
         self.report_hold(core);
         self.report_parties(&groups, core);
     }
 
-    /// Advances the clock and adds the elapsed time to the answered visit.
+    /// Advances the clock, and adds the elapsed talk or hold time to the customer's queue visit, if
+    /// it was answered.
     fn advance_clock(&mut self, core: &Core) {
         let elapsed_ms = core.effects.now.ms_since(self.context.now).max(0);
         self.context.now = self.context.now.max(core.effects.now);
-        let (owner, is_parked) = (self.owner().and_then(Member::agent), self.is_parked);
+        let (owner, hears_hold_music) =
+            (self.owner().and_then(Member::agent), self.hears_hold_music);
         if self.is_connected()
             && let Some(visit) = self.customer_visit_mut()
             && visit.record.exit == Some(Exit::Answered)
         {
-            visit.record.add_time(owner, is_parked, elapsed_ms);
+            visit.record.add_time(owner, hears_hold_music, elapsed_ms);
         }
     }
 
@@ -300,15 +319,19 @@ impl Centre {
             }
             Origin::Outbound { customer, ticket, .. } => {
                 let info = LegInfo { queue: Some(ticket.queue), ..LegInfo::customer(false) };
-                self.customer =
-                    Some(self.add_leg(Target::Number { to: customer, by: None }, info, None, core));
+                self.customer = Some(self.add_leg(
+                    Target::Number { to: customer, caller_id_agent: None },
+                    info,
+                    None,
+                    core,
+                ));
             }
             Origin::Flow { customer, .. } => {
-                let target = Target::Number { to: customer, by: None };
+                let target = Target::Number { to: customer, caller_id_agent: None };
                 self.customer = Some(self.add_leg(target, LegInfo::customer(false), None, core));
             }
             Origin::Agent { assignment, is_keypad, .. } => {
-                self.add_originator(assignment, is_keypad, core)
+                self.add_originating_agent(assignment, is_keypad, core)
             }
         }
     }
@@ -323,15 +346,15 @@ impl Centre {
         let party = core.next_party().expect("callers check the limit of legs");
         let is_inbound = info.is_inbound;
         let no_reply_ms = match target {
-            Target::Phone { .. } => self.dial.no_reply_ms.max(PHONE_NO_REPLY_MS),
-            Target::Incoming | Target::Number { .. } => self.dial.no_reply_ms,
+            Target::Phone { .. } => self.dial_options.no_reply_ms.max(PHONE_NO_REPLY_MS),
+            Target::Incoming | Target::Number { .. } => self.dial_options.no_reply_ms,
         };
         self.legs.push(info.clone());
         core.push_effect(Effect::NewLeg { party, target, info });
         let options = DialOptions {
-            ring_ms: ring_s.map_or(self.dial.ring_ms, |seconds| seconds * 1_000),
+            ring_ms: ring_s.map_or(self.dial_options.ring_ms, |seconds| seconds * 1_000),
             no_reply_ms,
-            ..self.dial
+            ..self.dial_options
         };
         if is_inbound {
             core.accept();
@@ -357,12 +380,12 @@ impl Centre {
     /// Returns the party that flows and queues act on: the customer, or a second line that calls a
     /// flow or queue.
     pub(super) fn routed_party(&self) -> Party {
-        self.routed_line().unwrap_or(self.customer())
+        self.routed_second_line().unwrap_or(self.customer())
     }
 
     /// Returns the second line while it leaves a voicemail.
-    pub(super) fn voicemail_line(&self) -> Option<Party> {
-        self.routed_line().filter(|_| matches!(self.stage, Stage::Voicemail { .. }))
+    pub(super) fn second_line_in_voicemail(&self) -> Option<Party> {
+        self.routed_second_line().filter(|_| matches!(self.stage, Stage::Voicemail { .. }))
     }
 
     fn on_routed_event(&mut self, party: Party, event: LegEvent, core: &mut Core) {
@@ -375,8 +398,8 @@ impl Centre {
             (Stage::Dialling, LegEvent::Answered) => match (self.owner(), self.origin.clone()) {
                 (Some(owner), _) => self.connect(owner.party, core),
                 (None, Origin::Outbound { greeting, mut ticket, .. }) => {
-                    // The customer is on the line now, like any caller.
-                    if ticket.priority == Ticket::BACKGROUND {
+                    // The customer has answered, and now waits like any caller.
+                    if ticket.priority == Ticket::BACKGROUND_PRIORITY {
                         ticket.priority = Ticket::DEFAULT_PRIORITY;
                     }
                     self.play_welcome(ticket, greeting, core);
@@ -388,11 +411,11 @@ impl Centre {
                 (None, Origin::Agent { .. } | Origin::Inbound(_)) => {}
             },
             (Stage::Answering(to), LegEvent::Answered) => self.route_to(to.clone(), None, core),
-            (Stage::Forwarding { .. }, LegEvent::Answered) => {
+            (Stage::RingingDirect { .. }, LegEvent::Answered) => {
                 if let Some(member) = self
                     .members
                     .iter()
-                    .find(|member| member.role == MemberRole::Offered && member.is_ready)
+                    .find(|member| member.role == MemberRole::Offered && member.is_ready_to_bridge)
                 {
                     self.connect(member.party, core);
                 }
@@ -413,7 +436,7 @@ impl Centre {
             (Stage::Waiting(_), LegEvent::Played(..)) => self.on_announced(core),
             (Stage::Waiting(_), LegEvent::Dtmf(key)) => self.on_queue_dtmf(key, core),
             (Stage::Goodbye, LegEvent::Played(..)) => {
-                self.hang_up_routed(EndedBy::Platform, HangUpReason::Normal, core)
+                self.hang_up_routed_party(EndedBy::Platform, HangUpReason::Normal, core)
             }
             _ => {}
         }
@@ -422,9 +445,9 @@ impl Centre {
     fn on_customer_left(&mut self, party: Party, core: &mut Core) {
         if matches!(self.stage, Stage::Dialling) && self.owner().is_some() {
             self.set_ending_after(party, core);
-            self.stage = Stage::NotReached;
+            self.stage = Stage::CustomerNotReached;
             core.effects.arm(Timer::BusyTone, BUSY_TONE_MS);
-        } else if self.has_private_line() {
+        } else if self.second_line_has_own_call() {
             self.continue_second_line(party, core);
         } else {
             self.end_after(party, core);
@@ -450,11 +473,11 @@ impl Centre {
 
     /// Sets the result of the customer's call, unless it is already set.
     fn set_ending(&mut self, by: EndedBy, reason: &'static str, core: &mut Core) {
-        let is_reached = self.legs.first().is_some_and(|leg| leg.is_inbound)
+        let is_first_leg_connected = self.legs.first().is_some_and(|leg| leg.is_inbound)
             || core.leg(Party::FIRST).is_some_and(|leg| leg.was_answered());
         core.bridged_at = core.bridged_at.or(self.served_at);
         let bye_type = match (core.bridged_at, by) {
-            _ if !is_reached => ByeType::CallerNotAnswered,
+            _ if !is_first_leg_connected => ByeType::CallerNotAnswered,
             (Some(_), EndedBy::Caller) => ByeType::CallerHungUp,
             (Some(_), _) => ByeType::CalleeHungUp,
             (None, EndedBy::Caller) => ByeType::CallerLeftEarly,
@@ -464,8 +487,8 @@ impl Centre {
     }
 
     /// Hangs up the routed party when its flow or queue is done.
-    fn hang_up_routed(&mut self, by: EndedBy, reason: HangUpReason, core: &mut Core) {
-        if self.routed_line().is_some() {
+    fn hang_up_routed_party(&mut self, by: EndedBy, reason: HangUpReason, core: &mut Core) {
+        if self.routed_second_line().is_some() {
             self.end_second_line(reason, core);
         } else {
             self.end(by, reason, core);
@@ -478,7 +501,7 @@ impl Centre {
         self.close_visit(Exit::Abandoned, core);
         self.finish_refer(487, core);
         self.stage = Stage::Goodbye;
-        self.remove_all(|_| true, reason, core);
+        self.remove_members(|_| true, reason, core);
         core.end(reason);
     }
 }

@@ -1,4 +1,5 @@
-//! Reports the other parties in the call, and their audio state, to each agent.
+//! Reports the other parties in the call, and their audio state, to each agent. The two lines of
+//! one phone count as one party.
 
 use super::audio::AudioGroups;
 use super::members::{Member, MemberRole};

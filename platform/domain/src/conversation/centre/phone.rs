@@ -1,4 +1,5 @@
 //! Handles actions taken on a SIP phone: hold, transfer (REFER), forward (3xx) and missing audio.
+//! The *owner* is the agent who is handling the customer.
 
 use super::members::{Member, MemberRole};
 use super::{AgentEvent, Centre, Effect, Stage, Target};
@@ -17,7 +18,7 @@ const NO_AUDIO_MS: i64 = 1_500;
 
 impl Centre {
     pub(super) fn on_phone_hold(&mut self, party: Party, is_holding: bool, core: &mut Core) {
-        let Some(member) = self.member(party).filter(|_| core.is_up(party)) else { return };
+        let Some(member) = self.member_mut(party).filter(|_| core.is_up(party)) else { return };
         member.is_holding = is_holding;
         if !is_holding && member.role == MemberRole::Owner {
             member.refer_failed_at = None;
@@ -30,7 +31,7 @@ impl Centre {
     pub(super) fn on_silence(&mut self, party: Party, silent_ms: u64, core: &Core) {
         let silent_since = self.context.now.plus_ms(-i64::try_from(silent_ms).unwrap_or(0));
         let answered_at = core.leg(party).and_then(|leg| leg.answered_at());
-        if let Some(member) = self.member(party).filter(|member| !member.is_holding) {
+        if let Some(member) = self.member_mut(party).filter(|member| !member.is_holding) {
             member.has_no_audio = member
                 .assignment
                 .as_ref()
@@ -42,7 +43,9 @@ impl Centre {
     /// Whether the owner holds the customer, by `holdCall` or on their phone.
     pub(super) fn is_on_hold(&self) -> bool {
         let is_on_other_line = self.second_line().is_some_and(|line| !line.is_holding)
-            && self.side_target().is_some_and(|target| target.role == MemberRole::IN_CONFERENCE);
+            && self
+                .secondary_target()
+                .is_some_and(|target| target.role == MemberRole::IN_CONFERENCE);
         let is_holding = self.owner().is_some_and(|owner| owner.is_bridged && owner.is_holding);
         self.is_held || (is_holding && !is_on_other_line)
     }
@@ -58,18 +61,19 @@ impl Centre {
 
     pub(super) fn on_refer(&mut self, party: Party, control: Option<CallControl>, core: &mut Core) {
         // A party on a trunk must not place calls at the account's cost.
-        let is_phone =
+        let is_agent_phone =
             self.legs.get(usize::from(party.0)).is_some_and(|leg| leg.endpoint != PhoneType::Pstn);
-        let is_from_owner = is_phone
-            && self.member(party).is_some_and(|member| {
+        let is_from_owner = is_agent_phone
+            && self.member_mut(party).is_some_and(|member| {
                 matches!(member.role, MemberRole::Owner | MemberRole::SecondLine { .. })
             });
-        let Some(owner) = self.owner().filter(|_| is_from_owner && self.refer.is_none()).cloned()
+        let Some(owner) =
+            self.owner().filter(|_| is_from_owner && self.pending_refer.is_none()).cloned()
         else {
             return core.push_effect(Effect::ReferResult(party, 403));
         };
-        self.refer = Some(party);
-        match control.map(|control| self.control(&owner, control, core)) {
+        self.pending_refer = Some(party);
+        match control.map(|control| self.apply_control(&owner, control, core)) {
             Some(Ok(())) => {}
             Some(Err(_)) => self.finish_refer(403, core),
             None => self.finish_refer(404, core),
@@ -77,7 +81,7 @@ impl Centre {
     }
 
     pub(super) fn finish_refer(&mut self, code: u16, core: &mut Core) {
-        let Some(party) = self.refer.take() else { return };
+        let Some(party) = self.pending_refer.take() else { return };
         core.push_effect(Effect::ReferResult(party, code));
         let failed_at = (code != 200).then_some(self.context.now);
         if let Some(owner) = self.owner_mut() {
@@ -95,7 +99,7 @@ impl Centre {
 
     /// Stores the forward target. The end of the leg follows.
     pub(super) fn on_forwarded(&mut self, party: Party, to: Destination) {
-        if let Some(member) = self.member(party) {
+        if let Some(member) = self.member_mut(party) {
             member.forward_to = Some(to);
         }
     }
@@ -107,14 +111,14 @@ impl Centre {
         if self.hops >= MAX_HOPS || core.spare_legs() == 0 || self.has_forwarded(&to, core) {
             return false;
         }
-        let is_direct = matches!(self.stage, Stage::Forwarding { .. });
+        let is_direct_call = matches!(self.stage, Stage::RingingDirect { .. });
         match (&member.role, to) {
-            (MemberRole::Offered, _) if !is_direct => return false,
+            (MemberRole::Offered, _) if !is_direct_call => return false,
             (
                 MemberRole::Offered | MemberRole::Transfer | MemberRole::Consulted { .. },
                 Destination::Number(to),
             ) => {
-                let target = Target::Number { to, by: member.agent() };
+                let target = Target::Number { to, caller_id_agent: member.agent() };
                 self.add_member(target, None, member.role.clone(), core);
             }
             (MemberRole::Offered, to) => {

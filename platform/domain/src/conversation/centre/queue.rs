@@ -1,10 +1,16 @@
-//! The customer's stay in a queue: announcements, offers, overflow and the call-back.
+//! A *queue visit*, which is one stay of a call in a queue: announcements, offers, overflow and the
+//! call-back.
+//!
+//! The party in the queue is the *routed party*: usually the customer, but possibly the second line
+//! of an agent's phone. It joins the ACD's queue with a [`Ticket`]. An *offer* from the ACD names
+//! the agents to ring; the *call-back offer* is an announcement. To *divert* is to send the party
+//! elsewhere unanswered.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::members::MemberRole;
-use super::{Centre, Effect, Origin, Stage, Visit};
+use super::{Centre, Effect, Origin, QueueVisit, Stage};
 use crate::centre::acd::{AcdRequest, Assignment, Decision, Exit, Release, Ticket};
 use crate::centre::ivr::Ivr;
 use crate::centre::{Name, Prompt, Queue};
@@ -15,18 +21,19 @@ use crate::event::EventBody;
 use crate::{Lang, Micros, Number};
 
 const CALL_BACK_REPEAT_S: u32 = 60;
-/// Legs reserved for the overflow destination and for transfers.
+/// How many of the conversation's limited legs are reserved for the overflow destination and for
+/// transfers.
 const OVERFLOW_LEGS: usize = 20;
 const CONNECT_GRACE_MS: u32 = 1_000;
 
 #[derive(Debug)]
-pub(super) struct QueueVisit {
+pub(super) struct QueueVisitState {
     pub(super) queue: Arc<Queue>,
     pub(super) ticket: Ticket,
-    pub(super) record: Visit,
+    pub(super) record: QueueVisit,
     /// The customer was answered, lost their agent, and is waiting again. This counts as the same
     /// visit.
-    pub(super) is_returned: bool,
+    pub(super) is_requeued: bool,
 }
 
 /// The queue prompts already played to the customer, so that re-entering a queue does not repeat
@@ -48,7 +55,7 @@ pub(super) struct Waiting {
     is_call_back_offered: bool,
 }
 
-impl QueueVisit {
+impl QueueVisitState {
     fn is_active(&self) -> bool {
         matches!(self.record.exit, None | Some(Exit::Answered))
     }
@@ -59,23 +66,24 @@ impl Centre {
         Ticket::new(queue, self.application.clone(), self.context.now)
     }
 
-    pub(super) fn is_waiting(&self, visit: u16) -> bool {
+    pub(super) fn is_waiting(&self, ticket_seq: u16) -> bool {
         matches!(self.stage, Stage::Waiting(_))
-            && self.visit.as_ref().is_some_and(|current| current.ticket.visit == visit)
+            && self.queue_visit.as_ref().is_some_and(|current| current.ticket.seq == ticket_seq)
     }
 
-    /// The visit to the queue that the routed party is waiting in, or that connected them.
-    pub(super) fn active_visit(&self) -> Option<&QueueVisit> {
-        self.visit.as_deref().filter(|visit| visit.is_active())
+    /// The visit to the queue that the routed party is waiting in, or that connected them to an
+    /// agent.
+    pub(super) fn active_visit(&self) -> Option<&QueueVisitState> {
+        self.queue_visit.as_deref().filter(|visit| visit.is_active())
     }
 
-    pub(super) fn active_customer_visit(&self) -> Option<&QueueVisit> {
+    pub(super) fn active_customer_visit(&self) -> Option<&QueueVisitState> {
         self.customer_visit().filter(|visit| visit.is_active())
     }
 
     /// Whether the platform dialled the customer for the queue that they enter next.
     pub(super) fn is_dialled_into_queue(&self) -> bool {
-        matches!(self.origin, Origin::Outbound { .. }) && self.next_visit == 0
+        matches!(self.origin, Origin::Outbound { .. }) && self.next_visit_number == 0
     }
 
     pub(super) fn enter_queue(&mut self, ticket: Ticket, core: &mut Core) {
@@ -86,7 +94,7 @@ impl Centre {
         if self.context.routing.is_open(&queue, self.context.now) {
             let prompt =
                 Prompt::fill(queue.application.as_ref(), &queue.welcome, &self.context.variables);
-            if self.line_call.is_none() {
+            if self.second_line_call.is_none() {
                 if self.played_prompts.welcomes.contains(&prompt) {
                     return self.enqueue(ticket, core);
                 }
@@ -109,9 +117,9 @@ impl Centre {
 
     fn open_visit(&mut self, queue: Arc<Queue>, ticket: Ticket, core: &mut Core) {
         self.update_leg(self.routed_party(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
-        let number = self.next_visit;
-        self.next_visit = number.wrapping_add(1);
-        let record = Visit {
+        let number = self.next_visit_number;
+        self.next_visit_number = number.wrapping_add(1);
+        let record = QueueVisit {
             number,
             queue: Arc::clone(&queue.name),
             entered_at: self.context.now,
@@ -121,14 +129,15 @@ impl Centre {
             agent: None,
             talk_ms: 0,
             hold_ms: 0,
-            shares: Vec::new(),
+            agent_times: Vec::new(),
         };
         core.log_event(EventBody::QueueEntered {
             queue: Arc::clone(&queue.name),
             priority: ticket.priority,
         });
-        core.push_effect(Effect::Visit(record.clone()));
-        self.visit = Some(Box::new(QueueVisit { queue, ticket, record, is_returned: false }));
+        core.push_effect(Effect::StoreQueueVisit(record.clone()));
+        self.queue_visit =
+            Some(Box::new(QueueVisitState { queue, ticket, record, is_requeued: false }));
     }
 
     pub(super) fn enqueue(&mut self, ticket: Ticket, core: &mut Core) {
@@ -144,10 +153,10 @@ impl Centre {
     /// Returns a customer who has lost their agent to their old queue position. Returns false if no
     /// queue connected them.
     pub(super) fn requeue(&mut self, core: &mut Core) -> bool {
-        let Some(visit) = self.visit.as_deref_mut().filter(|visit| visit.is_active()) else {
+        let Some(visit) = self.queue_visit.as_deref_mut().filter(|visit| visit.is_active()) else {
             return false;
         };
-        visit.is_returned = true;
+        visit.is_requeued = true;
         let (queue, priority) = (Arc::clone(&visit.queue.name), visit.ticket.priority);
         core.log_event(EventBody::QueueEntered { queue, priority });
         self.start_waiting(0, core);
@@ -155,18 +164,20 @@ impl Centre {
     }
 
     fn start_waiting(&mut self, first_offer_s: u32, core: &mut Core) {
-        let (routed, is_customer) = (self.routed_party(), self.line_call.is_none());
-        let Some(QueueVisit { queue, ticket, .. }) = self.visit.as_deref_mut() else { return };
+        let (routed_party, is_customer) = (self.routed_party(), self.second_line_call.is_none());
+        let Some(QueueVisitState { queue, ticket, .. }) = self.queue_visit.as_deref_mut() else {
+            return;
+        };
         let caller = self.context.variables.get("caller").filter(|_| is_customer);
         ticket.caller = caller.and_then(|caller| Number::parse_voice(caller).ok());
-        (ticket.visit, ticket.transferred_by) = (self.next_ticket, self.transferred_by.clone());
-        self.next_ticket = self.next_ticket.wrapping_add(1);
+        (ticket.seq, ticket.transferred_by) = (self.next_ticket_seq, self.transferred_by.clone());
+        self.next_ticket_seq = self.next_ticket_seq.wrapping_add(1);
         core.push_effect(Effect::Acd(AcdRequest::Enqueue(ticket.clone())));
         if let Some(max_wait_s) = queue.max_wait_s {
             core.effects.arm(Timer::MaxWait, max_wait_s * 1_000);
         }
         let offer = queue.call_back.as_ref().filter(|_| ticket.caller.is_some());
-        core.effects.push(Output::AwaitDtmf { party: routed, on: offer.is_some() });
+        core.effects.push(Output::AwaitDtmf { party: routed_party, on: offer.is_some() });
         let next_allowed = |index| {
             let key = (Arc::clone(&queue.name), index);
             self.played_prompts.announcements.get(&key).filter(|_| is_customer).copied()
@@ -182,7 +193,7 @@ impl Centre {
         self.stage =
             Stage::Waiting(Waiting { due: due.collect(), playing: None, is_call_back_offered });
         self.unplayable.clear();
-        core.stop_play(routed);
+        core.stop_play(routed_party);
         self.announce(core);
     }
 
@@ -226,7 +237,7 @@ impl Centre {
         }
         if let Some((queue, name)) = music {
             let contents = vec![(Content::Voice { name }, Lang::default())];
-            core.push_effect(Effect::Load(Prompt {
+            core.push_effect(Effect::LoadPrompt(Prompt {
                 library: queue.application.clone(),
                 contents,
                 problems: Vec::new(),
@@ -236,7 +247,9 @@ impl Centre {
     }
 
     pub(super) fn on_position(&mut self, position: usize, wait_min: i64, core: &mut Core) {
-        let (Stage::Waiting(waiting), Some(visit)) = (&mut self.stage, &self.visit) else { return };
+        let (Stage::Waiting(waiting), Some(visit)) = (&mut self.stage, &self.queue_visit) else {
+            return;
+        };
         let Some((_, index)) = waiting.due.iter().min().copied() else { return };
         let (contents, every_s) =
             match (visit.queue.announcements.get(index), &visit.queue.call_back) {
@@ -249,10 +262,12 @@ impl Centre {
             };
         waiting.playing = every_s.map(|every_s| (index, every_s));
         waiting.due.retain(|(_, other)| *other != index);
-        let next = every_s.map(|every_s| self.context.now.plus_ms(i64::from(every_s) * 1_000));
-        waiting.due.extend(next.map(|at| (at, index)));
-        if self.line_call.is_none() {
-            self.played_prompts.announcements.insert((Arc::clone(&visit.queue.name), index), next);
+        let next_at = every_s.map(|every_s| self.context.now.plus_ms(i64::from(every_s) * 1_000));
+        waiting.due.extend(next_at.map(|at| (at, index)));
+        if self.second_line_call.is_none() {
+            self.played_prompts
+                .announcements
+                .insert((Arc::clone(&visit.queue.name), index), next_at);
         }
         let mut variables = self.context.variables.clone();
         variables.extend([
@@ -267,7 +282,7 @@ impl Centre {
 
     pub(super) fn on_queue_dtmf(&self, key: char, core: &mut Core) {
         if let (Stage::Waiting(Waiting { is_call_back_offered: true, .. }), Some(visit)) =
-            (&self.stage, &self.visit)
+            (&self.stage, &self.queue_visit)
             && visit.queue.call_back.as_ref().is_some_and(|offer| offer.key == key)
         {
             core.push_effect(Effect::StoreCallBack(visit.ticket.clone()));
@@ -284,15 +299,15 @@ impl Centre {
 
     pub(super) fn on_offer(
         &mut self,
-        visit: u16,
+        ticket_seq: u16,
         agents: Vec<Assignment>,
         decision: Decision,
         core: &mut Core,
     ) {
-        if self.is_waiting(visit) && agents.len() + OVERFLOW_LEGS > core.spare_legs() {
+        if self.is_waiting(ticket_seq) && agents.len() + OVERFLOW_LEGS > core.spare_legs() {
             self.divert(Exit::Late, core);
         }
-        if !self.is_waiting(visit) {
+        if !self.is_waiting(ticket_seq) {
             for Assignment { agent, .. } in agents {
                 core.push_effect(Effect::Acd(AcdRequest::Release(
                     Arc::clone(&agent.number),
@@ -325,7 +340,7 @@ impl Centre {
             return self.fall_back(core);
         }
         self.ivr = None;
-        let to = self.visit.as_ref().and_then(|visit| match exit {
+        let to = self.queue_visit.as_ref().and_then(|visit| match exit {
             Exit::Full => visit.queue.when_full.clone(),
             Exit::Late => visit.queue.when_late.clone(),
             Exit::Nobody => visit.queue.when_nobody.clone(),
@@ -343,7 +358,7 @@ impl Centre {
 
     fn leave_queue(&mut self, exit: Exit, core: &mut Core) {
         self.close_visit(exit, core);
-        self.remove_all(
+        self.remove_members(
             |member| member.role == MemberRole::Offered,
             HangUpReason::OtherPartyLeft,
             core,
@@ -352,10 +367,11 @@ impl Centre {
 
     /// Ends the wait with `exit`, or stores the talk time of a visit that was already answered.
     pub(super) fn close_visit(&mut self, exit: Exit, core: &mut Core) {
-        let Some(QueueVisit { record, is_returned, .. }) = self.visit.as_deref_mut() else {
+        let Some(QueueVisitState { record, is_requeued, .. }) = self.queue_visit.as_deref_mut()
+        else {
             return;
         };
-        if std::mem::take(is_returned) || record.exit.is_none() {
+        if std::mem::take(is_requeued) || record.exit.is_none() {
             core.effects.disarm(Timer::MaxWait);
             core.effects.disarm(Timer::Announcement);
             core.push_effect(Effect::Acd(AcdRequest::Leave {
@@ -373,6 +389,6 @@ impl Centre {
                 wait_ms: record.wait_ms,
             });
         }
-        core.push_effect(Effect::Visit(record.clone()));
+        core.push_effect(Effect::StoreQueueVisit(record.clone()));
     }
 }

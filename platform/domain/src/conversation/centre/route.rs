@@ -1,4 +1,6 @@
-//! Sends a caller to a destination: a flow, a queue, an agent or a number.
+//! Sends the *routed party* to a destination: a flow, a queue, an agent or a number. That party is
+//! the customer, or the second line of an agent's phone. Each such move is a *hop*; hops are
+//! counted to stop routing loops.
 
 use super::members::MemberRole;
 use super::{Centre, Effect, Stage};
@@ -13,10 +15,10 @@ const ROUTE_REQUEST_TIMEOUT_S: u32 = 5;
 
 impl Centre {
     pub(super) fn route_to(&mut self, to: Destination, ring_s: Option<u32>, core: &mut Core) {
-        let routed = self.routed_party();
-        if !core.is_up(routed) && matches!(to, Destination::Flow(_) | Destination::Queue(_)) {
+        let routed_party = self.routed_party();
+        if !core.is_up(routed_party) && matches!(to, Destination::Flow(_) | Destination::Queue(_)) {
             self.stage = Stage::Answering(to);
-            return core.push_effect(Effect::Answer(routed));
+            return core.push_effect(Effect::Answer(routed_party));
         }
         if !self.count_hop(core) {
             return;
@@ -26,33 +28,34 @@ impl Centre {
                 let Some(flow) = self.context.routing.flows.get(&name).cloned() else {
                     return self.fall_back(core);
                 };
-                core.effects.push(Output::AwaitDtmf { party: routed, on: true });
+                core.effects.push(Output::AwaitDtmf { party: routed_party, on: true });
                 let (ivr, action) = Ivr::start(flow, &mut self.context);
                 self.ivr = Some(ivr);
                 self.apply_action(Some(action), core);
             }
             Destination::Queue(name) => self.enter_queue(self.new_ticket(name), core),
             Destination::Agent(_) | Destination::Number(_) => {
-                self.stage = self.forwarding_stage(ring_s);
-                if !core.is_up(routed) {
-                    core.push_effect(Effect::Ring(routed));
+                self.stage = self.ringing_direct_stage(ring_s);
+                if !core.is_up(routed_party) {
+                    core.push_effect(Effect::Ring(routed_party));
                 }
                 self.ring_destination(to, MemberRole::Offered, core);
             }
         }
     }
 
-    pub(super) fn forwarding_stage(&self, ring_s: Option<u32>) -> Stage {
-        Stage::Forwarding { ring_s: ring_s.unwrap_or(self.dial.ring_ms.div_ceil(1_000)) }
+    pub(super) fn ringing_direct_stage(&self, ring_s: Option<u32>) -> Stage {
+        Stage::RingingDirect { ring_s: ring_s.unwrap_or(self.dial_options.ring_ms.div_ceil(1_000)) }
     }
 
-    /// Counts a routing hop. Ends the call and returns false if it is looping.
+    /// Counts a routing hop. If the call is looping or has no legs left, hangs up the routed party
+    /// and returns false.
     pub(super) fn count_hop(&mut self, core: &mut Core) -> bool {
         self.hops += 1;
         let is_loop = self.hops > MAX_HOPS || core.spare_legs() == 0;
         if is_loop {
             core.log_event(EventBody::RoutingStopped);
-            self.hang_up_routed(EndedBy::Platform, HangUpReason::Normal, core);
+            self.hang_up_routed_party(EndedBy::Platform, HangUpReason::Normal, core);
         }
         !is_loop
     }
@@ -79,14 +82,14 @@ impl Centre {
                 return self.route_to(to, None, core);
             }
             Ok(ivr::Reply { to: None, .. }) => {
-                return self.hang_up_routed(EndedBy::Api, HangUpReason::Requested, core);
+                return self.hang_up_routed_party(EndedBy::Api, HangUpReason::Requested, core);
             }
             Ok(_) => {
                 core.log_event(EventBody::AskFailed { why: ivr::UNKNOWN_DESTINATION.to_owned() })
             }
             Err(reason) => core.log_event(EventBody::AskFailed { why: reason }),
         }
-        self.hang_up_routed(EndedBy::Platform, HangUpReason::Normal, core);
+        self.hang_up_routed_party(EndedBy::Platform, HangUpReason::Normal, core);
     }
 
     pub(super) fn run_flow(&mut self, input: ivr::Input, core: &mut Core) {
@@ -99,14 +102,14 @@ impl Centre {
             .into_iter()
             .for_each(|event| core.log_event(event));
         let Some(action) = action else { return };
-        let routed = self.routed_party();
+        let routed_party = self.routed_party();
         if matches!(std::mem::replace(&mut self.stage, Stage::Flow), Stage::Voicemail { .. }) {
             self.end_voicemail(core);
         }
         core.effects.disarm(Timer::KeyWindow);
-        core.stop_play(routed);
+        core.stop_play(routed_party);
         match action {
-            Action::Say(prompt) => core.play_prompt(routed, prompt),
+            Action::Say(prompt) => core.play_prompt(routed_party, prompt),
             Action::Wait { seconds } => core.effects.arm(Timer::KeyWindow, seconds * 1_000),
             Action::Ask { url, wait_s } => core.push_effect(Effect::CallWebhook {
                 url: Some(url),
@@ -127,20 +130,23 @@ impl Centre {
             Action::Record { max_s } => {
                 self.stage = Stage::Voicemail { max_s };
                 core.stop_recording();
-                core.play(routed, Segment::Beep);
+                core.play(routed_party, Segment::Beep);
             }
-            Action::HangUp => self.hang_up_routed(EndedBy::Platform, HangUpReason::Normal, core),
+            Action::HangUp => {
+                self.hang_up_routed_party(EndedBy::Platform, HangUpReason::Normal, core)
+            }
         }
     }
 
     pub(super) fn record_voicemail(&self, max_s: u32, core: &mut Core) {
         let Some((flow, step)) = self.ivr.as_ref().map(Ivr::position) else { return };
-        core.push_effect(Effect::Voicemail(flow, step));
+        core.push_effect(Effect::MarkVoicemail(flow, step));
         core.start_recording();
         core.effects.arm(Timer::KeyWindow, max_s * 1_000);
     }
 
-    /// Handles an agent or number that could not be reached.
+    /// Handles a destination that is missing or could not be reached: takes the flow step's
+    /// `otherwise`, or else ends the routed party's call.
     pub(super) fn fall_back(&mut self, core: &mut Core) {
         if self.ivr.as_ref().is_some_and(Ivr::has_otherwise) {
             self.run_flow(ivr::Input::Failed, core);
@@ -149,7 +155,7 @@ impl Centre {
             let segment = if self.ivr.is_some() { Segment::BusyTone } else { Segment::AgentsBusy };
             self.say_goodbye(segment, core);
         } else {
-            self.hang_up_routed(EndedBy::Platform, HangUpReason::Normal, core);
+            self.hang_up_routed_party(EndedBy::Platform, HangUpReason::Normal, core);
         }
     }
 

@@ -1,8 +1,11 @@
-//! The second line of the owner's SIP phone. It can dial the same destinations as the keypad, and
-//! can outlive the customer's call.
+//! The second line of the SIP phone of the *owner*, the agent who is handling the customer. With
+//! the customer on hold on the first line, it can dial a colleague, number, queue or flow.
+//!
+//! Its call can outlive the customer's. It then continues as a *keypad call*: one that an agent has
+//! dialled on an idle phone.
 
-use super::members::{EventSubject, Member, MemberRole};
-use super::queue::QueueVisit;
+use super::members::{Member, MemberRole, ReportedCall};
+use super::queue::QueueVisitState;
 use super::{AgentEvent, BUSY_TONE_MS, Centre, Effect, LegInfo, LegRole, Stage, Subtype, Target};
 use crate::centre::acd::{AcdRequest, Exit};
 use crate::centre::operation::{CallControl, Refused};
@@ -11,13 +14,14 @@ use crate::conversation::core::Core;
 use crate::conversation::{HangUpReason, Party, Timer};
 use crate::event::EventBody;
 
-/// A second line's call to a flow or queue. While it lasts, the centre's stage, flow and visit
-/// belong to that line, and the customer stays connected to the first line.
+/// A second line's call to a flow or queue. While it lasts, the stage, flow and queue visit in
+/// [`Centre`] belong to that line, and the customer stays connected to the first line.
 #[derive(Debug)]
 pub(super) struct SecondLineCall {
     to: Destination,
-    customer_visit: Option<Box<QueueVisit>>,
-    /// A voicemail interrupts the customer's recording.
+    customer_visit: Option<Box<QueueVisitState>>,
+    /// Whether the customer's call was being recorded. That recording resumes if a voicemail on
+    /// this line interrupts it.
     was_recording: bool,
 }
 
@@ -26,7 +30,8 @@ impl Centre {
         self.members.iter().find(|member| matches!(member.role, MemberRole::SecondLine { .. }))
     }
 
-    /// The line that holds the agent's state, such as mute.
+    /// Returns the owner for a second line, and otherwise the member itself. The first line holds
+    /// the agent's state, such as mute.
     pub(super) fn first_line_of<'a>(&'a self, member: &'a Member) -> &'a Member {
         self.owner()
             .filter(|_| matches!(member.role, MemberRole::SecondLine { .. }))
@@ -34,26 +39,31 @@ impl Centre {
     }
 
     /// The second line, while a flow or queue routes it.
-    pub(super) fn routed_line(&self) -> Option<Party> {
-        let is_routed = self.line_call.is_some() && !matches!(self.stage, Stage::Connected);
+    pub(super) fn routed_second_line(&self) -> Option<Party> {
+        let is_routed = self.second_line_call.is_some() && !matches!(self.stage, Stage::Connected);
         self.second_line().filter(|_| is_routed).map(|line| line.party)
     }
 
     /// Whether the second line has a call of its own, apart from the customer.
-    pub(super) fn has_private_line(&self) -> bool {
-        self.routed_line().is_some()
+    pub(super) fn second_line_has_own_call(&self) -> bool {
+        self.routed_second_line().is_some()
             || (self.second_line().is_some()
-                && self.side_target().is_some_and(|target| target.role == MemberRole::CONSULTED))
+                && self
+                    .secondary_target()
+                    .is_some_and(|target| target.role == MemberRole::CONSULTED))
     }
 
-    pub(super) fn customer_visit(&self) -> Option<&QueueVisit> {
-        self.line_call.as_ref().map_or(&self.visit, |call| &call.customer_visit).as_deref()
+    pub(super) fn customer_visit(&self) -> Option<&QueueVisitState> {
+        self.second_line_call
+            .as_ref()
+            .map_or(&self.queue_visit, |call| &call.customer_visit)
+            .as_deref()
     }
 
-    pub(super) fn customer_visit_mut(&mut self) -> Option<&mut QueueVisit> {
-        match &mut self.line_call {
+    pub(super) fn customer_visit_mut(&mut self) -> Option<&mut QueueVisitState> {
+        match &mut self.second_line_call {
             Some(call) => call.customer_visit.as_deref_mut(),
-            None => self.visit.as_deref_mut(),
+            None => self.queue_visit.as_deref_mut(),
         }
     }
 
@@ -63,7 +73,7 @@ impl Centre {
         to: Destination,
         core: &mut Core,
     ) -> Result<(), Refused> {
-        if !self.may_redirect(owner, core) || !self.is_on_hold() {
+        if !self.may_transfer(owner, core) || !self.is_on_hold() {
             return Err(Refused::CallState);
         }
         let info = LegInfo {
@@ -90,9 +100,9 @@ impl Centre {
     }
 
     pub(super) fn route_second_line(&mut self, to: Destination, core: &mut Core) {
-        self.line_call = Some(Box::new(SecondLineCall {
+        self.second_line_call = Some(Box::new(SecondLineCall {
             to: to.clone(),
-            customer_visit: self.visit.take(),
+            customer_visit: self.queue_visit.take(),
             was_recording: core.is_recording(),
         }));
         self.stage = Stage::Flow;
@@ -101,14 +111,14 @@ impl Centre {
 
     /// Starts a consultation with the party that the flow or queue has found.
     pub(super) fn connect_second_line(&mut self, party: Party, core: &mut Core) {
-        let Some(member) = self.member(party) else { return };
+        let Some(member) = self.member_mut(party) else { return };
         member.role = MemberRole::CONSULTED;
-        let side = EventSubject::new(party, Subtype::ConsultOut, member.agent());
+        let secondary_call = ReportedCall::new(party, Subtype::ConsultOut, member.agent());
         if let Some(owner) = self.owner() {
-            self.emit_call_event(owner, &side, ("initiated", ""), false, core);
+            self.emit_call_event(owner, &secondary_call, ("initiated", ""), false, core);
         }
         if let Some(owner) = self.owner_mut() {
-            owner.side_subject = Some(side);
+            owner.reported_secondary_call = Some(secondary_call);
         }
         self.bridge_member(party, core);
     }
@@ -116,7 +126,7 @@ impl Centre {
     /// Plays the busy tone, and then ends the line.
     pub(super) fn fail_second_line(&mut self, core: &mut Core) {
         let line = self.second_line().map(|line| line.party);
-        if let Some(line) = line.and_then(|party| self.member(party)) {
+        if let Some(line) = line.and_then(|party| self.member_mut(party)) {
             line.role = MemberRole::SecondLine { has_failed: true };
             core.effects.arm(Timer::BusyTone, BUSY_TONE_MS);
         }
@@ -126,7 +136,7 @@ impl Centre {
     pub(super) fn end_second_line(&mut self, reason: HangUpReason, core: &mut Core) {
         let Some(line) = self.second_line().map(|line| line.party) else { return };
         core.effects.disarm(Timer::BusyTone);
-        if self.line_call.is_some() {
+        if self.second_line_call.is_some() {
             self.stop_routing(core);
             self.close_visit(Exit::Abandoned, core);
             self.stage = Stage::Connected;
@@ -134,10 +144,10 @@ impl Centre {
         let is_called = |member: &Member| {
             matches!(member.role, MemberRole::Offered | MemberRole::Consulted { .. })
         };
-        self.remove_all(is_called, HangUpReason::OtherPartyLeft, core);
-        self.remove_all(|member| member.party == line, reason, core);
-        if let Some(call) = self.line_call.take() {
-            self.visit = call.customer_visit;
+        self.remove_members(is_called, HangUpReason::OtherPartyLeft, core);
+        self.remove_members(|member| member.party == line, reason, core);
+        if let Some(call) = self.second_line_call.take() {
+            self.queue_visit = call.customer_visit;
         }
     }
 
@@ -154,33 +164,33 @@ impl Centre {
 
     pub(super) fn end_voicemail(&self, core: &mut Core) {
         core.stop_recording();
-        if self.line_call.as_ref().is_some_and(|call| call.was_recording) {
+        if self.second_line_call.as_ref().is_some_and(|call| call.was_recording) {
             core.start_recording();
         }
     }
 
-    /// Merges the second line's call into the customer's after a transfer. The line's visit becomes
-    /// the customer's.
+    /// Merges the second line's call into the customer's after a transfer. The line's queue visit
+    /// becomes the customer's.
     pub(super) fn merge_second_line(&mut self, core: &mut Core) {
         core.effects.disarm(Timer::BusyTone);
-        let is_line = |member: &Member| matches!(member.role, MemberRole::SecondLine { .. });
-        self.remove_all(is_line, HangUpReason::Normal, core);
-        let Some(call) = self.line_call.take() else { return };
+        let is_second_line = |member: &Member| matches!(member.role, MemberRole::SecondLine { .. });
+        self.remove_members(is_second_line, HangUpReason::Normal, core);
+        let Some(call) = self.second_line_call.take() else { return };
         if let Some(visit) = &call.customer_visit {
-            core.push_effect(Effect::Visit(visit.record.clone()));
+            core.push_effect(Effect::StoreQueueVisit(visit.record.clone()));
         }
         match self.active_visit().map(|visit| visit.queue.name.clone()) {
             Some(queue) => self.update_leg(self.customer(), core, |leg| leg.queue = Some(queue)),
-            None => self.visit = call.customer_visit,
+            None => self.queue_visit = call.customer_visit,
         }
     }
 
     /// Handles a transfer made before the second line was answered. The customer takes the line's
     /// position in a queue, but starts a flow from the beginning.
     pub(super) fn route_customer_instead(&mut self, core: &mut Core) {
-        let Some(to) = self.line_call.as_ref().map(|call| call.to.clone()) else { return };
+        let Some(to) = self.second_line_call.as_ref().map(|call| call.to.clone()) else { return };
         let ticket = match &self.stage {
-            Stage::Waiting(_) | Stage::Forwarding { .. } => return self.take_over_wait(core),
+            Stage::Waiting(_) | Stage::RingingDirect { .. } => return self.take_over_wait(core),
             Stage::Welcome(ticket) => Some(ticket.clone()),
             _ => None,
         };
@@ -193,11 +203,14 @@ impl Centre {
 
     fn take_over_wait(&mut self, core: &mut Core) {
         self.merge_second_line(core);
-        let is_waiting =
-            |member: &Member| matches!(member.role, MemberRole::Offered | MemberRole::Caller);
-        self.remove_all(|member| !is_waiting(member), HangUpReason::Normal, core);
+        let is_kept =
+            |member: &Member| matches!(member.role, MemberRole::Offered | MemberRole::CallingAgent);
+        self.remove_members(|member| !is_kept(member), HangUpReason::Normal, core);
         for member in self.members.iter_mut().filter(|member| member.role == MemberRole::Offered) {
-            member.own_subject.iter_mut().for_each(|own| own.subtype = Subtype::Transfer);
+            member
+                .reported_call
+                .iter_mut()
+                .for_each(|reported_call| reported_call.subtype = Subtype::Transfer);
             core.push_effect(Effect::ShowCustomer(member.party));
         }
         self.is_held = false;
@@ -214,9 +227,9 @@ impl Centre {
         self.set_ending_after(party, core);
         self.finish_refer(487, core);
         if let Some(visit) = self.customer_visit() {
-            core.push_effect(Effect::Visit(visit.record.clone()));
+            core.push_effect(Effect::StoreQueueVisit(visit.record.clone()));
         }
-        if self.voicemail_line().is_none() {
+        if self.second_line_in_voicemail().is_none() {
             core.stop_recording();
         }
         core.hang_up(self.customer(), HangUpReason::OtherPartyLeft);
@@ -225,36 +238,43 @@ impl Centre {
             .agent()
             .into_iter()
             .for_each(|agent| core.push_effect(Effect::Acd(AcdRequest::Occupy(agent))));
-        let is_first_call = |member: &Member| {
+        let is_in_first_call = |member: &Member| {
             matches!(
                 member.role,
-                MemberRole::Owner | MemberRole::Caller | MemberRole::Supervisor { .. }
+                MemberRole::Owner | MemberRole::CallingAgent | MemberRole::Supervisor { .. }
             )
         };
-        self.remove_all(is_first_call, HangUpReason::OtherPartyLeft, core);
-        let target = self.side_target().cloned();
-        let number =
+        self.remove_members(is_in_first_call, HangUpReason::OtherPartyLeft, core);
+        let target = self.secondary_target().cloned();
+        let outside_number =
             target.as_ref().and_then(|target| Some((target.party, target.number.clone()?)));
-        let dialled = match (self.line_call.take(), number.clone(), &target) {
-            (_, Some((_, number)), _) => Some(Destination::Number(number)),
+        let destination = match (self.second_line_call.take(), outside_number.clone(), &target) {
+            (_, Some((_, outside_number)), _) => Some(Destination::Number(outside_number)),
             (Some(call), ..) => Some(call.to),
             (None, None, target) => target.as_ref().and_then(Member::agent).map(Destination::Agent),
         };
-        let customer = number.as_ref().map_or(line.party, |(party, _)| *party);
-        if target.as_ref().is_some_and(|target| !target.is_ready) {
-            // No queue has connected the line, so the visit is the customer's.
-            self.visit = None;
+        let customer = outside_number.as_ref().map_or(line.party, |(party, _)| *party);
+        if target.as_ref().is_some_and(|target| !target.is_ready_to_bridge) {
+            // No queue connected the second line, so the current queue visit is that of the
+            // customer's call, which has ended.
+            self.queue_visit = None;
         }
         (self.customer, self.is_held, self.transferred_by) = (Some(customer), false, None);
         self.context.variables.insert("caller".to_owned(), String::new());
-        dialled.into_iter().for_each(|to| core.push_effect(Effect::SecondCall(customer, to)));
+        destination
+            .into_iter()
+            .for_each(|to| core.push_effect(Effect::ContinueSecondLine(customer, to)));
         self.members.retain(|member| member.party != customer && member.party != line.party);
         self.members.insert(
             0,
             Member {
-                role: if number.is_some() { MemberRole::Owner } else { MemberRole::Caller },
+                role: if outside_number.is_some() {
+                    MemberRole::Owner
+                } else {
+                    MemberRole::CallingAgent
+                },
                 assignment: owner.assignment,
-                own_subject: Some(EventSubject::new(customer, Subtype::Customer, None)),
+                reported_call: Some(ReportedCall::new(customer, Subtype::Customer, None)),
                 ..line
             },
         );
@@ -267,7 +287,7 @@ impl Centre {
     /// Gives the party called by the second line its role in a call from the keypad.
     fn assign_keypad_role(&mut self, line: Party, target: &Member, core: &mut Core) {
         let is_up = core.is_up(target.party);
-        if let Some(member) = self.member(target.party) {
+        if let Some(member) = self.member_mut(target.party) {
             member.role = if is_up { MemberRole::Owner } else { MemberRole::Offered };
             if is_up {
                 member.notify(AgentEvent::Control, core);
@@ -276,7 +296,7 @@ impl Centre {
         match (is_up, &target.number) {
             (true, _) => self.bridge_member(line, core),
             (false, Some(_)) => self.stage = Stage::Dialling,
-            (false, None) => self.stage = self.forwarding_stage(None),
+            (false, None) => self.stage = self.ringing_direct_stage(None),
         }
     }
 }

@@ -1,4 +1,6 @@
-//! Connects the customer to a media stream, and routes them when it ends.
+//! Connects the customer to a media stream (a WebSocket server such as a voice agent), and routes
+//! them when it ends. A flow's `stream` step or the API starts it. `Timer::KeyWindow` limits the
+//! length of a two-way stream.
 
 use super::{Centre, Effect, Stage};
 use crate::centre::acd::Exit;
@@ -44,7 +46,7 @@ impl Centre {
         }
         self.close_visit(Exit::Abandoned, core);
         self.finish_refer(487, core);
-        self.remove_all(|_| true, HangUpReason::Requested, core);
+        self.remove_members(|_| true, HangUpReason::Requested, core);
         (self.ivr, self.is_held, self.hops) = (None, false, 0);
         self.stage = Stage::ApiStream { otherwise };
         core.stop_play(customer);

@@ -1,5 +1,5 @@
-//! Calls one party on behalf of another: greeting, ringback, private prompts and failure. Used for
-//! both the callee and a third party.
+//! Calls one party on behalf of another, the *host*: greeting, ringback, a prompt for each side
+//! after the answer, and failure. Used for both the callee and a third party.
 
 use super::{RecordMode, Ringback, Voices};
 use crate::conversation::core::Core;
@@ -29,7 +29,8 @@ enum Stage {
     Greeting,
     /// The party is being dialled. With `has_early_audio`, the host already hears its early media.
     Dialling { has_early_audio: bool },
-    /// The party has answered, and the private prompts are playing.
+    /// The party has answered. Each flag is set while that side's prompt, which only it hears, is
+    /// playing.
     Prompting { to_host: bool, to_party: bool },
     /// The party was not reached, and the host hears the busy tone or failure prompt.
     Failing,
@@ -192,8 +193,8 @@ impl CallSetup {
         self.prompt_progress()
     }
 
-    /// Stops the waiting parties' music once the called party answers or fails (RESOLUTIONS,
-    /// greetVoice).
+    /// Stops the waiting parties' music once the called party answers or fails
+    /// (docs/spec/RESOLUTIONS.md, greetVoice).
     fn stop_hold_music(&self, core: &mut Core) {
         for party in core.up_parties().into_iter().filter(|party| *party != self.host) {
             if core.is_playing(party, Segment::HoldMusic) {

@@ -15,7 +15,7 @@ struct Observer {
     plan: Plan,
     machine: Conversation,
     now: Micros,
-    armed: BTreeMap<Timer, Micros>,
+    armed_timers: BTreeMap<Timer, Micros>,
     legs: BTreeMap<Party, ObservedLeg>,
     /// A cancel or shutdown has been requested.
     end_requested: bool,
@@ -32,7 +32,7 @@ struct ObservedLeg {
     reached: bool,
     is_up: bool,
     last_play: u32,
-    listens_to: Vec<Party>,
+    audio_sources: Vec<Party>,
     statuses: Vec<CallStatus>,
 }
 
@@ -44,7 +44,7 @@ impl Observer {
             machine: Conversation::click_to_call(plan.clone()),
             plan,
             now: Micros(0),
-            armed: BTreeMap::new(),
+            armed_timers: BTreeMap::new(),
             legs: BTreeMap::new(),
             end_requested: false,
             recording: None,
@@ -61,11 +61,11 @@ impl Observer {
             prop_assert!(quiet, "after the end: {outputs:?}");
             return Ok(());
         }
-        let answered = outputs
+        let add_replies = outputs
             .iter()
             .filter(|output| matches!(output, Output::Added(_) | Output::NotAdded(_)))
             .count();
-        prop_assert_eq!(answered, usize::from(matches!(input, Input::Add(_))));
+        prop_assert_eq!(add_replies, usize::from(matches!(input, Input::Add(_))));
         for output in outputs {
             prop_assert!(self.outcome.is_none(), "{output:?} after Finished");
             self.check(output)?;
@@ -91,8 +91,10 @@ impl Observer {
                     _ => {}
                 }
             }
-            Input::Timer(timer) if self.armed.get(timer).is_some_and(|due| *due <= self.now) => {
-                self.armed.remove(timer);
+            Input::Timer(timer)
+                if self.armed_timers.get(timer).is_some_and(|due| *due <= self.now) =>
+            {
+                self.armed_timers.remove(timer);
             }
             Input::Cancel | Input::Shutdown => self.end_requested = true,
             _ => {}
@@ -123,10 +125,10 @@ impl Observer {
             Output::Announce { party, .. } => {
                 self.answered_leg(party)?;
             }
-            Output::Listen { party, to } => {
+            Output::SetAudioSources { party, sources: to } => {
                 let leg = self.legs.entry(party).or_default();
-                prop_assert!(leg.is_live && leg.listens_to != to);
-                leg.listens_to = to;
+                prop_assert!(leg.is_live && leg.audio_sources != to);
+                leg.audio_sources = to;
             }
             Output::AwaitDtmf { .. } | Output::SendDtmf { .. } => {
                 prop_assert!(false, "keys pass from phone to phone")
@@ -145,10 +147,10 @@ impl Observer {
                 (leg.hung_up, leg.is_up) = (true, false);
             }
             Output::Arm { timer, after_ms } => {
-                self.armed.insert(timer, self.now.plus_ms(i64::from(after_ms)));
+                self.armed_timers.insert(timer, self.now.plus_ms(i64::from(after_ms)));
             }
             Output::Disarm(timer) => {
-                prop_assert!(self.armed.remove(&timer).is_some(), "{timer:?} was not armed");
+                prop_assert!(self.armed_timers.remove(&timer).is_some(), "{timer:?} was not armed");
             }
             Output::Status { party, status, cause, hangup_reason } => {
                 prop_assert_eq!(cause.is_some(), status == CallStatus::Completed);
@@ -199,41 +201,46 @@ impl Observer {
         for (party, leg) in self.legs.iter().filter(|(_, leg)| leg.is_live) {
             let heard =
                 speakers.iter().filter(|other| *other != party && listeners.contains(party));
-            prop_assert!(leg.listens_to.iter().eq(heard), "{party} after {event:?}: {leg:?}");
+            prop_assert!(leg.audio_sources.iter().eq(heard), "{party} after {event:?}: {leg:?}");
         }
         Ok(())
     }
 
     fn check_outcome(&mut self, outcome: Outcome) -> CheckResult {
-        prop_assert!(self.armed.is_empty(), "left armed: {:?}", self.armed);
+        prop_assert!(self.armed_timers.is_empty(), "left armed: {:?}", self.armed_timers);
         prop_assert!(self.recording != Some(true), "a recording runs on");
         let parties: BTreeSet<Party> = outcome.legs.iter().map(|leg| leg.party).collect();
         let dialled = self.legs.iter().filter(|(_, leg)| leg.dials > 0).map(|(party, _)| *party);
         prop_assert_eq!(parties, dialled.collect::<BTreeSet<_>>());
         for leg in &outcome.legs {
-            let seen = &self.legs[&leg.party];
-            prop_assert!(!seen.is_live, "{} is still live", leg.party);
-            prop_assert_eq!(seen.statuses.last(), Some(&CallStatus::Completed));
+            let observed = &self.legs[&leg.party];
+            prop_assert!(!observed.is_live, "{} is still live", leg.party);
+            prop_assert_eq!(observed.statuses.last(), Some(&CallStatus::Completed));
             prop_assert_eq!(
-                seen.statuses.contains(&CallStatus::Answered),
+                observed.statuses.contains(&CallStatus::Answered),
                 leg.answered_at.is_some()
             );
-            prop_assert_eq!(seen.statuses.contains(&CallStatus::Ringing), leg.ring_at.is_some());
+            prop_assert_eq!(
+                observed.statuses.contains(&CallStatus::Ringing),
+                leg.ring_at.is_some()
+            );
             prop_assert!(leg.started_at <= leg.ended_at);
         }
         let Summary::MultiLeg { ending, .. } = outcome.summary else { panic!("{outcome:?}") };
-        let bye = ending.bye_type;
+        let bye_type = ending.bye_type;
         let answered = |party: Party| {
             outcome.legs.iter().any(|leg| leg.party == party && leg.answered_at.is_some())
         };
         let expected = match (answered(Party::CALLER), answered(Party::CALLEE)) {
-            (false, _) => bye == ByeType::CallerNotAnswered,
-            (true, false) => matches!(bye, ByeType::CallerLeftEarly | ByeType::CalleeNotAnswered),
-            (true, true) => bye.number() >= 3,
+            (false, _) => bye_type == ByeType::CallerNotAnswered,
+            (true, false) => {
+                matches!(bye_type, ByeType::CallerLeftEarly | ByeType::CalleeNotAnswered)
+            }
+            (true, true) => bye_type.number() >= 3,
         };
-        prop_assert!(expected, "{bye:?} of {:?}", outcome.legs);
-        let limited = bye == ByeType::TimeLimit;
-        prop_assert!(!limited || self.plan.max_duration_s.is_some());
+        prop_assert!(expected, "{bye_type:?} of {:?}", outcome.legs);
+        let hit_time_limit = bye_type == ByeType::TimeLimit;
+        prop_assert!(!hit_time_limit || self.plan.max_duration_s.is_some());
         self.outcome = Some(outcome);
         Ok(())
     }
@@ -307,7 +314,7 @@ fn terminations() -> impl Strategy<Value = Termination> {
 /// Leg inputs, weighted towards the common ones so that conversations make progress.
 fn leg_inputs() -> impl Strategy<Value = LegInput> {
     prop_oneof![
-        1 => prop::sample::select(vec![LegInput::WaitingForLine, LegInput::InviteSent, LegInput::Trying]),
+        1 => prop::sample::select(vec![LegInput::WaitingForChannel, LegInput::InviteSent, LegInput::Trying]),
         3 => any::<bool>().prop_map(|early_media| LegInput::Ringing { code: 180, early_media }),
         2 => Just(LegInput::EarlyAudio),
         1 => Just(LegInput::EarlyAudioStopped),

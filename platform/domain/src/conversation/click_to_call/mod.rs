@@ -1,6 +1,6 @@
 //! The click-to-call program: call the caller, then the callee, bridge them, and add third parties.
 //!
-//! Source: RESOLUTIONS, "Click-to-call surface".
+//! Source: docs/spec/RESOLUTIONS.md, "Click-to-call surface".
 
 mod call_setup;
 mod plan;
@@ -61,7 +61,8 @@ enum Stage {
     CallingCaller,
     CallingCallee(CallSetup),
     Talking,
-    /// A third party is being called. The host hears the ringback, and the other party hears music.
+    /// A third party is being called. The host (the caller, or the callee if the caller has left)
+    /// hears the ringback, and the other party hears music.
     Adding(CallSetup),
 }
 

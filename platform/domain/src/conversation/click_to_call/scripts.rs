@@ -42,7 +42,7 @@ fn custom(voices: Voices) -> Voices {
 }
 
 fn scripts() -> Vec<Script> {
-    let greeted =
+    let all_voices =
         Voices { greets: true, caller_voice: true, callee_voice: true, ..Voices::default() };
     vec![
         script(
@@ -109,7 +109,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "greeting, private prompts, who is done hears silence",
-            Plan { voices: greeted, record: RecordMode::FromAnswer, ..default_plan() },
+            Plan { voices: all_voices, record: RecordMode::FromAnswer, ..default_plan() },
             "0 start -> caller initiated, dial caller 0, arm no_reply caller 4000, arm ring caller 60000
              10 caller answered -> disarm no_reply caller, disarm ring caller, caller answered, play caller 1 greeting
              2000 caller played 1 -> callee initiated, dial callee 0, arm no_reply callee 4000, arm ring callee 60000
@@ -193,7 +193,7 @@ fn scripts() -> Vec<Script> {
         Script {
             name: "a third party: greeting, music for the others, voices, three, two, a fourth",
             plan: default_plan(),
-            addition: Addition { voices: greeted, record: RecordMode::FromAnswer, ..default_addition() },
+            addition: Addition { voices: all_voices, record: RecordMode::FromAnswer, ..default_addition() },
             lines: "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, play caller 1 greeting
              1001 add -> not-added already_three
@@ -318,8 +318,8 @@ fn run(script: &Script) {
         let (ms, input) = step.trim().split_once(' ').unwrap();
         let now = Micros(0).plus_ms(ms.parse().unwrap());
         let outputs = machine.handle(now, parse_input(input.trim(), script.addition));
-        let shown: Vec<_> = outputs.iter().filter_map(show).collect();
-        assert_eq!(shown.join(", "), expected.trim(), "{}: {line}", script.name);
+        let actual: Vec<_> = outputs.iter().filter_map(format_output).collect();
+        assert_eq!(actual.join(", "), expected.trim(), "{}: {line}", script.name);
     }
 }
 
@@ -342,7 +342,7 @@ fn parse_input(text: &str, addition: Addition) -> Input {
 
 fn parse_leg_input(tokens: &[&str]) -> LegInput {
     match tokens {
-        ["waits"] => LegInput::WaitingForLine,
+        ["waits"] => LegInput::WaitingForChannel,
         ["sent"] => LegInput::InviteSent,
         ["trying"] => LegInput::Trying,
         ["ringing", code, rest @ ..] => {
@@ -372,7 +372,7 @@ fn name_of(value: impl serde::Serialize) -> String {
     serde_json::to_value(value).unwrap().as_str().unwrap().to_owned()
 }
 
-pub(in crate::conversation) fn show_timer(timer: Timer) -> String {
+pub(in crate::conversation) fn format_timer(timer: Timer) -> String {
     match timer {
         Timer::Announcement | Timer::MaxWait | Timer::BusyTone | Timer::Bridge(_) => {
             panic!("unexpected {timer:?}")
@@ -388,7 +388,7 @@ pub(in crate::conversation) fn show_timer(timer: Timer) -> String {
     }
 }
 
-fn show(output: &Output) -> Option<String> {
+fn format_output(output: &Output) -> Option<String> {
     Some(match output {
         Output::Centre(effect) => panic!("unexpected {effect:?}"),
         Output::Dial { party, attempt } => format!("dial {party} {attempt}"),
@@ -407,8 +407,8 @@ fn show(output: &Output) -> Option<String> {
         Output::StartRecording => "record".to_owned(),
         Output::StopRecording => "record off".to_owned(),
         Output::HangUp { party, reason } => format!("hang_up {party} {}", reason.name()),
-        Output::Arm { timer, after_ms } => format!("arm {} {after_ms}", show_timer(*timer)),
-        Output::Disarm(timer) => format!("disarm {}", show_timer(*timer)),
+        Output::Arm { timer, after_ms } => format!("arm {} {after_ms}", format_timer(*timer)),
+        Output::Disarm(timer) => format!("disarm {}", format_timer(*timer)),
         Output::Status { party, status, cause: None, .. } => format!("{party} {}", name_of(status)),
         Output::Status { party, status, cause: Some(cause), .. } => {
             format!("{party} {} {}", name_of(status), cause.as_str())
@@ -424,8 +424,8 @@ fn show(output: &Output) -> Option<String> {
         Output::Finished(Outcome { summary: Summary::MultiLeg { ending, .. }, .. }) => {
             format!("finished {} {}", ending.bye_type.number(), name_of(ending.by))
         }
-        // The invariants check that listen sets agree with these events.
-        Output::Listen { .. } | Output::Event(..) => return None,
+        // The invariants check that the audio sources agree with these events.
+        Output::SetAudioSources { .. } | Output::Event(..) => return None,
         Output::Finished(_) | Output::AwaitDtmf { .. } | Output::SendDtmf { .. } => {
             panic!("unexpected {output:?}")
         }

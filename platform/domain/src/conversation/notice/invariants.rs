@@ -17,7 +17,7 @@ struct Observer {
     plan: Plan,
     machine: Conversation,
     now: Micros,
-    armed: BTreeMap<Timer, Micros>,
+    armed_timers: BTreeMap<Timer, Micros>,
     dials: usize,
     leg_up: bool,
     /// An 18x or an answer has arrived on any leg.
@@ -40,7 +40,7 @@ impl Observer {
             machine: Conversation::notice(plan.clone()),
             plan,
             now: Micros(0),
-            armed: BTreeMap::new(),
+            armed_timers: BTreeMap::new(),
             dials: 0,
             leg_up: false,
             callee_reached: false,
@@ -78,8 +78,10 @@ impl Observer {
                 self.answered |= !self.hung_up;
             }
             Input::Leg(CALLEE, LegInput::Ended(_)) => self.leg_up = false,
-            Input::Timer(timer) if self.armed.get(timer).is_some_and(|due| *due <= self.now) => {
-                self.armed.remove(timer);
+            Input::Timer(timer)
+                if self.armed_timers.get(timer).is_some_and(|due| *due <= self.now) =>
+            {
+                self.armed_timers.remove(timer);
             }
             _ => {}
         }
@@ -127,10 +129,10 @@ impl Observer {
                 self.hung_up = true;
             }
             Output::Arm { timer, after_ms } => {
-                self.armed.insert(timer, self.now.plus_ms(i64::from(after_ms)));
+                self.armed_timers.insert(timer, self.now.plus_ms(i64::from(after_ms)));
             }
             Output::Disarm(timer) => {
-                prop_assert!(self.armed.remove(&timer).is_some(), "{timer:?} was not armed");
+                prop_assert!(self.armed_timers.remove(&timer).is_some(), "{timer:?} was not armed");
             }
             Output::Event(_, EventBody::KeyPressed { key, .. }) => {
                 prop_assert_eq!(input, &Input::Leg(CALLEE, LegInput::Dtmf(key)));
@@ -142,7 +144,7 @@ impl Observer {
             Output::Event(..) | Output::Status { .. } => {}
             Output::Finished(outcome) => {
                 prop_assert!(!self.leg_up, "finished while a leg is up");
-                prop_assert!(self.armed.is_empty(), "left armed: {:?}", self.armed);
+                prop_assert!(self.armed_timers.is_empty(), "left armed: {:?}", self.armed_timers);
                 self.check_outcome(&outcome)?;
                 self.outcome = Some(outcome);
             }
@@ -188,7 +190,8 @@ impl Observer {
                 self.feed(Input::Leg(CALLEE, LegInput::Ended(Termination::new(kind))))?;
                 continue;
             }
-            let next = self.armed.iter().min_by_key(|(_, due)| **due).map(|(t, due)| (*t, *due));
+            let next =
+                self.armed_timers.iter().min_by_key(|(_, due)| **due).map(|(t, due)| (*t, *due));
             match next {
                 Some((timer, due)) => {
                     self.now = self.now.max(due);
@@ -348,7 +351,7 @@ fn run_steps(observer: &mut Observer, steps: Vec<Step>) -> CheckResult {
                 })?;
             }
             Step::NextTimer => {
-                let next = observer.armed.iter().min_by_key(|(_, due)| **due);
+                let next = observer.armed_timers.iter().min_by_key(|(_, due)| **due);
                 if let Some((timer, due)) = next.map(|(timer, due)| (*timer, *due)) {
                     observer.now = observer.now.max(due);
                     observer.feed(Input::Timer(timer))?;

@@ -1,6 +1,6 @@
 //! The program for a notice or verification code: dial, play, collect DTMF, hang up.
 //!
-//! Source: RESOLUTIONS, "Voice surface".
+//! Source: docs/spec/RESOLUTIONS.md, "Voice surface".
 
 mod plan;
 

@@ -28,7 +28,7 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Default of `key_window_ms` (RESOLUTIONS, keys).
+    /// Default of `key_window_ms` (docs/spec/RESOLUTIONS.md, keys).
     pub const KEY_WINDOW_MS: u32 = 5_000;
     /// Default of `no_reply_ms` (RESOLUTIONS, failover).
     pub const NO_REPLY_MS: u32 = 4_000;

@@ -75,8 +75,8 @@ impl Catalogue {
         if let Some(zh) = self.fixed.get(text) {
             return Translation { text: (*zh).to_owned(), score: count_letters(text) };
         }
-        if let Some(known) = memo.get(text) {
-            return known.clone();
+        if let Some(cached) = memo.get(text) {
+            return cached.clone();
         }
         let mut best = Translation { text: text.to_owned(), score: 0 };
         if memo.len() >= MAX_LOOKUPS {

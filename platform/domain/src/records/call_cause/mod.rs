@@ -1,5 +1,5 @@
-//! Maps a termination to its published cause and fault, and decides on trunk failover (RESOLUTIONS,
-//! "Why a leg failed").
+//! Maps a termination to its published cause and fault, and decides on trunk failover
+//! (docs/spec/RESOLUTIONS.md, "Why a leg failed").
 
 use serde::{Deserialize, Serialize};
 
@@ -45,39 +45,39 @@ impl CallCause {
 
 /// A leg's history before its termination.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct LegFacts {
+pub struct LegDetails {
     /// An 18x arrived, so the callee's phone may have rung.
     pub saw_18x: bool,
     /// The leg was answered. A 200 that crossed our CANCEL does not count.
     pub answered: bool,
     /// The reason for our first hang-up request, if any.
-    pub hung_up: Option<HangUpReason>,
+    pub hang_up_reason: Option<HangUpReason>,
 }
 
 /// The classification of a leg's termination.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Verdict {
+pub struct Classification {
     pub call_cause: CallCause,
     pub fault: Fault,
 }
 
 /// Classifies a termination in the order of RESOLUTIONS: our own ring timer, our own CANCEL, Q.850,
 /// 480, 408 or 487 after an 18x, everything else.
-pub fn classify(termination: &Termination, facts: &LegFacts) -> Verdict {
-    if facts.answered {
-        return Verdict {
+pub fn classify(termination: &Termination, leg: &LegDetails) -> Classification {
+    if leg.answered {
+        return Classification {
             call_cause: CallCause::Completed,
-            fault: fault_after_answer(termination, facts),
+            fault: fault_after_answer(termination, leg),
         };
     }
-    let (call_cause, fault) = match facts.hung_up {
+    let (call_cause, fault) = match leg.hang_up_reason {
         Some(HangUpReason::RingTimeout) => (CallCause::TimeOut, Fault::Callee),
         Some(HangUpReason::NoReply) => (CallCause::Failed, Fault::Trunk),
         Some(HangUpReason::PlatformFault) => (CallCause::Failed, Fault::Platform),
         Some(_) => (CallCause::Failed, Fault::Client),
-        None => classify_unrequested(termination, facts.saw_18x),
+        None => classify_unrequested(termination, leg.saw_18x),
     };
-    Verdict { call_cause, fault }
+    Classification { call_cause, fault }
 }
 
 /// Whether the next trunk may be dialled: only on 5xx, 408 or no reply, and before any 18x or
@@ -87,11 +87,11 @@ pub fn classify(termination: &Termination, facts: &LegFacts) -> Verdict {
 /// A trunk whose first reply arrives late has accepted the call. Failover then requires it to
 /// confirm the end (487, or a failure that allows failover anyway), because until then the phone
 /// may be about to ring.
-pub fn may_fail_over(termination: &Termination, facts: &LegFacts) -> bool {
-    if facts.saw_18x || facts.answered {
+pub fn may_fail_over(termination: &Termination, leg: &LegDetails) -> bool {
+    if leg.saw_18x || leg.answered {
         return false;
     }
-    let gave_up_on_silence = match facts.hung_up {
+    let gave_up_on_silence = match leg.hang_up_reason {
         None => false,
         Some(HangUpReason::NoReply) => true,
         Some(_) => return false,
@@ -140,8 +140,8 @@ fn fault_of(kind: EndKind, sip_code: Option<u16>) -> Fault {
     }
 }
 
-fn fault_after_answer(termination: &Termination, facts: &LegFacts) -> Fault {
-    match (termination.kind, facts.hung_up) {
+fn fault_after_answer(termination: &Termination, leg: &LegDetails) -> Fault {
+    match (termination.kind, leg.hang_up_reason) {
         (EndKind::EngineFault, _) => Fault::Platform,
         (EndKind::RemoteBye, _) => Fault::Nobody,
         (EndKind::SessionExpired, _) => Fault::Trunk,

@@ -2,11 +2,11 @@ use strum::VariantNames as _;
 
 use super::*;
 
-const fn facts(saw_18x: bool, answered: bool, hung_up: Option<HangUpReason>) -> LegFacts {
-    LegFacts { saw_18x, answered, hung_up }
+const fn leg(saw_18x: bool, answered: bool, hang_up_reason: Option<HangUpReason>) -> LegDetails {
+    LegDetails { saw_18x, answered, hang_up_reason }
 }
 
-/// RESOLUTIONS, "Why a leg failed", row by row and in its order.
+/// docs/spec/RESOLUTIONS.md, "Why a leg failed", row by row and in its order.
 #[test]
 fn causes_follow_the_order_of_precedence() {
     use CallCause::{Completed, Failed, NoAnswer, TimeOut};
@@ -16,117 +16,112 @@ fn causes_follow_the_order_of_precedence() {
         // our own ring timer overrides the network's status
         (
             ended(EndKind::Cancelled),
-            facts(true, false, Some(HangUpReason::RingTimeout)),
+            leg(true, false, Some(HangUpReason::RingTimeout)),
             TimeOut,
             Fault::Callee,
         ),
-        (
-            rejected(486),
-            facts(true, false, Some(HangUpReason::RingTimeout)),
-            TimeOut,
-            Fault::Callee,
-        ),
+        (rejected(486), leg(true, false, Some(HangUpReason::RingTimeout)), TimeOut, Fault::Callee),
         (
             rejected(486).with_q850(18),
-            facts(true, false, Some(HangUpReason::RingTimeout)),
+            leg(true, false, Some(HangUpReason::RingTimeout)),
             TimeOut,
             Fault::Callee,
         ),
         (
             ended(EndKind::CancelledAfterAnswer),
-            facts(true, false, Some(HangUpReason::RingTimeout)),
+            leg(true, false, Some(HangUpReason::RingTimeout)),
             TimeOut,
             Fault::Callee,
         ),
         // our own CANCEL
         (
             ended(EndKind::Cancelled),
-            facts(true, false, Some(HangUpReason::Requested)),
+            leg(true, false, Some(HangUpReason::Requested)),
             Failed,
             Fault::Client,
         ),
         (
             rejected(487).with_q850(19),
-            facts(true, false, Some(HangUpReason::Requested)),
+            leg(true, false, Some(HangUpReason::Requested)),
             Failed,
             Fault::Client,
         ),
         (
             ended(EndKind::CancelledAfterAnswer),
-            facts(true, false, Some(HangUpReason::Requested)),
+            leg(true, false, Some(HangUpReason::Requested)),
             Failed,
             Fault::Client,
         ),
         (
             ended(EndKind::Cancelled),
-            facts(true, false, Some(HangUpReason::PlatformFault)),
+            leg(true, false, Some(HangUpReason::PlatformFault)),
             Failed,
             Fault::Platform,
         ),
         (
             ended(EndKind::NoReply),
-            facts(false, false, Some(HangUpReason::NoReply)),
+            leg(false, false, Some(HangUpReason::NoReply)),
             Failed,
             Fault::Trunk,
         ),
         // Q.850 before the status
-        (rejected(486).with_q850(18), facts(false, false, None), NoAnswer, Fault::Callee),
-        (rejected(503).with_q850(19), facts(false, false, None), NoAnswer, Fault::Callee),
-        (rejected(480).with_q850(17), facts(true, false, None), Failed, Fault::Callee),
-        (rejected(480).with_q850(20), facts(true, false, None), Failed, Fault::Callee),
-        (rejected(480).with_q850(21), facts(true, false, None), Failed, Fault::Callee),
-        (rejected(480).with_q850(16), facts(true, false, None), NoAnswer, Fault::Callee),
+        (rejected(486).with_q850(18), leg(false, false, None), NoAnswer, Fault::Callee),
+        (rejected(503).with_q850(19), leg(false, false, None), NoAnswer, Fault::Callee),
+        (rejected(480).with_q850(17), leg(true, false, None), Failed, Fault::Callee),
+        (rejected(480).with_q850(20), leg(true, false, None), Failed, Fault::Callee),
+        (rejected(480).with_q850(21), leg(true, false, None), Failed, Fault::Callee),
+        (rejected(480).with_q850(16), leg(true, false, None), NoAnswer, Fault::Callee),
         // 480, 408 or 487 without our CANCEL, after an 18x
-        (rejected(480), facts(true, false, None), NoAnswer, Fault::Callee),
-        (rejected(408), facts(true, false, None), NoAnswer, Fault::Callee),
-        (rejected(487), facts(true, false, None), NoAnswer, Fault::Callee),
-        (rejected(480), facts(false, false, None), Failed, Fault::Callee),
-        (rejected(408), facts(false, false, None), Failed, Fault::Trunk),
-        (rejected(487), facts(false, false, None), Failed, Fault::Callee),
+        (rejected(480), leg(true, false, None), NoAnswer, Fault::Callee),
+        (rejected(408), leg(true, false, None), NoAnswer, Fault::Callee),
+        (rejected(487), leg(true, false, None), NoAnswer, Fault::Callee),
+        (rejected(480), leg(false, false, None), Failed, Fault::Callee),
+        (rejected(408), leg(false, false, None), Failed, Fault::Trunk),
+        (rejected(487), leg(false, false, None), Failed, Fault::Callee),
         // no reply at all, busy, rejected, anything else
-        (ended(EndKind::NoReply), facts(false, false, None), Failed, Fault::Trunk),
-        (ended(EndKind::Unreachable), facts(false, false, None), Failed, Fault::Trunk),
-        (rejected(486), facts(true, false, None), Failed, Fault::Callee),
-        (rejected(603), facts(true, false, None), Failed, Fault::Callee),
-        (rejected(404), facts(false, false, None), Failed, Fault::Client),
-        (rejected(403), facts(false, false, None), Failed, Fault::Trunk),
-        (rejected(503), facts(true, false, None), Failed, Fault::Trunk),
-        (ended(EndKind::NoCommonMedia), facts(true, false, None), Failed, Fault::Trunk),
-        (ended(EndKind::NoCapacity), facts(false, false, None), Failed, Fault::Platform),
-        (ended(EndKind::EngineFault), facts(false, false, None), Failed, Fault::Platform),
+        (ended(EndKind::NoReply), leg(false, false, None), Failed, Fault::Trunk),
+        (ended(EndKind::Unreachable), leg(false, false, None), Failed, Fault::Trunk),
+        (rejected(486), leg(true, false, None), Failed, Fault::Callee),
+        (rejected(603), leg(true, false, None), Failed, Fault::Callee),
+        (rejected(404), leg(false, false, None), Failed, Fault::Client),
+        (rejected(403), leg(false, false, None), Failed, Fault::Trunk),
+        (rejected(503), leg(true, false, None), Failed, Fault::Trunk),
+        (ended(EndKind::NoCommonMedia), leg(true, false, None), Failed, Fault::Trunk),
+        (ended(EndKind::NoCapacity), leg(false, false, None), Failed, Fault::Platform),
+        (ended(EndKind::EngineFault), leg(false, false, None), Failed, Fault::Platform),
         // answered
         (
             ended(EndKind::LocalBye),
-            facts(true, true, Some(HangUpReason::Normal)),
+            leg(true, true, Some(HangUpReason::Normal)),
             Completed,
             Fault::Nobody,
         ),
-        (ended(EndKind::RemoteBye), facts(true, true, None), Completed, Fault::Nobody),
+        (ended(EndKind::RemoteBye), leg(true, true, None), Completed, Fault::Nobody),
         (
             ended(EndKind::LocalBye),
-            facts(true, true, Some(HangUpReason::MaxDuration)),
+            leg(true, true, Some(HangUpReason::MaxDuration)),
             Completed,
             Fault::Nobody,
         ),
         (
             ended(EndKind::LocalBye),
-            facts(true, true, Some(HangUpReason::PlatformFault)),
+            leg(true, true, Some(HangUpReason::PlatformFault)),
             Completed,
             Fault::Platform,
         ),
         (
             ended(EndKind::RemoteBye),
-            facts(true, true, Some(HangUpReason::PlatformFault)),
+            leg(true, true, Some(HangUpReason::PlatformFault)),
             Completed,
             Fault::Nobody,
         ),
-        (ended(EndKind::EngineFault), facts(true, true, None), Completed, Fault::Platform),
-        (ended(EndKind::SessionExpired), facts(true, true, None), Completed, Fault::Trunk),
-        (ended(EndKind::ConnectionLost), facts(false, false, None), Failed, Fault::Trunk),
+        (ended(EndKind::EngineFault), leg(true, true, None), Completed, Fault::Platform),
+        (ended(EndKind::SessionExpired), leg(true, true, None), Completed, Fault::Trunk),
+        (ended(EndKind::ConnectionLost), leg(false, false, None), Failed, Fault::Trunk),
     ];
-    for (termination, facts, call_cause, fault) in cases {
-        let verdict = classify(&termination, &facts);
-        assert_eq!(verdict, Verdict { call_cause, fault }, "{termination} {facts:?}");
+    for (termination, leg, call_cause, fault) in cases {
+        let classification = classify(&termination, &leg);
+        assert_eq!(classification, Classification { call_cause, fault }, "{termination} {leg:?}");
     }
     // These names are stored.
     insta::assert_snapshot!(EndKind::VARIANTS.join(" "), @"rejected no_reply cancelled cancelled_after_answer local_bye remote_bye no_common_media unreachable connection_lost session_expired refused no_room engine_fault remote_cancel media_failed");
@@ -134,7 +129,7 @@ fn causes_follow_the_order_of_precedence() {
 }
 
 #[test]
-fn reasons_of_the_result_callback() {
+fn maps_causes_to_result_callback_reasons() {
     // RESOLUTIONS, result callback: 1 our ring timer or no-answer, 2 all else, none when answered
     for (cause, reason, text) in [
         (CallCause::TimeOut, Some(1), "time-out"),
@@ -151,15 +146,20 @@ fn reasons_of_the_result_callback() {
 /// RESOLUTIONS, failover: the callee is never rung twice.
 #[test]
 fn fails_over_only_before_ringing() {
-    let before = facts(false, false, None);
+    let before_ringing = leg(false, false, None);
     for code in 300..700 {
         let expected = code == 408 || (500..600).contains(&code);
-        assert_eq!(may_fail_over(&Termination::rejected(code), &before), expected, "{code}");
-        for after in [facts(true, false, None), facts(true, true, None), facts(false, true, None)] {
-            assert!(!may_fail_over(&Termination::rejected(code), &after), "{code}");
+        assert_eq!(
+            may_fail_over(&Termination::rejected(code), &before_ringing),
+            expected,
+            "{code}"
+        );
+        for after_ringing in [leg(true, false, None), leg(true, true, None), leg(false, true, None)]
+        {
+            assert!(!may_fail_over(&Termination::rejected(code), &after_ringing), "{code}");
         }
     }
-    let gave_up = facts(false, false, Some(HangUpReason::NoReply));
+    let gave_up = leg(false, false, Some(HangUpReason::NoReply));
     for (kind, without_hang_up, after_timeout) in [
         (EndKind::NoReply, true, true),
         (EndKind::Unreachable, true, true),
@@ -174,12 +174,12 @@ fn fails_over_only_before_ringing() {
         (EndKind::EngineFault, false, false),
     ] {
         let termination = Termination::new(kind);
-        assert_eq!(may_fail_over(&termination, &before), without_hang_up, "{kind:?}");
+        assert_eq!(may_fail_over(&termination, &before_ringing), without_hang_up, "{kind:?}");
         assert_eq!(may_fail_over(&termination, &gave_up), after_timeout, "{kind:?}");
         for reason in
             [HangUpReason::Requested, HangUpReason::RingTimeout, HangUpReason::PlatformFault]
         {
-            assert!(!may_fail_over(&termination, &facts(false, false, Some(reason))), "{kind:?}");
+            assert!(!may_fail_over(&termination, &leg(false, false, Some(reason))), "{kind:?}");
         }
     }
 }
@@ -197,8 +197,8 @@ fn cancelled_leg_fails_over_only_after_confirmation() {
             (true, HangUpReason::NoReply, false),
             (false, HangUpReason::Requested, false),
         ] {
-            let facts = facts(rang, false, Some(reason));
-            assert_eq!(may_fail_over(&termination, &facts), expected, "{code} {facts:?}");
+            let leg = leg(rang, false, Some(reason));
+            assert_eq!(may_fail_over(&termination, &leg), expected, "{code} {leg:?}");
         }
     }
 }

@@ -13,9 +13,9 @@ use yunling_store::accounts::credentials::Credential;
 
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::Caller;
 use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
-use crate::api::admin::conventions::query::{format_time, page};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
+use crate::api::admin::conventions::query::{format_time, parse_page};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -186,7 +186,7 @@ impl ApiKeysApi {
     )]
     async fn mint_api_key(
         &self,
-        caller: Caller<ManageKeys>,
+        principal: ScopedPrincipal<ManageKeys>,
         app: Data<&App>,
         /// Makes retries safe. A repeated request with the same key runs once and gets the same
         /// response.
@@ -198,7 +198,8 @@ impl ApiKeysApi {
         let scopes: BTreeSet<Scope> = body.0.scopes.iter().copied().map(Scope::from).collect();
         let addresses = body.0.allowed_addresses.as_deref().unwrap_or_default();
         let minted =
-            accounts::mint_api_key(&app, &caller.0, &body.0.label, &scopes, addresses, key).await?;
+            accounts::mint_api_key(&app, &principal.0, &body.0.label, &scopes, addresses, key)
+                .await?;
         Ok(IdempotentResponse::new(minted, |minted| {
             let key = minted.key.expose().to_owned();
             CreateKeyResponse::Created(Json(MintedApiKey { id: minted.id, key }))
@@ -216,20 +217,20 @@ impl ApiKeysApi {
     )]
     async fn list_api_keys(
         &self,
-        caller: Caller<ManageKeys>,
+        principal: ScopedPrincipal<ManageKeys>,
         app: Data<&App>,
         /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<ApiKeyList>, Problem> {
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = credentials::list_keys(app.store().reader(), caller.0.account(), &page)
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let keys = credentials::list_keys(app.store().reader(), principal.0.account(), &page)
             .await
             .map_err(AppError::from)?;
         Ok(Json(ApiKeyList {
-            api_keys: found.rows.into_iter().map(ApiKey::from).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            api_keys: keys.rows.into_iter().map(ApiKey::from).collect(),
+            next_cursor: keys.next.map(|cursor| cursor.encode()),
         }))
     }
 
@@ -245,13 +246,13 @@ impl ApiKeysApi {
     )]
     async fn revoke_api_key(
         &self,
-        caller: Caller<ManageKeys>,
+        principal: ScopedPrincipal<ManageKeys>,
         app: Data<&App>,
         /// The key's `id`.
         #[oai(name = "keyId")]
         key_id: Path<String>,
     ) -> Result<RevokeKeyResponse, Problem> {
-        accounts::revoke_api_key(&app, &caller.0, &key_id.0).await?;
+        accounts::revoke_api_key(&app, &principal.0, &key_id.0).await?;
         Ok(RevokeKeyResponse::Revoked)
     }
 }

@@ -12,8 +12,8 @@ use yunling_domain::ApplicationId;
 
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::Caller;
 use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::query::format_time;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
@@ -73,7 +73,7 @@ impl BrowserTokensApi {
     )]
     async fn mint_browser_token(
         &self,
-        caller: Caller<Dial>,
+        principal: ScopedPrincipal<Dial>,
         app: Data<&App>,
         /// The application.
         #[oai(name = "applicationSid")]
@@ -95,7 +95,7 @@ impl BrowserTokensApi {
             ttl_s,
         };
         let application = ApplicationId::new(application_sid.0);
-        let minted = browser_token::mint(&app, &caller.0, &application, &request, key).await?;
+        let minted = browser_token::mint(&app, &principal.0, &application, &request, key).await?;
         Ok(IdempotentResponse::new(minted, |minted| {
             CreateTokenResponse::Created(Json(Token {
                 token: minted.token,

@@ -15,11 +15,11 @@ use yunling_store::accounts::invitations::InvitationPurpose;
 use super::me::RoleName;
 use super::refresh_cookie;
 use super::same_origin::SameOrigin;
-use super::sessions::{SignedIn, signed_in};
+use super::sessions::{SignedIn, signed_in_body};
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::Caller;
 use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::query::format_time;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::UserLanguage;
@@ -139,13 +139,13 @@ enum AcceptLinkResponse {
 }
 
 impl From<IssuedLink> for InvitationLink {
-    fn from(invited: IssuedLink) -> Self {
+    fn from(link: IssuedLink) -> Self {
         Self {
-            id: invited.id,
-            email: invited.email,
-            role: invited.role.into(),
-            url: invited.url,
-            expires_at: format_time(invited.expires_at),
+            id: link.id,
+            email: link.email,
+            role: link.role.into(),
+            url: link.url,
+            expires_at: format_time(link.expires_at),
         }
     }
 }
@@ -182,7 +182,7 @@ impl InvitationsApi {
     )]
     async fn invite_user(
         &self,
-        caller: Caller<ManageUsers>,
+        principal: ScopedPrincipal<ManageUsers>,
         language: UserLanguage,
         app: Data<&App>,
         /// Makes retries safe. A repeated request with the same key runs once and gets the same
@@ -194,12 +194,10 @@ impl InvitationsApi {
         let key = request_key(&idempotency_key, "", &body.0)?;
         let NewInvitation { email, role, name } = body.0;
         let (role, name) = (role.into(), name.as_deref());
-        let invited = users::invite(&app, &caller.0, &email, role, name, key).await?;
-        users::mail_link(&app, &caller.0, InvitationPurpose::Invitation, &invited, language.0)
+        let link = users::invite(&app, &principal.0, &email, role, name, key).await?;
+        users::mail_link(&app, &principal.0, InvitationPurpose::Invitation, &link, language.0)
             .await;
-        Ok(IdempotentResponse::new(invited, |invited| {
-            InviteResponse::Created(Json(invited.into()))
-        }))
+        Ok(IdempotentResponse::new(link, |link| InviteResponse::Created(Json(link.into()))))
     }
 
     /// List invitations
@@ -213,10 +211,10 @@ impl InvitationsApi {
     )]
     async fn list_invitations(
         &self,
-        caller: Caller<ManageUsers>,
+        principal: ScopedPrincipal<ManageUsers>,
         app: Data<&App>,
     ) -> Result<Json<InvitationList>, Problem> {
-        let links = users::list_invitations(&app, &caller.0).await?;
+        let links = users::list_invitations(&app, &principal.0).await?;
         Ok(Json(InvitationList { invitations: links.into_iter().map(Invitation::from).collect() }))
     }
 
@@ -231,13 +229,13 @@ impl InvitationsApi {
     )]
     async fn withdraw_invitation(
         &self,
-        caller: Caller<ManageUsers>,
+        principal: ScopedPrincipal<ManageUsers>,
         app: Data<&App>,
         /// The invitation's `id`.
         #[oai(name = "invitationId")]
         invitation_id: Path<String>,
     ) -> Result<WithdrawResponse, Problem> {
-        users::withdraw(&app, &caller.0, &invitation_id.0).await?;
+        users::withdraw(&app, &principal.0, &invitation_id.0).await?;
         Ok(WithdrawResponse::Withdrawn)
     }
 
@@ -274,14 +272,17 @@ impl InvitationsApi {
     )]
     async fn accept_link(
         &self,
-        page: SameOrigin,
+        origin: SameOrigin,
         app: Data<&App>,
         body: JsonBody<AcceptLinkBody>,
     ) -> Result<AcceptLinkResponse, Problem> {
         let AcceptLinkBody { token, password, name, code } = body.0;
         let (token, password) = (PlainSecret::new(token), PlainSecret::new(password));
         let acceptance = AcceptRequest { token, password, name, code };
-        let session = users::accept(&app, acceptance, &page.0).await?;
-        Ok(AcceptLinkResponse::SignedIn(signed_in(&session), refresh_cookie::set(&app, &session)))
+        let session = users::accept(&app, acceptance, &origin.0).await?;
+        Ok(AcceptLinkResponse::SignedIn(
+            signed_in_body(&session),
+            refresh_cookie::set(&app, &session),
+        ))
     }
 }

@@ -8,7 +8,7 @@ use yunling_app::accounts::sign_in;
 use yunling_app::config::documents::Role;
 
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::UserCaller;
+use crate::api::admin::conventions::principal::UserPrincipal;
 use crate::api::tags::Tags;
 
 /// A user role.
@@ -102,7 +102,7 @@ impl MeApi {
     ///
     /// Returns the signed-in user with their current role and scopes.
     #[oai(path = "/api/v1/me", method = "get", operation_id = "getMe", tag = "Tags::SignIn")]
-    async fn get_me(&self, caller: UserCaller, app: Data<&App>) -> Result<Json<Me>, Problem> {
-        Ok(Json(Me::from(&sign_in::get_profile(&app, &caller.0).await?)))
+    async fn get_me(&self, principal: UserPrincipal, app: Data<&App>) -> Result<Json<Me>, Problem> {
+        Ok(Json(Me::from(&sign_in::get_profile(&app, &principal.0).await?)))
     }
 }

@@ -10,7 +10,7 @@ use yunling_app::secrets::PlainSecret;
 use super::same_origin::SameOrigin;
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::UserCaller;
+use crate::api::admin::conventions::principal::UserPrincipal;
 use crate::api::tags::Tags;
 
 /// A password change.
@@ -81,13 +81,13 @@ impl MySecretsApi {
     )]
     async fn change_my_password(
         &self,
-        page: SameOrigin,
-        caller: UserCaller,
+        origin: SameOrigin,
+        principal: UserPrincipal,
         app: Data<&App>,
         body: JsonBody<NewPassword>,
     ) -> Result<Done, Problem> {
         let (current, new) = (PlainSecret::new(body.0.current), PlainSecret::new(body.0.new));
-        users::change_password(&app, &caller.0, current, new, &page.0).await?;
+        users::change_password(&app, &principal.0, current, new, &origin.0).await?;
         Ok(Done::Done)
     }
 
@@ -103,13 +103,13 @@ impl MySecretsApi {
     )]
     async fn begin_second_factor(
         &self,
-        page: SameOrigin,
-        caller: UserCaller,
+        origin: SameOrigin,
+        principal: UserPrincipal,
         app: Data<&App>,
         body: JsonBody<OwnPassword>,
     ) -> Result<SetupResponse, Problem> {
         let password = PlainSecret::new(body.0.password);
-        let setup = sign_in::begin_second_factor(&app, &caller.0, password, &page.0).await?;
+        let setup = sign_in::begin_second_factor(&app, &principal.0, password, &origin.0).await?;
         Ok(SetupResponse::Started(Json(SecondFactor { secret: setup.secret, uri: setup.uri })))
     }
 
@@ -125,11 +125,11 @@ impl MySecretsApi {
     )]
     async fn confirm_second_factor(
         &self,
-        caller: UserCaller,
+        principal: UserPrincipal,
         app: Data<&App>,
         body: JsonBody<FirstCode>,
     ) -> Result<Json<RecoveryCodes>, Problem> {
-        let codes = sign_in::confirm_second_factor(&app, &caller.0, &body.0.code).await?;
+        let codes = sign_in::confirm_second_factor(&app, &principal.0, &body.0.code).await?;
         Ok(Json(RecoveryCodes { recovery_codes: codes }))
     }
 
@@ -144,13 +144,13 @@ impl MySecretsApi {
     )]
     async fn remove_second_factor(
         &self,
-        page: SameOrigin,
-        caller: UserCaller,
+        origin: SameOrigin,
+        principal: UserPrincipal,
         app: Data<&App>,
         body: JsonBody<OwnPassword>,
     ) -> Result<Done, Problem> {
         let password = PlainSecret::new(body.0.password);
-        sign_in::remove_second_factor(&app, &caller.0, password, &page.0).await?;
+        sign_in::remove_second_factor(&app, &principal.0, password, &origin.0).await?;
         Ok(Done::Done)
     }
 }

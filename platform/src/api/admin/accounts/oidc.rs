@@ -13,7 +13,7 @@ use yunling_app::{App, AppError};
 use yunling_domain::error_code::NOT_FOUND;
 
 use super::refresh_cookie;
-use super::same_origin::client;
+use super::same_origin::client_info;
 use crate::adapters::oidc_client;
 use crate::adapters::oidc_client::OidcClients;
 use crate::api::admin::Problem;
@@ -62,7 +62,7 @@ impl<'a> FromRequest<'a> for CallbackRequest {
         let query = request.uri().query().unwrap_or_default();
         let error_description = url::form_urlencoded::parse(query.as_bytes())
             .find_map(|(name, value)| (name == "error_description").then(|| value.into_owned()));
-        Ok(Self { sealed_attempt, client: client(request), error_description })
+        Ok(Self { sealed_attempt, client: client_info(request), error_description })
     }
 }
 
@@ -163,7 +163,7 @@ impl OidcApi {
         error: Query<Option<String>>,
     ) -> Result<Redirect, Problem> {
         let provider = find_provider(&app, &name.0)?;
-        let finished = async {
+        let finish_sign_in = async {
             let attempt = oidc::resume(
                 &app,
                 provider,
@@ -172,7 +172,7 @@ impl OidcApi {
             )?;
             let code = code.0.as_deref().ok_or_else(|| {
                 let reason = error.0.as_deref().unwrap_or("no code");
-                oidc_client::refused(provider, reason, browser.error_description.as_deref())
+                oidc_client::refusal_error(provider, reason, browser.error_description.as_deref())
             })?;
             let client = self.clients.for_provider(provider)?;
             let metadata = client.metadata().await?;
@@ -190,7 +190,7 @@ impl OidcApi {
             }
             oidc::finish(&app, provider, &attempt, &identity, &browser.client).await
         };
-        Ok(match finished.await {
+        Ok(match finish_sign_in.await {
             Ok(session) => Redirect::SeeOther("/".to_owned(), refresh_cookie::set(&app, &session)),
             Err(app_error) => {
                 Redirect::SeeOther(error_url(&app_error), attempt_cookie(&app, "", 0))

@@ -42,12 +42,12 @@ impl PasswordResetsApi {
     )]
     async fn request_password_reset(
         &self,
-        page: SameOrigin,
+        origin: SameOrigin,
         language: UserLanguage,
         app: Data<&App>,
         body: JsonBody<ForgottenPassword>,
     ) -> Result<ResetResponse, Problem> {
-        users::send_reset_links(&app, &body.0.email, &page.0, language.0)?;
+        users::send_reset_links(&app, &body.0.email, &origin.0, language.0)?;
         Ok(ResetResponse::Accepted)
     }
 }

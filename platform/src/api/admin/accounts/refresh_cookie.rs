@@ -50,7 +50,7 @@ pub(crate) fn find_cookie<'a>(
     let texts = headers.filter_map(|header| header.to_str().ok());
     let mut pairs =
         texts.flat_map(|header| header.split(';')).filter_map(|pair| pair.trim().split_once('='));
-    pairs.find(|(found, _)| *found == name).map(|(_, value)| value.to_owned())
+    pairs.find(|(cookie_name, _)| *cookie_name == name).map(|(_, value)| value.to_owned())
 }
 
 impl<'a> ApiExtractor<'a> for RefreshCookie {

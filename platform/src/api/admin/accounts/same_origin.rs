@@ -27,32 +27,34 @@ impl<'a> FromRequest<'a> for SameOrigin {
         if !is_same_origin(headers, public_url.as_deref().unwrap_or_default()) {
             return Err(Problem(AppError::new(FOREIGN_PAGE)).into());
         }
-        Ok(Self(client(request)))
+        Ok(Self(client_info(request)))
     }
 }
 
 /// Returns the request's client address and user agent.
-pub(crate) fn client(request: &Request) -> ClientInfo {
+pub(crate) fn client_info(request: &Request) -> ClientInfo {
     let address = client_address(request);
     ClientInfo {
         address: address.map_or_else(String::new, |address| address.to_string()),
-        user_agent: text(request.headers(), USER_AGENT.as_str()).unwrap_or_default().to_owned(),
+        user_agent: header_text(request.headers(), USER_AGENT.as_str())
+            .unwrap_or_default()
+            .to_owned(),
     }
 }
 
-fn text<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+fn header_text<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     headers.get(name).map(|value| value.to_str().unwrap_or("?"))
 }
 
 /// Browsers set both headers, and a page cannot override them. If only `Origin` is present, it must
 /// match `Host` or, behind a proxy, the public URL.
 fn is_same_origin(headers: &HeaderMap, public_url: &str) -> bool {
-    if let Some(site) = text(headers, SEC_FETCH_SITE) {
+    if let Some(site) = header_text(headers, SEC_FETCH_SITE) {
         return matches!(site, "same-origin" | "none");
     }
-    let Some(origin) = text(headers, ORIGIN.as_str()) else { return true };
+    let Some(origin) = header_text(headers, ORIGIN.as_str()) else { return true };
     let host = origin.split_once("://").map(|(_, host)| host);
-    host.is_some_and(|host| text(headers, HOST.as_str()) == Some(host))
+    host.is_some_and(|host| header_text(headers, HOST.as_str()) == Some(host))
         || url::Url::parse(public_url).is_ok_and(|url| url.origin().ascii_serialization() == origin)
 }
 
@@ -88,8 +90,8 @@ mod tests {
                     headers.insert(name, value.parse().unwrap());
                 }
             }
-            let found = is_same_origin(&headers, "https://console.example/");
-            assert_eq!(found, expected, "{site:?} {origin:?}");
+            let actual = is_same_origin(&headers, "https://console.example/");
+            assert_eq!(actual, expected, "{site:?} {origin:?}");
         }
     }
 }

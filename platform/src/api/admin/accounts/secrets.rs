@@ -11,7 +11,7 @@ use yunling_domain::ApplicationId;
 use yunling_domain::error_code::INTERNAL;
 
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::tags::Tags;
 
 /// A new signing secret.
@@ -52,16 +52,16 @@ impl SecretsApi {
     )]
     async fn rotate_webhook_secret(
         &self,
-        caller: Caller<ManageKeys>,
+        principal: ScopedPrincipal<ManageKeys>,
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
     ) -> Result<Json<RotatedSecret>, Problem> {
         let application = ApplicationId::new(appid.0);
-        let fresh =
-            accounts::rotate_webhook_secret(&app, &caller.0, &application, RotationStep::Begin)
+        let new_secret =
+            accounts::rotate_webhook_secret(&app, &principal.0, &application, RotationStep::Begin)
                 .await?;
-        let secret = fresh.ok_or_else(|| AppError::new(INTERNAL))?;
+        let secret = new_secret.ok_or_else(|| AppError::new(INTERNAL))?;
         Ok(Json(RotatedSecret { secret: secret.expose().to_owned() }))
     }
 
@@ -77,13 +77,13 @@ impl SecretsApi {
     )]
     async fn retire_webhook_secret(
         &self,
-        caller: Caller<ManageKeys>,
+        principal: ScopedPrincipal<ManageKeys>,
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
     ) -> Result<RetireResponse, Problem> {
         let application = ApplicationId::new(appid.0);
-        accounts::rotate_webhook_secret(&app, &caller.0, &application, RotationStep::Finish)
+        accounts::rotate_webhook_secret(&app, &principal.0, &application, RotationStep::Finish)
             .await?;
         Ok(RetireResponse::Retired)
     }
@@ -100,10 +100,10 @@ impl SecretsApi {
     )]
     async fn rotate_account_token(
         &self,
-        caller: Caller<ManageKeys>,
+        principal: ScopedPrincipal<ManageKeys>,
         app: Data<&App>,
     ) -> Result<Json<RotatedToken>, Problem> {
-        let token = accounts::rotate_token(&app, &caller.0).await?;
+        let token = accounts::rotate_token(&app, &principal.0).await?;
         Ok(Json(RotatedToken { token: token.expose().to_owned() }))
     }
 }

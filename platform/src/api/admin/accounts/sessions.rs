@@ -17,12 +17,12 @@ use super::refresh_cookie::{self, RefreshCookie};
 use super::same_origin::SameOrigin;
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::UserCaller;
+use crate::api::admin::conventions::principal::UserPrincipal;
 use crate::api::admin::conventions::query::format_time;
 use crate::api::language::{ProblemLanguage, title};
 use crate::api::tags::Tags;
 
-/// An alias for the ID of the caller's own session.
+/// An alias for the ID of the client's own session.
 const CURRENT: &str = "current";
 
 /// Sign-in credentials.
@@ -134,7 +134,7 @@ enum EndSessionResponse {
     ),
 }
 
-pub(crate) fn signed_in(session: &SessionTokens) -> Json<SignedIn> {
+pub(crate) fn signed_in_body(session: &SessionTokens) -> Json<SignedIn> {
     Json(SignedIn {
         access_token: session.access_token.clone(),
         expires_at: format_time(session.expires_at),
@@ -158,7 +158,7 @@ fn choices(accounts: Vec<AccountChoice>, lang: Lang) -> Choices {
     }
 }
 
-fn view(session: Session, current: &str) -> SessionView {
+fn session_view(session: Session, current: &str) -> SessionView {
     SessionView {
         current: session.id == current,
         created_at: format_time(session.created_at),
@@ -186,17 +186,18 @@ impl SessionsApi {
     )]
     async fn sign_in(
         &self,
-        page: SameOrigin,
+        origin: SameOrigin,
         app: Data<&App>,
         lang: ProblemLanguage,
         body: JsonBody<Credentials>,
     ) -> Result<SignInResponse, Problem> {
         let Credentials { email, password, code, account } = body.0;
         let request = SignInRequest { email, password: PlainSecret::new(password), code, account };
-        Ok(match sign_in::with_password(&app, &request, &page.0).await? {
-            SignInOutcome::SignedIn(session) => {
-                SignInResponse::SignedIn(signed_in(&session), refresh_cookie::set(&app, &session))
-            }
+        Ok(match sign_in::with_password(&app, &request, &origin.0).await? {
+            SignInOutcome::SignedIn(session) => SignInResponse::SignedIn(
+                signed_in_body(&session),
+                refresh_cookie::set(&app, &session),
+            ),
             SignInOutcome::ChooseAccount(accounts) => {
                 SignInResponse::Choose(Json(choices(accounts, lang.0)))
             }
@@ -215,12 +216,15 @@ impl SessionsApi {
     )]
     async fn refresh_session(
         &self,
-        _page: SameOrigin,
+        _origin: SameOrigin,
         cookie: RefreshCookie,
         app: Data<&App>,
     ) -> Result<RefreshResponse, Problem> {
         let session = sign_in::refresh(&app, &cookie.0).await?;
-        Ok(RefreshResponse::Refreshed(signed_in(&session), refresh_cookie::set(&app, &session)))
+        Ok(RefreshResponse::Refreshed(
+            signed_in_body(&session),
+            refresh_cookie::set(&app, &session),
+        ))
     }
 
     /// List your sessions
@@ -235,11 +239,12 @@ impl SessionsApi {
     )]
     async fn list_sessions(
         &self,
-        caller: UserCaller,
+        principal: UserPrincipal,
         app: Data<&App>,
     ) -> Result<Json<SessionList>, Problem> {
-        let sessions = sign_in::list_sessions(&app, &caller.0).await?.into_iter();
-        let sessions = sessions.map(|session| view(session, &caller.0.session)).collect();
+        let sessions = sign_in::list_sessions(&app, &principal.0).await?.into_iter();
+        let sessions =
+            sessions.map(|session| session_view(session, &principal.0.session)).collect();
         Ok(Json(SessionList { sessions }))
     }
 
@@ -254,15 +259,15 @@ impl SessionsApi {
     )]
     async fn end_session(
         &self,
-        caller: UserCaller,
+        principal: UserPrincipal,
         app: Data<&App>,
         /// The session's `id`, or `current` for the current session.
         #[oai(name = "sessionId")]
         session_id: Path<String>,
     ) -> Result<EndSessionResponse, Problem> {
-        let current = &*caller.0.session;
+        let current = &*principal.0.session;
         let id = if session_id.0 == CURRENT { current } else { &session_id.0 };
-        sign_in::end_session(&app, &caller.0, id).await?;
+        sign_in::end_session(&app, &principal.0, id).await?;
         Ok(EndSessionResponse::Ended((id == current).then(|| refresh_cookie::clear(&app))))
     }
 }

@@ -14,8 +14,8 @@ use super::me::RoleName;
 use super::user_email::UserEmail;
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::{Caller, OperatorCaller};
 use crate::api::admin::conventions::idempotent::IdempotentResponse;
+use crate::api::admin::conventions::principal::{OperatorPrincipal, ScopedPrincipal};
 use crate::api::admin::conventions::query::format_time;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::UserLanguage;
@@ -124,10 +124,10 @@ impl UsersApi {
     #[oai(path = "/api/v1/users", method = "get", operation_id = "listUsers", tag = "Tags::Users")]
     async fn list_users(
         &self,
-        caller: Caller<ManageUsers>,
+        principal: ScopedPrincipal<ManageUsers>,
         app: Data<&App>,
     ) -> Result<Json<UserList>, Problem> {
-        let users = users::list(&app, &caller.0).await?;
+        let users = users::list(&app, &principal.0).await?;
         Ok(Json(UserList { users: users.into_iter().map(User::from).collect() }))
     }
 
@@ -143,15 +143,15 @@ impl UsersApi {
     )]
     async fn change_user(
         &self,
-        caller: Caller<ManageUsers>,
+        principal: ScopedPrincipal<ManageUsers>,
         app: Data<&App>,
         /// The user's email address.
         email: Path<UserEmail>,
         body: JsonBody<UserChange>,
     ) -> Result<Done, Problem> {
         let UserChange { name, role, disabled } = body.0;
-        let change = UserUpdate { name, role: role.map(Into::into), disabled };
-        users::change(&app, &caller.0, &email.0.0, change).await?;
+        let update = UserUpdate { name, role: role.map(Into::into), disabled };
+        users::change(&app, &principal.0, &email.0.0, update).await?;
         Ok(Done::Done)
     }
 
@@ -167,12 +167,12 @@ impl UsersApi {
     )]
     async fn remove_user(
         &self,
-        caller: Caller<ManageUsers>,
+        principal: ScopedPrincipal<ManageUsers>,
         app: Data<&App>,
         /// The user's email address.
         email: Path<UserEmail>,
     ) -> Result<Done, Problem> {
-        users::remove(&app, &caller.0, &email.0.0).await?;
+        users::remove(&app, &principal.0, &email.0.0).await?;
         Ok(Done::Done)
     }
 
@@ -188,12 +188,12 @@ impl UsersApi {
     )]
     async fn remove_user_second_factor(
         &self,
-        caller: Caller<ManageUsers>,
+        principal: ScopedPrincipal<ManageUsers>,
         app: Data<&App>,
         /// The user's email address.
         email: Path<UserEmail>,
     ) -> Result<Done, Problem> {
-        users::remove_second_factor(&app, &caller.0, &email.0.0).await?;
+        users::remove_second_factor(&app, &principal.0, &email.0.0).await?;
         Ok(Done::Done)
     }
 
@@ -210,7 +210,7 @@ impl UsersApi {
     )]
     async fn remove_operator_second_factor(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// The operator's email address.
         email: Path<UserEmail>,
@@ -232,7 +232,7 @@ impl UsersApi {
     )]
     async fn reset_user_password(
         &self,
-        caller: Caller<ManageUsers>,
+        principal: ScopedPrincipal<ManageUsers>,
         language: UserLanguage,
         app: Data<&App>,
         /// The user's email address.
@@ -243,8 +243,8 @@ impl UsersApi {
         idempotency_key: IdempotencyKey,
     ) -> Result<IdempotentResponse<ResetResponse>, Problem> {
         let key = idempotency_key.for_body(email.0.0.as_bytes())?;
-        let link = users::reset_password(&app, &caller.0, &email.0.0, key).await?;
-        users::mail_link(&app, &caller.0, InvitationPurpose::PasswordReset, &link, language.0)
+        let link = users::reset_password(&app, &principal.0, &email.0.0, key).await?;
+        users::mail_link(&app, &principal.0, InvitationPurpose::PasswordReset, &link, language.0)
             .await;
         Ok(IdempotentResponse::new(link, |link| {
             let expires_at = format_time(link.expires_at);

@@ -12,8 +12,8 @@ use yunling_domain::centre::operation::Params;
 
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::Caller;
 use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -59,8 +59,8 @@ pub(crate) struct FlowCallsApi;
 impl FlowCallsApi {
     /// Dial a customer into a flow
     ///
-    /// The call waits for a line like a voice notification, and the do-not-call list and frequency caps
-    /// apply. Requires the `calls:dial` scope.
+    /// The call waits for a free channel like a voice notification, and the do-not-call list and
+    /// frequency caps apply. Requires the `calls:dial` scope.
     #[oai(
         path = "/api/v1/flow-calls",
         method = "post",
@@ -69,7 +69,7 @@ impl FlowCallsApi {
     )]
     async fn create_flow_call(
         &self,
-        caller: Caller<Dial>,
+        principal: ScopedPrincipal<Dial>,
         app: Data<&App>,
         /// Repeating a request with the same key returns the first result.
         #[oai(name = "Idempotency-Key")]
@@ -78,8 +78,8 @@ impl FlowCallsApi {
     ) -> Result<IdempotentResponse<CreateResponse>, Problem> {
         let (key, fields) =
             (request_key(&idempotency_key, "", &body.0)?, super::cti_params(&body.0));
-        let stored = agents::flow_calls::submit(&app, &caller.0, Params(&fields), key).await?;
-        Ok(IdempotentResponse::new(stored, |id| {
+        let outcome = agents::flow_calls::submit(&app, &principal.0, Params(&fields), key).await?;
+        Ok(IdempotentResponse::new(outcome, |id| {
             CreateResponse::Created(Json(AcceptedFlowCall { conversation_sid: id.to_string() }))
         }))
     }

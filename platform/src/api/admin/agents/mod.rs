@@ -18,7 +18,7 @@ use yunling_domain::centre::operation::Params;
 use super::conventions::query::format_time;
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::{Caller, UserCaller};
+use crate::api::admin::conventions::principal::{ScopedPrincipal, UserPrincipal};
 use crate::api::tags::Tags;
 
 /// An agent's live state.
@@ -194,10 +194,10 @@ impl AgentsApi {
     )]
     async fn get_wallboard(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
     ) -> Result<Json<Wallboard>, Problem> {
-        let (queues, agents) = agents::get_wallboard(&app, &caller.0).await?;
+        let (queues, agents) = agents::get_wallboard(&app, &principal.0).await?;
         Ok(Json(Wallboard {
             queues: queues.into_iter().map(Into::into).collect(),
             agents: agents.into_iter().map(Into::into).collect(),
@@ -215,13 +215,13 @@ impl AgentsApi {
     )]
     async fn get_agent_state(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The agent's number.
         #[oai(name = "agentNo")]
         agent_no: Path<String>,
     ) -> Result<Json<AgentState>, Problem> {
-        Ok(Json(agents::get_state(&app, &caller.0, &agent_no.0).await?.into()))
+        Ok(Json(agents::get_state(&app, &principal.0, &agent_no.0).await?.into()))
     }
 
     /// Perform an agent operation
@@ -237,7 +237,7 @@ impl AgentsApi {
     )]
     async fn perform_agent_action(
         &self,
-        caller: Caller<Dial>,
+        principal: ScopedPrincipal<Dial>,
         app: Data<&App>,
         /// The agent's number.
         #[oai(name = "agentNo")]
@@ -246,7 +246,7 @@ impl AgentsApi {
     ) -> Result<Json<AgentActionResult>, Problem> {
         let conversation = agents::operate_as(
             &app,
-            &caller.0,
+            &principal.0,
             &agent_no.0,
             &body.0.action,
             Params(&cti_params(&body.0)),
@@ -266,10 +266,10 @@ impl AgentsApi {
     )]
     async fn mint_agent_token(
         &self,
-        caller: UserCaller,
+        principal: UserPrincipal,
         app: Data<&App>,
     ) -> Result<Json<AgentToken>, Problem> {
-        let session = agents::session::for_user(&app, &caller.0)?;
+        let session = agents::session::for_user(&app, &principal.0)?;
         Ok(Json(AgentToken {
             app_sid: session.agent.application.to_string(),
             agent_no: session.agent.number.to_string(),

@@ -12,8 +12,8 @@ use yunling_domain::centre::operation::Params;
 
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::Caller;
 use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::query::format_time;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
@@ -100,7 +100,7 @@ impl QueueCallsApi {
     )]
     async fn create_queue_call(
         &self,
-        caller: Caller<Dial>,
+        principal: ScopedPrincipal<Dial>,
         app: Data<&App>,
         /// Repeating a request with the same key returns the first result.
         #[oai(name = "Idempotency-Key")]
@@ -108,10 +108,14 @@ impl QueueCallsApi {
         body: JsonBody<NewQueueCall>,
     ) -> Result<IdempotentResponse<CreateResponse>, Problem> {
         let key = request_key(&idempotency_key, "", &body.0)?;
-        let stored =
-            agents::queue_calls::submit(&app, &caller.0, Params(&super::cti_params(&body.0)), key)
-                .await?;
-        Ok(IdempotentResponse::new(stored, |id| {
+        let outcome = agents::queue_calls::submit(
+            &app,
+            &principal.0,
+            Params(&super::cti_params(&body.0)),
+            key,
+        )
+        .await?;
+        Ok(IdempotentResponse::new(outcome, |id| {
             CreateResponse::Created(Json(AcceptedQueueCall { conversation_sid: id.to_string() }))
         }))
     }
@@ -127,11 +131,11 @@ impl QueueCallsApi {
     )]
     async fn get_queue_calls(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
     ) -> Result<Json<QueueCalls>, Problem> {
         let calls =
-            agents::queue_calls::list(&app, &caller.0).await?.into_iter().map(|(call, to)| {
+            agents::queue_calls::list(&app, &principal.0).await?.into_iter().map(|(call, to)| {
                 QueueCall {
                     id: call.id.to_string(),
                     queue: call.ticket.queue.to_string(),
@@ -156,13 +160,13 @@ impl QueueCallsApi {
     )]
     async fn cancel_queue_call(
         &self,
-        caller: Caller<Dial>,
+        principal: ScopedPrincipal<Dial>,
         app: Data<&App>,
         /// The queue call's ID.
         #[oai(name = "queueCallId")]
         id: Path<String>,
     ) -> Result<CancelResponse, Problem> {
-        agents::queue_calls::cancel(&app, &caller.0, ConversationId::new(id.0)).await?;
+        agents::queue_calls::cancel(&app, &principal.0, ConversationId::new(id.0)).await?;
         Ok(CancelResponse::NoContent)
     }
 }

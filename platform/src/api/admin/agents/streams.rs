@@ -14,8 +14,8 @@ use yunling_domain::centre::operation::Params;
 
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::Caller;
 use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -103,7 +103,7 @@ impl StreamsApi {
     )]
     async fn start_media_stream(
         &self,
-        caller: Caller<Dial>,
+        principal: ScopedPrincipal<Dial>,
         app: Data<&App>,
         /// The conversation ID.
         #[oai(name = "conversationId")]
@@ -115,9 +115,9 @@ impl StreamsApi {
     ) -> Result<IdempotentResponse<StartResponse>, Problem> {
         let key = request_key(&idempotency_key, &conversation.0, &body.0)?;
         let (id, fields) = (ConversationId::new(conversation.0), super::cti_params(&body.0));
-        let started =
-            streams::start(&app, &caller.0, &id, Params(&fields), body.0.max_s, key).await?;
-        Ok(IdempotentResponse::new(started, |stream_sid| {
+        let outcome =
+            streams::start(&app, &principal.0, &id, Params(&fields), body.0.max_s, key).await?;
+        Ok(IdempotentResponse::new(outcome, |stream_sid| {
             StartResponse::Created(Json(MediaStream { stream_sid }))
         }))
     }
@@ -134,7 +134,7 @@ impl StreamsApi {
     )]
     async fn stop_media_stream(
         &self,
-        caller: Caller<Dial>,
+        principal: ScopedPrincipal<Dial>,
         app: Data<&App>,
         /// The conversation ID.
         #[oai(name = "conversationId")]
@@ -145,7 +145,7 @@ impl StreamsApi {
         body: JsonBody<MediaStreamHandover>,
     ) -> Result<StopResponse, Problem> {
         let (id, fields) = (ConversationId::new(conversation.0), super::cti_params(&body.0));
-        streams::stop(&app, &caller.0, &id, stream.0, Params(&fields)).await?;
+        streams::stop(&app, &principal.0, &id, stream.0, Params(&fields)).await?;
         Ok(StopResponse::NoContent)
     }
 }

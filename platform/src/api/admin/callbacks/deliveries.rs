@@ -13,9 +13,9 @@ use yunling_store::deliveries::{Delivery, DeliveryFilter, DeliveryState, Resend}
 
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::Caller;
 use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
-use crate::api::admin::conventions::query::{format_time, page, time_range};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
+use crate::api::admin::conventions::query::{format_time, parse_page, parse_time_range};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::localized;
 use crate::api::tags::Tags;
@@ -189,7 +189,7 @@ impl DeliveriesApi {
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     async fn list_callback_deliveries(
         &self,
-        caller: Caller<ReadDeliveries>,
+        principal: ScopedPrincipal<ReadDeliveries>,
         app: Data<&App>,
         /// Filter by state.
         state: Query<Option<State>>,
@@ -211,14 +211,14 @@ impl DeliveriesApi {
             state: state.0.map(DeliveryState::from),
             endpoint_id: None,
             conversation_id: conversation_id.0.map(ConversationId::new),
-            created: time_range(since.0.as_deref(), until.0.as_deref())?,
+            created: parse_time_range(since.0.as_deref(), until.0.as_deref())?,
             failing: failing.0.unwrap_or(false),
         };
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = callbacks::list(&app, &caller.0, &filter, &page).await?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let deliveries = callbacks::list(&app, &principal.0, &filter, &page).await?;
         Ok(Json(DeliveryPage {
-            deliveries: found.rows.into_iter().map(CallbackDelivery::from).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            deliveries: deliveries.rows.into_iter().map(CallbackDelivery::from).collect(),
+            next_cursor: deliveries.next.map(|cursor| cursor.encode()),
         }))
     }
 
@@ -233,14 +233,14 @@ impl DeliveriesApi {
     )]
     async fn get_callback_delivery(
         &self,
-        caller: Caller<ReadDeliveries>,
+        principal: ScopedPrincipal<ReadDeliveries>,
         app: Data<&App>,
         /// The `webhook-id`.
         #[oai(name = "deliveryId")]
         delivery_id: Path<String>,
     ) -> Result<Json<CallbackDelivery>, Problem> {
-        let found = callbacks::get(&app, &caller.0, &delivery_id.0).await?;
-        Ok(Json(CallbackDelivery::with_attempts(found)))
+        let delivery = callbacks::get(&app, &principal.0, &delivery_id.0).await?;
+        Ok(Json(CallbackDelivery::with_attempts(delivery)))
     }
 
     /// Resend a callback
@@ -255,14 +255,14 @@ impl DeliveriesApi {
     )]
     async fn resend_callback_delivery(
         &self,
-        caller: Caller<ResendDeliveries>,
+        principal: ScopedPrincipal<ResendDeliveries>,
         app: Data<&App>,
         /// The `webhook-id`.
         #[oai(name = "deliveryId")]
         delivery_id: Path<String>,
     ) -> Result<Json<Resent>, Problem> {
         let selection = Resend::One(delivery_id.0);
-        let resent = callbacks::resend(&app, &caller.0, selection, None).await?.outcome;
+        let resent = callbacks::resend(&app, &principal.0, selection, None).await?.outcome;
         Ok(Json(Resent { resent }))
     }
 
@@ -279,7 +279,7 @@ impl DeliveriesApi {
     )]
     async fn resend_callback_deliveries(
         &self,
-        caller: Caller<ResendDeliveries>,
+        principal: ScopedPrincipal<ResendDeliveries>,
         app: Data<&App>,
         /// Makes retries safe. A repeated request with the same key runs once and gets the same
         /// response.
@@ -289,7 +289,7 @@ impl DeliveriesApi {
     ) -> Result<IdempotentResponse<Json<Resent>>, Problem> {
         let key = request_key(&idempotency_key, "", &body.0)?;
         let request = body.0;
-        let created = time_range(request.since.as_deref(), request.until.as_deref())?;
+        let created = parse_time_range(request.since.as_deref(), request.until.as_deref())?;
         // An empty object must not resend a year of callbacks.
         if created.from.is_none() && request.conversation_id.is_none() {
             return Err(AppError::field(
@@ -306,8 +306,8 @@ impl DeliveriesApi {
             created,
             failing: request.failing.unwrap_or(false),
         };
-        let matching = Resend::Matching(filter);
-        let resent = callbacks::resend(&app, &caller.0, matching, key).await?;
+        let selection = Resend::Matching(filter);
+        let resent = callbacks::resend(&app, &principal.0, selection, key).await?;
         Ok(IdempotentResponse::new(resent, |resent| Json(Resent { resent })))
     }
 }

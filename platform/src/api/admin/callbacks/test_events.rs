@@ -18,7 +18,7 @@ use yunling_workers::{blocked_address, send_test_event};
 use super::deliveries::CallbackAttempt;
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::tags::Tags;
 
 /// One of an application's callback URLs.
@@ -109,20 +109,20 @@ impl TestEventsApi {
     )]
     async fn send_test_event(
         &self,
-        caller: Caller<ResendDeliveries>,
+        principal: ScopedPrincipal<ResendDeliveries>,
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
         body: JsonBody<TestEventRequest>,
     ) -> Result<Json<TestEventResult>, Problem> {
-        let account = caller.0.account();
+        let account = principal.0.account();
         if !self.sending.lock().insert(account.clone()) {
             return Err(AppError::new(TOO_MANY_TEST_EVENTS).retry_after(1).into());
         }
         let _guard = SendingGuard(self, account.clone());
         let application = ApplicationId::new(appid.0);
         let event =
-            test_event::prepare(&app, &caller.0, &application, body.0.target.source()).await?;
+            test_event::prepare(&app, &principal.0, &application, body.0.target.source()).await?;
         let attempt = send_test_event(&app, &event).await?;
         let outcome = match attempt.status {
             Some(200..=299) => TestEventOutcome::Delivered,

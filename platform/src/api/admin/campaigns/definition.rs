@@ -7,7 +7,7 @@ use yunling_app::outbound::campaigns::{CampaignDefinition, ContentInput, RetryIn
 use yunling_domain::campaign::{Caps, RestRule, RetryOn, Rules, Window};
 use yunling_domain::{Micros, Number};
 
-use crate::api::admin::conventions::query::{format_time, time_range};
+use crate::api::admin::conventions::query::{format_time, parse_time_range};
 
 /// A campaign's message, schedule, retries and caller IDs.
 #[derive(Debug, Object)]
@@ -186,7 +186,7 @@ impl NewCampaign {
     pub(super) fn into_definition(self) -> Result<CampaignDefinition, AppError> {
         let parse_instant = |field: &str, text: Option<&str>| -> Result<Option<Micros>, AppError> {
             // Parsed like a query parameter, but the error names this field.
-            time_range(text, None)
+            parse_time_range(text, None)
                 .map(|range| range.from)
                 .map_err(|error| AppError::field(error.code, field, error.detail.clone()))
         };

@@ -32,12 +32,12 @@ use self::view::{
 use super::Problem;
 use super::cdrs::conditions::validate_search_text;
 use super::conventions::body::JsonBody;
-use super::conventions::caller::Caller;
 use super::conventions::csv_body::CsvBody;
 use super::conventions::csv_file::CsvFile;
 use super::conventions::idempotent::{IdempotentResponse, request_key};
 use super::conventions::list_preview::ListPreview;
-use super::conventions::query::page;
+use super::conventions::principal::ScopedPrincipal;
+use super::conventions::query::parse_page;
 use super::conventions::spelling::SpellChecked;
 use super::conventions::url_warnings;
 use super::media::AudioResponse;
@@ -79,7 +79,7 @@ impl CampaignsApi {
     )]
     async fn create_campaign(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// Makes retries safe. A repeated request with the same key runs once and gets the same
         /// response.
@@ -88,10 +88,11 @@ impl CampaignsApi {
         body: SpellChecked<NewCampaign>,
     ) -> Result<IdempotentResponse<CreateResponse>, Problem> {
         let key = request_key(&idempotency_key, "", &body.value)?;
-        let sent = body.value.to_json().unwrap_or_default();
+        let document = body.value.to_json().unwrap_or_default();
         let created =
-            create::create_campaign(&app, &caller.0, &body.value.into_definition()?, key).await?;
-        let warnings = [body.warnings, url_warnings::for_document(&app, &sent).await].concat();
+            create::create_campaign(&app, &principal.0, &body.value.into_definition()?, key)
+                .await?;
+        let warnings = [body.warnings, url_warnings::for_document(&app, &document).await].concat();
         Ok(IdempotentResponse::new(created, |view| {
             CreateResponse::Created(Json(Campaign::with_warnings(view, warnings)))
         }))
@@ -109,7 +110,7 @@ impl CampaignsApi {
     )]
     async fn list_campaigns(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// Only runs of this recurring campaign.
         #[oai(name = "runOf")]
@@ -119,12 +120,12 @@ impl CampaignsApi {
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<CampaignPage>, Problem> {
-        let page = page(limit.0, cursor.0.as_deref())?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
         let parent = run_of.0.map(RequestId::new);
-        let found = query::list_campaigns(&app, &caller.0, parent.as_ref(), &page).await?;
+        let campaigns = query::list_campaigns(&app, &principal.0, parent.as_ref(), &page).await?;
         Ok(Json(CampaignPage {
-            campaigns: found.rows.iter().map(CampaignSummary::from).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            campaigns: campaigns.rows.iter().map(CampaignSummary::from).collect(),
+            next_cursor: campaigns.next.map(|cursor| cursor.encode()),
         }))
     }
 
@@ -140,13 +141,13 @@ impl CampaignsApi {
     )]
     async fn get_campaign(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
-        let view = query::get_campaign(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
+        let view = query::get_campaign(&app, &principal.0, &RequestId::new(campaign_id.0)).await?;
         Ok(Json(view.into()))
     }
 
@@ -164,17 +165,17 @@ impl CampaignsApi {
     )]
     async fn change_campaign(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
         body: SpellChecked<NewCampaign>,
     ) -> Result<Json<Campaign>, Problem> {
-        let sent = body.value.to_json().unwrap_or_default();
+        let document = body.value.to_json().unwrap_or_default();
         let (id, definition) = (RequestId::new(campaign_id.0), body.value.into_definition()?);
-        let view = redefine::redefine_campaign(&app, &caller.0, &id, &definition).await?;
-        let warnings = [body.warnings, url_warnings::for_document(&app, &sent).await].concat();
+        let view = redefine::redefine_campaign(&app, &principal.0, &id, &definition).await?;
+        let warnings = [body.warnings, url_warnings::for_document(&app, &document).await].concat();
         Ok(Json(Campaign::with_warnings(view, warnings)))
     }
 
@@ -194,14 +195,14 @@ impl CampaignsApi {
     )]
     async fn upload_campaign_numbers(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
         body: CsvBody,
     ) -> Result<Json<UploadedList>, Problem> {
-        store_list(&app, &caller, campaign_id.0, ListMode::Replace, body).await
+        store_list(&app, &principal, campaign_id.0, ListMode::Replace, body).await
     }
 
     /// Add to a contact list
@@ -218,14 +219,14 @@ impl CampaignsApi {
     )]
     async fn add_campaign_numbers(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
         body: CsvBody,
     ) -> Result<Json<UploadedList>, Problem> {
-        store_list(&app, &caller, campaign_id.0, ListMode::Append, body).await
+        store_list(&app, &principal, campaign_id.0, ListMode::Append, body).await
     }
 
     /// Preview a contact list
@@ -240,7 +241,7 @@ impl CampaignsApi {
     )]
     async fn preview_campaign_numbers(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
@@ -248,8 +249,8 @@ impl CampaignsApi {
         body: CsvBody,
     ) -> Result<Json<ListPreview>, Problem> {
         let id = RequestId::new(campaign_id.0);
-        let (file, _permit) = body.read(&app, caller.0.account()).await?;
-        Ok(Json(preview::preview_list(&app, &caller.0, &id, file).await?.into()))
+        let (file, _permit) = body.read(&app, principal.0.account()).await?;
+        Ok(Json(preview::preview_list(&app, &principal.0, &id, file).await?.into()))
     }
 
     /// Play a campaign's message
@@ -264,7 +265,7 @@ impl CampaignsApi {
     )]
     async fn preview_campaign_message(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
@@ -272,7 +273,7 @@ impl CampaignsApi {
         body: JsonBody<CampaignSample>,
     ) -> Result<AudioResponse, Problem> {
         let id = RequestId::new(campaign_id.0);
-        let wav = preview::preview_message(&app, &caller.0, &id, &body.0.variables).await?;
+        let wav = preview::preview_message(&app, &principal.0, &id, &body.0.variables).await?;
         Ok(AudioResponse::Wav(Binary(wav)))
     }
 
@@ -289,7 +290,7 @@ impl CampaignsApi {
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     async fn list_campaign_numbers(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
@@ -313,7 +314,7 @@ impl CampaignsApi {
             search: validate_search_text("search", search.0)?,
             status: status.0.map(CampaignNumberStatus::to_stored),
         };
-        let rows = report::list_numbers(&app, &caller.0, &id, &filter, after.0, limit).await?;
+        let rows = report::list_numbers(&app, &principal.0, &id, &filter, after.0, limit).await?;
         let is_full = rows.len() == limit as usize;
         Ok(Json(CampaignNumberPage {
             next_after: rows.last().map(|row| row.n).filter(|_| is_full),
@@ -333,17 +334,17 @@ impl CampaignsApi {
     )]
     async fn download_campaign_numbers(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<CsvFile, Problem> {
         let id = RequestId::new(campaign_id.0);
-        let (app, caller) = (app.clone(), Arc::new(caller.0));
+        let (app, principal) = (app.clone(), Arc::new(principal.0));
         CsvFile::streamed("numbers.csv", move |after| {
-            let (app, caller, id) = (app.clone(), Arc::clone(&caller), id.clone());
-            async move { report::export_numbers(&app, &caller, &id, after).await }
+            let (app, principal, id) = (app.clone(), Arc::clone(&principal), id.clone());
+            async move { report::export_numbers(&app, &principal, &id, after).await }
         })
         .await
     }
@@ -361,28 +362,28 @@ impl CampaignsApi {
     )]
     async fn download_campaign_rejected(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<CsvFile, Problem> {
         let id = RequestId::new(campaign_id.0);
-        let (app, caller) = (app.clone(), Arc::new(caller.0));
+        let (app, principal) = (app.clone(), Arc::new(principal.0));
         let lang = request_language();
         CsvFile::streamed("rejected.csv", move |after| {
-            let (app, caller, id) = (app.clone(), Arc::clone(&caller), id.clone());
-            async move { report::export_rejected(&app, &caller, &id, after, lang).await }
+            let (app, principal, id) = (app.clone(), Arc::clone(&principal), id.clone());
+            async move { report::export_rejected(&app, &principal, &id, after, lang).await }
         })
         .await
     }
 
     /// Dry-run a campaign
     ///
-    /// Evaluates every pending number as if the campaign ran now, lines were free and no call were
-    /// answered. Shows which numbers would be called now, called later (by hour), skipped by a campaign
-    /// rule or rejected by the outbound policy. A recurring campaign is evaluated for its next run.
-    /// Nothing is changed. Requires the `calls:read` scope.
+    /// Evaluates every pending number as if the campaign ran now, channels were free and no call
+    /// were answered. Shows which numbers would be called now, called later (by hour), skipped by a
+    /// campaign rule or rejected by the outbound policy. A recurring campaign is evaluated for its
+    /// next run. Nothing is changed. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/plan",
         method = "get",
@@ -391,13 +392,13 @@ impl CampaignsApi {
     )]
     async fn plan_campaign(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<CampaignPlan>, Problem> {
-        let plan = plan::plan_campaign(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
+        let plan = plan::plan_campaign(&app, &principal.0, &RequestId::new(campaign_id.0)).await?;
         Ok(Json(plan.into()))
     }
 
@@ -413,13 +414,13 @@ impl CampaignsApi {
     )]
     async fn get_campaign_report(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<CampaignReport>, Problem> {
-        let report = report::get_report(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
+        let report = report::get_report(&app, &principal.0, &RequestId::new(campaign_id.0)).await?;
         Ok(Json(CampaignReport::from(&report)))
     }
 
@@ -435,13 +436,13 @@ impl CampaignsApi {
     )]
     async fn download_campaign_report(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<CsvFile, Problem> {
-        let report = report::get_report(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
+        let report = report::get_report(&app, &principal.0, &RequestId::new(campaign_id.0)).await?;
         let zone = report.progress.campaign.rules.zones.default_zone();
         Ok(CsvFile::from_text("report.csv", &report.to_csv(zone)))
     }
@@ -458,13 +459,13 @@ impl CampaignsApi {
     )]
     async fn start_campaign(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
-        change_state(&app, &caller, campaign_id.0, CampaignAction::Start).await
+        change_state(&app, &principal, campaign_id.0, CampaignAction::Start).await
     }
 
     /// Pause a campaign
@@ -479,13 +480,13 @@ impl CampaignsApi {
     )]
     async fn pause_campaign(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
-        change_state(&app, &caller, campaign_id.0, CampaignAction::Pause).await
+        change_state(&app, &principal, campaign_id.0, CampaignAction::Pause).await
     }
 
     /// Resume a campaign
@@ -500,13 +501,13 @@ impl CampaignsApi {
     )]
     async fn resume_campaign(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
-        change_state(&app, &caller, campaign_id.0, CampaignAction::Resume).await
+        change_state(&app, &principal, campaign_id.0, CampaignAction::Resume).await
     }
 
     /// Cancel a campaign
@@ -522,26 +523,26 @@ impl CampaignsApi {
     )]
     async fn cancel_campaign(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
-        change_state(&app, &caller, campaign_id.0, CampaignAction::Cancel).await
+        change_state(&app, &principal, campaign_id.0, CampaignAction::Cancel).await
     }
 }
 
 async fn store_list(
     app: &App,
-    caller: &Caller<SendNotices>,
+    principal: &ScopedPrincipal<SendNotices>,
     id: String,
-    kind: ListMode,
+    mode: ListMode,
     body: CsvBody,
 ) -> Result<Json<UploadedList>, Problem> {
     let id = RequestId::new(id);
-    let (file, permit) = body.read(app, caller.0.account()).await?;
-    let uploaded = upload_list::upload_list(app, &caller.0, &id, kind, file, permit).await?;
+    let (file, permit) = body.read(app, principal.0.account()).await?;
+    let uploaded = upload_list::upload_list(app, &principal.0, &id, mode, file, permit).await?;
     Ok(Json(UploadedList {
         total: uploaded.counts.total,
         added: uploaded.added,
@@ -552,9 +553,9 @@ async fn store_list(
 
 async fn change_state(
     app: &App,
-    caller: &Caller<SendNotices>,
+    principal: &ScopedPrincipal<SendNotices>,
     id: String,
-    change: CampaignAction,
+    action: CampaignAction,
 ) -> Result<Json<Campaign>, Problem> {
-    Ok(Json(change::change_campaign(app, &caller.0, &RequestId::new(id), change).await?.into()))
+    Ok(Json(change::change_campaign(app, &principal.0, &RequestId::new(id), action).await?.into()))
 }

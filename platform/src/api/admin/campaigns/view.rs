@@ -54,7 +54,7 @@ pub(super) struct CampaignSummary {
 pub(super) struct CampaignCounts {
     /// Waiting for their calling time.
     waiting: u32,
-    /// Waiting for a line, or in a call.
+    /// Waiting for a free channel, or in a call.
     out: u32,
     /// Answered and confirmed by key.
     confirmed: u32,
@@ -186,7 +186,7 @@ impl From<NumberRow> for CampaignNumber {
         Self {
             state: state_name(&row).to_owned(),
             result: row.result.map(|result| result.name().to_owned()),
-            number: row.to_shown,
+            number: row.to_as_entered,
             userdata: row.userdata,
             rule: row.rule,
             calls: row.calls,
@@ -253,7 +253,7 @@ pub(super) struct UploadedList {
     pub(super) duplicates: u32,
 }
 
-/// A campaign dry run, which assumes free lines and no answered calls.
+/// A campaign dry run, which assumes free channels and no answered calls.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CampaignPlan {

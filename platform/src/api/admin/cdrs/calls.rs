@@ -18,8 +18,8 @@ use yunling_store::cdrs::calls::{CallFilter, Cdr};
 
 use super::conditions::{CallType, parse_number};
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::Caller;
-use crate::api::admin::conventions::query::{format_time, page, time_range};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
+use crate::api::admin::conventions::query::{format_time, parse_page, parse_time_range};
 use crate::api::tags::Tags;
 use crate::api::voice::live_state;
 
@@ -213,7 +213,7 @@ impl CallsApi {
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     async fn list_calls(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// Filter by application.
         application: Query<Option<String>>,
@@ -256,13 +256,13 @@ impl CallsApi {
             agent: agent.0,
             queue: queue.0,
             customers_only: false,
-            started: time_range(since.0.as_deref(), until.0.as_deref())?,
+            started: parse_time_range(since.0.as_deref(), until.0.as_deref())?,
         };
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = cdrs::list_calls(&app, &caller.0, &filter, &page).await?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let calls = cdrs::list_calls(&app, &principal.0, &filter, &page).await?;
         Ok(Json(CallPage {
-            calls: found.rows.into_iter().map(Call::from).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            calls: calls.rows.into_iter().map(Call::from).collect(),
+            next_cursor: calls.next.map(|cursor| cursor.encode()),
         }))
     }
 
@@ -277,13 +277,13 @@ impl CallsApi {
     )]
     async fn get_call(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The call ID.
         #[oai(name = "callId")]
         call_id: Path<String>,
     ) -> Result<Json<Call>, Problem> {
-        Ok(Json(match cdrs::get_call(&app, &caller.0, &CallId::new(call_id.0)).await? {
+        Ok(Json(match cdrs::get_call(&app, &principal.0, &CallId::new(call_id.0)).await? {
             CallView::Live(attempt) => (*attempt).into(),
             CallView::Ended(record) => (*record).into(),
         }))
@@ -301,16 +301,17 @@ impl CallsApi {
     )]
     async fn get_conversation(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The conversation ID.
         #[oai(name = "conversationId")]
         conversation_id: Path<String>,
     ) -> Result<Json<Conversation>, Problem> {
         let id = ConversationId::new(conversation_id.0);
-        let event_log = cdrs::get_event_log(&app, &caller.0, &id).await?;
+        let event_log = cdrs::get_event_log(&app, &principal.0, &id).await?;
         let events = event_log.iter().map(TimelineEvent::from_event).collect::<Result<_, _>>()?;
-        let has_sip_trace = conversations::get_sip::has_stored_trace(&app, &caller.0, &id).await?;
+        let has_sip_trace =
+            conversations::get_sip::has_stored_trace(&app, &principal.0, &id).await?;
         let sip = has_sip_trace.then(|| crate::api::admin::conversations::sip_path(&id));
         Ok(Json(Conversation { conversation_id: id.to_string(), events, sip }))
     }

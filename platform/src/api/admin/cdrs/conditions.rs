@@ -12,7 +12,7 @@ use yunling_domain::{ApplicationId, Number, RequestId};
 use yunling_store::RequestKind;
 use yunling_store::cdrs::CdrFilter;
 
-use crate::api::admin::conventions::query::{format_time, time_range};
+use crate::api::admin::conventions::query::{format_time, parse_time_range};
 
 /// Record filters, combined with AND. Unknown filters are rejected, because ignoring one would match
 /// too many records.
@@ -155,7 +155,7 @@ impl Conditions {
             kind: self.call_type.map(RequestKind::from),
             result: self.result,
             bye_type,
-            started: time_range(self.since.as_deref(), self.until.as_deref())?,
+            started: parse_time_range(self.since.as_deref(), self.until.as_deref())?,
         })
     }
 }

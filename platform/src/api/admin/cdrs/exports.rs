@@ -19,9 +19,9 @@ use super::conditions::{Conditions, filter_to_json};
 use super::export_format::{FileFormat, Format, Language};
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::Caller;
 use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
-use crate::api::admin::conventions::query::{format_time, page};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
+use crate::api::admin::conventions::query::{format_time, parse_page};
 use crate::api::files::download::DownloadResponse;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::localized;
@@ -62,9 +62,9 @@ pub(crate) struct CdrExport {
 }
 
 impl CdrExport {
-    pub(crate) fn new<S: ScopeKind>(app: &App, caller: &Granted<S>, export: Export) -> Self {
+    pub(crate) fn new<S: ScopeKind>(app: &App, principal: &Granted<S>, export: Export) -> Self {
         Self {
-            url: exports::link_for(app, caller, &export),
+            url: exports::link_for(app, principal, &export),
             format: export.request.format.into(),
             date_cells: export.request.format.has_date_cells().then_some(true),
             language: export.request.format.language().map(Language::from),
@@ -227,7 +227,7 @@ impl CdrExportsApi {
     )]
     async fn create_cdr_export(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// Makes retries safe. A repeated request with the same key runs once and gets the same
         /// response.
@@ -238,9 +238,9 @@ impl CdrExportsApi {
         let key = request_key(&idempotency_key, "", &body.0)?;
         let NewExport { format, date_cells, language, conditions, notify_application } = body.0;
         let request = export_request(format, date_cells, language, conditions, notify_application)?;
-        let created = exports::order(&app, &caller.0, request, key).await?;
-        Ok(IdempotentResponse::new(created, |export| {
-            CreateExportResponse::Accepted(Json(CdrExport::new(&app, &caller.0, export)))
+        let outcome = exports::order(&app, &principal.0, request, key).await?;
+        Ok(IdempotentResponse::new(outcome, |export| {
+            CreateExportResponse::Accepted(Json(CdrExport::new(&app, &principal.0, export)))
         }))
     }
 
@@ -256,22 +256,22 @@ impl CdrExportsApi {
     )]
     async fn list_cdr_exports(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<CdrExportPage>, Problem> {
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = exports::list(&app, &caller.0, &page).await?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let export_page = exports::list(&app, &principal.0, &page).await?;
         Ok(Json(CdrExportPage {
-            exports: found
+            exports: export_page
                 .rows
                 .into_iter()
-                .map(|export| CdrExport::new(&app, &caller.0, export))
+                .map(|export| CdrExport::new(&app, &principal.0, export))
                 .collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            next_cursor: export_page.next.map(|cursor| cursor.encode()),
         }))
     }
 
@@ -286,14 +286,14 @@ impl CdrExportsApi {
     )]
     async fn get_cdr_export(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The export ID.
         #[oai(name = "exportId")]
         export_id: Path<String>,
     ) -> Result<Json<CdrExport>, Problem> {
-        let found = exports::get(&app, &caller.0, &export_id.0).await?;
-        Ok(Json(CdrExport::new(&app, &caller.0, found)))
+        let export = exports::get(&app, &principal.0, &export_id.0).await?;
+        Ok(Json(CdrExport::new(&app, &principal.0, export)))
     }
 
     /// Download an export
@@ -308,7 +308,7 @@ impl CdrExportsApi {
     )]
     async fn get_cdr_export_file(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The export ID.
         #[oai(name = "exportId")]
@@ -318,7 +318,8 @@ impl CdrExportsApi {
         range: Header<Option<String>>,
     ) -> Result<DownloadResponse, Problem> {
         let download =
-            exports::open_for_caller(&app, &caller.0, &export_id.0, range.0.as_deref()).await?;
+            exports::open_for_principal(&app, &principal.0, &export_id.0, range.0.as_deref())
+                .await?;
         Ok(DownloadResponse(download))
     }
 
@@ -333,14 +334,14 @@ impl CdrExportsApi {
     )]
     async fn cancel_cdr_export(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The export ID.
         #[oai(name = "exportId")]
         export_id: Path<String>,
     ) -> Result<Json<CdrExport>, Problem> {
-        let found = exports::cancel(&app, &caller.0, &export_id.0).await?;
-        Ok(Json(CdrExport::new(&app, &caller.0, found)))
+        let export = exports::cancel(&app, &principal.0, &export_id.0).await?;
+        Ok(Json(CdrExport::new(&app, &principal.0, export)))
     }
 
     /// Create an export schedule
@@ -355,7 +356,7 @@ impl CdrExportsApi {
     )]
     async fn create_cdr_export_schedule(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// Makes retries safe. A repeated request with the same key runs once and gets the same
         /// response.
@@ -374,12 +375,12 @@ impl CdrExportsApi {
             notify_application,
         } = body.0;
         let request = ExportScheduleRequest {
-            cron: cron.ok_or_else(|| missing("cron"))?,
+            cron: cron.ok_or_else(|| missing_field("cron"))?,
             zone,
             export: export_request(format, date_cells, language, conditions, notify_application)?,
         };
-        let added = exports::add_schedule(&app, &caller.0, request, key).await?;
-        Ok(IdempotentResponse::new(added, |schedule| {
+        let outcome = exports::add_schedule(&app, &principal.0, request, key).await?;
+        Ok(IdempotentResponse::new(outcome, |schedule| {
             CreateScheduleResponse::Created(Json(schedule.into()))
         }))
     }
@@ -395,11 +396,11 @@ impl CdrExportsApi {
     )]
     async fn list_cdr_export_schedules(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
     ) -> Result<Json<CdrExportSchedules>, Problem> {
-        let found = exports::list_schedules(&app, &caller.0).await?;
-        let schedules = found.into_iter().map(CdrExportSchedule::from).collect();
+        let schedules = exports::list_schedules(&app, &principal.0).await?;
+        let schedules = schedules.into_iter().map(CdrExportSchedule::from).collect();
         Ok(Json(CdrExportSchedules { schedules }))
     }
 
@@ -414,13 +415,13 @@ impl CdrExportsApi {
     )]
     async fn delete_cdr_export_schedule(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The schedule ID.
         #[oai(name = "scheduleId")]
         schedule_id: Path<String>,
     ) -> Result<DeleteScheduleResponse, Problem> {
-        exports::delete_schedule(&app, &caller.0, &schedule_id.0).await?;
+        exports::delete_schedule(&app, &principal.0, &schedule_id.0).await?;
         Ok(DeleteScheduleResponse::NoContent)
     }
 }
@@ -432,7 +433,7 @@ fn export_request(
     conditions: Option<Conditions>,
     notify_application: Option<String>,
 ) -> Result<ExportRequest, AppError> {
-    let format: Format = format.ok_or_else(|| missing("format"))?.into();
+    let format: Format = format.ok_or_else(|| missing_field("format"))?.into();
     Ok(ExportRequest {
         format: format.with_options(date_cells, language)?,
         filter: conditions.unwrap_or_default().into_filter()?,
@@ -440,6 +441,6 @@ fn export_request(
     })
 }
 
-fn missing(field: &str) -> AppError {
+fn missing_field(field: &str) -> AppError {
     AppError::field(MISSING_PARAMETER, field, format!("missing {field}"))
 }

@@ -21,9 +21,9 @@ use yunling_store::cdrs::exports::ExportFormat;
 
 use super::Problem;
 use super::conventions::body::JsonBody;
-use super::conventions::caller::Caller;
 use super::conventions::idempotent::{IdempotentResponse, request_key};
-use super::conventions::query::{format_time, page};
+use super::conventions::principal::ScopedPrincipal;
+use super::conventions::query::{format_time, parse_page};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -177,7 +177,7 @@ impl CdrsApi {
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     async fn list_cdrs(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// Filter by application.
         application: Query<Option<String>>,
@@ -255,11 +255,11 @@ impl CdrsApi {
         };
         let filter = conditions.into_filter()?;
         let (page, skip) = page_and_offset(limit.0, cursor.0.as_deref(), page_no.0, page_size.0)?;
-        let found = cdrs::search(&app, &caller.0, &filter, &page, skip).await?;
+        let results = cdrs::search(&app, &principal.0, &filter, &page, skip).await?;
         Ok(Json(CdrPage {
-            cdrs: found.records.into_iter().map(CallDetailRecord::from).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
-            scanned_until: found.scanned_until.map(format_time),
+            cdrs: results.records.into_iter().map(CallDetailRecord::from).collect(),
+            next_cursor: results.next.map(|cursor| cursor.encode()),
+            scanned_until: results.scanned_until.map(format_time),
         }))
     }
 
@@ -275,13 +275,13 @@ impl CdrsApi {
     )]
     async fn get_cdr(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The ID of the conversation or of one of its calls.
         #[oai(name = "cdrId")]
         cdr_id: Path<String>,
     ) -> Result<Json<CallDetailRecord>, Problem> {
-        Ok(Json(cdrs::get(&app, &caller.0, &cdr_id.0).await?.into()))
+        Ok(Json(cdrs::get(&app, &principal.0, &cdr_id.0).await?.into()))
     }
 
     /// Resend a CDR
@@ -297,13 +297,13 @@ impl CdrsApi {
     )]
     async fn push_cdr(
         &self,
-        caller: Caller<ResendDeliveries>,
+        principal: ScopedPrincipal<ResendDeliveries>,
         app: Data<&App>,
         /// The ID of the conversation or of one of its calls.
         #[oai(name = "cdrId")]
         cdr_id: Path<String>,
     ) -> Result<Json<CdrPushed>, Problem> {
-        let callbacks = cdrs::push::push_one(&app, &caller.0, &cdr_id.0).await?;
+        let callbacks = cdrs::push::push_one(&app, &principal.0, &cdr_id.0).await?;
         Ok(Json(CdrPushed { callbacks: Some(callbacks), export: None }))
     }
 
@@ -320,7 +320,7 @@ impl CdrsApi {
     )]
     async fn push_cdrs(
         &self,
-        caller: Caller<ResendDeliveries>,
+        principal: ScopedPrincipal<ResendDeliveries>,
         app: Data<&App>,
         /// Makes retries safe. A repeated request with the same key runs once and gets the same
         /// response.
@@ -331,7 +331,7 @@ impl CdrsApi {
         let key = request_key(&idempotency_key, "", &body.0)?;
         let request = body.0;
         if let Some(ids) = request.ids {
-            let pushed = cdrs::push::push_many(&app, &caller.0, &ids, key).await?;
+            let pushed = cdrs::push::push_many(&app, &principal.0, &ids, key).await?;
             return Ok(IdempotentResponse::new(pushed, |callbacks| {
                 Json(CdrPushed { callbacks: Some(callbacks), export: None })
             }));
@@ -349,9 +349,9 @@ impl CdrsApi {
         let filter = conditions.into_filter()?;
         let export_request = ExportRequest::new(ExportFormat::Push, filter);
         let created =
-            yunling_app::cdrs::exports::order(&app, &caller.0, export_request, key).await?;
+            yunling_app::cdrs::exports::order(&app, &principal.0, export_request, key).await?;
         Ok(IdempotentResponse::new(created, |export| {
-            let export = CdrExport::new(&app, &caller.0, export);
+            let export = CdrExport::new(&app, &principal.0, export);
             Json(CdrPushed { callbacks: None, export: Some(export) })
         }))
     }
@@ -364,7 +364,7 @@ fn page_and_offset(
     page_no: Option<u32>,
     page_size: Option<u32>,
 ) -> Result<(PageRequest, Option<u64>), AppError> {
-    let page = page(limit.or(page_size), cursor)?;
+    let page = parse_page(limit.or(page_size), cursor)?;
     let Some(number) = page_no else { return Ok((page, None)) };
     if number == 0 {
         return Err(AppError::field(BAD_PARAMETER, "pageNo", "expected 1 or more"));
@@ -394,7 +394,7 @@ mod tests {
         assert_eq!(paging(Some(0), None).unwrap_err().field.as_deref(), Some("pageNo"));
         assert_eq!(paging(None, Some(0)).unwrap_err().field.as_deref(), Some("limit"));
         let cursor = yunling_store::Cursor { at: yunling_domain::Micros(1), id: "x".into() };
-        let both = page_and_offset(None, Some(&cursor.encode()), Some(2), None);
-        assert_eq!(both.unwrap_err().field.as_deref(), Some("pageNo"));
+        let page_no_and_cursor = page_and_offset(None, Some(&cursor.encode()), Some(2), None);
+        assert_eq!(page_no_and_cursor.unwrap_err().field.as_deref(), Some("pageNo"));
     }
 }

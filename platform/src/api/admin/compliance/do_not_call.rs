@@ -13,10 +13,10 @@ use yunling_store::compliance::do_not_call::DoNotCallEntry;
 
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::Caller;
 use crate::api::admin::conventions::csv_body::CsvBody;
 use crate::api::admin::conventions::list_preview::{ListPreview, RejectedLine};
-use crate::api::admin::conventions::query::{format_time, page};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
+use crate::api::admin::conventions::query::{format_time, parse_page};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 
@@ -87,13 +87,13 @@ struct UploadedDoNotCall {
 }
 
 impl From<UploadReport> for UploadedDoNotCall {
-    fn from(uploaded: UploadReport) -> Self {
-        let reasons = uploaded.reasons.into_iter();
+    fn from(report: UploadReport) -> Self {
+        let reasons = report.reasons.into_iter();
         Self {
-            added: uploaded.added,
-            known: uploaded.known,
-            duplicates: uploaded.duplicates,
-            rejected: uploaded.rejected,
+            added: report.added,
+            known: report.known,
+            duplicates: report.duplicates,
+            rejected: report.rejected,
             reasons: reasons
                 .map(|(line, reason)| RejectedLine { line, reason: localized(reason) })
                 .collect(),
@@ -124,7 +124,7 @@ impl DoNotCallApi {
     )]
     async fn list_do_not_call(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// Filter by number, in any format.
         number: Query<Option<String>>,
@@ -133,11 +133,12 @@ impl DoNotCallApi {
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<DoNotCallPage>, Problem> {
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = do_not_call::list_numbers(&app, &caller.0, number.0.as_deref(), &page).await?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let entries =
+            do_not_call::list_numbers(&app, &principal.0, number.0.as_deref(), &page).await?;
         Ok(Json(DoNotCallPage {
-            numbers: found.rows.into_iter().map(DoNotCall::from).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            numbers: entries.rows.into_iter().map(DoNotCall::from).collect(),
+            next_cursor: entries.next.map(|cursor| cursor.encode()),
         }))
     }
 
@@ -155,11 +156,12 @@ impl DoNotCallApi {
     )]
     async fn add_do_not_call(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         body: JsonBody<NewDoNotCall>,
     ) -> Result<Json<AddedDoNotCall>, Problem> {
-        let added = do_not_call::add_number(&app, &caller.0, &body.0.number, &body.0.note).await?;
+        let added =
+            do_not_call::add_number(&app, &principal.0, &body.0.number, &body.0.note).await?;
         Ok(Json(AddedDoNotCall { added }))
     }
 
@@ -176,12 +178,12 @@ impl DoNotCallApi {
     )]
     async fn upload_do_not_call(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         body: CsvBody,
     ) -> Result<Json<UploadedDoNotCall>, Problem> {
-        let (file, _permit) = body.read(&app, caller.0.account()).await?;
-        Ok(Json(upload::upload_numbers(&app, &caller.0, file).await?.into()))
+        let (file, _permit) = body.read(&app, principal.0.account()).await?;
+        Ok(Json(upload::upload_numbers(&app, &principal.0, file).await?.into()))
     }
 
     /// Preview a do-not-call file
@@ -196,12 +198,12 @@ impl DoNotCallApi {
     )]
     async fn preview_do_not_call(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         body: CsvBody,
     ) -> Result<Json<ListPreview>, Problem> {
-        let (file, _permit) = body.read(&app, caller.0.account()).await?;
-        Ok(Json(upload::preview(&app, &caller.0, file).await?.into()))
+        let (file, _permit) = body.read(&app, principal.0.account()).await?;
+        Ok(Json(upload::preview(&app, &principal.0, file).await?.into()))
     }
 
     /// Remove a do-not-call number
@@ -216,12 +218,12 @@ impl DoNotCallApi {
     )]
     async fn remove_do_not_call(
         &self,
-        caller: Caller<SendNotices>,
+        principal: ScopedPrincipal<SendNotices>,
         app: Data<&App>,
         /// The phone number, in any format.
         number: Path<String>,
     ) -> Result<RemoveResponse, Problem> {
-        do_not_call::remove_number(&app, &caller.0, &number.0).await?;
+        do_not_call::remove_number(&app, &principal.0, &number.0).await?;
         Ok(RemoveResponse::Removed)
     }
 }

@@ -11,7 +11,7 @@ use yunling_app::{App, compliance};
 use yunling_domain::Lang;
 
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 
@@ -100,10 +100,10 @@ impl PolicyApi {
     )]
     async fn get_policy(
         &self,
-        caller: Caller<ReadSettings>,
+        principal: ScopedPrincipal<ReadSettings>,
         app: Data<&App>,
     ) -> Result<Json<Policy>, Problem> {
-        let rules = compliance::get_policy(&app, &caller.0)?;
+        let rules = compliance::get_policy(&app, &principal.0)?;
         Ok(Json(Policy { rules: rules.into_iter().map(Rule::from).collect() }))
     }
 
@@ -119,7 +119,7 @@ impl PolicyApi {
     )]
     async fn list_prompt_packs(
         &self,
-        _caller: Caller<ReadSettings>,
+        _principal: ScopedPrincipal<ReadSettings>,
         app: Data<&App>,
     ) -> Result<Json<PromptPacks>, Problem> {
         let packs = [Lang::Zh, Lang::En].map(|lang| app.packs().get(lang));

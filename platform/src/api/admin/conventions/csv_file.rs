@@ -35,30 +35,33 @@ impl CsvFile {
         Self::File(Binary(Body::from(format!("{BYTE_ORDER_MARK}{text}"))), disposition(name))
     }
 
-    /// Streams a long file. `next` returns the chunk after a given row, or for `None` the first
-    /// chunk with the header. An error in a later chunk aborts the connection, so a partial file is
-    /// not mistaken for a complete one.
+    /// Streams a long file. `fetch_chunk` returns the chunk after a given row, or for `None` the
+    /// first chunk with the header. An error in a later chunk aborts the connection, so a partial
+    /// file is not mistaken for a complete one.
     ///
     /// # Errors
     /// The error of the first chunk.
-    pub(crate) async fn streamed<N, F>(name: &str, next: N) -> Result<Self, Problem>
+    pub(crate) async fn streamed<N, F>(name: &str, fetch_chunk: N) -> Result<Self, Problem>
     where
         N: Fn(Option<u32>) -> F + Send + 'static,
         F: Future<Output = Result<CsvChunk, AppError>> + Send + 'static,
     {
-        let first = next(None).await?;
+        let first = fetch_chunk(None).await?;
         let text = format!("{BYTE_ORDER_MARK}{}", first.text);
-        let state = (Some(CsvChunk { text, ..first }), next);
-        let chunks = unfold(state, |(chunk, next)| async move {
+        let state = (Some(CsvChunk { text, ..first }), fetch_chunk);
+        let chunks = unfold(state, |(chunk, fetch_chunk)| async move {
             let chunk = chunk?;
             let Some(after) = chunk.after else {
-                return Some((Ok(chunk.text), (None, next)));
+                return Some((Ok(chunk.text), (None, fetch_chunk)));
             };
-            match next(Some(after)).await {
-                Ok(following) => Some((Ok(chunk.text), (Some(following), next))),
+            match fetch_chunk(Some(after)).await {
+                Ok(next_chunk) => Some((Ok(chunk.text), (Some(next_chunk), fetch_chunk))),
                 Err(error) => {
                     tracing::warn!(refusal = %error, "a download was interrupted");
-                    Some((Err(io::Error::other("the download was interrupted")), (None, next)))
+                    Some((
+                        Err(io::Error::other("the download was interrupted")),
+                        (None, fetch_chunk),
+                    ))
                 }
             }
         });

@@ -12,8 +12,11 @@ use crate::api::paging;
 ///
 /// # Errors
 /// `BAD_PARAMETER` for a limit outside 1 to 500, or an invalid cursor.
-pub(crate) fn page(limit: Option<u32>, cursor: Option<&str>) -> Result<PageRequest, AppError> {
-    paging::page(limit.map(Some), cursor)
+pub(crate) fn parse_page(
+    limit: Option<u32>,
+    cursor: Option<&str>,
+) -> Result<PageRequest, AppError> {
+    paging::parse_page(limit.map(Some), cursor)
 }
 
 /// Parses the range from `since` (inclusive) to `until` (exclusive).
@@ -21,7 +24,10 @@ pub(crate) fn page(limit: Option<u32>, cursor: Option<&str>) -> Result<PageReque
 /// # Errors
 /// `BAD_PARAMETER` if a time is not RFC 3339, or if the bounds are swapped: an empty result would
 /// hide the mistake.
-pub(crate) fn time_range(since: Option<&str>, until: Option<&str>) -> Result<TimeRange, AppError> {
+pub(crate) fn parse_time_range(
+    since: Option<&str>,
+    until: Option<&str>,
+) -> Result<TimeRange, AppError> {
     let range = TimeRange { from: parse_time("since", since)?, to: parse_time("until", until)? };
     if let (Some(from), Some(to)) = (range.from, range.to)
         && from > to
@@ -53,14 +59,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_are_read_with_any_offset_and_shown_in_utc() {
+    fn times_are_parsed_with_any_offset_and_formatted_in_utc() {
         for text in
             ["2026-11-24T06:00:00Z", "2026-11-24T14:00:00+08:00", "2026-11-24T14:00:00 08:00"]
         {
-            let range = time_range(Some(text), None).unwrap();
+            let range = parse_time_range(Some(text), None).unwrap();
             assert_eq!(format_time(range.from.unwrap()), "2026-11-24T06:00:00.000000Z", "{text}");
         }
-        let error = time_range(None, Some("yesterday")).unwrap_err();
+        let error = parse_time_range(None, Some("yesterday")).unwrap_err();
         assert_eq!(error.field.as_deref(), Some("until"));
     }
 
@@ -70,15 +76,15 @@ mod tests {
         for (since, until, field) in
             [(early, late, None), (early, early, None), (late, early, Some("until"))]
         {
-            let error = time_range(Some(since), Some(until)).err();
+            let error = parse_time_range(Some(since), Some(until)).err();
             assert_eq!(error.and_then(|error| error.field.clone()).as_deref(), field);
         }
     }
 
     #[test]
     fn pages_have_bounds() {
-        assert_eq!(page(None, None).unwrap().limit, 50);
-        assert!(page(Some(0), None).is_err() && page(Some(501), None).is_err());
-        assert_eq!(page(None, Some("x")).unwrap_err().field.as_deref(), Some("cursor"));
+        assert_eq!(parse_page(None, None).unwrap().limit, 50);
+        assert!(parse_page(Some(0), None).is_err() && parse_page(Some(501), None).is_err());
+        assert_eq!(parse_page(None, Some("x")).unwrap_err().field.as_deref(), Some("cursor"));
     }
 }

@@ -42,18 +42,18 @@ impl<'a, T: ParseFromJSON> ApiExtractor<'a> for SpellChecked<T> {
         body: &mut RequestBody,
         options: ExtractParamOptions<()>,
     ) -> Result<Self> {
-        let sent =
+        let json =
             <JsonBody<Value> as ApiExtractor<'a>>::from_request(request, body, options).await?;
-        check(&sent.0).map_err(|error| Problem(error).into())
+        check(&json.0).map_err(|error| Problem(error).into())
     }
 }
 
-fn check<T: ParseFromJSON>(sent: &Value) -> Result<SpellChecked<T>, AppError> {
+fn check<T: ParseFromJSON>(json: &Value) -> Result<SpellChecked<T>, AppError> {
     let mut registry = Registry::new();
     T::register(&mut registry);
     let mut warnings = Vec::new();
-    walk(&registry, &T::schema_ref(), sent, "", &mut warnings)?;
-    Ok(SpellChecked { value: parse(sent.to_string().as_bytes())?, warnings })
+    walk(&registry, &T::schema_ref(), json, "", &mut warnings)?;
+    Ok(SpellChecked { value: parse(json.to_string().as_bytes())?, warnings })
 }
 
 fn walk(
@@ -75,10 +75,12 @@ fn walk(
     for (name, value) in fields {
         let name: String = name.chars().take(MAX_NAME_CHARS).collect();
         let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-        if let Some((_, property)) = schema.properties.iter().find(|(known, _)| *known == name) {
+        if let Some((_, property)) =
+            schema.properties.iter().find(|(known_name, _)| *known_name == name)
+        {
             walk(registry, property, value, &path, warnings)?;
         } else if let Some(suggestion) =
-            suggest(&name, schema.properties.iter().map(|(known, _)| *known))
+            suggest(&name, schema.properties.iter().map(|(known_name, _)| *known_name))
         {
             let detail = format!("unknown field `{name}`: did you mean `{suggestion}`?");
             return Err(AppError::field(BAD_PARAMETER, path, detail));
@@ -100,12 +102,12 @@ fn resolve<'a>(registry: &'a Registry, schema: &'a MetaSchemaRef) -> Option<&'a 
 
 /// The known name that differs from `name` only by case, separators, number or a typo.
 fn suggest<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    let sent = normalize(name);
-    let near = known.filter(|known| {
+    let normalized_name = normalize(name);
+    let candidates = known.filter(|known| {
         let known = normalize(known);
-        is_typo(&sent, &known) || is_typo(&singular(&sent), &singular(&known))
+        is_typo(&normalized_name, &known) || is_typo(&singular(&normalized_name), &singular(&known))
     });
-    near.min_by_key(|known| edit_distance(&sent, &normalize(known)))
+    candidates.min_by_key(|known| edit_distance(&normalized_name, &normalize(known)))
 }
 
 fn normalize(name: &str) -> String {
@@ -120,32 +122,34 @@ fn singular(name: &str) -> String {
 }
 
 /// Short names allow fewer edits: `comments` is not a typo of `contents`.
-fn is_typo(sent: &str, known: &str) -> bool {
-    let edits = match known.len() {
+fn is_typo(name: &str, known_name: &str) -> bool {
+    let max_edits = match known_name.len() {
         0..4 => 0,
         4..9 => 1,
         _ => 2,
     };
-    sent.len().abs_diff(known.len()) <= edits && edit_distance(sent, known) <= edits
+    name.len().abs_diff(known_name.len()) <= max_edits
+        && edit_distance(name, known_name) <= max_edits
 }
 
 /// Insertions, deletions, substitutions and swaps of neighbours (optimal string alignment).
 fn edit_distance(a: &str, b: &str) -> usize {
     let (a, b) = (a.as_bytes(), b.as_bytes());
-    let mut before: Vec<usize> = Vec::new();
-    let mut last: Vec<usize> = (0..=b.len()).collect();
+    let mut second_last_row: Vec<usize> = Vec::new();
+    let mut last_row: Vec<usize> = (0..=b.len()).collect();
     for (i, x) in a.iter().enumerate() {
         let mut row = vec![i + 1];
         for (j, y) in b.iter().enumerate() {
-            let mut edits = (last[j] + usize::from(x != y)).min(last[j + 1] + 1).min(row[j] + 1);
+            let mut edits =
+                (last_row[j] + usize::from(x != y)).min(last_row[j + 1] + 1).min(row[j] + 1);
             if i > 0 && j > 0 && *x == b[j - 1] && *y == a[i - 1] {
-                edits = edits.min(before[j - 1] + 1);
+                edits = edits.min(second_last_row[j - 1] + 1);
             }
             row.push(edits);
         }
-        before = std::mem::replace(&mut last, row);
+        second_last_row = std::mem::replace(&mut last_row, row);
     }
-    last[b.len()]
+    last_row[b.len()]
 }
 
 #[cfg(test)]

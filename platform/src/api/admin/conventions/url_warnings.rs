@@ -16,8 +16,8 @@ pub(crate) async fn for_document(app: &App, document: &Value) -> Vec<String> {
     let mut urls = Vec::new();
     collect("", document, &mut urls);
     urls.truncate(MAX_URLS);
-    let blocked = join_all(urls.iter().map(|(_, url)| blocked_address(app, url))).await;
-    let warnings = urls.iter().zip(blocked).filter_map(|((field, _), address)| {
+    let blocked_addresses = join_all(urls.iter().map(|(_, url)| blocked_address(app, url))).await;
+    let warnings = urls.iter().zip(blocked_addresses).filter_map(|((field, _), address)| {
         let address = address?;
         Some(localized(format!(
             "{field}: callbacks will be blocked because {address} is not a public address. Use a \
@@ -28,19 +28,19 @@ pub(crate) async fn for_document(app: &App, document: &Value) -> Vec<String> {
 }
 
 /// Finds the fields named `url`, `…_url` or `…Url`, with their paths.
-fn collect<'a>(path: &str, value: &'a Value, found: &mut Vec<(String, &'a str)>) {
+fn collect<'a>(path: &str, value: &'a Value, urls: &mut Vec<(String, &'a str)>) {
     match value {
         Value::String(url) if path.ends_with("url") || path.ends_with("Url") => {
             // An example domain is never a receiver, so it is not looked up.
             let host = host_of(url);
             if host.parse::<std::net::IpAddr>().is_ok() || !is_placeholder(&host) {
-                found.push((path.to_owned(), url));
+                urls.push((path.to_owned(), url));
             }
         }
         Value::Object(fields) => {
             for (name, value) in fields {
                 let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-                collect(&path, value, found);
+                collect(&path, value, urls);
             }
         }
         _ => {}

@@ -14,7 +14,7 @@ use yunling_domain::sip_trace::{self, Direction, SipTrace, StartLine, ladder, pc
 use yunling_domain::{AccountId, ConversationId};
 
 use super::Problem;
-use super::conventions::caller::{Caller, OperatorCaller};
+use super::conventions::principal::{OperatorPrincipal, ScopedPrincipal};
 use super::conventions::query::format_time;
 use crate::api::tags::Tags;
 
@@ -138,8 +138,8 @@ impl From<&SipTrace> for ConversationSip {
     fn from(trace: &SipTrace) -> Self {
         let mut legs: Vec<SipLeg> = Vec::new();
         for message in &trace.messages {
-            let known = legs.iter_mut().find(|leg| leg.call_id == message.leg.as_str());
-            match known {
+            let existing_leg = legs.iter_mut().find(|leg| leg.call_id == message.leg.as_str());
+            match existing_leg {
                 Some(leg) if leg.attempts.contains(&message.attempt) => {}
                 Some(leg) => leg.attempts.push(message.attempt),
                 None => legs.push(SipLeg {
@@ -205,7 +205,7 @@ impl ConversationsApi {
     )]
     async fn get_conversation_sip(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The conversation ID.
         #[oai(name = "conversationId")]
@@ -214,7 +214,7 @@ impl ConversationsApi {
         format: Query<Option<Format>>,
     ) -> Result<SipTraceResponse, Problem> {
         let id = ConversationId::new(conversation_id.0);
-        let trace = conversations::get_sip(&app, &caller.0, &id, Viewer::Tenant).await?;
+        let trace = conversations::get_sip(&app, &principal.0, &id, Viewer::Tenant).await?;
         Ok(SipTraceResponse::new(&trace, format.0.unwrap_or_default()))
     }
 
@@ -230,7 +230,7 @@ impl ConversationsApi {
     )]
     async fn get_account_conversation_sip(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// The account.
         #[oai(name = "accountSid")]
@@ -242,8 +242,8 @@ impl ConversationsApi {
         format: Query<Option<Format>>,
     ) -> Result<SipTraceResponse, Problem> {
         let id = ConversationId::new(conversation_id.0);
-        let caller = operator.0.in_account::<ReadCalls>(AccountId::new(account_sid.0));
-        let trace = conversations::get_sip(&app, &caller, &id, Viewer::Operator).await?;
+        let principal = operator.0.in_account::<ReadCalls>(AccountId::new(account_sid.0));
+        let trace = conversations::get_sip(&app, &principal, &id, Viewer::Operator).await?;
         Ok(SipTraceResponse::new(&trace, format.0.unwrap_or_default()))
     }
 }

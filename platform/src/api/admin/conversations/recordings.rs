@@ -12,8 +12,8 @@ use yunling_store::conversations::recordings::{
 };
 
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::Caller;
-use crate::api::admin::conventions::query::{format_time, page, time_range};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
+use crate::api::admin::conventions::query::{format_time, parse_page, parse_time_range};
 use crate::api::files::recording_response::RecordingResponse;
 use crate::api::language::localized;
 use crate::api::tags::Tags;
@@ -89,7 +89,7 @@ impl RecordingsApi {
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     async fn list_recordings(
         &self,
-        caller: Caller<ReadRecordings>,
+        principal: ScopedPrincipal<ReadRecordings>,
         app: Data<&App>,
         /// Filter by application.
         application: Query<Option<String>>,
@@ -108,13 +108,17 @@ impl RecordingsApi {
         let filter = RecordingFilter {
             application: application.0.map(ApplicationId::new),
             conversation: conversation_id.0.map(ConversationId::new),
-            created: time_range(since.0.as_deref(), until.0.as_deref())?,
+            created: parse_time_range(since.0.as_deref(), until.0.as_deref())?,
         };
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = recordings::list(&app, &caller.0, &filter, &page).await?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let recording_page = recordings::list(&app, &principal.0, &filter, &page).await?;
         Ok(Json(RecordingPage {
-            recordings: found.rows.into_iter().map(|stored| Recording::new(&app, stored)).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            recordings: recording_page
+                .rows
+                .into_iter()
+                .map(|stored| Recording::new(&app, stored))
+                .collect(),
+            next_cursor: recording_page.next.map(|cursor| cursor.encode()),
         }))
     }
 
@@ -129,15 +133,15 @@ impl RecordingsApi {
     )]
     async fn get_recording(
         &self,
-        caller: Caller<ReadRecordings>,
+        principal: ScopedPrincipal<ReadRecordings>,
         app: Data<&App>,
         /// The recording ID.
         #[oai(name = "recordingId")]
         recording_id: Path<String>,
     ) -> Result<Json<Recording>, Problem> {
         let id = RecordingId::new(recording_id.0);
-        let found = recordings::get(&app, &caller.0, &id).await?;
-        Ok(Json(Recording::new(&app, found)))
+        let recording = recordings::get(&app, &principal.0, &id).await?;
+        Ok(Json(Recording::new(&app, recording)))
     }
 
     /// Download a recording
@@ -151,7 +155,7 @@ impl RecordingsApi {
     )]
     async fn get_recording_audio(
         &self,
-        caller: Caller<ReadRecordings>,
+        principal: ScopedPrincipal<ReadRecordings>,
         app: Data<&App>,
         /// The recording ID.
         #[oai(name = "recordingId")]
@@ -161,7 +165,7 @@ impl RecordingsApi {
         range: Header<Option<String>>,
     ) -> Result<RecordingResponse, Problem> {
         let id = RecordingId::new(recording_id.0);
-        let found = recordings::get(&app, &caller.0, &id).await?;
-        Ok(RecordingResponse(recordings::open(&app, &found, range.0.as_deref()).await?))
+        let recording = recordings::get(&app, &principal.0, &id).await?;
+        Ok(RecordingResponse(recordings::open(&app, &recording, range.0.as_deref()).await?))
     }
 }

@@ -18,8 +18,8 @@ use yunling_store::centre::flow_versions;
 use self::simulation::{FlowSimulation, FlowSimulationRequest};
 use super::Problem;
 use super::conventions::body::JsonBody;
-use super::conventions::caller::Caller;
 use super::conventions::precondition::parse_precondition;
+use super::conventions::principal::ScopedPrincipal;
 use super::conventions::query::{format_time, parse_time};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
@@ -102,12 +102,12 @@ impl FlowsApi {
     )]
     async fn list_flow_versions(
         &self,
-        caller: Caller<ReadSettings>,
+        principal: ScopedPrincipal<ReadSettings>,
         app: Data<&App>,
         /// The flow's name.
         flow: Path<String>,
     ) -> Result<Json<FlowVersionList>, Problem> {
-        let versions = ivr::versions::list(&app, &caller.0, &flow.0).await?;
+        let versions = ivr::versions::list(&app, &principal.0, &flow.0).await?;
         Ok(Json(FlowVersionList { versions: versions.into_iter().map(Into::into).collect() }))
     }
 
@@ -123,7 +123,7 @@ impl FlowsApi {
     )]
     async fn roll_back_flow(
         &self,
-        caller: Caller<WriteSettings>,
+        principal: ScopedPrincipal<WriteSettings>,
         app: Data<&App>,
         /// The flow's name.
         flow: Path<String>,
@@ -134,7 +134,8 @@ impl FlowsApi {
     ) -> Result<Json<FlowVersion>, Problem> {
         let (version, condition) =
             (body.0.version.into(), parse_precondition(if_match.0.as_deref(), None)?);
-        let saved = ivr::versions::roll_back(&app, &caller.0, &flow.0, version, condition).await?;
+        let saved =
+            ivr::versions::roll_back(&app, &principal.0, &flow.0, version, condition).await?;
         Ok(Json(saved.into()))
     }
 
@@ -150,12 +151,12 @@ impl FlowsApi {
     )]
     async fn validate_flow(
         &self,
-        caller: Caller<ReadSettings>,
+        principal: ScopedPrincipal<ReadSettings>,
         app: Data<&App>,
         body: JsonBody<FlowDraft, MAX_BODY_BYTES>,
     ) -> Result<Json<FlowValidation>, Problem> {
         let problems =
-            ivr::validate(&app, &caller.0, Value::from_iter(body.0.document)).await?.into_iter();
+            ivr::validate(&app, &principal.0, Value::from_iter(body.0.document)).await?.into_iter();
         let problems = problems.map(|ivr::Problem { field, message }| FlowProblem {
             field,
             message: localized(message),
@@ -175,7 +176,7 @@ impl FlowsApi {
     )]
     async fn simulate_flow(
         &self,
-        caller: Caller<ReadSettings>,
+        principal: ScopedPrincipal<ReadSettings>,
         app: Data<&App>,
         body: JsonBody<FlowSimulationRequest, MAX_BODY_BYTES>,
     ) -> Result<Json<FlowSimulation>, Problem> {
@@ -187,6 +188,8 @@ impl FlowsApi {
             called: request.called.as_deref().unwrap_or_default(),
             inputs: &inputs,
         };
-        Ok(Json(ivr::simulate(&app, &caller.0, request.flow, request.document, call).await?.into()))
+        Ok(Json(
+            ivr::simulate(&app, &principal.0, request.flow, request.document, call).await?.into(),
+        ))
     }
 }

@@ -16,9 +16,9 @@ use yunling_domain::ApplicationId;
 
 use super::Problem;
 use super::conventions::audio_body::AudioBody;
-use super::conventions::caller::Caller;
 use super::conventions::precondition::parse_precondition;
-use super::conventions::query::{format_time, page};
+use super::conventions::principal::ScopedPrincipal;
+use super::conventions::query::{format_time, parse_page};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 
@@ -202,7 +202,7 @@ impl MediaApi {
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter")]
     async fn upload_media(
         &self,
-        caller: Caller<WriteMedia>,
+        principal: ScopedPrincipal<WriteMedia>,
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
@@ -230,7 +230,7 @@ impl MediaApi {
             },
             condition: parse_precondition(if_match.0.as_deref(), if_none_match.0.as_deref())?,
         };
-        Ok(match media::upload(&app, &caller.0, upload).await? {
+        Ok(match media::upload(&app, &principal.0, upload).await? {
             UploadOutcome::Created(view) => {
                 UploadResponse::Created(Json(view.clone().into()), etag(&view))
             }
@@ -252,7 +252,7 @@ impl MediaApi {
     )]
     async fn list_media(
         &self,
-        caller: Caller<ReadMedia>,
+        principal: ScopedPrincipal<ReadMedia>,
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
@@ -261,11 +261,11 @@ impl MediaApi {
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<MediaPage>, Problem> {
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = media::list(&app, &caller.0, &ApplicationId::new(appid.0), &page).await?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let files = media::list(&app, &principal.0, &ApplicationId::new(appid.0), &page).await?;
         Ok(Json(MediaPage {
-            media: found.rows.into_iter().map(Media::from).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            media: files.rows.into_iter().map(Media::from).collect(),
+            next_cursor: files.next.map(|cursor| cursor.encode()),
         }))
     }
 
@@ -280,7 +280,7 @@ impl MediaApi {
     )]
     async fn get_media(
         &self,
-        caller: Caller<ReadMedia>,
+        principal: ScopedPrincipal<ReadMedia>,
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
@@ -289,7 +289,7 @@ impl MediaApi {
         media_name: Path<String>,
     ) -> Result<MediaResponse, Problem> {
         let application = ApplicationId::new(appid.0);
-        let view = media::get(&app, &caller.0, &application, &media_name.0).await?;
+        let view = media::get(&app, &principal.0, &application, &media_name.0).await?;
         Ok(MediaResponse::Found(Json(view.clone().into()), etag(&view)))
     }
 
@@ -304,7 +304,7 @@ impl MediaApi {
     )]
     async fn preview_media(
         &self,
-        caller: Caller<ReadMedia>,
+        principal: ScopedPrincipal<ReadMedia>,
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
@@ -313,7 +313,7 @@ impl MediaApi {
         media_name: Path<String>,
     ) -> Result<AudioResponse, Problem> {
         let application = ApplicationId::new(appid.0);
-        let wav = media::preview(&app, &caller.0, &application, &media_name.0).await?;
+        let wav = media::preview(&app, &principal.0, &application, &media_name.0).await?;
         Ok(AudioResponse::Wav(Binary(wav)))
     }
 
@@ -328,7 +328,7 @@ impl MediaApi {
     )]
     async fn download_media(
         &self,
-        caller: Caller<ReadMedia>,
+        principal: ScopedPrincipal<ReadMedia>,
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
@@ -337,7 +337,7 @@ impl MediaApi {
         media_name: Path<String>,
     ) -> Result<OriginalResponse, Problem> {
         let application = ApplicationId::new(appid.0);
-        let file = media::get_original(&app, &caller.0, &application, &media_name.0).await?;
+        let file = media::get_original(&app, &principal.0, &application, &media_name.0).await?;
         Ok(OriginalResponse::File(Binary(file), "attachment".to_owned()))
     }
 
@@ -353,7 +353,7 @@ impl MediaApi {
     )]
     async fn delete_media(
         &self,
-        caller: Caller<WriteMedia>,
+        principal: ScopedPrincipal<WriteMedia>,
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
@@ -362,7 +362,7 @@ impl MediaApi {
         media_name: Path<String>,
     ) -> Result<DeleteResponse, Problem> {
         let application = ApplicationId::new(appid.0);
-        provisioning::delete_media(&app, &caller.0, &application, &media_name.0).await?;
+        provisioning::delete_media(&app, &principal.0, &application, &media_name.0).await?;
         Ok(DeleteResponse::Deleted)
     }
 }

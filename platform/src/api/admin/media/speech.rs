@@ -13,7 +13,7 @@ use yunling_domain::Lang;
 use super::AudioResponse;
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::tags::Tags;
 
 /// A text to speak.
@@ -58,7 +58,7 @@ impl SpeechApi {
     )]
     async fn preview_speech(
         &self,
-        caller: Caller<WriteMedia>,
+        principal: ScopedPrincipal<WriteMedia>,
         app: Data<&App>,
         body: JsonBody<SpeechRequest>,
     ) -> Result<AudioResponse, Problem> {
@@ -67,7 +67,7 @@ impl SpeechApi {
             None | Some(SpeechLanguage::Zh) => Lang::Zh,
             Some(SpeechLanguage::En) => Lang::En,
         };
-        let wav = speech::preview(&app, &caller.0, (text, lang), &variables).await?;
+        let wav = speech::preview(&app, &principal.0, (text, lang), &variables).await?;
         Ok(AudioResponse::Wav(Binary(wav)))
     }
 }

@@ -13,9 +13,9 @@ use yunling_app::centre::reports::{Interval, agents, queues};
 
 use self::view::{AgentHistory, AgentReport, QueueReport};
 use super::Problem;
-use super::conventions::caller::Caller;
 use super::conventions::csv_file::CsvFile;
-use super::conventions::query::{page, time_range};
+use super::conventions::principal::ScopedPrincipal;
+use super::conventions::query::{parse_page, parse_time_range};
 use crate::api::tags::Tags;
 
 /// The length of a report's intervals, in the account's zone.
@@ -51,7 +51,7 @@ impl ReportsApi {
     )]
     async fn get_queue_report(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
         since: Query<Option<String>>,
@@ -62,10 +62,10 @@ impl ReportsApi {
         /// Only this queue.
         queue: Query<Option<String>>,
     ) -> Result<Json<QueueReport>, Problem> {
-        let range = time_range(since.0.as_deref(), until.0.as_deref())?;
+        let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
         let report = queues::report(
             &app,
-            &caller.0,
+            &principal.0,
             range,
             interval_or_default(interval.0),
             queue.0.as_deref(),
@@ -85,7 +85,7 @@ impl ReportsApi {
     )]
     async fn download_queue_report(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
         since: Query<Option<String>>,
@@ -96,10 +96,10 @@ impl ReportsApi {
         /// Only this queue.
         queue: Query<Option<String>>,
     ) -> Result<CsvFile, Problem> {
-        let range = time_range(since.0.as_deref(), until.0.as_deref())?;
+        let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
         let report = queues::report(
             &app,
-            &caller.0,
+            &principal.0,
             range,
             interval_or_default(interval.0),
             queue.0.as_deref(),
@@ -120,15 +120,15 @@ impl ReportsApi {
     )]
     async fn get_agent_report(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
         since: Query<Option<String>>,
         /// The exclusive end (RFC 3339). Default: now.
         until: Query<Option<String>>,
     ) -> Result<Json<AgentReport>, Problem> {
-        let range = time_range(since.0.as_deref(), until.0.as_deref())?;
-        Ok(Json(agents::report(&app, &caller.0, range).await?.into()))
+        let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
+        Ok(Json(agents::report(&app, &principal.0, range).await?.into()))
     }
 
     /// Download the agent report
@@ -142,17 +142,17 @@ impl ReportsApi {
     )]
     async fn download_agent_report(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
         since: Query<Option<String>>,
         /// The exclusive end (RFC 3339). Default: now.
         until: Query<Option<String>>,
     ) -> Result<CsvFile, Problem> {
-        let range = time_range(since.0.as_deref(), until.0.as_deref())?;
+        let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
         Ok(CsvFile::from_text(
             "agents.csv",
-            &agents::report(&app, &caller.0, range).await?.to_csv(),
+            &agents::report(&app, &principal.0, range).await?.to_csv(),
         ))
     }
 
@@ -168,7 +168,7 @@ impl ReportsApi {
     )]
     async fn list_agent_history(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The agent's number.
         #[oai(name = "agentNumber")]
@@ -182,9 +182,9 @@ impl ReportsApi {
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<AgentHistory>, Problem> {
-        let range = time_range(since.0.as_deref(), until.0.as_deref())?;
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = agents::get_history(&app, &caller.0, &agent.0, range, &page).await?;
-        Ok(Json(AgentHistory::new(found, app.clock().now())))
+        let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let periods = agents::get_history(&app, &principal.0, &agent.0, range, &page).await?;
+        Ok(Json(AgentHistory::new(periods, app.clock().now())))
     }
 }

@@ -11,7 +11,7 @@ use yunling_domain::ApplicationId;
 use yunling_store::cdrs::call_counts::Usage;
 
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::tags::Tags;
 
 /// An account's usage in one calendar month.
@@ -100,16 +100,20 @@ impl UsageApi {
     )]
     async fn get_usage(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// A month in the account's time zone, such as `2026-11`. Default: the current month.
         month: Query<Option<String>>,
         /// Filter by application.
         application: Query<Option<String>>,
     ) -> Result<Json<MonthlyUsage>, Problem> {
-        let found =
-            usage::get_monthly_usage(&app, &caller.0, month.0.as_deref(), application.0.as_deref())
-                .await?;
+        let report = usage::get_monthly_usage(
+            &app,
+            &principal.0,
+            month.0.as_deref(),
+            application.0.as_deref(),
+        )
+        .await?;
         let directory = app.directory();
         let by_day = |(date, usage): (chrono::NaiveDate, Usage)| DayUsage {
             date: date.to_string(),
@@ -118,18 +122,18 @@ impl UsageApi {
         let by_application = |(application, usage): (String, Usage)| {
             let id = ApplicationId::new(application.as_str());
             let name =
-                directory.application(caller.0.account(), &id).map(|stored| stored.name.clone());
+                directory.application(principal.0.account(), &id).map(|stored| stored.name.clone());
             ApplicationUsage { application, name, usage: usage.into() }
         };
         let by_call_type =
             |(call_type, usage): (String, Usage)| CallTypeUsage { call_type, usage: usage.into() };
         Ok(Json(MonthlyUsage {
-            month: found.first_day.to_string().chars().take("2026-11".len()).collect(),
-            zone: found.zone.name().to_owned(),
-            total: found.total.into(),
-            days: found.days.into_iter().map(by_day).collect(),
-            applications: found.applications.into_iter().map(by_application).collect(),
-            call_types: found.kinds.into_iter().map(by_call_type).collect(),
+            month: report.first_day.to_string().chars().take("2026-11".len()).collect(),
+            zone: report.zone.name().to_owned(),
+            total: report.total.into(),
+            days: report.days.into_iter().map(by_day).collect(),
+            applications: report.applications.into_iter().map(by_application).collect(),
+            call_types: report.kinds.into_iter().map(by_call_type).collect(),
         }))
     }
 }

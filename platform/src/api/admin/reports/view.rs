@@ -1,4 +1,4 @@
-//! The reports as JSON.
+//! The queue and agent reports as JSON. A queue visit is one stay of a call in a queue.
 
 use std::collections::BTreeMap;
 

@@ -14,7 +14,7 @@ use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
-use crate::api::admin::conventions::caller::OperatorCaller;
+use crate::api::admin::conventions::principal::OperatorPrincipal;
 use crate::api::tags::Tags;
 
 /// Documents include their media files. This fits several of the largest (32 MiB each, in base64).
@@ -105,7 +105,7 @@ impl ApplyApi {
     )]
     async fn apply(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// Returns the planned changes without applying them.
         plan: Query<Option<bool>>,

@@ -30,15 +30,15 @@ pub(super) struct Collection {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Access {
     /// An account's own resources.
-    Accounts,
-    /// An account's sub-accounts, for callers that may manage them.
-    Parents,
+    Account,
+    /// An account's sub-accounts, for clients that may manage them.
+    SubAccounts,
     /// The platform's resources, for the operator.
-    Platforms,
-    /// An account's users, for callers that may manage them. Separate operations invite and remove
+    Platform,
+    /// An account's users, for clients that may manage them. Separate operations invite and remove
     /// users.
     Users,
-    /// An account's audio files, for callers with access to media libraries. Separate operations
+    /// An account's audio files, for clients with access to media libraries. Separate operations
     /// upload and delete files.
     Media,
 }
@@ -137,40 +137,40 @@ macro_rules! collections {
 }
 
 collections! {
-    "/api/v1/applications" "appid" Accounts Application Applications true
+    "/api/v1/applications" "appid" Account Application Applications true
         "Application" "Applications" "an application" "applications"
         "An application sends API requests and has its own callback URLs, signing secret, media library and rules.";
-    "/api/v1/caller-ids" "callerId" Accounts CallerId Numbers false
+    "/api/v1/caller-ids" "callerId" Account CallerId Numbers false
         "CallerId" "CallerIds" "a caller ID" "caller IDs"
         "A caller ID is a number shown to callees. The operator assigns and removes it. The account chooses which applications use it, and in what order.";
-    "/api/v1/caller-id-pools" "pool" Accounts CallerIdPool Numbers false
+    "/api/v1/caller-id-pools" "pool" Account CallerIdPool Numbers false
         "CallerIdPool" "CallerIdPools" "a caller ID pool" "caller ID pools"
         "A pool is a group of caller IDs with a selection rule. Campaigns can use a pool instead of a list.";
-    "/api/v1/message-templates" "template" Accounts MessageTemplate Media false
+    "/api/v1/message-templates" "template" Account MessageTemplate Media false
         "MessageTemplate" "MessageTemplates" "a message template" "message templates"
         "A message template is a saved text with variables. Notifications, batches and campaigns use it with the content type `template`.";
-    "/api/v1/pronunciations" "word" Accounts Pronunciation Media false
+    "/api/v1/pronunciations" "word" Account Pronunciation Media false
         "Pronunciation" "Pronunciations" "a pronunciation" "pronunciations"
         "A pronunciation replaces a word in every text before it is synthesised. Its key is the word, percent-encoded in paths.";
-    "/api/v1/inbound-numbers" "inboundNumber" Accounts InboundNumber Numbers false
+    "/api/v1/inbound-numbers" "inboundNumber" Account InboundNumber Numbers false
         "InboundNumber" "InboundNumbers" "an inbound number" "inbound numbers"
         "An inbound number receives calls for the account. The operator assigns and removes it. The account chooses where its calls go.";
-    "/api/v1/agents" "agentNumber" Accounts Agent ContactCentre false
+    "/api/v1/agents" "agentNumber" Account Agent ContactCentre false
         "Agent" "Agents" "an agent" "agents"
         "An agent handles calls and has phones, queue memberships and skills.";
-    "/api/v1/queues" "queue" Accounts Queue ContactCentre false
+    "/api/v1/queues" "queue" Account Queue ContactCentre false
         "Queue" "Queues" "a queue" "queues"
         "A queue holds callers until an agent is free. It defines the routing strategy, hold audio, maximum wait and overflow destinations.";
-    "/api/v1/flows" "flow" Accounts Flow ContactCentre false
+    "/api/v1/flows" "flow" Account Flow ContactCentre false
         "Flow" "Flows" "a flow" "flows"
         "A flow is an IVR made of linked steps that play messages and collect input. Unreachable steps and endless loops are rejected.";
-    "/api/v1/schedules" "schedule" Accounts Schedule ContactCentre false
+    "/api/v1/schedules" "schedule" Account Schedule ContactCentre false
         "Schedule" "Schedules" "a schedule" "schedules"
         "A schedule defines business hours, holidays and make-up workdays.";
-    "/api/v1/accounts" "account" Platforms Account Accounts true
+    "/api/v1/accounts" "account" Platform Account Accounts true
         "Account" "Accounts" "an account" "accounts"
         "An account is a tenant. For platform operators only.";
-    "/api/v1/sub-accounts" "subAccount" Parents Account Accounts true
+    "/api/v1/sub-accounts" "subAccount" SubAccounts Account Accounts true
         "SubAccount" "SubAccounts" "a sub-account" "sub-accounts"
         "A sub-account has its own token, applications and call records. Its calls count towards the parent account's concurrency and CPS limits. Requires the `accounts:manage` scope. To act in a sub-account, name it in `Yunling-Account`.";
     "/api/v1/user-documents" "email" Users User Users false
@@ -179,10 +179,10 @@ collections! {
     "/api/v1/media-documents" "recording" Media Media Media false
         "MediaDocument" "MediaDocuments" "an audio file document" "audio file documents"
         "An audio file's resource document and its manager. Its key is `{appid}/{mediaName}`, with the slash written as `%2F` in paths. Use the media operations to upload or download the audio.";
-    "/api/v1/trunk-documents" "trunk" Platforms Trunk Trunks false
+    "/api/v1/trunk-documents" "trunk" Platform Trunk Trunks false
         "TrunkDocument" "TrunkDocuments" "a trunk document" "trunk documents"
         "A trunk's connection settings and capabilities. For platform operators only.";
-    "/api/v1/routes" "prefix" Platforms Route Trunks false
+    "/api/v1/routes" "prefix" Platform Route Trunks false
         "Route" "Routes" "a route" "routes"
         "A route selects the trunks for numbers with a given prefix. For platform operators only.";
 }

@@ -16,8 +16,8 @@ use yunling_app::config::documents;
 
 use super::collection::{Access, COLLECTIONS, Collection, Operation};
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::{Caller, OperatorCaller};
 use crate::api::admin::conventions::idempotent::replayed_header;
+use crate::api::admin::conventions::principal::{OperatorPrincipal, ScopedPrincipal};
 use crate::api::idempotency_key::IdempotencyKey;
 
 const JSON: &str = "application/json";
@@ -33,8 +33,8 @@ pub(super) fn paths(collection: &Collection) -> Vec<MetaPath> {
     let mut paths: Vec<MetaPath> = Vec::new();
     for operation in collection.operations() {
         let (path, meta) = (collection.path(operation), operation_meta(collection, operation));
-        match paths.iter_mut().find(|known| known.path == path) {
-            Some(known) => known.operations.push(meta),
+        match paths.iter_mut().find(|existing_path| existing_path.path == path) {
+            Some(existing_path) => existing_path.operations.push(meta),
             None => paths.push(MetaPath { path, operations: vec![meta] }),
         }
     }
@@ -42,8 +42,8 @@ pub(super) fn paths(collection: &Collection) -> Vec<MetaPath> {
 }
 
 pub(super) fn register(registry: &mut Registry) {
-    Caller::<ReadSettings>::register(registry);
-    OperatorCaller::register(registry);
+    ScopedPrincipal::<ReadSettings>::register(registry);
+    OperatorPrincipal::register(registry);
     Problem::register(registry);
     for collection in &COLLECTIONS {
         collection.tag.register(registry);
@@ -76,10 +76,10 @@ fn operation_meta(collection: &Collection, operation: Operation) -> MetaOperatio
 
 fn security(collection: &Collection) -> Vec<HashMap<&'static str, Vec<&'static str>>> {
     let schemes = match collection.access {
-        Access::Accounts | Access::Parents | Access::Users | Access::Media => {
-            Caller::<WriteSettings>::security_schemes()
+        Access::Account | Access::SubAccounts | Access::Users | Access::Media => {
+            ScopedPrincipal::<WriteSettings>::security_schemes()
         }
-        Access::Platforms => OperatorCaller::security_schemes(),
+        Access::Platform => OperatorPrincipal::security_schemes(),
     };
     schemes.into_iter().map(|scheme| HashMap::from([(scheme, Vec::new())])).collect()
 }
@@ -161,8 +161,8 @@ fn schema(name: &str, suffix: &str) -> MetaSchemaRef {
 
 /// The name of the create request's schema, if the collection has that operation.
 fn create_schema_name(collection: &Collection) -> Option<String> {
-    let creates = collection.operations().any(|operation| operation == Operation::Create);
-    creates.then(|| format!("New{}", collection.schema))
+    let has_create = collection.operations().any(|operation| operation == Operation::Create);
+    has_create.then(|| format!("New{}", collection.schema))
 }
 
 fn yaml_media_type() -> MetaMediaType {

@@ -24,7 +24,7 @@ pub(in crate::api) fn examples() -> Map<String, Value> {
 }
 
 fn operation_examples(collection: &Collection, example: &Value, operation: Operation) -> Value {
-    let named =
+    let named_example =
         |value: Value| json!({ "one": { "summary": collection.description, "value": value } });
     let (document, key) = (&example["document"], &example["key"]);
     let secrets: Map<String, Value> = example["secrets"]
@@ -41,21 +41,21 @@ fn operation_examples(collection: &Collection, example: &Value, operation: Opera
     let written = json!({ "resource": resource });
     match operation {
         Operation::List => {
-            json!({ "responses": { "200": named(json!({ "resources": [resource] })) } })
+            json!({ "responses": { "200": named_example(json!({ "resources": [resource] })) } })
         }
         Operation::Get | Operation::Detach => {
-            json!({ "responses": { "200": named(resource) } })
+            json!({ "responses": { "200": named_example(resource) } })
         }
         Operation::Create => {
             let mut without_sid = document.clone();
             if let Some(fields) = without_sid.as_object_mut() {
                 fields.remove("sid");
             }
-            json!({ "request": named(without_sid), "responses": { "201": named(written) } })
+            json!({ "request": named_example(without_sid), "responses": { "201": named_example(written) } })
         }
         Operation::Put => json!({
-            "request": named(document.clone()),
-            "responses": { "200": named(written.clone()), "201": named(written) },
+            "request": named_example(document.clone()),
+            "responses": { "200": named_example(written.clone()), "201": named_example(written) },
         }),
         Operation::Delete => json!({}),
     }
@@ -67,16 +67,16 @@ fn operation_examples(collection: &Collection, example: &Value, operation: Opera
 pub(in crate::api) fn account_examples()
 -> Vec<(yunling_app::config::documents::ResourceKind, &'static str, String, Value)> {
     let documents: Value = serde_json::from_str(DOCUMENTS).expect("it is sound");
-    let accounts = COLLECTIONS
+    let collections = COLLECTIONS
         .iter()
-        .filter(|collection| collection.access == super::collection::Access::Accounts);
-    let mut all: Vec<_> = accounts
+        .filter(|collection| collection.access == super::collection::Access::Account);
+    let mut examples: Vec<_> = collections
         .map(|collection| {
             let example = &documents[collection.singular];
             let key = example["key"].as_str().unwrap_or_default().to_owned();
             (collection.kind, collection.path, key, example["document"].clone())
         })
         .collect();
-    all.sort_by_key(|(kind, ..)| *kind);
-    all
+    examples.sort_by_key(|(kind, ..)| *kind);
+    examples
 }

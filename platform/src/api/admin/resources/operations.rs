@@ -21,9 +21,9 @@ use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 use super::collection::{Access, Collection, ROUTE_KEY};
 use super::response::{json_response, plan_json, resource_json, written_json, yaml_response};
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::{Caller, OperatorCaller};
 use crate::api::admin::conventions::precondition::parse_precondition;
-use crate::api::admin::conventions::query::page;
+use crate::api::admin::conventions::principal::{OperatorPrincipal, ScopedPrincipal};
+use crate::api::admin::conventions::query::parse_page;
 use crate::api::admin::conventions::url_warnings;
 use crate::api::body;
 use crate::api::idempotency_key::IdempotencyKey;
@@ -45,37 +45,47 @@ fn app(request: &Request) -> Result<&App, Problem> {
     request.data::<App>().ok_or_else(|| Problem(AppError::new(INTERNAL)))
 }
 
-async fn reader(
+async fn authorize_reader(
     access: Access,
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<ResourceReader> {
     Ok(match access {
-        Access::Accounts => ResourceReader::from(&take!(Caller<ReadSettings>, request, body, "").0),
-        Access::Parents => {
-            ResourceReader::from(&take!(Caller<ManageAccounts>, request, body, "").0)
+        Access::Account => {
+            ResourceReader::from(&take!(ScopedPrincipal<ReadSettings>, request, body, "").0)
         }
-        Access::Platforms => ResourceReader::from(&take!(OperatorCaller, request, body, "").0),
-        Access::Users => ResourceReader::from(&take!(Caller<ManageUsers>, request, body, "").0),
-        Access::Media => ResourceReader::from(&take!(Caller<ReadMedia>, request, body, "").0),
+        Access::SubAccounts => {
+            ResourceReader::from(&take!(ScopedPrincipal<ManageAccounts>, request, body, "").0)
+        }
+        Access::Platform => ResourceReader::from(&take!(OperatorPrincipal, request, body, "").0),
+        Access::Users => {
+            ResourceReader::from(&take!(ScopedPrincipal<ManageUsers>, request, body, "").0)
+        }
+        Access::Media => {
+            ResourceReader::from(&take!(ScopedPrincipal<ReadMedia>, request, body, "").0)
+        }
     })
 }
 
-async fn editor(
+async fn authorize_editor(
     access: Access,
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<ResourceEditor> {
     Ok(match access {
-        Access::Accounts => {
-            ResourceEditor::from(&take!(Caller<WriteSettings>, request, body, "").0)
+        Access::Account => {
+            ResourceEditor::from(&take!(ScopedPrincipal<WriteSettings>, request, body, "").0)
         }
-        Access::Parents => {
-            ResourceEditor::from(&take!(Caller<ManageAccounts>, request, body, "").0)
+        Access::SubAccounts => {
+            ResourceEditor::from(&take!(ScopedPrincipal<ManageAccounts>, request, body, "").0)
         }
-        Access::Platforms => ResourceEditor::from(&take!(OperatorCaller, request, body, "").0),
-        Access::Users => ResourceEditor::from(&take!(Caller<ManageUsers>, request, body, "").0),
-        Access::Media => ResourceEditor::from(&take!(Caller<WriteMedia>, request, body, "").0),
+        Access::Platform => ResourceEditor::from(&take!(OperatorPrincipal, request, body, "").0),
+        Access::Users => {
+            ResourceEditor::from(&take!(ScopedPrincipal<ManageUsers>, request, body, "").0)
+        }
+        Access::Media => {
+            ResourceEditor::from(&take!(ScopedPrincipal<WriteMedia>, request, body, "").0)
+        }
     })
 }
 
@@ -99,15 +109,15 @@ pub(super) async fn list(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let reader = reader(collection.access, request, body).await?;
+    let reader = authorize_reader(collection.access, request, body).await?;
     let limit = take!(Query<Option<u32>>, request, body, "limit");
     let cursor = take!(Query<Option<String>>, request, body, "cursor");
-    let page = page(limit.0, cursor.0.as_deref()).map_err(Problem)?;
-    let found =
+    let page = parse_page(limit.0, cursor.0.as_deref()).map_err(Problem)?;
+    let resource_page =
         resources::list(app(request)?, &reader, collection.kind, &page).await.map_err(Problem)?;
-    let rows: Vec<_> = found.rows.into_iter().map(resource_json).collect();
+    let rows: Vec<_> = resource_page.rows.into_iter().map(resource_json).collect();
     let mut reply = json!({ "resources": rows });
-    if let Some(next) = found.next {
+    if let Some(next) = resource_page.next {
         reply["nextCursor"] = Value::String(next.encode());
     }
     Ok(json_response(StatusCode::OK, &reply, None))
@@ -118,7 +128,7 @@ pub(super) async fn get(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let reader = reader(collection.access, request, body).await?;
+    let reader = authorize_reader(collection.access, request, body).await?;
     let key = key(request, body).await?;
     let view =
         resources::get(app(request)?, &reader, collection.kind, &key).await.map_err(Problem)?;
@@ -134,32 +144,36 @@ pub(super) async fn put(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let editor = editor(collection.access, request, body).await?;
+    let editor = authorize_editor(collection.access, request, body).await?;
     let key = key(request, body).await?;
     let condition = precondition(request, body).await?;
     let plan_only = take!(Query<Option<bool>>, request, body, "plan");
-    let sent = read_document(request, body).await?;
+    let document = read_document(request, body).await?;
     let (app, kind) = (app(request)?, collection.kind);
     if plan_only.0 == Some(true) {
-        let plan = resources::plan(app, &editor, kind, &key, sent, condition).await;
+        let plan = resources::plan(app, &editor, kind, &key, document, condition).await;
         let plan = plan.map_err(Problem)?;
         let changes = plan.steps.iter().flat_map(|step| &step.changes);
-        let changed: Map<String, Value> = changes
+        let changed_fields: Map<String, Value> = changes
             .filter_map(|change| Some((change.field.clone(), change.new.clone()?)))
             .collect();
         let mut reply = plan_json(&plan);
-        add_warnings(&mut reply, url_warnings::for_document(app, &Value::Object(changed)).await);
+        add_warnings(
+            &mut reply,
+            url_warnings::for_document(app, &Value::Object(changed_fields)).await,
+        );
         return Ok(json_response(StatusCode::OK, &reply, None));
     }
-    let put = resources::put(app, &editor, kind, &key, sent, condition).await.map_err(Problem)?;
-    let status = if put.is_new { StatusCode::CREATED } else { StatusCode::OK };
-    let version = put.resource.version;
-    Ok(json_response(status, &written_with_warnings(app, put).await, Some(version)))
+    let outcome =
+        resources::put(app, &editor, kind, &key, document, condition).await.map_err(Problem)?;
+    let status = if outcome.is_new { StatusCode::CREATED } else { StatusCode::OK };
+    let version = outcome.resource.version;
+    Ok(json_response(status, &written_with_warnings(app, outcome).await, Some(version)))
 }
 
 /// Returns the written resource, with warnings about its URLs.
-async fn written_with_warnings(app: &App, put: PutOutcome) -> Value {
-    let mut reply = written_json(put);
+async fn written_with_warnings(app: &App, outcome: PutOutcome) -> Value {
+    let mut reply = written_json(outcome);
     let warnings = url_warnings::for_document(app, &reply["resource"]["document"]).await;
     add_warnings(&mut reply, warnings);
     reply
@@ -176,7 +190,7 @@ pub(super) async fn create(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let editor = editor(collection.access, request, body).await?;
+    let editor = authorize_editor(collection.access, request, body).await?;
     let idempotency = take!(IdempotencyKey, request, body, "Idempotency-Key");
     let bytes = body::read_json(body.take()?, MAX_DOCUMENT_BYTES).await.map_err(Problem)?;
     let idempotency = idempotency.for_body(&bytes).map_err(Problem)?;
@@ -198,11 +212,11 @@ pub(super) async fn delete(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let editor = editor(collection.access, request, body).await?;
+    let editor = authorize_editor(collection.access, request, body).await?;
     let key = key(request, body).await?;
     let condition = precondition(request, body).await?;
-    let deleted = resources::delete(app(request)?, &editor, collection.kind, &key, condition).await;
-    deleted.map_err(Problem)?;
+    let result = resources::delete(app(request)?, &editor, collection.kind, &key, condition).await;
+    result.map_err(Problem)?;
     Ok(StatusCode::NO_CONTENT.into())
 }
 
@@ -211,7 +225,7 @@ pub(super) async fn detach(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let editor = editor(collection.access, request, body).await?;
+    let editor = authorize_editor(collection.access, request, body).await?;
     let key = key(request, body).await?;
     let view =
         resources::detach(app(request)?, &editor, collection.kind, &key).await.map_err(Problem)?;

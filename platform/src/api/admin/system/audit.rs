@@ -13,8 +13,8 @@ use yunling_store::Page;
 use yunling_store::accounts::audit::{AuditFilter, StoredAuditEntry};
 
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::{Caller, OperatorCaller};
-use crate::api::admin::conventions::query::{format_time, page, time_range};
+use crate::api::admin::conventions::principal::{OperatorPrincipal, ScopedPrincipal};
+use crate::api::admin::conventions::query::{format_time, parse_page, parse_time_range};
 use crate::api::tags::Tags;
 
 /// An audit log entry.
@@ -67,10 +67,10 @@ impl AuditEntry {
 }
 
 impl AuditPage {
-    fn new(found: Page<StoredAuditEntry>, entry: fn(StoredAuditEntry) -> AuditEntry) -> Self {
+    fn new(page: Page<StoredAuditEntry>, entry: fn(StoredAuditEntry) -> AuditEntry) -> Self {
         Self {
-            entries: found.rows.into_iter().map(entry).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            entries: page.rows.into_iter().map(entry).collect(),
+            next_cursor: page.next.map(|cursor| cursor.encode()),
         }
     }
 }
@@ -87,7 +87,7 @@ impl AuditApi {
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     async fn list_audit(
         &self,
-        caller: Caller<ReadAudit>,
+        principal: ScopedPrincipal<ReadAudit>,
         app: Data<&App>,
         /// Filter by part of the actor's name.
         who: Query<Option<String>>,
@@ -104,11 +104,11 @@ impl AuditApi {
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<AuditPage>, Problem> {
-        let at = time_range(since.0.as_deref(), until.0.as_deref())?;
-        let filter = AuditFilter { actor: who.0, action: action.0, object: object.0, at };
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = system::list_audit(&app, &caller.0, &filter, &page).await?;
-        Ok(Json(AuditPage::new(found, AuditEntry::new)))
+        let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
+        let filter = AuditFilter { actor: who.0, action: action.0, object: object.0, at: range };
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let entries = system::list_audit(&app, &principal.0, &filter, &page).await?;
+        Ok(Json(AuditPage::new(entries, AuditEntry::new)))
     }
 
     /// List audit log entries as the operator
@@ -124,7 +124,7 @@ impl AuditApi {
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     async fn list_system_audit(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// Filter by account.
         #[oai(name = "accountSid")]
@@ -144,13 +144,13 @@ impl AuditApi {
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<AuditPage>, Problem> {
-        let at = time_range(since.0.as_deref(), until.0.as_deref())?;
-        let filter = AuditFilter { actor: who.0, action: action.0, object: object.0, at };
-        let page = page(limit.0, cursor.0.as_deref())?;
+        let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
+        let filter = AuditFilter { actor: who.0, action: action.0, object: object.0, at: range };
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
         let account = account_sid.0.map(AccountId::new);
-        let found =
+        let entries =
             system::audit::list_platform_audit(&app, &operator.0, account.as_ref(), &filter, &page)
                 .await?;
-        Ok(Json(AuditPage::new(found, AuditEntry::with_account)))
+        Ok(Json(AuditPage::new(entries, AuditEntry::with_account)))
     }
 }

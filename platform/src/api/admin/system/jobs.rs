@@ -12,8 +12,8 @@ use yunling_store::jobs::{CronKind, CronSchedule, JobFailure};
 use yunling_workers::admin::{self, Queue};
 
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::OperatorCaller;
-use crate::api::admin::conventions::query::{format_time, page};
+use crate::api::admin::conventions::principal::OperatorPrincipal;
+use crate::api::admin::conventions::query::{format_time, parse_page};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 
@@ -147,12 +147,12 @@ impl From<JobFailure> for DeadLetter {
         Self {
             held: jobs::is_held(&dead_letter),
             id: dead_letter.id,
-            queue: dead_letter.work.queue,
+            queue: dead_letter.job.queue,
             at: format_time(dead_letter.given_up_at.unwrap_or(dead_letter.at)),
             since: format_time(dead_letter.since),
             attempts: dead_letter.attempts,
             error: localized(dead_letter.error),
-            payload: dead_letter.work.payload,
+            payload: dead_letter.job.payload,
         }
     }
 }
@@ -183,7 +183,7 @@ impl JobsApi {
     #[oai(path = "/api/v1/jobs", method = "get", operation_id = "listJobs", tag = "Tags::Jobs")]
     async fn list_jobs(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
     ) -> Result<Json<JobQueues>, Problem> {
         let (queues, now) = (admin::list_queues(&app, &operator.0).await?, app.clock().now());
@@ -202,7 +202,7 @@ impl JobsApi {
     )]
     async fn run_job(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// The queue's name.
         #[oai(name = "jobQueue")]
@@ -224,18 +224,18 @@ impl JobsApi {
     )]
     async fn list_dead_letters(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<DeadLetterPage>, Problem> {
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = dead_letters::list(&app, &operator.0, &page).await?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let letters = dead_letters::list(&app, &operator.0, &page).await?;
         Ok(Json(DeadLetterPage {
-            dead_letters: found.rows.into_iter().map(DeadLetter::from).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            dead_letters: letters.rows.into_iter().map(DeadLetter::from).collect(),
+            next_cursor: letters.next.map(|cursor| cursor.encode()),
         }))
     }
 
@@ -251,7 +251,7 @@ impl JobsApi {
     )]
     async fn run_dead_letter(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// The dead letter ID.
         #[oai(name = "deadLetterId")]
@@ -273,7 +273,7 @@ impl JobsApi {
     )]
     async fn delete_dead_letter(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// The dead letter ID.
         #[oai(name = "deadLetterId")]
@@ -295,18 +295,18 @@ impl JobsApi {
     )]
     async fn list_job_schedules(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
         /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<JobSchedulePage>, Problem> {
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = jobs::list_schedules(&app, &operator.0, &page).await?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let schedules = jobs::list_schedules(&app, &operator.0, &page).await?;
         Ok(Json(JobSchedulePage {
-            schedules: found.rows.into_iter().map(JobSchedule::from).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            schedules: schedules.rows.into_iter().map(JobSchedule::from).collect(),
+            next_cursor: schedules.next.map(|cursor| cursor.encode()),
         }))
     }
 }

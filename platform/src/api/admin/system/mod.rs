@@ -14,7 +14,7 @@ use yunling_domain::Micros;
 use yunling_store::cluster::lease::NodeRow;
 
 use super::Problem;
-use super::conventions::caller::OperatorCaller;
+use super::conventions::principal::OperatorPrincipal;
 use super::conventions::query::format_time;
 use crate::api::tags::Tags;
 
@@ -109,7 +109,7 @@ impl SystemApi {
     )]
     async fn get_system(
         &self,
-        operator: OperatorCaller,
+        operator: OperatorPrincipal,
         app: Data<&App>,
     ) -> Result<Json<SystemStatus>, Problem> {
         let PlatformStatus { nodes, database, database_bytes, disk, calls_now, config_version } =

@@ -14,7 +14,7 @@ use yunling_store::deliveries::FailingUrl;
 
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::bilingual::Bilingual;
-use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::query::format_time;
 use crate::api::language::localized;
 use crate::api::tags::Tags;
@@ -41,7 +41,7 @@ struct LiveLoad {
     calls: u64,
     /// The account's maximum concurrent calls.
     max_calls: Option<u32>,
-    /// Calls waiting for a line.
+    /// Calls waiting for a free channel.
     queued: u64,
 }
 
@@ -132,14 +132,14 @@ impl From<FailingUrl> for FailingReceiver {
 }
 
 impl From<RecentFailure> for FailedConversation {
-    fn from(failed: RecentFailure) -> Self {
+    fn from(failure: RecentFailure) -> Self {
         Self {
-            conversation_id: failed.conversation.to_string(),
-            kind: failed.kind.as_str().to_owned(),
-            application_sid: failed.application.to_string(),
-            to: failed.to,
-            at: format_time(failed.at),
-            reason: failed.reason.into(),
+            conversation_id: failure.conversation.to_string(),
+            kind: failure.kind.as_str().to_owned(),
+            application_sid: failure.application.to_string(),
+            to: failure.to,
+            at: format_time(failure.at),
+            reason: failure.reason.into(),
         }
     }
 }
@@ -161,7 +161,7 @@ impl OverviewApi {
     )]
     async fn get_overview(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The number of hours to return, 1 to 744. Default: 24.
         hours: Query<Option<u32>>,
@@ -171,21 +171,21 @@ impl OverviewApi {
             let expected = format!("expected 1 to {MAX_HOURS}");
             return Err(AppError::field(BAD_PARAMETER, "hours", expected).into());
         }
-        let found = system::get_overview(&app, &caller.0, hours).await?;
+        let overview = system::get_overview(&app, &principal.0, hours).await?;
         Ok(Json(Overview {
             live: LiveLoad {
-                conversations: found.live.conversations,
-                calls: found.live.calls,
-                max_calls: found.max_calls,
-                queued: found.live.queued,
+                conversations: overview.live.conversations,
+                calls: overview.live.calls,
+                max_calls: overview.max_calls,
+                queued: overview.live.queued,
             },
-            hours: found.hours.into_iter().map(CallHour::from).collect(),
-            today: found.today.into(),
+            hours: overview.hours.into_iter().map(CallHour::from).collect(),
+            today: overview.today.into(),
             callbacks: CallbackHealth {
-                pending: found.pending,
-                failing: found.failing.into_iter().map(FailingReceiver::from).collect(),
+                pending: overview.pending,
+                failing: overview.failing.into_iter().map(FailingReceiver::from).collect(),
             },
-            lately: found.recent_failures.into_iter().map(FailedConversation::from).collect(),
+            lately: overview.recent_failures.into_iter().map(FailedConversation::from).collect(),
         }))
     }
 }

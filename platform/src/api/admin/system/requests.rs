@@ -10,8 +10,8 @@ use yunling_app::system::request_log;
 use yunling_store::requests::api_requests::{ApiRequest, ApiRequestFilter};
 
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::Caller;
-use crate::api::admin::conventions::query::{format_time, page, time_range};
+use crate::api::admin::conventions::principal::ScopedPrincipal;
+use crate::api::admin::conventions::query::{format_time, parse_page, parse_time_range};
 use crate::api::tags::Tags;
 
 /// A logged request and its response. Passwords, tokens, codes and files are removed.
@@ -94,7 +94,7 @@ impl RequestsApi {
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     async fn list_requests(
         &self,
-        caller: Caller<ReadAudit>,
+        principal: ScopedPrincipal<ReadAudit>,
         app: Data<&App>,
         /// Filter by path prefix.
         path: Query<Option<String>>,
@@ -122,13 +122,13 @@ impl RequestsApi {
             status: status.0,
             code: code.0,
             request_id: request_id.0,
-            at: time_range(since.0.as_deref(), until.0.as_deref())?,
+            at: parse_time_range(since.0.as_deref(), until.0.as_deref())?,
         };
-        let page = page(limit.0, cursor.0.as_deref())?;
-        let found = request_log::list(&app, &caller.0, &filter, &page).await?;
+        let page = parse_page(limit.0, cursor.0.as_deref())?;
+        let requests = request_log::list(&app, &principal.0, &filter, &page).await?;
         Ok(Json(LoggedRequestPage {
-            requests: found.rows.into_iter().map(LoggedRequest::from).collect(),
-            next_cursor: found.next.map(|cursor| cursor.encode()),
+            requests: requests.rows.into_iter().map(LoggedRequest::from).collect(),
+            next_cursor: requests.next.map(|cursor| cursor.encode()),
         }))
     }
 }

@@ -38,48 +38,62 @@ async fn request_from(
 #[tokio::test]
 async fn key_is_rejected_from_disallowed_address_on_every_api() {
     let world = World::open().await;
-    let own = basic(ACCOUNT, TOKEN);
+    let account_auth = basic(ACCOUNT, TOKEN);
     let ranges = json!(["203.0.113.0/24", "2001:db8::7"]);
     let new_key = json!({
         "label": "office", "scopes": ["notices:send", "calls:read"], "allowedAddresses": ranges,
     });
-    let got = world.request(Method::POST, API_KEYS, &own, new_key).await;
-    assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
-    let key = got.body["key"].as_str().unwrap();
-    let listed = world.get(API_KEYS).await.body;
-    assert_eq!(listed["apiKeys"][0]["allowedAddresses"], ranges);
+    let response = world.request(Method::POST, API_KEYS, &account_auth, new_key).await;
+    assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
+    let key = response.body["key"].as_str().unwrap();
+    let key_list = world.get(API_KEYS).await.body;
+    assert_eq!(key_list["apiKeys"][0]["allowedAddresses"], ranges);
 
-    let (bearer, login) = (format!("Bearer {key}"), basic(ACCOUNT, key));
-    let (notices, clicks) = (notices_path(), ctc::path());
+    let (bearer, basic_auth) = (format!("Bearer {key}"), basic(ACCOUNT, key));
+    let (notice_path, conversations_path) = (notices_path(), ctc::path());
     for (address, is_allowed) in [("203.0.113.9", true), ("198.51.100.7", false)] {
-        for authorization in [&bearer, &login] {
+        for authorization in [&bearer, &basic_auth] {
             let calls = (Method::GET, "/api/v1/calls");
             let body = request_from(&world, address, calls, authorization, Value::Null).await;
-            let refused = (&body["code"], &body["errorCode"]);
+            let error_codes = (&body["code"], &body["errorCode"]);
             let expected = (json!("address_not_allowed"), json!("10019"));
-            assert_eq!(refused == (&expected.0, &expected.1), !is_allowed, "{address}: {body}");
+            assert_eq!(error_codes == (&expected.0, &expected.1), !is_allowed, "{address}: {body}");
         }
-        let sent =
-            request_from(&world, address, (Method::POST, notices.as_str()), &login, sample()).await;
-        assert_eq!(sent["statusCode"], if is_allowed { "0" } else { "-1" }, "{address}: {sent}");
-        let list = (Method::GET, clicks.as_str());
-        let body = request_from(&world, address, list, &login, Value::Null).await;
+        let notice_response = request_from(
+            &world,
+            address,
+            (Method::POST, notice_path.as_str()),
+            &basic_auth,
+            sample(),
+        )
+        .await;
+        assert_eq!(
+            notice_response["statusCode"],
+            if is_allowed { "0" } else { "-1" },
+            "{address}: {notice_response}"
+        );
+        let list = (Method::GET, conversations_path.as_str());
+        let body = request_from(&world, address, list, &basic_auth, Value::Null).await;
         assert_eq!(
             body["statusCode"],
             if is_allowed { "00000" } else { "10019" },
             "{address}: {body}"
         );
-        for body in [sent, body].iter().filter(|_| !is_allowed) {
+        for body in [notice_response, body].iter().filter(|_| !is_allowed) {
             assert!(body["errorDetail"].as_str().unwrap().contains(address), "{body}");
         }
     }
 
     let ranges = ["10.0.0.0/8", "office"];
     let new_key = json!({ "label": "x", "scopes": ["calls:read"], "allowedAddresses": ranges });
-    let got = world.request(Method::POST, API_KEYS, &own, new_key).await;
-    let actual = (got.status, &got.body["field"]);
-    assert_eq!(actual, (StatusCode::BAD_REQUEST, &json!("allowedAddresses")), "{}", got.text);
-    assert!(got.body["detail"].as_str().unwrap().ends_with("found \"office\""), "{}", got.text);
+    let response = world.request(Method::POST, API_KEYS, &account_auth, new_key).await;
+    let actual = (response.status, &response.body["field"]);
+    assert_eq!(actual, (StatusCode::BAD_REQUEST, &json!("allowedAddresses")), "{}", response.text);
+    assert!(
+        response.body["detail"].as_str().unwrap().ends_with("found \"office\""),
+        "{}",
+        response.text
+    );
 }
 
 /// Sends a request whose `yunling-account` header names the account to act in.
@@ -110,46 +124,54 @@ async fn a_key_acts_in_sub_accounts_with_its_own_scopes() {
     let world = World::with_users().await;
     apply_sub_account(&world, "applications: [{ sid: \"44\" }]").await;
     let scopes = ["accounts:manage", "keys:manage", "calls:read", "calls:dial"];
-    let (id, manager) = world.create_key(&scopes).await;
-    let (_, reader) = world.create_key(&["calls:read"]).await;
-    let (manager, reader) = (format!("Bearer {manager}"), format!("Bearer {reader}"));
+    let (id, manager_key) = world.create_key(&scopes).await;
+    let (_, reader_key) = world.create_key(&["calls:read"]).await;
+    let (manager_key, reader_key) =
+        (format!("Bearer {manager_key}"), format!("Bearer {reader_key}"));
     for (key, account, path, code) in [
-        (&manager, "part", "/api/v1/calls", None),
-        (&manager, ACCOUNT, "/api/v1/calls", None),
-        (&manager, "part", "/api/v1/audit", Some("scope_missing")),
-        (&manager, OTHER, "/api/v1/calls", Some("account_mismatch")),
-        (&manager, "nowhere", "/api/v1/calls", Some("account_mismatch")),
-        (&reader, "part", "/api/v1/calls", Some("account_mismatch")),
+        (&manager_key, "part", "/api/v1/calls", None),
+        (&manager_key, ACCOUNT, "/api/v1/calls", None),
+        (&manager_key, "part", "/api/v1/audit", Some("scope_missing")),
+        (&manager_key, OTHER, "/api/v1/calls", Some("account_mismatch")),
+        (&manager_key, "nowhere", "/api/v1/calls", Some("account_mismatch")),
+        (&reader_key, "part", "/api/v1/calls", Some("account_mismatch")),
     ] {
-        let got = request_in_account(&world, account, (Method::GET, path), key, &Value::Null).await;
-        assert_eq!(got.body["code"].as_str(), code, "{account} {path}: {}", got.text);
+        let response =
+            request_in_account(&world, account, (Method::GET, path), key, &Value::Null).await;
+        assert_eq!(response.body["code"].as_str(), code, "{account} {path}: {}", response.text);
     }
 
     let new_key = json!({ "label": "of the part", "scopes": ["calls:read"] });
-    let got =
-        request_in_account(&world, "part", (Method::POST, API_KEYS), &manager, &new_key).await;
-    let key = basic("part", got.body["key"].as_str().unwrap());
+    let response =
+        request_in_account(&world, "part", (Method::POST, API_KEYS), &manager_key, &new_key).await;
+    let key = basic("part", response.body["key"].as_str().unwrap());
     let calls = world.request(Method::GET, "/api/v1/calls", &key, Value::Null).await;
     assert_eq!(calls.status, StatusCode::OK, "{}", calls.text);
-    let own = basic(ACCOUNT, TOKEN);
+    let account_auth = basic(ACCOUNT, TOKEN);
     let audit = (Method::GET, "/api/v1/audit?action=api_key");
-    let changes = request_in_account(&world, "part", audit, &own, &Value::Null).await;
-    assert_eq!(changes.body["entries"][0]["who"], format!("credential {id} of {ACCOUNT}"));
+    let audit_log = request_in_account(&world, "part", audit, &account_auth, &Value::Null).await;
+    assert_eq!(audit_log.body["entries"][0]["who"], format!("credential {id} of {ACCOUNT}"));
 
     // A browser token issued in the sub-account is valid only as long as the key.
     let issue_token = (Method::POST, "/api/v1/applications/44/browser-tokens");
-    let got = request_in_account(&world, "part", issue_token, &manager, &json!({})).await;
-    let page = format!("Bearer {}", got.body["token"].as_str().unwrap());
-    let clicks = "/Accounts/part/Applications/44/ctc/Conversations";
-    let list_conversations =
-        async || world.request(Method::GET, clicks, &page, Value::Null).await.body;
+    let response = request_in_account(&world, "part", issue_token, &manager_key, &json!({})).await;
+    let browser_token = format!("Bearer {}", response.body["token"].as_str().unwrap());
+    let conversations_path = "/Accounts/part/Applications/44/ctc/Conversations";
+    let list_conversations = async || {
+        world.request(Method::GET, conversations_path, &browser_token, Value::Null).await.body
+    };
     assert_eq!(list_conversations().await["statusCode"], "00000");
-    world.request(Method::DELETE, &format!("{API_KEYS}/{id}"), &own, Value::Null).await;
+    world.request(Method::DELETE, &format!("{API_KEYS}/{id}"), &account_auth, Value::Null).await;
     assert_eq!(list_conversations().await["statusCode"], "10001");
 
     apply_sub_account(&world, "status: suspended").await;
-    let got =
-        request_in_account(&world, "part", (Method::GET, "/api/v1/calls"), &own, &Value::Null)
-            .await;
-    assert_eq!(got.body["code"], "account_suspended");
+    let response = request_in_account(
+        &world,
+        "part",
+        (Method::GET, "/api/v1/calls"),
+        &account_auth,
+        &Value::Null,
+    )
+    .await;
+    assert_eq!(response.body["code"], "account_suspended");
 }

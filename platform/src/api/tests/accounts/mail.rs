@@ -13,7 +13,7 @@ use yunling_app::provisioning::apply::{PlanOptions, apply};
 
 use crate::adapters::smtp::Smtp;
 use crate::api::tests::support::mail_sink::MailSink;
-use crate::api::tests::support::people::{ADMIN, AGENT, OPERATOR};
+use crate::api::tests::support::users::{ADMIN, AGENT, OPERATOR};
 use crate::api::tests::support::world::{ACCOUNT, HttpResponse, OTHER, World};
 
 const RESETS: &str = "/api/v1/password-resets";
@@ -63,7 +63,7 @@ async fn accept(world: &World, text: &str, password: &str) -> HttpResponse {
 }
 
 #[tokio::test]
-async fn the_doctor_signs_in_and_sends_nothing() {
+async fn connection_check_logs_in_and_sends_nothing() {
     let (world, sink) = open().await;
     let smtp =
         Smtp::new(world.app.settings().mail.as_ref().unwrap(), world.app.settings()).unwrap();
@@ -78,25 +78,26 @@ async fn invitee_gets_the_link_by_email() {
     let invitation = json!({ "email": "li@example.com", "role": "agent" });
     for _ in 0..2 {
         // The repeated request sends no second email.
-        let got = post(&world, "/api/v1/invitations", &admin, &invitation).await;
-        assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
+        let response = post(&world, "/api/v1/invitations", &admin, &invitation).await;
+        assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
     }
     let message = sink.next().await;
-    let login = format!("AUTH PLAIN {}\n", BASE64.encode("\0us\0p@ss"));
-    for part in [login.as_str(), "MAIL FROM:<voice@example.com>", "RCPT TO:<li@example.com>"] {
+    let auth_command = format!("AUTH PLAIN {}\n", BASE64.encode("\0us\0p@ss"));
+    for part in [auth_command.as_str(), "MAIL FROM:<voice@example.com>", "RCPT TO:<li@example.com>"]
+    {
         assert!(message.head.contains(part), "{part} in {}", message.head);
     }
     assert!(message.text.starts_with("admin@example.com has invited you"), "{}", message.text);
     assert!(message.text.contains("(Asia/Shanghai)"), "{}", message.text);
-    let got = accept(&world, &message.text, "correct horse").await;
-    assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
+    let response = accept(&world, &message.text, "correct horse").await;
+    assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
 
     let path = format!("/api/v1/users/{AGENT}/password-reset");
-    let got = world.request(Method::POST, &path, &admin, Value::Null).await;
-    assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
+    let response = world.request(Method::POST, &path, &admin, Value::Null).await;
+    assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
     let message = sink.next().await;
     assert!(message.text.starts_with("admin@example.com 申请重设您在云铃"), "{}", message.text);
-    assert!(message.text.contains(got.body["url"].as_str().unwrap()), "{}", message.text);
+    assert!(message.text.contains(response.body["url"].as_str().unwrap()), "{}", message.text);
     assert!(sink.is_empty());
 }
 
@@ -112,8 +113,12 @@ async fn user_resets_forgotten_password_and_signs_in() {
     assert_eq!(options.body["mail"], true);
 
     for email in ["nobody@example.com", OPERATOR, "Agent@Example.com"] {
-        let got = request_reset(&world, email).await;
-        assert_eq!((got.status, got.text.as_str()), (StatusCode::ACCEPTED, ""), "{email}");
+        let response = request_reset(&world, email).await;
+        assert_eq!(
+            (response.status, response.text.as_str()),
+            (StatusCode::ACCEPTED, ""),
+            "{email}"
+        );
     }
     let mut texts = Vec::new();
     for _ in [ACCOUNT, OTHER] {
@@ -122,12 +127,15 @@ async fn user_resets_forgotten_password_and_signs_in() {
         texts.push(message.text);
     }
     let text_for = |account: &str| {
-        let named = format!("the account {account} ");
-        texts.iter().find(|text| text.contains(&named)).unwrap_or_else(|| panic!("{texts:?}"))
+        let account_phrase = format!("the account {account} ");
+        texts
+            .iter()
+            .find(|text| text.contains(&account_phrase))
+            .unwrap_or_else(|| panic!("{texts:?}"))
     };
     assert!(text_for(OTHER).starts_with("Somebody requested a password reset"), "{texts:?}");
-    let got = accept(&world, text_for(ACCOUNT), "correct horse").await;
-    assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
+    let response = accept(&world, text_for(ACCOUNT), "correct horse").await;
+    assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
     assert_eq!(world.sign_in(AGENT, "correct horse").await.status, StatusCode::CREATED);
     assert!(sink.is_empty(), "nobody, operators and closed accounts get no link");
 }
@@ -136,23 +144,26 @@ async fn user_resets_forgotten_password_and_signs_in() {
 async fn reset_requests_are_rate_limited_and_need_mail_configured() {
     let (world, _sink) = open().await;
     for email in [AGENT, "nobody@example.com"] {
-        let mut accepted = 0;
-        let refused = loop {
-            let got = request_reset(&world, email).await;
-            if got.status != StatusCode::ACCEPTED {
-                break got;
+        let mut accepted_count = 0;
+        let refusal = loop {
+            let response = request_reset(&world, email).await;
+            if response.status != StatusCode::ACCEPTED {
+                break response;
             }
-            accepted += 1;
+            accepted_count += 1;
             // The wait doubles with each request, so even a slow machine reaches the limit.
-            assert!(accepted < 12, "{email}");
+            assert!(accepted_count < 12, "{email}");
         };
-        assert!(accepted >= 3, "{email}: {accepted}");
-        assert_eq!(refused.status, StatusCode::TOO_MANY_REQUESTS, "{email}: {}", refused.text);
-        assert!(refused.header("retry-after").is_some());
+        assert!(accepted_count >= 3, "{email}: {accepted_count}");
+        assert_eq!(refusal.status, StatusCode::TOO_MANY_REQUESTS, "{email}: {}", refusal.text);
+        assert!(refusal.header("retry-after").is_some());
     }
     assert_eq!(request_reset(&world, "no address").await.body["field"], "email");
 
     let without_mail = World::with_users().await;
-    let got = request_reset(&without_mail, AGENT).await;
-    assert_eq!((got.status, &got.body["code"]), (StatusCode::NOT_FOUND, &json!("mail_not_set_up")));
+    let response = request_reset(&without_mail, AGENT).await;
+    assert_eq!(
+        (response.status, &response.body["code"]),
+        (StatusCode::NOT_FOUND, &json!("mail_not_set_up"))
+    );
 }

@@ -15,7 +15,7 @@ use poem::{EndpointExt as _, Route, get, handler, post};
 use serde_json::{Value, json};
 use url::Url;
 
-use crate::api::tests::support::people::{ADMIN, FOREIGN, OPERATOR, OWNER, PASSWORD};
+use crate::api::tests::support::users::{ADMIN, OPERATOR, OTHER_OWNER, OWNER, PASSWORD};
 use crate::api::tests::support::world::{ACCOUNT, HttpResponse, World};
 
 const CALLBACK: &str = "http://127.0.0.1:8080/api/v1/oidc/corp/callback";
@@ -83,12 +83,12 @@ fn token(
     }
     let form: HashMap<_, _> = url::form_urlencoded::parse(form.as_bytes()).into_owned().collect();
     let proof = BASE64URL.encode(digest(&SHA256, form["code_verifier"].as_bytes()));
-    let login =
+    let expected_authorization =
         format!("Basic {}", base64::engine::general_purpose::STANDARD.encode("yunling:hush+%26"));
     let is_valid = proof == provider.challenge
         && form["code"] == "the code"
         && form["redirect_uri"] == CALLBACK
-        && request.header("authorization") == Some(login.as_str());
+        && request.header("authorization") == Some(expected_authorization.as_str());
     if !is_valid {
         return Err(poem::Error::from_status(poem::http::StatusCode::BAD_REQUEST));
     }
@@ -97,9 +97,9 @@ fn token(
         claims["nonce"] = json!(provider.nonce);
     }
     let encode = |value: &Value| BASE64URL.encode(value.to_string());
-    let signed = format!("{}.{}", encode(&provider.header), encode(&claims));
-    let signature = provider.key.sign(&SystemRandom::new(), signed.as_bytes()).unwrap();
-    let id_token = format!("{signed}.{}", BASE64URL.encode(signature));
+    let signing_input = format!("{}.{}", encode(&provider.header), encode(&claims));
+    let signature = provider.key.sign(&SystemRandom::new(), signing_input.as_bytes()).unwrap();
+    let id_token = format!("{signing_input}.{}", BASE64URL.encode(signature));
     Ok(Json(json!({ "id_token": id_token, "access_token": "access" })))
 }
 
@@ -138,8 +138,8 @@ async fn start_provider_with(extra_settings: &str) -> (World, SharedProvider) {
     (world, provider)
 }
 
-fn cookie(got: &HttpResponse) -> String {
-    got.header("set-cookie").unwrap().split(';').next().unwrap().to_owned()
+fn cookie(response: &HttpResponse) -> String {
+    response.header("set-cookie").unwrap().split(';').next().unwrap().to_owned()
 }
 
 /// Follows the browser's redirect to the provider and back. Returns the callback's response.
@@ -171,12 +171,12 @@ async fn sign_in(world: &World, provider: &SharedProvider, claim_overrides: Valu
 }
 
 /// Returns the email of the user whose refresh cookie the response sets.
-async fn signed_in_email(world: &World, got: &HttpResponse) -> Value {
-    assert_eq!(got.header("location"), Some("/"), "{got:?}");
-    let cookie = cookie(got);
+async fn signed_in_email(world: &World, response: &HttpResponse) -> Value {
+    assert_eq!(response.header("location"), Some("/"), "{response:?}");
+    let cookie = cookie(response);
     let headers = [("cookie", cookie.as_bytes()), ("sec-fetch-site", &b"same-origin"[..])];
-    let got = world.send(Method::POST, "/api/v1/sessions/refresh", &headers, Vec::new()).await;
-    got.body["me"]["email"].clone()
+    let response = world.send(Method::POST, "/api/v1/sessions/refresh", &headers, Vec::new()).await;
+    response.body["me"]["email"].clone()
 }
 
 #[tokio::test]
@@ -187,19 +187,23 @@ async fn provider_identifies_the_user() {
         options.body,
         json!({ "oidc": [{ "name": "corp", "title": "corp" }], "mail": false })
     );
-    let got = sign_in(&world, &provider, json!({ "email": "Owner@Example.com" })).await;
-    assert_eq!(signed_in_email(&world, &got).await, OWNER);
+    let response = sign_in(&world, &provider, json!({ "email": "Owner@Example.com" })).await;
+    assert_eq!(signed_in_email(&world, &response).await, OWNER);
 
-    let invited = json!({ "email": "li@example.com", "role": "agent" });
-    let admin = world.bearer(OWNER).await;
-    world.request(Method::POST, "/api/v1/invitations", &admin, invited).await;
-    let renamed = sign_in_redirect(&world, &provider, json!({ "email": "li@example.com" })).await;
-    assert_eq!(renamed, REFUSED, "this subject is the owner");
-    let li = json!({ "email": "li@example.com", "sub": "2" });
-    let got = sign_in(&world, &provider, li.clone()).await;
-    assert_eq!(signed_in_email(&world, &got).await, "li@example.com", "an invitation is enough");
+    let invitation = json!({ "email": "li@example.com", "role": "agent" });
+    let owner = world.bearer(OWNER).await;
+    world.request(Method::POST, "/api/v1/invitations", &owner, invitation).await;
+    let redirect = sign_in_redirect(&world, &provider, json!({ "email": "li@example.com" })).await;
+    assert_eq!(redirect, REFUSED, "this subject is the owner");
+    let li_claims = json!({ "email": "li@example.com", "sub": "2" });
+    let response = sign_in(&world, &provider, li_claims.clone()).await;
     assert_eq!(
-        signed_in_email(&world, &sign_in(&world, &provider, li).await).await,
+        signed_in_email(&world, &response).await,
+        "li@example.com",
+        "an invitation is enough"
+    );
+    assert_eq!(
+        signed_in_email(&world, &sign_in(&world, &provider, li_claims).await).await,
         "li@example.com"
     );
     assert_eq!(world.sign_in("li@example.com", "").await.status.as_u16(), 401, "has no password");
@@ -222,12 +226,12 @@ async fn invalid_id_token_or_state_is_rejected() {
         json!({ "nonce": "of another sign-in" }),
         json!({ "exp": past }),
     ];
-    let refused = |got: &HttpResponse, case: &str| {
-        assert_eq!(got.header("location"), Some("/?signInError=provider_refused"), "{case}");
-        assert!(!got.header("set-cookie").unwrap().contains("ylr_"), "{case}");
+    let assert_refused = |response: &HttpResponse, case: &str| {
+        assert_eq!(response.header("location"), Some("/?signInError=provider_refused"), "{case}");
+        assert!(!response.header("set-cookie").unwrap().contains("ylr_"), "{case}");
     };
     for claim_overrides in cases {
-        refused(
+        assert_refused(
             &sign_in(&world, &provider, claim_overrides.clone()).await,
             &claim_overrides.to_string(),
         );
@@ -239,7 +243,7 @@ async fn invalid_id_token_or_state_is_rejected() {
         json!({ "alg": "ES256", "kid": "k2" }),
     ] {
         provider.lock().unwrap().header = header.clone();
-        refused(&sign_in(&world, &provider, json!({})).await, &header.to_string());
+        assert_refused(&sign_in(&world, &provider, json!({})).await, &header.to_string());
     }
     provider.lock().unwrap().header = json!({ "alg": "ES256", "kid": "k1" });
     assert_eq!(
@@ -253,7 +257,10 @@ async fn invalid_id_token_or_state_is_rejected() {
     let state_cookie = cookie(&other);
     let path = "/api/v1/oidc/corp/callback?code=the%20code&state=anothers";
     for headers in [&[][..], &[("cookie", state_cookie.as_bytes())]] {
-        refused(&world.send(Method::GET, path, headers, Vec::new()).await, "a foreign state");
+        assert_refused(
+            &world.send(Method::GET, path, headers, Vec::new()).await,
+            "a foreign state",
+        );
     }
     let unknown = world.request(Method::GET, "/api/v1/oidc/nobody/start", "", Value::Null).await;
     assert_eq!(unknown.status.as_u16(), 404);
@@ -265,8 +272,8 @@ async fn discovery_is_cached_across_sign_ins() {
     let (world, provider) = start_provider().await;
     let start = || world.request(Method::GET, "/api/v1/oidc/corp/start", "", Value::Null);
     let started = tokio::join!(start(), start(), start());
-    for got in [started.0, started.1, started.2, start().await] {
-        assert!(got.header("location").unwrap().contains("/authorize?"), "{got:?}");
+    for response in [started.0, started.1, started.2, start().await] {
+        assert!(response.header("location").unwrap().contains("/authorize?"), "{response:?}");
     }
     assert_eq!(signed_in_email(&world, &sign_in(&world, &provider, json!({})).await).await, OWNER);
     assert_eq!(provider.lock().unwrap().discovery_requests, 1);
@@ -276,8 +283,8 @@ async fn discovery_is_cached_across_sign_ins() {
 async fn unreachable_provider_redirects_with_error() {
     let settings = "oidc: [{ name: corp, issuer: \"http://127.0.0.1:1\", client_id: yunling }]\n";
     let world = World::open_with(settings).await;
-    let got = world.request(Method::GET, "/api/v1/oidc/corp/start", "", Value::Null).await;
-    assert_eq!(got.header("location"), Some("/?signInError=provider_unreachable"));
+    let response = world.request(Method::GET, "/api/v1/oidc/corp/start", "", Value::Null).await;
+    assert_eq!(response.header("location"), Some("/?signInError=provider_unreachable"));
 }
 
 const SIGNED_IN: &str = "/";
@@ -315,8 +322,8 @@ async fn a_user_is_bound_to_the_first_subject_until_a_password_reset() {
     );
     let (_, secret) = link.body["url"].as_str().unwrap().split_once("#token=").unwrap();
     let body = json!({ "token": secret, "password": "another long password" });
-    let got = world.request(Method::POST, "/api/v1/invitations/accept", "", body).await;
-    assert_eq!(got.status.as_u16(), 201, "{}", got.text);
+    let response = world.request(Method::POST, "/api/v1/invitations/accept", "", body).await;
+    assert_eq!(response.status.as_u16(), 201, "{}", response.text);
     assert_eq!(sign_in_redirect(&world, &provider, admin("b")).await, SIGNED_IN);
     assert_eq!(sign_in_redirect(&world, &provider, admin("a")).await, REFUSED);
 }
@@ -326,13 +333,13 @@ async fn a_removed_user_leaves_no_binding() {
     let (world, provider) = start_provider().await;
     let owner = world.bearer(OWNER).await;
     for subject in ["first", "second"] {
-        let invited = json!({ "email": "li@example.com", "role": "agent" });
-        world.request(Method::POST, "/api/v1/invitations", &owner, invited).await;
+        let invitation = json!({ "email": "li@example.com", "role": "agent" });
+        world.request(Method::POST, "/api/v1/invitations", &owner, invitation).await;
         let claims = json!({ "email": "li@example.com", "sub": subject });
         assert_eq!(sign_in_redirect(&world, &provider, claims).await, SIGNED_IN, "{subject}");
         let path = "/api/v1/users/li@example.com";
-        let got = world.request(Method::DELETE, path, &owner, Value::Null).await;
-        assert!(got.status.is_success(), "{}", got.text);
+        let response = world.request(Method::DELETE, path, &owner, Value::Null).await;
+        assert!(response.status.is_success(), "{}", response.text);
     }
 }
 
@@ -350,10 +357,13 @@ async fn entras_verification_claim_is_honoured() {
 #[tokio::test]
 async fn a_provider_can_be_limited_to_accounts_or_domains() {
     let accounts = format!(", accounts: [{ACCOUNT}]");
-    for (limit, operator) in [(accounts.as_str(), REFUSED), (", domains: [Example.com]", SIGNED_IN)]
+    for (limit, operator_redirect) in
+        [(accounts.as_str(), REFUSED), (", domains: [Example.com]", SIGNED_IN)]
     {
         let (world, provider) = start_provider_with(limit).await;
-        for (email, expected) in [(OWNER, SIGNED_IN), (FOREIGN, REFUSED), (OPERATOR, operator)] {
+        for (email, expected) in
+            [(OWNER, SIGNED_IN), (OTHER_OWNER, REFUSED), (OPERATOR, operator_redirect)]
+        {
             let claims = json!({ "email": email, "sub": email });
             assert_eq!(
                 sign_in_redirect(&world, &provider, claims).await,
@@ -367,16 +377,16 @@ async fn a_provider_can_be_limited_to_accounts_or_domains() {
 #[tokio::test]
 async fn missing_claims_come_from_user_info() {
     let (world, provider) = start_provider().await;
-    let (okta, bare) =
+    let (okta, without_email) =
         (json!({ "email_verified": null }), json!({ "email": null, "email_verified": null }));
-    let denied = json!({ "email": null, "email_verified": false });
+    let unverified = json!({ "email": null, "email_verified": false });
     for (claims, subject, email, verified, expected) in [
         (&okta, "1", OWNER, true, SIGNED_IN),
-        (&bare, "1", OWNER, true, SIGNED_IN),
-        (&bare, "2", OWNER, true, REFUSED),
-        (&bare, "1", OWNER, false, REFUSED),
+        (&without_email, "1", OWNER, true, SIGNED_IN),
+        (&without_email, "2", OWNER, true, REFUSED),
+        (&without_email, "1", OWNER, false, REFUSED),
         (&okta, "1", ADMIN, true, REFUSED),
-        (&denied, "1", OWNER, true, REFUSED),
+        (&unverified, "1", OWNER, true, REFUSED),
     ] {
         let user_info = json!({ "sub": subject, "email": email, "email_verified": verified });
         provider.lock().unwrap().user_info = user_info.clone();

@@ -18,8 +18,8 @@ async fn put(world: &World, sid: &str, document: &Value) -> HttpResponse {
 async fn set_as_operator(world: &World, sid: &str, field: &str, value: Value) {
     let (path, operator) =
         (format!("/api/v1/accounts/{sid}"), format!("Bearer {}", world.operator_token()));
-    let got = world.request(Method::GET, &path, &operator, Value::Null).await;
-    let mut document = got.body["document"].clone();
+    let response = world.request(Method::GET, &path, &operator, Value::Null).await;
+    let mut document = response.body["document"].clone();
     document[field] = value;
     let changed = world.request(Method::PUT, &path, &operator, document).await;
     assert_eq!(changed.status, StatusCode::OK, "{}", changed.text);
@@ -47,8 +47,10 @@ async fn only_the_operator_lifts_a_suspension() {
 async fn suspending_an_account_suspends_its_sub_accounts() {
     let world = World::open().await;
     let created = put(&world, "part", &json!({ "sid": "part" })).await;
-    let own = basic("part", created.body["minted"][0]["secret"].as_str().unwrap());
-    let read = async || world.request(Method::GET, "/api/v1/applications", &own, Value::Null).await;
+    let authorization = basic("part", created.body["minted"][0]["secret"].as_str().unwrap());
+    let read = async || {
+        world.request(Method::GET, "/api/v1/applications", &authorization, Value::Null).await
+    };
     assert_eq!(read().await.status, StatusCode::OK);
     set_as_operator(&world, ACCOUNT, "status", json!("suspended")).await;
     assert_eq!(read().await.body["code"], "account_suspended");
@@ -73,7 +75,7 @@ async fn no_limit_of_a_sub_account_is_above_that_of_its_account() {
     let document = json!({ "sid": "part", "limits": { "max_calls": 3 } });
     let created = put(&world, "part", &document).await;
     assert_eq!(created.status, StatusCode::CREATED, "{}", created.text);
-    let in_force = || {
+    let effective_limits = || {
         let directory = world.app.directory();
         let sub_account = directory.account(&AccountId::new("part")).unwrap();
         (
@@ -83,7 +85,11 @@ async fn no_limit_of_a_sub_account_is_above_that_of_its_account() {
             sub_account.callee_caps.a_day,
         )
     };
-    assert_eq!(in_force(), (Some(3), Some(5), 20, Some(2)), "what it does not say is inherited");
+    assert_eq!(
+        effective_limits(),
+        (Some(3), Some(5), 20, Some(2)),
+        "what it does not say is inherited"
+    );
     set_as_operator(&world, ACCOUNT, "limits", json!({ "max_calls": 1 })).await;
-    assert_eq!(in_force().0, Some(1));
+    assert_eq!(effective_limits().0, Some(1));
 }

@@ -1,4 +1,4 @@
-//! Which callers may act as an agent through the REST API.
+//! Which clients may act as an agent through the REST API.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};

@@ -15,8 +15,8 @@ fn flow(name: &str, step: Value) -> Value {
 
 async fn save(world: &World, document: Value) {
     let path = format!("flows/{}", document["name"].as_str().unwrap());
-    let got = send(world, Method::PUT, &path, document).await;
-    assert!(got.status.is_success(), "{}", got.text);
+    let response = send(world, Method::PUT, &path, document).await;
+    assert!(response.status.is_success(), "{}", response.text);
 }
 
 fn column(rows: &Value, name: &str) -> Value {
@@ -63,13 +63,13 @@ async fn validation_lists_every_problem_and_saves_nothing() {
         "a": { "transfer": { "to": { "flow": "g" }, "otherwise": "gone" } },
         "b": { "queue": { "queue": "unknown" } },
     });
-    let found = problems(&draft).await;
+    let reported_problems = problems(&draft).await;
     assert_eq!(
-        column(&found, "field"),
+        column(&reported_problems, "field"),
         json!(["steps.a.transfer.otherwise", "steps.b", "steps.b.queue.queue", "steps.a"])
     );
     assert_eq!(
-        found[3]["message"],
+        reported_problems[3]["message"],
         "routing loop with no wait or input: flow f (step a) → flow g (step a) → flow f"
     );
 
@@ -82,7 +82,7 @@ async fn validation_lists_every_problem_and_saves_nothing() {
 async fn a_draft_is_simulated_through_stored_flows_and_queues() {
     let world = World::open().await;
     crate::api::tests::config::resources::create_examples(&world).await;
-    let (open, closed) = ("2027-01-04T10:00:00+08:00", "2027-01-04T22:00:00+08:00");
+    let (open_time, closed_time) = ("2027-01-04T10:00:00+08:00", "2027-01-04T22:00:00+08:00");
     let simulate = async |step: Value, at: &str, inputs: Value| {
         let body = json!({ "document": flow("draft", step), "at": at, "inputs": inputs });
         send(&world, Method::POST, "flow-simulations", body).await.body
@@ -96,18 +96,26 @@ async fn a_draft_is_simulated_through_stored_flows_and_queues() {
         (json!([{ "keys": "1" }, { "fail": "late" }]), "transfer", Some("13800100002")),
         (json!([{ "keys": "1" }, { "fail": "full" }]), "ended", None),
     ] {
-        let got = simulate(main(), open, inputs).await;
-        assert_eq!((got["state"].as_str(), got["target"].as_str()), (Some(state), target), "{got}");
+        let response = simulate(main(), open_time, inputs).await;
+        assert_eq!(
+            (response["state"].as_str(), response["target"].as_str()),
+            (Some(state), target),
+            "{response}"
+        );
     }
     for input in [json!({}), json!({ "keys": "x" }), json!({ "reply": {} })] {
-        assert_eq!(simulate(main(), open, json!([input])).await["field"], "inputs[0]");
+        assert_eq!(simulate(main(), open_time, json!([input])).await["field"], "inputs[0]");
     }
 
-    let got = simulate(json!({ "queue": { "queue": "support" } }), closed, json!([])).await;
-    assert_eq!(column(&got["events"], "type"), json!(["step", "queue", "queue_left", "hang_up"]));
-    assert_eq!(got["events"][2]["detail"], "closed");
+    let response =
+        simulate(json!({ "queue": { "queue": "support" } }), closed_time, json!([])).await;
+    assert_eq!(
+        column(&response["events"], "type"),
+        json!(["step", "queue", "queue_left", "hang_up"])
+    );
+    assert_eq!(response["events"][2]["detail"], "closed");
 
-    let endless = json!({ "queue": { "queue": "support", "otherwise": "a" } });
-    let got = simulate(endless, closed, json!([])).await;
-    assert!(got["state"] == "ended" && got.to_string().contains("20 hops"), "{got}");
+    let looping_step = json!({ "queue": { "queue": "support", "otherwise": "a" } });
+    let response = simulate(looping_step, closed_time, json!([])).await;
+    assert!(response["state"] == "ended" && response.to_string().contains("20 hops"), "{response}");
 }

@@ -4,23 +4,23 @@ use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_app::cdrs::exports::{ExportPace, write_due};
 use yunling_app::conversations;
-use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
+use yunling_app::conversations::finish::{ConversationDetails, LegRecord};
 use yunling_domain::centre::PhoneType;
 use yunling_domain::centre::acd::Activity;
-use yunling_domain::conversation::centre::{LegInfo, LegRole, Visit};
+use yunling_domain::conversation::centre::{LegInfo, LegRole, QueueVisit};
 use yunling_domain::conversation::{ByeType, EndedBy, Ending, Party, Summary};
 use yunling_domain::{
     AccountId, ApplicationId, CallId, ConversationId, Fault, Micros, RecordingId, RequestId,
 };
-use yunling_store::attempts::{self, AttemptLane, NewAttempt};
+use yunling_store::attempts::{self, DialPriority, NewAttempt};
 use yunling_store::cdrs::call_counts;
 use yunling_store::centre::dispositions::{self, AnsweredCall};
-use yunling_store::centre::voicemails::{self, NewVoicemail};
+use yunling_store::centre::voicemails::{self, VoicemailOrigin};
 use yunling_store::centre::{agents, retention, visits};
 use yunling_store::conversations::conversation_starts;
 use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::requests::{self, NewRequest};
-use yunling_store::{Lane, RequestKind, StoreError, TimeRange};
+use yunling_store::{RequestKind, StoreError, TimeRange, WritePriority};
 
 use crate::api::tests::ctc;
 use crate::api::tests::support::world::{ACCOUNT, APPID, TOKEN, World, basic};
@@ -47,9 +47,9 @@ fn leg(n: u16, at: Micros) -> NewAttempt {
         request_id: RequestId::new("RQ1"),
         account: AccountId::new(ACCOUNT),
         application: ApplicationId::new(APPID),
-        lane: AttemptLane::Interactive,
+        priority: DialPriority::Interactive,
         to_number: to.clone(),
-        to_shown: to,
+        to_as_entered: to,
         from_number: (n == 0).then(|| format!("+86{CALLER}")),
         due_at: at,
         deadline_at: at,
@@ -85,7 +85,7 @@ async fn start_inbound_call(world: &World) {
         masked: true,
         created_at: at,
     };
-    let written = world.app.store().writer().write(Lane::Live, move |tx| {
+    let write = world.app.store().writer().write(WritePriority::Live, move |tx| {
         Box::pin(async move {
             requests::insert(tx, &request).await?;
             for n in 0..5 {
@@ -94,7 +94,7 @@ async fn start_inbound_call(world: &World) {
             conversation_starts::insert(tx, &start).await
         })
     });
-    written.await.unwrap();
+    write.await.unwrap();
 }
 
 async fn hang_up(world: &World) {
@@ -106,15 +106,15 @@ async fn hang_up(world: &World) {
     });
     let ending = Ending { bye_type: ByeType::CallerHungUp, by: EndedBy::Caller };
     let summary = Summary::MultiLeg { ending, hangup_reason: "remote_bye" };
-    let facts = ConversationFacts {
+    let details = ConversationDetails {
         is_masked: true,
-        ..ConversationFacts::new(first, summary, legs.collect())
+        ..ConversationDetails::new(first, summary, legs.collect())
     };
-    assert!(conversations::finish(&world.app, &facts, &[]).await.unwrap());
+    assert!(conversations::finish(&world.app, &details, &[]).await.unwrap());
 }
 
 #[tokio::test]
-async fn a_masked_caller_is_shown_and_found_only_with_the_scope() {
+async fn a_masked_caller_is_visible_and_searchable_only_with_the_scope() {
     let world = World::open().await;
     let reader = basic(ACCOUNT, &world.create_key(&["calls:read"]).await.1);
     let check = async |path: &str| {
@@ -155,10 +155,11 @@ async fn an_export_has_the_agents_and_queue_and_masks_the_caller_without_the_sco
     let reader = basic(ACCOUNT, &world.create_key(&["calls:read"]).await.1);
     for (authorization, caller) in [(reader, "139****5678"), (basic(ACCOUNT, TOKEN), CALLER)] {
         let export = json!({ "format": "csv" });
-        let got = world.request(Method::POST, "/api/v1/cdr-exports", &authorization, export).await;
-        assert_eq!(got.status, StatusCode::ACCEPTED, "{}", got.text);
+        let response =
+            world.request(Method::POST, "/api/v1/cdr-exports", &authorization, export).await;
+        assert_eq!(response.status, StatusCode::ACCEPTED, "{}", response.text);
         write_due(&world.app, &ExportPace::default()).await.unwrap();
-        let path = format!("/api/v1/cdr-exports/{}/file", got.body["id"].as_str().unwrap());
+        let path = format!("/api/v1/cdr-exports/{}/file", response.body["id"].as_str().unwrap());
         let file = world.request(Method::GET, &path, &authorization, Value::Null).await.text;
 
         let rows: Vec<Vec<&str>> = file.lines().map(|line| line.split(',').collect()).collect();
@@ -187,8 +188,8 @@ async fn a_call_that_rang_several_agents_is_one_answered_call() {
         ("agent=1004", 1, 1),
     ] {
         for (list, count) in [("cdrs", records), ("calls", legs)] {
-            let got = world.get(&format!("/api/v1/{list}?{query}")).await;
-            assert_eq!(got.body[list].as_array().map(Vec::len), Some(count), "{list}?{query}");
+            let response = world.get(&format!("/api/v1/{list}?{query}")).await;
+            assert_eq!(response.body[list].as_array().map(Vec::len), Some(count), "{list}?{query}");
         }
     }
     let timeline = world.get("/api/v1/conversations/CV1/timeline").await.body;
@@ -206,17 +207,17 @@ async fn a_call_that_rang_several_agents_is_one_answered_call() {
     assert_eq!((overview.status, overview.text.contains("CV1")), (StatusCode::OK, false));
 
     assert_eq!(world.get(&ctc::path()).await.body["conversations"], json!([]));
-    let got = world.get(&format!("{}/CV1", ctc::path())).await;
-    assert!(got.text.contains("not found"), "{}", got.text);
+    let response = world.get(&format!("{}/CV1", ctc::path())).await;
+    assert!(response.text.contains("not found"), "{}", response.text);
 }
 
 #[tokio::test]
 async fn retention_purges_old_history_and_keeps_current_agent_state() {
     let world = World::open().await;
-    let purged = world.app.store().writer().write(Lane::Live, |tx| {
+    let purged = world.app.store().writer().write(WritePriority::Live, |tx| {
         Box::pin(async move {
             let (account, conversation) = (AccountId::new(ACCOUNT), ConversationId::new("CV1"));
-            let visit = Visit {
+            let queue_visit = QueueVisit {
                 number: 0,
                 queue: "sales".into(),
                 entered_at: Micros(5),
@@ -226,14 +227,17 @@ async fn retention_purges_old_history_and_keeps_current_agent_state() {
                 agent: None,
                 talk_ms: 0,
                 hold_ms: 0,
-                shares: Vec::new(),
+                agent_times: Vec::new(),
             };
-            visits::put(tx, &account, &conversation, &visit).await?;
+            visits::put(tx, &account, &conversation, &queue_visit).await?;
             visits::add_wrap_up(tx, &account, (&conversation, 0), "1001", 1).await?;
-            let call =
-                AnsweredCall { conversation: conversation.clone(), visit: None, at: Micros(5) };
+            let call = AnsweredCall {
+                conversation: conversation.clone(),
+                queue_visit: None,
+                at: Micros(5),
+            };
             dispositions::set(tx, &account, "1001", &call, "Solved").await?;
-            let voicemail = NewVoicemail {
+            let voicemail = VoicemailOrigin {
                 conversation,
                 caller: CALLER.into(),
                 called: "01080001001".into(),

@@ -2,11 +2,11 @@
 
 use serde_json::{Value, json};
 use yunling_domain::centre::acd::{Activity, Exit};
-use yunling_domain::conversation::centre::{Share, Visit};
+use yunling_domain::conversation::centre::{AgentTimes, QueueVisit};
 use yunling_domain::{AccountId, ConversationId, Micros};
 use yunling_store::centre::dispositions::{self, AnsweredCall};
 use yunling_store::centre::{agents, visits};
-use yunling_store::{ConnectionTrait as _, Lane, StoreError};
+use yunling_store::{ConnectionTrait as _, StoreError, WritePriority};
 
 use crate::api::tests::support::world::{ACCOUNT, OTHER, OTHER_TOKEN, World, basic};
 
@@ -17,8 +17,8 @@ fn minute(minutes: i64) -> Micros {
     Micros(1_735_747_200_000_000).plus_ms(minutes * 60_000)
 }
 
-fn share(agent: &str, talk_ms: i64, hold_ms: i64) -> Share {
-    Share { agent: agent.into(), talk_ms, hold_ms }
+fn agent_times(agent: &str, talk_ms: i64, hold_ms: i64) -> AgentTimes {
+    AgentTimes { agent: agent.into(), talk_ms, hold_ms }
 }
 
 async fn busy_day() -> World {
@@ -41,11 +41,11 @@ async fn busy_day() -> World {
         (3, Activity::SignedOff),
         (1_437, Activity::Paused),
     ];
-    let written = world.app.store().writer().write(Lane::Live, move |tx| {
+    let write = world.app.store().writer().write(WritePriority::Live, move |tx| {
         Box::pin(async move {
             let (account, conversation) = (AccountId::new(ACCOUNT), ConversationId::new("CV1"));
             for (number, (at, exit, wait_ms)) in (0..).zip(rows) {
-                let visit = Visit {
+                let visit = QueueVisit {
                     number,
                     queue: "support".into(),
                     entered_at: minute(at),
@@ -55,15 +55,18 @@ async fn busy_day() -> World {
                     agent: Some("1001".into()),
                     talk_ms: 50_000,
                     hold_ms: 5_000,
-                    shares: Vec::from_iter(
-                        (exit == Some(Exit::Answered)).then(|| share("1001", 50_000, 5_000)),
+                    agent_times: Vec::from_iter(
+                        (exit == Some(Exit::Answered)).then(|| agent_times("1001", 50_000, 5_000)),
                     ),
                 };
                 visits::put(tx, &account, &conversation, &visit).await?;
             }
             visits::add_wrap_up(tx, &account, (&conversation, 0), "1001", 10_000).await?;
-            let call =
-                AnsweredCall { conversation, visit: Some(("support".into(), 0)), at: minute(0) };
+            let call = AnsweredCall {
+                conversation,
+                queue_visit: Some(("support".into(), 0)),
+                at: minute(0),
+            };
             dispositions::set(tx, &account, "1001", &call, "=Solved").await?;
             for (at, activity) in periods {
                 agents::start_period(tx, &account, "1001", activity, None, minute(at)).await?;
@@ -71,7 +74,7 @@ async fn busy_day() -> World {
             Ok::<_, StoreError>(())
         })
     });
-    written.await.unwrap();
+    write.await.unwrap();
     world
 }
 
@@ -87,9 +90,10 @@ async fn queue_metrics_follow_their_definitions_in_the_accounts_zone() {
     for (interval, count, last_level) in
         [("half_hour", 3, Value::Null), ("hour", 2, Value::Null), ("day", 1, json!(0.25))]
     {
-        let got = world.get(&format!("/api/v1/reports/queues?{DAY}&interval={interval}")).await;
-        assert_eq!(got.body["total"], total, "{}", got.text);
-        let queue = &got.body["queues"][0];
+        let response =
+            world.get(&format!("/api/v1/reports/queues?{DAY}&interval={interval}")).await;
+        assert_eq!(response.body["total"], total, "{}", response.text);
+        let queue = &response.body["queues"][0];
         assert_eq!(queue["intervals"].as_array().unwrap().len(), count);
         assert_eq!(queue["intervals"][0]["start"], "2025-01-02T00:00:00.000000+08:00");
         assert_eq!(queue["intervals"][count - 1]["metrics"].get("serviceLevel"), Some(&last_level));
@@ -116,10 +120,10 @@ async fn queue_metrics_follow_their_definitions_in_the_accounts_zone() {
 
     for report in ["queues", "agents"] {
         let path = format!("/api/v1/reports/{report}?{DAY}");
-        let got = world
+        let response = world
             .request(poem::http::Method::GET, &path, &basic(OTHER, OTHER_TOKEN), Value::Null)
             .await;
-        assert_eq!(got.body[report], json!([]), "another account sees nothing");
+        assert_eq!(response.body[report], json!([]), "another account sees nothing");
     }
 }
 
@@ -136,15 +140,15 @@ async fn agent_time_is_clipped_to_the_range_and_a_withdrawn_offer_is_no_miss() {
             "UPDATE \"call\" SET agent = '1001', started_at = {}, {leg} WHERE agent IS NULL",
             minute(1).0
         );
-        let written = world.app.store().writer().write(Lane::Live, move |tx| {
+        let write = world.app.store().writer().write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 tx.execute_unprepared(&sql).await.map(drop).map_err(StoreError::from)
             })
         });
-        written.await.unwrap();
+        write.await.unwrap();
     }
-    let got = world.get(&format!("/api/v1/reports/agents?{DAY}")).await;
-    assert_eq!(got.body["agents"][0]["activityMs"]["paused"], 180_000, "{}", got.text);
+    let response = world.get(&format!("/api/v1/reports/agents?{DAY}")).await;
+    assert_eq!(response.body["agents"][0]["activityMs"]["paused"], 180_000, "{}", response.text);
     let csv = world.get(&format!("/api/v1/reports/agents.csv?{DAY}")).await.text;
     assert!(csv.ends_with(",1,1,2,100000,10000,10000,60000,60000,180000,0,120000,0\r\n"), "{csv}");
 
@@ -163,12 +167,12 @@ async fn agent_time_is_clipped_to_the_range_and_a_withdrawn_offer_is_no_miss() {
 }
 
 #[tokio::test]
-async fn agents_are_charged_their_own_part_of_a_visit() {
+async fn agents_are_credited_their_own_part_of_a_queue_visit() {
     let world = World::open().await;
-    let written = world.app.store().writer().write(Lane::Live, move |tx| {
+    let write = world.app.store().writer().write(WritePriority::Live, move |tx| {
         Box::pin(async move {
             let (account, id) = (AccountId::new(ACCOUNT), ConversationId::new("CV1"));
-            let visit = |number, agent: &str, shares: Vec<Share>| Visit {
+            let visit = |number, agent: &str, per_agent_times: Vec<AgentTimes>| QueueVisit {
                 number,
                 queue: "support".into(),
                 entered_at: minute(0),
@@ -176,24 +180,25 @@ async fn agents_are_charged_their_own_part_of_a_visit() {
                 wait_ms: 0,
                 within_s: 20,
                 agent: Some(agent.into()),
-                talk_ms: shares.iter().map(|share| share.talk_ms).sum(),
-                hold_ms: shares.iter().map(|share| share.hold_ms).sum(),
-                shares,
+                talk_ms: per_agent_times.iter().map(|times| times.talk_ms).sum(),
+                hold_ms: per_agent_times.iter().map(|times| times.hold_ms).sum(),
+                agent_times: per_agent_times,
             };
             visits::put(tx, &account, &id, &visit(0, "1001", Vec::new())).await?;
             visits::put(tx, &account, &id, &visit(1, "1004", Vec::new())).await?;
-            // 1002 wraps up before their share is stored. 1003 was only consulted.
+            // 1002 wraps up before their talk and hold times are stored. 1003 was only consulted.
             for agent in ["1001", "1002", "1003"] {
                 visits::add_wrap_up(tx, &account, (&id, 0), agent, 1_000).await?;
             }
             for talk_ms in [3_000, 6_000] {
-                let shares = vec![share("1001", 2_000, 500), share("1002", talk_ms, 0)];
-                visits::put(tx, &account, &id, &visit(0, "1001", shares)).await?;
+                let per_agent_times =
+                    vec![agent_times("1001", 2_000, 500), agent_times("1002", talk_ms, 0)];
+                visits::put(tx, &account, &id, &visit(0, "1001", per_agent_times)).await?;
             }
             Ok::<_, StoreError>(())
         })
     });
-    written.await.unwrap();
+    write.await.unwrap();
     let csv = world.get(&format!("/api/v1/reports/agents.csv?{DAY}")).await.text;
     let rows: Vec<_> =
         csv.lines().skip(1).filter_map(|row| row.strip_suffix(",0,0,0,0,0")).collect();

@@ -4,7 +4,7 @@ use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_app::recordings::{self, RecordingTarget};
 use yunling_domain::{AccountId, ApplicationId, ConversationId};
-use yunling_store::centre::voicemails::{self, NewVoicemail};
+use yunling_store::centre::voicemails::{self, VoicemailOrigin};
 use yunling_store::conversations::recordings::RecordingLocation;
 
 use crate::api::tests::support::world::{ACCOUNT, APPID, TOKEN, World, basic};
@@ -16,7 +16,7 @@ const INBOX: &str = "/api/v1/voicemails";
 pub(crate) async fn leave_voicemail(world: &World) -> RecordingTarget {
     let (account, application) = (AccountId::new(ACCOUNT), ApplicationId::new(APPID));
     let conversation = ConversationId::new("CV2");
-    let new = NewVoicemail {
+    let new = VoicemailOrigin {
         conversation: conversation.clone(),
         caller: CALLER.into(),
         called: "01080002000".into(),
@@ -24,20 +24,20 @@ pub(crate) async fn leave_voicemail(world: &World) -> RecordingTarget {
         step: "message".into(),
         is_masked: true,
     };
-    let location = recordings::begin(&world.app, &account, &application, &conversation, Some(new))
+    let target = recordings::begin(&world.app, &account, &application, &conversation, Some(new))
         .await
         .unwrap();
-    std::fs::write(&location.file, vec![0; 32_044]).unwrap();
-    assert!(!world.get(INBOX).await.text.contains(location.recording.as_str()), "not playable yet");
+    std::fs::write(&target.file, vec![0; 32_044]).unwrap();
+    assert!(!world.get(INBOX).await.text.contains(target.recording.as_str()), "not playable yet");
     recordings::recover_after_crash(&world.app, &world.app.settings().node.0.to_string(), &[])
         .await
         .unwrap();
-    location
+    target
 }
 
 #[tokio::test]
 async fn messages_are_paged_marked_deleted_and_expired() {
-    let (world, token) = (World::open().await, basic(ACCOUNT, TOKEN));
+    let (world, authorization) = (World::open().await, basic(ACCOUNT, TOKEN));
     let (older, newer) = (leave_voicemail(&world).await, leave_voicemail(&world).await);
     let first = world.get(&format!("{INBOX}?limit=1")).await.body;
     assert_eq!(first["unheard"], 2);
@@ -50,15 +50,19 @@ async fn messages_are_paged_marked_deleted_and_expired() {
 
     let path = format!("{INBOX}/{}", newer.recording);
     for (heard, unheard) in [(true, 1), (false, 2)] {
-        let got = world.request(Method::PUT, &path, &token, json!({ "heard": heard })).await;
-        assert_eq!(got.body["heardAt"].is_string(), heard, "{}", got.text);
+        let response =
+            world.request(Method::PUT, &path, &authorization, json!({ "heard": heard })).await;
+        assert_eq!(response.body["heardAt"].is_string(), heard, "{}", response.text);
         let page = world.get(&format!("{INBOX}?unheard=true")).await.body;
         assert_eq!(page["voicemails"].as_array().unwrap().len(), unheard);
         assert_eq!(page["unheard"], unheard);
     }
 
     for status in [StatusCode::NO_CONTENT, StatusCode::NOT_FOUND] {
-        assert_eq!(world.request(Method::DELETE, &path, &token, Value::Null).await.status, status);
+        assert_eq!(
+            world.request(Method::DELETE, &path, &authorization, Value::Null).await.status,
+            status
+        );
     }
     assert!(!newer.file.exists());
     assert!(world.get("/api/v1/audit").await.text.contains("voicemail.delete"));
@@ -75,7 +79,7 @@ async fn messages_are_paged_marked_deleted_and_expired() {
 async fn a_masked_caller_is_hidden_in_the_callback_and_without_the_scope() {
     let world = World::open().await;
     let application = json!({ "sid": APPID, "recording_url": "http://127.0.0.1:9000/recordings" });
-    let got = world
+    let response = world
         .request(
             Method::PUT,
             &format!("/api/v1/applications/{APPID}"),
@@ -83,14 +87,18 @@ async fn a_masked_caller_is_hidden_in_the_callback_and_without_the_scope() {
             application,
         )
         .await;
-    assert_eq!(got.status, StatusCode::OK, "{}", got.text);
+    assert_eq!(response.status, StatusCode::OK, "{}", response.text);
     let id = leave_voicemail(&world).await.recording;
-    let masked = yunling_domain::numbers::masked(CALLER);
+    let masked_caller = yunling_domain::numbers::masked(CALLER);
 
     let callback = world.get(&format!("/api/v1/callback-deliveries/msg_{id}_voicemail")).await.text;
-    assert!(callback.contains("voicemail.received") && callback.contains(&masked), "{callback}");
+    assert!(
+        callback.contains("voicemail.received") && callback.contains(&masked_caller),
+        "{callback}"
+    );
     let (_, key) = world.create_key(&["recordings:read"]).await;
-    let limited = world.request(Method::GET, INBOX, &basic(ACCOUNT, &key), Value::Null).await;
-    assert_eq!(limited.body["voicemails"][0]["caller"], masked);
+    let limited_response =
+        world.request(Method::GET, INBOX, &basic(ACCOUNT, &key), Value::Null).await;
+    assert_eq!(limited_response.body["voicemails"][0]["caller"], masked_caller);
     assert_eq!(world.get(INBOX).await.body["voicemails"][0]["caller"], CALLER);
 }

@@ -16,9 +16,9 @@ fn path(rest: &str) -> String {
 
 async fn put(world: &World, rest: &str, headers: &[(&str, &str)], file: &[u8]) -> HttpResponse {
     let authorization = basic(ACCOUNT, TOKEN);
-    let mut all = vec![("authorization", authorization.as_bytes())];
-    all.extend(headers.iter().map(|(name, value)| (*name, value.as_bytes())));
-    world.send(Method::PUT, &path(rest), &all, file.to_vec()).await
+    let mut all_headers = vec![("authorization", authorization.as_bytes())];
+    all_headers.extend(headers.iter().map(|(name, value)| (*name, value.as_bytes())));
+    world.send(Method::PUT, &path(rest), &all_headers, file.to_vec()).await
 }
 
 async fn delete(world: &World, name: &str) -> HttpResponse {
@@ -43,8 +43,8 @@ async fn media_is_uploaded_read_previewed_replaced_and_deleted() {
     ] {
         assert_eq!(created.body[name], value, "{name}");
     }
-    let after = created.body["loudness"]["afterLufs"].as_f64().unwrap();
-    assert!((after + 20.0).abs() < 0.6, "{after}");
+    let after_lufs = created.body["loudness"]["afterLufs"].as_f64().unwrap();
+    assert!((after_lufs + 20.0).abs() < 0.6, "{after_lufs}");
     assert_eq!(created.body["warnings"][0]["code"], "mixed_to_mono");
     assert_eq!(world.get(&path("/hello.mp3")).await.body, created.body);
 
@@ -57,8 +57,8 @@ async fn media_is_uploaded_read_previewed_replaced_and_deleted() {
         let header = [("authorization", authorization.as_bytes())];
         world.get_bytes(&path(rest), &header).await
     };
-    let (kind, wav) = get("/hello.mp3/preview.wav").await;
-    assert_eq!(kind, "audio/wav");
+    let (content_type, wav) = get("/hello.mp3/preview.wav").await;
+    assert_eq!(content_type, "audio/wav");
     let reader = hound::WavReader::new(&wav[..]).unwrap();
     assert_eq!((reader.spec().sample_rate, reader.spec().channels), (8_000, 1));
     assert_eq!(reader.duration().div_ceil(8), created.body["lengthMs"].as_u64().unwrap() as u32);
@@ -92,8 +92,8 @@ async fn a_library_is_read_page_by_page() {
     let world = World::open().await;
     for name in ["提示音.mp3", "b.mp3"] {
         let name = url::form_urlencoded::byte_serialize(name.as_bytes()).collect::<String>();
-        let got = put(&world, &format!("/{name}"), &[], MP3).await;
-        assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
+        let response = put(&world, &format!("/{name}"), &[], MP3).await;
+        assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
     }
     let (mut names, mut next) = (Vec::new(), String::new());
     loop {
@@ -112,25 +112,26 @@ async fn a_library_is_read_page_by_page() {
 #[tokio::test]
 async fn invalid_upload_is_rejected_with_field_and_detail() {
     let world = World::open().await;
-    let large = vec![0_u8; 20 * 1024 * 1024 + 1];
+    let oversized_file = vec![0_u8; 20 * 1024 * 1024 + 1];
     let cases: [(&str, &[(&str, &str)], &[u8], u16, &str, &str); 7] = [
         ("/x.opus", &[], OPUS, 422, "body", "the file is Opus in Ogg: expected WAV"),
         ("/x.wav", &[], b"", 422, "body", "0 bytes"),
         ("/x.mp3", &[], &MP3[..MP3.len() / 2], 422, "body", "truncated"),
-        ("/x.wav", &[], &large, 413, "body", "at most 20971520 bytes"),
+        ("/x.wav", &[], &oversized_file, 413, "body", "at most 20971520 bytes"),
         ("/a%5Cb.wav", &[], MP3, 400, "mediaName", "without slashes"),
         ("/x.wav", &[("if-match", "yes")], MP3, 400, "If-Match", "ETag"),
         ("/x.wav", &[("if-match", "\"1\"")], MP3, 409, "If-Match", "found none"),
     ];
     for (rest, headers, file, status, field, detail) in cases {
-        let got = put(&world, rest, headers, file).await;
-        assert_eq!(got.status.as_u16(), status, "{rest} {detail}: {}", got.text);
-        assert_eq!(got.body["field"], field, "{}", got.text);
-        assert!(got.body["detail"].as_str().unwrap().contains(detail), "{}", got.text);
+        let response = put(&world, rest, headers, file).await;
+        assert_eq!(response.status.as_u16(), status, "{rest} {detail}: {}", response.text);
+        assert_eq!(response.body["field"], field, "{}", response.text);
+        assert!(response.body["detail"].as_str().unwrap().contains(detail), "{}", response.text);
     }
-    let foreign = basic(OTHER, OTHER_TOKEN);
-    let got = world.request(Method::GET, &path("/prompt1.wav"), &foreign, Value::Null).await;
-    assert_eq!(got.status, StatusCode::NOT_FOUND);
+    let other_authorization = basic(OTHER, OTHER_TOKEN);
+    let response =
+        world.request(Method::GET, &path("/prompt1.wav"), &other_authorization, Value::Null).await;
+    assert_eq!(response.status, StatusCode::NOT_FOUND);
 }
 
 #[tokio::test]
@@ -152,17 +153,17 @@ async fn media_in_use_cannot_be_deleted() {
     let world = World::open().await;
     assert_eq!(put(&world, "/own.mp3", &[], MP3).await.status, StatusCode::CREATED);
     let contents = json!([{ "type": "voice", "content": "own.mp3" }]);
-    let sent = world.send_notice(&sample_with(&json!({ "contents": contents }))).await;
+    let notice_response = world.send_notice(&sample_with(&json!({ "contents": contents }))).await;
     let refused = delete(&world, "/own.mp3").await;
     assert_eq!(
         (refused.status, &refused.body["code"]),
         (StatusCode::CONFLICT, &json!("media_in_use"))
     );
-    let request = sent.body["requestid"].as_str().unwrap();
+    let request = notice_response.body["requestid"].as_str().unwrap();
     assert!(refused.body["detail"].as_str().unwrap().contains(request), "{}", refused.text);
 
     // The file is in use until the request's last call ends.
-    let attempt = world.attempt(sent.body["callid"].as_str().unwrap()).await;
+    let attempt = world.attempt(notice_response.body["callid"].as_str().unwrap()).await;
     world.finish(attempt).await;
     assert_eq!(world.queued_calls().await, 0);
     assert_eq!(delete(&world, "/own.mp3").await.status, StatusCode::NO_CONTENT);

@@ -2,7 +2,7 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::config::resources;
 use yunling_store::config::resources::NewResource;
 
@@ -26,7 +26,7 @@ async fn insert_resources(world: &World, documents: Vec<(&'static str, String, V
     for rows in rows.chunks(100) {
         let rows = rows.to_vec();
         let writer = world.app.store().writer();
-        let written = writer.write(Lane::Live, move |tx| {
+        let write = writer.write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 for row in &rows {
                     resources::upsert(tx, row, None, now).await?;
@@ -34,7 +34,7 @@ async fn insert_resources(world: &World, documents: Vec<(&'static str, String, V
                 Ok(())
             })
         });
-        written.await.unwrap();
+        write.await.unwrap();
     }
     world.app.reload().await.unwrap();
 }
@@ -52,19 +52,24 @@ async fn account_is_limited_to_1000_resources_per_kind_and_100_sub_accounts() {
         .map(|name| ("media", format!("{APPID}/{name}"), json!({ "name": name, "sha256": "00" })));
     insert_resources(&world, queues.chain(sub_accounts).chain(media).collect()).await;
 
-    let own = basic(ACCOUNT, TOKEN);
+    let account_auth = basic(ACCOUNT, TOKEN);
     for (path, field) in [("/api/v1/queues", "name"), ("/api/v1/sub-accounts", "sid")] {
         let put = async |name: &str, authorization: &str| {
             let (path, document) = (format!("{path}/{name}"), json!({ field: name }));
             world.request(Method::PUT, &path, authorization, document).await
         };
-        let last = put("last", &own).await;
+        let last = put("last", &account_auth).await;
         assert_eq!(last.status, StatusCode::CREATED, "{}", last.text);
-        let refused = put("more", &own).await;
+        let refused = put("more", &account_auth).await;
         assert_eq!(refused.body["code"], "conflict", "{}", refused.text);
         assert!(refused.text.contains("has reached its limit"), "{}", refused.text);
-        assert_eq!(put("last", &own).await.status, StatusCode::OK, "what is there can be changed");
+        assert_eq!(
+            put("last", &account_auth).await.status,
+            StatusCode::OK,
+            "what is there can be changed"
+        );
     }
-    let refused = world.upload(&format!("/api/v1/applications/{APPID}/media/more.wav"), &own).await;
+    let refused =
+        world.upload(&format!("/api/v1/applications/{APPID}/media/more.wav"), &account_auth).await;
     assert_eq!(refused.body["code"], "conflict", "{}", refused.text);
 }

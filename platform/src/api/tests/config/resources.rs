@@ -27,9 +27,9 @@ async fn send(
     body: &str,
 ) -> HttpResponse {
     let authorization = basic(ACCOUNT, TOKEN);
-    let mut all = vec![("authorization", authorization.as_bytes())];
-    all.extend(headers.iter().map(|(name, value)| (*name, value.as_bytes())));
-    world.send(method, path, &all, body.as_bytes().to_vec()).await
+    let mut all_headers = vec![("authorization", authorization.as_bytes())];
+    all_headers.extend(headers.iter().map(|(name, value)| (*name, value.as_bytes())));
+    world.send(method, path, &all_headers, body.as_bytes().to_vec()).await
 }
 
 async fn put(world: &World, path: &str, document: &Value) -> HttpResponse {
@@ -56,7 +56,7 @@ pub(crate) async fn create_sub_account(world: &World) {
     assert_eq!(created.status, StatusCode::CREATED, "{}", created.text);
 }
 
-/// Deletes a resource that is lent to the account, as the operator.
+/// Deletes a resource that the operator assigns to the account, as the operator.
 pub(crate) async fn delete_as_operator(world: &World, kind: ResourceKind, key: &str) {
     let operator =
         Operator::authenticated("test").in_account::<WriteSettings>(AccountId::new(ACCOUNT));
@@ -76,24 +76,28 @@ async fn every_resource_round_trips_as_json_and_yaml() {
     create_examples(&world).await;
     for (kind, path, key, document) in account_examples() {
         let resource_path = format!("{path}/{key}");
-        let got = world.get(&resource_path).await;
-        assert_eq!(got.status, StatusCode::OK, "{resource_path}: {}", got.text);
+        let response = world.get(&resource_path).await;
+        assert_eq!(response.status, StatusCode::OK, "{resource_path}: {}", response.text);
         assert_eq!(
-            (&got.body["key"], &got.body["document"]),
+            (&response.body["key"], &response.body["document"]),
             (&json!(key), &document),
             "{resource_path}"
         );
-        let version = got.body["version"].as_i64().unwrap();
-        assert_eq!(got.header("etag").unwrap(), format!("\"{version}\""));
+        let version = response.body["version"].as_i64().unwrap();
+        assert_eq!(response.header("etag").unwrap(), format!("\"{version}\""));
 
-        let same = put(&world, &resource_path, &got.body["document"]).await;
+        let unchanged = put(&world, &resource_path, &response.body["document"]).await;
         assert_eq!(
-            (same.status, &same.body["resource"]),
-            (StatusCode::OK, &got.body),
+            (unchanged.status, &unchanged.body["resource"]),
+            (StatusCode::OK, &response.body),
             "{resource_path}"
         );
         let page = world.get(path).await;
-        assert!(page.body["resources"].as_array().unwrap().contains(&got.body), "{}", page.text);
+        assert!(
+            page.body["resources"].as_array().unwrap().contains(&response.body),
+            "{}",
+            page.text
+        );
 
         let yaml = send(&world, Method::GET, &resource_path, &[("accept", YAML)], "").await;
         assert!(yaml.text.starts_with(&format!("# {kind}, version {version}, managed by ")));
@@ -105,7 +109,7 @@ async fn every_resource_round_trips_as_json_and_yaml() {
         );
         let again =
             send(&world, Method::PUT, &resource_path, &[("content-type", YAML)], &yaml.text).await;
-        assert_eq!(again.body["resource"], got.body, "{resource_path}: {}", again.text);
+        assert_eq!(again.body["resource"], response.body, "{resource_path}: {}", again.text);
     }
 }
 
@@ -118,10 +122,10 @@ async fn resource_is_created_planned_conditionally_updated_and_deleted() {
     assert_eq!((created.status, created.header("etag")), (StatusCode::CREATED, Some("\"1\"")));
     assert_eq!(created.body["resource"]["owner"], "console");
 
-    let longer = json!({ "name": "office", "title": "Office", "hours": [{ "from": "08:00", "to": "18:00" }] });
-    let planned = put(&world, &format!("{path}?plan=true"), &longer).await;
+    let longer_hours = json!({ "name": "office", "title": "Office", "hours": [{ "from": "08:00", "to": "18:00" }] });
+    let planned = put(&world, &format!("{path}?plan=true"), &longer_hours).await;
     let changed = json!([
-        { "path": "hours", "from": document["hours"], "to": longer["hours"] },
+        { "path": "hours", "from": document["hours"], "to": longer_hours["hours"] },
         { "path": "title", "to": "Office" },
     ]);
     assert_eq!(planned.body, json!({ "changes": changed, "problems": [] }));
@@ -132,17 +136,21 @@ async fn resource_is_created_planned_conditionally_updated_and_deleted() {
         ([("if-none-match", "*")], 409, "already_exists"),
         ([("if-match", "office")], 400, "bad_parameter"),
     ] {
-        let refused = send(&world, Method::PUT, path, &headers, &longer.to_string()).await;
+        let refused = send(&world, Method::PUT, path, &headers, &longer_hours.to_string()).await;
         assert_eq!((refused.status.as_u16(), &refused.body["code"]), (status, &json!(code)));
     }
-    let guarded = [("if-match", "\"1\"")];
-    let changed = send(&world, Method::PUT, path, &guarded, &longer.to_string()).await;
+    let if_match = [("if-match", "\"1\"")];
+    let changed = send(&world, Method::PUT, path, &if_match, &longer_hours.to_string()).await;
     assert_eq!((changed.status, changed.header("etag")), (StatusCode::OK, Some("\"2\"")));
-    assert_eq!(send(&world, Method::DELETE, path, &guarded, "").await.status, StatusCode::CONFLICT);
+    assert_eq!(
+        send(&world, Method::DELETE, path, &if_match, "").await.status,
+        StatusCode::CONFLICT
+    );
     assert_eq!(send(&world, Method::DELETE, path, &[], "").await.status, StatusCode::NO_CONTENT);
     assert_eq!(send(&world, Method::DELETE, path, &[], "").await.status, StatusCode::NOT_FOUND);
-    let nothing = send(&world, Method::PUT, path, &[("if-match", "*")], &longer.to_string()).await;
-    assert_eq!(nothing.status, StatusCode::NOT_FOUND);
+    let missing_update =
+        send(&world, Method::PUT, path, &[("if-match", "*")], &longer_hours.to_string()).await;
+    assert_eq!(missing_update.status, StatusCode::NOT_FOUND);
 }
 
 #[tokio::test]
@@ -193,21 +201,26 @@ async fn errors_name_the_field_and_the_yaml_position() {
         ),
     ];
     for (path, document, status, field, detail) in cases {
-        let got = put(&world, path, &document).await;
-        assert_eq!(got.status.as_u16(), status, "{document}: {}", got.text);
-        assert_eq!(got.body["field"].as_str().unwrap_or(""), field, "{}", got.text);
-        assert!(got.body["detail"].as_str().unwrap().contains(detail), "{detail}: {}", got.text);
+        let response = put(&world, path, &document).await;
+        assert_eq!(response.status.as_u16(), status, "{document}: {}", response.text);
+        assert_eq!(response.body["field"].as_str().unwrap_or(""), field, "{}", response.text);
+        assert!(
+            response.body["detail"].as_str().unwrap().contains(detail),
+            "{detail}: {}",
+            response.text
+        );
         assert_eq!(world.get(path).await.status, StatusCode::NOT_FOUND);
     }
     let text = format!(
         "accounts:\n  - sid: {ACCOUNT}\n    existing: true\n    queues: [{{ name: q, ring_s: 1 }}]\n"
     );
-    let got = send(&world, Method::PUT, queue, &[("content-type", YAML)], &text).await;
-    let detail = got.body["detail"].as_str().unwrap();
+    let response = send(&world, Method::PUT, queue, &[("content-type", YAML)], &text).await;
+    let detail = response.body["detail"].as_str().unwrap();
     assert!(detail.starts_with("document.yaml:4:33 accounts[0].queues[0].ring_s: "), "{detail}");
-    let foreign = text.replace(ACCOUNT, "other").replace("ring_s: 1", "ring_s: 10");
-    let got = send(&world, Method::PUT, queue, &[("content-type", YAML)], &foreign).await;
-    assert_eq!(got.status, StatusCode::BAD_REQUEST, "another account's: {}", got.text);
+    let other_account_yaml = text.replace(ACCOUNT, "other").replace("ring_s: 1", "ring_s: 10");
+    let response =
+        send(&world, Method::PUT, queue, &[("content-type", YAML)], &other_account_yaml).await;
+    assert_eq!(response.status, StatusCode::BAD_REQUEST, "another account's: {}", response.text);
 }
 
 #[tokio::test]
@@ -216,27 +229,35 @@ async fn account_cannot_change_operator_settings() {
     create_examples(&world).await;
     let caller_id = "/api/v1/caller-ids/01080001001";
     let stored = world.get(caller_id).await.body["document"].clone();
-    let with = |document: &Value, field: &str, value: Value| {
+    let with_field = |document: &Value, field: &str, value: Value| {
         let mut document = document.clone();
         document[field] = value;
         document
     };
     let application = format!("/api/v1/applications/{APPID}");
-    let own = world.get(&application).await.body["document"].clone();
-    let another = json!({ "number": "01080001009", "trunks": ["carrier-a"] });
+    let application_document = world.get(&application).await.body["document"].clone();
+    let other_caller_id = json!({ "number": "01080001009", "trunks": ["carrier-a"] });
     let cases = [
-        (caller_id, with(&stored, "applications", json!([APPID])), 200),
-        (caller_id, with(&stored, "trunks", json!([])), 403),
-        ("/api/v1/caller-ids/01080001009", another, 403),
-        (&application, with(&own, "destinations", json!(["mobile"])), 200),
-        (&application, with(&own, "destinations", json!(["mobile", "landline"])), 200),
-        (&application, with(&own, "destinations", json!(["mobile", "foreign"])), 403),
+        (caller_id, with_field(&stored, "applications", json!([APPID])), 200),
+        (caller_id, with_field(&stored, "trunks", json!([])), 403),
+        ("/api/v1/caller-ids/01080001009", other_caller_id, 403),
+        (&application, with_field(&application_document, "destinations", json!(["mobile"])), 200),
+        (
+            &application,
+            with_field(&application_document, "destinations", json!(["mobile", "landline"])),
+            200,
+        ),
+        (
+            &application,
+            with_field(&application_document, "destinations", json!(["mobile", "foreign"])),
+            403,
+        ),
     ];
     for (path, document, status) in cases {
-        let got = put(&world, path, &document).await;
-        assert_eq!(got.status.as_u16(), status, "{document}: {}", got.text);
+        let response = put(&world, path, &document).await;
+        assert_eq!(response.status.as_u16(), status, "{document}: {}", response.text);
         if status == 403 {
-            assert_eq!(got.body["code"], "operators_setting", "{}", got.text);
+            assert_eq!(response.body["code"], "operators_setting", "{}", response.text);
         }
     }
     let refused = send(&world, Method::DELETE, caller_id, &[], "").await;
@@ -256,13 +277,13 @@ async fn next_apply_keeps_api_changes() {
     let resource = &changed.body["resource"];
     assert_eq!((&resource["owner"], &resource["secrets"]), (&before["owner"], &before["secrets"]));
 
-    let as_file = |text: &str| {
+    let plan_file = |text: &str| {
         let file = documents::read("tenants.yaml", text, world.folder.path(), &|_| None).unwrap();
         async { apply::plan(&world.app, &[file], PlanOptions::default()).await.unwrap() }
     };
-    assert!(as_file(TENANTS).await.is_empty(), "the file has not changed");
+    assert!(plan_file(TENANTS).await.is_empty(), "the file has not changed");
     let moved = TENANTS.replace("9000/cdr", "9000/moved");
-    assert!(as_file(&moved).await.has_open_conflicts(), "both sides have");
+    assert!(plan_file(&moved).await.has_open_conflicts(), "both sides have");
 
     let refused = send(&world, Method::DELETE, &path, &[], "").await;
     assert!(
@@ -281,40 +302,46 @@ async fn next_apply_keeps_api_changes() {
 #[tokio::test]
 async fn media_document_must_refer_to_the_accounts_own_upload() {
     let world = World::open().await;
-    let at = |appid: &str, name: &str| format!("/api/v1/media-documents/{appid}%2F{name}");
-    let prompt = at(APPID, "prompt1.wav");
-    let shown = world.get(&prompt).await;
-    assert_eq!(shown.body["owner"], "file:tenants.yaml", "{}", shown.text);
+    let document_path =
+        |appid: &str, name: &str| format!("/api/v1/media-documents/{appid}%2F{name}");
+    let prompt = document_path(APPID, "prompt1.wav");
+    let stored = world.get(&prompt).await;
+    assert_eq!(stored.body["owner"], "file:tenants.yaml", "{}", stored.text);
     let yaml = send(&world, Method::GET, &prompt, &[("accept", YAML)], "").await.text;
     let plan = plan(&world, &yaml).await;
     assert!(plan.is_empty() && plan.problems.is_empty(), "{plan}\n{yaml}");
     let again = send(&world, Method::PUT, &prompt, &[("content-type", YAML)], &yaml).await;
-    assert_eq!(again.body["resource"], shown.body, "{}", again.text);
+    assert_eq!(again.body["resource"], stored.body, "{}", again.text);
 
-    let sha256 = &shown.body["document"]["sha256"];
-    let own = |name: &str| json!({ "name": name, "sha256": sha256 });
+    let sha256 = &stored.body["document"]["sha256"];
+    let media_document = |name: &str| json!({ "name": name, "sha256": sha256 });
     let unknown = json!({ "name": "prompt1.wav", "sha256": "0".repeat(64) });
     let local_file = json!({ "name": "prompt1.wav", "file": "prompt.wav" });
     let unnormalised = json!({ "name": "prompt1.wav", "sha256": sha256, "normalise": false });
     for (name, document, status, field, detail) in [
         ("prompt1.wav", unknown, 400, "sha256", "upload it"),
         ("prompt1.wav", local_file, 400, "file", "upload it"),
-        ("prompt1.wav", own("other.wav"), 400, "", "other.wav"),
+        ("prompt1.wav", media_document("other.wav"), 400, "", "other.wav"),
         ("prompt1.wav", unnormalised, 200, "", ""),
-        ("copy.wav", own("copy.wav"), 201, "", ""),
+        ("copy.wav", media_document("copy.wav"), 201, "", ""),
     ] {
-        let got = put(&world, &at(APPID, name), &document).await;
-        assert_eq!(got.status.as_u16(), status, "{document}: {}", got.text);
-        assert_eq!(got.body["field"].as_str().unwrap_or(""), field, "{}", got.text);
-        assert!(got.body["detail"].as_str().unwrap_or("").contains(detail), "{}", got.text);
+        let response = put(&world, &document_path(APPID, name), &document).await;
+        assert_eq!(response.status.as_u16(), status, "{document}: {}", response.text);
+        assert_eq!(response.body["field"].as_str().unwrap_or(""), field, "{}", response.text);
+        assert!(
+            response.body["detail"].as_str().unwrap_or("").contains(detail),
+            "{}",
+            response.text
+        );
     }
     for (name, normalised) in [("prompt1.wav", false), ("copy.wav", true)] {
         let media = world.get(&format!("/api/v1/applications/{APPID}/media/{name}")).await.body;
         assert_eq!((&media["sha256"], &media["normalised"]), (sha256, &json!(normalised)));
         assert!(media["lengthMs"].as_u64().unwrap() > 0, "{name} has its sound");
     }
-    let (path, foreign) = (at("33", "taken.wav"), basic(OTHER, OTHER_TOKEN));
-    let taken = world.request(Method::PUT, &path, &foreign, own("taken.wav")).await;
+    let (path, other_authorization) = (document_path("33", "taken.wav"), basic(OTHER, OTHER_TOKEN));
+    let taken =
+        world.request(Method::PUT, &path, &other_authorization, media_document("taken.wav")).await;
     assert_eq!(taken.body["field"], "sha256", "nobody has another's by its hash: {}", taken.text);
 }
 
@@ -342,12 +369,9 @@ async fn application_is_created_once_and_its_secret_returned_once() {
     assert_ne!(create("k2", "").await.body["resource"]["key"], json!(sid), "an empty body will do");
     assert_eq!(create("k3", "{\"sid\":\"x\"}").await.body["field"], "sid");
 
-    let (resource_path, other) = tokio::join!(create("k4", "{}"), create("k4", "{}"));
-    assert_eq!((resource_path.status, other.status), (StatusCode::CREATED, StatusCode::CREATED));
-    assert_eq!(
-        resource_path.body["resource"], other.body["resource"],
-        "sent twice at once, it is one"
-    );
+    let (first, other) = tokio::join!(create("k4", "{}"), create("k4", "{}"));
+    assert_eq!((first.status, other.status), (StatusCode::CREATED, StatusCode::CREATED));
+    assert_eq!(first.body["resource"], other.body["resource"], "sent twice at once, it is one");
 
     // In a file, `webhook_secret` is only an initial value. The API rejects it, or it would seem to
     // have been applied.
@@ -357,20 +381,20 @@ async fn application_is_created_once_and_its_secret_returned_once() {
 }
 
 #[tokio::test]
-async fn agent_passwords_are_shown_as_placeholders_and_can_be_replaced() {
+async fn agent_passwords_are_returned_as_placeholders_and_can_be_replaced() {
     let world = World::open().await;
     let path = "/api/v1/agents/1001";
     let agent = json!({ "number": "1001", "phone": "sip", "password": "first-one", "sip_password": "of-the-phone" });
     let created = put(&world, path, &agent).await;
     assert_eq!(created.status, StatusCode::CREATED, "{}", created.text);
-    let secrets = |got: &HttpResponse| got.body["resource"]["secrets"].clone();
+    let secrets = |response: &HttpResponse| response.body["resource"]["secrets"].clone();
     let first = secrets(&created);
     assert!(first["password"]["set"] == true && first["sip_password"]["set"] == true, "{first}");
     assert!(!created.text.contains("first-one") && !created.text.contains("of-the-phone"));
 
-    let shown = created.body["resource"]["document"].clone();
-    assert_eq!(secrets(&put(&world, path, &shown).await), first, "left out, they stay");
-    let mut with_placeholders = shown.clone();
+    let returned_document = created.body["resource"]["document"].clone();
+    assert_eq!(secrets(&put(&world, path, &returned_document).await), first, "left out, they stay");
+    let mut with_placeholders = returned_document.clone();
     with_placeholders["password"] = first["password"].clone();
     assert_eq!(
         secrets(&put(&world, path, &with_placeholders).await),
@@ -403,10 +427,16 @@ async fn operator_manages_accounts_trunks_and_routes() {
         send_as_operator(Method::POST, "/api/v1/accounts", json!({ "name": "New" })).await;
     assert_eq!(account.status, StatusCode::CREATED, "{}", account.text);
     let sid = account.body["resource"]["key"].as_str().unwrap();
-    let minted = account.body["minted"][0]["secret"].as_str().unwrap();
-    let own =
-        world.request(Method::GET, "/api/v1/applications", &basic(sid, minted), Value::Null).await;
-    assert_eq!(own.body, json!({ "resources": [] }), "its token opens it: {}", own.text);
+    let account_token = account.body["minted"][0]["secret"].as_str().unwrap();
+    let applications = world
+        .request(Method::GET, "/api/v1/applications", &basic(sid, account_token), Value::Null)
+        .await;
+    assert_eq!(
+        applications.body,
+        json!({ "resources": [] }),
+        "its token opens it: {}",
+        applications.text
+    );
     let all = send_as_operator(Method::GET, "/api/v1/accounts", Value::Null).await;
     assert_eq!(all.body["resources"].as_array().unwrap().len(), 4);
 
@@ -418,10 +448,10 @@ async fn operator_manages_accounts_trunks_and_routes() {
     assert_eq!(trunk.status, StatusCode::CREATED, "{}", trunk.text);
     let routed = send_as_operator(Method::PUT, "/api/v1/routes/%2B86139", route).await;
     assert_eq!(routed.status, StatusCode::CREATED, "{}", routed.text);
-    let used =
+    let in_use =
         send_as_operator(Method::DELETE, "/api/v1/trunk-documents/carrier-b", Value::Null).await;
-    assert_eq!(used.body["code"], "resource_in_use", "{}", used.text);
-    assert!(used.body["detail"].as_str().unwrap().contains("route +86139"), "{}", used.text);
+    assert_eq!(in_use.body["code"], "resource_in_use", "{}", in_use.text);
+    assert!(in_use.body["detail"].as_str().unwrap().contains("route +86139"), "{}", in_use.text);
 }
 
 #[tokio::test]
@@ -433,9 +463,9 @@ async fn account_manages_only_its_own_sub_accounts() {
     let keys: Vec<&Value> =
         all.body["resources"].as_array().unwrap().iter().map(|row| &row["key"]).collect();
     assert_eq!(keys, ["branch"], "neither itself nor the others");
-    let minted = send(&world, Method::POST, path, &[], "{\"name\":\"Shop\"}").await;
-    assert_eq!(minted.body["resource"]["document"]["parent"], ACCOUNT, "{}", minted.text);
-    assert_eq!(minted.body["minted"][0]["name"], "token");
+    let created = send(&world, Method::POST, path, &[], "{\"name\":\"Shop\"}").await;
+    assert_eq!(created.body["resource"]["document"]["parent"], ACCOUNT, "{}", created.text);
+    assert_eq!(created.body["minted"][0]["name"], "token");
 
     for (key, document, status) in [
         ("other", json!({ "sid": "other", "parent": ACCOUNT }), 404),
@@ -444,11 +474,11 @@ async fn account_manages_only_its_own_sub_accounts() {
         ("branch", json!({ "sid": "branch", "parent": "other" }), 403),
         ("mine", json!({ "sid": "mine", "parent": "other" }), 403),
     ] {
-        let got = put(&world, &format!("{path}/{key}"), &document).await;
-        assert_eq!(got.status.as_u16(), status, "{document}: {}", got.text);
+        let response = put(&world, &format!("{path}/{key}"), &document).await;
+        assert_eq!(response.status.as_u16(), status, "{document}: {}", response.text);
     }
-    let gone = send(&world, Method::DELETE, &format!("{path}/branch"), &[], "").await;
-    assert_eq!(gone.status, StatusCode::NO_CONTENT, "{}", gone.text);
+    let deleted = send(&world, Method::DELETE, &format!("{path}/branch"), &[], "").await;
+    assert_eq!(deleted.status, StatusCode::NO_CONTENT, "{}", deleted.text);
 }
 
 #[tokio::test]
@@ -466,15 +496,15 @@ async fn deleted_accounts_sid_cannot_be_reused() {
     create_sub_account(&world).await;
     send(&world, Method::DELETE, "/api/v1/sub-accounts/branch", &[], "").await;
 
-    let refused = async |sid: &str| {
+    let refusal_detail = async |sid: &str| {
         let document = json!({ "sid": sid, "parent": ACCOUNT });
-        let got = put(&world, &format!("/api/v1/sub-accounts/{sid}"), &document).await;
-        assert_eq!(got.status, StatusCode::NOT_FOUND, "{sid}: {}", got.text);
-        got.body["detail"].as_str().unwrap().replace(sid, "")
+        let response = put(&world, &format!("/api/v1/sub-accounts/{sid}"), &document).await;
+        assert_eq!(response.status, StatusCode::NOT_FOUND, "{sid}: {}", response.text);
+        response.body["detail"].as_str().unwrap().replace(sid, "")
     };
-    let expected_detail = refused("other").await;
-    assert_eq!(refused("gone").await, expected_detail, "nobody learns whether there is one");
-    assert_eq!(refused("branch").await, expected_detail, "not even one's own");
-    let gone = world.get("/api/v1/sub-accounts/never").await;
-    assert_eq!(gone.body["detail"].as_str().unwrap().replace("never", ""), expected_detail);
+    let expected_detail = refusal_detail("other").await;
+    assert_eq!(refusal_detail("gone").await, expected_detail, "nobody learns whether there is one");
+    assert_eq!(refusal_detail("branch").await, expected_detail, "not even one's own");
+    let missing = world.get("/api/v1/sub-accounts/never").await;
+    assert_eq!(missing.body["detail"].as_str().unwrap().replace("never", ""), expected_detail);
 }

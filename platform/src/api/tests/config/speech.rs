@@ -26,21 +26,21 @@ async fn without_a_provider_text_is_refused_with_the_remedy() {
     let notice = json!({ "appid": APPID, "to": "13800100001", "contents": contents });
     let queue = json!({ "name": "q", "announcements": [{ "say": contents }] });
     let campaign = json!({ "name": "c", "appid": APPID, "contents": contents });
-    let batches = format!("/Accounts/{ACCOUNT}/BatchVoiceNotices");
+    let batches_path = format!("/Accounts/{ACCOUNT}/BatchVoiceNotices");
     let draft = json!({ "document": flow(&contents[0]) });
     for (method, path, body, field) in [
         (Method::POST, &*notices_path(), notice.clone(), "contents[0].type"),
-        (Method::POST, &*batches, notice, "contents[0].type"),
+        (Method::POST, &*batches_path, notice, "contents[0].type"),
         (Method::POST, "/api/v1/campaigns", campaign, "contents[0].type"),
         (Method::POST, "/api/v1/speech", json!({ "text": "你好" }), "speech_not_set_up"),
         (Method::PUT, "/api/v1/flows/main", flow(&contents[0]), "steps.end.hang_up.say[0].type"),
         (Method::POST, "/api/v1/flow-validations", draft, "steps.end.hang_up.say[0].type"),
         (Method::PUT, "/api/v1/queues/q", queue, "announcements[0].say[0].type"),
     ] {
-        let got = send(&world, method, path, body).await.text;
+        let response = send(&world, method, path, body).await.text;
         assert!(
-            got.contains("speech.url or speech.command") && got.contains(field),
-            "{path}: {got}"
+            response.contains("speech.url or speech.command") && response.contains(field),
+            "{path}: {response}"
         );
     }
     assert_eq!(world.queued_calls().await, 0);
@@ -50,7 +50,7 @@ async fn without_a_provider_text_is_refused_with_the_remedy() {
 #[tokio::test]
 async fn a_wrong_text_is_refused_with_its_field() {
     let world = World::open_with(SPEECH).await;
-    let long = text(&"长".repeat(400));
+    let long_text = text(&"长".repeat(400));
     let template = json!({ "type": "template", "content": "none" });
     for (contents, variables, field, cause) in [
         (json!([text("{name}您好")]), json!(null), "contents[0].content", "name is not set"),
@@ -63,13 +63,22 @@ async fn a_wrong_text_is_refused_with_its_field() {
             "found 501",
         ),
         (json!([text("……")]), json!(null), "contents[0].content", "at least one word"),
-        (json!([long, long, long]), json!(null), "contents[2].content", "at most 1000"),
+        (
+            json!([long_text, long_text, long_text]),
+            json!(null),
+            "contents[2].content",
+            "at most 1000",
+        ),
         (json!([template]), json!(null), "contents[0].content", "template not found"),
     ] {
         let body = json!({ "appid": APPID, "to": "13800100001", "contents": contents, "variables": variables });
-        let got = send(&world, Method::POST, &notices_path(), body).await;
-        let [code, message, _, detail] = got.envelope();
-        assert!(code == "-4" && message.ends_with(field) && detail.contains(cause), "{}", got.text);
+        let response = send(&world, Method::POST, &notices_path(), body).await;
+        let [code, message, _, detail] = response.envelope();
+        assert!(
+            code == "-4" && message.ends_with(field) && detail.contains(cause),
+            "{}",
+            response.text
+        );
     }
     for (item, cause) in [
         (json!({ "type": "text", "content": "你好", "fallback": "gone.wav" }), "gone.wav"),
@@ -78,8 +87,12 @@ async fn a_wrong_text_is_refused_with_its_field() {
             "only with type text",
         ),
     ] {
-        let got = send(&world, Method::PUT, "/api/v1/flows/main", flow(&item)).await;
-        assert!(got.status.is_client_error() && got.text.contains(cause), "{}", got.text);
+        let response = send(&world, Method::PUT, "/api/v1/flows/main", flow(&item)).await;
+        assert!(
+            response.status.is_client_error() && response.text.contains(cause),
+            "{}",
+            response.text
+        );
     }
 }
 
@@ -87,8 +100,9 @@ async fn a_wrong_text_is_refused_with_its_field() {
 async fn campaign_copies_its_template_and_previews_the_text() {
     let world = World::open_with(SPEECH).await;
     let pronunciation = json!({ "text": "单", "say_as": "善" });
-    let got = send(&world, Method::PUT, "/api/v1/pronunciations/%E5%8D%95", pronunciation).await;
-    assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
+    let response =
+        send(&world, Method::PUT, "/api/v1/pronunciations/%E5%8D%95", pronunciation).await;
+    assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
     let template = json!({ "name": "bill", "text": "{name}，{amount}元" });
     send(&world, Method::PUT, "/api/v1/message-templates/bill", template).await;
     let contents = json!([{ "type": "template", "content": "bill" }]);
@@ -100,11 +114,16 @@ async fn campaign_copies_its_template_and_previews_the_text() {
     let authorization = basic(ACCOUNT, TOKEN);
     let headers = [("authorization", authorization.as_bytes())];
     let list = "number,name,amount\n13800100001,单先生,12\n".into();
-    let got = world.send(Method::POST, &format!("{path}/numbers/preview"), &headers, list).await;
-    assert_eq!(got.body["rows"][0]["texts"], json!(["善先生，十二元"]), "{}", got.text);
+    let response =
+        world.send(Method::POST, &format!("{path}/numbers/preview"), &headers, list).await;
+    assert_eq!(response.body["rows"][0]["texts"], json!(["善先生，十二元"]), "{}", response.text);
     let sample = json!({ "variables": { "name": "单先生", "amount": "12" } });
-    let got = send(&world, Method::POST, &format!("{path}/preview.wav"), sample).await;
-    assert!(got.text.starts_with("RIFF") && got.text.len() > 8_000, "{}", got.status);
+    let response = send(&world, Method::POST, &format!("{path}/preview.wav"), sample).await;
+    assert!(
+        response.text.starts_with("RIFF") && response.text.len() > 8_000,
+        "{}",
+        response.status
+    );
 }
 
 #[tokio::test]
@@ -116,9 +135,12 @@ async fn only_new_texts_count_towards_the_limit() {
     for _ in 0..2 {
         assert_eq!(preview("您好").await.header("content-type"), Some("audio/wav"));
     }
-    let got = preview("再见").await;
-    assert_eq!((got.status.as_u16(), &got.body["code"]), (429, &json!("speech_at_limit")));
-    assert!(got.header("retry-after").is_some());
+    let response = preview("再见").await;
+    assert_eq!(
+        (response.status.as_u16(), &response.body["code"]),
+        (429, &json!("speech_at_limit"))
+    );
+    assert!(response.header("retry-after").is_some());
     world.clock.shift_ms(120_000);
     assert_eq!(preview("再见").await.status, StatusCode::OK);
 }

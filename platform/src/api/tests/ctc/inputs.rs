@@ -47,12 +47,12 @@ async fn every_bad_field_is_refused_by_its_name() {
         (json!({ "userData": "a\u{0}b" }), "12002", "bad parameter"),
     ];
     for (changes, code, message) in cases {
-        let got = post(&world, &path(), &sample_with(&changes)).await;
-        assert_eq!(envelope(&got)[..2], [code, message], "{changes}: {}", got.text);
-        assert!(!envelope(&got)[2].is_empty(), "{changes} says what was expected");
+        let response = post(&world, &path(), &sample_with(&changes)).await;
+        assert_eq!(envelope(&response)[..2], [code, message], "{changes}: {}", response.text);
+        assert!(!envelope(&response)[2].is_empty(), "{changes} says what was expected");
     }
-    let got = post(&world, &path(), &sample_with(&json!({ "callee": "110" }))).await;
-    assert!(envelope(&got)[2].contains("callee"), "the field is named: {}", got.text);
+    let response = post(&world, &path(), &sample_with(&json!({ "callee": "110" }))).await;
+    assert!(envelope(&response)[2].contains("callee"), "the field is named: {}", response.text);
     assert!(conversations.reserved.lock().is_empty());
     assert_eq!(world.queued_calls().await, 0);
 }
@@ -139,8 +139,8 @@ async fn every_bad_field_of_add_call_is_refused_by_its_name() {
     for (changes, code, message) in cases {
         let mut body = json!({ "action": "addCall", "callee": "13800100003" });
         body.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
-        let got = post(&world, &format!("{}/{sid}", path()), &body).await;
-        assert_eq!(envelope(&got)[..2], [code, message], "{changes}: {}", got.text);
+        let response = post(&world, &format!("{}/{sid}", path()), &body).await;
+        assert_eq!(envelope(&response)[..2], [code, message], "{changes}: {}", response.text);
     }
     assert!(conversations.added.lock().is_empty());
 }

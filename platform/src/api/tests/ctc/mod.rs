@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use yunling_app::auth::Operator;
 use yunling_app::config::documents;
 use yunling_app::conversations;
-use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
+use yunling_app::conversations::finish::{ConversationDetails, LegRecord};
 use yunling_app::ports::{ConversationPhase, ConversationState, LiveLeg};
 use yunling_app::provisioning::apply::{PlanOptions, apply};
 use yunling_domain::conversation::{ByeType, CallStatus, EndedBy, Ending, Party, Summary};
@@ -32,11 +32,11 @@ pub(super) const ORIGIN: &str = "https://crm.example.com";
 /// Opens a world with a fake conversation runtime, in which pages from `ORIGIN` may dial.
 pub(super) async fn open() -> (World, Arc<FakeConversations>) {
     let world = World::open().await;
-    let extra_settings = format!(
+    let application_settings = format!(
         "notice_url: \"http://127.0.0.1:9000/cdr\"\n        cdr_url: \"http://127.0.0.1:9000/ctc-cdr\"\n        \
          status_url: \"http://127.0.0.1:9000/status\"\n        origins: [\"{ORIGIN}\"]"
     );
-    let text = TENANTS.replace("notice_url: \"http://127.0.0.1:9000/cdr\"", &extra_settings);
+    let text = TENANTS.replace("notice_url: \"http://127.0.0.1:9000/cdr\"", &application_settings);
     let document = documents::read("tenants.yaml", &text, world.folder.path(), &|_| None).unwrap();
     let operator = Operator::authenticated("test");
     apply(&world.app, &operator, &[document], PlanOptions::default()).await.unwrap();
@@ -69,14 +69,15 @@ pub(super) async fn post(world: &World, path: &str, body: &Value) -> HttpRespons
 
 /// Sends a click2call that must be accepted, and returns its `conversationSid`.
 pub(super) async fn start_click(world: &World, changes: &Value) -> String {
-    let got = post(world, &path(), &sample_with(changes)).await;
-    assert_eq!(got.body["statusCode"], "00000", "{}", got.text);
-    got.body["conversationSid"].as_str().unwrap().to_owned()
+    let response = post(world, &path(), &sample_with(changes)).await;
+    assert_eq!(response.body["statusCode"], "00000", "{}", response.text);
+    response.body["conversationSid"].as_str().unwrap().to_owned()
 }
 
 /// Returns `statusCode`, `statusMsg` and `errorDetail`.
-pub(super) fn envelope(got: &HttpResponse) -> [&str; 3] {
-    ["statusCode", "statusMsg", "errorDetail"].map(|name| got.body[name].as_str().unwrap_or(""))
+pub(super) fn envelope(response: &HttpResponse) -> [&str; 3] {
+    ["statusCode", "statusMsg", "errorDetail"]
+        .map(|name| response.body[name].as_str().unwrap_or(""))
 }
 
 /// Reads a click-to-call's stored row.
@@ -97,7 +98,7 @@ pub(super) async fn mark_connected(
         party,
         call: CallId::new(call),
         number: number.to_owned(),
-        line: "+861080001001".to_owned(),
+        caller_id: "+861080001001".to_owned(),
         status: CallStatus::Answered,
         started_at: at,
         ring_at: Some(at.plus_ms(1_000)),
@@ -142,14 +143,14 @@ pub(super) async fn finish_click(world: &World, sid: &str) {
         &click.caller_call,
     );
     let attempt = attempt.await.unwrap().unwrap();
-    let leg = |party, call: CallId, number: &str, shown: &str| LegRecord {
+    let leg = |party, call: CallId, number: &str, as_entered: &str| LegRecord {
         role: conversations::finish::role_of(&attempt.queued, party),
         attempts: 1,
         party,
         call,
         number: number.to_owned(),
-        shown: shown.to_owned(),
-        line: "+861080001001".to_owned(),
+        number_as_entered: as_entered.to_owned(),
+        caller_id: "+861080001001".to_owned(),
         trunk: Some("carrier-a".into()),
         started_at: at.plus_ms(i64::from(party.0)),
         ring_at: None,
@@ -165,7 +166,7 @@ pub(super) async fn finish_click(world: &World, sid: &str) {
         rule: None,
         info: None,
     };
-    let facts = ConversationFacts {
+    let details = ConversationDetails {
         attempt: attempt.clone(),
         dispositions: Default::default(),
         summary: Summary::MultiLeg {
@@ -181,5 +182,5 @@ pub(super) async fn finish_click(world: &World, sid: &str) {
         is_masked: click.masked,
         seq: 8,
     };
-    assert!(conversations::finish(&world.app, &facts, &[]).await.unwrap());
+    assert!(conversations::finish(&world.app, &details, &[]).await.unwrap());
 }

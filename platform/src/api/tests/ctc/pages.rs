@@ -17,66 +17,68 @@ async fn issue_token(world: &World, application: &str, options: Value) -> HttpRe
 }
 
 async fn token(world: &World, options: Value) -> String {
-    let got = issue_token(world, APPID, options).await;
-    assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
-    format!("Bearer {}", got.body["token"].as_str().unwrap())
+    let response = issue_token(world, APPID, options).await;
+    assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
+    format!("Bearer {}", response.body["token"].as_str().unwrap())
 }
 
 #[tokio::test]
 async fn browser_token_reaches_only_its_subjects_conversations() {
     let (world, conversations) = open().await;
-    let mine = token(&world, json!({ "subject": "agent 7", "userData": "crm" })).await;
-    let also_mine = token(&world, json!({ "subject": "agent 7" })).await;
-    let other_agent = token(&world, json!({ "subject": "agent 8" })).await;
-    let got = world.request(Method::POST, &path(), &mine, sample()).await;
-    let sid = got.body["conversationSid"].as_str().unwrap().to_owned();
+    let agent_token = token(&world, json!({ "subject": "agent 7", "userData": "crm" })).await;
+    let same_agent_token = token(&world, json!({ "subject": "agent 7" })).await;
+    let other_agent_token = token(&world, json!({ "subject": "agent 8" })).await;
+    let response = world.request(Method::POST, &path(), &agent_token, sample()).await;
+    let sid = response.body["conversationSid"].as_str().unwrap().to_owned();
     let row = stored_click(&world, &sid).await;
     assert_eq!(row.subject.as_deref(), Some("agent 7"));
 
     let conversation_path = format!("{}/{sid}", path());
-    let read = world.request(Method::GET, &conversation_path, &also_mine, Value::Null).await;
+    let read = world.request(Method::GET, &conversation_path, &same_agent_token, Value::Null).await;
     assert_eq!(read.body["conversation"]["userData"], "crm", "{}", read.text);
-    let read = world.request(Method::GET, &conversation_path, &other_agent, Value::Null).await;
+    let read =
+        world.request(Method::GET, &conversation_path, &other_agent_token, Value::Null).await;
     assert_eq!(envelope(&read)[0], "11005", "{}", read.text);
-    let list = world.request(Method::GET, &path(), &other_agent, Value::Null).await;
+    let list = world.request(Method::GET, &path(), &other_agent_token, Value::Null).await;
     assert_eq!(list.body["conversations"], json!([]));
-    let list = world.request(Method::GET, &path(), &mine, Value::Null).await;
+    let list = world.request(Method::GET, &path(), &agent_token, Value::Null).await;
     assert_eq!(list.body["conversations"].as_array().unwrap().len(), 1);
 
     let cancel = json!({ "action": "cancelCall" });
-    let got = world.request(Method::POST, &conversation_path, &other_agent, cancel.clone()).await;
-    assert_eq!(envelope(&got)[0], "11005");
-    let got = world.request(Method::POST, &conversation_path, &mine, cancel).await;
-    assert_eq!(envelope(&got)[0], "00000");
+    let response =
+        world.request(Method::POST, &conversation_path, &other_agent_token, cancel.clone()).await;
+    assert_eq!(envelope(&response)[0], "11005");
+    let response = world.request(Method::POST, &conversation_path, &agent_token, cancel).await;
+    assert_eq!(envelope(&response)[0], "00000");
     assert_eq!(*conversations.cancelled.lock(), std::slice::from_ref(&sid));
     let add = json!({ "action": "addCall", "callee": "13800100003" });
-    let got = world.request(Method::POST, &conversation_path, &mine, add).await;
-    assert_eq!(envelope(&got)[0], "10004", "it adds nobody: {}", got.text);
+    let response = world.request(Method::POST, &conversation_path, &agent_token, add).await;
+    assert_eq!(envelope(&response)[0], "10004", "it adds nobody: {}", response.text);
 
     for (path, code) in [
         (format!("/Accounts/{ACCOUNT}/VoiceNotices"), "-1"),
         (format!("/Accounts/{ACCOUNT}/Applications/{SEMANTIC_APPID}/ctc/Conversations"), "10004"),
         ("/Accounts/other/Applications/33/ctc/Conversations".to_owned(), "10002"),
     ] {
-        let got = world.request(Method::POST, &path, &mine, sample()).await;
-        assert_eq!(got.body["statusCode"], code, "{path}: {}", got.text);
+        let response = world.request(Method::POST, &path, &agent_token, sample()).await;
+        assert_eq!(response.body["statusCode"], code, "{path}: {}", response.text);
     }
-    let got = world.request(Method::GET, "/api/v1/calls", &mine, Value::Null).await;
-    assert_eq!(got.status, StatusCode::UNAUTHORIZED);
-    for wrong in ["Bearer ylb_x.y", "Bearer ", "Bearer 0123456789abcdef0123456789abcdef"] {
-        let got = world.request(Method::POST, &path(), wrong, sample()).await;
-        assert_eq!(envelope(&got)[0], "10001", "{wrong}: {}", got.text);
+    let response = world.request(Method::GET, "/api/v1/calls", &agent_token, Value::Null).await;
+    assert_eq!(response.status, StatusCode::UNAUTHORIZED);
+    for invalid_token in ["Bearer ylb_x.y", "Bearer ", "Bearer 0123456789abcdef0123456789abcdef"] {
+        let response = world.request(Method::POST, &path(), invalid_token, sample()).await;
+        assert_eq!(envelope(&response)[0], "10001", "{invalid_token}: {}", response.text);
     }
 }
 
 #[tokio::test]
 async fn page_cannot_override_fields_fixed_by_token() {
     let (world, conversations) = open().await;
-    let fixed =
+    let restricted_token =
         token(&world, json!({ "caller": "13900000007", "userData": "u", "ttlS": 60 })).await;
     let dial = json!({ "action": "click2call", "callee": "13800100002" });
-    let got = world.request(Method::POST, &path(), &fixed, dial).await;
-    assert_eq!(envelope(&got)[0], "00000", "{}", got.text);
+    let response = world.request(Method::POST, &path(), &restricted_token, dial).await;
+    assert_eq!(envelope(&response)[0], "00000", "{}", response.text);
     assert_eq!(conversations.reserved.lock()[0].1.number, "+8613900000007");
     for (changes, field) in [
         (json!({}), "caller"),
@@ -84,9 +86,15 @@ async fn page_cannot_override_fields_fixed_by_token() {
         (json!({ "caller": "13900000007", "cdrUrl": "https://evil.example/x" }), "cdrUrl"),
         (json!({ "caller": "13900000007", "statusUrl": "https://evil.example/x" }), "statusUrl"),
     ] {
-        let got = world.request(Method::POST, &path(), &fixed, sample_with(&changes)).await;
+        let response =
+            world.request(Method::POST, &path(), &restricted_token, sample_with(&changes)).await;
         let message = format!("invalid {field}");
-        assert_eq!(envelope(&got)[..2], ["12002", message.as_str()], "{changes}: {}", got.text);
+        assert_eq!(
+            envelope(&response)[..2],
+            ["12002", message.as_str()],
+            "{changes}: {}",
+            response.text
+        );
     }
     for (options, field) in [
         (json!({ "ttlS": 0 }), "ttlS"),
@@ -94,14 +102,14 @@ async fn page_cannot_override_fields_fixed_by_token() {
         (json!({ "caller": "1" }), "caller"),
         (json!({ "userData": "x".repeat(300) }), "userData"),
     ] {
-        let got = issue_token(&world, APPID, options.clone()).await;
-        assert_eq!(got.body["field"], field, "{options}: {}", got.text);
+        let response = issue_token(&world, APPID, options.clone()).await;
+        assert_eq!(response.body["field"], field, "{options}: {}", response.text);
     }
     assert_eq!(issue_token(&world, "nope", json!({})).await.body["code"], "unknown_application");
     let (id, key) = world.create_key(&["calls:dial"]).await;
     let path = format!("/api/v1/applications/{APPID}/browser-tokens");
-    let got = world.request(Method::POST, &path, &format!("Bearer {key}"), json!({})).await;
-    let token = format!("Bearer {}", got.body["token"].as_str().unwrap());
+    let response = world.request(Method::POST, &path, &format!("Bearer {key}"), json!({})).await;
+    let token = format!("Bearer {}", response.body["token"].as_str().unwrap());
     let dialled = world.request(Method::POST, &super::path(), &token, sample()).await;
     assert_eq!(envelope(&dialled)[0], "00000");
     let revoke = format!("/api/v1/api-keys/{id}");
@@ -115,7 +123,7 @@ async fn cors_allows_only_the_applications_origins() {
     let (world, _) = open().await;
     let token = token(&world, json!({})).await;
     let body = || sample().to_string().into_bytes();
-    let allow = "access-control-allow-origin";
+    let allow_origin_header = "access-control-allow-origin";
 
     let preflight = |origin: &'static str, path: String| {
         let world = &world;
@@ -129,53 +137,60 @@ async fn cors_allows_only_the_applications_origins() {
         }
     };
     for path in [path(), format!("/v1{}", path()), format!("{}/CV1/events", path())] {
-        let got = preflight(ORIGIN, path.clone()).await;
+        let response = preflight(ORIGIN, path.clone()).await;
         assert_eq!(
-            (got.status, got.header(allow)),
+            (response.status, response.header(allow_origin_header)),
             (StatusCode::NO_CONTENT, Some(ORIGIN)),
             "{path}"
         );
-        let headers = got.header("access-control-allow-headers").unwrap();
+        let headers = response.header("access-control-allow-headers").unwrap();
         assert!(headers.contains("authorization") && headers.contains("content-type"));
-        assert_eq!(got.header("access-control-allow-credentials"), None);
+        assert_eq!(response.header("access-control-allow-credentials"), None);
     }
-    let elsewhere = [
+    let disallowed = [
         ("https://evil.example", path()),
         ("null", path()),
         ("http://crm.example.com", path()),
         (ORIGIN, super::application_path(SEMANTIC_APPID)),
     ];
-    for (origin, path) in elsewhere {
-        let got = preflight(origin, path.clone()).await;
+    for (origin, path) in disallowed {
+        let response = preflight(origin, path.clone()).await;
         assert_eq!(
-            (got.status, got.header(allow)),
+            (response.status, response.header(allow_origin_header)),
             (StatusCode::FORBIDDEN, None),
             "{origin} {path}"
         );
     }
-    for (origin, code, allowed) in
+    for (origin, code, allowed_origin) in
         [(ORIGIN, "00000", Some(ORIGIN)), ("https://evil.example", "10006", None)]
     {
         let headers = [("authorization", token.as_bytes()), ("origin", origin.as_bytes())];
-        let got = world.send(Method::POST, &path(), &headers, body()).await;
-        assert_eq!((envelope(&got)[0], got.header(allow)), (code, allowed), "{origin}");
-        assert!(got.header("vary").unwrap().contains("origin"));
+        let response = world.send(Method::POST, &path(), &headers, body()).await;
+        assert_eq!(
+            (envelope(&response)[0], response.header(allow_origin_header)),
+            (code, allowed_origin),
+            "{origin}"
+        );
+        assert!(response.header("vary").unwrap().contains("origin"));
     }
     // The page can read error responses too.
     let headers = [("origin", ORIGIN.as_bytes())];
-    let got = world.send(Method::POST, &path(), &headers, body()).await;
-    assert_eq!((envelope(&got)[0], got.header(allow)), ("10001", Some(ORIGIN)));
+    let response = world.send(Method::POST, &path(), &headers, body()).await;
+    assert_eq!(
+        (envelope(&response)[0], response.header(allow_origin_header)),
+        ("10001", Some(ORIGIN))
+    );
     let notices = crate::api::tests::support::world::notices_path();
-    let got = world.send(Method::POST, &notices, &headers, body()).await;
-    assert_eq!(got.header(allow), None, "nothing else is opened to pages");
+    let response = world.send(Method::POST, &notices, &headers, body()).await;
+    assert_eq!(response.header(allow_origin_header), None, "nothing else is opened to pages");
 }
 
 #[tokio::test]
 async fn event_stream_runs_until_conversation_ends() {
     let (world, conversations) = open().await;
     let token = token(&world, json!({})).await;
-    let got = world.request(Method::POST, &path(), &token, sample()).await;
-    let sid = got.body["conversationSid"].as_str().unwrap().to_owned();
+    let response = world.request(Method::POST, &path(), &token, sample()).await;
+    let sid = response.body["conversationSid"].as_str().unwrap().to_owned();
     let state = mark_connected(&world, &conversations, &sid).await;
     let events = world.app.events().clone();
     let events_path = format!("{}/{sid}/events", path());
@@ -202,19 +217,19 @@ async fn event_stream_runs_until_conversation_ends() {
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
     };
-    let got = tokio::select! {
-        got = stream => got,
+    let response = tokio::select! {
+        response = stream => response,
         () = publishing => unreachable!("it tells for ever"),
     };
-    assert_eq!(got.header("content-type"), Some("text/event-stream"));
-    let data = got.text.lines().filter_map(|line| line.strip_prefix("data:"));
+    assert_eq!(response.header("content-type"), Some("text/event-stream"));
+    let data = response.text.lines().filter_map(|line| line.strip_prefix("data:"));
     let received: Vec<Value> = data.map(|data| serde_json::from_str(data).unwrap()).collect();
-    let seen: Vec<_> = received
+    let seqs_and_events: Vec<_> = received
         .iter()
-        .map(|one| (one["seq"].as_str().unwrap(), one["event"].as_str().unwrap()))
+        .map(|entry| (entry["seq"].as_str().unwrap(), entry["event"].as_str().unwrap()))
         .collect();
     assert_eq!(
-        seen,
+        seqs_and_events,
         [
             ("0", "accepted"),
             ("1", "answered"),
@@ -223,11 +238,13 @@ async fn event_stream_runs_until_conversation_ends() {
             ("4", "talk_finished")
         ]
     );
-    assert!(got.text.contains("event:connected") || got.text.contains("event: connected"));
+    assert!(
+        response.text.contains("event:connected") || response.text.contains("event: connected")
+    );
 
-    let unknown = format!("{}/CV0/events", path());
-    let got = world.request(Method::GET, &unknown, &token, Value::Null).await;
-    assert_eq!((got.status, super::envelope(&got)[0]), (StatusCode::OK, "11005"));
+    let unknown_path = format!("{}/CV0/events", path());
+    let response = world.request(Method::GET, &unknown_path, &token, Value::Null).await;
+    assert_eq!((response.status, super::envelope(&response)[0]), (StatusCode::OK, "11005"));
 }
 
 /// A stream does not outlive its token or credential, and reports why it ended.
@@ -237,47 +254,52 @@ async fn a_stream_ends_with_its_token_and_with_its_credential() {
     let sid = super::start_click(&world, &json!({})).await;
     mark_connected(&world, &conversations, &sid).await;
     let events_path = format!("{}/{sid}/events", path());
-    let last_event = |got: &HttpResponse| -> Value {
-        let data = got.text.lines().filter_map(|line| line.strip_prefix("data:")).next_back();
+    let last_event = |response: &HttpResponse| -> Value {
+        let data = response.text.lines().filter_map(|line| line.strip_prefix("data:")).next_back();
         serde_json::from_str(data.unwrap_or_default()).unwrap_or_default()
     };
     // Expiry is in whole seconds, so a shorter token can expire before its first use.
     let short_lived = token(&world, json!({ "ttlS": 5, "subject": "agent 7" })).await;
-    let got = world.request(Method::POST, &path(), &short_lived, sample()).await;
-    let own = got.body["conversationSid"].as_str().unwrap().to_owned();
-    mark_connected(&world, &conversations, &own).await;
-    let mine = format!("{}/{own}/events", path());
-    let got = world.request(Method::GET, &mine, &short_lived, Value::Null).await;
-    let event = last_event(&got);
+    let response = world.request(Method::POST, &path(), &short_lived, sample()).await;
+    let page_sid = response.body["conversationSid"].as_str().unwrap().to_owned();
+    mark_connected(&world, &conversations, &page_sid).await;
+    let page_events_path = format!("{}/{page_sid}/events", path());
+    let response = world.request(Method::GET, &page_events_path, &short_lived, Value::Null).await;
+    let event = last_event(&response);
     assert_eq!(
         (&event["event"], &event["seq"]),
         (&json!("stream_ended"), &json!("")),
         "{}",
-        got.text
+        response.text
     );
     assert_eq!(event["detail"]["reason"], "token_expired");
 
     let (id, key) = world.create_key(&["calls:read"]).await;
-    let login = basic(ACCOUNT, &key);
+    let authorization = basic(ACCOUNT, &key);
     // Sent after the stream request, which is authenticated before its first wait.
     let revoke = async {
         let path = format!("/api/v1/api-keys/{id}");
         world.request(Method::DELETE, &path, &basic(ACCOUNT, TOKEN), Value::Null).await
     };
-    let (got, _) =
-        tokio::join!(world.request(Method::GET, &events_path, &login, Value::Null), revoke);
-    assert_eq!(last_event(&got)["detail"]["reason"], "credential_revoked", "{}", got.text);
+    let (response, _) =
+        tokio::join!(world.request(Method::GET, &events_path, &authorization, Value::Null), revoke);
+    assert_eq!(
+        last_event(&response)["detail"]["reason"],
+        "credential_revoked",
+        "{}",
+        response.text
+    );
 }
 
 #[tokio::test]
 async fn the_script_is_served_to_any_page() {
     let (world, _) = open().await;
-    let got = world.request(Method::GET, "/dial.js", "", Value::Null).await;
-    assert_eq!(got.status, StatusCode::OK);
-    assert_eq!(got.header("content-type"), Some("text/javascript; charset=utf-8"));
+    let response = world.request(Method::GET, "/dial.js", "", Value::Null).await;
+    assert_eq!(response.status, StatusCode::OK);
+    assert_eq!(response.header("content-type"), Some("text/javascript; charset=utf-8"));
     assert_eq!(
-        (got.header("vary"), got.header("content-encoding")),
+        (response.header("vary"), response.header("content-encoding")),
         (Some("accept-encoding"), None)
     );
-    assert!(got.text.contains("click2call"));
+    assert!(response.text.contains("click2call"));
 }

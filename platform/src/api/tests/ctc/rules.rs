@@ -1,4 +1,4 @@
-//! The click-to-call rules in RESOLUTIONS.md that the API layer enforces.
+//! The click-to-call rules in docs/spec/RESOLUTIONS.md that the API layer enforces.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
@@ -8,9 +8,9 @@ use yunling_domain::conversation::{AddRefusal, RecordMode, Ringback};
 use yunling_domain::error_code::NO_TRUNK;
 use yunling_domain::{AccountId, ConversationId, NodeNumber, RequestId};
 use yunling_store::attempts::cross_tenant::{ClaimRequest, claim_due};
-use yunling_store::attempts::{self, AttemptLane, Invite};
+use yunling_store::attempts::{self, DialPriority, Invite};
 use yunling_store::requests::{self, Request};
-use yunling_store::{Lane, StoreError};
+use yunling_store::{StoreError, WritePriority};
 
 use super::{
     application_path, envelope, mark_connected, open, path, post, sample, sample_with, start_click,
@@ -36,12 +36,12 @@ async fn click_gets_published_response_and_is_stored_in_full() {
         "greetVoice": "prompt1.wav", "lastMinVoice": "prompt2.wav", "userData": "order 长",
         "maskedCallee": "true", "cdrUrl": "http://127.0.0.1:9001/own",
     }));
-    let got = post(&world, &format!("/2013-12-26{}", path()), &body).await;
-    assert_eq!(got.status, StatusCode::OK);
-    let fields: Vec<&String> = got.body.as_object().unwrap().keys().collect();
+    let response = post(&world, &format!("/2013-12-26{}", path()), &body).await;
+    assert_eq!(response.status, StatusCode::OK);
+    let fields: Vec<&String> = response.body.as_object().unwrap().keys().collect();
     assert_eq!(fields, ["conversationSid", "statusCode", "statusMsg"]);
-    assert_eq!(envelope(&got)[..2], ["00000", "success"]);
-    let sid = got.body["conversationSid"].as_str().unwrap();
+    assert_eq!(envelope(&response)[..2], ["00000", "success"]);
+    let sid = response.body["conversationSid"].as_str().unwrap();
     assert!(sid.len() == 34 && sid.starts_with("CV10000"), "{sid}");
 
     let click = stored_click(&world, sid).await;
@@ -53,7 +53,7 @@ async fn click_gets_published_response_and_is_stored_in_full() {
     assert_eq!(request.accepted.urls["status"], "http://127.0.0.1:9000/status");
     assert_eq!(spec.callee.number, "+8613800100002");
     assert_eq!(
-        (spec.caller.shown.as_str(), spec.caller.line.as_str()),
+        (spec.caller.number_as_entered.as_str(), spec.caller.caller_id.as_str()),
         ("13800100001", "+861080001001")
     );
     assert_eq!((spec.ringback, spec.record), (Ringback::Custom, RecordMode::FromAnswer));
@@ -62,7 +62,7 @@ async fn click_gets_published_response_and_is_stored_in_full() {
     assert_eq!(spec.last_minute_voice.as_deref(), Some("prompt2.wav"));
 
     let attempt = world.attempt(click.caller_call.as_str()).await;
-    assert_eq!(attempt.queued.lane, AttemptLane::Interactive);
+    assert_eq!(attempt.queued.priority, DialPriority::Interactive);
     assert_eq!(attempt.queued.to_number, "+8613800100001");
     assert_eq!(attempt.queued.conversation_id.as_str(), sid);
     let reserved = conversations.reserved.lock().clone();
@@ -73,7 +73,7 @@ async fn click_gets_published_response_and_is_stored_in_full() {
 #[tokio::test]
 async fn accepts_json_forms_and_published_path_variants() {
     let (world, _) = open().await;
-    let login = basic(ACCOUNT, TOKEN);
+    let authorization = basic(ACCOUNT, TOKEN);
     let json = sample().to_string();
     let form = "action=CLICK2CALL&caller=138+0010+0001&callee=%2B8613800100002&record=1";
     let cases = [
@@ -83,10 +83,18 @@ async fn accepts_json_forms_and_published_path_variants() {
         ("application/x-www-form-urlencoded", form, path()),
         ("application/x-www-form-urlencoded; charset=utf-8", form, format!("/v1{}/", path())),
     ];
-    for (kind, body, path) in cases {
-        let headers = [("authorization", login.as_bytes()), ("content-type", kind.as_bytes())];
-        let got = world.send(Method::POST, &path, &headers, body.as_bytes().to_vec()).await;
-        assert_eq!(envelope(&got)[0], "00000", "{kind} {path} {body}: {}", got.text);
+    for (content_type, body, path) in cases {
+        let headers = [
+            ("authorization", authorization.as_bytes()),
+            ("content-type", content_type.as_bytes()),
+        ];
+        let response = world.send(Method::POST, &path, &headers, body.as_bytes().to_vec()).await;
+        assert_eq!(
+            envelope(&response)[0],
+            "00000",
+            "{content_type} {path} {body}: {}",
+            response.text
+        );
     }
 }
 
@@ -99,35 +107,38 @@ async fn at_a_limit_a_click_is_refused_at_once_and_nothing_is_stored() {
         (Busy::TrunksDown, "30001", false),
         (Busy::Refused { code: NO_TRUNK }, "20006", false),
     ];
-    for (busy, code, retry) in cases {
+    for (busy, code, has_retry_after) in cases {
         *conversations.busy.lock() = Some(busy);
-        let got = post(&world, &path(), &sample()).await;
-        assert_eq!(envelope(&got)[0], code, "{}", got.text);
-        assert_eq!(got.header("retry-after").is_some(), retry);
-        assert!(!got.text.contains("carrier-a"), "which trunk it is, is the operator's matter");
+        let response = post(&world, &path(), &sample()).await;
+        assert_eq!(envelope(&response)[0], code, "{}", response.text);
+        assert_eq!(response.header("retry-after").is_some(), has_retry_after);
+        assert!(
+            !response.text.contains("carrier-a"),
+            "which trunk it is, is the operator's matter"
+        );
     }
     // A paced request waits instead of failing, unless the wait would take seconds.
     let now = world.app.clock().now();
     *conversations.busy.lock() = Some(Busy::Paced(now.plus_ms(60_000)));
-    let got = post(&world, &path(), &sample()).await;
-    assert_eq!(envelope(&got)[0], "21004", "{}", got.text);
+    let response = post(&world, &path(), &sample()).await;
+    assert_eq!(envelope(&response)[0], "21004", "{}", response.text);
     assert_eq!(world.queued_calls().await, 0);
     *conversations.busy.lock() = None;
     *conversations.paced.lock() = Some(Busy::Paced(now.plus_ms(50)));
-    let got = post(&world, &path(), &sample()).await;
-    assert_eq!(envelope(&got)[0], "00000", "{}", got.text);
+    let response = post(&world, &path(), &sample()).await;
+    assert_eq!(envelope(&response)[0], "00000", "{}", response.text);
     world.app.store().clone().close().await.unwrap();
-    let got = post(&world, &path(), &sample()).await;
-    assert!(envelope(&got)[0].starts_with('5'), "{}", got.text);
+    let response = post(&world, &path(), &sample()).await;
+    assert!(envelope(&response)[0].starts_with('5'), "{}", response.text);
 }
 
 #[tokio::test]
-async fn replayed_click_reserves_no_second_line() {
+async fn replayed_click_reserves_no_second_channel() {
     let (world, conversations) = open().await;
-    let login = basic(ACCOUNT, TOKEN);
+    let authorization = basic(ACCOUNT, TOKEN);
     let body = sample().to_string().into_bytes();
     let headers =
-        [("authorization", login.as_bytes()), ("idempotency-key", "one click".as_bytes())];
+        [("authorization", authorization.as_bytes()), ("idempotency-key", "one click".as_bytes())];
     let first = world.send(Method::POST, &path(), &headers, body.clone()).await;
     let second = world.send(Method::POST, &path(), &headers, body).await;
     assert_eq!(first.body, second.body);
@@ -135,14 +146,14 @@ async fn replayed_click_reserves_no_second_line() {
     assert_eq!(conversations.reserved.lock().len(), 1, "the second asked for no line");
     assert_eq!(world.queued_calls().await, 1);
     let other = sample_with(&json!({ "record": 1 })).to_string().into_bytes();
-    let got = world.send(Method::POST, &path(), &headers, other).await;
-    assert_eq!(envelope(&got)[0], "11007", "{}", got.text);
+    let response = world.send(Method::POST, &path(), &headers, other).await;
+    assert_eq!(envelope(&response)[0], "11007", "{}", response.text);
     // The voice API has its own idempotency keys.
     let notice = crate::api::tests::support::world::sample().to_string().into_bytes();
-    let got = world
+    let response = world
         .send(Method::POST, &crate::api::tests::support::world::notices_path(), &headers, notice)
         .await;
-    assert_eq!(got.body["statusCode"], "0", "{}", got.text);
+    assert_eq!(response.body["statusCode"], "0", "{}", response.text);
 }
 
 #[tokio::test]
@@ -151,15 +162,15 @@ async fn cancel_call_is_idempotent_and_add_call_has_a_code_for_each_refusal() {
     let sid = start_click(&world, &json!({})).await;
     let conversation_path = format!("{}/{sid}", path());
     for action in ["cancelCall", "CANCELCALL"] {
-        let got = post(&world, &conversation_path, &json!({ "action": action })).await;
-        assert_eq!(envelope(&got)[..2], ["00000", "success"], "{}", got.text);
+        let response = post(&world, &conversation_path, &json!({ "action": action })).await;
+        assert_eq!(envelope(&response)[..2], ["00000", "success"], "{}", response.text);
     }
     assert_eq!(*conversations.cancelled.lock(), [sid.clone(), sid.clone()]);
 
-    let third =
+    let add_call =
         json!({ "action": "addCall", "callee": "13800100003", "record": 0, "timeout": "0" });
-    let got = post(&world, &conversation_path, &third).await;
-    assert_eq!((envelope(&got)[0], got.body["callSid"].as_str()), ("00000", Some("CA3")));
+    let response = post(&world, &conversation_path, &add_call).await;
+    assert_eq!((envelope(&response)[0], response.body["callSid"].as_str()), ("00000", Some("CA3")));
     let added = conversations.added.lock().clone();
     assert_eq!((added[0].callee.number.as_str(), added[0].timeout_s), ("+8613800100003", 120));
     assert_eq!(added[0].record, RecordMode::Off);
@@ -184,18 +195,18 @@ async fn cancel_call_is_idempotent_and_add_call_has_a_code_for_each_refusal() {
     ];
     for (refusal, code, message) in cases {
         *conversations.add_error.lock() = Some(refusal);
-        let got = post(&world, &conversation_path, &third).await;
-        assert_eq!(envelope(&got)[..2], [code, message], "{}", got.text);
+        let response = post(&world, &conversation_path, &add_call).await;
+        assert_eq!(envelope(&response)[..2], [code, message], "{}", response.text);
     }
-    let got =
+    let response =
         post(&world, &conversation_path, &json!({ "action": "addCall", "callee": "x" })).await;
-    assert_eq!(envelope(&got)[..2], ["12005", "invalid callee"]);
+    assert_eq!(envelope(&response)[..2], ["12005", "invalid callee"]);
 }
 
 #[tokio::test]
 async fn every_error_has_a_five_digit_code_in_the_ctc_envelope() {
     let (world, _) = open().await;
-    let login = basic(ACCOUNT, TOKEN);
+    let authorization = basic(ACCOUNT, TOKEN);
     let sid = start_click(&world, &json!({})).await;
     let conversation_path = format!("{}/{sid}", path());
     let unknown_path = format!("{}/CV0", path());
@@ -225,54 +236,65 @@ async fn every_error_has_a_five_digit_code_in_the_ctc_envelope() {
         (Method::GET, format!("{}/%00", path()), Value::Null, "12002"),
     ];
     for (method, path, body, code) in cases {
-        let got = world.request(method.clone(), &path, &login, body.clone()).await;
+        let response = world.request(method.clone(), &path, &authorization, body.clone()).await;
         assert_eq!(
-            (got.status, envelope(&got)[0]),
+            (response.status, envelope(&response)[0]),
             (StatusCode::OK, code),
             "{method} {path}: {}",
-            got.text
+            response.text
         );
-        assert!(got.body.get("conversationSid").is_none(), "{}", got.text);
+        assert!(response.body.get("conversationSid").is_none(), "{}", response.text);
     }
     // Another application cannot see the conversation. That application uses semantic statuses.
-    let got = world.request(Method::POST, &other_app, &login, cancel).await;
-    assert_eq!((got.status, envelope(&got)[0]), (StatusCode::NOT_FOUND, "11005"), "{}", got.text);
+    let response = world.request(Method::POST, &other_app, &authorization, cancel).await;
+    assert_eq!(
+        (response.status, envelope(&response)[0]),
+        (StatusCode::NOT_FOUND, "11005"),
+        "{}",
+        response.text
+    );
 }
 
 #[tokio::test]
 async fn missing_wrong_and_foreign_credentials_are_rejected() {
     let (world, conversations) = open().await;
     let sid = start_click(&world, &json!({})).await;
-    let (_, reader) = world.create_key(&["calls:read"]).await;
-    let (_, dialler) = world.create_key(&["calls:dial"]).await;
+    let (_, read_key) = world.create_key(&["calls:read"]).await;
+    let (_, dial_key) = world.create_key(&["calls:dial"]).await;
     let conversation_path = format!("{}/{sid}", path());
-    let suspended = format!("/Accounts/{SUSPENDED}/Applications/x/ctc/Conversations");
-    let foreign = format!("/Accounts/{OTHER}/Applications/33/ctc/Conversations/{sid}");
+    let suspended_path = format!("/Accounts/{SUSPENDED}/Applications/x/ctc/Conversations");
+    let other_account_path = format!("/Accounts/{OTHER}/Applications/33/ctc/Conversations/{sid}");
     let cancel = json!({ "action": "cancelCall" });
     let cases = [
         (Method::POST, path(), String::new(), sample(), "10001"),
         (Method::POST, path(), basic(ACCOUNT, "wrong"), sample(), "10001"),
         (Method::POST, path(), basic(OTHER, OTHER_TOKEN), sample(), "10002"),
-        (Method::POST, suspended, basic(SUSPENDED, SUSPENDED_TOKEN), sample(), "10003"),
-        (Method::POST, path(), basic(ACCOUNT, &reader), sample(), "10004"),
-        (Method::POST, conversation_path.clone(), basic(ACCOUNT, &reader), cancel.clone(), "10004"),
-        (Method::GET, conversation_path.clone(), basic(ACCOUNT, &dialler), Value::Null, "10004"),
-        (Method::GET, path(), basic(ACCOUNT, &dialler), Value::Null, "10004"),
+        (Method::POST, suspended_path, basic(SUSPENDED, SUSPENDED_TOKEN), sample(), "10003"),
+        (Method::POST, path(), basic(ACCOUNT, &read_key), sample(), "10004"),
+        (
+            Method::POST,
+            conversation_path.clone(),
+            basic(ACCOUNT, &read_key),
+            cancel.clone(),
+            "10004",
+        ),
+        (Method::GET, conversation_path.clone(), basic(ACCOUNT, &dial_key), Value::Null, "10004"),
+        (Method::GET, path(), basic(ACCOUNT, &dial_key), Value::Null, "10004"),
         (
             Method::GET,
             format!("{conversation_path}/events"),
-            basic(ACCOUNT, &dialler),
+            basic(ACCOUNT, &dial_key),
             Value::Null,
             "10004",
         ),
-        (Method::POST, foreign.clone(), basic(OTHER, OTHER_TOKEN), cancel, "11005"),
-        (Method::GET, foreign, basic(OTHER, OTHER_TOKEN), Value::Null, "11005"),
-        (Method::POST, path(), basic(ACCOUNT, &dialler), sample(), "00000"),
-        (Method::GET, conversation_path, basic(ACCOUNT, &reader), Value::Null, "00000"),
+        (Method::POST, other_account_path.clone(), basic(OTHER, OTHER_TOKEN), cancel, "11005"),
+        (Method::GET, other_account_path, basic(OTHER, OTHER_TOKEN), Value::Null, "11005"),
+        (Method::POST, path(), basic(ACCOUNT, &dial_key), sample(), "00000"),
+        (Method::GET, conversation_path, basic(ACCOUNT, &read_key), Value::Null, "00000"),
     ];
-    for (method, path, login, body, code) in cases {
-        let got = world.request(method.clone(), &path, &login, body).await;
-        assert_eq!(envelope(&got)[0], code, "{method} {path}: {}", got.text);
+    for (method, path, authorization, body, code) in cases {
+        let response = world.request(method.clone(), &path, &authorization, body).await;
+        assert_eq!(envelope(&response)[0], code, "{method} {path}: {}", response.text);
     }
     assert!(conversations.cancelled.lock().is_empty());
 }
@@ -282,16 +304,16 @@ async fn conversations_are_read_while_they_wait_and_while_they_run() {
     let (world, conversations) = open().await;
     let sid = start_click(&world, &json!({ "userData": "order 9" })).await;
     let conversation_path = format!("{}/{sid}", path());
-    let got = world.get(&conversation_path).await;
-    let record = &got.body["conversation"];
+    let response = world.get(&conversation_path).await;
+    let record = &response.body["conversation"];
     assert_eq!((&record["state"], &record["userData"]), (&json!("waiting"), &json!("order 9")));
     assert_eq!(record["calls"][0]["to"], "13800100001");
     assert_eq!(record["calls"][0]["callStatus"], "");
 
     mark_connected(&world, &conversations, &sid).await;
-    let got = world.get(&conversation_path).await;
-    let record = &got.body["conversation"];
-    assert_eq!(got.body["conversationSid"].as_str(), Some(sid.as_str()));
+    let response = world.get(&conversation_path).await;
+    let record = &response.body["conversation"];
+    assert_eq!(response.body["conversationSid"].as_str(), Some(sid.as_str()));
     assert_eq!(record["state"], "connected");
     let leg = &record["calls"][1];
     assert_eq!(
@@ -318,7 +340,7 @@ async fn conversations_are_read_while_they_wait_and_while_they_run() {
 /// When another node has claimed the attempt, cancelCall cancels the row before it is dialled, and
 /// afterwards marks it for that node to end. Lists show the same state as a single read.
 #[tokio::test]
-async fn a_conversation_of_another_node_is_shown_and_cancelled_by_its_row() {
+async fn a_conversation_of_another_node_is_listed_and_cancelled_by_its_row() {
     let (world, conversations) = open().await;
     let account = AccountId::new(ACCOUNT);
     let node = "10001".parse::<NodeNumber>().unwrap();
@@ -334,15 +356,15 @@ async fn a_conversation_of_another_node_is_shown_and_cancelled_by_its_row() {
         skip_requests: Vec::new(),
     };
     let writer = world.app.store().writer();
-    let claimed =
-        writer.write(Lane::Live, move |tx| Box::pin(async move { claim_due(tx, &claim).await }));
+    let claimed = writer
+        .write(WritePriority::Live, move |tx| Box::pin(async move { claim_due(tx, &claim).await }));
     let claimed = claimed.await.unwrap().due;
     let row = |sid: &str| {
         claimed.iter().find(|row| row.queued.conversation_id.as_str() == sid).unwrap().id
     };
     let invite = |id: i64, try_no: u8| {
         let account = account.clone();
-        writer.write(Lane::Live, move |tx| {
+        writer.write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 let invite = Invite {
                     node,
@@ -367,17 +389,17 @@ async fn a_conversation_of_another_node_is_shown_and_cancelled_by_its_row() {
     assert!(states.contains(&(&sids[0], "waiting")), "{states:?}");
     assert!(states.contains(&(&sids[1], "under_way")), "{states:?}");
     let cancel = json!({ "action": "cancelCall" });
-    let got = post(&world, &format!("{}/{}", path(), sids[0]), &cancel).await;
-    assert_eq!(envelope(&got)[0], "00000", "{}", got.text);
+    let response = post(&world, &format!("{}/{}", path(), sids[0]), &cancel).await;
+    assert_eq!(envelope(&response)[0], "00000", "{}", response.text);
     let dialled = invite(row(&sids[0]), 1).await;
     assert!(matches!(dialled, Err(StoreError::Conflict(_))), "nobody is dialled: {dialled:?}");
     let reader = world.app.store().reader();
     assert_eq!(attempts::cross_tenant::hangup_requests(reader, node).await.unwrap(), []);
     for round in ["at first", "once more"] {
-        let got = post(&world, &format!("{}/{}", path(), sids[1]), &cancel).await;
-        assert_eq!(envelope(&got)[0], "00000", "{round}: {}", got.text);
-        let marked = attempts::cross_tenant::hangup_requests(reader, node).await.unwrap();
-        assert_eq!(marked, [(account.clone(), ConversationId::new(&*sids[1]))], "{round}");
+        let response = post(&world, &format!("{}/{}", path(), sids[1]), &cancel).await;
+        assert_eq!(envelope(&response)[0], "00000", "{round}: {}", response.text);
+        let hangup_requests = attempts::cross_tenant::hangup_requests(reader, node).await.unwrap();
+        assert_eq!(hangup_requests, [(account.clone(), ConversationId::new(&*sids[1]))], "{round}");
     }
     // Until that node sees the mark, it may try the next trunk.
     invite(row(&sids[1]), 2).await.unwrap();
@@ -387,16 +409,17 @@ async fn a_conversation_of_another_node_is_shown_and_cancelled_by_its_row() {
 #[tokio::test]
 async fn prompt_of_queued_click_cannot_be_deleted() {
     let (world, _) = open().await;
-    let login = basic(ACCOUNT, TOKEN);
+    let authorization = basic(ACCOUNT, TOKEN);
     let media_path = |name: &str| format!("/api/v1/applications/{APPID}/media/{name}");
     for name in ["greet.wav", "unused.wav"] {
-        assert!(world.upload(&media_path(name), &login).await.status.is_success());
+        assert!(world.upload(&media_path(name), &authorization).await.status.is_success());
     }
     start_click(&world, &json!({ "greetVoice": "greet.wav" })).await;
     for (name, status) in
         [("greet.wav", StatusCode::CONFLICT), ("unused.wav", StatusCode::NO_CONTENT)]
     {
-        let got = world.request(Method::DELETE, &media_path(name), &login, Value::Null).await;
-        assert_eq!(got.status, status, "{name}: {}", got.text);
+        let response =
+            world.request(Method::DELETE, &media_path(name), &authorization, Value::Null).await;
+        assert_eq!(response.status, status, "{name}: {}", response.text);
     }
 }

@@ -9,7 +9,7 @@ use yunling_app::ports::{
     ReplyFuture,
 };
 use yunling_app::requests::click_spec::AddCallSpec;
-use yunling_app::requests::gate::PartySpec;
+use yunling_app::requests::policy_check::PartySpec;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 
 /// Records requests and returns the configured errors.
@@ -85,8 +85,10 @@ impl Conversations for FakeConversations {
         conversation: &ConversationId,
     ) -> Option<ConversationState> {
         let states = self.states.lock();
-        let mut own = states.iter().filter(|(owner, _)| owner == account.as_str());
-        own.find(|(_, state)| state.conversation == *conversation).map(|(_, state)| state.clone())
+        let mut account_states = states.iter().filter(|(owner, _)| owner == account.as_str());
+        account_states
+            .find(|(_, state)| state.conversation == *conversation)
+            .map(|(_, state)| state.clone())
     }
 
     fn phase(

@@ -3,5 +3,5 @@
 pub(crate) mod fake_conversations;
 pub(crate) mod mail_sink;
 pub(crate) mod operations;
-pub(crate) mod people;
+pub(crate) mod users;
 pub(crate) mod world;

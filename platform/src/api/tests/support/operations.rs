@@ -70,7 +70,8 @@ pub(crate) fn all() -> Vec<Operation> {
     operations
 }
 
-/// Sends the example request and classifies the response, in the same way for both APIs.
+/// Sends the example request and classifies the response, in the same way for both APIs: `done`,
+/// `refused` (invalid credential), `lower` (missing scope) or `not found`.
 pub(crate) async fn outcome(
     world: &World,
     operation: &Operation,
@@ -102,33 +103,36 @@ pub(crate) async fn outcome_with(
     } else {
         operation.body.to_string().into_bytes()
     };
-    let got = world.send(operation.method.clone(), path, &headers, body).await;
+    let response = world.send(operation.method.clone(), path, &headers, body).await;
     if operation.is_published() {
-        assert_eq!(got.status, StatusCode::OK, "{} {}", operation.id, got.text);
+        assert_eq!(response.status, StatusCode::OK, "{} {}", operation.id, response.text);
         // An event stream has no envelope.
-        let is_event_stream = got.header("content-type") == Some("text/event-stream");
-        match got.body["statusCode"].as_str().unwrap_or(if is_event_stream { "0" } else { "none" })
-        {
+        let is_event_stream = response.header("content-type") == Some("text/event-stream");
+        match response.body["statusCode"].as_str().unwrap_or(if is_event_stream {
+            "0"
+        } else {
+            "none"
+        }) {
             "0" | "00000" => "done".to_owned(),
             "10004" => "lower".to_owned(),
             "11005" | "12004" => "not found".to_owned(),
             code if code.len() == 5 && code.starts_with("10") => "refused".to_owned(),
-            "-1" => match got.body["errorCode"].as_str().unwrap() {
+            "-1" => match response.body["errorCode"].as_str().unwrap() {
                 "10004" => "lower".to_owned(),
                 _ => "refused".to_owned(),
             },
-            _ => got.body["statusmsg"].as_str().unwrap_or(&got.text).to_owned(),
+            _ => response.body["statusmsg"].as_str().unwrap_or(&response.text).to_owned(),
         }
     } else {
-        match got.status {
+        match response.status {
             status if status.is_success() => "done".to_owned(),
             StatusCode::UNAUTHORIZED => "refused".to_owned(),
-            StatusCode::FORBIDDEN if got.body["code"] == "account_suspended" => {
+            StatusCode::FORBIDDEN if response.body["code"] == "account_suspended" => {
                 "refused".to_owned()
             }
             StatusCode::FORBIDDEN => "lower".to_owned(),
             StatusCode::NOT_FOUND => "not found".to_owned(),
-            status => format!("{status} {}", got.text),
+            status => format!("{status} {}", response.text),
         }
     }
 }

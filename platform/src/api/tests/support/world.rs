@@ -12,7 +12,7 @@ use poem::test::TestClient;
 use poem::{Response, Route, get, handler};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
+use yunling_app::conversations::finish::{ConversationDetails, LegRecord};
 use yunling_app::conversations::sip_trace::TraceStart;
 use yunling_app::ports::Clock;
 use yunling_app::provisioning::apply::PlanOptions;
@@ -25,7 +25,7 @@ use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::sip_trace::{Direction, SipMessage, Transport};
 use yunling_domain::trunk_health::TrunkObservation;
 use yunling_domain::{AccountId, CallId, Fault, Micros};
-use yunling_store::attempts::{self, Attempt, AttemptLane};
+use yunling_store::attempts::{self, Attempt, DialPriority};
 use yunling_store::db::test_database;
 
 use crate::adapters::speech_provider::Provider;
@@ -157,13 +157,21 @@ impl World {
     /// Reports unanswered INVITEs until the trunk is marked down.
     pub(crate) fn trunk_down(&self, trunk: &str) {
         while !self.app.trunks().known_down().contains(trunk) {
-            self.app.trunks().record_fact(trunk, TrunkObservation::CallSilent, SystemClock.now());
+            self.app.trunks().record_observation(
+                trunk,
+                TrunkObservation::CallSilent,
+                SystemClock.now(),
+            );
         }
     }
 
     /// Reports a response from the trunk, which marks it up.
     pub(crate) fn trunk_up(&self, trunk: &str) {
-        self.app.trunks().record_fact(trunk, TrunkObservation::CallResponded, SystemClock.now());
+        self.app.trunks().record_observation(
+            trunk,
+            TrunkObservation::CallResponded,
+            SystemClock.now(),
+        );
     }
 
     pub(crate) fn operator_token(&self) -> String {
@@ -209,8 +217,8 @@ impl World {
         }
         let response = request.send().await.0;
         assert_eq!(response.status(), StatusCode::OK, "{path}");
-        let kind = response.content_type().unwrap_or("").to_owned();
-        (kind, response.into_body().into_vec().await.unwrap())
+        let media_type = response.content_type().unwrap_or("").to_owned();
+        (media_type, response.into_body().into_vec().await.unwrap())
     }
 
     /// Sends a JSON request with this `Authorization` header.
@@ -253,12 +261,12 @@ impl World {
             .unwrap()
     }
 
-    /// Counts the sample account's queued calls in all lanes.
+    /// Counts the sample account's queued calls of every priority.
     pub(crate) async fn queued_calls(&self) -> u64 {
         let (reader, account) = (self.app.store().reader(), AccountId::new(ACCOUNT));
         let mut waiting = 0;
-        for lane in AttemptLane::ALL {
-            waiting += attempts::queue_len(reader, &account, lane).await.unwrap();
+        for priority in DialPriority::ALL {
+            waiting += attempts::queue_len(reader, &account, priority).await.unwrap();
         }
         waiting
     }
@@ -314,14 +322,14 @@ impl World {
             answered_at: Some(start.plus_ms(5_000)),
             ended_at: start.plus_ms(20_000),
             trunk: Some("carrier-a".into()),
-            line: "+861080001001".to_owned(),
+            caller_id: "+861080001001".to_owned(),
             media_stats: Some(json!({ "jitter_ms": 1 })),
             cause: CallCause::Completed,
             ..LegRecord::undialled(&attempt.queued, Party::FIRST, start, Fault::Nobody)
         };
-        let facts =
-            ConversationFacts::new(attempt, Summary::Notice { input_key: Some('1') }, vec![leg]);
-        assert!(conversations::finish(&self.app, &facts, events).await.unwrap());
+        let input =
+            ConversationDetails::new(attempt, Summary::Notice { input_key: Some('1') }, vec![leg]);
+        assert!(conversations::finish(&self.app, &input, events).await.unwrap());
     }
 
     /// Creates an API key with these scopes. Returns its ID and the key.

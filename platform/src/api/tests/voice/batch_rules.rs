@@ -1,4 +1,4 @@
-//! The batch rules of RESOLUTIONS.md, and batch control.
+//! The batch rules of docs/spec/RESOLUTIONS.md, and batch control.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
@@ -21,7 +21,7 @@ async fn create_batch(world: &World, to: &str) -> String {
     response.body["requestid"].as_str().unwrap().to_owned()
 }
 
-async fn change(world: &World, id: &str, verb: &str) -> HttpResponse {
+async fn post_action(world: &World, id: &str, verb: &str) -> HttpResponse {
     let path = format!("/api/v1/batches/{id}/{verb}");
     world.request(Method::POST, &path, &basic(ACCOUNT, TOKEN), Value::Null).await
 }
@@ -129,15 +129,15 @@ async fn allowed_actions_depend_on_the_batch_state() {
         ("pause", StatusCode::CONFLICT, "cancelled"),
         ("resume", StatusCode::CONFLICT, "cancelled"),
     ] {
-        let response = change(&world, &id, verb).await;
+        let response = post_action(&world, &id, verb).await;
         assert_eq!(response.status, status, "{verb}: {}", response.text);
         let batch = world.get(&format!("/api/v1/batches/{id}")).await.body;
         assert_eq!(batch["state"], state, "after {verb}");
     }
-    assert_eq!(change(&world, "RQnone", "pause").await.status, StatusCode::NOT_FOUND);
-    let foreign = format!("/api/v1/batches/{id}/cancel");
+    assert_eq!(post_action(&world, "RQnone", "pause").await.status, StatusCode::NOT_FOUND);
+    let cancel_path = format!("/api/v1/batches/{id}/cancel");
     let response =
-        world.request(Method::POST, &foreign, &basic(OTHER, OTHER_TOKEN), Value::Null).await;
+        world.request(Method::POST, &cancel_path, &basic(OTHER, OTHER_TOKEN), Value::Null).await;
     assert_eq!(response.status, StatusCode::NOT_FOUND);
 }
 

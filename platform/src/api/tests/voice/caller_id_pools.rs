@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use yunling_app::auth::Operator;
 use yunling_app::config::documents;
 use yunling_app::conversations;
-use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
+use yunling_app::conversations::finish::{ConversationDetails, LegRecord};
 use yunling_app::outbound::batches;
 use yunling_app::provisioning::apply::{PlanOptions, apply};
 use yunling_domain::conversation::{Party, Summary};
@@ -89,14 +89,17 @@ async fn single_calls_follow_each_rule_of_their_pool() {
             trunk: Some("carrier-a".into()),
             ..LegRecord::undialled(row, Party::FIRST, row.created_at, Fault::Callee)
         };
-        let facts =
-            ConversationFacts::new(attempt, Summary::Notice { input_key: None }, vec![unanswered]);
-        assert!(conversations::finish(&world.app, &facts, &[]).await.unwrap());
+        let input = ConversationDetails::new(
+            attempt,
+            Summary::Notice { input_key: None },
+            vec![unanswered],
+        );
+        assert!(conversations::finish(&world.app, &input, &[]).await.unwrap());
     }
 }
 
 #[tokio::test]
-async fn batches_and_clicks_choose_for_each_number() {
+async fn batches_and_click_to_call_choose_a_caller_id_per_number() {
     let world = open().await;
     let (reader, account) = (world.app.store().reader(), AccountId::new(ACCOUNT));
     let batch = json!({ "fromPool": "local", "to": "13805710001,13800100001" });
@@ -116,7 +119,7 @@ async fn batches_and_clicks_choose_for_each_number() {
     let add = json!({ "action": "addCall", "callee": "13805710001", "calleeCliPool": "local" });
     let response = post(&world, &format!("{}/{sid}", ctc::path()), &add).await;
     assert_eq!(response.body["statusCode"], "00000", "{}", response.text);
-    assert_eq!(fake_conversations.added.lock()[0].callee.line, HANGZHOU);
+    assert_eq!(fake_conversations.added.lock()[0].callee.caller_id, HANGZHOU);
 }
 
 #[tokio::test]

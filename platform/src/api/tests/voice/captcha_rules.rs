@@ -1,9 +1,9 @@
-//! The voice captcha rules in RESOLUTIONS.md.
+//! The voice captcha rules in docs/spec/RESOLUTIONS.md.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_domain::{AccountId, RequestId};
-use yunling_store::attempts::{self, AttemptLane};
+use yunling_store::attempts::{self, DialPriority};
 use yunling_store::requests;
 
 use crate::api::tests::support::world::{
@@ -27,7 +27,7 @@ async fn send(world: &World, changes: &Value) -> HttpResponse {
 }
 
 #[tokio::test]
-async fn accepted_captcha_matches_sample_response_and_queues_in_its_own_lane() {
+async fn accepted_captcha_matches_sample_response_and_has_captcha_priority() {
     let world = World::open().await;
     let got = send(&world, &json!({ "code": "12aB", "lang": "en", "userdata": "ud" })).await;
     let fields: Vec<&String> = got.body.as_object().unwrap().keys().collect();
@@ -35,7 +35,7 @@ async fn accepted_captcha_matches_sample_response_and_queues_in_its_own_lane() {
     assert_eq!(got.envelope()[..2], ["0", "提交成功"]);
 
     let attempt = world.attempt(got.body["callid"].as_str().unwrap()).await.queued;
-    assert_eq!(attempt.lane, AttemptLane::Captcha);
+    assert_eq!(attempt.priority, DialPriority::Captcha);
     assert_eq!(attempt.deadline_at.ms_since(attempt.due_at), 5_000);
     let id = RequestId::new(got.body["requestid"].as_str().unwrap());
     let account = AccountId::new(ACCOUNT);
@@ -125,7 +125,7 @@ async fn full_notice_queue_does_not_block_captchas() {
     assert_eq!(full.header("retry-after"), Some("2"));
     let account = AccountId::new(ACCOUNT);
     let reader = world.app.store().reader();
-    let waiting = attempts::queue_len(reader, &account, AttemptLane::Captcha).await.unwrap();
+    let waiting = attempts::queue_len(reader, &account, DialPriority::Captcha).await.unwrap();
     assert_eq!(waiting, 3);
 }
 

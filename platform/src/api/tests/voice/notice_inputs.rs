@@ -31,15 +31,15 @@ async fn non_object_body_is_minus_2_with_position_in_detail() {
         let authorization = basic(ACCOUNT, TOKEN);
         let headers = [("authorization", authorization.as_bytes())];
         let got = world.send(Method::POST, &notices_path(), &headers, body.to_vec()).await;
-        let shown = String::from_utf8_lossy(&body[..body.len().min(40)]).into_owned();
-        assert_eq!(got.status, StatusCode::OK, "{shown}");
+        let body_start = String::from_utf8_lossy(&body[..body.len().min(40)]).into_owned();
+        assert_eq!(got.status, StatusCode::OK, "{body_start}");
         let [found_code, found_msg, found_error, detail] = got.envelope();
         assert_eq!(
             [found_code, found_msg, found_error],
             [status_code, statusmsg, error_code],
-            "{shown}: {detail}"
+            "{body_start}: {detail}"
         );
-        assert!(detail.contains(position), "{shown}: {detail}");
+        assert!(detail.contains(position), "{body_start}: {detail}");
         assert_has_request_id(&got.body);
         assert_eq!(got.body.get("callid"), None);
     }

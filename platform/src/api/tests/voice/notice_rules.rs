@@ -1,4 +1,4 @@
-//! The voice notice rules in RESOLUTIONS.md that the API layer enforces.
+//! The voice notice rules in docs/spec/RESOLUTIONS.md that the API layer enforces.
 
 use poem::http::{Method, StatusCode};
 use serde_json::json;

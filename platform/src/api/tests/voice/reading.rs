@@ -96,7 +96,7 @@ async fn calls_are_listed_by_filter_and_page() {
     assert_eq!(call_ids(&rest), ids[2..]);
     assert_eq!(rest.get("nextCursor"), None);
 
-    for (query, found) in [
+    for (query, count) in [
         ("to=13800100001&from=01080001001&result=0&appid=&requestid=", 3),
         ("to=%2B8613800100001", 3),
         ("to=13800100002", 0),
@@ -104,7 +104,7 @@ async fn calls_are_listed_by_filter_and_page() {
         ("starttime=20000101000000", 3),
         ("endtime=20000101000000", 0),
     ] {
-        assert_eq!(call_ids(&list(query).await).len(), found, "{query}");
+        assert_eq!(call_ids(&list(query).await).len(), count, "{query}");
     }
     for (query, statusmsg) in [
         ("limit=0", "invalid limit"),

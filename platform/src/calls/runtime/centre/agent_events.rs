@@ -13,7 +13,7 @@ use yunling_domain::conversation::centre::{
 };
 use yunling_domain::conversation::{CallStatus, HangUpReason, Party};
 use yunling_domain::{Number, NumberClass};
-use yunling_store::attempts::AttemptLane;
+use yunling_store::attempts::DialPriority;
 
 use crate::calls::centre::stream::{Customer, flag};
 use crate::calls::runtime::task::Task;
@@ -40,7 +40,7 @@ impl Task<'_> {
         }
         let number = match &self.centre {
             Some(centre) => centre.customer.clone(),
-            None => self.leg(Party::CALLEE).row.to_shown.clone(),
+            None => self.leg(Party::CALLEE).row.to_as_entered.clone(),
         };
         let is_masked = self.live.view.lock().masked;
         Arc::clone(self.customer.get_or_insert_with(|| {
@@ -108,7 +108,7 @@ impl Task<'_> {
             .get(&agent.number)
             .and_then(|agent| agent.pstn_number.as_ref())
             .filter(|_| call.phone == PhoneType::Pstn);
-        let queue = call.visit.as_ref().map(|(queue, _)| &**queue);
+        let queue = call.queue_visit.as_ref().map(|(queue, _)| &**queue);
         let number = Number::parse_dialable(&customer.number).ok();
         let call_type = match self.row.queued.info.as_ref().map(|info| (info.role, info.is_inbound))
         {
@@ -178,7 +178,7 @@ impl Task<'_> {
             }
             self.leg_mut(party).occupied_agent = agent;
         }
-        let is_click_to_call = self.centre.is_none() && row.lane == AttemptLane::Interactive;
+        let is_click_to_call = self.centre.is_none() && row.priority == DialPriority::Interactive;
         // An agent's events describe one call at a time.
         let is_current = |agent: &Name| {
             hub.agent(&row.account, agent)
@@ -199,7 +199,11 @@ impl Task<'_> {
                     && self.leg(Party::CALLEE).is_answered;
                 acd::AcdRequest::Release(
                     agent,
-                    if has_talked { Release::Talked { visit: None } } else { Release::Withdrawn },
+                    if has_talked {
+                        Release::Talked { queue_visit: None }
+                    } else {
+                        Release::Withdrawn
+                    },
                 )
             }
             CallStatus::Initiated | CallStatus::Ringing => return,
@@ -213,9 +217,10 @@ impl Task<'_> {
         let is_bridged = self.leg(Party::CALLEE).is_answered;
         let (party, name, state, cause) = match (party, status) {
             (Party::CALLER, CallStatus::Completed) => {
-                let subject = if self.leg(party).is_answered { Party::CALLEE } else { party };
+                let reported_party =
+                    if self.leg(party).is_answered { Party::CALLEE } else { party };
                 let hung_up = self.machine.leg_outcome(party).and_then(|outcome| outcome.hung_up);
-                let outcome = self.machine.leg_outcome(subject).filter(|outcome| {
+                let outcome = self.machine.leg_outcome(reported_party).filter(|outcome| {
                     !matches!(
                         outcome.hung_up,
                         Some(HangUpReason::Requested | HangUpReason::OtherPartyLeft)
@@ -223,11 +228,11 @@ impl Task<'_> {
                 });
                 match is_bridged {
                     true if hung_up == Some(HangUpReason::MaxDuration) => {
-                        (subject, "completed", "idle", "time-limit")
+                        (reported_party, "completed", "idle", "time-limit")
                     }
-                    true => (subject, "completed", "idle", ""),
+                    true => (reported_party, "completed", "idle", ""),
                     false => (
-                        subject,
+                        reported_party,
                         "failed",
                         "idle",
                         outcome.map_or("canceled", |outcome| outcome.cause.as_str()),
@@ -249,7 +254,7 @@ impl Task<'_> {
             can_control: false,
             co_agent: None,
             phone: PhoneType::Pstn,
-            visit: None,
+            queue_visit: None,
         };
         self.notify_agent(agent, AgentEvent::Call(event));
     }

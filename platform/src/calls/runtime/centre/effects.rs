@@ -11,10 +11,10 @@ use yunling_domain::centre::{Name, acd, ivr};
 use yunling_domain::conversation::centre::{Command, Effect, Message};
 use yunling_domain::conversation::{Input, LegInput, Party};
 use yunling_domain::{ConversationId, IdKind, Micros, Number};
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::centre::queue_calls;
 use yunling_store::centre::queue_calls::QueueCall;
-use yunling_store::centre::voicemails::NewVoicemail;
+use yunling_store::centre::voicemails::VoicemailOrigin;
 use yunling_switch_contract as engine;
 use yunling_switch_contract::EventKind;
 
@@ -67,12 +67,12 @@ impl Task<'_> {
                     .await
             }
             Effect::ShowCustomer(party) => self.show_customer(party).await,
-            Effect::SecondCall(party, to) => {
+            Effect::ContinueSecondLine(party, to) => {
                 let call = self.centre();
                 (call.second_call, call.customer) = (Some(party), to.dial_string());
                 self.customer = None;
             }
-            Effect::Load(prompt) => self.centre().pending.prompt = prompt,
+            Effect::LoadPrompt(prompt) => self.centre().pending.prompt = prompt,
             Effect::Acd(mut request) => {
                 if let acd::AcdRequest::Enqueue(ticket) = &mut request {
                     ticket.last_agent = self.last_agent(&ticket.queue, at).await;
@@ -86,9 +86,9 @@ impl Task<'_> {
             Effect::CallWebhook { url, step, wait_s } => self.query_backend(at, url, step, wait_s),
             Effect::StartStream(spec) => self.start_flow_stream(at, spec),
             Effect::StopStream => self.stop_awaited_stream(at).await,
-            Effect::Voicemail(flow, step) => {
+            Effect::MarkVoicemail(flow, step) => {
                 let call = self.centre();
-                call.pending.voicemail = Some(Box::new(NewVoicemail {
+                call.pending.voicemail = Some(Box::new(VoicemailOrigin {
                     conversation: row.conversation_id.clone(),
                     caller: call.customer.clone(),
                     called: call.called(),
@@ -101,11 +101,11 @@ impl Task<'_> {
                 let is_stored = self.store_call_back(at, ticket).await.is_some();
                 self.feed_next(at, Message::CallBackStored(is_stored));
             }
-            Effect::Visit(visit) => {
-                hub.journal.add(&row.account, Entry::Visit(row.conversation_id.clone(), visit))
+            Effect::StoreQueueVisit(visit) => {
+                hub.journal.add(&row.account, Entry::QueueVisit(row.conversation_id.clone(), visit))
             }
             Effect::Agent(agent, event) => self.notify_agent(agent, event),
-            Effect::Reply(result) => {
+            Effect::CommandReply(result) => {
                 if let Some(reply) = self.centre().pending.reply.take() {
                     let _ = reply.send(result);
                 }
@@ -150,13 +150,13 @@ impl Task<'_> {
             tries: 0,
             due_at: now,
         };
-        // Do not promise a call-back that the gate would refuse.
-        centre.application.open_classes.get(&call.to.class())?;
+        // Do not promise a call-back that the outbound policy would refuse.
+        centre.application.allowed_classes.get(&call.to.class())?;
         if context.hub.has_call_back(&row.account, &call) {
             return Some(());
         }
         let (account, stored) = (row.account.clone(), call.clone());
-        let written = context.app.store().writer().write(Lane::Live, move |tx| {
+        let written = context.app.store().writer().write(WritePriority::Live, move |tx| {
             Box::pin(async move { queue_calls::insert(tx, &account, &stored).await })
         });
         written
@@ -213,7 +213,7 @@ impl Task<'_> {
                     Err("the number has no `to`, and its application no `inbound_url`".to_owned())
                 }
             };
-            live.notify(Message::Reply(reply.and_then(|body| ivr::Reply::parse(&body))));
+            live.notify(Message::WebhookReply(reply.and_then(|body| ivr::Reply::parse(&body))));
         });
     }
 
@@ -248,7 +248,7 @@ impl Task<'_> {
     pub(crate) fn phone_message(&self, party: Party, event: &EventKind) -> Option<Message> {
         let account = &self.centre.as_ref()?.account;
         // A phone may name a colleague by their SIP user, `1002.<account sid>`.
-        let dialled = |user: &str| {
+        let resolve = |user: &str| {
             let number =
                 user.strip_suffix(account.id.as_str()).and_then(|user| user.strip_suffix('.'));
             account.routing.resolve_dialled(number.unwrap_or(user))
@@ -261,9 +261,9 @@ impl Task<'_> {
                 Message::Refer(party, is_ours.then_some(CallControl::ConsultComplete))
             }
             EventKind::TransferRequested { target, .. } => {
-                Message::Refer(party, dialled(target).map(CallControl::Transfer))
+                Message::Refer(party, resolve(target).map(CallControl::Transfer))
             }
-            EventKind::Forwarded { target } => Message::Forwarded(party, dialled(target)?),
+            EventKind::Forwarded { target } => Message::Forwarded(party, resolve(target)?),
             _ => return None,
         })
     }

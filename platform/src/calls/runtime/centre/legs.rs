@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use yunling_app::compliance::caller_id_pools;
-use yunling_app::requests::gate::PartySpec;
+use yunling_app::requests::policy_check::PartySpec;
 use yunling_domain::centre::Name;
 use yunling_domain::conversation::Party;
 use yunling_domain::conversation::centre::{LegInfo, LegRole, Target};
@@ -25,25 +25,27 @@ impl Task<'_> {
         info: LegInfo,
     ) {
         let agent = info.agent.as_deref().unwrap_or_default().to_owned();
-        let side = match &target {
+        let spec = match &target {
             // The dispatcher has chosen a campaign's caller ID.
             _ if party == Party::FIRST && self.leg(party).clearance.is_some() => return,
-            Target::Number { to, by: dialling_agent } => PartySpec {
+            Target::Number { to, caller_id_agent: dialling_agent } => PartySpec {
                 number: to.stored(),
-                shown: to.to_string(),
-                line: self
-                    .caller_id(to, dialling_agent.as_ref())
+                number_as_entered: to.to_string(),
+                caller_id: self
+                    .choose_caller_id(to, dialling_agent.as_ref())
                     .await
                     .map(|from| from.stored())
                     .unwrap_or_default(),
             },
-            Target::Incoming | Target::Phone { .. } => {
-                PartySpec { number: agent.clone(), shown: agent, line: String::new() }
-            }
+            Target::Incoming | Target::Phone { .. } => PartySpec {
+                number: agent.clone(),
+                number_as_entered: agent,
+                caller_id: String::new(),
+            },
         };
-        let from = Some(side.line.clone()).filter(|line| !line.is_empty());
+        let from = Some(spec.caller_id.clone()).filter(|caller_id| !caller_id.is_empty());
         if party != Party::FIRST {
-            self.add_leg(party, side, Some(info), None);
+            self.add_leg(party, spec, Some(info), None);
         }
         let (permit, leg) = (self.centre().permit.take(), self.leg_mut(party));
         match target {
@@ -57,7 +59,11 @@ impl Task<'_> {
 
     /// Chooses the caller ID from the agent's pool or number, then the call's, then the
     /// application's first number.
-    async fn caller_id(&mut self, to: &Number, dialling_agent: Option<&Name>) -> Option<Number> {
+    async fn choose_caller_id(
+        &mut self,
+        to: &Number,
+        dialling_agent: Option<&Name>,
+    ) -> Option<Number> {
         let app = &self.context.app;
         let CentreCall { account, application, caller_id, caller_id_pool, .. } = &*self.centre();
         let agent = dialling_agent.and_then(|agent| account.routing.agents.get(agent));
@@ -109,7 +115,7 @@ impl Task<'_> {
         let is_stored = leg.writer.ensure_stored(&leg.row, Some(json!(incoming.dialog))).await;
         if !is_stored || !self.engine.send(engine::Command::Accept(Box::new(accept))).await {
             self.context.engine.refuse(incoming.id, 503);
-            self.fail(at, party, EndKind::NoCapacity, "failed to accept the call");
+            self.fail_leg(at, party, EndKind::NoCapacity, "failed to accept the call");
         }
     }
 
@@ -118,7 +124,7 @@ impl Task<'_> {
         let centre =
             self.centre.as_ref().filter(|_| self.leg(Party::FIRST).inbound_trunk.is_some());
         let forward = centre.zip(self.leg(party).route.as_ref()).and_then(|(centre, route)| {
-            Some(self.context.hub.forwards.add(Forward {
+            Some(self.context.hub.ringing_forwards.add(Forward {
                 hotline: centre.caller_id.clone()?,
                 caller: Number::parse_dialable(&centre.customer).ok(),
                 from: route.from.clone(),

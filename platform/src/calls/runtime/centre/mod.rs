@@ -20,11 +20,11 @@ use yunling_domain::conversation::centre::{Origin, Plan};
 use yunling_domain::conversation::{Conversation, DialOptions, Party};
 use yunling_domain::{AccountId, ApplicationId, Lang, Number, error_code};
 use yunling_store::attempts::NewAttempt;
-use yunling_store::centre::voicemails::NewVoicemail;
+use yunling_store::centre::voicemails::VoicemailOrigin;
 use yunling_switch_contract::Incoming;
 
 use crate::calls::dispatch::admission::Permit;
-use crate::calls::dispatch::gate::Clearance;
+use crate::calls::dispatch::call_admission::Clearance;
 use crate::calls::runtime::playback::Prompts;
 use crate::calls::runtime::program::Program;
 use crate::calls::runtime::task::Task;
@@ -60,7 +60,7 @@ pub(crate) struct CentreCall {
 #[derive(Default)]
 pub(crate) struct Pending {
     pub(super) prompt: Prompt,
-    pub(super) voicemail: Option<Box<NewVoicemail>>,
+    pub(super) voicemail: Option<Box<VoicemailOrigin>>,
     pub(super) reply: Option<oneshot::Sender<Result<(), Refused>>>,
 }
 
@@ -97,7 +97,7 @@ impl CentreCall {
         app: &App,
         origin: Origin,
         mut variables: Variables,
-        listener: Option<StatusTarget>,
+        status_target: Option<StatusTarget>,
     ) -> Program {
         variables.insert("caller".to_owned(), self.customer.clone());
         variables.insert("called".to_owned(), self.called());
@@ -119,7 +119,7 @@ impl CentreCall {
             },
             callee: None,
             cap: None,
-            listener,
+            status_target,
             is_masked: self.is_masked,
             user_data: self.user_data.clone(),
             centre: Some(Box::new(self)),
@@ -135,12 +135,12 @@ impl CentreCall {
 fn dispatched_call(
     app: &App,
     row: &NewAttempt,
-    passed: &Clearance,
+    clearance: &Clearance,
     user_data: Option<String>,
 ) -> Result<CentreCall, AppError> {
     Ok(CentreCall {
-        customer: passed.to.to_string(),
-        caller_id: Some(passed.from.clone()),
+        customer: clearance.to.to_string(),
+        caller_id: Some(clearance.from.clone()),
         user_data,
         ..CentreCall::new(app, &row.account, &row.application)?
     })
@@ -150,28 +150,33 @@ fn dispatched_call(
 pub(super) fn flow_program(
     app: &App,
     row: &NewAttempt,
-    passed: &Clearance,
+    clearance: &Clearance,
     FlowSpec { flow, variables }: FlowSpec,
     user_data: Option<String>,
-    listener: Option<StatusTarget>,
+    status_target: Option<StatusTarget>,
 ) -> Result<Program, AppError> {
-    let origin = Origin::Flow { customer: passed.to.clone(), flow };
-    Ok(dispatched_call(app, row, passed, user_data)?.into_program(app, origin, variables, listener))
+    let origin = Origin::Flow { customer: clearance.to.clone(), flow };
+    Ok(dispatched_call(app, row, clearance, user_data)?.into_program(
+        app,
+        origin,
+        variables,
+        status_target,
+    ))
 }
 
 /// Builds the program for a campaign call that goes to a queue.
 pub(super) fn campaign_program(
     app: &App,
     row: &NewAttempt,
-    passed: &Clearance,
+    clearance: &Clearance,
     queue: Name,
     greeting: Vec<(Content, Lang)>,
     variables: Variables,
     user_data: Option<String>,
 ) -> Result<Program, AppError> {
-    let call = dispatched_call(app, row, passed, user_data)?;
+    let call = dispatched_call(app, row, clearance, user_data)?;
     let origin = Origin::Outbound {
-        customer: passed.to.clone(),
+        customer: clearance.to.clone(),
         greeting: Prompt { contents: greeting, ..Prompt::default() },
         ticket: Ticket::new(queue, row.application.clone(), app.clock().now()),
     };

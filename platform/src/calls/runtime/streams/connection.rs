@@ -19,7 +19,7 @@ use yunling_app::config::directory::Application;
 use yunling_domain::centre::ivr::Reply;
 use yunling_domain::stream::{Cue, Encoder, MAX_MESSAGE_BYTES, ServerMessage, StartInfo};
 
-use super::StreamMail;
+use super::StreamMessage;
 use super::pipe::{Frame, Pipe};
 use crate::calls::Hub;
 use crate::calls::runtime::registry::LiveConversation;
@@ -67,11 +67,11 @@ impl Connection {
         let socket = match connecting.await {
             Ok(Ok(socket)) => socket,
             Ok(Err(reason)) => {
-                return self.live.send_stream_message(StreamMail::Ended(id, Err(reason))).await;
+                return self.live.send_stream_message(StreamMessage::Ended(id, Err(reason))).await;
             }
             Err(_) => {
                 let reason = format!("no reply within {wait_s} s");
-                return self.live.send_stream_message(StreamMail::Ended(id, Err(reason))).await;
+                return self.live.send_stream_message(StreamMessage::Ended(id, Err(reason))).await;
             }
         };
         let listen_only = start.listen_only;
@@ -88,7 +88,7 @@ impl Connection {
         self.pipe.playback.lock().clear();
         let code = if result.is_ok() { CloseCode::Normal } else { CloseCode::Error };
         // The caller must not wait for the closing handshake.
-        self.live.send_stream_message(StreamMail::Ended(id, result)).await;
+        self.live.send_stream_message(StreamMessage::Ended(id, result)).await;
         let _ = timeout(TIMEOUT, session.close(code)).await;
     }
 
@@ -107,9 +107,9 @@ impl Connection {
             self.application.as_ref().map_or(&[][..], |application| &application.webhook_secrets);
         let now = self.hub.app.clock().now();
         let response = self.hub.http_client().upgrade(&url, headers, id, secrets, now).await?;
-        let accepted = response.headers().get(header::SEC_WEBSOCKET_ACCEPT);
+        let accept_key = response.headers().get(header::SEC_WEBSOCKET_ACCEPT);
         if response.status() != StatusCode::SWITCHING_PROTOCOLS
-            || accepted.is_none_or(|accepted| *accepted != derive_accept_key(key.as_bytes()))
+            || accept_key.is_none_or(|accept_key| *accept_key != derive_accept_key(key.as_bytes()))
         {
             return Err(format!("expected a WebSocket, found HTTP {}", response.status().as_u16()));
         }
@@ -130,7 +130,7 @@ impl Connection {
         for text in opening {
             session.send(Message::text(text)).await?;
         }
-        self.live.send_stream_message(StreamMail::Connected(id.to_owned())).await;
+        self.live.send_stream_message(StreamMessage::Connected(id.to_owned())).await;
         let mut pings = tokio::time::interval_at(Instant::now() + PING_INTERVAL, PING_INTERVAL);
         pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut last_received_at = Instant::now();
@@ -148,7 +148,7 @@ impl Connection {
                     if let Some(reason) = session.on_message(message, &self.pipe)?
                         && !std::mem::replace(&mut session.has_skipped, true)
                     {
-                        self.live.send_stream_message(StreamMail::Skipped(id.to_owned(), reason)).await;
+                        self.live.send_stream_message(StreamMessage::Skipped(id.to_owned(), reason)).await;
                     }
                 }
                 command = self.commands.recv() => match command {
@@ -168,7 +168,7 @@ impl Connection {
                 }
             }
             loop {
-                let cue = self.pipe.playback.lock().next_due();
+                let cue = self.pipe.playback.lock().pop_due_cue();
                 match cue {
                     None => break,
                     Some(Cue::End) => return Ok(session.pending_result.take().unwrap_or_default()),

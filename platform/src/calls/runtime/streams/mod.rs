@@ -1,5 +1,6 @@
-//! A conversation's media streams. Each runs in a task of its own, and audio passes between that task
-//! and the media thread without involving the conversation.
+//! A conversation's media streams. Each is a tap on one leg (it receives the leg's audio, and may
+//! play audio to it) and runs in a task of its own. Audio passes between that task and the media
+//! thread without involving the conversation.
 
 mod connection;
 mod pipe;
@@ -27,7 +28,7 @@ const MAX_COMMANDS: usize = 64;
 /// Sends the result of an API command.
 pub(super) type ReplySender = oneshot::Sender<Result<(), StreamRefusal>>;
 
-pub(super) enum StreamMail {
+pub(super) enum StreamMessage {
     Start(Box<StreamRequest>, ReplySender),
     Stop(String, Box<ivr::Reply>, ReplySender),
     Connected(String),
@@ -73,28 +74,28 @@ impl Task<'_> {
         self.update_taps().await;
     }
 
-    pub(super) async fn on_stream_mail(&mut self, mail: StreamMail) {
+    pub(super) async fn on_stream_message(&mut self, message: StreamMessage) {
         let at = self.anchor.now();
-        match mail {
-            StreamMail::Start(request, reply) => match self.stream_refusal(&request.spec) {
+        match message {
+            StreamMessage::Start(request, reply) => match self.stream_refusal(&request.spec) {
                 Some(refusal) => drop(reply.send(Err(refusal))),
                 None => {
                     let StreamRequest { id, spec, max_s, otherwise: fallback } = *request;
                     self.open_stream(id, spec, Some(PendingRequest { reply, max_s, fallback }));
                 }
             },
-            StreamMail::Stop(id, handover, reply) => {
+            StreamMessage::Stop(id, handover, reply) => {
                 let stream = self.streams.iter().find(|stream| stream.id == id);
                 let sent = stream.and_then(|candidate| {
                     candidate.commands.try_send(StreamCommand::Stop(handover)).ok()
                 });
                 let _ = reply.send(sent.ok_or(StreamRefusal::Unknown));
             }
-            StreamMail::Connected(id) => self.stream_connected(at, &id).await,
-            StreamMail::Skipped(stream, reason) => {
+            StreamMessage::Connected(id) => self.stream_connected(at, &id).await,
+            StreamMessage::Skipped(stream, reason) => {
                 self.emit(at, None, EventBody::StreamMessageSkipped { stream, why: reason });
             }
-            StreamMail::Ended(id, result) => {
+            StreamMessage::Ended(id, result) => {
                 let Some(index) = self.streams.iter().position(|candidate| candidate.id == id)
                 else {
                     return;
@@ -203,7 +204,7 @@ impl Task<'_> {
         let leg = self.leg(party);
         let from = leg.caller_id();
         let from = Number::parse_dialable(&from).map_or(from, |number| number.to_string());
-        (from, leg.row.to_shown.clone())
+        (from, leg.row.to_as_entered.clone())
     }
 
     async fn stream_connected(&mut self, at: Micros, id: &str) {

@@ -21,7 +21,7 @@ pub(super) struct Pipe {
     pub(super) has_overflowed: AtomicBool,
     /// Locked only to copy audio, never across I/O.
     pub(super) playback: Mutex<Playback>,
-    /// Notified when a cue is due.
+    /// Notified when a cue (a mark, or the end of the stream) is due.
     pub(super) cued: Notify,
 }
 
@@ -54,7 +54,7 @@ impl Tap for Pipe {
     fn fill_frame(&self, frame: &mut [u8]) -> usize {
         let mut playback = self.playback.lock();
         let filled = playback.fill(frame);
-        if playback.is_due() {
+        if playback.has_due_cue() {
             self.cued.notify_one();
         }
         filled

@@ -1,4 +1,4 @@
-//! Sealed emails that carry links, queued for the mail server.
+//! Encrypted emails that carry links, queued for the mail server.
 use sea_orm::entity::prelude::*;
 
 /// One row of `letter`.

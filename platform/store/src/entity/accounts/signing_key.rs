@@ -1,4 +1,4 @@
-//! Sealed keys that sign access tokens.
+//! The keys that sign access tokens, stored encrypted.
 use sea_orm::entity::prelude::*;
 
 /// One row of `signing_key`.

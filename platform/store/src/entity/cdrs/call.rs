@@ -2,7 +2,8 @@
 use sea_orm::entity::prelude::*;
 use serde::{Deserialize, Deserializer};
 
-/// One row of `call`. It deserialises from an array of `cdrs::columns::COLUMNS`.
+/// One row of `call`. It deserialises from an array of `cdrs::columns::COLUMNS`. `figures` holds
+/// the media statistics.
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel, Deserialize)]
 #[sea_orm(table_name = "call")]
 pub(crate) struct Model {

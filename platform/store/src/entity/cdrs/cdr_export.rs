@@ -1,7 +1,7 @@
 //! CDR exports. A row outlives its file.
 use sea_orm::entity::prelude::*;
 
-/// One row of `cdr_export`.
+/// One row of `cdr_export`. `octets` is the file's size, and `tells` is the application to notify.
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
 #[sea_orm(table_name = "cdr_export")]
 pub(crate) struct Model {

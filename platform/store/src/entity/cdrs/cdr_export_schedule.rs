@@ -1,7 +1,7 @@
 //! Schedules for recurring CDR exports.
 use sea_orm::entity::prelude::*;
 
-/// One row of `cdr_export_schedule`.
+/// One row of `cdr_export_schedule`. `tells` is the application to notify.
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
 #[sea_orm(table_name = "cdr_export_schedule")]
 pub(crate) struct Model {

@@ -1,7 +1,8 @@
 //! Recordings. A row outlives its file.
 use sea_orm::entity::prelude::*;
 
-/// One row of `recording`.
+/// One row of `recording`. `place` is the file's location (disk or object store), and `octets` is
+/// its size.
 #[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel)]
 #[sea_orm(table_name = "recording")]
 pub(crate) struct Model {

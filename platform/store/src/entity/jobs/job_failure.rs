@@ -1,7 +1,8 @@
 //! Background jobs that have failed since their last success.
 use sea_orm::entity::prelude::*;
 
-/// One row of `job_failure`.
+/// One row of `job_failure`. `mark` is the job's checkpoint, and `deaths` counts the times that the
+/// process died while running it.
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
 #[sea_orm(table_name = "job_failure")]
 pub(crate) struct Model {

@@ -1,7 +1,7 @@
 //! Background jobs in progress.
 use sea_orm::entity::prelude::*;
 
-/// One row of `job_run`.
+/// One row of `job_run`. `mark` is the job's checkpoint when the run started.
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
 #[sea_orm(table_name = "job_run")]
 pub(crate) struct Model {

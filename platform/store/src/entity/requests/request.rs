@@ -1,4 +1,4 @@
-//! Requests accepted through the published API.
+//! Requests accepted through the public API.
 use sea_orm::entity::prelude::*;
 
 /// One row of `request`.

@@ -72,8 +72,8 @@ async fn one_export_per_account_is_claimed_oldest_first() {
     assert_eq!(claim(store, &three, now).await, None, "4 is not due");
     let id = "2".to_owned();
     write!(store, |tx| cross_tenant::release(tx, &id, &one, now)).unwrap();
-    let taken = claim(store, &three, now).await.unwrap();
-    assert_eq!((taken.request, taken.state), (new_export("a", "1", 2), ExportState::Running));
+    let claimed = claim(store, &three, now).await.unwrap();
+    assert_eq!((claimed.request, claimed.state), (new_export("a", "1", 2), ExportState::Running));
 }
 
 #[tokio::test]
@@ -93,8 +93,8 @@ async fn dead_holder_loses_its_export() {
     assert!(save_progress(store, "1", &first, progress.clone()).await);
     // A restarted process resumes from the checkpoint at once.
     let restarted = holder("10000", "x2", until);
-    let taken = claim(store, &restarted, NOON.plus_ms(1)).await.unwrap();
-    assert_eq!(taken.progress, progress);
+    let claimed = claim(store, &restarted, NOON.plus_ms(1)).await.unwrap();
+    assert_eq!(claimed.progress, progress);
     assert!(
         !save_progress(store, "1", &first, Progress::default()).await,
         "it is not the first's any more"
@@ -109,11 +109,11 @@ async fn dead_holder_loses_its_export() {
     );
     execute(store, &insert_lease).await.unwrap();
     assert_eq!(claim(store, &other, until.plus_ms(4)).await, None);
-    let taken = claim(store, &other, until.plus_ms(5)).await.unwrap();
+    let claimed = claim(store, &other, until.plus_ms(5)).await.unwrap();
     // The export starts again, because the new node does not have the file.
-    assert_eq!((taken.progress.records, taken.progress.bytes), (0, 0));
-    assert_eq!(taken.progress.checkpoint, None);
-    assert_eq!(taken.node.as_deref(), Some("10001"));
+    assert_eq!((claimed.progress.records, claimed.progress.bytes), (0, 0));
+    assert_eq!(claimed.progress.checkpoint, None);
+    assert_eq!(claimed.node.as_deref(), Some("10001"));
 }
 
 /// The node is alive, but will not resume the export that it started.
@@ -279,9 +279,9 @@ async fn schedule_fires_once_across_nodes() {
     assert!(fire("1").await.unwrap());
     assert!(!fire("2").await.unwrap(), "the other node was faster");
     assert_eq!(exports::count_unfinished(store.reader(), &account("a")).await.unwrap(), 1);
-    let moved = export_schedules::list(store.reader(), &account("a")).await.unwrap();
+    let schedules = export_schedules::list(store.reader(), &account("a")).await.unwrap();
     assert_eq!(
-        (moved[0].covered_to, moved[0].next_at),
+        (schedules[0].covered_to, schedules[0].next_at),
         (NOON.plus_ms(5_000), NOON.plus_ms(90_000))
     );
     let delete = async |tenant: &'static str| -> Result<bool, StoreError> {

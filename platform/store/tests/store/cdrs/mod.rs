@@ -19,7 +19,7 @@ use yunling_store::{
 };
 
 use crate::database::{TestDatabase, execute, query_i64, write};
-use crate::rows::{NOON, account, claimed, delivery, ending};
+use crate::rows::{NOON, account, delivery, ending, queue_and_claim};
 
 /// Builds leg `seq` of the conversation that `template` belongs to.
 fn leg(template: &Cdr, seq: u8, to: &str, start_ms: i64) -> Cdr {
@@ -42,7 +42,7 @@ fn leg(template: &Cdr, seq: u8, to: &str, start_ms: i64) -> Cdr {
 async fn insert_conversations(store: &Store) {
     for n in 0..41_u8 {
         let tenant = if n == 40 { "b" } else { "a" };
-        let attempt = claimed(store, tenant, &n.to_string()).await;
+        let attempt = queue_and_claim(store, tenant, &n.to_string()).await;
         let mut end: AttemptEnding = ending(&attempt);
         let start_ms = i64::from(n / 3) * 1_000;
         let numbers = ["+861", "+862", "+863"];
@@ -52,10 +52,11 @@ async fn insert_conversations(store: &Store) {
             ..end.calls[0].clone()
         };
         end.calls = if n % 2 == 0 {
-            let mut one = leg(&template, 0, numbers[usize::from(n % 3)], start_ms);
-            one.result = u8::from(n % 4 == 0);
-            one.cause = if one.result == 0 { "completed" } else { "no-answer" }.to_owned();
-            vec![one]
+            let mut notice_leg = leg(&template, 0, numbers[usize::from(n % 3)], start_ms);
+            notice_leg.result = u8::from(n % 4 == 0);
+            notice_leg.cause =
+                if notice_leg.result == 0 { "completed" } else { "no-answer" }.to_owned();
+            vec![notice_leg]
         } else {
             let bye_type = ByeType::try_from(n % 6).unwrap();
             (0..=(n / 2) % 3)
@@ -113,13 +114,13 @@ fn expected(legs: &[Cdr], filter: &CdrFilter) -> Vec<String> {
     let is_match = |leg: &Cdr| {
         let answered = leg.bye_type.map_or(leg.result == 0, |bye_type| bye_type.number() >= 3);
         let all = || legs.iter().filter(|other| other.conversation_id == leg.conversation_id);
-        let is_shown = match (&filter.to_number, &filter.agent, &filter.queue) {
+        let is_listed_leg = match (&filter.to_number, &filter.agent, &filter.queue) {
             (None, Some(_), _) => matches_agent(leg),
             (None, None, Some(_)) => matches_queue(leg),
             (None, None, None) if filter.poor_quality => matches_quality(leg),
             _ => matches_dial_fields(leg),
         };
-        is_shown
+        is_listed_leg
             && all().any(matches_dial_fields)
             && all().any(matches_agent)
             && all().any(matches_queue)
@@ -141,8 +142,8 @@ fn expected(legs: &[Cdr], filter: &CdrFilter) -> Vec<String> {
             .any(|other| other.conversation_id == leg.conversation_id && other.leg < leg.leg),
         false => leg.leg == 0,
     };
-    let shown = matching.iter().filter(|leg| is_first(leg) && is_in_range(leg));
-    shown.map(|leg| leg.call_id.to_string()).collect()
+    let listed_legs = matching.iter().filter(|leg| is_first(leg) && is_in_range(leg));
+    listed_legs.map(|leg| leg.call_id.to_string()).collect()
 }
 
 fn filters() -> Vec<CdrFilter> {
@@ -188,7 +189,7 @@ async fn search(store: &Store, filter: &CdrFilter, window: &SearchWindow<'_>) ->
     cdrs::find(store.reader(), &account("a"), filter, window).await.unwrap()
 }
 
-/// See RESOLUTIONS.md, "CDR push, re-push, batch push, query".
+/// See docs/spec/RESOLUTIONS.md, "CDR push, re-push, batch push, query".
 #[tokio::test]
 async fn every_page_and_budget_gives_the_same_results() {
     let database = TestDatabase::fresh().await;
@@ -236,13 +237,14 @@ async fn adjacent_ranges_return_each_conversation_once() {
     // The cut falls between the legs of some conversations.
     let cut = Some(NOON.plus_ms(3_500));
     for filter in filters() {
-        let shown = async |from, to| {
+        let call_ids_between = async |from, to| {
             let filter = CdrFilter { started: TimeRange { from, to }, ..filter.clone() };
             let rows = search(store, &filter, &window).await.rows;
             rows.iter().map(|row| row.call_id.to_string()).collect::<Vec<_>>()
         };
-        let halves = [shown(cut, None).await, shown(None, cut).await].concat();
-        assert_eq!(halves, shown(None, None).await, "{filter:?}");
+        let halves =
+            [call_ids_between(cut, None).await, call_ids_between(None, cut).await].concat();
+        assert_eq!(halves, call_ids_between(None, None).await, "{filter:?}");
     }
 }
 
@@ -269,9 +271,9 @@ async fn masked_numbers_are_not_found_by_guessing() {
     let store = &database.store;
     insert_conversations(store).await;
     // Conversation 5 has at least two legs, and the first is the caller's.
-    let masked = "INSERT INTO click (conversation_id, account, application, request_id, \
+    let insert_masked_sql = "INSERT INTO click (conversation_id, account, application, request_id, \
                   caller_call_id, masked, created_at) VALUES ('CV5', 'a', 'app', 'RQ5', 'CA5', 1, 0)";
-    execute(store, masked).await.unwrap();
+    execute(store, insert_masked_sql).await.unwrap();
     let legs: Vec<Cdr> = all_legs(store)
         .await
         .into_iter()
@@ -285,12 +287,12 @@ async fn masked_numbers_are_not_found_by_guessing() {
             ..CdrFilter::default()
         };
         let window = SearchWindow { after: None, limit: 100, skip: 0, max_scanned_rows: 50_000 };
-        let finds = async |masked_numbers| {
+        let is_found = async |masked_numbers| {
             let page = search(store, &filter(masked_numbers), &window).await;
             page.rows.iter().any(|row| row.conversation_id.as_str() == "CV5")
         };
-        assert!(finds(false).await, "{}", leg.call_id);
-        assert_eq!(finds(true).await, leg.leg == 0, "{}", leg.call_id);
+        assert!(is_found(false).await, "{}", leg.call_id);
+        assert_eq!(is_found(true).await, leg.leg == 0, "{}", leg.call_id);
         let to_suffix = Some(leg.to_number[1..].to_owned());
         let by_suffix = CdrFilter { to_number: None, to_suffix, ..filter(true) };
         let rows = search(store, &by_suffix, &window).await.rows;
@@ -310,14 +312,14 @@ async fn purge_deletes_old_conversations_and_related_rows() {
     execute(store, "UPDATE request SET state = 'cancelled' WHERE id IN ('RQ3', 'RQ4')")
         .await
         .unwrap();
-    let batches = "INSERT INTO batch (request_id, account, application, state, node, total, \
+    let insert_batches_sql = "INSERT INTO batch (request_id, account, application, state, node, total, \
         duplicates, unqueued, answered, unanswered, failed, refused, invalid, cancelled, created_at, \
         finished_at) VALUES ('RQ3', 'a', 'app', 'cancelled', '1', 1, 0, 0, 0, 0, 0, 0, 0, 1, 0, 1), \
         ('RQ4', 'a', 'app', 'cancelled', '1', 2, 0, 1, 0, 0, 0, 0, 0, 1, 0, NULL)";
-    execute(store, batches).await.unwrap();
-    let traces = "INSERT INTO sip_trace (conversation_id, account, started_at, messages, bytes, packed) \
+    execute(store, insert_batches_sql).await.unwrap();
+    let insert_traces_sql = "INSERT INTO sip_trace (conversation_id, account, started_at, messages, bytes, packed) \
                   VALUES ('CV1', 'a', 0, 1, 1, 'x'), ('CV39', 'a', 0, 1, 1, 'x')";
-    execute(store, traces).await.unwrap();
+    execute(store, insert_traces_sql).await.unwrap();
     let before = NOON.plus_ms(2_000);
     let old_ids: BTreeSet<String> = all_legs(store)
         .await
@@ -337,10 +339,10 @@ async fn purge_deletes_old_conversations_and_related_rows() {
         calls += write!(store, |tx| cross_tenant::purge(tx, &account("a"), &old)).unwrap();
     }
     assert!(calls >= old_ids.len() as u64);
-    let left: BTreeSet<String> =
+    let remaining_ids: BTreeSet<String> =
         all_legs(store).await.iter().map(|leg| leg.conversation_id.to_string()).collect();
-    assert!(left.is_disjoint(&old_ids), "not a leg of them is left");
-    assert_eq!(left.len() + old_ids.len(), 40);
+    assert!(remaining_ids.is_disjoint(&old_ids), "not a leg of them is left");
+    assert_eq!(remaining_ids.len() + old_ids.len(), 40);
     let old_ids = old_ids.iter().map(|id| format!("'{id}'")).collect::<Vec<_>>().join(", ");
     let count_conversations = format!("SELECT COUNT(*) FROM conversation WHERE id IN ({old_ids})");
     assert_eq!(query_i64(store, &count_conversations).await, 0);
@@ -359,7 +361,7 @@ async fn purge_deletes_old_conversations_and_related_rows() {
     let count_attempts =
         format!("SELECT COUNT(*) FROM attempt WHERE conversation_id IN ({old_ids})");
     assert_eq!(query_i64(store, &count_attempts).await, 0, "their numbers too");
-    let others = i64::try_from(left.len()).unwrap() + 1;
+    let others = i64::try_from(remaining_ids.len()).unwrap() + 1;
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM attempt").await, others, "of both accounts");
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM request WHERE account = 'b'").await, 1);
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM \"call\" WHERE account = 'b'").await, 1);
@@ -382,23 +384,24 @@ async fn callbacks_without_a_conversation_are_purged_by_age() {
         ("foreign", "b", 0, false),
     ];
     for (name, tenant, at_ms, has_conversation) in callbacks {
-        let plain = delivery(name, "http://127.0.0.1:9000/cdr");
-        let conversation_id = plain.conversation_id.clone().filter(|_| has_conversation);
-        let pushed = NewDelivery { conversation_id, created_at: NOON.plus_ms(at_ms), ..plain };
+        let template = delivery(name, "http://127.0.0.1:9000/cdr");
+        let conversation_id = template.conversation_id.clone().filter(|_| has_conversation);
+        let new_delivery =
+            NewDelivery { conversation_id, created_at: NOON.plus_ms(at_ms), ..template };
         let tenant = account(tenant);
-        write!(store, |tx| deliveries::insert(tx, &tenant, &pushed)).unwrap();
+        write!(store, |tx| deliveries::insert(tx, &tenant, &new_delivery)).unwrap();
     }
     execute(store, "UPDATE delivery SET state = 1 WHERE id <> 'msg_waits'").await.unwrap();
-    let click = "INSERT INTO click (conversation_id, account, application, request_id, \
+    let insert_click_sql = "INSERT INTO click (conversation_id, account, application, request_id, \
                  caller_call_id, masked, created_at) VALUES ('CVbegun', 'a', 'app', 'RQ', 'CA', 0, 0)";
-    execute(store, click).await.unwrap();
+    execute(store, insert_click_sql).await.unwrap();
     let purge = async || {
         let (tenant, before) = (account("a"), NOON.plus_ms(1));
         write!(store, |tx| cross_tenant::purge_callbacks(tx, &tenant, before, 1)).unwrap()
     };
     assert_eq!([purge().await, purge().await, purge().await, purge().await], [1, 1, 1, 0]);
     for name in ["waits", "young", "begun", "foreign"] {
-        let left = format!("SELECT COUNT(*) FROM delivery WHERE id = 'msg_{name}'");
-        assert_eq!(query_i64(store, &left).await, 1, "{name}");
+        let count_sql = format!("SELECT COUNT(*) FROM delivery WHERE id = 'msg_{name}'");
+        assert_eq!(query_i64(store, &count_sql).await, 1, "{name}");
     }
 }

@@ -9,7 +9,7 @@ use crate::rows::{NOON, account};
 
 /// Inserts 20,000 calls for account `a`, a second apart, to 1,000 numbers, for two applications.
 /// Half of them belong to ten agents in four queues.
-const CALLS: &str = "INSERT INTO \"call\" (call_id, conversation_id, request_id, account, \
+const INSERT_CALLS_SQL: &str = "INSERT INTO \"call\" (call_id, conversation_id, request_id, account, \
     application, kind, from_number, to_number, started_at, ended_at, duration_s, result, cause, leg, \
     agent, queue, mos) \
     WITH RECURSIVE numbers (n) AS (SELECT CAST(10000 AS BIGINT) UNION ALL SELECT n + 1 FROM numbers WHERE n < 29999) \
@@ -125,7 +125,7 @@ async fn check_plan(
 async fn every_search_uses_its_index_order() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    execute(store, CALLS).await.unwrap();
+    execute(store, INSERT_CALLS_SQL).await.unwrap();
     if matches!(store.job_pool(), JobPool::Sqlite(_)) {
         // Simulates a database that has grown since its statistics were gathered.
         check_plans(store, "without statistics").await;

@@ -23,7 +23,7 @@ async fn conversations(
 }
 
 #[tokio::test]
-async fn a_filter_finds_the_outcome_that_is_shown() {
+async fn outcome_filter_matches_the_displayed_outcome() {
     use CallOutcome::{
         Answered, Busy, Declined, Failed, NoAnswer, NoSuchNumber, NotConnected, NotDialled,
     };
@@ -31,7 +31,7 @@ async fn a_filter_finds_the_outcome_that_is_shown() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     // kind, bye_type, result, cause, trunk, answered_at, sip_code, q850, role, agent
-    let first = "'click', 2, 0, 'completed', 't', 1, 200, NULL, NULL, NULL";
+    let answered_first_leg = "'click', 2, 0, 'completed', 't', 1, 200, NULL, NULL, NULL";
     let cases: [(CallOutcome, &[&str]); 14] = [
         (Answered, &["'notice', NULL, 0, 'completed', 't', 1, 200, NULL, NULL, NULL"]),
         (Busy, &["'notice', NULL, 1, 'failed', 't', NULL, 486, NULL, NULL, NULL"]),
@@ -42,7 +42,7 @@ async fn a_filter_finds_the_outcome_that_is_shown() {
         (Failed, &["'notice', NULL, 1, 'failed', 't', NULL, NULL, NULL, NULL, NULL"]),
         (NotDialled, &["'notice', NULL, 1, 'failed', NULL, NULL, NULL, NULL, NULL, NULL"]),
         (Answered, &["'click', 3, 0, 'completed', 't', 1, 200, NULL, NULL, NULL"]),
-        (Busy, &[first, "'click', 2, 1, 'failed', 't', NULL, 486, NULL, NULL, NULL"]),
+        (Busy, &[answered_first_leg, "'click', 2, 1, 'failed', 't', NULL, 486, NULL, NULL, NULL"]),
         (NotConnected, &["'click', 1, 0, 'completed', 't', 1, 200, NULL, NULL, NULL"]),
         (NotConnected, &["'inbound', 1, 1, 'no-answer', 't', NULL, 487, NULL, 'customer', NULL"]),
         (NotConnected, &["'agent', 0, 1, 'failed', NULL, NULL, 486, NULL, 'handler', '1001'"]),
@@ -63,12 +63,13 @@ async fn a_filter_finds_the_outcome_that_is_shown() {
     let page = PageRequest { after: None, limit: 100 };
     let legs = calls::list(store.reader(), &account("a"), &CallFilter::default(), &page).await;
     let oldest_first = legs.unwrap().rows.into_iter().rev();
-    let shown: BTreeMap<String, CallOutcome> =
+    let displayed_outcomes: BTreeMap<String, CallOutcome> =
         oldest_first.map(|leg| (leg.conversation_id.to_string(), cdrs::outcome(&leg))).collect();
     for (n, (outcome, _)) in cases.iter().enumerate() {
-        assert_eq!(shown[&format!("CV{n}")], *outcome, "{n}");
-        let same = cases.iter().enumerate().filter(|(_, (other, _))| other == outcome);
-        let expected: Vec<String> = same.map(|(n, _)| format!("CV{n}")).collect();
+        assert_eq!(displayed_outcomes[&format!("CV{n}")], *outcome, "{n}");
+        let cases_with_outcome =
+            cases.iter().enumerate().filter(|(_, (other, _))| other == outcome);
+        let expected: Vec<String> = cases_with_outcome.map(|(n, _)| format!("CV{n}")).collect();
         let filter = CdrFilter { outcome: Some(*outcome), ..CdrFilter::default() };
         assert_eq!(conversations(store, "a", &filter, &WINDOW).await, expected, "{outcome:?}");
     }
@@ -77,7 +78,7 @@ async fn a_filter_finds_the_outcome_that_is_shown() {
 /// Inserts 5,000 requests of one call each. Every tenth has the user data `common`, and the others
 /// have unique values. The first two calls belong to a campaign, and the first one's list entry has
 /// its own user data.
-const ROWS: [&str; 5] = [
+const INSERT_ROWS_SQL: [&str; 5] = [
     "INSERT INTO request (id, account, application, kind, state, spec, to_raw, userdata, urls, \
      api_version, created_at) WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 \
      FROM numbers WHERE n < 5000) SELECT 'RQ' || n, 'a', 'app', 'notice', 'finished', '{}', '', \
@@ -103,7 +104,7 @@ const ROWS: [&str; 5] = [
 async fn rare_user_data_is_found_by_index_and_common_by_scan() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    for sql in ROWS {
+    for sql in INSERT_ROWS_SQL {
         execute(store, sql).await.unwrap();
     }
     let long = "长".repeat(1_300);

@@ -7,7 +7,7 @@ use yunling_store::cdrs::call_counts::{Usage, UsageFilter};
 use yunling_store::{OpenOptions, RequestKind, Store, TimeRange};
 
 use crate::database::{TestDatabase, execute, write};
-use crate::rows::{account, claimed, ending};
+use crate::rows::{account, ending, queue_and_claim};
 
 /// Statements that downgrade to schema 29, and count one extra call whose CDR was deleted.
 const DOWNGRADE: [&str; 10] = [
@@ -43,7 +43,8 @@ async fn usage_is_counted_by_application_and_type_and_survives_the_migration() {
         ("desk", RequestKind::Inbound, Some("handler"), false, 90),
     ];
     for (n, (application, kind, role, has_trunk, seconds)) in legs.into_iter().enumerate() {
-        let (tenant, mut end) = (account("a"), ending(&claimed(store, "a", &n.to_string()).await));
+        let (tenant, mut end) =
+            (account("a"), ending(&queue_and_claim(store, "a", &n.to_string()).await));
         let leg = &mut end.calls[0];
         leg.application = ApplicationId::new(application);
         (leg.kind, leg.role) = (kind, role.map(str::to_owned));

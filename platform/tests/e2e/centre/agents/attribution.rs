@@ -64,15 +64,16 @@ async fn each_agent_has_their_own_time_and_disposition() {
     ]);
     assert_has(&first.wait_for_cdr().await["cdrs"], legs);
 
-    let total = centre::queue_totals(world, |total| total["holdMs"].as_i64() > Some(0)).await;
+    let total =
+        centre::wait_for_queue_totals(world, |total| total["holdMs"].as_i64() > Some(0)).await;
     let agents = world.api.get(&report_path("agents")).await.body["agents"].take();
     let expected = [A, B].map(|profile| json!({ "agentNo": profile.number, "queueCalls": 1 }));
     assert_has(&agents, json!(expected));
     // The customer was also on hold while the transfer rang.
     for field in ["talkMs", "holdMs"] {
-        let shares = [0, 1].map(|index| agents[index][field].as_i64().unwrap());
-        assert!(shares.iter().all(|ms| *ms > 0), "{agents}");
-        assert_eq!(total[field], shares.iter().sum::<i64>());
+        let agent_times = [0, 1].map(|index| agents[index][field].as_i64().unwrap());
+        assert!(agent_times.iter().all(|ms| *ms > 0), "{agents}");
+        assert_eq!(total[field], agent_times.iter().sum::<i64>());
     }
 
     let callee = customer_phone(world, 1).await;
@@ -104,20 +105,24 @@ async fn a_command_never_reaches_the_next_call() {
     let ConversationWorld { world, .. } =
         &centre::start(json!({ "agents": [A.document(json!({}))] })).await;
     let (phone, mut agent) = (A.answering_phone(world).await, Agent::login(world, A).await);
-    let (_first, ended) = call_in(world, 0).await;
+    let (_first, ended_conversation) = call_in(world, 0).await;
     agent.expect("up/2").await;
     let (caller, next) = call_in(world, 1).await;
     caller.hears_only(&[MUSIC.hz]).await;
 
-    let clicked = Instant::now();
+    let hangup_sent_at = Instant::now();
     agent.act("hangup").await;
     agent.expect("completed/2 initiated/2").await;
     if agent.try_act("hangup", json!({})).await.status == 200 {
-        return assert!(clicked.elapsed() >= Duration::from_secs(1), "the repeat ended a call");
+        return assert!(
+            hangup_sent_at.elapsed() >= Duration::from_secs(1),
+            "the repeat ended a call"
+        );
     }
     agent.expect("ringing/2 answered/2").await;
     for action in ["hangup", "answer", "bridge", "holdCall", "mute", "transfer", "sendDtmf"] {
-        let params = json!({ "conversationSid": ended.sid, "queue": "support", "digits": "1" });
+        let params =
+            json!({ "conversationSid": ended_conversation.sid, "queue": "support", "digits": "1" });
         let reply = agent.try_act(action, params).await;
         assert!(reply.body.to_string().contains("22012"), "{action}: {reply:?}");
     }
@@ -148,12 +153,12 @@ async fn a_page_that_opens_later_gets_the_same_state() {
     assert_has(&resumed["data"], json!({ "disposition": "Solved", "isResumed": "1" }));
 
     caller.hang_up().await;
-    let last = page.until(|frame| frame["data"]["callState"] == "idle").await.unwrap();
+    let idle_frame = page.until(|frame| frame["data"]["callState"] == "idle").await.unwrap();
     agent.expect("cti.disposition completed/2 completed").await;
     tokio::time::sleep(Duration::from_secs(1)).await;
-    let mut masked = Page::connect(&world.node, "/cti").await.unwrap();
+    let mut masked_page = Page::connect(&world.node, "/cti").await.unwrap();
     let credential = json!({ "resumeToken": state["resumeToken"], "encryptNumber": true });
-    let state = masked.request("auth", Page::auth(A, &credential)).await.unwrap();
+    let state = masked_page.request("auth", Page::auth(A, &credential)).await.unwrap();
     assert_has(&state, json!({ "pauseCause": "wrapup", "lastDisposition": "Solved" }));
     let seconds = |field| text(&state, field).parse::<u32>().unwrap();
     assert!(seconds("statusSeconds") >= 1, "{state}");
@@ -167,5 +172,8 @@ async fn a_page_that_opens_later_gets_the_same_state() {
     agent.act("pause").await;
     let (_, state) = Page::open(&world.node, A).await.unwrap();
     assert_eq!(state.get("wrapUpSeconds"), None);
-    assert_eq!(serde_json::from_str::<Value>(text(&state, "lastCall")).unwrap(), last["data"]);
+    assert_eq!(
+        serde_json::from_str::<Value>(text(&state, "lastCall")).unwrap(),
+        idle_frame["data"]
+    );
 }

@@ -10,7 +10,7 @@ use crate::support::TIMEOUT;
 use crate::support::audio::audio_receiver::{AudioReceiver, connected};
 use crate::support::centre::{
     self, A, B, CUSTOMERS, MUSIC, PROMPT, assert_has, call_in, customer_phone, merged, queue,
-    queue_totals, report_path, say,
+    report_path, say, wait_for_queue_totals,
 };
 use crate::support::clients::agent::Agent;
 use crate::support::clients::campaign;
@@ -25,17 +25,19 @@ async fn one_agent() -> ConversationWorld {
 }
 
 #[tokio::test]
-async fn call_out_shows_the_agents_caller_id_or_pool() {
-    let (own, pooled) = (carrier_caller_id(0), carrier_caller_id(1));
-    let caller_ids =
-        [CALLER_ID, &own, &pooled].map(|id| json!({ "number": id, "trunks": ["carrier-a"] }));
+async fn call_out_presents_the_agents_caller_id_or_pool() {
+    let (own_caller_id, pool_caller_id) = (carrier_caller_id(0), carrier_caller_id(1));
+    let caller_ids = [CALLER_ID, &own_caller_id, &pool_caller_id]
+        .map(|id| json!({ "number": id, "trunks": ["carrier-a"] }));
     let account = json!({
         "caller_ids": caller_ids,
-        "caller_id_pools": [{ "name": "pool", "numbers": [pooled] }],
-        "agents": [A.document(json!({ "caller_id": own })), B.document(json!({ "caller_id_pool": "pool" }))],
+        "caller_id_pools": [{ "name": "pool", "numbers": [pool_caller_id] }],
+        "agents": [A.document(json!({ "caller_id": own_caller_id })), B.document(json!({ "caller_id_pool": "pool" }))],
     });
     let ConversationWorld { world, .. } = &centre::start(account).await;
-    for (index, (profile, caller_id)) in [(A, own), (B, pooled)].into_iter().enumerate() {
+    for (index, (profile, caller_id)) in
+        [(A, own_caller_id), (B, pool_caller_id)].into_iter().enumerate()
+    {
         let (phone, callee) =
             (profile.answering_phone(world).await, customer_phone(world, index).await);
         let mut agent = Agent::login(world, profile).await;
@@ -96,7 +98,7 @@ async fn an_agent_holds_consults_confers_and_wraps_up() {
     a.expect("autoReady").await;
     a.act_with("disposition", json!({ "disposition": "已解决" })).await;
     a.expect("cti.disposition").await;
-    queue_totals(world, |total| {
+    wait_for_queue_totals(world, |total| {
         total["wrapUpMs"].as_i64() > Some(0) && total["holdMs"].as_i64() > Some(0)
     })
     .await;

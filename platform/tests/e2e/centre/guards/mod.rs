@@ -1,4 +1,4 @@
-//! Limits on revoked credentials, the agent role and individual clients.
+//! Access limits: revoked credentials, the `agent` role, and connections per client.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 

@@ -58,7 +58,7 @@ async fn a_phone_with_an_old_sip_password_gets_no_customer() {
 }
 
 #[tokio::test]
-async fn a_sip_pwd_ends_with_the_password_that_obtained_it() {
+async fn a_sip_pwd_is_revoked_with_the_password_that_obtained_it() {
     let ConversationWorld { world, .. } = &start_centre().await;
     let (agent, (mut page, state)) =
         (Agent::new(world, A), Page::open(&world.node, A).await.unwrap());
@@ -68,13 +68,13 @@ async fn a_sip_pwd_ends_with_the_password_that_obtained_it() {
     assert_eq!(page.try_request("login", json!({})).await, None, "the page is closed at once");
     agent.wait_for("isSipRegistered", false).await;
 
-    let again = phone(world, text(&state, "sipPwd")).await;
-    until("the registrar refuses the phone", || again.output().contains("403 ")).await;
+    let second_phone = phone(world, text(&state, "sipPwd")).await;
+    until("the registrar refuses the phone", || second_phone.output().contains("403 ")).await;
     agent.wait_for("isSipRegistered", false).await;
 }
 
 #[tokio::test]
-async fn a_browser_token_ends_with_its_agents_password() {
+async fn a_browser_token_is_revoked_with_its_agents_password() {
     let ConversationWorld { world, .. } = &start_centre().await;
     let issue_token = async || {
         let path = format!("/api/v1/applications/{APPID}/browser-tokens");

@@ -13,23 +13,23 @@ async fn start_centre() -> ConversationWorld {
 }
 
 #[tokio::test]
-async fn an_address_holds_few_sockets_that_have_not_authenticated() {
+async fn unauthenticated_sockets_are_limited_per_address() {
     let ConversationWorld { world, .. } = &start_centre().await;
     let (mut page, _) = Page::open(&world.node, A).await.unwrap();
-    let mut silent = Vec::new();
+    let mut unauthenticated = Vec::new();
     let refusal = loop {
         match Page::connect(&world.node, "/cti").await {
-            Ok(socket) => silent.push(socket),
+            Ok(socket) => unauthenticated.push(socket),
             Err(error) => break *error,
         }
-        assert!(silent.len() < 300, "no socket was refused");
+        assert!(unauthenticated.len() < 300, "no socket was refused");
     };
     assert!(matches!(&refusal, Error::Http(reply) if reply.status() == 429), "{refusal}");
-    assert!(silent.len() >= 128, "an authenticated socket does not count");
+    assert!(unauthenticated.len() >= 128, "an authenticated socket does not count");
     page.request("ping", json!({})).await.unwrap();
     assert_eq!(world.api.get("/api/v1/wallboard").await.status, 200);
 
-    let mut last = silent.pop().unwrap();
+    let mut last = unauthenticated.pop().unwrap();
     last.request("auth", Page::auth(A, &json!({ "pwd": PASSWORD }))).await.unwrap();
     Page::connect(&world.node, "/cti").await.expect("its slot is free again");
 }

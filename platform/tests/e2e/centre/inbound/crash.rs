@@ -5,7 +5,7 @@ use serde_json::json;
 use crate::support::audio::audio_receiver::{AudioReceiver, connected};
 use crate::support::centre::{
     self, A, CUSTOMERS, HOTLINE, MENUS, PROMPT, assert_has, call_in, customer_phone, flow, menu,
-    queue, queue_totals, say, wait_for_conversation,
+    queue, say, wait_for_conversation, wait_for_queue_totals,
 };
 use crate::support::clients::conversations::{Conversation, ConversationWorld};
 use crate::support::phones::carrier_calls::carrier_calls;
@@ -30,7 +30,7 @@ async fn set_up_calls(world: &World) -> Vec<String> {
     agent.has_heard(CALLER_HZ).await;
     world.carrier().command(CUSTOMERS[1], &json!({ "press": "9" })).await;
     world.api.poll("/api/v1/queue-calls", |pending| pending["calls"][0].is_object()).await;
-    queue_totals(world, |total| total["callBacks"] == 1).await;
+    wait_for_queue_totals(world, |total| total["callBacks"] == 1).await;
     conversations
 }
 
@@ -60,11 +60,12 @@ async fn a_restart_ends_each_call_once_and_places_the_promised_call_back() {
         assert_has(&Conversation::from_sid(world, sid).wait_for_cdr().await, expected);
     }
 
-    let (promised, agent) = (customer_phone(world, 1).await, A.answering_phone(world).await);
-    promised.answer().await;
-    connected((&promised, CALLER_HZ), (&agent, A.hz)).await;
-    promised.hang_up().await;
-    wait_for_conversation(world, "to", &promised.number).await.wait_for_cdr().await;
+    let (call_back_customer, agent) =
+        (customer_phone(world, 1).await, A.answering_phone(world).await);
+    call_back_customer.answer().await;
+    connected((&call_back_customer, CALLER_HZ), (&agent, A.hz)).await;
+    call_back_customer.hang_up().await;
+    wait_for_conversation(world, "to", &call_back_customer.number).await.wait_for_cdr().await;
 
     let dialled: Vec<_> =
         carrier_calls(&world.carrier().events()).into_iter().map(|call| call.to).collect();
@@ -73,5 +74,5 @@ async fn a_restart_ends_each_call_once_and_places_the_promised_call_back() {
     let stored = world.api.get("/api/v1/cdrs?callType=inbound").await.body;
     let expected = conversations.iter().rev().map(|sid| json!({ "conversationSid": sid }));
     assert_has(&stored["cdrs"], expected.collect());
-    queue_totals(world, |total| total["abandoned"] == 1 && total["answered"] == 2).await;
+    wait_for_queue_totals(world, |total| total["abandoned"] == 1 && total["answered"] == 2).await;
 }

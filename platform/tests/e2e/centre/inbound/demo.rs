@@ -12,14 +12,15 @@ use crate::support::until;
 #[tokio::test]
 async fn the_printed_command_calls_the_hotline_and_reaches_an_agent() {
     let dev = Dev::start();
-    let printed = || {
+    let printed_command = || {
         let output = dev.process.output();
         let mut lines = output.split_inclusive('\n');
         lines.find(|line| line.contains("/dev/call-in") && line.ends_with('\n')).map(str::to_owned)
     };
-    until("the banner has the command", || printed().is_some()).await;
+    until("the banner has the command", || printed_command().is_some()).await;
     let mut shell = std::process::Command::new("sh");
-    let output = shell.args(["-c", &printed().unwrap()]).env("no_proxy", "*").output().unwrap();
+    let output =
+        shell.args(["-c", &printed_command().unwrap()]).env("no_proxy", "*").output().unwrap();
     let reply: Value =
         serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"));
 

@@ -96,8 +96,9 @@ async fn a_voicemail_reaches_the_callback_and_the_inbox() {
     let message = json!({ "conversationId": conversation.sid, "caller": caller.number });
     assert_has(&inbox, json!({ "unheard": 1, "voicemails": [message] }));
     let audio = StereoRecording::from_wav(&download(text(&inbox["voicemails"][0], "url")).await.1);
-    let spoken: usize = tone_spans(&audio.left, CALLER_HZ).iter().map(ExactSizeIterator::len).sum();
-    assert!(spoken > RATE_HZ, "the caller is heard for {spoken} samples");
+    let caller_samples: usize =
+        tone_spans(&audio.left, CALLER_HZ).iter().map(ExactSizeIterator::len).sum();
+    assert!(caller_samples > RATE_HZ, "the caller is heard for {caller_samples} samples");
 }
 
 #[tokio::test]

@@ -9,8 +9,8 @@ use yunling_domain::Lang;
 use crate::support::audio::audio_receiver::{AudioReceiver, connected};
 use crate::support::audio::sound::Law;
 use crate::support::centre::{
-    self, A, B, MUSIC, PROMPT, assert_has, call_in, customer_phone, merged, queue, queue_totals,
-    report_path, say, wait_for_conversation,
+    self, A, B, MUSIC, PROMPT, assert_has, call_in, customer_phone, merged, queue, report_path,
+    say, wait_for_conversation, wait_for_queue_totals,
 };
 use crate::support::clients::agent::Agent;
 use crate::support::clients::conversations::{Conversation, ConversationWorld};
@@ -19,11 +19,11 @@ use crate::support::records::text;
 
 /// Waits until the caller has heard the middle of this recording, sample for sample.
 async fn hears_speech(caller: &Handset<'_>, name: &str, alaw: &[u8]) {
-    let wanted = Law::Pcma.decode(&alaw[alaw.len() / 2..][..40]);
-    assert!(wanted.iter().any(|sample| *sample != wanted[0]), "{name} is silent there");
+    let excerpt = Law::Pcma.decode(&alaw[alaw.len() / 2..][..40]);
+    assert!(excerpt.iter().any(|sample| *sample != excerpt[0]), "{name} is silent there");
     caller
         .wait_for_audio(name, |frames| {
-            frames.concat().windows(wanted.len()).any(|window| window == wanted)
+            frames.concat().windows(excerpt.len()).any(|window| window == excerpt)
         })
         .await;
 }
@@ -54,7 +54,7 @@ async fn waiting_callers_hear_music_and_their_position_and_are_reported() {
     first.hang_up().await;
     assert_eq!(answered.wait_for_cdr().await["byeType"], "3");
 
-    let total = queue_totals(world, |total| total["talkMs"].as_i64() > Some(0)).await;
+    let total = wait_for_queue_totals(world, |total| total["talkMs"].as_i64() > Some(0)).await;
     assert_has(&total, json!({ "offered": 2, "answered": 1, "abandoned": 1 }));
     assert!(total["averageSpeedOfAnswerMs"].as_f64() > Some(1_000.0), "{total}");
     let agents = world.api.get(&report_path("agents")).await.body;
@@ -73,9 +73,10 @@ async fn ring_all_cancels_the_other_phones_with_cause_200() {
     let cancel = a.wait_for("cancel").await;
     assert!(text(&cancel, "reason").contains("cause=200"), "{cancel}");
     connected((&caller, CALLER_HZ), (&b, B.hz)).await;
-    // After a miss, the agent would be skipped for a minute, so the wait must be shorter.
-    let free = world.api.poll("/api/v1/wallboard", |body| body["queues"][0]["free"] == 1);
-    let wallboard = tokio::time::timeout(Duration::from_secs(20), free).await;
+    // A missed call would make the queue skip the agent for a minute, so the wait must be shorter.
+    let wait_until_free =
+        world.api.poll("/api/v1/wallboard", |body| body["queues"][0]["free"] == 1);
+    let wallboard = tokio::time::timeout(Duration::from_secs(20), wait_until_free).await;
     assert_has(&wallboard.expect("A is free again")["queues"], json!([{ "free": 1 }]));
 }
 
@@ -130,5 +131,5 @@ async fn a_call_back_retains_its_queue_position() {
     assert_has(&record, json!({ "callType": "queue", "result": "0" }));
     connected((&second, CALLER_HZ), (&phone, A.hz)).await;
     world.api.poll("/api/v1/queue-calls", |pending| pending["calls"] == json!([])).await;
-    queue_totals(world, |total| total["callBacks"] == 1).await;
+    wait_for_queue_totals(world, |total| total["callBacks"] == 1).await;
 }

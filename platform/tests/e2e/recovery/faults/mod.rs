@@ -38,11 +38,11 @@ const DATABASE_UNAVAILABLE: &str = "50002";
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A number that answers at once and listens, for about 18 s with [`long_contents`].
-const LISTENER: &str = "13800800100";
+const LISTENING_NUMBER: &str = "13800800100";
 /// A number that rings for 8 s, then answers.
-const LATE: &str = "13800800218";
-/// The number whose call waits for a line.
-const QUEUED: &str = "13800800355";
+const LATE_ANSWER_NUMBER: &str = "13800800218";
+/// The number whose call waits for a channel.
+const QUEUED_NUMBER: &str = "13800800355";
 
 fn long_contents() -> Value {
     let prompt = json!({ "type": "voice", "content": "prompt2.wav" });
@@ -53,7 +53,7 @@ fn long_queue_wait() -> Value {
     json!({ "calls": { "queue_max_wait": { "notices_s": 600 } } })
 }
 
-fn lines(count: u32) -> impl Fn(&mut Value) {
+fn limit_channels(count: u32) -> impl Fn(&mut Value) {
     move |document| document["trunks"][0]["max_calls"] = json!(count)
 }
 
@@ -64,8 +64,9 @@ async fn calls_go_on_while_the_disk_is_full_and_nothing_is_lost() {
     settings["data_dir"] = json!(disk.path());
     settings["database"] =
         json!({ "url": format!("sqlite://{}", disk.path().join("yunling.db").display()) });
-    let plan = WorldConfig { settings, tenant: Some(&lines(2)), ..WorldConfig::default() };
-    let world = World::start(plan).await;
+    let config =
+        WorldConfig { settings, tenant: Some(&limit_channels(2)), ..WorldConfig::default() };
+    let world = World::start(config).await;
     check_outage(world, || disk.fill()).await;
 }
 
@@ -76,8 +77,9 @@ async fn batch_resumes_when_disk_space_is_freed() {
     settings["data_dir"] = json!(disk.path());
     settings["database"] =
         json!({ "url": format!("sqlite://{}", disk.path().join("yunling.db").display()) });
-    let plan = WorldConfig { settings, tenant: Some(&lines(60)), ..WorldConfig::default() };
-    let mut world = World::start(plan).await;
+    let config =
+        WorldConfig { settings, tenant: Some(&limit_channels(60)), ..WorldConfig::default() };
+    let mut world = World::start(config).await;
     let to: Vec<String> = (0..600)
         .map(|n| format!("138{n:06}{}", ["10", "55", "13", "00", "12", "10"][n % 6]))
         .collect();
@@ -90,8 +92,8 @@ async fn batch_resumes_when_disk_space_is_freed() {
         let full = disk.fill();
         // Another batch is refused as a whole, with a clear error.
         post_until_refused(&world.api).await;
-        let more = batch::body(&to, &json!({}));
-        let refused = world.api.send(Method::POST, &batch::path(), Some(&more)).await;
+        let second_batch = batch::body(&to, &json!({}));
+        let refused = world.api.send(Method::POST, &batch::path(), Some(&second_batch)).await;
         assert_eq!(refused.body["errorCode"], DATABASE_UNAVAILABLE, "{refused:?}");
         wait_until_unhealthy(&world.node, "database").await;
         assert!(results::count_events(&world.customer.callbacks()) < to.len(), "nothing is proven");
@@ -103,12 +105,12 @@ async fn batch_resumes_when_disk_space_is_freed() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn calls_go_on_while_another_process_holds_the_database_and_nothing_is_lost() {
-    let plan = WorldConfig {
+    let config = WorldConfig {
         settings: long_queue_wait(),
-        tenant: Some(&lines(2)),
+        tenant: Some(&limit_channels(2)),
         ..WorldConfig::default()
     };
-    let world = World::start(plan).await;
+    let world = World::start(config).await;
     let database = world.node.data_dir().join("yunling.db");
     check_outage(world, || SqliteWriteLock::acquire(&database)).await;
 }
@@ -116,26 +118,28 @@ async fn calls_go_on_while_another_process_holds_the_database_and_nothing_is_los
 /// Starts an outage with one call connected, one ringing and one queued. The database rejects
 /// writes until the first two have ended and 15 s have passed.
 async fn check_outage<Guard>(mut world: World, start_outage: impl FnOnce() -> Guard) {
-    let up = world.api.notice(LISTENER, &long_contents()).await;
-    wait_for_state(&world.api, &up, "answered").await;
-    let ringing = world.api.notice(LATE, &json!({ "times": 1 })).await;
+    let connected_call = world.api.notice(LISTENING_NUMBER, &long_contents()).await;
+    wait_for_state(&world.api, &connected_call, "answered").await;
+    let ringing = world.api.notice(LATE_ANSWER_NUMBER, &json!({ "times": 1 })).await;
     wait_for_state(&world.api, &ringing, "ringing").await;
-    let queued = world.api.notice(QUEUED, &json!({ "times": 1 })).await;
-    let mut accepted = vec![up.clone(), ringing.clone(), queued.clone()];
+    let queued = world.api.notice(QUEUED_NUMBER, &json!({ "times": 1 })).await;
+    let mut accepted = vec![connected_call.clone(), ringing.clone(), queued.clone()];
 
     let started = Instant::now();
     let outage = start_outage();
     accepted.extend(post_until_refused(&world.api).await);
     wait_until_unhealthy(&world.node, "database").await;
-    assert_eq!(world.carrier().count(LISTENER, "ended"), 0, "the call goes on meanwhile");
-    for (to, name) in [(LISTENER, "the call that was up"), (LATE, "the call that rang")] {
+    assert_eq!(world.carrier().count(LISTENING_NUMBER, "ended"), 0, "the call goes on meanwhile");
+    for (to, name) in
+        [(LISTENING_NUMBER, "the call that was up"), (LATE_ANSWER_NUMBER, "the call that rang")]
+    {
         let ended = world.carrier().wait_for(to, "ended").await;
         assert_eq!(ended["by"], "caller", "{name} ended properly: {ended}");
         assert!(ended["talked_ms"].as_u64() > Some(1_000), "{name} was spoken to: {ended}");
     }
     tokio::time::sleep(Duration::from_secs(15).saturating_sub(started.elapsed())).await;
     assert_eq!(
-        world.carrier().count(QUEUED, "invite"),
+        world.carrier().count(QUEUED_NUMBER, "invite"),
         0,
         "a line is free, but what cannot be written down must not be dialled"
     );
@@ -146,7 +150,9 @@ async fn check_outage<Guard>(mut world: World, start_outage: impl FnOnce() -> Gu
     drop(outage);
     let recovered_at = Instant::now();
     world.node.wait_until_healthy().await;
-    for (call, name) in [(&up, "the call that was up"), (&ringing, "the call that rang")] {
+    for (call, name) in
+        [(&connected_call, "the call that was up"), (&ringing, "the call that rang")]
+    {
         let result = world.customer.wait_for_result(&call.request_id).await.json();
         assert_eq!(result["result"], "0", "{name}: {result}");
         assert_eq!(result["answertime"].as_str().map(str::len), Some(14), "{name}: {result}");
@@ -164,9 +170,9 @@ async fn check_outage<Guard>(mut world: World, start_outage: impl FnOnce() -> Gu
         assert_eq!(result.field("result"), "0", "{}", result.json());
     }
     assert_eq!(results::by_request(&world.customer.callbacks()).len(), accepted.len());
-    let phones = carrier_calls(&world.carrier().events());
-    assert_no_number_called_twice(&phones);
-    assert_all_hung_up(&phones);
+    let dialled_calls = carrier_calls(&world.carrier().events());
+    assert_no_number_called_twice(&dialled_calls);
+    assert_all_hung_up(&dialled_calls);
 }
 
 /// The index of the next callee of [`post_until_refused`].
@@ -209,16 +215,16 @@ async fn wait_until_unhealthy(node: &Node, reason: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_stop_lets_calls_end_dials_nothing_more_and_loses_nothing() {
-    let plan = WorldConfig {
+async fn shutdown_lets_calls_end_dials_nothing_more_and_loses_nothing() {
+    let config = WorldConfig {
         settings: long_queue_wait(),
-        tenant: Some(&lines(1)),
+        tenant: Some(&limit_channels(1)),
         ..WorldConfig::default()
     };
-    let mut world = World::start(plan).await;
-    let up = world.api.notice(LISTENER, &long_contents()).await;
-    wait_for_state(&world.api, &up, "answered").await;
-    let queued = world.api.notice(QUEUED, &json!({ "times": 1 })).await;
+    let mut world = World::start(config).await;
+    let connected_call = world.api.notice(LISTENING_NUMBER, &long_contents()).await;
+    wait_for_state(&world.api, &connected_call, "answered").await;
+    let queued = world.api.notice(QUEUED_NUMBER, &json!({ "times": 1 })).await;
     wait_for_state(&world.api, &queued, "queued").await;
 
     world.node.process().signal("TERM");
@@ -244,22 +250,22 @@ async fn a_stop_lets_calls_end_dials_nothing_more_and_loses_nothing() {
         tokio::time::sleep(POLL_INTERVAL).await;
     };
     assert_eq!(status.code(), Some(0), "{status}");
-    let ended = world.carrier().wait_for(LISTENER, "ended").await;
+    let ended = world.carrier().wait_for(LISTENING_NUMBER, "ended").await;
     assert_eq!(ended["by"], "caller", "{ended}");
     // Two plays of four 1.9 s phrases, with their pauses.
     assert!(ended["talked_ms"].as_u64() > Some(14_000), "it was let to its end: {ended}");
-    assert_eq!(world.carrier().count(QUEUED, "invite"), 0, "nothing new is dialled");
+    assert_eq!(world.carrier().count(QUEUED_NUMBER, "invite"), 0, "nothing new is dialled");
 
     world.node.restart().await;
-    for call in [Some(up), Some(queued), late].iter().flatten() {
+    for call in [Some(connected_call), Some(queued), late].iter().flatten() {
         let result = world.customer.wait_for_result(&call.request_id).await;
         assert_eq!(result.field("result"), "0", "{}", result.json());
     }
     let results = results::by_request(&world.customer.callbacks());
     assert!(results.values().all(|result| result["result"] == "0"), "{results:?}");
-    let phones = carrier_calls(&world.carrier().events());
-    assert_no_number_called_twice(&phones);
-    assert_all_hung_up(&phones);
+    let dialled_calls = carrier_calls(&world.carrier().events());
+    assert_no_number_called_twice(&dialled_calls);
+    assert_all_hung_up(&dialled_calls);
 }
 
 /// This test waits for the 30 s request body timeout.
@@ -271,16 +277,17 @@ async fn incomplete_sign_ins_time_out_and_block_no_others() {
     let address = node.settings()["http"]["listen"].as_str().unwrap().to_owned();
     let head = "POST /api/v1/sessions HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n\
                 Content-Length: 60\r\n\r\n{\"email\":";
-    let mut slow = Vec::new();
+    let mut slow_clients = Vec::new();
     for _ in 0..50 {
         let mut stream = TcpStream::connect(&address).await.unwrap();
         stream.write_all(head.as_bytes()).await.unwrap();
-        slow.push(stream);
+        slow_clients.push(stream);
     }
-    let wrong = json!({ "email": "nobody@example.com", "password": "wrong" });
-    let complete = node.api().send(Method::POST, "/api/v1/sessions", Some(&wrong)).await;
+    let wrong_credentials = json!({ "email": "nobody@example.com", "password": "wrong" });
+    let complete =
+        node.api().send(Method::POST, "/api/v1/sessions", Some(&wrong_credentials)).await;
     assert_eq!(complete.body["code"], "sign_in_refused", "{complete:?}");
-    for mut stream in slow {
+    for mut stream in slow_clients {
         let mut response = vec![0; 4_096];
         let read = tokio::time::timeout(TIMEOUT, stream.read(&mut response)).await;
         let length = read.expect("it is waited for without end").unwrap();

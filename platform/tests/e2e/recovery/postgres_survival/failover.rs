@@ -9,7 +9,7 @@ const MAX_RECOVERY_TIME: Duration = Duration::from_secs(10);
 struct ReplicatedCluster {
     world: World,
     second: Node,
-    /// The address in `database.url`.
+    /// The relay that listens on the address in `database.url`.
     address: Relay,
     replication: Relay,
     standby: Server,
@@ -21,14 +21,14 @@ impl ReplicatedCluster {
         let primary = Server::start().await;
         let (address, replication) =
             (Relay::start(primary.port()).await, Relay::start(primary.port()).await);
-        let mut url = reqwest::Url::parse(&primary.database().await).unwrap();
+        let mut url = reqwest::Url::parse(&primary.create_database().await).unwrap();
         url.set_port(Some(address.port)).unwrap();
-        let plan = WorldConfig {
+        let config = WorldConfig {
             settings: settings_for(url.as_str()),
-            tenant: Some(&unlimited),
+            tenant: Some(&raise_limits),
             ..WorldConfig::default()
         };
-        let world = World::start(plan).await;
+        let world = World::start(config).await;
         let second = world.node.add_second().await;
         let standby = primary.add_standby(replication.port).await;
         Self { world, second, address, replication, standby, primary }
@@ -61,8 +61,9 @@ async fn commits_that_the_promoted_standby_lacks_are_not_reported_as_accepted() 
     drop(replication);
     notices.post(&world.api, 20);
     notices.post(&second.api(), 20);
-    let waiting = "(SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep') >= 2";
-    primary.wait_until(waiting).await;
+    let commits_are_waiting_sql =
+        "(SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep') >= 2";
+    primary.wait_until(commits_are_waiting_sql).await;
     primary.stop(StopMode::Immediate).await;
     standby.run("SELECT pg_promote()");
     // Other sessions take the transaction IDs of the lost commits.

@@ -39,7 +39,7 @@ fn long_contents(prompts: usize) -> Value {
     json!({ "times": 2, "contents": vec![prompt; prompts] })
 }
 
-fn unlimited(document: &mut Value) {
+fn raise_limits(document: &mut Value) {
     document["trunks"][0]["max_calls"] = json!(1_000);
     document["trunks"][0]["max_cps"] = json!(1_000);
 }
@@ -50,8 +50,9 @@ fn settings_for(url: &str) -> Value {
 }
 
 async fn world_on(server: &Server) -> World {
-    let settings = settings_for(&server.database().await);
-    World::start(WorldConfig { settings, tenant: Some(&unlimited), ..WorldConfig::default() }).await
+    let settings = settings_for(&server.create_database().await);
+    World::start(WorldConfig { settings, tenant: Some(&raise_limits), ..WorldConfig::default() })
+        .await
 }
 
 /// Notices from a customer that retries each request until it is accepted.
@@ -88,7 +89,7 @@ impl Notices {
         assert_eq!(self.accepted.len(), self.posted);
     }
 
-    /// Checks that every notice has one result, both sent and stored, and that no phone was called
+    /// Checks that every notice has one result, both sent and stored, and that no number was called
     /// twice.
     async fn verify(mut self, world: &World, min_answered: usize) {
         self.wait_until_accepted().await;
@@ -113,12 +114,12 @@ impl Notices {
         world
             .carrier()
             .wait_until("end of every call", TIMEOUT, |events| {
-                carrier_calls(events).iter().all(|phone| phone.ended_by.is_some()).then_some(())
+                carrier_calls(events).iter().all(|call| call.ended_by.is_some()).then_some(())
             })
             .await;
-        let phones = carrier_calls(&world.carrier().events());
-        assert_no_number_called_twice(&phones);
-        assert_all_hung_up(&phones);
+        let calls = carrier_calls(&world.carrier().events());
+        assert_no_number_called_twice(&calls);
+        assert_all_hung_up(&calls);
     }
 }
 
@@ -181,9 +182,9 @@ async fn a_server_that_is_stopped_and_started_loses_nothing() {
     };
     for (n, mode) in rounds.iter().enumerate() {
         // A call that stays up throughout the outage.
-        let long = format!("1399{n:05}00");
-        let long_call = world.api.notice(&long, &long_contents(7)).await;
-        world.carrier().wait_for(&long, "answered").await;
+        let long_call_number = format!("1399{n:05}00");
+        let long_call = world.api.notice(&long_call_number, &long_contents(7)).await;
+        world.carrier().wait_for(&long_call_number, "answered").await;
         notices.post(&world.api, 40);
         world
             .carrier()
@@ -194,10 +195,10 @@ async fn a_server_that_is_stopped_and_started_loses_nothing() {
         server.stop(*mode).await;
         wait_until_unhealthy(&world.node).await;
         assert_refused_clearly(&world).await;
-        assert_eq!(world.carrier().count(&long, "ended"), 0, "a running call goes on");
+        assert_eq!(world.carrier().count(&long_call_number, "ended"), 0, "a running call goes on");
         server.restart().await;
         world.node.wait_until_healthy().await;
-        notices.accepted.insert(long, long_call);
+        notices.accepted.insert(long_call_number, long_call);
         notices.posted += 1;
         let ended = world
             .carrier()
@@ -283,11 +284,11 @@ async fn hung_server_blocks_no_request_for_long() {
             (carrier_calls(events).len() >= 8).then_some(())
         })
         .await;
-    let frozen = Instant::now();
+    let frozen_at = Instant::now();
     server.freeze();
     wait_until_unhealthy(&world.node).await;
     assert_refused_clearly(&world).await;
-    tokio::time::sleep(Duration::from_secs(20).saturating_sub(frozen.elapsed())).await;
+    tokio::time::sleep(Duration::from_secs(20).saturating_sub(frozen_at.elapsed())).await;
     server.thaw();
     world.node.wait_until_healthy().await;
     notices.verify(&world, 15).await;
@@ -344,7 +345,8 @@ async fn single_role_processes_wake_each_other() {
     let server = Server::start().await;
     let (carrier, customer) = (Carrier::start(&[]).await, CustomerServer::start().await);
     let document = tenant::document(&[carrier.address()], &customer.url("/cdr"));
-    let node = Node::start_as("api", &settings_for(&server.database().await), &document).await;
+    let node =
+        Node::start_as("api", &settings_for(&server.create_database().await), &document).await;
     let _others = [
         Worker::start_as("calls", &node, "10001").await,
         Worker::start_as("workers", &node, "10002").await,
@@ -374,24 +376,25 @@ fn peak_concurrent_calls(events: &[Value]) -> i32 {
         changes.push((event["at_us"].as_i64().unwrap(), change));
     }
     changes.sort_unstable();
-    let up = changes.iter().scan(0, |up, (_, change)| {
-        *up += change;
-        Some(*up)
+    let active_calls = changes.iter().scan(0, |active_calls, (_, change)| {
+        *active_calls += change;
+        Some(*active_calls)
     });
-    up.max().unwrap_or_default()
+    active_calls.max().unwrap_or_default()
 }
 
-/// Starts one node with a six-line trunk.
-async fn six_lines(server: &Server) -> World {
-    let narrow = |tenant: &mut Value| tenant["trunks"][0]["max_calls"] = json!(6);
-    let settings = settings_for(&server.database().await);
-    World::start(WorldConfig { settings, tenant: Some(&narrow), ..WorldConfig::default() }).await
+/// Starts one node with a six-channel trunk.
+async fn world_with_six_channels(server: &Server) -> World {
+    let six_channels = |tenant: &mut Value| tenant["trunks"][0]["max_calls"] = json!(6);
+    let settings = settings_for(&server.create_database().await);
+    World::start(WorldConfig { settings, tenant: Some(&six_channels), ..WorldConfig::default() })
+        .await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_joins_waits_for_the_lines_that_another_holds() {
+async fn a_node_that_joins_waits_for_the_channels_that_another_holds() {
     let server = Server::start().await;
-    let world = six_lines(&server).await;
+    let world = world_with_six_channels(&server).await;
     let to: Vec<String> = (0..6).map(|n| format!("139{n:06}00")).collect();
     for to in &to {
         world.api.notice(to, &long_contents(4)).await;
@@ -409,7 +412,7 @@ async fn a_node_that_joins_waits_for_the_lines_that_another_holds() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_trunk_has_no_more_calls_from_two_nodes_than_from_one() {
     let server = Server::start().await;
-    let world = six_lines(&server).await;
+    let world = world_with_six_channels(&server).await;
     let second = world.node.add_second().await;
     let mut notices = Notices::new();
     for _ in 0..8 {

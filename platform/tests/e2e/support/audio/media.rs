@@ -1,5 +1,5 @@
 //! The test application's media library: three phrases of the Chinese prompt pack, named as in the
-//! published specification's samples.
+//! samples of the public API's specification.
 
 use std::path::{Path, PathBuf};
 

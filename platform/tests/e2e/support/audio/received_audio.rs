@@ -29,7 +29,7 @@ struct Packet {
 }
 
 impl ReceivedAudio {
-    /// Reads the simulator's packet log (switch/carrier-sim/src/packet_log.rs).
+    /// Reads the simulator's packet log (switch/carrier-sim/src/media/packet_log.rs).
     pub(crate) fn from_packet_log(path: &Path, law: Law) -> Self {
         let text = std::fs::read_to_string(path).unwrap();
         // The last line may be incomplete.

@@ -132,7 +132,8 @@ pub(crate) fn find(wanted: &[f32], heard: &[f32], starts: Range<usize>) -> Match
     best
 }
 
-/// Tests are not optimised, and there a plain loop is several times faster than iterators.
+/// The dot product. Tests are built without optimisation, where a plain loop is several times
+/// faster than iterators.
 fn dot(a: &[f32], b: &[f32]) -> f32 {
     let (mut sum, mut at, length) = (0.0, 0, a.len());
     while at < length {
@@ -212,9 +213,10 @@ impl<'a> RecordingCursor<'a> {
 
     /// Asserts that only silence is left.
     pub(crate) fn expect_end(&self) {
-        let more = self.heard[self.position..].iter().position(|sample| *sample != self.silence);
+        let next_sound =
+            self.heard[self.position..].iter().position(|sample| *sample != self.silence);
         assert_eq!(
-            more.map(|n| format_seconds(self.position + n)),
+            next_sound.map(|n| format_seconds(self.position + n)),
             None,
             "something is heard after the end"
         );
@@ -222,16 +224,17 @@ impl<'a> RecordingCursor<'a> {
 
     /// Skips silence, and returns the start and length of the audio that matches `wanted`.
     fn match_prefix(&self, name: &str, wanted: &[i16]) -> (usize, usize) {
-        let loud = |sample: &i16| *sample != self.silence;
-        let lead = wanted.iter().position(loud).expect("what is wanted is not silent");
-        let quiet = self.heard[self.position..].iter().position(loud);
-        let quiet = quiet.unwrap_or_else(|| panic!("{name}: nothing more is heard"));
+        let is_sound = |sample: &i16| *sample != self.silence;
+        let leading_silence =
+            wanted.iter().position(is_sound).expect("what is wanted is not silent");
+        let silence_len = self.heard[self.position..].iter().position(is_sound);
+        let silence_len = silence_len.unwrap_or_else(|| panic!("{name}: nothing more is heard"));
         assert!(
-            quiet >= lead,
+            silence_len >= leading_silence,
             "{name}: begins too early, at {}",
-            format_seconds(self.position + quiet)
+            format_seconds(self.position + silence_len)
         );
-        let start = self.position + quiet - lead;
+        let start = self.position + silence_len - leading_silence;
         let pairs = self.heard[start..].iter().zip(wanted);
         (start, pairs.take_while(|(heard, wanted)| heard == wanted).count())
     }

@@ -100,18 +100,18 @@ async fn respond(request: Request, state: Arc<Mutex<State>>) -> Response {
         return if is_throttled { response.header("retry-after", RETRY_AFTER_S) } else { response }
             .finish();
     }
-    let has = |word: &str| body["input"].as_str().unwrap().contains(word);
-    if has(FAILS) {
+    let contains_word = |word: &str| body["input"].as_str().unwrap().contains(word);
+    if contains_word(FAILS) {
         return StatusCode::INTERNAL_SERVER_ERROR.into();
     }
-    if has(REJECTED) {
+    if contains_word(REJECTED) {
         return StatusCode::BAD_REQUEST.into();
     }
-    if has(HANGS) {
+    if contains_word(HANGS) {
         std::future::pending::<()>().await;
     }
     let tones = [("张三", ZHANG_HZ), ("李四", LI_HZ), (SILENT, 0)];
-    let hz = tones.into_iter().find(|(word, _)| has(word)).map_or(OTHER_HZ, |(_, hz)| hz);
+    let hz = tones.into_iter().find(|(word, _)| contains_word(word)).map_or(OTHER_HZ, |(_, hz)| hz);
     Response::builder().content_type("audio/wav").body(tone(hz))
 }
 

@@ -55,8 +55,9 @@ impl<'a> Agent<'a> {
     }
 
     /// Waits for exactly these next events and returns the last. The notation is that of
-    /// docs/spec/CONTACT-CENTRE.md (`up/2° completed/1 autoReady`), plus `hold=1` and `mute=0`.
-    /// `parties` events are skipped unless `cti.parties` is expected.
+    /// docs/spec/CONTACT-CENTRE.md (`up/2° completed/1 autoReady`), plus `hold=1` and `mute=0`:
+    /// `up` stands for `initiated ringing answered`, the number is the `callSubtype`, and `°` means
+    /// not bridged. `parties` events are skipped unless `cti.parties` is expected.
     pub(crate) async fn expect(&mut self, events: &str) -> Value {
         let mut last = Value::Null;
         for wanted in events.split(' ').flat_map(expand) {

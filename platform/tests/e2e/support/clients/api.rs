@@ -1,4 +1,4 @@
-//! The tests' only client of the published API.
+//! The tests' only client of the public API.
 
 use reqwest::Method;
 use serde_json::{Value, json};

@@ -16,8 +16,8 @@ pub(crate) fn any_hour_settings() -> Value {
     json!({ "calls": { "campaign_hours": hours, "key_window_ms": 1_000 } })
 }
 
-/// Limits the trunk to `count` lines, with effectively no rate limit.
-pub(crate) fn limit_lines(count: u32) -> impl Fn(&mut Value) {
+/// Limits the trunk to `count` concurrent calls, with effectively no rate limit.
+pub(crate) fn limit_channels(count: u32) -> impl Fn(&mut Value) {
     move |document| {
         document["trunks"][0]["max_calls"] = json!(count);
         document["trunks"][0]["max_cps"] = json!(1_000);

@@ -143,11 +143,11 @@ impl Carrier {
              From: <sip:test@{local}>;tag=test\r\nTo: <sip:mark@{simulator}>\r\n\
              Call-ID: mark-{branch}@{local}\r\nCSeq: 1 OPTIONS\r\nContent-Length: 0\r\n\r\n"
         );
-        let (before, source) = (self.events().len(), local.to_string());
+        let (start_index, source) = (self.events().len(), local.to_string());
         let is_mark =
             |event: &Value| event["kind"] == "options_received" && event["source"] == *source;
         let deadline = Instant::now() + TIMEOUT;
-        while !self.events()[before..].iter().any(is_mark) {
+        while !self.events()[start_index..].iter().any(is_mark) {
             assert!(Instant::now() < deadline, "the fake network does not catch up");
             socket.send_to(message.as_bytes(), simulator).await.unwrap();
             tokio::time::sleep(POLL_INTERVAL * 5).await;
@@ -172,27 +172,27 @@ impl Carrier {
     }
 
     /// The events of calls to or from this number.
-    pub(crate) fn events_for(&self, to: &str) -> Vec<Value> {
-        self.events().into_iter().filter(|event| event["handset"] == to).collect()
+    pub(crate) fn events_for(&self, number: &str) -> Vec<Value> {
+        self.events().into_iter().filter(|event| event["handset"] == number).collect()
     }
 
     /// The kinds of the events of calls to or from this number.
-    pub(crate) fn event_kinds(&self, to: &str) -> Vec<String> {
-        self.events_for(to)
+    pub(crate) fn event_kinds(&self, number: &str) -> Vec<String> {
+        self.events_for(number)
             .iter()
             .filter_map(|event| event["kind"].as_str().map(str::to_owned))
             .collect()
     }
 
     /// Counts the events of this kind for calls to or from this number.
-    pub(crate) fn count(&self, to: &str, kind: &str) -> usize {
-        self.events_for(to).iter().filter(|event| event["kind"] == kind).count()
+    pub(crate) fn count(&self, number: &str, kind: &str) -> usize {
+        self.events_for(number).iter().filter(|event| event["kind"] == kind).count()
     }
 
     /// Waits for the first event of this kind for a call to or from this number.
-    pub(crate) async fn wait_for(&self, to: &str, kind: &str) -> Value {
-        self.wait_until(&format!("{kind} for {to}"), TIMEOUT, |events| {
-            events.iter().find(|event| event["handset"] == to && event["kind"] == kind).cloned()
+    pub(crate) async fn wait_for(&self, number: &str, kind: &str) -> Value {
+        self.wait_until(&format!("{kind} for {number}"), TIMEOUT, |events| {
+            events.iter().find(|event| event["handset"] == number && event["kind"] == kind).cloned()
         })
         .await
     }
@@ -237,9 +237,9 @@ impl EventLog {
     fn read_new_lines(&mut self, path: &std::path::Path) {
         let Ok(mut file) = std::fs::File::open(path) else { return };
         file.seek(SeekFrom::Start(self.offset)).unwrap();
-        let mut more = Vec::new();
-        file.read_to_end(&mut more).unwrap();
-        for line in more.split_inclusive(|byte| *byte == b'\n') {
+        let mut new_bytes = Vec::new();
+        file.read_to_end(&mut new_bytes).unwrap();
+        for line in new_bytes.split_inclusive(|byte| *byte == b'\n') {
             if line.ends_with(b"\n") {
                 self.events.push(serde_json::from_slice(line).unwrap());
                 self.offset += line.len() as u64;

@@ -7,8 +7,8 @@ use serde_json::Value;
 /// One call at the carrier: one Call-ID.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct CarrierCall {
-    /// The Call-ID.
-    pub(crate) call: String,
+    /// The SIP Call-ID.
+    pub(crate) call_id: String,
     /// The called number.
     pub(crate) to: String,
     /// By the carrier's clock, microseconds.
@@ -25,18 +25,18 @@ pub(crate) fn carrier_calls(events: &[Value]) -> Vec<CarrierCall> {
     for event in events {
         let text = |field: &str| event[field].as_str().unwrap_or_default().to_owned();
         let at_us = event["at_us"].as_i64().unwrap_or_default();
-        let call = text("call");
+        let call_id = text("call");
         if event["kind"] == "invite" {
-            indexes.insert(call.clone(), calls.len());
+            indexes.insert(call_id.clone(), calls.len());
             calls.push(CarrierCall {
-                call,
+                call_id,
                 to: text("to"),
                 invited_us: at_us,
                 ..CarrierCall::default()
             });
             continue;
         }
-        let Some(record) = indexes.get(&call).map(|index| &mut calls[*index]) else { continue };
+        let Some(record) = indexes.get(&call_id).map(|index| &mut calls[*index]) else { continue };
         match text("kind").as_str() {
             "answered" => record.answered_us = Some(at_us),
             "ended" => record.ended_by = Some(text("by")),
@@ -48,9 +48,9 @@ pub(crate) fn carrier_calls(events: &[Value]) -> Vec<CarrierCall> {
 
 /// Panics if a number was called twice, which should never happen with one trunk.
 pub(crate) fn assert_no_number_called_twice(calls: &[CarrierCall]) {
-    let mut first: HashMap<&str, &CarrierCall> = HashMap::new();
+    let mut by_number: HashMap<&str, &CarrierCall> = HashMap::new();
     for record in calls {
-        if let Some(earlier) = first.insert(&record.to, record) {
+        if let Some(earlier) = by_number.insert(&record.to, record) {
             let after_answer =
                 earlier.answered_us.is_some_and(|answered_us| answered_us < record.invited_us);
             panic!(

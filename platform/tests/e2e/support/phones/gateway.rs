@@ -6,7 +6,7 @@ use tokio::net::UdpSocket;
 
 use crate::support::TIMEOUT;
 
-pub(crate) const SDP: &str = "Content-Type: application/sdp\r\n";
+pub(crate) const SDP_CONTENT_TYPE: &str = "Content-Type: application/sdp\r\n";
 
 pub(crate) struct Gateway(UdpSocket);
 
@@ -53,7 +53,7 @@ impl Gateway {
     /// The next message that starts with `start`. Others are skipped.
     pub(crate) async fn receive(&self, start: &str) -> Received {
         let mut buffer = vec![0; 8_000];
-        let wanted = async {
+        let next_match = async {
             loop {
                 let (length, from) = self.0.recv_from(&mut buffer).await.unwrap();
                 let text = String::from_utf8_lossy(&buffer[..length]).into_owned();
@@ -62,7 +62,9 @@ impl Gateway {
                 }
             }
         };
-        tokio::time::timeout(TIMEOUT, wanted).await.unwrap_or_else(|_| panic!("no {start} came"))
+        tokio::time::timeout(TIMEOUT, next_match)
+            .await
+            .unwrap_or_else(|_| panic!("no {start} came"))
     }
 
     pub(crate) async fn send(&self, message: impl AsRef<[u8]>, to: SocketAddr) {
@@ -93,13 +95,13 @@ impl Gateway {
     /// Sends a request in the dialog of an INVITE that the gateway has answered.
     pub(crate) async fn request(&self, invite: &Received, method: &str, cseq: u32, sdp: &str) {
         let target = invite.header("Contact").split(['<', '>']).nth(1).unwrap();
-        let [from, to, call] = ["To", "From", "Call-ID"].map(|name| invite.header(name));
+        let [from, to, call_id] = ["To", "From", "Call-ID"].map(|name| invite.header(name));
         let (address, length) = (self.address(), sdp.len());
-        let content_type = if sdp.is_empty() { "" } else { SDP };
+        let content_type = if sdp.is_empty() { "" } else { SDP_CONTENT_TYPE };
         let request = format!(
             "{method} {target} SIP/2.0\r\n\
              Via: SIP/2.0/UDP {address};branch=z9hG4bK{method}{cseq}\r\nMax-Forwards: 70\r\n\
-             From: {from};tag=gateway\r\nTo: {to}\r\nCall-ID: {call}\r\nCSeq: {cseq} {method}\r\n\
+             From: {from};tag=gateway\r\nTo: {to}\r\nCall-ID: {call_id}\r\nCSeq: {cseq} {method}\r\n\
              Contact: <sip:{address}>\r\n{content_type}Content-Length: {length}\r\n\r\n{sdp}"
         );
         self.send(request, invite.from).await;

@@ -116,8 +116,8 @@ impl<'a> Handset<'a> {
         let events = self.carrier.events_for(&self.number);
         let is_invite =
             |event: &&Value| event["kind"] == "invite" || event["kind"] == "invite_sent";
-        let call = events.iter().rfind(is_invite)?["call"].as_str()?;
-        let name = format!("{}-{}.packets", self.number, call.replace('@', "_"));
+        let call_id = events.iter().rfind(is_invite)?["call"].as_str()?;
+        let name = format!("{}-{}.packets", self.number, call_id.replace('@', "_"));
         Some(self.carrier.recordings().join(name)).filter(|path| path.exists())
     }
 }

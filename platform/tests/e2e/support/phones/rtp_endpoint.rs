@@ -183,8 +183,11 @@ pub(crate) fn now_us() -> i64 {
 /// Returns one frame of a tone. Every test tone is a multiple of 50 Hz, so a frame holds whole
 /// periods.
 fn tone(hz: u16) -> Vec<u8> {
-    let angle = |at: usize| std::f32::consts::TAU * f32::from(hz) * at as f32 / RATE_HZ as f32;
-    (0..FRAME_SAMPLES).map(|at| Law::Pcma.encode((6_000.0 * angle(at).sin()) as i16)).collect()
+    let angle =
+        |sample: usize| std::f32::consts::TAU * f32::from(hz) * sample as f32 / RATE_HZ as f32;
+    (0..FRAME_SAMPLES)
+        .map(|sample| Law::Pcma.encode((6_000.0 * angle(sample).sin()) as i16))
+        .collect()
 }
 
 fn rtp_packet(payload_type: u8, sequence: u32, timestamp: u32, payload: &[u8]) -> Vec<u8> {

@@ -55,9 +55,9 @@ fn sdp_body(port: u16, direction: &str, version: u32) -> String {
     )
 }
 
-/// Responds to the initial INVITE, regardless of later requests. `extra` holds additional headers.
-fn respond_to_invite(code: u16, extra: &str, body: &str) -> String {
-    send_response(code, "Via: [$6]\nFrom: [$4]", "[$7]", extra, body)
+/// Responds to the initial INVITE, regardless of later requests.
+fn respond_to_invite(code: u16, extra_headers: &str, body: &str) -> String {
+    send_response(code, "Via: [$6]\nFrom: [$4]", "[$7]", extra_headers, body)
 }
 
 /// Responds to the last request received. `method` goes into CSeq.
@@ -66,31 +66,31 @@ fn respond_to_last(code: u16, method: &str) -> String {
     send_response(code, "[last_Via:]\n[last_From:]", &cseq, "", "")
 }
 
-fn send_response(code: u16, head: &str, cseq: &str, extra: &str, body: &str) -> String {
-    let content = if body.is_empty() { "" } else { SDP };
+fn send_response(code: u16, head: &str, cseq: &str, extra_headers: &str, body: &str) -> String {
+    let content_type = if body.is_empty() { "" } else { SDP_CONTENT_TYPE };
     format!(
         "<send><![CDATA[\n\nSIP/2.0 {code} Test\n{head}\nTo: [$3];tag=[call_number]\n\
          [last_Call-ID:]\nCSeq: {cseq}\n\
          Contact: <sip:sipp@[local_ip]:[local_port];transport=[transport]>\n\
-         {extra}{content}Content-Length: [len]\n\n{body}]]></send>\n"
+         {extra_headers}{content_type}Content-Length: [len]\n\n{body}]]></send>\n"
     )
 }
 
-const SDP: &str = "Content-Type: application/sdp\n";
+const SDP_CONTENT_TYPE: &str = "Content-Type: application/sdp\n";
 
 /// Sends an in-dialog request.
 fn request(method: &str, cseq: u32, body: &str) -> String {
-    request_with(method, cseq, if body.is_empty() { "" } else { SDP }, body)
+    request_with(method, cseq, if body.is_empty() { "" } else { SDP_CONTENT_TYPE }, body)
 }
 
-fn request_with(method: &str, cseq: u32, content: &str, body: &str) -> String {
+fn request_with(method: &str, cseq: u32, content_type: &str, body: &str) -> String {
     let retransmit = if method == "ACK" { "" } else { " retrans=\"500\"" };
     format!(
         "<send{retransmit}><![CDATA[\n\n{method} [$2] SIP/2.0\n\
          Via: SIP/2.0/[transport] [local_ip]:[local_port];branch=[branch]\n\
          From: [$3];tag=[call_number]\nTo: [$4]\n[last_Call-ID:]\nCSeq: {cseq} {method}\n\
          Contact: <sip:sipp@[local_ip]:[local_port];transport=[transport]>\nMax-Forwards: 70\n\
-         {content}Content-Length: [len]\n\n{body}]]></send>\n"
+         {content_type}Content-Length: [len]\n\n{body}]]></send>\n"
     )
 }
 
@@ -105,9 +105,9 @@ const RECEIVE_INVITE: &str = "<recv request=\"INVITE\"><action>
 </action></recv>\n<Reference variables=\"1,2,3,4,6,7\"/>\n";
 
 /// Places a call, and saves the dialog in the same variables as [`RECEIVE_INVITE`].
-fn call(from: &str, to: &str, code: u16, media: u16) -> String {
+fn call(from: &str, to: &str, code: u16, media_port: u16) -> String {
     let uri = format!("sip:{to}@[remote_ip]:[remote_port]");
-    let invite = request("INVITE", 1, &sdp_body(media, "sendrecv", 1))
+    let invite = request("INVITE", 1, &sdp_body(media_port, "sendrecv", 1))
         .replace("[$2]", &uri)
         .replace("[$3]", &format!("<sip:{from}@[local_ip]>"))
         .replace("[$4]", &format!("<{uri}>"))
@@ -135,7 +135,7 @@ fn expect_response(code: u16) -> String {
     format!("<recv response=\"100\" optional=\"true\"/>\n<recv response=\"{code}\"/>\n")
 }
 
-fn scenario(steps: &[SippStep], media: u16) -> String {
+fn scenario(steps: &[SippStep], media_port: u16) -> String {
     let mut xml =
         String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<scenario name=\"ladder\">\n");
     let mut cseq = 0;
@@ -143,12 +143,12 @@ fn scenario(steps: &[SippStep], media: u16) -> String {
         let fragment = match step {
             SippStep::Call { from, to, code } => {
                 cseq += 1;
-                call(from, to, *code, media)
+                call(from, to, *code, media_port)
             }
             SippStep::ReceiveInvite => RECEIVE_INVITE.to_owned(),
             SippStep::Respond(code) => respond_to_invite(*code, "", ""),
             SippStep::RespondWithSdp(code) => {
-                respond_to_invite(*code, "", &sdp_body(media, "sendrecv", 1))
+                respond_to_invite(*code, "", &sdp_body(media_port, "sendrecv", 1))
             }
             SippStep::Refuse(code, reason) => {
                 respond_to_invite(*code, &format!("Reason: {reason}\n"), "")
@@ -167,7 +167,7 @@ fn scenario(steps: &[SippStep], media: u16) -> String {
             }
             SippStep::Reinvite(ours, theirs) => {
                 cseq += 1;
-                let offer = request("INVITE", cseq, &sdp_body(media, ours, cseq + 1));
+                let offer = request("INVITE", cseq, &sdp_body(media_port, ours, cseq + 1));
                 let ack = request("ACK", cseq, "");
                 format!(
                     "{offer}<recv response=\"100\" optional=\"true\"/>\n<recv response=\"200\">\
@@ -178,21 +178,21 @@ fn scenario(steps: &[SippStep], media: u16) -> String {
             SippStep::Glare => {
                 let first = cseq + 1;
                 cseq += 3;
-                let ours = sdp_body(media, "sendrecv", cseq);
+                let ours = sdp_body(media_port, "sendrecv", cseq);
                 [
                     request("INVITE", first, "") + &expect_response(200),
                     request("UPDATE", first + 1, &ours) + &expect_response(491),
                     request("ACK", first, &ours),
-                    request("UPDATE", cseq, &sdp_body(media, "sendrecv", cseq + 1))
+                    request("UPDATE", cseq, &sdp_body(media_port, "sendrecv", cseq + 1))
                         + &expect_response(200),
                 ]
                 .concat()
             }
             SippStep::Info(key) => {
                 cseq += 1;
-                let content = "Content-Type: application/dtmf-relay\n";
+                let content_type = "Content-Type: application/dtmf-relay\n";
                 let body = format!("Signal={key}\nDuration=160\n");
-                request_with("INFO", cseq, content, &body) + &expect_response(200)
+                request_with("INFO", cseq, content_type, &body) + &expect_response(200)
             }
             SippStep::Cue => "<nop><action><log message=\"waits\"/></action></nop>\n\
                           <recv request=\"MESSAGE\"/>\n"
@@ -222,7 +222,7 @@ pub(crate) struct Sipp {
 }
 
 impl Sipp {
-    /// Starts sipp on a UDP port, for one call with RTP at the port `media`. Its files go into
+    /// Starts sipp on a UDP port, for one call with RTP at `media_port`. Its files go into
     /// `folder`. sipp also takes the next five ports for control and its own mandatory media
     /// sockets, because its default ports suffice for only 50 processes.
     ///
@@ -231,10 +231,11 @@ impl Sipp {
         name: &str,
         folder: &Path,
         port: u16,
-        media: u16,
+        media_port: u16,
         steps: &[SippStep],
     ) -> Self {
-        let sipp = Self::spawn(name, folder, port, media, steps, &["-i", "127.0.0.1", "-t", "u1"]);
+        let sipp =
+            Self::spawn(name, folder, port, media_port, steps, &["-i", "127.0.0.1", "-t", "u1"]);
         crate::support::until(&format!("{name} listens"), || is_udp_bound(port)).await;
         sipp
     }
@@ -245,12 +246,12 @@ impl Sipp {
         name: &str,
         folder: &Path,
         port: u16,
-        media: u16,
+        media_port: u16,
         steps: &[SippStep],
         network_args: &[&str],
     ) -> Self {
         let file = folder.join(format!("{name}.xml"));
-        std::fs::write(&file, scenario(steps, media)).unwrap();
+        std::fs::write(&file, scenario(steps, media_port)).unwrap();
         let log = folder.join(format!("{name}.log"));
         let child = Command::new("sipp")
             .current_dir(folder)
@@ -279,10 +280,10 @@ impl Sipp {
         let log = || std::fs::read_to_string(&self.log).unwrap_or_default();
         crate::support::until(&name, || log().matches("waits\n").count() >= cseq as usize).await;
         let log = log();
-        let call = log.lines().next().expect("it has been called before");
+        let call_id = log.lines().next().expect("it has been called before");
         let message = format!(
             "MESSAGE sip:sipp@127.0.0.1 SIP/2.0\r\nVia: SIP/2.0/UDP 127.0.0.1:9;branch=z9hG4bKcue{cseq}\r\n\
-             From: <sip:test@127.0.0.1>;tag=cue\r\nTo: <sip:sipp@127.0.0.1>\r\nCall-ID: {call}\r\n\
+             From: <sip:test@127.0.0.1>;tag=cue\r\nTo: <sip:sipp@127.0.0.1>\r\nCall-ID: {call_id}\r\n\
              CSeq: {cseq} MESSAGE\r\nMax-Forwards: 70\r\nContent-Length: 0\r\n\r\n"
         );
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();

@@ -18,15 +18,15 @@ impl Disk {
     pub(crate) fn mount(mebibytes: u32) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let options = format!("size={mebibytes}m");
-        let mounted = Command::new("mount")
+        let output = Command::new("mount")
             .args(["-t", "tmpfs", "-o", &options, "tmpfs"])
             .arg(folder.path())
             .output()
             .expect("there is a mount command");
         assert!(
-            mounted.status.success(),
+            output.status.success(),
             "a tmpfs cannot be mounted (this test needs root): {}",
-            String::from_utf8_lossy(&mounted.stderr)
+            String::from_utf8_lossy(&output.stderr)
         );
         Self { folder }
     }

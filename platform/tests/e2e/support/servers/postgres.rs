@@ -69,20 +69,21 @@ impl Server {
 
     /// Runs a statement that must succeed.
     pub(crate) fn run(&self, sql: &str) {
-        run_checked(&mut self.sql(sql));
+        run_checked(&mut self.psql_command(sql));
     }
 
     /// Waits until the server responds and an SQL condition holds.
     pub(crate) async fn wait_until(&self, condition: &str) {
         let sql = format!("DO $$ BEGIN ASSERT {condition}; END $$");
-        crate::support::until(condition, || self.sql(&sql).status().unwrap().success()).await;
+        crate::support::until(condition, || self.psql_command(&sql).status().unwrap().success())
+            .await;
     }
 
     /// Starts a stopped server and waits until it responds.
     pub(crate) async fn restart(&mut self) {
         assert!(self.process.is_none(), "the server runs");
         let mut serve = as_owner("postgres");
-        serve.arg("-D").arg(self.data()).args(["-p", &self.port.to_string()]);
+        serve.arg("-D").arg(self.data_dir()).args(["-p", &self.port.to_string()]);
         serve.arg("-k").arg(self.folder.path());
         // fsync stays on, so that data survives an immediate stop.
         serve.args(["-c", "listen_addresses=127.0.0.1", "-c", "max_connections=200"]);
@@ -104,7 +105,7 @@ impl Server {
             StopMode::Fast => "INT",
             StopMode::Immediate => "QUIT",
         };
-        run_checked(Command::new("kill").args(["-s", signal, &self.postmaster()]));
+        run_checked(Command::new("kill").args(["-s", signal, &self.postmaster_pid()]));
         let mut process = self.process.take().expect("the server runs");
         let deadline = Instant::now() + TIMEOUT;
         while process.try_wait().unwrap().is_none() {
@@ -138,7 +139,7 @@ impl Server {
     }
 
     /// Creates a database and returns its URL.
-    pub(crate) async fn database(&self) -> String {
+    pub(crate) async fn create_database(&self) -> String {
         test_database::fresh_on(&self.url("postgres")).await
     }
 
@@ -146,25 +147,25 @@ impl Server {
         format!("postgres://{USER}@127.0.0.1:{}/{database}", self.port)
     }
 
-    fn sql(&self, sql: &str) -> Command {
+    fn psql_command(&self, sql: &str) -> Command {
         let mut command = Command::new("psql");
         command.args(["-q", "-X", "-d", &self.url("postgres"), "-c", sql]);
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
         command
     }
 
-    fn data(&self) -> PathBuf {
+    fn data_dir(&self) -> PathBuf {
         self.folder.path().join("data")
     }
 
-    fn postmaster(&self) -> String {
-        let file = std::fs::read_to_string(self.data().join("postmaster.pid")).unwrap();
+    fn postmaster_pid(&self) -> String {
+        let file = std::fs::read_to_string(self.data_dir().join("postmaster.pid")).unwrap();
         file.lines().next().expect("its first line is the process id").to_owned()
     }
 
     /// The server's process IDs, with the postmaster last.
     fn processes(&self) -> Vec<String> {
-        let postmaster = self.postmaster();
+        let postmaster = self.postmaster_pid();
         let entries = std::fs::read_dir("/proc").unwrap().flatten();
         let mut processes: Vec<String> = entries
             .filter_map(|entry| {
@@ -183,7 +184,7 @@ impl Drop for Server {
     fn drop(&mut self) {
         let Some(mut process) = self.process.take() else { return };
         self.thaw();
-        let _ = Command::new("kill").args(["-s", "QUIT", &self.postmaster()]).status();
+        let _ = Command::new("kill").args(["-s", "QUIT", &self.postmaster_pid()]).status();
         let _ = process.wait();
         if std::thread::panicking() {
             let log = std::fs::read_to_string(self.folder.path().join("log")).unwrap_or_default();
@@ -206,11 +207,11 @@ fn as_owner(program: &str) -> Command {
 /// Returns the program's path in the newest installed version.
 pub(crate) fn find_program(program: &str) -> PathBuf {
     let versions = std::fs::read_dir(VERSIONS_DIR).into_iter().flatten().flatten();
-    let mut found: Vec<PathBuf> =
+    let mut candidates: Vec<PathBuf> =
         versions.map(|version| version.path().join("bin").join(program)).collect();
-    found.retain(|file| file.exists());
-    found.sort();
-    found.pop().unwrap_or_else(|| Path::new(program).to_owned())
+    candidates.retain(|file| file.exists());
+    candidates.sort();
+    candidates.pop().unwrap_or_else(|| Path::new(program).to_owned())
 }
 
 fn is_root() -> bool {

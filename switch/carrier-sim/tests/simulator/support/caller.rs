@@ -103,7 +103,7 @@ impl Caller {
 
     /// Responds to a request from the simulator.
     pub(crate) fn reply(&self, request: &str, status: &str) {
-        let copied: String = request
+        let headers: String = request
             .lines()
             .filter(|line| {
                 ["Via:", "From:", "To:", "Call-ID:", "CSeq:"]
@@ -113,7 +113,7 @@ impl Caller {
             .map(|line| format!("{line}\r\n"))
             .collect();
         self.sip
-            .send_to(format!("SIP/2.0 {status}\r\n{copied}{}", body("")).as_bytes(), self.sim)
+            .send_to(format!("SIP/2.0 {status}\r\n{headers}{}", body("")).as_bytes(), self.sim)
             .unwrap();
     }
 

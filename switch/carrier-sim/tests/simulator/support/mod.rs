@@ -77,17 +77,18 @@ impl Sim {
         })
     }
 
-    /// Waits for the `count`th event that matches `wanted`. `name` appears in the failure message.
+    /// Waits for the `count`th event that matches `predicate`. `name` appears in the failure
+    /// message.
     pub(crate) fn wait_until(
         &self,
         count: usize,
         name: &str,
-        wanted: impl Fn(&Value) -> bool,
+        predicate: impl Fn(&Value) -> bool,
     ) -> Value {
         let deadline = Instant::now() + TIMEOUT;
         loop {
             let events = self.events();
-            if let Some(event) = events.iter().filter(|event| wanted(event)).nth(count - 1) {
+            if let Some(event) = events.iter().filter(|event| predicate(event)).nth(count - 1) {
                 return event.clone();
             }
             assert!(Instant::now() < deadline, "no {name} #{count} in {events:#?}");
@@ -119,9 +120,9 @@ impl Sim {
 impl Drop for Sim {
     fn drop(&mut self) {
         drop(self.stop.take());
-        let ended = self.thread.take().map(JoinHandle::join);
+        let join_result = self.thread.take().map(JoinHandle::join);
         if !std::thread::panicking() {
-            ended.unwrap().expect("the network does not panic");
+            join_result.unwrap().expect("the network does not panic");
         }
     }
 }

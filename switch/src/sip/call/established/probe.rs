@@ -33,9 +33,9 @@ impl Call {
             // Retransmitted on every transport, so that it reaches a phone that is reconnecting.
             transaction: ClientTransaction::non_invite(request.clone(), false, &self.timers, now),
             sent_at: now,
-            timeout_at: now + self.timers.probe(),
+            timeout_at: now + self.timers.probe_timeout(),
         }));
-        self.send(request, hop, Purpose::Reply, out);
+        self.send(request, hop, Purpose::BestEffort, out);
     }
 
     pub(in crate::sip::call) fn on_probe_response(
@@ -60,7 +60,12 @@ impl Call {
         } else if let Some(Probe { transaction, .. }) = talking.probe.as_deref_mut()
             && transaction.on_time(&self.timers, now) == TimerAction::Retransmit
         {
-            self.send(transaction.request().clone(), talking.dialog.hop(), Purpose::Reply, out);
+            self.send(
+                transaction.request().clone(),
+                talking.dialog.hop(),
+                Purpose::BestEffort,
+                out,
+            );
         }
     }
 }

@@ -30,8 +30,8 @@ pub(in crate::sip::call) struct Refresh {
     cseq: u32,
     transaction: ClientTransaction,
     resent: bool,
-    tries: AuthTries,
-    raises: u32,
+    auth_tries: AuthTries,
+    interval_raises: u32,
     /// Set if the refresh was sent for this identity update instead of the session timer.
     identity: Option<IdentityUpdate>,
 }
@@ -163,7 +163,7 @@ impl Call {
         let authorization = self.authorizer.headers(method.as_str(), dialog.request_uri());
         let mut request = dialog
             .next_request(method, &authorization)
-            .header("Contact", self.invite.local.contact(&self.invite.user))
+            .header("Contact", self.invite.local.contact(&self.invite.contact_user))
             .header("Allow", self.invite.allow())
             .optional_header("Supported", self.invite.supported())
             .optional_header(
@@ -179,7 +179,7 @@ impl Call {
         let reliable = self.trunk.is_reliable();
         let (request, transaction) = if method == Method::Invite {
             // The same description with the same version changes nothing (RFC 3264 §8).
-            let request = request.finish_with_sdp(Some(&self.session.current()));
+            let request = request.finish_with_sdp(Some(&self.session.current_description()));
             self.reinvite = Some(Reinvite {
                 cseq,
                 failure_ack: dialog.failure_ack(cseq),
@@ -188,7 +188,7 @@ impl Call {
                 ack: None,
             });
             let transaction =
-                ClientTransaction::is_invite(request.clone(), reliable, &self.timers, now);
+                ClientTransaction::invite(request.clone(), reliable, &self.timers, now);
             (request, transaction)
         } else {
             let request = request.finish();
@@ -202,8 +202,8 @@ impl Call {
             cseq,
             transaction,
             resent: false,
-            tries,
-            raises,
+            auth_tries: tries,
+            interval_raises: raises,
             identity,
         }));
     }
@@ -236,7 +236,7 @@ impl Call {
                     ..300 => dialog.ack(response.cseq(), &[]),
                     _ => dialog.failure_ack(response.cseq()),
                 };
-                self.send(ack, dialog.hop(), Purpose::Reply, out);
+                self.send(ack, dialog.hop(), Purpose::BestEffort, out);
             }
             return false;
         };
@@ -254,7 +254,7 @@ impl Call {
             }
             (None, None) => return false,
         };
-        self.send(ack.bytes.clone(), ack.hop.clone(), Purpose::Reply, out);
+        self.send(ack.bytes.clone(), ack.hop.clone(), Purpose::BestEffort, out);
         reinvite.ack = Some(ack);
         self.reinvite = Some(reinvite);
         is_first
@@ -321,16 +321,16 @@ impl Call {
         if let Some(sdp) = response.sdp().filter(|_| response.cseq_method() == Method::Invite)
             && let Ok(mut negotiated) = accept_answer(sdp, &self.session)
         {
-            let before = talking.negotiated;
+            let previous = talking.negotiated;
             if self.invite.is_phone {
                 // Some phones answer `sendrecv` while on hold. Only their own request resumes the
                 // call.
-                negotiated.send &= before.send;
+                negotiated.send &= previous.send;
             }
-            if negotiated.telephone_event == before.telephone_event {
-                negotiated.alt_telephone_event = before.alt_telephone_event;
+            if negotiated.telephone_event == previous.telephone_event {
+                negotiated.alt_telephone_event = previous.alt_telephone_event;
             }
-            if negotiated != before {
+            if negotiated != previous {
                 talking.negotiated = negotiated;
                 out.push(Output::MediaChanged(negotiated));
             }
@@ -347,7 +347,7 @@ impl Call {
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let Refresh { method, mut tries, raises, cseq, .. } = refresh;
+        let Refresh { method, auth_tries: mut tries, interval_raises: raises, cseq, .. } = refresh;
         if self.authorizer.on_challenge(&mut tries, response, status).is_ok() {
             return self.send_refresh(talking, tries, raises, None, now, out);
         }

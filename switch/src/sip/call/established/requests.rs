@@ -98,7 +98,7 @@ impl Call {
             self.send(
                 awaited.response.clone(),
                 Hop::ReplyTo(awaited.reply_to),
-                Purpose::Reply,
+                Purpose::BestEffort,
                 out,
             );
         }
@@ -130,14 +130,14 @@ impl Call {
         if let Some(reply) = self.last_reply.as_ref().filter(|reply| reply.is_for(request))
             && !matches!(method, Method::Ack | Method::Cancel)
         {
-            self.send(reply.bytes.clone(), Hop::ReplyTo(reply_to), Purpose::Reply, out);
+            self.send(reply.bytes.clone(), Hop::ReplyTo(reply_to), Purpose::BestEffort, out);
             return;
         }
         if let Some(invite) = self.inbound_invite.as_ref().filter(|invite| invite.owns(request))
             && !matches!(self.stage, Stage::Ringing(_))
         {
             if let Some(response) = invite.response(request) {
-                self.send(response, Hop::ReplyTo(reply_to), Purpose::Reply, out);
+                self.send(response, Hop::ReplyTo(reply_to), Purpose::BestEffort, out);
             }
             return;
         }
@@ -159,13 +159,13 @@ impl Call {
             Method::Cancel => {
                 // The request to cancel already has its final response (§9.2).
                 let ok = self.response(request, 200, "OK").finish();
-                return self.send(ok, Hop::ReplyTo(reply_to), Purpose::Reply, out);
+                return self.send(ok, Hop::ReplyTo(reply_to), Purpose::BestEffort, out);
             }
             _ => {}
         }
         if peer.cseq.is_some_and(|last| request.cseq() <= last) {
             let rejection = self.response(request, 500, "Request Out Of Order").finish();
-            return self.send(rejection, Hop::ReplyTo(reply_to), Purpose::Reply, out);
+            return self.send(rejection, Hop::ReplyTo(reply_to), Purpose::BestEffort, out);
         }
         peer.cseq = Some(request.cseq());
         peer.learn_capabilities(request);
@@ -173,12 +173,12 @@ impl Call {
             // The request shows that the peer still has the call.
             talking.probe = None;
         }
-        let unknown = options::unsupported(request.headers("Require"), &SUPPORTED_OPTIONS);
-        if let Some(unknown) = unknown.filter(|_| method != Method::Bye) {
+        let unsupported = options::unsupported(request.headers("Require"), &SUPPORTED_OPTIONS);
+        if let Some(unsupported) = unsupported.filter(|_| method != Method::Bye) {
             let rejection = self.response(request, 420, "Bad Extension");
             return self.reply(
                 request,
-                rejection.header("Unsupported", unknown).finish(),
+                rejection.header("Unsupported", unsupported).finish(),
                 reply_to,
                 out,
             );
@@ -261,7 +261,8 @@ impl Call {
         out: &mut Vec<Output>,
     ) {
         let Stage::Inviting(inviting) = &mut self.stage else { return };
-        // A callee may not send BYE before it answers (RFC 3261 §15). The others match no transaction.
+        // A callee may not send BYE before it answers (RFC 3261 §15). ACK, CANCEL and PRACK match
+        // no transaction.
         let is_allowed =
             !matches!(method, Method::Bye | Method::Ack | Method::Cancel | Method::Prack);
         let early = inviting.branches.owner_of(request).filter(|_| is_allowed);
@@ -270,16 +271,17 @@ impl Call {
         };
         if early.peer.cseq.is_some_and(|last| request.cseq() <= last) {
             let rejection = self.response(request, 500, "Request Out Of Order").finish();
-            return self.send(rejection, Hop::ReplyTo(reply_to), Purpose::Reply, out);
+            return self.send(rejection, Hop::ReplyTo(reply_to), Purpose::BestEffort, out);
         }
         early.peer.cseq = Some(request.cseq());
         early.peer.learn_capabilities(request);
-        if let Some(unknown) = options::unsupported(request.headers("Require"), &SUPPORTED_OPTIONS)
+        if let Some(unsupported) =
+            options::unsupported(request.headers("Require"), &SUPPORTED_OPTIONS)
         {
             let rejection = self.response(request, 420, "Bad Extension");
             return self.reply(
                 request,
-                rejection.header("Unsupported", unknown).finish(),
+                rejection.header("Unsupported", unsupported).finish(),
                 reply_to,
                 out,
             );
@@ -321,9 +323,9 @@ impl Call {
             return self.reject_unknown_call(request, method, reply_to, out);
         };
         let starts_negotiation = request.sdp().is_some() || method == Method::Invite;
-        let is_outstanding = talking.has_pending_reinvite()
+        let has_pending_offer = talking.has_pending_reinvite()
             || talking.peer.awaited_ack.as_ref().is_some_and(|awaited| awaited.has_offer);
-        if starts_negotiation && is_outstanding {
+        if starts_negotiation && has_pending_offer {
             // Our own offer is not answered yet (RFC 3261 §14.2, RFC 3311 §5.2).
             let rejection = self.response(request, 491, "Request Pending").finish();
             return self.reply(request, rejection, reply_to, out);
@@ -344,7 +346,7 @@ impl Call {
             }
         };
         let has_offer = request.sdp().is_none() && method == Method::Invite;
-        let (sdp, changed) = match request.sdp() {
+        let (sdp, renegotiated) = match request.sdp() {
             Some(offer) => match answer_offer(offer, &mut self.session) {
                 Ok((negotiated, answer)) => (Some(answer), Some(negotiated)),
                 Err(error) => return self.reject_offer(request, &error, reply_to, out),
@@ -366,7 +368,7 @@ impl Call {
             talking.peer.awaited_ack =
                 Some(AwaitedAck::new(request, ok, reply_to, has_offer, &self.timers, now));
         }
-        if let Some(negotiated) = changed {
+        if let Some(negotiated) = renegotiated {
             talking.negotiated = negotiated;
             out.push(Output::MediaChanged(negotiated));
         }
@@ -380,7 +382,7 @@ impl Call {
     /// Adds our Contact and capabilities.
     pub(in crate::sip::call) fn with_contact(&self, message: Composer) -> Composer {
         message
-            .header("Contact", self.invite.local.contact(&self.invite.user))
+            .header("Contact", self.invite.local.contact(&self.invite.contact_user))
             .header("Allow", self.invite.allow())
             .optional_header("Supported", self.invite.supported())
     }
@@ -435,7 +437,7 @@ impl Call {
     ) {
         if method != Method::Ack {
             let rejection = self.response(request, 481, "Call/Transaction Does Not Exist").finish();
-            self.send(rejection, Hop::ReplyTo(reply_to), Purpose::Reply, out);
+            self.send(rejection, Hop::ReplyTo(reply_to), Purpose::BestEffort, out);
         }
     }
 
@@ -458,6 +460,6 @@ impl Call {
         out: &mut Vec<Output>,
     ) {
         self.last_reply = Some(SentReply::new(request, bytes.clone()));
-        self.send(bytes, Hop::ReplyTo(reply_to), Purpose::Reply, out);
+        self.send(bytes, Hop::ReplyTo(reply_to), Purpose::BestEffort, out);
     }
 }

@@ -17,8 +17,8 @@ const MIN_INTERVAL_S: u32 = 90;
 /// the interval (§10).
 const EXPIRY_MARGIN_S: u32 = 32;
 
-/// How often the interval may be raised for one request. A 422 gives only its sender's minimum, and
-/// more proxies may follow.
+/// How many times the interval may be raised for one request. A 422 gives only its sender's
+/// minimum, and more proxies may follow.
 pub(crate) const MAX_INTERVAL_RAISES: u32 = 2;
 
 /// The session timer that we request, as raised by the peer's 422 responses.
@@ -69,8 +69,8 @@ impl SessionTimerParams {
     /// Applies a 422 to a request for `requested_s`. Returns false if it demands no larger interval
     /// (§7.3).
     fn raise(&mut self, response: &Message, requested_s: u32) -> bool {
-        let wanted = response.header("Min-SE").and_then(delta_seconds);
-        let Some(min_s) = wanted.filter(|min_s| *min_s > requested_s) else { return false };
+        let peer_min_s = response.header("Min-SE").and_then(delta_seconds);
+        let Some(min_s) = peer_min_s.filter(|min_s| *min_s > requested_s) else { return false };
         self.min_s = self.min_s.max(min_s);
         self.interval_s = self.interval_s.max(min_s);
         true
@@ -117,7 +117,7 @@ impl SessionTimerParams {
     fn clock_from_response(
         &self,
         response: &Message,
-        (requested_s, requested): (u32, Option<Refresher>),
+        (requested_s, requested_refresher): (u32, Option<Refresher>),
         timers: &Timers,
         now: Instant,
     ) -> SessionClock {
@@ -125,7 +125,7 @@ impl SessionTimerParams {
         let refresher = match session_expires.map(|session_expires| session_expires.refresher) {
             Some(Some(RefresherRole::Uac)) | None => Refresher::Us,
             Some(Some(RefresherRole::Uas)) => Refresher::Peer,
-            Some(None) => requested.unwrap_or(Refresher::Us),
+            Some(None) => requested_refresher.unwrap_or(Refresher::Us),
         };
         // An interval below our minimum violates §9, and accepting it could make us refresh
         // constantly.
@@ -240,8 +240,8 @@ pub(in crate::sip::call) fn negotiate(
             }
         };
     };
-    let before = clock.map(|clock| (clock.interval_s, clock.refresher));
-    let default_refresher = match before {
+    let current_timer = clock.map(|clock| (clock.interval_s, clock.refresher));
+    let default_refresher = match current_timer {
         Some((_, refresher)) => refresher,
         None => params.refresher.unwrap_or(Refresher::Peer),
     };
@@ -257,7 +257,7 @@ pub(in crate::sip::call) fn negotiate(
             (session_expires.interval_s.max(min_s), refresher)
         }
         None => {
-            let interval_s = before.map_or(params.interval_s, |(interval_s, _)| interval_s);
+            let interval_s = current_timer.map_or(params.interval_s, |(interval_s, _)| interval_s);
             if !peer_supports_timer {
                 // The peer does not support timers, so we refresh.
                 let clock = Some((interval_s, Refresher::Us));
@@ -383,7 +383,7 @@ mod tests {
     /// decision.
     #[test]
     fn a_peers_refresh_is_accepted_on_its_terms() {
-        let both = |role: &str, interval_s: u32, clock| {
+        let accept = |role: &str, interval_s: u32, clock| {
             let mut headers = vec![("Session-Expires", format!("{interval_s};refresher={role}"))];
             if role == "uac" {
                 headers.push(("Require", "timer".to_owned()));
@@ -393,13 +393,16 @@ mod tests {
         let rows = [
             (
                 "Supported: timer\r\nSession-Expires: 300;refresher=uac\r\n",
-                both("uac", 300, Refresher::Peer),
+                accept("uac", 300, Refresher::Peer),
             ),
-            ("k: timer\r\nSession-Expires: 300;refresher=uas\r\n", both("uas", 300, Refresher::Us)),
-            ("Supported: timer\r\nSession-Expires: 300\r\n", both("uas", 300, Refresher::Us)),
+            (
+                "k: timer\r\nSession-Expires: 300;refresher=uas\r\n",
+                accept("uas", 300, Refresher::Us),
+            ),
+            ("Supported: timer\r\nSession-Expires: 300\r\n", accept("uas", 300, Refresher::Us)),
             ("Supported: timer\r\nSession-Expires: 99\r\n", TimerDecision::TooSmall(100)),
-            ("Session-Expires: 99\r\n", both("uas", 100, Refresher::Us)),
-            ("Supported: timer\r\n", both("uas", 600, Refresher::Us)),
+            ("Session-Expires: 99\r\n", accept("uas", 100, Refresher::Us)),
+            ("Supported: timer\r\n", accept("uas", 600, Refresher::Us)),
             ("", TimerDecision::Accept { headers: Vec::new(), clock: Some((600, Refresher::Us)) }),
         ];
         let params = offered(1_800, 100, None);
@@ -416,12 +419,12 @@ mod tests {
         let no_timer = TimerDecision::Accept { headers: Vec::new(), clock: None };
         let headers = [("Session-Expires", "300;refresher=uac"), ("Require", "timer")];
         let headers = headers.map(|(name, value)| (name, value.to_owned())).to_vec();
-        let answered = TimerDecision::Accept { headers, clock: None };
+        let peer_refreshes = TimerDecision::Accept { headers, clock: None };
         let rows = [
             ("Session-Expires: 300;refresher=uac\r\n", no_timer.clone()),
             ("Session-Expires: 300\r\n", no_timer.clone()),
-            ("Supported: timer\r\nSession-Expires: 300;refresher=uac\r\n", answered.clone()),
-            ("Supported: timer\r\nSession-Expires: 300\r\n", answered),
+            ("Supported: timer\r\nSession-Expires: 300;refresher=uac\r\n", peer_refreshes.clone()),
+            ("Supported: timer\r\nSession-Expires: 300\r\n", peer_refreshes),
             ("Supported: timer\r\nSession-Expires: 300;refresher=uas\r\n", no_timer.clone()),
             (
                 "Require: timer\r\nSession-Expires: 300;refresher=uas\r\n",

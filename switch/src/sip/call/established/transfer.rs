@@ -7,7 +7,7 @@ use crate::sip::fields::ReferTo;
 use crate::sip::stack::{Message, Method, Target, reason_phrase};
 use crate::sip::transaction::ClientTransaction;
 
-/// Longer than any target rings.
+/// How long the REFER's implicit subscription lasts: longer than any transfer target rings.
 const SUBSCRIPTION_S: u32 = 600;
 /// With this many unanswered NOTIFYs, further REFERs are refused.
 const MAX_UNANSWERED: usize = 8;
@@ -72,7 +72,7 @@ impl Call {
         let request = talking
             .dialog
             .next_request(Method::Notify, &[])
-            .header("Contact", self.invite.local.contact(&self.invite.user))
+            .header("Contact", self.invite.local.contact(&self.invite.contact_user))
             .header("Event", format_args!("refer;id={id}"))
             .header("Subscription-State", state)
             .finish_with_body(
@@ -80,7 +80,7 @@ impl Call {
                 &format!("SIP/2.0 {code} {}\r\n", reason_phrase(code)),
             );
         let dialog = talking.dialog.clone();
-        self.send(request.clone(), dialog.hop(), Purpose::Reply, out);
+        self.send(request.clone(), dialog.hop(), Purpose::BestEffort, out);
         let transaction =
             ClientTransaction::non_invite(request, self.trunk.is_reliable(), &self.timers, now);
         self.background_requests.add(Method::Notify, dialog, transaction);

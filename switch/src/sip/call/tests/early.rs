@@ -4,7 +4,7 @@ use yunling_switch_contract::ReliableProvisionals;
 
 use super::*;
 
-impl Line {
+impl Rig {
     /// Delivers a reliable 183 from a branch.
     fn ring(&mut self, tag: &str, rseq: u32, headers: &str, sdp: &str) {
         let headers = format!("Require: 100rel\r\nRSeq: {rseq}\r\n{headers}");
@@ -12,7 +12,7 @@ impl Line {
         self.receive(&text.replace(";tag=b\r\n", &format!(";tag={tag}\r\n")));
     }
 
-    fn ringing(&self) -> usize {
+    fn ringing_count(&self) -> usize {
         self.out.iter().filter(|output| matches!(output, Output::Ringing { .. })).count()
     }
 
@@ -33,175 +33,175 @@ fn prack(cseq: u32, rack: &str, tag: &str) -> (u32, String, String) {
 
 #[test]
 fn reliable_responses_are_acknowledged_in_order_and_reported_once() {
-    let mut line = Line::dial(Transport::Udp);
-    let record = "Record-Route: <sip:10.0.0.7;lr>\r\n";
-    line.ring("b", 700, record, "");
-    assert_eq!(line.pracks(), [prack(2, "700 1 INVITE", "b")]);
-    let first = line.sent("PRACK ")[0].clone();
+    let mut rig = Rig::dial(Transport::Udp);
+    let record_route = "Record-Route: <sip:10.0.0.7;lr>\r\n";
+    rig.ring("b", 700, record_route, "");
+    assert_eq!(rig.pracks(), [prack(2, "700 1 INVITE", "b")]);
+    let first = rig.sent("PRACK ")[0].clone();
     assert!(first.starts_with("PRACK sip:b@10.0.0.1 SIP/2.0\r\n"), "{first}");
     assert!(first.contains("Route: <sip:10.0.0.7;lr>\r\n"), "{first}");
     // The PRACK was late, so the 183 is retransmitted. The PRACK is resent and nothing is reported
     // again.
-    line.ring("b", 700, record, "");
-    assert_eq!(line.sent("PRACK "), [first.clone(), first.clone()]);
-    line.respond("PRACK", 200, "", "");
-    line.ring("b", 700, record, "");
-    assert_eq!(line.count("PRACK "), 3, "its 200 crossed");
+    rig.ring("b", 700, record_route, "");
+    assert_eq!(rig.sent("PRACK "), [first.clone(), first.clone()]);
+    rig.respond("PRACK", 200, "", "");
+    rig.ring("b", 700, record_route, "");
+    assert_eq!(rig.count("PRACK "), 3, "its 200 crossed");
     // RSeq 701 is missing.
-    line.ring("b", 702, record, "");
-    assert_eq!((line.count("PRACK "), line.ringing()), (3, 1));
-    line.ring("b", 701, record, "");
-    line.respond("PRACK", 200, "", "");
-    line.ring("b", 702, record, "");
-    let last = line.pracks().split_off(3);
+    rig.ring("b", 702, record_route, "");
+    assert_eq!((rig.count("PRACK "), rig.ringing_count()), (3, 1));
+    rig.ring("b", 701, record_route, "");
+    rig.respond("PRACK", 200, "", "");
+    rig.ring("b", 702, record_route, "");
+    let last = rig.pracks().split_off(3);
     assert_eq!(last, [prack(3, "701 1 INVITE", "b"), prack(4, "702 1 INVITE", "b")]);
-    assert_eq!(line.ringing(), 3);
+    assert_eq!(rig.ringing_count(), 3);
     // The dialog's CSeq continues after the answer. The ACK uses the INVITE's.
-    line.respond("INVITE", 200, "", SDP);
-    assert!(line.sent("ACK ")[0].contains("CSeq: 1 ACK"));
-    line.hang_up();
-    assert!(line.sent("BYE ")[0].contains("CSeq: 5 BYE"));
+    rig.respond("INVITE", 200, "", SDP);
+    assert!(rig.sent("ACK ")[0].contains("CSeq: 1 ACK"));
+    rig.hang_up();
+    assert!(rig.sent("BYE ")[0].contains("CSeq: 5 BYE"));
 }
 
 #[test]
 fn a_prack_is_repeated_until_it_is_answered_and_ends_nothing_when_it_is_not() {
-    let mut line = Line::dial(Transport::Udp);
-    line.ring("b", 1, "", "");
-    line.advance(40_000);
-    assert_eq!(line.count("PRACK "), 11, "timer E, until timer F");
-    assert_eq!(line.ended().len(), 0, "the peer ends its INVITE itself");
-    line.respond("INVITE", 500, "", "");
-    assert_eq!(line.ended()[0].sip_code, Some(500));
-    assert!(line.call.is_finished());
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.ring("b", 1, "", "");
+    rig.advance(40_000);
+    assert_eq!(rig.count("PRACK "), 11, "timer E, until timer F");
+    assert_eq!(rig.terminations().len(), 0, "the peer ends its INVITE itself");
+    rig.respond("INVITE", 500, "", "");
+    assert_eq!(rig.terminations()[0].sip_code, Some(500));
+    assert!(rig.call.is_finished());
 
-    let mut line = Line::dial(Transport::Tcp);
-    line.ring("b", 1, "", "");
-    line.advance(40_000);
-    assert_eq!(line.count("PRACK "), 1);
+    let mut rig = Rig::dial(Transport::Tcp);
+    rig.ring("b", 1, "", "");
+    rig.advance(40_000);
+    assert_eq!(rig.count("PRACK "), 1);
 }
 
 #[test]
 fn a_prack_overtaken_by_the_2xx_is_still_retransmitted() {
-    let mut line = Line::dial(Transport::Udp);
-    line.ring("b", 1, "", "");
-    line.respond("INVITE", 200, "", SDP);
-    line.advance(600);
-    assert_eq!(line.count("PRACK "), 2);
-    line.respond("PRACK", 200, "", "");
-    line.advance(10_000);
-    assert_eq!(line.count("PRACK "), 2);
-    assert_eq!(line.answers(), 1);
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.ring("b", 1, "", "");
+    rig.respond("INVITE", 200, "", SDP);
+    rig.advance(600);
+    assert_eq!(rig.count("PRACK "), 2);
+    rig.respond("PRACK", 200, "", "");
+    rig.advance(10_000);
+    assert_eq!(rig.count("PRACK "), 2);
+    assert_eq!(rig.answer_count(), 1);
 }
 
 #[test]
 fn a_prack_may_be_challenged() {
-    let mut line = Line::dial(Transport::Udp);
-    line.ring("b", 9, "", "");
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.ring("b", 9, "", "");
     let challenge = "Proxy-Authenticate: Digest realm=r, nonce=n\r\n";
-    line.respond("PRACK", 407, challenge, "");
-    let pracks = line.sent("PRACK ");
-    assert_eq!(line.pracks()[1], prack(3, "9 1 INVITE", "b"));
+    rig.respond("PRACK", 407, challenge, "");
+    let pracks = rig.sent("PRACK ");
+    assert_eq!(rig.pracks()[1], prack(3, "9 1 INVITE", "b"));
     assert!(pracks[1].contains("Proxy-Authorization: Digest"), "{}", pracks[1]);
-    line.respond("PRACK", 407, challenge, "");
-    line.advance(40_000);
-    assert_eq!(line.count("PRACK "), 2, "the password was refused");
+    rig.respond("PRACK", 407, challenge, "");
+    rig.advance(40_000);
+    assert_eq!(rig.count("PRACK "), 2, "the password was refused");
 }
 
 #[test]
 fn each_branch_has_its_own_sequence_numbers() {
-    let mut line = Line::dial(Transport::Udp);
-    line.ring("b", 5, "", "");
-    line.ring("c", 90, "", "");
-    line.ring("c", 91, "", "");
-    line.ring("b", 6, "", "");
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.ring("b", 5, "", "");
+    rig.ring("c", 90, "", "");
+    rig.ring("c", 91, "", "");
+    rig.ring("b", 6, "", "");
     let expected = [
         prack(2, "5 1 INVITE", "b"),
         prack(2, "90 1 INVITE", "c"),
         prack(3, "91 1 INVITE", "c"),
         prack(3, "6 1 INVITE", "b"),
     ];
-    assert_eq!(line.pracks(), expected);
-    let vias: std::collections::HashSet<String> = line
+    assert_eq!(rig.pracks(), expected);
+    let vias: std::collections::HashSet<String> = rig
         .sent("PRACK ")
         .iter()
         .map(|text| Message::parse(text).branch().unwrap().to_owned())
         .collect();
     assert_eq!(vias.len(), 4);
     for number in 0..100 {
-        line.ring(&format!("d{number}"), 1, "", "");
+        rig.ring(&format!("d{number}"), 1, "", "");
     }
-    assert_eq!(line.count("PRACK "), 18, "16 branches and no more");
+    assert_eq!(rig.count("PRACK "), 18, "16 branches and no more");
 }
 
 #[test]
-fn an_answer_in_a_reliable_response_is_the_answer() {
-    let other = SDP.replace("4000", "4002");
-    let mut line = Line::dial(Transport::Udp);
-    line.ring("b", 1, "", SDP);
-    line.respond("PRACK", 200, "", "");
-    line.respond("INVITE", 200, "", "");
-    let answered_port = |line: &Line| {
-        line.out.iter().find_map(|output| match output {
+fn sdp_in_a_reliable_183_applies_unless_later_sdp_replaces_it() {
+    let other_sdp = SDP.replace("4000", "4002");
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.ring("b", 1, "", SDP);
+    rig.respond("PRACK", 200, "", "");
+    rig.respond("INVITE", 200, "", "");
+    let answered_port = |rig: &Rig| {
+        rig.out.iter().find_map(|output| match output {
             Output::Answered { negotiated, .. } => Some(negotiated.remote.port()),
             _ => None,
         })
     };
-    assert_eq!(answered_port(&line), Some(4_000));
+    assert_eq!(answered_port(&rig), Some(4_000));
     // Repeating the first SDP in the 200 does not undo an UPDATE.
-    let mut line = Line::dial(Transport::Udp);
-    line.ring("b", 1, "", SDP);
-    line.receive_request("UPDATE", 1, "Content-Type: application/sdp\r\n", &other);
-    line.respond("INVITE", 200, "", SDP);
-    assert_eq!(answered_port(&line), Some(4_002));
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.ring("b", 1, "", SDP);
+    rig.receive_request("UPDATE", 1, "Content-Type: application/sdp\r\n", &other_sdp);
+    rig.respond("INVITE", 200, "", SDP);
+    assert_eq!(answered_port(&rig), Some(4_002));
     // A new description in the 200 is the only one that can work.
-    let mut line = Line::dial(Transport::Udp);
-    line.ring("b", 1, "", SDP);
-    line.respond("INVITE", 200, "", &other);
-    assert_eq!(answered_port(&line), Some(4_002));
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.ring("b", 1, "", SDP);
+    rig.respond("INVITE", 200, "", &other_sdp);
+    assert_eq!(answered_port(&rig), Some(4_002));
     // The same applies after an unreliable 183, or another branch's answer.
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 183, "", SDP);
-    line.ring("c", 1, "", SDP);
-    line.respond("INVITE", 200, "", &other);
-    assert_eq!(answered_port(&line), Some(4_002));
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 183, "", SDP);
+    rig.ring("c", 1, "", SDP);
+    rig.respond("INVITE", 200, "", &other_sdp);
+    assert_eq!(answered_port(&rig), Some(4_002));
 }
 
 #[test]
 fn an_early_update_is_accepted_once_our_offer_is_answered() {
-    let other = SDP.replace("4000", "4002");
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 183, "", SDP);
-    line.receive_request("UPDATE", 1, "", &other);
-    assert_eq!(line.count("SIP/2.0 491"), 1, "RFC 3311 §5.2");
-    line.receive_request("UPDATE", 2, "", "");
-    assert_eq!(line.count("SIP/2.0 200"), 1, "it offers nothing");
-    line.ring("b", 1, "", SDP);
-    line.receive_request("UPDATE", 3, "", &other);
-    let answer = line.sent("SIP/2.0 200").pop().unwrap();
+    let other_sdp = SDP.replace("4000", "4002");
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 183, "", SDP);
+    rig.receive_request("UPDATE", 1, "", &other_sdp);
+    assert_eq!(rig.count("SIP/2.0 491"), 1, "RFC 3311 §5.2");
+    rig.receive_request("UPDATE", 2, "", "");
+    assert_eq!(rig.count("SIP/2.0 200"), 1, "it offers nothing");
+    rig.ring("b", 1, "", SDP);
+    rig.receive_request("UPDATE", 3, "", &other_sdp);
+    let answer = rig.sent("SIP/2.0 200").pop().unwrap();
     assert!(answer.contains("o=- 1 2 IN") && answer.contains("a=sendrecv"), "{answer}");
-    line.receive_request("UPDATE", 3, "", &other);
-    assert_eq!(line.sent("SIP/2.0 200")[1..], [answer.clone(), answer]);
-    line.receive_request("UPDATE", 4, "", "v=0\r\nm=audio 1 RTP/AVP 18\r\n");
-    assert_eq!(line.count("SIP/2.0 488"), 1);
-    line.receive_request("UPDATE", 4, "X: y\r\n", "");
-    line.respond("INVITE", 200, "", SDP);
-    let answered = line.out.iter().find_map(|output| match output {
+    rig.receive_request("UPDATE", 3, "", &other_sdp);
+    assert_eq!(rig.sent("SIP/2.0 200")[1..], [answer.clone(), answer]);
+    rig.receive_request("UPDATE", 4, "", "v=0\r\nm=audio 1 RTP/AVP 18\r\n");
+    assert_eq!(rig.count("SIP/2.0 488"), 1);
+    rig.receive_request("UPDATE", 4, "X: y\r\n", "");
+    rig.respond("INVITE", 200, "", SDP);
+    let answered = rig.out.iter().find_map(|output| match output {
         Output::Answered { negotiated, .. } => Some(negotiated.remote.port()),
         _ => None,
     });
     assert_eq!(answered, Some(4_002), "what was agreed on last");
     // The peer's CSeq also continues.
-    line.receive_request("UPDATE", 2, "Y: z\r\n", "");
-    assert_eq!(line.count("SIP/2.0 500"), 1);
+    rig.receive_request("UPDATE", 2, "Y: z\r\n", "");
+    assert_eq!(rig.count("SIP/2.0 500"), 1);
 }
 
 #[test]
 fn missing_100rel_support_is_reported_if_required() {
     let required = ReliableProvisionals::Required;
-    let mut line = Line::with_peer(Peer { reliable: required, ..peer(Transport::Udp) });
-    assert!(line.sent("INVITE ")[0].contains("Require: 100rel\r\n"));
-    line.respond("INVITE", 420, "Unsupported: 100rel\r\n", "");
-    let ended = line.ended()[0];
+    let mut rig = Rig::with_peer(Peer { reliable: required, ..peer(Transport::Udp) });
+    assert!(rig.sent("INVITE ")[0].contains("Require: 100rel\r\n"));
+    rig.respond("INVITE", 420, "Unsupported: 100rel\r\n", "");
+    let ended = rig.terminations()[0];
     assert_eq!((ended.kind, ended.sip_code), (TerminationKind::Rejected, Some(420)));
     assert_eq!(
         ended.text,
@@ -209,7 +209,7 @@ fn missing_100rel_support_is_reported_if_required() {
     );
 }
 
-impl Line {
+impl Rig {
     /// Returns the ports of the reported early media.
     fn early_media_ports(&self) -> Vec<u16> {
         self.out
@@ -236,19 +236,19 @@ impl Line {
 
 #[test]
 fn early_media_follows_the_latest_sdp_until_the_answer() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 180, "", "");
-    assert_eq!(line.early_media_ports(), [0u16; 0]);
-    line.ring_from("b", None, 4000);
-    line.ring_from("b", None, 4000);
-    assert_eq!(line.early_media_ports(), [4000], "said again");
-    line.ring_from("c", None, 5000);
-    line.respond("INVITE", 180, "", "");
-    assert_eq!(line.early_media_ports(), [4000, 5000]);
-    line.ring_from("b", None, 4002);
-    assert_eq!(line.early_media_ports(), [4000, 5000, 4002]);
-    line.respond("INVITE", 200, "", "");
-    let answered = line.out.iter().find_map(|output| match output {
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 180, "", "");
+    assert_eq!(rig.early_media_ports(), [0u16; 0]);
+    rig.ring_from("b", None, 4000);
+    rig.ring_from("b", None, 4000);
+    assert_eq!(rig.early_media_ports(), [4000], "said again");
+    rig.ring_from("c", None, 5000);
+    rig.respond("INVITE", 180, "", "");
+    assert_eq!(rig.early_media_ports(), [4000, 5000]);
+    rig.ring_from("b", None, 4002);
+    assert_eq!(rig.early_media_ports(), [4000, 5000, 4002]);
+    rig.respond("INVITE", 200, "", "");
+    let answered = rig.out.iter().find_map(|output| match output {
         Output::Answered { negotiated, .. } => Some(negotiated.remote.port()),
         _ => None,
     });
@@ -257,29 +257,29 @@ fn early_media_follows_the_latest_sdp_until_the_answer() {
 
 #[test]
 fn a_later_response_or_an_update_moves_the_media_of_a_reliable_one() {
-    let mut line = Line::dial(Transport::Udp);
-    line.ring_from("b", Some(1), 4000);
-    line.respond("PRACK", 200, "", "");
-    line.ring_from("b", None, 5000);
-    assert_eq!(line.early_media_ports(), [4000, 5000]);
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.ring_from("b", Some(1), 4000);
+    rig.respond("PRACK", 200, "", "");
+    rig.ring_from("b", None, 5000);
+    assert_eq!(rig.early_media_ports(), [4000, 5000]);
     let sdp = SDP.replace("4000", "6000");
-    line.receive_request("UPDATE", 1, "Content-Type: application/sdp\r\n", &sdp);
-    assert_eq!(line.early_media_ports(), [4000, 5000, 6000]);
+    rig.receive_request("UPDATE", 1, "Content-Type: application/sdp\r\n", &sdp);
+    assert_eq!(rig.early_media_ports(), [4000, 5000, 6000]);
 }
 
 #[test]
 fn no_early_media_after_our_cancel() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 180, "", "");
-    line.hang_up();
-    line.ring_from("b", None, 4000);
-    assert_eq!(line.early_media_ports(), [0u16; 0]);
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 180, "", "");
+    rig.hang_up();
+    rig.ring_from("b", None, 4000);
+    assert_eq!(rig.early_media_ports(), [0u16; 0]);
 }
 
 #[test]
 fn no_response_in_an_early_dialog_ends_it() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 183, "", SDP);
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 183, "", SDP);
     let isup = "Content-Type: application/isup\r\n";
     let rows = [
         ("INFO", "", "", 200),
@@ -292,10 +292,10 @@ fn no_response_in_an_early_dialog_ends_it() {
         ("REFER", "", "", 405),
     ];
     for (cseq, (method, headers, body, status)) in (1..).zip(rows) {
-        line.receive_request(method, cseq, headers, body);
-        let reply = line.sent("SIP/2.0").pop().unwrap();
+        rig.receive_request(method, cseq, headers, body);
+        let reply = rig.sent("SIP/2.0").pop().unwrap();
         assert!(reply.starts_with(&format!("SIP/2.0 {status} ")), "{reply}");
     }
-    line.respond("INVITE", 200, "", SDP);
-    assert_eq!(line.answers(), 1);
+    rig.respond("INVITE", 200, "", SDP);
+    assert_eq!(rig.answer_count(), 1);
 }

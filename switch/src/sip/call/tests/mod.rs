@@ -22,7 +22,7 @@ const SDP: &str = "v=0\r\no=- 1 1 IN IP4 10.0.0.1\r\ns=-\r\nc=IN IP4 10.0.0.1\r\
     m=audio 4000 RTP/AVP 8\r\n";
 
 /// A call under test, with its simulated time and all its outputs.
-struct Line {
+struct Rig {
     call: Call,
     now: Instant,
     out: Vec<Output>,
@@ -37,7 +37,7 @@ fn peer(transport: Transport) -> Peer {
     }
 }
 
-impl Line {
+impl Rig {
     fn dial(transport: Transport) -> Self {
         Self::with_peer(peer(transport))
     }
@@ -76,11 +76,11 @@ impl Line {
             .collect()
     }
 
-    fn answers(&self) -> usize {
+    fn answer_count(&self) -> usize {
         self.out.iter().filter(|output| matches!(output, Output::Answered { .. })).count()
     }
 
-    fn ended(&self) -> Vec<&Termination> {
+    fn terminations(&self) -> Vec<&Termination> {
         self.out
             .iter()
             .filter_map(|output| match output {
@@ -170,111 +170,111 @@ impl Line {
 
 #[test]
 fn an_invite_is_repeated_until_timer_b() {
-    let mut line = Line::dial(Transport::Udp);
-    line.advance(32_000);
-    assert_eq!(line.sent("INVITE").len(), 7);
-    assert_eq!(line.ended(), [&Termination::new(TerminationKind::NoReply)]);
-    assert!(line.call.is_finished());
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.advance(32_000);
+    assert_eq!(rig.sent("INVITE").len(), 7);
+    assert_eq!(rig.terminations(), [&Termination::new(TerminationKind::NoReply)]);
+    assert!(rig.call.is_finished());
 
-    let mut line = Line::dial(Transport::Tcp);
-    line.advance(32_000);
-    assert_eq!((line.sent("INVITE").len(), line.ended().len()), (1, 1));
+    let mut rig = Rig::dial(Transport::Tcp);
+    rig.advance(32_000);
+    assert_eq!((rig.sent("INVITE").len(), rig.terminations().len()), (1, 1));
 }
 
 #[test]
-fn a_ringing_phone_may_ring_as_long_as_the_platform_lets_it() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 180, "", "");
-    line.advance(600_000);
-    assert_eq!((line.sent("INVITE").len(), line.ended().len()), (1, 0));
+fn a_ringing_call_has_no_sip_timeout() {
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 180, "", "");
+    rig.advance(600_000);
+    assert_eq!((rig.sent("INVITE").len(), rig.terminations().len()), (1, 0));
 }
 
 #[test]
 fn a_held_cancel_is_sent_on_the_first_provisional_response() {
-    let mut line = Line::dial(Transport::Udp);
-    line.hang_up();
-    assert_eq!(line.ended(), [&Termination::new(TerminationKind::Cancelled)]);
-    assert_eq!(line.sent("CANCEL").len(), 0, "RFC 3261 §9.1");
-    line.advance(10_000);
-    assert_eq!(line.sent("INVITE").len(), 1, "nothing is repeated any more");
-    line.respond("INVITE", 100, "", "");
-    assert_eq!(line.sent("CANCEL").len(), 1);
-    line.respond("CANCEL", 200, "", "");
-    line.respond("INVITE", 487, "", "");
-    assert_eq!(line.sent("ACK").len(), 1);
-    assert!(line.call.is_finished());
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.hang_up();
+    assert_eq!(rig.terminations(), [&Termination::new(TerminationKind::Cancelled)]);
+    assert_eq!(rig.sent("CANCEL").len(), 0, "RFC 3261 §9.1");
+    rig.advance(10_000);
+    assert_eq!(rig.sent("INVITE").len(), 1, "nothing is repeated any more");
+    rig.respond("INVITE", 100, "", "");
+    assert_eq!(rig.sent("CANCEL").len(), 1);
+    rig.respond("CANCEL", 200, "", "");
+    rig.respond("INVITE", 487, "", "");
+    assert_eq!(rig.sent("ACK").len(), 1);
+    assert!(rig.call.is_finished());
 }
 
 #[test]
 fn a_hang_up_between_challenge_and_first_reply_holds_the_cancel() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 401, "WWW-Authenticate: Digest realm=r, nonce=n\r\n", "");
-    assert_eq!(line.sent("INVITE").len(), 2);
-    line.hang_up();
-    assert_eq!(line.ended(), [&Termination::new(TerminationKind::Cancelled)]);
-    line.respond("INVITE", 180, "", "");
-    assert!(line.sent("CANCEL")[0].contains("CSeq: 2 CANCEL"));
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 401, "WWW-Authenticate: Digest realm=r, nonce=n\r\n", "");
+    assert_eq!(rig.sent("INVITE").len(), 2);
+    rig.hang_up();
+    assert_eq!(rig.terminations(), [&Termination::new(TerminationKind::Cancelled)]);
+    rig.respond("INVITE", 180, "", "");
+    assert!(rig.sent("CANCEL")[0].contains("CSeq: 2 CANCEL"));
 }
 
 #[test]
-fn a_trunk_that_challenged_and_then_fell_silent_gave_no_reply() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 401, "WWW-Authenticate: Digest realm=r, nonce=n\r\n", "");
-    line.call.on_hang_up(HangUpReason::NoReply, line.now, &mut line.out);
-    assert_eq!(line.ended(), [&Termination::new(TerminationKind::NoReply)]);
+fn silence_after_a_challenge_ends_as_no_reply() {
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 401, "WWW-Authenticate: Digest realm=r, nonce=n\r\n", "");
+    rig.call.on_hang_up(HangUpReason::NoReply, rig.now, &mut rig.out);
+    assert_eq!(rig.terminations(), [&Termination::new(TerminationKind::NoReply)]);
 }
 
 #[test]
 fn ringing_after_our_cancel_is_reported_until_the_leg_ends() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 100, "", "");
-    line.call.on_hang_up(HangUpReason::NoReply, line.now, &mut line.out);
-    line.respond("INVITE", 180, "", "");
-    assert_eq!(line.out.last(), Some(&Output::Ringing { code: 180, early_media: false }));
-    line.advance(4_000);
-    assert_eq!(line.ended(), [&Termination::new(TerminationKind::Cancelled)]);
-    line.respond("INVITE", 180, "", "");
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 100, "", "");
+    rig.call.on_hang_up(HangUpReason::NoReply, rig.now, &mut rig.out);
+    rig.respond("INVITE", 180, "", "");
+    assert_eq!(rig.out.last(), Some(&Output::Ringing { code: 180, early_media: false }));
+    rig.advance(4_000);
+    assert_eq!(rig.terminations(), [&Termination::new(TerminationKind::Cancelled)]);
+    rig.respond("INVITE", 180, "", "");
     let ringing = |output: &&Output| matches!(output, Output::Ringing { .. });
-    assert_eq!(line.out.iter().filter(ringing).count(), 1, "nothing is told behind the report");
+    assert_eq!(rig.out.iter().filter(ringing).count(), 1, "nothing is told behind the report");
 }
 
 #[test]
 fn an_unanswered_cancel_is_reported_after_the_teardown_timeout_and_continues() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 180, "", "");
-    line.hang_up();
-    line.advance(3_999);
-    assert_eq!(line.ended().len(), 0);
-    line.advance(1);
-    assert_eq!(line.ended(), [&Termination::new(TerminationKind::Cancelled)]);
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 180, "", "");
+    rig.hang_up();
+    rig.advance(3_999);
+    assert_eq!(rig.terminations().len(), 0);
+    rig.advance(1);
+    assert_eq!(rig.terminations(), [&Termination::new(TerminationKind::Cancelled)]);
     // A very late 200 must not leave the callee in a dead call.
-    line.advance(10_000);
-    line.respond("INVITE", 200, "", SDP);
-    assert_eq!((line.sent("ACK").len(), line.sent("BYE").len()), (1, 1));
-    line.respond("BYE", 200, "", "");
-    assert!(line.call.is_finished());
-    assert_eq!(line.ended().len(), 1);
+    rig.advance(10_000);
+    rig.respond("INVITE", 200, "", SDP);
+    assert_eq!((rig.sent("ACK").len(), rig.sent("BYE").len()), (1, 1));
+    rig.respond("BYE", 200, "", "");
+    assert!(rig.call.is_finished());
+    assert_eq!(rig.terminations().len(), 1);
 }
 
 #[test]
 fn a_strict_router_gets_its_own_uri_in_the_request_line() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 200, "Record-Route: <sip:c;lr>, <sip:strict>\r\n", SDP);
-    let ack = &line.sent("ACK")[0];
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 200, "Record-Route: <sip:c;lr>, <sip:strict>\r\n", SDP);
+    let ack = &rig.sent("ACK")[0];
     assert!(ack.starts_with("ACK sip:strict SIP/2.0\r\n"), "{ack}");
     assert!(ack.contains("Route: <sip:c;lr>\r\nRoute: <sip:b@10.0.0.1>\r\n"), "{ack}");
 }
 
 #[test]
 fn both_sides_hang_up_at_once() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 200, "", SDP);
-    line.hang_up();
-    line.receive_request("BYE", 1, "", "");
-    assert_eq!(line.sent("SIP/2.0 200").len(), 1);
-    assert_eq!(line.ended(), [&Termination::new(TerminationKind::LocalBye)]);
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 200, "", SDP);
+    rig.hang_up();
+    rig.receive_request("BYE", 1, "", "");
+    assert_eq!(rig.sent("SIP/2.0 200").len(), 1);
+    assert_eq!(rig.terminations(), [&Termination::new(TerminationKind::LocalBye)]);
     // The 200 for the peer's BYE was lost.
-    let cache = line.call.into_retransmit_cache();
+    let cache = rig.call.into_retransmit_cache();
     let bye = Message::parse(
         "BYE sip:2@10.0.0.9 SIP/2.0\r\nVia: SIP/2.0/UDP 10.0.0.1;branch=z9hG4bK1BYE\r\n\
          From: <sip:1@10.0.0.1>;tag=b\r\nTo: <sip:2@10.0.0.9>\r\nCall-ID: c\r\nCSeq: 1 BYE\r\n\r\n",
@@ -284,46 +284,49 @@ fn both_sides_hang_up_at_once() {
 
 #[test]
 fn an_answer_to_a_re_invite_is_repeated_until_its_acknowledgement() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 200, "", SDP);
-    line.receive_request("INVITE", 5, "", "");
-    line.advance(1_600);
-    assert_eq!(line.sent("SIP/2.0 200").len(), 3);
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 200, "", SDP);
+    rig.receive_request("INVITE", 5, "", "");
+    rig.advance(1_600);
+    assert_eq!(rig.sent("SIP/2.0 200").len(), 3);
     // The same request again, then its ACK with the answer to our offer.
-    line.receive_request("INVITE", 5, "", "");
-    assert_eq!(line.sent("SIP/2.0 200").len(), 4);
-    line.receive_request("ACK", 5, "", SDP);
-    assert!(matches!(line.out.last(), Some(Output::MediaChanged(_))));
-    line.advance(60_000);
-    assert_eq!(line.sent("SIP/2.0 200").len(), 4);
+    rig.receive_request("INVITE", 5, "", "");
+    assert_eq!(rig.sent("SIP/2.0 200").len(), 4);
+    rig.receive_request("ACK", 5, "", SDP);
+    assert!(matches!(rig.out.last(), Some(Output::MediaChanged(_))));
+    rig.advance(60_000);
+    assert_eq!(rig.sent("SIP/2.0 200").len(), 4);
 }
 
 /// RFC 3261 §14.2: a peer that never sends the ACK is considered gone.
 #[test]
 fn a_re_invite_that_is_never_acknowledged_ends_the_call() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 200, "", SDP);
-    line.receive_request("INVITE", 5, "", SDP);
-    line.advance(31_999);
-    assert_eq!((line.sent("BYE ").len(), line.ended().len()), (0, 0));
-    line.advance(1);
-    assert!(line.sent("BYE ")[0].contains("Reason: Q.850;cause=102"));
-    line.respond("BYE", 200, "", "");
-    assert_eq!(line.ended()[0].kind, TerminationKind::LocalBye);
-    assert_eq!(line.ended()[0].text, "the peer never acknowledged our answer to its re-INVITE");
-    assert!(line.call.is_finished());
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 200, "", SDP);
+    rig.receive_request("INVITE", 5, "", SDP);
+    rig.advance(31_999);
+    assert_eq!((rig.sent("BYE ").len(), rig.terminations().len()), (0, 0));
+    rig.advance(1);
+    assert!(rig.sent("BYE ")[0].contains("Reason: Q.850;cause=102"));
+    rig.respond("BYE", 200, "", "");
+    assert_eq!(rig.terminations()[0].kind, TerminationKind::LocalBye);
+    assert_eq!(
+        rig.terminations()[0].text,
+        "the peer never acknowledged our answer to its re-INVITE"
+    );
+    assert!(rig.call.is_finished());
 }
 
 /// RFC 3261 §17.2.3: a proxy treats a request with a known branch as a retransmission.
 #[test]
 fn requests_to_different_forks_have_different_branches() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 200, "", SDP);
-    let other = line.sent("INVITE ")[0].replace("INVITE sip:1@10.0.0.1 SIP/2.0", "SIP/2.0 200 OK");
-    line.receive(&other.replace("To: <sip:1@10.0.0.1>", "To: <sip:1@10.0.0.1>;tag=other"));
-    line.hang_up();
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 200, "", SDP);
+    let other = rig.sent("INVITE ")[0].replace("INVITE sip:1@10.0.0.1 SIP/2.0", "SIP/2.0 200 OK");
+    rig.receive(&other.replace("To: <sip:1@10.0.0.1>", "To: <sip:1@10.0.0.1>;tag=other"));
+    rig.hang_up();
     for method in ["ACK ", "BYE "] {
-        let sent = line.sent(method);
+        let sent = rig.sent(method);
         assert_eq!(sent.len(), 2, "{method}");
         let via = |request: &str| Message::parse(request).branch().unwrap().to_owned();
         assert_ne!(via(&sent[0]), via(&sent[1]), "{method}");
@@ -332,44 +335,44 @@ fn requests_to_different_forks_have_different_branches() {
 
 #[test]
 fn requests_of_another_dialog_are_refused() {
-    let mut line = Line::dial(Transport::Udp);
-    line.receive_request("INFO", 1, "", "");
-    line.receive_request("UPDATE", 2, "", "");
-    line.receive_request("PRACK", 3, "RAck: 1 1 INVITE\r\n", "");
-    line.respond("INVITE", 200, "", SDP);
-    let call_id = line.call.invite.ids.call_id.clone();
-    line.receive(&format!(
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.receive_request("INFO", 1, "", "");
+    rig.receive_request("UPDATE", 2, "", "");
+    rig.receive_request("PRACK", 3, "RAck: 1 1 INVITE\r\n", "");
+    rig.respond("INVITE", 200, "", SDP);
+    let call_id = rig.call.invite.ids.call_id.clone();
+    rig.receive(&format!(
         "BYE sip:2@10.0.0.9 SIP/2.0\r\nVia: SIP/2.0/UDP 10.0.0.1;branch=z9hG4bKx\r\n\
          From: <sip:1@10.0.0.1>;tag=stranger\r\nTo: <sip:2@10.0.0.9>;tag=t\r\n\
          Call-ID: {call_id}\r\nCSeq: 9 BYE\r\n\r\n"
     ));
-    assert_eq!(line.sent("SIP/2.0 481").len(), 4);
-    assert_eq!(line.ended().len(), 0);
+    assert_eq!(rig.sent("SIP/2.0 481").len(), 4);
+    assert_eq!(rig.terminations().len(), 0);
 }
 
 #[test]
 fn only_a_failed_first_send_ends_the_call() {
-    let mut line = Line::dial(Transport::Udp);
-    line.call.on_send_failed(Purpose::Invite, "no route", line.now, &mut line.out);
-    assert_eq!(line.ended()[0].kind, TerminationKind::Unreachable);
-    assert!(line.call.is_finished());
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.call.on_send_failed(Purpose::Invite, "no route", rig.now, &mut rig.out);
+    assert_eq!(rig.terminations()[0].kind, TerminationKind::Unreachable);
+    assert!(rig.call.is_finished());
 
-    let mut line = Line::dial(Transport::Udp);
-    line.advance(600);
-    line.call.on_send_failed(Purpose::Invite, "no route", line.now, &mut line.out);
-    assert_eq!(line.ended().len(), 0);
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.advance(600);
+    rig.call.on_send_failed(Purpose::Invite, "no route", rig.now, &mut rig.out);
+    assert_eq!(rig.terminations().len(), 0);
 }
 
 /// RFC 3261 §8.2.2.3. A BYE ends the call whatever it requires.
 #[test]
 fn unsupported_required_options_are_listed() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 200, "", SDP);
-    line.receive_request("INVITE", 1, "Require: precondition, timer\r\n", SDP);
-    let refusal = line.sent("SIP/2.0 420").pop().unwrap();
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 200, "", SDP);
+    rig.receive_request("INVITE", 1, "Require: precondition, timer\r\n", SDP);
+    let refusal = rig.sent("SIP/2.0 420").pop().unwrap();
     assert!(refusal.contains("Unsupported: precondition\r\n"), "{refusal}");
-    line.receive_request("BYE", 2, "Require: precondition\r\n", "");
-    assert_eq!(line.ended()[0].kind, TerminationKind::RemoteBye);
+    rig.receive_request("BYE", 2, "Require: precondition\r\n", "");
+    assert_eq!(rig.terminations()[0].kind, TerminationKind::RemoteBye);
 }
 
 /// Until the last INVITE has a response, another trunk may be tried. Afterwards, a phone may be
@@ -384,16 +387,16 @@ fn a_lost_connection_is_classified_by_earlier_responses() {
         (Some((401, challenge)), TerminationKind::Unreachable),
     ];
     for (reply, expected) in rows {
-        let mut line = Line::dial(Transport::Tcp);
+        let mut rig = Rig::dial(Transport::Tcp);
         if let Some((status, headers)) = reply {
-            line.respond("INVITE", status, headers, "");
+            rig.respond("INVITE", status, headers, "");
         }
-        line.call.on_connection_lost(line.now, &mut line.out);
+        rig.call.on_connection_lost(rig.now, &mut rig.out);
         let mut termination = Termination::new(expected);
         termination.text = "the connection was lost".to_owned();
-        assert_eq!(line.ended(), [&termination], "{reply:?}");
-        line.advance(40_000);
-        assert!(line.call.is_finished(), "{reply:?}");
+        assert_eq!(rig.terminations(), [&termination], "{reply:?}");
+        rig.advance(40_000);
+        assert!(rig.call.is_finished(), "{reply:?}");
     }
 }
 
@@ -401,71 +404,71 @@ fn a_lost_connection_is_classified_by_earlier_responses() {
 fn an_invite_without_a_response_is_resent_over_a_new_connection() {
     let challenge = "WWW-Authenticate: Digest realm=r, nonce=n\r\n";
     for (reply, cseq) in [(None, 1), (Some(401), 2)] {
-        let mut line = Line::dial(Transport::Tcp);
+        let mut rig = Rig::dial(Transport::Tcp);
         if let Some(status) = reply {
-            line.respond("INVITE", status, challenge, "");
+            rig.respond("INVITE", status, challenge, "");
         }
-        assert!(line.call.wants_reconnection());
-        line.reconnect();
-        assert!(!line.call.wants_reconnection(), "once for each INVITE");
-        let sent = line.sent("INVITE ");
-        let [.., before, again] = &sent[..] else { panic!("it is not sent again") };
-        let before = Message::parse(&before.replace("10.0.0.9:5060", "10.0.0.9:6000"));
+        assert!(rig.call.wants_reconnection());
+        rig.reconnect();
+        assert!(!rig.call.wants_reconnection(), "once for each INVITE");
+        let sent = rig.sent("INVITE ");
+        let [.., original, resent] = &sent[..] else { panic!("it is not sent again") };
+        let original = Message::parse(&original.replace("10.0.0.9:5060", "10.0.0.9:6000"));
         for name in ["Via", "From", "Call-ID", "CSeq", "Contact"] {
-            assert_eq!(Message::parse(again).header(name), before.header(name), "{name}");
+            assert_eq!(Message::parse(resent).header(name), original.header(name), "{name}");
         }
-        assert!(again.contains(&format!("CSeq: {cseq} INVITE")), "{again}");
-        assert_eq!(again.contains("Authorization: Digest"), reply.is_some(), "{again}");
-        line.respond("INVITE", 100, "", "");
-        assert!(!line.call.wants_reconnection(), "a phone may ring");
-        line.respond("INVITE", 200, "", SDP);
-        assert_eq!((line.answers(), line.ended().len()), (1, 0));
+        assert!(resent.contains(&format!("CSeq: {cseq} INVITE")), "{resent}");
+        assert_eq!(resent.contains("Authorization: Digest"), reply.is_some(), "{resent}");
+        rig.respond("INVITE", 100, "", "");
+        assert!(!rig.call.wants_reconnection(), "a phone may ring");
+        rig.respond("INVITE", 200, "", SDP);
+        assert_eq!((rig.answer_count(), rig.terminations().len()), (1, 0));
     }
 }
 
 /// The BYE is resent once, and the call ends whatever happens next.
 #[test]
 fn a_bye_is_resent_once_after_connection_loss() {
-    let rows: [fn(&mut Line); 4] = [
-        |line| line.respond("BYE", 200, "", ""),
-        |line| line.respond("BYE", 481, "", ""),
-        |line| line.call.on_connection_lost(line.now, &mut line.out),
-        |line| line.call.on_send_failed(Purpose::Bye, "x", line.now, &mut line.out),
+    let rows: [fn(&mut Rig); 4] = [
+        |rig| rig.respond("BYE", 200, "", ""),
+        |rig| rig.respond("BYE", 481, "", ""),
+        |rig| rig.call.on_connection_lost(rig.now, &mut rig.out),
+        |rig| rig.call.on_send_failed(Purpose::Bye, "x", rig.now, &mut rig.out),
     ];
     for (row, next_event) in rows.into_iter().enumerate() {
-        let mut line = Line::dial(Transport::Tcp);
-        line.respond("INVITE", 200, "", SDP);
-        assert!(!line.call.depends_on_connection(), "a call outlives its connection");
-        line.hang_up();
-        assert!(line.call.depends_on_connection());
-        line.call.on_connection_lost(line.now, &mut line.out);
-        assert_eq!(line.ended().len(), 0, "{row}");
-        next_event(&mut line);
-        let byes = line.sent("BYE ");
+        let mut rig = Rig::dial(Transport::Tcp);
+        rig.respond("INVITE", 200, "", SDP);
+        assert!(!rig.call.depends_on_connection(), "a call outlives its connection");
+        rig.hang_up();
+        assert!(rig.call.depends_on_connection());
+        rig.call.on_connection_lost(rig.now, &mut rig.out);
+        assert_eq!(rig.terminations().len(), 0, "{row}");
+        next_event(&mut rig);
+        let byes = rig.sent("BYE ");
         assert!(byes.len() == 2 && byes[0] == byes[1], "{row}: {byes:?}");
-        assert_eq!(line.ended(), [&Termination::new(TerminationKind::LocalBye)], "{row}");
-        assert!(line.call.is_finished(), "{row}");
+        assert_eq!(rig.terminations(), [&Termination::new(TerminationKind::LocalBye)], "{row}");
+        assert!(rig.call.is_finished(), "{row}");
     }
 }
 
 /// A peer that knows our branch invents one To tag after another.
 #[test]
-fn invented_branches_cost_a_bounded_amount() {
-    let mut line = Line::dial(Transport::Udp);
-    line.respond("INVITE", 200, "", SDP);
-    let answer = line.response("INVITE", 200, "", SDP).unwrap();
+fn forged_forks_cause_bounded_acks_and_byes() {
+    let mut rig = Rig::dial(Transport::Udp);
+    rig.respond("INVITE", 200, "", SDP);
+    let answer = rig.response("INVITE", 200, "", SDP).unwrap();
     for number in 0..1_000 {
-        line.receive(&answer.replace(";tag=b\r\n", &format!(";tag=b{number}\r\n")));
-        line.receive(
+        rig.receive(&answer.replace(";tag=b\r\n", &format!(";tag=b{number}\r\n")));
+        rig.receive(
             &answer.replace("200 x", "486 x").replace(";tag=b\r\n", &format!(";tag=c{number}\r\n")),
         );
     }
-    assert!(line.count("BYE ") <= MAX_ACKS, "{}", line.count("BYE "));
-    assert!(line.call.acks.len() <= MAX_ACKS);
+    assert!(rig.count("BYE ") <= MAX_ACKS, "{}", rig.count("BYE "));
+    assert!(rig.call.acks.len() <= MAX_ACKS);
     let is_our_dialog = |bye: &String| bye.contains(";tag=b\r\n");
-    assert!(!line.sent("BYE ").iter().any(is_our_dialog), "ours goes on");
-    line.hang_up();
-    line.respond("BYE", 200, "", "");
-    line.advance(40_000);
-    assert!(line.call.is_finished());
+    assert!(!rig.sent("BYE ").iter().any(is_our_dialog), "ours goes on");
+    rig.hang_up();
+    rig.respond("BYE", 200, "", "");
+    rig.advance(40_000);
+    assert!(rig.call.is_finished());
 }

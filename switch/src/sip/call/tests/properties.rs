@@ -33,7 +33,7 @@ const CHALLENGE: &str = "WWW-Authenticate: Digest realm=r, nonce=n\r\n\
 fn action() -> impl Strategy<Value = Action> {
     let methods =
         || prop::sample::select(vec!["BYE", "INVITE", "ACK", "INFO", "UPDATE", "CANCEL", "PRACK"]);
-    let timers = || {
+    let timer_headers = || {
         prop::sample::select(vec![
             "",
             "Allow: UPDATE\r\n",
@@ -49,11 +49,11 @@ fn action() -> impl Strategy<Value = Action> {
     prop_oneof![
         3 => prop::sample::select(vec![100, 180, 183]).prop_map(Action::Provisional),
         2 => (1_u32..4).prop_map(Action::Reliable),
-        3 => timers().prop_map(Action::Answer),
+        3 => timer_headers().prop_map(Action::Answer),
         1 => Just(Action::AnswerWithoutSdp),
         2 => prop::sample::select(vec![302, 401, 407, 422, 486, 487, 503, 603]).prop_map(Action::Fail),
         4 => (our_methods(), statuses()).prop_map(|(method, status)| Action::Reply(method, status)),
-        3 => (methods(), 1_u32..6, timers()).prop_map(|(m, cseq, headers)| Action::Request(m, cseq, headers)),
+        3 => (methods(), 1_u32..6, timer_headers()).prop_map(|(m, cseq, headers)| Action::Request(m, cseq, headers)),
         1 => (our_methods(), statuses()).prop_map(|(method, status)| Action::UnknownPeerReply(method, status)),
         1 => Just(Action::HangUp),
         1 => any::<bool>().prop_map(|reconnects| Action::LoseConnection { reconnects }),
@@ -63,7 +63,7 @@ fn action() -> impl Strategy<Value = Action> {
     ]
 }
 
-impl Line {
+impl Rig {
     fn apply(&mut self, action: &Action) {
         match *action {
             Action::Provisional(status) => self.respond("INVITE", status, "", ""),
@@ -96,7 +96,7 @@ impl Line {
                     Purpose::Cancel,
                     Purpose::Bye,
                     Purpose::Refresh,
-                    Purpose::Reply,
+                    Purpose::BestEffort,
                 ] {
                     self.call.on_send_failed(purpose, "x", self.now, &mut self.out);
                 }
@@ -114,19 +114,19 @@ proptest! {
     #[test]
     fn every_call_ends_once_and_cleanly(
         tcp in any::<bool>(),
-        acknowledge_ms in prop::sample::select(vec![0, 200]),
+        ack_delay_ms in prop::sample::select(vec![0, 200]),
         actions in prop::collection::vec(action(), 0..24),
     ) {
-        let mut line = Line::dial(if tcp { Transport::Tcp } else { Transport::Udp });
-        line.call.timers.ack_delay = Duration::from_millis(acknowledge_ms);
+        let mut rig = Rig::dial(if tcp { Transport::Tcp } else { Transport::Udp });
+        rig.call.timers.ack_delay = Duration::from_millis(ack_delay_ms);
         for action in &actions {
-            line.apply(action);
+            rig.apply(action);
         }
-        line.hang_up();
-        line.advance(200_000);
-        prop_assert!(line.call.is_finished(), "it lives for ever");
-        prop_assert_eq!(line.ended().len(), 1);
-        let position = |wanted: fn(&Output) -> bool| line.out.iter().position(wanted);
+        rig.hang_up();
+        rig.advance(200_000);
+        prop_assert!(rig.call.is_finished(), "it lives for ever");
+        prop_assert_eq!(rig.terminations().len(), 1);
+        let position = |wanted: fn(&Output) -> bool| rig.out.iter().position(wanted);
         let ended = position(|output| matches!(output, Output::Ended(_))).unwrap();
         let is_event = |output: &Output| {
             !matches!(
@@ -137,29 +137,29 @@ proptest! {
                     | Output::ForeignChallenge(_)
             )
         };
-        prop_assert!(!line.out[ended..].iter().any(is_event), "something is told behind the end");
-        prop_assert!(line.answers() <= 1);
+        prop_assert!(!rig.out[ended..].iter().any(is_event), "something is told behind the end");
+        prop_assert!(rig.answer_count() <= 1);
         if let Some(answered) = position(|output| matches!(output, Output::Answered { .. })) {
             prop_assert!(answered < ended);
-            let acks: Vec<usize> = (0..line.out.len())
+            let acks: Vec<usize> = (0..rig.out.len())
                 .filter(|at| {
-                    matches!(&line.out[*at],
+                    matches!(&rig.out[*at],
                         Output::Send(message) if message.bytes.starts_with(b"ACK "))
                 })
                 .collect();
-            let is_prompt = acks.iter().any(|ack| *ack < answered);
-            prop_assert!(acknowledge_ms > 0 || is_prompt, "acknowledged before it is reported");
+            let is_acked_first = acks.iter().any(|ack| *ack < answered);
+            prop_assert!(ack_delay_ms > 0 || is_acked_first, "acknowledged before it is reported");
             let bye_index = position(|output| {
                 matches!(output, Output::Send(message) if message.bytes.starts_with(b"BYE "))
             });
-            let before = bye_index.unwrap_or(line.out.len());
+            let before = bye_index.unwrap_or(rig.out.len());
             prop_assert!(acks.iter().any(|ack| *ack < before), "a BYE without an ACK before it");
             let peer_hung_up =
-                line.ended().iter().any(|ended| ended.kind == TerminationKind::RemoteBye);
-            prop_assert!(peer_hung_up || !line.sent("BYE ").is_empty(), "somebody is left talking");
+                rig.terminations().iter().any(|ended| ended.kind == TerminationKind::RemoteBye);
+            prop_assert!(peer_hung_up || !rig.sent("BYE ").is_empty(), "somebody is left talking");
         }
-        if line.sent("BYE ").is_empty() {
-            prop_assert!(line.ended()[0].kind != TerminationKind::LocalBye);
+        if rig.sent("BYE ").is_empty() {
+            prop_assert!(rig.terminations()[0].kind != TerminationKind::LocalBye);
         }
     }
 
@@ -175,14 +175,14 @@ proptest! {
         ]),
         actions in prop::collection::vec(action(), 0..24),
     ) {
-        let mut line = Line::dial(if tcp { Transport::Tcp } else { Transport::Udp });
-        line.respond("INVITE", 200, answer, SDP);
+        let mut rig = Rig::dial(if tcp { Transport::Tcp } else { Transport::Udp });
+        rig.respond("INVITE", 200, answer, SDP);
         for action in &actions {
-            line.apply(action);
+            rig.apply(action);
         }
-        line.advance(5_000_000);
-        prop_assert_eq!(line.answers(), 1);
-        prop_assert_eq!(line.ended().len(), 1);
-        prop_assert!(line.call.is_finished());
+        rig.advance(5_000_000);
+        prop_assert_eq!(rig.answer_count(), 1);
+        prop_assert_eq!(rig.terminations().len(), 1);
+        prop_assert!(rig.call.is_finished());
     }
 }

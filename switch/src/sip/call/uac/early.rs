@@ -51,8 +51,9 @@ pub(in crate::sip::call) enum ProvisionalOutcome {
 }
 
 impl EarlyDialog {
-    /// RFC 3261 §13.2.1 allows one answer, but carriers move the media in a later response, and
-    /// only the newest description works. A mere repetition must not undo an UPDATE.
+    /// Applies a response's SDP if it has changed. RFC 3261 §13.2.1 allows one answer, but carriers
+    /// move the media in a later response, and only the newest description works. A mere repetition
+    /// must not undo an UPDATE.
     pub(in crate::sip::call) fn apply_sdp(&mut self, response: &Message, session: &Session) {
         if let Some(sdp) = response.sdp().filter(|sdp| *sdp != self.last_sdp)
             && let Ok(negotiated) = accept_answer(sdp, session)
@@ -170,7 +171,7 @@ impl Call {
             self.authorizer.headers(Method::Prack.as_str(), early.dialog.request_uri());
         let request =
             early.dialog.next_request(Method::Prack, &authorization).header("RAck", &rack).finish();
-        self.send(request.clone(), early.dialog.hop(), Purpose::Reply, out);
+        self.send(request.clone(), early.dialog.hop(), Purpose::BestEffort, out);
         let transaction =
             ClientTransaction::non_invite(request, self.trunk.is_reliable(), &self.timers, now);
         let cseq = early.dialog.state().local_cseq;
@@ -193,9 +194,9 @@ impl Call {
             return;
         };
         let mut branches = std::mem::take(&mut inviting.branches);
-        let is_answered =
+        let matches_response =
             |early: &&mut EarlyDialog| early.dialog.matches_response(response, Method::Prack);
-        if let Some(early) = branches.0.iter_mut().find(is_answered) {
+        if let Some(early) = branches.0.iter_mut().find(matches_response) {
             self.handle_prack_response(early, response, status, now, out);
         }
         if let Stage::Inviting(inviting) = &mut self.stage {
@@ -260,7 +261,7 @@ impl EarlyDialog {
     fn resend_prack(&self, out: &mut Vec<Output>) {
         if let Some(prack) = &self.prack {
             let (bytes, hop) = (prack.transaction.request().clone(), self.dialog.hop());
-            out.push(Output::Send(OutgoingMessage { bytes, hop, purpose: Purpose::Reply }));
+            out.push(Output::Send(OutgoingMessage { bytes, hop, purpose: Purpose::BestEffort }));
         }
     }
 }

@@ -38,9 +38,9 @@ pub(in crate::sip::call) struct Inviting {
 /// The history of a call's INVITE across all its retries.
 #[derive(Debug, Clone, Default)]
 pub(in crate::sip::call) struct Attempts {
-    tries: AuthTries,
-    /// How often the session interval was raised.
-    raises: u32,
+    auth_tries: AuthTries,
+    /// How many times the session interval was raised after a 422.
+    interval_raises: u32,
     /// The CSeq of the last INVITE that was resent over a new connection.
     reconnected_cseq: u32,
     response: ResponseState,
@@ -85,13 +85,13 @@ impl Inviting {
     }
 
     /// Whether no INVITE of the call has had a response.
-    pub(in crate::sip::call) fn is_unanswered(&self) -> bool {
+    pub(in crate::sip::call) fn has_no_response(&self) -> bool {
         self.attempts.response == ResponseState::Awaited
     }
 
     /// Whether the INVITE has had neither a response nor a retransmission.
     pub(in crate::sip::call) fn is_first_transmission(&self) -> bool {
-        self.is_unanswered() && !self.resent
+        self.has_no_response() && !self.resent
     }
 
     fn is_cancelled(&self) -> bool {
@@ -116,7 +116,7 @@ impl Call {
         let reliable = self.trunk.is_reliable();
         self.send(request.clone(), Hop::Known(self.trunk), Purpose::Invite, out);
         self.stage = Stage::Inviting(Inviting {
-            invite: ClientTransaction::is_invite(request, reliable, &self.timers, now),
+            invite: ClientTransaction::invite(request, reliable, &self.timers, now),
             cseq,
             authorization,
             cancel: CancelState::NotRequested,
@@ -175,7 +175,7 @@ impl Call {
             if let Some(ack) = sent {
                 // A retransmission: our ACK was lost or misrouted.
                 self.route_is_suspect |= status < 300 && self.held_ack.is_none();
-                self.send(ack.bytes.clone(), ack.hop.clone(), Purpose::Reply, out);
+                self.send(ack.bytes.clone(), ack.hop.clone(), Purpose::BestEffort, out);
                 self.held_ack = None;
                 return;
             }
@@ -205,7 +205,7 @@ impl Call {
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let first = inviting.is_unanswered();
+        let is_first_response = inviting.has_no_response();
         inviting.attempts.response = ResponseState::Received;
         inviting.attempts.has_rung |= (180..190).contains(&status);
         inviting.invite.on_provisional(&self.timers);
@@ -224,14 +224,18 @@ impl Call {
             CancelState::NotRequested | CancelState::Sent { .. }
                 if (180..190).contains(&status) =>
             {
-                let early = response.sdp().and_then(|sdp| accept_answer(sdp, &self.session).ok());
-                inviting.last_18x_media = early.or(inviting.last_18x_media);
+                let response_media =
+                    response.sdp().and_then(|sdp| accept_answer(sdp, &self.session).ok());
+                inviting.last_18x_media = response_media.or(inviting.last_18x_media);
                 if !self.end_reported {
-                    out.push(Output::Ringing { code: status, early_media: early.is_some() });
+                    out.push(Output::Ringing {
+                        code: status,
+                        early_media: response_media.is_some(),
+                    });
                 }
                 let branch_media =
                     response.to_tag().and_then(|tag| inviting.branches.negotiated_for(tag));
-                let early_media = early.and(branch_media).or(early);
+                let early_media = response_media.and(branch_media).or(response_media);
                 if early_media.is_some()
                     && early_media != inviting.reported_media
                     && !inviting.is_cancelled()
@@ -240,7 +244,7 @@ impl Call {
                     out.extend(early_media.map(Output::EarlyMedia));
                 }
             }
-            CancelState::NotRequested if first => out.push(Output::Trying),
+            CancelState::NotRequested if is_first_response => out.push(Output::Trying),
             CancelState::NotRequested | CancelState::Sent { .. } => {}
         }
         self.stage = Stage::Inviting(inviting);
@@ -319,7 +323,8 @@ impl Call {
             self.invite.redirect(target.address);
             out.push(Output::Redirected(target));
             // The other server may send its own challenge.
-            (attempts.redirects, attempts.tries) = (attempts.redirects + 1, AuthTries::default());
+            (attempts.redirects, attempts.auth_tries) =
+                (attempts.redirects + 1, AuthTries::default());
             return self.send_invite(cseq + 1, attempts, now, out);
         }
         out.extend(self.forward_target(response, status).map(Output::Forwarded));
@@ -344,16 +349,17 @@ impl Call {
     ) -> Result<(), Option<String>> {
         match status {
             401 | 407 => {
-                let result = self.authorizer.on_challenge(&mut attempts.tries, response, status);
+                let result =
+                    self.authorizer.on_challenge(&mut attempts.auth_tries, response, status);
                 result.map_err(|reason: AuthError| Some(reason.to_string()))
             }
             422 => {
-                let raised = attempts.raises < MAX_INTERVAL_RAISES
+                let raised = attempts.interval_raises < MAX_INTERVAL_RAISES
                     && self
                         .timer_params
                         .as_mut()
                         .is_some_and(|params| params.raise_for_invite(response));
-                attempts.raises += 1;
+                attempts.interval_raises += 1;
                 let reason =
                     "rejects every session interval as too small, including its own minimum";
                 if raised { Ok(()) } else { Err(Some(reason.to_owned())) }
@@ -372,7 +378,7 @@ impl Call {
     fn acknowledge_failure(&mut self, response: &Message, out: &mut Vec<Output>) {
         let (ack, hop) = (self.invite.failure_ack(response), Hop::Known(self.trunk));
         self.remember_ack(response, ack.clone(), hop.clone());
-        self.send(ack, hop, Purpose::Reply, out);
+        self.send(ack, hop, Purpose::BestEffort, out);
     }
 
     /// Cancels the call before the answer. If the current INVITE has had no response, a CANCEL is

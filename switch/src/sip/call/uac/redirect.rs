@@ -34,12 +34,12 @@ impl Call {
         {
             return None;
         }
-        let (ours, number) = (UriParts::parse(&self.invite.uri)?, user_of(&self.invite.uri));
+        let (request_uri, number) = (UriParts::parse(&self.invite.uri)?, user_of(&self.invite.uri));
         let contacts =
             response.headers("Contact").flat_map(fields::list).filter_map(NameAddr::parse);
         contacts.filter(|contact| user_of(contact.uri) == number).find_map(|contact| {
             let uri = UriParts::parse(contact.uri)?;
-            let is_same_host = uri.host.eq_ignore_ascii_case(ours.host);
+            let is_same_host = uri.host.eq_ignore_ascii_case(request_uri.host);
             let ip = if is_same_host { self.trunk.address.ip() } else { uri.host.parse().ok()? };
             let address =
                 SocketAddr::new(ip, uri.port.unwrap_or(self.trunk.transport.default_port()));

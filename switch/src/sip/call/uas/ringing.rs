@@ -239,7 +239,7 @@ impl Call {
                 .header("RSeq", ringing.rseq)
                 .finish_with_sdp(offer.as_deref());
             ringing.unacknowledged =
-                Some(ClientTransaction::is_invite(bytes.clone(), false, &self.timers, now));
+                Some(ClientTransaction::invite(bytes.clone(), false, &self.timers, now));
             bytes
         } else {
             response.finish()
@@ -258,7 +258,7 @@ impl Call {
                 TimerDecision::TooSmall(_) | TimerDecision::Unsupported => (Vec::new(), None),
             };
         let sdp = match negotiated {
-            Some(_) => invite.sdp().map(|_| self.session.current()),
+            Some(_) => invite.sdp().map(|_| self.session.current_description()),
             None => Some(self.session.offer()),
         };
         let ok = with_routes(self.ok_response(invite), invite)

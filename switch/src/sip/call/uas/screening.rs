@@ -51,8 +51,8 @@ pub(crate) fn screen(invite: &Message, timer: SessionTimer, srtp: SrtpMode) -> R
     if invite.header("Max-Forwards").is_some_and(|hops| hops.parse() == Ok(0u32)) {
         return Err(Status::new(483));
     }
-    if let Some(unknown) = options::unsupported(invite.headers("Require"), &SUPPORTED_OPTIONS) {
-        return Err(Status::new(420).with_header("Unsupported", unknown));
+    if let Some(unsupported) = options::unsupported(invite.headers("Require"), &SUPPORTED_OPTIONS) {
+        return Err(Status::new(420).with_header("Unsupported", unsupported));
     }
     match invite.sdp() {
         Some(offer) => {

@@ -38,15 +38,15 @@ impl InviteServer {
         timers: Timers,
         out: &mut Vec<Output>,
     ) -> Self {
-        let last =
+        let trying =
             SentReply::new(&request, Composer::standard_response(&request, 100, &tag).finish());
-        out.push(reply(last.bytes.clone(), reply_to));
+        out.push(reply(trying.bytes.clone(), reply_to));
         Self {
             request,
             reply_to,
             tag,
             timers,
-            last_response: last,
+            last_response: trying,
             termination: None,
             unacknowledged: None,
         }
@@ -140,16 +140,16 @@ impl InviteServer {
         out: &mut Vec<Output>,
     ) {
         let StartLine::Request(method) = *message.start_line() else { return };
-        let is_ours = self.last_response.is_for(message);
+        let in_transaction = self.last_response.is_for(message);
         let in_dialog = message.to_tag() == Some(&self.tag);
         let status = match method {
             Method::Ack => {
-                if is_ours || in_dialog {
+                if in_transaction || in_dialog {
                     self.unacknowledged = None;
                 }
                 return;
             }
-            Method::Invite if is_ours => return self.resend(out),
+            Method::Invite if in_transaction => return self.resend(out),
             // A new INVITE implies the lost ACK. Its retransmission starts a new transaction.
             Method::Invite if self.termination.is_some() => {
                 self.unacknowledged = None;
@@ -157,7 +157,7 @@ impl InviteServer {
             }
             Method::Invite if in_dialog => 500,
             Method::Invite => 482,
-            Method::Cancel if is_ours => 200,
+            Method::Cancel if in_transaction => 200,
             Method::Bye if in_dialog => 200,
             _ => 481,
         };
@@ -216,5 +216,9 @@ impl FinishedInvite {
 }
 
 fn reply(bytes: Bytes, reply_to: Target) -> Output {
-    Output::Send(OutgoingMessage { bytes, hop: Hop::ReplyTo(reply_to), purpose: Purpose::Reply })
+    Output::Send(OutgoingMessage {
+        bytes,
+        hop: Hop::ReplyTo(reply_to),
+        purpose: Purpose::BestEffort,
+    })
 }

@@ -176,23 +176,23 @@ fn xml(steps: &[Step]) -> String {
             Step::CheckReinvite(pattern) => recv(&mut xml, "INVITE", pattern),
             Step::RecvStatus(status) => recv_status(&mut xml, status, ".*"),
             Step::CheckStatus(status, pattern) => recv_status(&mut xml, status, pattern),
-            Step::Respond(line, headers) => {
-                respond(&mut xml, line, (LAST_REQUEST_HEADERS, tag), headers, None)
+            Step::Respond(status_line, headers) => {
+                respond(&mut xml, status_line, (LAST_REQUEST_HEADERS, tag), headers, None)
             }
-            Step::RespondSdp(line, media) => {
-                respond(&mut xml, line, (LAST_REQUEST_HEADERS, tag), "", Some(media))
+            Step::RespondSdp(status_line, media) => {
+                respond(&mut xml, status_line, (LAST_REQUEST_HEADERS, tag), "", Some(media))
             }
-            Step::RespondFull(line, headers, media) => {
-                respond(&mut xml, line, (LAST_REQUEST_HEADERS, tag), headers, Some(media));
+            Step::RespondFull(status_line, headers, media) => {
+                respond(&mut xml, status_line, (LAST_REQUEST_HEADERS, tag), headers, Some(media));
             }
-            Step::RespondToInvite(line, headers) => {
-                respond(&mut xml, line, (INVITE_HEADERS, tag), headers, None);
+            Step::RespondToInvite(status_line, headers) => {
+                respond(&mut xml, status_line, (INVITE_HEADERS, tag), headers, None);
             }
-            Step::RespondToInviteSdp(line, media) => {
-                respond(&mut xml, line, (INVITE_HEADERS, tag), "", Some(media));
+            Step::RespondToInviteSdp(status_line, media) => {
+                respond(&mut xml, status_line, (INVITE_HEADERS, tag), "", Some(media));
             }
-            Step::RespondToInviteFull(line, headers, media) => {
-                respond(&mut xml, line, (INVITE_HEADERS, tag), headers, Some(media));
+            Step::RespondToInviteFull(status_line, headers, media) => {
+                respond(&mut xml, status_line, (INVITE_HEADERS, tag), headers, Some(media));
             }
             Step::Send(method, cseq, headers) => request(&mut xml, method, cseq, headers, None),
             Step::SendBody(method, cseq, headers, body) => {
@@ -254,13 +254,13 @@ fn check(xml: &mut String, pattern: &str) {
 
 fn respond(
     xml: &mut String,
-    line: &str,
-    (transaction, tag): (&str, &str),
+    status_line: &str,
+    (copied_headers, tag): (&str, &str),
     headers: &str,
     media: Option<&str>,
 ) {
-    let tag = match transaction {
-        _ if line.starts_with("100") => "",
+    let tag = match copied_headers {
+        _ if status_line.starts_with("100") => "",
         INVITE_HEADERS => NEW_TAG,
         _ => tag,
     };
@@ -268,7 +268,7 @@ fn respond(
     let content_type = if media.is_some() { "Content-Type: application/sdp\n" } else { "" };
     let _infallible = writeln!(
         xml,
-        "<send><![CDATA[\nSIP/2.0 {line}\n{transaction}{tag}\n\
+        "<send><![CDATA[\nSIP/2.0 {status_line}\n{copied_headers}{tag}\n\
          [last_Call-ID:]\n\
          Contact: <sip:callee@[local_ip]:[local_port];transport=[transport]>\n{headers}{content_type}\
          Content-Length: [len]\n\n{body}]]></send>"

@@ -45,13 +45,13 @@ impl Phone {
     }
 
     /// Responds to the INVITE with SDP.
-    pub(crate) fn respond_with_sdp(&self, line: &str, codec: u8) {
-        self.sip.respond_with_body(&self.invite, line, &self.sdp(codec, "sendrecv"));
+    pub(crate) fn respond_with_sdp(&self, status_line: &str, codec: u8) {
+        self.sip.respond_with_body(&self.invite, status_line, &self.sdp(codec, "sendrecv"));
     }
 
     /// Responds to the INVITE without SDP.
-    pub(crate) fn respond(&self, line: &str) {
-        self.sip.respond(&self.invite, line);
+    pub(crate) fn respond(&self, status_line: &str) {
+        self.sip.respond(&self.invite, status_line);
     }
 
     /// Simulates a fork: this phone takes `other`'s RTP socket, and `other` continues on the old

@@ -92,7 +92,7 @@ fn format_event(kind: &EventKind) -> String {
         EventKind::PlayMark { play, mark } => format!("PlayMark {} {mark}", play.0),
         EventKind::PlayFinished { play, end } => format!("PlayFinished {} {end:?}", play.0),
         EventKind::Ended { termination, .. } => format!("Ended {termination}"),
-        EventKind::Reaped { outcome } => format!("Reaped {outcome:?}"),
+        EventKind::OrphanEnded { outcome } => format!("Reaped {outcome:?}"),
         EventKind::Held => "Held".into(),
         EventKind::Resumed => "Resumed".into(),
         EventKind::TransferRequested { target, replaces } => {

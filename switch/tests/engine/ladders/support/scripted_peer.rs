@@ -45,13 +45,13 @@ impl ScriptedPeer {
         }
     }
 
-    pub(crate) fn respond(&self, request: &str, line: &str) {
-        self.respond_with_body(request, line, "");
+    pub(crate) fn respond(&self, request: &str, status_line: &str) {
+        self.respond_with_body(request, status_line, "");
     }
 
     /// Omits Content-Length, as UDP allows: the body is the rest of the datagram.
-    pub(crate) fn respond_with_sdp(&self, request: &str, line: &str) {
-        self.respond_with_body(request, line, SDP);
+    pub(crate) fn respond_with_sdp(&self, request: &str, status_line: &str) {
+        self.respond_with_body(request, status_line, SDP);
     }
 
     /// Sends a raw message to the source of the last request.
@@ -59,14 +59,14 @@ impl ScriptedPeer {
         self.socket.send_to(text.as_bytes(), self.engine.unwrap()).unwrap();
     }
 
-    pub(crate) fn respond_with_body(&self, request: &str, line: &str, sdp: &str) {
-        let response = self.build_response(request, line, sdp);
+    pub(crate) fn respond_with_body(&self, request: &str, status_line: &str, sdp: &str) {
+        let response = self.build_response(request, status_line, sdp);
         self.socket.send_to(response.as_bytes(), self.engine.unwrap()).unwrap();
     }
 
     /// Builds a response without sending it.
-    pub(crate) fn build_response(&self, request: &str, line: &str, sdp: &str) -> String {
-        let mut response = format!("SIP/2.0 {line}\r\n");
+    pub(crate) fn build_response(&self, request: &str, status_line: &str, sdp: &str) -> String {
+        let mut response = format!("SIP/2.0 {status_line}\r\n");
         for header in request.lines() {
             let name = header.split(':').next().unwrap_or_default();
             if matches!(name, "Via" | "From" | "Call-ID" | "CSeq") {

@@ -82,8 +82,9 @@ impl ScriptedTcpPeer {
 
 /// Returns the length of the first message in `text`, or `None` if it is incomplete.
 pub(crate) fn first_message_length(text: &str) -> Option<usize> {
-    let head = text.find("\r\n\r\n")? + 4;
-    let body = text[..head].lines().find_map(|line| line.strip_prefix("Content-Length: "));
-    let length = head + body.unwrap().parse::<usize>().unwrap();
+    let head_len = text.find("\r\n\r\n")? + 4;
+    let content_length =
+        text[..head_len].lines().find_map(|line| line.strip_prefix("Content-Length: "));
+    let length = head_len + content_length.unwrap().parse::<usize>().unwrap();
     (text.len() >= length).then_some(length)
 }

@@ -157,7 +157,7 @@ impl TlsRelay {
     }
 
     /// Returns the number of completed TLS handshakes.
-    pub(crate) fn accepted(&self) -> u32 {
+    pub(crate) fn handshake_count(&self) -> u32 {
         *self.accepted.borrow()
     }
 }

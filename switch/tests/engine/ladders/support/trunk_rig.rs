@@ -35,13 +35,13 @@ pub(crate) fn registering_trunk(peer: Peer) -> TrunkPlan {
 
 /// A trunk that is probed once per shortened minute.
 pub(crate) fn probed_trunk(peer: Peer) -> TrunkPlan {
-    let probe_every = Some(Duration::from_millis(1_200));
+    let interval = Some(Duration::from_millis(1_200));
     TrunkPlan {
         name: Arc::from(peer.name.as_str()),
         peer,
         accept_from: Vec::new(),
         register: None,
-        probe_interval: probe_every,
+        probe_interval: interval,
     }
 }
 

@@ -134,13 +134,13 @@ impl UserAgent {
         }
     }
 
-    pub(crate) fn respond(&mut self, request: &str, line: &str, sdp: &str) {
-        let length = format!("\r\nContent-Length: {}\r\n\r\n", sdp.len());
-        self.write(
-            &ScriptedPeer::new()
-                .build_response(request, line, sdp)
-                .replacen("\r\n\r\n", &length, 1),
-        );
+    pub(crate) fn respond(&mut self, request: &str, status_line: &str, sdp: &str) {
+        let content_length = format!("\r\nContent-Length: {}\r\n\r\n", sdp.len());
+        self.write(&ScriptedPeer::new().build_response(request, status_line, sdp).replacen(
+            "\r\n\r\n",
+            &content_length,
+            1,
+        ));
     }
 
     /// Answers an INVITE and joins its dialog.

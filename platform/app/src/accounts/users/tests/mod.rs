@@ -48,7 +48,8 @@ fn accept_request(url: &str, password: &str) -> AcceptRequest {
 
 /// Adds a user with this role through an operator's invitation.
 async fn add_user(world: &World, email: &str, role: Role) -> SessionTokens {
-    let link = invite(&world.app, &world.caller(), email, role, None, None).await.unwrap().outcome;
+    let link =
+        invite(&world.app, &world.principal(), email, role, None, None).await.unwrap().outcome;
     accept(&world.app, accept_request(&link.url, NEW_PASSWORD), &ClientInfo::default())
         .await
         .unwrap()
@@ -132,7 +133,7 @@ async fn links_end_on_expiry_withdrawal_or_disabled_creator() {
     add_user(&world, "second@example.com", Role::Admin).await;
     let orphan = invite(app, &admin, LI, Role::Admin, None, None).await.unwrap().outcome;
     let disable = UserUpdate { disabled: Some(true), ..UserUpdate::default() };
-    change(app, &world.caller(), ADMIN, disable).await.unwrap();
+    change(app, &world.principal(), ADMIN, disable).await.unwrap();
     assert!(!is_valid(&orphan.url).await, "who is out brings nobody in");
 }
 
@@ -143,7 +144,7 @@ async fn cannot_grant_or_change_a_higher_role() {
     add_user(&world, "owner@example.com", Role::Owner).await;
     let owner = "owner@example.com";
     let role = |role| UserUpdate { role: Some(role), ..UserUpdate::default() };
-    let found = [
+    let results = [
         invite(app, &admin, LI, Role::Owner, None, None).await.map(drop),
         invite(app, &admin, LI, Role::Operator, None, None).await.map(drop),
         change(app, &admin, ADMIN, role(Role::Owner)).await,
@@ -153,7 +154,7 @@ async fn cannot_grant_or_change_a_higher_role() {
         remove(app, &admin, owner).await,
         change(app, &admin, "nobody@example.com", role(Role::Agent)).await,
     ];
-    let codes = found.map(|outcome| outcome.unwrap_err().code);
+    let codes = results.map(|outcome| outcome.unwrap_err().code);
     let expected = [
         SCOPE_MISSING,
         BAD_PARAMETER,
@@ -170,14 +171,14 @@ async fn cannot_grant_or_change_a_higher_role() {
 #[tokio::test]
 async fn an_account_keeps_its_last_admin() {
     let world = World::open().await;
-    let (app, caller) = (&world.app, world.caller::<ManageUsers>());
+    let (app, principal) = (&world.app, world.principal::<ManageUsers>());
     let demote = || UserUpdate { role: Some(Role::Agent), ..UserUpdate::default() };
-    assert_eq!(change(app, &caller, ADMIN, demote()).await.unwrap_err().code, LAST_ADMIN);
+    assert_eq!(change(app, &principal, ADMIN, demote()).await.unwrap_err().code, LAST_ADMIN);
     add_user(&world, "second@example.com", Role::Admin).await;
     // Only one of two concurrent changes succeeds.
     let (one, other) = tokio::join!(
-        change(app, &caller, ADMIN, demote()),
-        remove(app, &caller, "second@example.com")
+        change(app, &principal, ADMIN, demote()),
+        remove(app, &principal, "second@example.com")
     );
     assert!(one.is_ok() != other.is_ok(), "{one:?} {other:?}");
 }
@@ -185,18 +186,18 @@ async fn an_account_keeps_its_last_admin() {
 #[tokio::test]
 async fn file_managed_user_keeps_console_changes_and_cannot_be_removed() {
     let world = World::open().await;
-    let (app, caller) = (&world.app, world.caller::<ManageUsers>());
+    let (app, principal) = (&world.app, world.principal::<ManageUsers>());
     add_user(&world, "second@example.com", Role::Owner).await;
     let request =
         UserUpdate { role: Some(Role::Analyst), name: Some("Ann".into()), disabled: None };
-    change(app, &caller, ADMIN, request).await.unwrap();
+    change(app, &principal, ADMIN, request).await.unwrap();
     assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "the file did not change");
     let directory = app.directory();
     let user = directory.user(&AccountId::new(ACCOUNT), ADMIN).unwrap();
     assert_eq!((user.role, user.name.as_deref()), (Role::Analyst, Some("Ann")));
-    let error = remove(app, &caller, ADMIN).await.unwrap_err();
+    let error = remove(app, &principal, ADMIN).await.unwrap_err();
     assert!(error.code == CONFLICT && error.detail.contains("tenant.yaml"), "{error}");
-    let error = remove(app, &caller, "second@example.com").await.unwrap_err();
+    let error = remove(app, &principal, "second@example.com").await.unwrap_err();
     assert_eq!(error.code, LAST_ADMIN);
 }
 
@@ -228,7 +229,7 @@ async fn changing_the_password_ends_other_sessions() {
     assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "an initial value only");
     assert!(sign_in_as(&world, ADMIN, NEW_PASSWORD).await.is_ok());
 
-    let link = reset_password(app, &world.caller(), ADMIN, None).await.unwrap().outcome;
+    let link = reset_password(app, &world.principal(), ADMIN, None).await.unwrap().outcome;
     let again = accept(app, accept_request(&link.url, "another one"), &client).await.unwrap();
     assert_eq!(session_user(&world, &here).await.unwrap_err().code, SESSION_ENDED);
     assert!(session_user(&world, &again).await.is_ok());
@@ -239,7 +240,7 @@ async fn changing_the_password_ends_other_sessions() {
 async fn removing_a_user_ends_their_sessions() {
     let world = World::open().await;
     let tokens = add_user(&world, LI, Role::Agent).await;
-    remove(&world.app, &world.caller(), LI).await.unwrap();
+    remove(&world.app, &world.principal(), LI).await.unwrap();
     assert_eq!(session_user(&world, &tokens).await.unwrap_err().code, SESSION_ENDED);
     assert!(sign_in_as(&world, LI, NEW_PASSWORD).await.is_err());
     assert!(sign_in::refresh(&world.app, &tokens.refresh_token).await.is_err());

@@ -1,7 +1,7 @@
 //! Tests that links and sessions do not outlive the access that created them.
 
 use yunling_domain::error_code::SECOND_FACTOR_REQUIRED;
-use yunling_store::Lane;
+use yunling_store::WritePriority;
 use yunling_store::accounts::user_auth;
 use yunling_store::accounts::user_auth::UserAuthState;
 
@@ -51,15 +51,16 @@ async fn removal_by_file_revokes_links_and_sessions() {
         let world = World::open().await;
         let app = &world.app;
         let tokens = sign_in_as(&world, ADMIN, "change-me").await.unwrap();
-        let own = grant_in(&world, &tokens, None).await;
-        let own_invitation = invite_user(app, &own, LI, Role::Admin).await;
-        let reset = reset_link(app, &world.caller(), ADMIN).await;
-        let empty_facts = UserAuthState::empty(&AccountId::new(ACCOUNT), ADMIN);
-        let facts = UserAuthState { factor: Some("sealed".to_owned()), ..empty_facts };
+        let own_account = grant_in(&world, &tokens, None).await;
+        let own_invitation = invite_user(app, &own_account, LI, Role::Admin).await;
+        let reset = reset_link(app, &world.principal(), ADMIN).await;
+        let empty_state = UserAuthState::empty(&AccountId::new(ACCOUNT), ADMIN);
+        let auth_state = UserAuthState { factor: Some("sealed".to_owned()), ..empty_state };
         let writer = app.store().writer();
-        let set = writer
-            .write(Lane::Live, move |tx| Box::pin(async move { user_auth::put(tx, &facts).await }));
-        set.await.unwrap();
+        let write = writer.write(WritePriority::Live, move |tx| {
+            Box::pin(async move { user_auth::put(tx, &auth_state).await })
+        });
+        write.await.unwrap();
 
         let text = format!("set: tenant.yaml{}", TENANT.replace(line, replacement));
         world.prune(&text).await.unwrap();
@@ -74,69 +75,70 @@ async fn removal_by_file_revokes_links_and_sessions() {
             "{replacement}"
         );
         assert!(sign_in::refresh(app, &tokens.refresh_token).await.is_err(), "{replacement}");
-        let found = sign_in_as(&world, ADMIN, "change-me").await.map(drop);
-        assert_eq!(found.map_err(|error| error.code), expected, "{replacement}");
+        let result = sign_in_as(&world, ADMIN, "change-me").await.map(drop);
+        assert_eq!(result.map_err(|error| error.code), expected, "{replacement}");
     }
 }
 
 #[tokio::test]
 async fn demotion_revokes_links_above_the_new_role() {
     let world = World::open().await;
-    let (app, caller) = (&world.app, world.caller::<ManageUsers>());
+    let (app, principal) = (&world.app, world.principal::<ManageUsers>());
     world
         .apply("set: more\naccounts: [{ sid: part, parent: abcdefghijklmnopqrstuvwxyz012345 }]\n")
         .await
         .unwrap();
     add_user(&world, "owner@example.com", Role::Owner).await;
     let one = add_user(&world, ONE, Role::Owner).await;
-    let (own, sub_account) =
+    let (own_account, sub_account) =
         (grant_in(&world, &one, None).await, grant_in(&world, &one, Some("part")).await);
-    let owner = invite_user(app, &own, "a@example.com", Role::Owner).await;
-    let agent = invite_user(app, &own, "b@example.com", Role::Agent).await;
+    let owner = invite_user(app, &own_account, "a@example.com", Role::Owner).await;
+    let agent = invite_user(app, &own_account, "b@example.com", Role::Agent).await;
     let elsewhere = invite_user(app, &sub_account, "c@example.com", Role::Agent).await;
     for link in [&owner, &agent, &elsewhere] {
         assert!(is_valid(&world, link).await, "{}", link.email);
     }
-    change(app, &caller, ONE, set_role(Role::Admin)).await.unwrap();
+    change(app, &principal, ONE, set_role(Role::Admin)).await.unwrap();
     assert!(!is_valid(&world, &owner).await);
     assert!(is_valid(&world, &agent).await, "an admin invites agents too");
     assert!(!is_valid(&world, &elsewhere).await, "only owners act in sub-accounts");
-    change(app, &caller, ONE, set_role(Role::Owner)).await.unwrap();
+    change(app, &principal, ONE, set_role(Role::Owner)).await.unwrap();
     assert!(!is_valid(&world, &owner).await, "withdrawn is withdrawn");
 }
 
 #[tokio::test]
 async fn revoking_a_key_revokes_its_invitations() {
     let world = World::open().await;
-    let (app, caller) = (&world.app, world.caller::<ManageKeys>());
+    let (app, principal) = (&world.app, world.principal::<ManageKeys>());
     let scopes = [Scope::ManageUsers].into();
-    let minted = accounts::mint_api_key(app, &caller, "x", &scopes, &[], None).await;
+    let minted = accounts::mint_api_key(app, &principal, "x", &scopes, &[], None).await;
     let id = minted.unwrap().outcome.id;
     let account = AccountId::new(ACCOUNT);
     let key = Principal { account, credential: id.as_str().into(), scopes: Scopes::All };
     let link = invite_user(app, &key.grant().unwrap(), LI, Role::Agent).await;
     assert!(is_valid(&world, &link).await);
-    accounts::revoke_api_key(app, &caller, &id).await.unwrap();
+    accounts::revoke_api_key(app, &principal, &id).await.unwrap();
     assert!(!is_valid(&world, &link).await);
 }
 
 #[tokio::test]
 async fn role_or_password_change_revokes_reset_links() {
     let world = World::open().await;
-    let (app, caller, client) = (&world.app, world.caller::<ManageUsers>(), ClientInfo::default());
+    let (app, principal, client) =
+        (&world.app, world.principal::<ManageUsers>(), ClientInfo::default());
     let li = add_user(&world, LI, Role::Agent).await;
     let admin = admin(&world).await;
     let early = reset_link(app, &admin, LI).await;
-    change(app, &caller, LI, set_role(Role::Owner)).await.unwrap();
+    change(app, &principal, LI, set_role(Role::Owner)).await.unwrap();
     assert!(!is_valid(&world, &early).await, "an admin would be an owner by it");
 
     // Simulates a link created during the change, while the user still appeared to be an agent.
-    let late = reset_link(app, &caller, LI).await;
+    let late = reset_link(app, &principal, LI).await;
     world.execute("UPDATE invitation SET role = 'agent'").await;
     let error = accept(app, accept_request(&late.url, "another one"), &client).await.unwrap_err();
     assert_eq!(error.code, INVITATION_INVALID);
 
-    let pending = reset_link(app, &caller, LI).await;
+    let pending = reset_link(app, &principal, LI).await;
     let me = session_user(&world, &li).await.unwrap();
     change_password(
         app,
@@ -148,16 +150,16 @@ async fn role_or_password_change_revokes_reset_links() {
     .await
     .unwrap();
     assert!(!is_valid(&world, &pending).await, "whoever had it copied would have the last word");
-    let renamed = reset_link(app, &caller, LI).await;
+    let renamed = reset_link(app, &principal, LI).await;
     let name = UserUpdate { name: Some("Li".into()), ..UserUpdate::default() };
-    change(app, &caller, LI, name).await.unwrap();
+    change(app, &principal, LI, name).await.unwrap();
     assert!(is_valid(&world, &renamed).await, "another name takes nothing away");
 }
 
 #[tokio::test]
 async fn invitations_count_towards_the_user_limit() {
     let world = World::open().await;
-    let (app, caller) = (&world.app, world.caller());
+    let (app, principal) = (&world.app, world.principal());
     // One user and 998 invitations.
     world
         .execute(
@@ -167,11 +169,11 @@ async fn invitations_count_towards_the_user_limit() {
              'hash' || i, 'test', 0, 9000000000000000 FROM n",
         )
         .await;
-    invite_user(app, &caller, LI, Role::Agent).await;
-    let error = invite(app, &caller, ONE, Role::Agent, None, None).await.unwrap_err();
+    invite_user(app, &principal, LI, Role::Agent).await;
+    let error = invite(app, &principal, ONE, Role::Agent, None, None).await.unwrap_err();
     assert!(error.code == CONFLICT && error.detail.contains("1000 users"), "{error}");
-    withdraw(app, &caller, "inv_1").await.unwrap();
-    invite_user(app, &caller, ONE, Role::Agent).await;
+    withdraw(app, &principal, "inv_1").await.unwrap();
+    invite_user(app, &principal, ONE, Role::Agent).await;
 }
 
 #[tokio::test]
@@ -182,7 +184,7 @@ async fn password_reset_revokes_access_gained_with_the_old_password() {
     let user = session_user(&world, &stolen).await.unwrap().user;
     let accomplice =
         invite_user(app, &grant_in(&world, &stolen, None).await, LI, Role::Admin).await;
-    let link = reset_link(app, &world.caller(), ADMIN).await;
+    let link = reset_link(app, &world.principal(), ADMIN).await;
     accept(app, accept_request(&link.url, NEW_PASSWORD), &ClientInfo::default()).await.unwrap();
     assert!(!is_valid(&world, &accomplice).await);
 

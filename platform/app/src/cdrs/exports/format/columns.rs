@@ -43,7 +43,7 @@ const EXTRA: [&str; 2] = ["mos", "disposition"];
 /// The columns of one file: the API's, or a selection with localised headers and values.
 pub(super) struct Layout {
     pub(super) headers: Vec<&'static str>,
-    /// Each column's name, and its position in [`NAMES`] followed by [`EXTRA`].
+    /// Each column's position in [`NAMES`] followed by [`EXTRA`], and its name.
     sources: Vec<(usize, &'static str)>,
     language: Option<Lang>,
 }

@@ -47,7 +47,7 @@ pub(super) fn value<'a>(
 ) -> &'a str {
     let labels = match (column, value) {
         ("result", _) => match record.outcome {
-            Some(known) => outcome_labels(known),
+            Some(outcome) => outcome_labels(outcome),
             None => return value,
         },
         ("callType", "notice") => ("语音通知", "Voice notification"),

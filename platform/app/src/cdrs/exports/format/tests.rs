@@ -3,7 +3,7 @@ use std::io::Read as _;
 use std::path::Path;
 
 use yunling_domain::Micros;
-use yunling_domain::records::cdr::{CdrFacts, CdrLegFacts};
+use yunling_domain::records::cdr::{CdrInput, CdrLegInput};
 
 use super::*;
 
@@ -19,7 +19,7 @@ const FORMATS: [ExportFormat; 6] = [
 fn record(n: u32) -> CdrObject {
     let (conversation, call) = (format!("CV{n}"), format!("CA{n}"));
     let at = Micros(1_795_500_000_000_000).plus_ms(i64::from(n) * 1_000);
-    CdrObject::new(&CdrFacts {
+    CdrObject::new(&CdrInput {
         account: "acc",
         application: "app",
         conversation: &conversation,
@@ -32,7 +32,7 @@ fn record(n: u32) -> CdrObject {
         result: 0,
         reason: None,
         input_key: Some("1"),
-        legs: vec![CdrLegFacts {
+        legs: vec![CdrLegInput {
             seq: 0,
             call: &call,
             from: "01080001001",
@@ -151,22 +151,26 @@ fn entries(archive: &[u8]) -> Vec<(String, String)> {
     let mut found = Vec::new();
     for _ in 0..count {
         assert_eq!(&archive[at..at + 4], b"PK\x01\x02");
-        let (crc, compressed_size, uncompressed_size, name) =
+        let (crc, compressed_size, uncompressed_size, name_len) =
             (u32_at(at + 16), u32_at(at + 20), u32_at(at + 24), u16_at(at + 28));
-        let local = u32_at(at + 42);
+        let local_header = u32_at(at + 42);
         // The local header must match the central directory.
-        assert_eq!(&archive[local..local + 4], b"PK\x03\x04");
-        assert_eq!(archive[local + 14..local + 26], archive[at + 16..at + 28]);
-        let data = local + 30 + u16_at(local + 26) + u16_at(local + 28);
+        assert_eq!(&archive[local_header..local_header + 4], b"PK\x03\x04");
+        assert_eq!(archive[local_header + 14..local_header + 26], archive[at + 16..at + 28]);
+        let data_start = local_header + 30 + u16_at(local_header + 26) + u16_at(local_header + 28);
         let mut text = String::new();
-        let mut decoder = flate2::read::DeflateDecoder::new(&archive[data..data + compressed_size]);
+        let mut decoder =
+            flate2::read::DeflateDecoder::new(&archive[data_start..data_start + compressed_size]);
         decoder.read_to_string(&mut text).unwrap();
         assert_eq!(
             (text.len(), crc32fast::hash(text.as_bytes()) as usize),
             (uncompressed_size, crc)
         );
-        found.push((String::from_utf8(archive[at + 46..at + 46 + name].to_vec()).unwrap(), text));
-        at += 46 + name + u16_at(at + 30) + u16_at(at + 32);
+        found.push((
+            String::from_utf8(archive[at + 46..at + 46 + name_len].to_vec()).unwrap(),
+            text,
+        ));
+        at += 46 + name_len + u16_at(at + 30) + u16_at(at + 32);
     }
     assert_eq!(at, end);
     found

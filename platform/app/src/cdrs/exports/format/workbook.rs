@@ -269,7 +269,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn texts_stay_texts() {
+    fn text_is_escaped_and_truncated() {
         let cases = [
             ("=1+1", "=1+1"),
             ("a<b>&c", "a&lt;b&gt;&amp;c"),
@@ -279,10 +279,10 @@ mod tests {
             ("a_x41_b_x0041", "a_x41_b_x0041"),
             ("\r\n", "_x000D_\n"),
         ];
-        for (text, written) in cases {
+        for (text, expected) in cases {
             let mut to = String::new();
             push_text(&mut to, text);
-            assert_eq!(to, written);
+            assert_eq!(to, expected);
         }
         let mut to = String::new();
         push_text(&mut to, &"𝄞".repeat(MAX_CELL_CHARS));

@@ -102,7 +102,7 @@ impl Zip {
         let length = directory.len() as u64;
         let count = self.entries.len() as u64;
         if start > u64::from(u32::MAX) - length {
-            let at = start + length;
+            let zip64_end_offset = start + length;
             directory.extend_from_slice(b"PK\x06\x06");
             // The size of the rest of this record.
             push_u64(&mut directory, 44);
@@ -115,7 +115,7 @@ impl Zip {
             }
             directory.extend_from_slice(b"PK\x06\x07");
             push_u32(&mut directory, 0);
-            push_u64(&mut directory, at);
+            push_u64(&mut directory, zip64_end_offset);
             push_u32(&mut directory, 1);
         }
         directory.extend_from_slice(b"PK\x05\x06");

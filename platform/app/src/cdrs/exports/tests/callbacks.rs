@@ -7,20 +7,20 @@ use crate::system::dead_letters;
 #[tokio::test]
 async fn requester_is_notified_when_the_file_is_ready() {
     let world = world().await;
-    let caller = world.caller::<ReadCalls>();
+    let principal = world.principal::<ReadCalls>();
     let application = ApplicationId::new("1".repeat(32));
-    let order_for = |application: &str| ExportRequest {
+    let request_notifying = |application: &str| ExportRequest {
         notify_application: Some(ApplicationId::new(application)),
         ..ExportRequest::new(ExportFormat::Csv, CdrFilter::default())
     };
-    let unknown = order(&world.app, &caller, order_for("2"), None).await.unwrap_err();
+    let unknown = order(&world.app, &principal, request_notifying("2"), None).await.unwrap_err();
     assert_eq!(unknown.field.as_deref(), Some("notifyApplication"));
-    let read_only = caller_with(&[Scope::ReadCalls]);
-    let wanted = order_for(application.as_str());
-    let error = order(&world.app, &read_only, wanted, None).await.unwrap_err();
+    let read_only = principal_with(&[Scope::ReadCalls]);
+    let request = request_notifying(application.as_str());
+    let error = order(&world.app, &read_only, request, None).await.unwrap_err();
     assert_eq!(error.code, SCOPE_MISSING);
-    let wanted = order_for(application.as_str());
-    let export = order(&world.app, &caller, wanted.clone(), None).await.unwrap().outcome;
+    let request = request_notifying(application.as_str());
+    let export = order(&world.app, &principal, request.clone(), None).await.unwrap().outcome;
     assert!(all_deliveries(&world).await.is_empty());
     write_due(&world.app, &ExportPace::default()).await.unwrap();
     let sent = all_deliveries(&world).await;
@@ -38,7 +38,7 @@ async fn requester_is_notified_when_the_file_is_ready() {
 
     // Without a CDR URL, the callback has no destination.
     world.apply(TENANT).await.unwrap();
-    let error = order(&world.app, &caller, wanted, None).await.unwrap_err();
+    let error = order(&world.app, &principal, request, None).await.unwrap_err();
     assert_eq!(error.code, NO_CDR_URL);
 }
 
@@ -50,11 +50,11 @@ const INSERT_THREE_CRASHES: &str = "INSERT INTO job_failure (id, queue, subject,
 #[tokio::test]
 async fn requester_is_notified_when_an_export_keeps_crashing() {
     let world = world().await;
-    let wanted = ExportRequest {
+    let request = ExportRequest {
         notify_application: Some(ApplicationId::new("1".repeat(32))),
         ..ExportRequest::new(ExportFormat::Csv, CdrFilter::default())
     };
-    let export = order(&world.app, &world.caller::<ReadCalls>(), wanted, None).await;
+    let export = order(&world.app, &world.principal::<ReadCalls>(), request, None).await;
     let export = export.unwrap().outcome;
     world.execute(INSERT_THREE_CRASHES).await;
     write_due(&world.app, &ExportPace::default()).await.unwrap();
@@ -79,11 +79,11 @@ async fn nightly_schedule_pushes_records() {
         zone: None,
         export: ExportRequest::new(ExportFormat::Push, CdrFilter::default()),
     };
-    let read_only = caller_with(&[Scope::ReadCalls]);
+    let read_only = principal_with(&[Scope::ReadCalls]);
     let error = add_schedule(&world.app, &read_only, nightly(), None).await.unwrap_err();
     assert_eq!(error.code, SCOPE_MISSING);
-    let caller = world.caller::<ReadCalls>();
-    add_schedule(&world.app, &caller, nightly(), None).await.unwrap();
+    let principal = world.principal::<ReadCalls>();
+    add_schedule(&world.app, &principal, nightly(), None).await.unwrap();
     let shift_calls = "UPDATE \"call\" SET started_at = started_at + 86460000000";
     world.execute(shift_calls).await;
     world.clock.advance_ms(DAY_MS);

@@ -78,15 +78,15 @@ const LEGS: &str = "INSERT INTO \"call\" (call_id, conversation_id, request_id, 
         0, 'completed', leg, CASE WHEN n % 2 = 1 THEN 4 ELSE NULL END FROM calls";
 
 async fn order_export(world: &World, format: ExportFormat) -> Export {
-    let caller = world.caller::<ReadCalls>();
-    order(&world.app, &caller, ExportRequest::new(format, CdrFilter::default()), None)
+    let principal = world.principal::<ReadCalls>();
+    order(&world.app, &principal, ExportRequest::new(format, CdrFilter::default()), None)
         .await
         .unwrap()
         .outcome
 }
 
 async fn reload(world: &World, export: &Export) -> Export {
-    get(&world.app, &world.caller::<ReadCalls>(), &export.request.id).await.unwrap()
+    get(&world.app, &world.principal::<ReadCalls>(), &export.request.id).await.unwrap()
 }
 
 async fn bytes_of(world: &World, export: &Export) -> Vec<u8> {
@@ -98,7 +98,7 @@ async fn bytes_of(world: &World, export: &Export) -> Vec<u8> {
     bytes
 }
 
-fn caller_with(scopes: &[Scope]) -> Granted<ReadCalls> {
+fn principal_with(scopes: &[Scope]) -> Granted<ReadCalls> {
     let principal = Principal {
         account: AccountId::new(ACCOUNT),
         credential: "1".into(),
@@ -163,22 +163,22 @@ async fn a_resumed_export_produces_the_same_file() {
     }
 }
 
-/// RESOLUTIONS, CDR push, re-push, batch push, query: the same CDR object everywhere.
+/// docs/spec/RESOLUTIONS.md, CDR push, re-push, batch push, query: the same CDR object everywhere.
 #[tokio::test]
 async fn export_list_and_get_return_the_same_records() {
     let world = world().await;
-    let caller = world.caller::<ReadCalls>();
+    let principal = world.principal::<ReadCalls>();
     let export = order_export(&world, ExportFormat::Lines).await;
     write_due(&world.app, &ExportPace::default()).await.unwrap();
     let text = String::from_utf8(bytes_of(&world, &reload(&world, &export).await).await).unwrap();
     let page = PageRequest { after: None, limit: 500 };
-    let any = CdrFilter::default();
-    let listed = cdrs::search(&world.app, &caller, &any, &page, None).await.unwrap();
+    let no_filter = CdrFilter::default();
+    let listed = cdrs::search(&world.app, &principal, &no_filter, &page, None).await.unwrap();
     let lines: Vec<String> = listed.records.iter().map(|record| record.to_json()).collect();
     assert_eq!(text.lines().collect::<Vec<_>>(), lines);
     assert_eq!(lines.len(), CALLS);
     for (id, n) in [("CV1103", 21), ("CA1103-0", 21), ("CA1103-1", 21), ("CA1104-0", 20)] {
-        let found = cdrs::get(&world.app, &caller, id).await.unwrap();
+        let found = cdrs::get(&world.app, &principal, id).await.unwrap();
         assert_eq!(found, listed.records[n], "{id}");
     }
     let click = &listed.records[21];
@@ -189,48 +189,57 @@ async fn export_list_and_get_return_the_same_records() {
     let legs: Vec<_> = click.cdrs.iter().map(|leg| (&*leg.call_seq, &*leg.call_sid)).collect();
     assert_eq!(legs, [("1", "CA1103-1"), ("0", "CA1103-0")], "newest first");
     for id in ["CV9", "", "CA1103"] {
-        let error = cdrs::get(&world.app, &caller, id).await.unwrap_err();
+        let error = cdrs::get(&world.app, &principal, id).await.unwrap_err();
         assert_eq!(error.code, NOT_FOUND, "{id}");
     }
-    let error = cdrs::search(&world.app, &caller, &any, &page, Some(50_001)).await.unwrap_err();
+    let error =
+        cdrs::search(&world.app, &principal, &no_filter, &page, Some(50_001)).await.unwrap_err();
     assert_eq!(error.code, BAD_PARAMETER);
 }
 
 #[tokio::test]
-async fn the_file_omits_what_the_caller_may_not_see() {
+async fn the_file_omits_what_the_client_may_not_see() {
     let world = world().await;
     let masked = "138****1103";
-    for (scopes, sees) in
+    for (scopes, sees_numbers) in
         [(&[Scope::ReadCalls][..], false), (&[Scope::ReadCalls, Scope::ReadNumbers], true)]
     {
-        let caller = caller_with(scopes);
+        let principal = principal_with(scopes);
         let to =
             |number: &str| CdrFilter { to_number: Some(number.to_owned()), ..CdrFilter::default() };
-        for (filter, finds) in [
+        for (filter, is_found) in [
             (CdrFilter::default(), true),
             // The caller's number is visible, but the callee's must not be discoverable by
             // searching.
             (to("+8613800101103"), true),
-            (to("+8613800111103"), sees),
+            (to("+8613800111103"), sees_numbers),
         ] {
-            let export =
-                order(&world.app, &caller, ExportRequest::new(ExportFormat::Lines, filter), None)
-                    .await;
+            let export = order(
+                &world.app,
+                &principal,
+                ExportRequest::new(ExportFormat::Lines, filter),
+                None,
+            )
+            .await;
             let export = export.unwrap().outcome;
             write_due(&world.app, &ExportPace::default()).await.unwrap();
             let export = reload(&world, &export).await;
-            let (id, restricted) = (&export.request.id, caller_with(&[Scope::ReadCalls]));
-            assert!(link_for(&world.app, &caller, &export).is_some());
-            assert_eq!(link_for(&world.app, &restricted, &export).is_some(), !sees);
-            open_for_caller(&world.app, &caller, id, None).await.unwrap();
-            let got = open_for_caller(&world.app, &restricted, id, None).await.map(|_| ());
-            let expected = if sees { Err(SCOPE_MISSING) } else { Ok(()) };
+            let (id, restricted) = (&export.request.id, principal_with(&[Scope::ReadCalls]));
+            assert!(link_for(&world.app, &principal, &export).is_some());
+            assert_eq!(link_for(&world.app, &restricted, &export).is_some(), !sees_numbers);
+            open_for_principal(&world.app, &principal, id, None).await.unwrap();
+            let got = open_for_principal(&world.app, &restricted, id, None).await.map(|_| ());
+            let expected = if sees_numbers { Err(SCOPE_MISSING) } else { Ok(()) };
             assert_eq!(got.map_err(|error| error.code), expected);
             let text = bytes_of(&world, &export).await;
             let text = String::from_utf8(text).unwrap();
             let line = text.lines().find(|line| line.contains("\"CV1103\""));
-            assert_eq!(line.is_some(), finds);
-            assert_eq!(line.is_some_and(|line| line.contains(masked)), finds && !sees, "{line:?}");
+            assert_eq!(line.is_some(), is_found);
+            assert_eq!(
+                line.is_some_and(|line| line.contains(masked)),
+                is_found && !sees_numbers,
+                "{line:?}"
+            );
             assert!(!text.contains("138****1105"), "the others are not masked");
         }
     }
@@ -249,13 +258,13 @@ async fn a_link_serves_the_file_until_it_expires() {
     assert_eq!(name, format!("{}.csv", export.request.id));
     let pair = |key: &str| link.query_pairs().find(|(k, _)| k == key).unwrap().1.into_owned();
     let (expires, signature) = (pair("expires"), pair("signature"));
-    let checked = |name: &str, expires: &str| {
-        let checked = check_link(&world.app, name, Some(expires), Some(&signature));
-        checked.map(str::to_owned).map_err(|error| error.code)
+    let check = |name: &str, expires: &str| {
+        let check = check_link(&world.app, name, Some(expires), Some(&signature));
+        check.map(str::to_owned).map_err(|error| error.code)
     };
-    assert_eq!(checked(&name, &expires), Ok(export.request.id.clone()));
-    assert_eq!(checked(&name, "99999999999"), Err(LINK_INVALID));
-    assert_eq!(checked(&name.replace(".csv", ".xlsx"), &expires), Err(LINK_INVALID));
+    assert_eq!(check(&name, &expires), Ok(export.request.id.clone()));
+    assert_eq!(check(&name, "99999999999"), Err(LINK_INVALID));
+    assert_eq!(check(&name.replace(".csv", ".xlsx"), &expires), Err(LINK_INVALID));
     // Export links have their own key, so a recording link to the same path differs.
     let other = crate::secrets::signed_link::query(&world.app, "recording links", &name, 86_400);
     assert!(!other.contains(&signature));
@@ -268,7 +277,7 @@ async fn a_link_serves_the_file_until_it_expires() {
     assert_eq!((text.as_str(), part.length()), ("conversationSid", 15));
 
     world.clock.advance_ms(DAY_MS);
-    assert_eq!(checked(&name, &expires), Err(LINK_EXPIRED));
+    assert_eq!(check(&name, &expires), Err(LINK_EXPIRED));
     assert_eq!(expire(&world.app).await.unwrap(), 0);
     world.clock.advance_ms(6 * DAY_MS);
     let error = open(&world.app, &export, None).await.unwrap_err();
@@ -284,34 +293,34 @@ async fn a_link_serves_the_file_until_it_expires() {
 #[tokio::test]
 async fn a_cancelled_export_stops() {
     let world = world().await;
-    let caller = world.caller::<ReadCalls>();
+    let principal = world.principal::<ReadCalls>();
     let export = order_export(&world, ExportFormat::Csv).await;
     let path = file::path(&world.app, &export);
     assert!(write_one(&world.app, &SMALL_PACE).await.unwrap());
     assert!(path.exists());
-    let cancelled = cancel(&world.app, &caller, &export.request.id).await.unwrap();
+    let cancelled = cancel(&world.app, &principal, &export.request.id).await.unwrap();
     assert_eq!(cancelled.state, ExportState::Cancelled);
-    assert_eq!(cancel(&world.app, &caller, &export.request.id).await.unwrap(), cancelled);
+    assert_eq!(cancel(&world.app, &principal, &export.request.id).await.unwrap(), cancelled);
     assert!(!write_one(&world.app, &SMALL_PACE).await.unwrap());
     assert_eq!(expire(&world.app).await.unwrap(), 1);
     assert!(!path.exists());
 
     // If it is cancelled during a slice, the worker notices.
     let export = order_export(&world, ExportFormat::Csv).await;
-    let (taken, mut holder) = claim(&world.app).await.unwrap().unwrap();
-    cancel(&world.app, &caller, &export.request.id).await.unwrap();
-    let end = file::write_slice(&world.app, &taken, &mut holder, &SMALL_PACE).await.unwrap();
+    let (claimed, mut holder) = claim(&world.app).await.unwrap().unwrap();
+    cancel(&world.app, &principal, &export.request.id).await.unwrap();
+    let end = file::write_slice(&world.app, &claimed, &mut holder, &SMALL_PACE).await.unwrap();
     assert_eq!(end, worker::SliceOutcome::LeaseLost);
     assert!(!file::path(&world.app, &export).exists());
 
-    let error = cancel(&world.app, &caller, "EX0").await.unwrap_err();
+    let error = cancel(&world.app, &principal, "EX0").await.unwrap_err();
     assert_eq!(error.code, NOT_FOUND);
     for _ in 0..50 {
         order_export(&world, ExportFormat::Csv).await;
     }
     let error = order(
         &world.app,
-        &caller,
+        &principal,
         ExportRequest::new(ExportFormat::Csv, CdrFilter::default()),
         None,
     )
@@ -323,23 +332,26 @@ async fn a_cancelled_export_stops() {
 #[tokio::test]
 async fn a_range_is_pushed_exactly_once_and_waits_for_its_receiver() {
     let world = world().await;
-    let caller = world.caller::<ResendDeliveries>();
-    let wanted = ExportRequest::new(ExportFormat::Push, CdrFilter::default());
-    let order = order(&world.app, &caller, wanted, None);
+    let principal = world.principal::<ResendDeliveries>();
+    let request = ExportRequest::new(ExportFormat::Push, CdrFilter::default());
+    let order = order(&world.app, &principal, request, None);
     let export = order.await.unwrap().outcome;
-    let one_each = ExportPace { page_records: 1, ..SMALL_PACE };
+    let one_record_per_page = ExportPace { page_records: 1, ..SMALL_PACE };
     for _ in 0..20 {
-        assert!(write_one(&world.app, &one_each).await.unwrap());
+        assert!(write_one(&world.app, &one_record_per_page).await.unwrap());
     }
     // Simulates a crash: the lease is not released.
     claim(&world.app).await.unwrap().unwrap();
-    assert!(write_one(&world.app, &one_each).await.unwrap());
-    assert!(write_one(&world.app, &one_each).await.unwrap());
+    assert!(write_one(&world.app, &one_record_per_page).await.unwrap());
+    assert!(write_one(&world.app, &one_record_per_page).await.unwrap());
     assert_eq!(all_deliveries(&world).await.len(), 21, "so many may wait to be delivered");
-    assert!(!write_one(&world.app, &one_each).await.unwrap(), "it waits for its receiver");
+    assert!(
+        !write_one(&world.app, &one_record_per_page).await.unwrap(),
+        "it waits for its receiver"
+    );
     world.execute("UPDATE delivery SET state = 1, delivered_at = 0").await;
     world.clock.advance_ms(5_000);
-    write_due(&world.app, &one_each).await.unwrap();
+    write_due(&world.app, &one_record_per_page).await.unwrap();
     assert_eq!(reload(&world, &export).await.state, ExportState::Ready);
     let mut callbacks = all_deliveries(&world).await;
     assert_eq!(callbacks.len(), CALLS);
@@ -355,12 +367,13 @@ async fn a_range_is_pushed_exactly_once_and_waits_for_its_receiver() {
 }
 
 #[tokio::test]
-async fn records_are_pushed_one_by_one_and_together() {
+async fn records_are_pushed_singly_and_in_batches() {
     let world = world().await;
-    let caller = world.caller::<ResendDeliveries>();
+    let principal = world.principal::<ResendDeliveries>();
     let ids = |ids: &[&str]| ids.iter().map(|id| (*id).to_owned()).collect::<Vec<_>>();
-    let named = ids(&["CV1101", "CA1102-0", "CA1101-1"]);
-    let callbacks = cdrs::push::push_many(&world.app, &caller, &named, None).await.unwrap().outcome;
+    let record_ids = ids(&["CV1101", "CA1102-0", "CA1101-1"]);
+    let callbacks =
+        cdrs::push::push_many(&world.app, &principal, &record_ids, None).await.unwrap().outcome;
     assert_eq!(callbacks.len(), 1);
     let sent = all_deliveries(&world).await;
     assert_eq!(conversations(&sent), ["CV1101", "CV1102"], "each once");
@@ -371,38 +384,39 @@ async fn records_are_pushed_one_by_one_and_together() {
         (many, BAD_PARAMETER),
         (Vec::new(), yunling_domain::error_code::MISSING_PARAMETER),
     ] {
-        let error = cdrs::push::push_many(&world.app, &caller, &invalid, None).await.unwrap_err();
+        let error =
+            cdrs::push::push_many(&world.app, &principal, &invalid, None).await.unwrap_err();
         assert_eq!(error.code, code);
     }
     assert_eq!(all_deliveries(&world).await.len(), 1, "nothing of what was refused");
 
     // A record that was never sent gets a new callback; otherwise the original is resent.
-    let alone = cdrs::push::push_one(&world.app, &caller, "CA1104-0").await.unwrap();
+    let first_push = cdrs::push::push_one(&world.app, &principal, "CA1104-0").await.unwrap();
     world.execute("UPDATE delivery SET state = 1, delivered_at = 0").await;
     world.execute("UPDATE delivery SET id = 'msg_CA1106-0' WHERE body LIKE '%\"CV1104\"%'").await;
-    assert!(alone[0].starts_with("msg_EX"), "{alone:?}");
-    let again = cdrs::push::push_one(&world.app, &caller, "CV1106").await.unwrap();
-    assert_eq!(again, ["msg_CA1106-0"]);
+    assert!(first_push[0].starts_with("msg_EX"), "{first_push:?}");
+    let second_push = cdrs::push::push_one(&world.app, &principal, "CV1106").await.unwrap();
+    assert_eq!(second_push, ["msg_CA1106-0"]);
     let waiting: Vec<_> = all_deliveries(&world)
         .await
         .into_iter()
         .filter(|delivery| delivery.state == deliveries::DeliveryState::Pending)
         .map(|delivery| delivery.event.id)
         .collect();
-    assert_eq!(waiting, again, "no second one was made");
+    assert_eq!(waiting, second_push, "no second one was made");
 
     // Without a URL, nothing can be pushed.
     world.apply(TENANT).await.unwrap();
     let error =
-        cdrs::push::push_many(&world.app, &caller, &ids(&["CV1101"]), None).await.unwrap_err();
+        cdrs::push::push_many(&world.app, &principal, &ids(&["CV1101"]), None).await.unwrap_err();
     assert_eq!(error.code, NO_CDR_URL);
 }
 
 #[tokio::test]
 async fn schedules_cover_every_call_once() {
     let world = world().await;
-    let caller = world.caller::<ReadCalls>();
-    let wanted = |cron: &str, zone: Option<&str>| ExportScheduleRequest {
+    let principal = world.principal::<ReadCalls>();
+    let request = |cron: &str, zone: Option<&str>| ExportScheduleRequest {
         cron: cron.to_owned(),
         zone: zone.map(str::to_owned),
         export: ExportRequest::new(
@@ -415,11 +429,12 @@ async fn schedules_cover_every_call_once() {
         ("0 0 30 2 *", None, "cron"),
         ("0 2 * * *", Some("Mars/Olympus"), "zone"),
     ] {
-        let error = add_schedule(&world.app, &caller, wanted(cron, zone), None).await.unwrap_err();
+        let error =
+            add_schedule(&world.app, &principal, request(cron, zone), None).await.unwrap_err();
         assert_eq!(error.field.as_deref(), Some(field), "{cron}");
     }
     // It is 14:00 in Shanghai.
-    let schedule = add_schedule(&world.app, &caller, wanted("0 15 * * *", None), None).await;
+    let schedule = add_schedule(&world.app, &principal, request("0 15 * * *", None), None).await;
     let schedule = schedule.unwrap().outcome;
     let created_at = schedule.created_at;
     assert_eq!(schedule.next_at, created_at.plus_ms(3_600_000));
@@ -429,12 +444,12 @@ async fn schedules_cover_every_call_once() {
     assert_eq!(fire_due(&world.app).await.unwrap(), 1);
     assert_eq!(fire_due(&world.app).await.unwrap(), 0);
     let page = PageRequest { after: None, limit: 10 };
-    let export = list(&world.app, &caller, &page).await.unwrap().rows.remove(0);
+    let export = list(&world.app, &principal, &page).await.unwrap().rows.remove(0);
     let end = created_at.plus_ms(2 * DAY_MS + 3_600_000);
     assert_eq!(export.request.filter.started, TimeRange { from: Some(created_at), to: Some(end) });
     assert_eq!(export.request.schedule.as_deref(), Some(&*schedule.id));
-    let moved = list_schedules(&world.app, &caller).await.unwrap();
-    assert_eq!((moved[0].covered_to, moved[0].next_at), (end, end.plus_ms(DAY_MS)));
+    let schedules = list_schedules(&world.app, &principal).await.unwrap();
+    assert_eq!((schedules[0].covered_to, schedules[0].next_at), (end, end.plus_ms(DAY_MS)));
 
     // A call from the period is still active, so it has no record yet. Its first trunk did not
     // respond, and it was redialled on the next one two seconds after the period ended.
@@ -455,8 +470,8 @@ async fn schedules_cover_every_call_once() {
     write_due(&world.app, &ExportPace::default()).await.unwrap();
     assert_eq!(reload(&world, &export).await.state, ExportState::Ready);
 
-    delete_schedule(&world.app, &caller, &schedule.id).await.unwrap();
-    let error = delete_schedule(&world.app, &caller, &schedule.id).await.unwrap_err();
+    delete_schedule(&world.app, &principal, &schedule.id).await.unwrap();
+    let error = delete_schedule(&world.app, &principal, &schedule.id).await.unwrap_err();
     assert_eq!(error.code, NOT_FOUND);
 }
 
@@ -465,9 +480,9 @@ async fn records_expire_after_the_accounts_retention() {
     let world = world().await;
     let count = async || {
         let page = PageRequest { after: None, limit: 500 };
-        let caller = world.caller::<ReadCalls>();
-        let any = CdrFilter::default();
-        cdrs::search(&world.app, &caller, &any, &page, None).await.unwrap().records.len()
+        let principal = world.principal::<ReadCalls>();
+        let no_filter = CdrFilter::default();
+        cdrs::search(&world.app, &principal, &no_filter, &page, None).await.unwrap().records.len()
     };
     assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0, "no time is set: for ever");
     let with_retention =

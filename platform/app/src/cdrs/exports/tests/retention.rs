@@ -1,4 +1,4 @@
-//! Retention of export files and orders.
+//! Retention of export files and of their database rows.
 
 use super::*;
 use crate::system;
@@ -6,9 +6,9 @@ use crate::system;
 #[tokio::test]
 async fn export_does_not_outlive_the_accounts_cdr_retention() {
     let world = world().await;
-    let caller = world.caller::<ReadCalls>();
+    let principal = world.principal::<ReadCalls>();
     let two_days = TENANT.replace("    name: Demo\n", "    name: Demo\n    cdr_keep_days: 2\n");
-    for (document, file_days, order_days) in [(two_days.as_str(), 2, 2), (TENANT, 7, 90)] {
+    for (document, file_days, row_days) in [(two_days.as_str(), 2, 2), (TENANT, 7, 90)] {
         world.apply(document).await.unwrap();
         let export = order_export(&world, ExportFormat::Csv).await;
         write_due(&world.app, &ExportPace::default()).await.unwrap();
@@ -20,11 +20,11 @@ async fn export_does_not_outlive_the_accounts_cdr_retention() {
         assert_eq!(expire(&world.app).await.unwrap(), 1, "{file_days}");
         assert!(!path.exists());
         assert_eq!(reload(&world, &export).await.state, ExportState::Expired);
-        // The order expires too, because its filter holds phone numbers.
-        world.clock.advance_ms((order_days - file_days) * DAY_MS + 1);
+        // The export's row expires too, because its filter holds phone numbers.
+        world.clock.advance_ms((row_days - file_days) * DAY_MS + 1);
         assert_eq!(expire(&world.app).await.unwrap(), 0);
-        let error = get(&world.app, &caller, &export.request.id).await.unwrap_err();
-        assert_eq!(error.code, NOT_FOUND, "{order_days}");
+        let error = get(&world.app, &principal, &export.request.id).await.unwrap_err();
+        assert_eq!(error.code, NOT_FOUND, "{row_days}");
     }
 }
 
@@ -51,7 +51,7 @@ async fn deleted_account_has_its_schedules_cancelled() {
         zone: None,
         export: ExportRequest::new(ExportFormat::Csv, CdrFilter::default()),
     };
-    add_schedule(&world.app, &world.caller::<ReadCalls>(), daily, None).await.unwrap();
+    add_schedule(&world.app, &world.principal::<ReadCalls>(), daily, None).await.unwrap();
     assert_eq!(system::cancel_orphans(&world.app).await.unwrap(), 0, "its account is there");
     world.prune("set: tenant.yaml\naccounts: []\n").await.unwrap();
     assert_eq!(system::cancel_orphans(&world.app).await.unwrap(), 1);

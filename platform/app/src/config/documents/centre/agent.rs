@@ -5,7 +5,7 @@ use crate::config::documents::document::Reference;
 use crate::config::documents::schema::document;
 use crate::config::documents::secret_source::{SecretField, SecretSource};
 use crate::config::documents::{
-    AgentNumber, Document, Email, LineNumber, Name, ResourceKind, Sid, Within,
+    AgentNumber, Document, Email, Name, PhoneNumber, ResourceKind, Sid, Within,
 };
 use crate::config::yaml::{FieldPath, Parsed, Text};
 
@@ -42,13 +42,13 @@ document! {
         #[serde(skip_serializing)]
         pub sip_password_env: Option<String>,
         /// The agent's PSTN phone, mobile or landline. Calls to it are ordinary chargeable calls.
-        pub pstn_number: Option<Parsed<LineNumber>>,
+        pub pstn_number: Option<Parsed<PhoneNumber>>,
         /// Whether calls go to the agent's PSTN phone while the agent is signed off. Default: false.
         pub reached_off_duty: Option<bool>,
         /// Whether the phone answers automatically after a tone. Default: false.
         pub auto_answer: Option<bool>,
         /// The caller ID for the agent's outbound calls. Default: the application's first.
-        pub caller_id: Option<Parsed<LineNumber>>,
+        pub caller_id: Option<Parsed<PhoneNumber>>,
         /// A pool to choose the caller ID from. Takes precedence over `caller_id`.
         pub caller_id_pool: Option<Parsed<Name>>,
         /// The agent's queues, each with a tier. A higher tier is offered calls only when no agent in a

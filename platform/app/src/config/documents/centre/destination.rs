@@ -1,6 +1,6 @@
 use crate::config::documents::document::Reference;
 use crate::config::documents::schema::document;
-use crate::config::documents::{AgentNumber, LineNumber, Name, ResourceKind};
+use crate::config::documents::{AgentNumber, Name, PhoneNumber, ResourceKind};
 use crate::config::yaml::{FieldPath, Parsed};
 
 document! {
@@ -14,7 +14,7 @@ document! {
         /// Route to an agent's current phone.
         pub agent: Option<Parsed<AgentNumber>>,
         /// Route to an external number.
-        pub number: Option<Parsed<LineNumber>>,
+        pub number: Option<Parsed<PhoneNumber>>,
     }
 }
 

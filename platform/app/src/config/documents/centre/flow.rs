@@ -372,11 +372,12 @@ impl StepDoc {
             .transfer
             .iter()
             .filter_map(|step| Some((at("transfer", "to"), step.to.reference()?)));
-        let voices = self.prompts().into_iter().flat_map(|(at, say)| {
-            say::voices(say)
-                .map(move |voice| (at.clone(), (ResourceKind::Media, format!("{library}/{voice}"))))
+        let audio_files = self.prompts().into_iter().flat_map(|(at, say)| {
+            say::audio_files(say).map(move |audio_file| {
+                (at.clone(), (ResourceKind::Media, format!("{library}/{audio_file}")))
+            })
         });
-        voices.chain(hours).chain(queue).chain(transfer).collect()
+        audio_files.chain(hours).chain(queue).chain(transfer).collect()
     }
 }
 
@@ -420,9 +421,9 @@ impl FlowDoc {
         steps.chain(application).collect()
     }
 
-    fn voices(&self) -> impl Iterator<Item = &str> {
+    fn audio_files(&self) -> impl Iterator<Item = &str> {
         let prompts = self.steps.values().flat_map(StepDoc::prompts);
-        prompts.flat_map(|(_, say)| say::voices(say))
+        prompts.flat_map(|(_, say)| say::audio_files(say))
     }
 }
 
@@ -445,7 +446,7 @@ impl Document for FlowDoc {
         }
         let edges = self.steps.iter().map(|(name, step)| (name.as_str(), step.edges())).collect();
         problems.extend(flow_paths::problems(self.start.as_str(), &edges));
-        if self.application.is_none() && self.voices().next().is_some() {
+        if self.application.is_none() && self.audio_files().next().is_some() {
             let at = FieldPath::root().key("application");
             problems.push((at, "is required because a step plays an audio file".to_owned()));
         }

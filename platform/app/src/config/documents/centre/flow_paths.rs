@@ -44,8 +44,8 @@ pub(crate) fn problems(start: &str, edges: &Edges<'_>) -> Vec<(FieldPath, String
         problems.push((steps.key(*step), "this step is unreachable".to_owned()));
     }
     if let Some(cycle) = find_cycle(edges) {
-        let shown = cycle.join(" → ");
-        let problem = format!("endless loop if the caller presses no key: {shown}");
+        let cycle_text = cycle.join(" → ");
+        let problem = format!("endless loop if the caller presses no key: {cycle_text}");
         problems.push((steps.key(cycle[0]), problem));
     }
     problems

@@ -1,13 +1,13 @@
 use crate::config::documents::document::Reference;
 use crate::config::documents::schema::document;
-use crate::config::documents::{DestinationDoc, Document, LineNumber, Name, ResourceKind, Sid};
+use crate::config::documents::{DestinationDoc, Document, Name, PhoneNumber, ResourceKind, Sid};
 use crate::config::yaml::{FieldPath, Parsed, Text};
 
 document! {
     /// An inbound number (DID) of an account.
     pub struct InboundNumberDoc {
         /// The phone number. Inbound calls match it in any format.
-        pub number: Parsed<LineNumber>,
+        pub number: Parsed<PhoneNumber>,
         /// The trunks that deliver its calls. Default: any.
         pub trunks: Option<Vec<Parsed<Name>>>,
         /// A display name, such as `Hotline`.

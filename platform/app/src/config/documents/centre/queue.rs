@@ -158,8 +158,8 @@ impl QueueDoc {
         top_level.chain(announcements).chain(call_back).collect()
     }
 
-    fn voices(&self) -> impl Iterator<Item = &str> {
-        let names = self.prompts().into_iter().flat_map(|(_, say)| say::voices(say));
+    fn audio_files(&self) -> impl Iterator<Item = &str> {
+        let names = self.prompts().into_iter().flat_map(|(_, say)| say::audio_files(say));
         names.chain(self.music.iter().map(|music| music.as_str()))
     }
 
@@ -197,7 +197,7 @@ impl Document for QueueDoc {
             (self.when_full.is_some(), self.max_waiting.is_some(), "max_waiting"),
             (self.when_late.is_some(), self.max_wait_s.is_some(), "max_wait_s"),
             (self.any_skill_after_s.is_some(), self.skills.is_some(), "skills"),
-            (self.voices().next().is_some(), self.application.is_some(), "application"),
+            (self.audio_files().next().is_some(), self.application.is_some(), "application"),
         ] {
             if needed && !is_set {
                 problems.push(field_problem(field, "is required by another field"));
@@ -209,8 +209,8 @@ impl Document for QueueDoc {
     fn references(&self) -> Vec<Reference> {
         let application = self.application.as_ref().map(|sid| sid.to_string()).unwrap_or_default();
         let mut references: Vec<Reference> = self
-            .voices()
-            .map(|voice| (ResourceKind::Media, format!("{application}/{voice}")))
+            .audio_files()
+            .map(|audio_file| (ResourceKind::Media, format!("{application}/{audio_file}")))
             .collect();
         references.extend(
             self.application.iter().map(|sid| (ResourceKind::Application, sid.to_string())),

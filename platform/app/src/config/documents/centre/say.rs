@@ -57,7 +57,7 @@ pub(crate) fn first_problem(contents: Vec<ContentTemplate>) -> Option<(usize, St
 }
 
 /// Returns the audio files that are named literally, without variables.
-pub(crate) fn voices(say: &[SayDoc]) -> impl Iterator<Item = &str> {
+pub(crate) fn audio_files(say: &[SayDoc]) -> impl Iterator<Item = &str> {
     let voices = say.iter().filter(|item| item.r#type == "voice" && !item.content.contains('{'));
     let fallbacks = say.iter().filter_map(|item| item.fallback.as_ref());
     voices.map(|item| item.content.trim()).chain(fallbacks.map(|name| name.as_str()))

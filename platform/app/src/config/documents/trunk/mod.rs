@@ -219,10 +219,10 @@ impl std::str::FromStr for AreaCode {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let digits = text.bytes().all(|byte| byte.is_ascii_digit());
+        let is_all_digits = text.bytes().all(|byte| byte.is_ascii_digit());
         let is_valid = match text.as_bytes() {
-            [b'0', b'1' | b'2', _] => digits,
-            [b'0', b'3'..=b'9', _, _] => digits,
+            [b'0', b'1' | b'2', _] => is_all_digits,
+            [b'0', b'3'..=b'9', _, _] => is_all_digits,
             _ => false,
         };
         if is_valid {

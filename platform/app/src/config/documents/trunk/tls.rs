@@ -122,14 +122,14 @@ mod tests {
 
     #[test]
     fn ca_certificates_are_validated() {
-        let one = format!("{BEGIN}\nMAA=\n{END}\n");
-        assert!(one.parse::<CaCertificates>().is_ok());
-        assert!(format!("# ours\n{one}{one}").parse::<CaCertificates>().is_ok());
+        let certificate = format!("{BEGIN}\nMAA=\n{END}\n");
+        assert!(certificate.parse::<CaCertificates>().is_ok());
+        assert!(format!("# ours\n{certificate}{certificate}").parse::<CaCertificates>().is_ok());
         let cases = [
             ("", "found no"),
             ("-----BEGIN PRIVATE KEY-----", "found no"),
             (BEGIN, "certificate 1 has no"),
-            (&format!("{one}{BEGIN}\nnot base64\n{END}"), "certificate 2 is not"),
+            (&format!("{certificate}{BEGIN}\nnot base64\n{END}"), "certificate 2 is not"),
             (&format!("{BEGIN}\nAAAA\n{END}"), "certificate 1 is not"),
         ];
         for (text, expected) in cases {

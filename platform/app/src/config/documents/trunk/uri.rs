@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn from_domains() {
+    fn parses_from_domains() {
         for (text, parsed) in [
             ("sip.example.com", "sip.example.com"),
             ("203.0.113.7", "203.0.113.7"),

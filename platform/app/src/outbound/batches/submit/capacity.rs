@@ -49,8 +49,8 @@ impl BatchCapacity {
             ));
         }
         *account_count += 1;
-        let (capacity, account) = (Arc::clone(&self.0), account.clone());
-        Ok(BatchPermit(Arc::new(PermitGuard { counts: capacity, account })))
+        let (counts, account) = (Arc::clone(&self.0), account.clone());
+        Ok(BatchPermit(Arc::new(PermitGuard { counts, account })))
     }
 }
 

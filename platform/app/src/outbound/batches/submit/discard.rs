@@ -2,7 +2,7 @@
 
 use yunling_domain::{AccountId, RequestId};
 use yunling_store::batches::cross_tenant::{loading_on_lost_nodes, loading_on_node};
-use yunling_store::{BULK_ROWS, Lane, StoreError, batches};
+use yunling_store::{BULK_ROWS, StoreError, WritePriority, batches};
 
 use crate::App;
 
@@ -40,7 +40,7 @@ pub async fn discard_orphaned(app: &App) -> Result<usize, StoreError> {
 }
 
 /// Discards one batch. If that fails, the next start discards it.
-pub(super) async fn batch(app: &App, account: &AccountId, id: &RequestId) {
+pub(super) async fn discard_batch(app: &App, account: &AccountId, id: &RequestId) {
     if let Err(error) = drop_all(app, account, id).await {
         tracing::warn!(%error, request = %id, "failed to drop a rejected batch; the next start will drop it");
     }
@@ -53,7 +53,7 @@ async fn drop_all(app: &App, account: &AccountId, id: &RequestId) -> Result<(), 
         let dropped = app
             .store()
             .writer()
-            .write_with_backpressure(Lane::Bulk, move |tx| {
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
                 Box::pin(async move {
                     let dropped = batches::drop_numbers(tx, &tenant, &request, max_rows).await?;
                     if dropped == 0 {

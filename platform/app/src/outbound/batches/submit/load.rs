@@ -8,7 +8,7 @@ use yunling_store::batches::{self, BatchNumber, NewBatch};
 use yunling_store::requests::NewRequest;
 use yunling_store::requests::idempotency::{KeyState, StoredResponse, store_response};
 use yunling_store::requests::trace_contexts::cross_tenant::insert;
-use yunling_store::{Lane, RequestKind, StoreError, requests};
+use yunling_store::{RequestKind, StoreError, WritePriority, requests};
 
 use super::numbers::Numbers;
 use super::{AcceptedBatch, BatchPermit, ROUTE, discard};
@@ -31,7 +31,7 @@ struct FinalCommit {
 
 /// The context of a batch request, apart from its fields.
 pub(super) struct SubmitContext {
-    pub(super) envelope: RequestMetadata,
+    pub(super) metadata: RequestMetadata,
     /// Held until the batch is stored.
     pub(super) permit: BatchPermit,
 }
@@ -42,8 +42,8 @@ pub(super) async fn store_batch(
     app: &App,
     account: &Account,
     application: &Application,
-    checked: ValidatedNotice<Numbers>,
-    SubmitContext { envelope, permit }: SubmitContext,
+    validated: ValidatedNotice<Numbers>,
+    SubmitContext { metadata, permit }: SubmitContext,
 ) -> Result<AcceptedBatch, AppError> {
     let now = app.clock().now();
     let id = RequestId::new(app.ids().mint(IdKind::Request));
@@ -53,15 +53,15 @@ pub(super) async fn store_batch(
         account: account.id.clone(),
         application: application.id.clone(),
         kind: RequestKind::Batch,
-        spec: serde_json::to_value(&checked.spec)
+        spec: serde_json::to_value(&validated.spec)
             .expect("a spec is texts and numbers, which become JSON"),
         // Every call reads its request, so the request must not carry all the numbers.
         to_raw: String::new(),
-        userdata: checked.userdata,
+        userdata: validated.userdata,
         // A request keeps the URLs that it was accepted with.
-        urls: urls_to_store(checked.cdr_url, checked.status_url, application),
-        from_number: checked.from.as_ref().map(|from| from.national().to_owned()),
-        api_version: envelope.api_version,
+        urls: urls_to_store(validated.cdr_url, validated.status_url, application),
+        from_number: validated.from.as_ref().map(|from| from.national().to_owned()),
+        api_version: metadata.api_version,
         created_at: now,
     };
     let batch = NewBatch {
@@ -70,20 +70,20 @@ pub(super) async fn store_batch(
         application: application.id.clone(),
         node: app.settings().node.0,
         // If none is given, it is chosen at dial time, because the account's caller IDs may change.
-        from_number: checked.from.as_ref().map(Number::stored),
-        from_pool: checked.from_pool,
-        total: checked.to.total(),
-        duplicates: checked.to.duplicates,
+        from_number: validated.from.as_ref().map(Number::stored),
+        from_pool: validated.from_pool,
+        total: validated.to.total(),
+        duplicates: validated.to.duplicates,
         created_at: now,
     };
     let final_commit = FinalCommit {
         account: account.id.clone(),
         id,
-        response: envelope.idempotency.map(|key| key.with_response(&account.id, ROUTE, &accepted)),
-        traceparent: envelope.traceparent,
+        response: metadata.idempotency.map(|key| key.with_response(&account.id, ROUTE, &accepted)),
+        traceparent: metadata.traceparent,
         now,
     };
-    let (app, numbers) = (app.clone(), checked.to.entries);
+    let (app, numbers) = (app.clone(), validated.to.entries);
     // Dropped with the request if its connection breaks.
     let client_guard = Arc::new(());
     let client = Arc::downgrade(&client_guard);
@@ -95,17 +95,17 @@ pub(super) async fn store_batch(
         match loaded {
             Ok(None) => {
                 tracing::info!(request = %id, "dropped a batch because the client disconnected");
-                discard::batch(&app, &account, &id).await;
+                discard::discard_batch(&app, &account, &id).await;
                 Err(AppError::new(INTERNAL))
             }
             Ok(Some(KeyState::New)) => Ok(accepted),
-            Ok(Some(known)) => {
-                discard::batch(&app, &account, &id).await;
-                let earlier: AcceptedBatch = idempotency::competing_response(known)?;
+            Ok(Some(key_state)) => {
+                discard::discard_batch(&app, &account, &id).await;
+                let earlier: AcceptedBatch = idempotency::competing_response(key_state)?;
                 Ok(AcceptedBatch { replayed: true, ..earlier })
             }
             Err(error) => {
-                discard::batch(&app, &account, &id).await;
+                discard::discard_batch(&app, &account, &id).await;
                 Err(error.into())
             }
         }
@@ -130,7 +130,7 @@ async fn load(
 ) -> Result<Option<KeyState>, StoreError> {
     let writer = app.store().writer();
     writer
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 requests::insert(tx, &request).await?;
                 batches::begin(tx, &batch).await
@@ -146,15 +146,15 @@ async fn load(
         .await
         .map_err(|stopped| stopped.error)?;
     writer
-        .write_with_backpressure(Lane::Live, move |tx| {
+        .write_with_backpressure(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 if client.strong_count() == 0 {
                     return Ok(None);
                 }
-                let known =
+                let key_state =
                     store_response(tx, final_commit.response.as_ref(), final_commit.now).await?;
-                if known != KeyState::New {
-                    return Ok(Some(known));
+                if key_state != KeyState::New {
+                    return Ok(Some(key_state));
                 }
                 batches::make_ready(tx, &final_commit.account, &final_commit.id).await?;
                 if let Some(traceparent) = &final_commit.traceparent {

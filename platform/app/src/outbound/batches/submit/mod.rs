@@ -1,6 +1,6 @@
-//! BatchVoiceNotices: accepts a notice to many numbers (RESOLUTIONS, batch `to`). The numbers are
-//! written in chunks, so that live calls are not held up. The batch becomes visible, and the
-//! response is sent, only after the last chunk.
+//! BatchVoiceNotices: accepts a notice to many numbers (docs/spec/RESOLUTIONS.md, batch `to`). The
+//! numbers are written in chunks, so that live calls are not held up. The batch becomes visible,
+//! and the response is sent, only after the last chunk.
 
 mod capacity;
 mod discard;
@@ -17,7 +17,7 @@ use yunling_domain::error_code::{
     ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, EMERGENCY_NUMBER, INTERNAL, NO_CALLER_ID, QUEUE_FULL,
     ROUTE_WITHOUT_TRUNK, UNKNOWN_APPLICATION,
 };
-use yunling_domain::policy::CalleeFacts;
+use yunling_domain::policy::CalleeDetails;
 use yunling_domain::{Number, RequestId};
 use yunling_store::batches;
 
@@ -26,7 +26,7 @@ use crate::compliance::caller_id_pools;
 use crate::config::directory::{Account, Application};
 use crate::outbound::notices;
 use crate::outbound::notices::submit::validate::ValidatedNotice;
-use crate::outbound::notices::submit::{GateApproval, NoticeRequest, RequestMetadata, validate};
+use crate::outbound::notices::submit::{NoticeRequest, PolicyApproval, RequestMetadata, validate};
 use crate::requests::fields::{FieldText, bad_field, parse_dialable_number};
 use crate::requests::idempotency;
 use crate::{App, AppError, background};
@@ -47,19 +47,20 @@ pub struct AcceptedBatch {
     pub replayed: bool,
 }
 
-/// Accepts a batch. An invalid entry, or a number that the gate rejects, later gets its own result.
+/// Accepts a batch. An invalid entry, or a number that the outbound policy rejects, later gets its
+/// own result.
 ///
 /// # Errors
 /// [`AppError`] as for a notice. For `to`: `-4` if there is no valid number or there are too many,
-/// and `-5` or `-6` if the gate rejects them all.
+/// and `-5` or `-6` if the policy rejects them all.
 pub async fn submit(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     request: NoticeRequest,
-    envelope: RequestMetadata,
+    metadata: RequestMetadata,
     permit: &BatchPermit,
 ) -> Result<AcceptedBatch, AppError> {
-    let outcome = validate_and_store(app, caller, request, envelope, permit).await;
+    let outcome = validate_and_store(app, principal, request, metadata, permit).await;
     match &outcome {
         Ok(accepted) if accepted.replayed => {}
         Ok(_) => metrics::counter!("yunling_requests_accepted_total", "kind" => KIND).increment(1),
@@ -70,14 +71,15 @@ pub async fn submit(
 
 async fn validate_and_store(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     request: NoticeRequest,
-    envelope: RequestMetadata,
+    metadata: RequestMetadata,
     permit: &BatchPermit,
 ) -> Result<AcceptedBatch, AppError> {
-    if let Some(key) = &envelope.idempotency {
+    if let Some(key) = &metadata.idempotency {
         let earlier =
-            idempotency::find_response::<AcceptedBatch>(app, caller.account(), ROUTE, key).await?;
+            idempotency::find_response::<AcceptedBatch>(app, principal.account(), ROUTE, key)
+                .await?;
         if let Some(earlier) = earlier {
             return Ok(AcceptedBatch { replayed: true, ..earlier });
         }
@@ -85,7 +87,7 @@ async fn validate_and_store(
     app.ensure_accepting_requests()?;
     let directory = app.directory();
     let account =
-        directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+        directory.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let application = notices::submit::find_application(account, &request.appid)?;
     if request.to == FieldText::NotText {
         let expected =
@@ -97,19 +99,19 @@ async fn validate_and_store(
         Some(pool) => Some(caller_id_pools::check(account, application, "fromPool", &pool)?),
         None => request.from.text().and_then(|from| parse_dialable_number("from", from).ok()),
     };
-    let checked = validate_batch(app, account, application, request, from, permit).await?;
-    let total = checked.to.total();
+    let validated = validate_batch(app, account, application, request, from, permit).await?;
+    let total = validated.to.total();
     check_pending_limit(app, account, total).await?;
-    let context = load::SubmitContext { envelope, permit: permit.clone() };
-    let accepted = load::store_batch(app, account, application, checked, context).await?;
+    let context = load::SubmitContext { metadata, permit: permit.clone() };
+    let accepted = load::store_batch(app, account, application, validated, context).await?;
     if !accepted.replayed {
         tracing::info!(request = %accepted.request_id, total, "batch accepted");
     }
     Ok(accepted)
 }
 
-/// Validates the fields, and checks numbers against the gate until one passes. Runs on a background
-/// thread, because 100,000 numbers take a while.
+/// Validates the fields, and checks numbers against the outbound policy until one passes. Runs on a
+/// background thread, because 100,000 numbers take a while.
 async fn validate_batch(
     app: &App,
     account: &Arc<Account>,
@@ -124,23 +126,23 @@ async fn validate_batch(
         let _permit = permit;
         let limit = app.settings().calls.batch_max_numbers;
         let now = app.clock().now();
-        let mut gate_result: Option<Result<GateApproval, AppError>> = None;
+        let mut policy_result: Option<Result<PolicyApproval, AppError>> = None;
         let check_number = |to: &Number| {
-            if gate_result.as_ref().is_none_or(depends_on_number) {
+            if policy_result.as_ref().is_none_or(depends_on_number) {
                 // Per-callee rules are checked when each number is due.
-                let to = (to, CalleeFacts::default());
+                let to = (to, CalleeDetails::default());
                 let result =
-                    notices::submit::check_gate(&app, &application, to, from.as_ref(), now);
+                    notices::submit::check_policy(&app, &application, to, from.as_ref(), now);
                 // The first rejection is reported if no later number passes.
-                if gate_result.is_none() || result.is_ok() {
-                    gate_result = Some(result);
+                if policy_result.is_none() || result.is_ok() {
+                    policy_result = Some(result);
                 }
             }
         };
         let parse_numbers = |to: &str| numbers::parse(to, limit, check_number);
-        let checked = validate::check(&app, &request, &account, &application, parse_numbers)?;
-        gate_result.unwrap_or_else(|| Err(AppError::new(NO_CALLER_ID)))?;
-        Ok(checked)
+        let validated = validate::check(&app, &request, &account, &application, parse_numbers)?;
+        policy_result.unwrap_or_else(|| Err(AppError::new(NO_CALLER_ID)))?;
+        Ok(validated)
     });
     task.await.unwrap_or_else(|error| {
         tracing::error!(%error, "failed to read a batch's numbers");
@@ -150,7 +152,7 @@ async fn validate_batch(
 
 /// Whether another number could get a different result. Missing tenant configuration affects all
 /// numbers.
-fn depends_on_number(result: &Result<GateApproval, AppError>) -> bool {
+fn depends_on_number(result: &Result<PolicyApproval, AppError>) -> bool {
     let per_number =
         [ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, EMERGENCY_NUMBER, ROUTE_WITHOUT_TRUNK];
     result.as_ref().is_err_and(|error| per_number.contains(&error.code))

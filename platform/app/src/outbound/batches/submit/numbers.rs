@@ -43,7 +43,7 @@ pub(super) fn parse(
     // Text read from a file may begin with a byte order mark.
     let entries = to.trim_start_matches('\u{feff}').split(SEPARATORS);
     for entry in entries.map(str::trim).filter(|entry| !entry.is_empty()) {
-        let (to_number, to_shown) = match parse_voice_number("to", entry) {
+        let (to_number, number_as_entered) = match parse_voice_number("to", entry) {
             Ok(number) => {
                 any_number = true;
                 let stored = number.stored();
@@ -69,7 +69,7 @@ pub(super) fn parse(
             let detail = format!("expected at most {limit} numbers");
             return Err(AppError::field(BAD_PARAMETER, "to", detail));
         }
-        numbers.entries.push(BatchNumber { n, to_number, to_shown });
+        numbers.entries.push(BatchNumber { n, to_number, to_as_entered: number_as_entered });
     }
     if any_number {
         return Ok(numbers);
@@ -91,14 +91,17 @@ mod tests {
     fn parse_all(to: &str) -> (Vec<(String, String)>, u32, usize) {
         let mut reported = 0;
         let numbers = parse(to, 5, |_| reported += 1).unwrap();
-        let entries =
-            numbers.entries.iter().map(|entry| (entry.to_number.clone(), entry.to_shown.clone()));
+        let entries = numbers
+            .entries
+            .iter()
+            .map(|entry| (entry.to_number.clone(), entry.to_as_entered.clone()));
         (entries.collect(), numbers.duplicates, reported)
     }
 
     #[test]
     fn numbers_are_split_trimmed_and_deduplicated() {
-        // RESOLUTIONS, batch `to`: (to, entries as stored and shown, duplicates)
+        // docs/spec/RESOLUTIONS.md, batch `to`: (to, entries in stored and display form,
+        // duplicates)
         type Case = (&'static str, &'static [(&'static str, &'static str)], u32);
         let cases: [Case; 6] = [
             (
@@ -127,7 +130,7 @@ mod tests {
                 &[("+8613800100001", "13800100001"), ("+8613800100002", "13800100002")],
                 4,
             ),
-            // An emergency number parses, so that the gate can reject it specifically.
+            // An emergency number parses, so that the outbound policy can reject it specifically.
             ("110,13800100001", &[("110", "110"), ("+8613800100001", "13800100001")], 0),
         ];
         for (to, expected, duplicates) in cases {

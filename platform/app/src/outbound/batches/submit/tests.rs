@@ -1,8 +1,8 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 use serde_json::{Value, json};
 use yunling_domain::{AccountId, IdKind};
-use yunling_store::Lane;
-use yunling_store::attempts::{AttemptLane, for_request};
+use yunling_store::WritePriority;
+use yunling_store::attempts::{DialPriority, for_request};
 use yunling_store::batches::{BatchNumber, BatchState, NewBatch};
 use yunling_store::requests::{self, NewRequest, RequestState};
 
@@ -20,11 +20,11 @@ fn batch(to: &str) -> Value {
 async fn send(world: &World, body: &Value, key: Option<&str>) -> Result<AcceptedBatch, AppError> {
     let text = body.to_string();
     let idempotency = key.map(|key| Idempotency::new(key, text.as_bytes())).transpose()?;
-    let envelope = RequestMetadata { idempotency, ..RequestMetadata::default() };
-    let caller = world.caller();
+    let metadata = RequestMetadata { idempotency, ..RequestMetadata::default() };
+    let principal = world.principal();
     let request = NoticeRequest::from_body(text.as_bytes())?;
-    let permit = world.app.batch_capacity().acquire(caller.account())?;
-    super::submit(&world.app, &caller, request, envelope, &permit).await
+    let permit = world.app.batch_capacity().acquire(principal.account())?;
+    super::submit(&world.app, &principal, request, metadata, &permit).await
 }
 
 async fn attempts_of(world: &World, id: &RequestId) -> Vec<yunling_store::attempts::Attempt> {
@@ -36,12 +36,12 @@ async fn a_batch_is_stored_before_the_response_and_then_fed() {
     let world = World::open().await;
     let to: Vec<String> = (0..1_200).map(|n| format!("138{n:08}")).collect();
     let accepted = send(&world, &batch(&(to.join(",") + ",x,x")), None).await.unwrap();
-    let caller = world.caller::<ReadCalls>();
-    let view = batches::get(&world.app, &caller, &accepted.request_id).await.unwrap();
+    let principal = world.principal::<ReadCalls>();
+    let view = batches::get(&world.app, &principal, &accepted.request_id).await.unwrap();
     let stored = &view.progress.batch;
     assert_eq!((stored.total, stored.duplicates, stored.unqueued), (1_201, 1, 1_201));
     assert_eq!((stored.state, view.progress.waiting()), (BatchState::Running, 1_201));
-    let request = notices::get(&world.app, &caller, &accepted.request_id).await.unwrap();
+    let request = notices::get(&world.app, &principal, &accepted.request_id).await.unwrap();
     assert_eq!(request.state, RequestState::Accepted);
     assert!(attempts_of(&world, &accepted.request_id).await.is_empty());
 
@@ -49,10 +49,11 @@ async fn a_batch_is_stored_before_the_response_and_then_fed() {
     assert_eq!(fed.queued, 256);
     assert_eq!(batches::feed(&world.app, None).await.unwrap().queued, 0, "the window is full");
     let attempts = attempts_of(&world, &accepted.request_id).await;
-    let shown: Vec<&str> = attempts.iter().map(|item| item.queued.to_shown.as_str()).collect();
-    assert_eq!(shown, to[..256].iter().map(String::as_str).collect::<Vec<_>>());
+    let number_as_entereds: Vec<&str> =
+        attempts.iter().map(|item| item.queued.to_as_entered.as_str()).collect();
+    assert_eq!(number_as_entereds, to[..256].iter().map(String::as_str).collect::<Vec<_>>());
     let first = &attempts[0].queued;
-    assert_eq!(first.lane, AttemptLane::Batch);
+    assert_eq!(first.priority, DialPriority::Batch);
     assert_eq!(first.from_number, None, "the account may have another one when it is dialled");
 }
 
@@ -65,20 +66,20 @@ async fn a_late_batch_resumes_in_the_morning() {
     // From 14:00 in Shanghai to 22:00; batches call from 08:00 to 21:00.
     world.clock.advance_ms(8 * 3_600_000);
     let accepted = send(&world, &batch("13800000001,13800000002"), None).await.unwrap();
-    let caller = world.caller::<ReadCalls>();
+    let principal = world.principal::<ReadCalls>();
     assert_eq!(batches::feed(&world.app, None).await.unwrap().queued, 0);
-    let view = batches::get(&world.app, &caller, &accepted.request_id).await.unwrap();
+    let view = batches::get(&world.app, &principal, &accepted.request_id).await.unwrap();
     let morning = world.app.clock().now().plus_ms(10 * 3_600_000);
     assert_eq!((view.closed_until, view.progress.waiting()), (Some(morning), 2));
 
     world.clock.advance_ms(10 * 3_600_000);
     assert_eq!(batches::feed(&world.app, None).await.unwrap().queued, 2);
-    let view = batches::get(&world.app, &caller, &accepted.request_id).await.unwrap();
+    let view = batches::get(&world.app, &principal, &accepted.request_id).await.unwrap();
     assert_eq!(view.closed_until, None);
 }
 
 #[tokio::test]
-async fn accepts_a_batch_only_if_one_number_passes_the_gate() {
+async fn accepts_a_batch_only_if_one_number_passes_the_policy_check() {
     let world = World::open().await;
     for (to, expected) in [
         ("110,+85221234567,13800100001", Ok(3)),
@@ -90,20 +91,20 @@ async fn accepts_a_batch_only_if_one_number_passes_the_gate() {
         match (outcome, expected) {
             (Ok(accepted), Ok(total)) => {
                 let view =
-                    batches::get(&world.app, &world.caller::<ReadCalls>(), &accepted.request_id)
+                    batches::get(&world.app, &world.principal::<ReadCalls>(), &accepted.request_id)
                         .await
                         .unwrap();
                 assert_eq!(view.progress.batch.total, total, "{to}");
             }
             (Err(error), Err(expected_error)) => {
-                assert_eq!((error.code.surface, error.code.name), expected_error, "{to}");
+                assert_eq!((error.code.status_code, error.code.name), expected_error, "{to}");
             }
             (outcome, _) => panic!("{to}: {outcome:?}"),
         }
     }
     world.trunk_down("carrier-a");
     world.trunk_down("carrier-b");
-    assert_eq!(send(&world, &batch("13800100001"), None).await.unwrap_err().code.surface, -6);
+    assert_eq!(send(&world, &batch("13800100001"), None).await.unwrap_err().code.status_code, -6);
 }
 
 #[tokio::test]
@@ -147,12 +148,12 @@ async fn the_same_key_gets_the_same_response_and_one_batch() {
 async fn discards_a_batch_if_the_client_disconnects() {
     let world = Arc::new(World::open().await);
     let writer = world.app.store().writer();
-    let (held, release) = tokio::sync::oneshot::channel::<()>();
-    let (entered, inside) = tokio::sync::oneshot::channel::<()>();
-    let holding = writer.write(Lane::Live, move |_| {
+    let (release_tx, release_rx) = tokio::sync::oneshot::channel::<()>();
+    let (entered_tx, entered_rx) = tokio::sync::oneshot::channel::<()>();
+    let blocking_write = writer.write(WritePriority::Live, move |_| {
         Box::pin(async move {
-            entered.send(()).unwrap();
-            release.await.ok();
+            entered_tx.send(()).unwrap();
+            release_rx.await.ok();
             Ok::<_, yunling_store::StoreError>(())
         })
     });
@@ -161,15 +162,15 @@ async fn discards_a_batch_if_the_client_disconnects() {
         async move { send(&world, &batch("13800100001"), Some("k")).await }
     });
     let disconnect = async {
-        inside.await.unwrap();
-        while world.app.store().writer().waiting(Lane::Live) == 0 {
+        entered_rx.await.unwrap();
+        while world.app.store().writer().waiting(WritePriority::Live) == 0 {
             tokio::task::yield_now().await;
         }
         sending.abort();
         assert!(sending.await.unwrap_err().is_cancelled());
-        drop(held);
+        drop(release_tx);
     };
-    let (written, ()) = tokio::join!(holding, disconnect);
+    let (written, ()) = tokio::join!(blocking_write, disconnect);
     written.unwrap();
     let account = AccountId::new(ACCOUNT);
     let again = send(&world, &batch("13800100001"), Some("k")).await.unwrap();
@@ -201,7 +202,7 @@ async fn insert_partial_batch(world: &World, id: &RequestId) {
         .app
         .store()
         .writer()
-        .write(Lane::Live, move |tx| {
+        .write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 requests::insert(tx, &request).await?;
                 yunling_store::batches::begin(tx, &partial).await?;
@@ -209,7 +210,7 @@ async fn insert_partial_batch(world: &World, id: &RequestId) {
                     .map(|n| BatchNumber {
                         n,
                         to_number: format!("+86138{n:08}"),
-                        to_shown: "x".into(),
+                        to_as_entered: "x".into(),
                     })
                     .collect();
                 yunling_store::batches::add(tx, &partial.request_id, &numbers).await
@@ -242,15 +243,17 @@ async fn discards_a_partial_batch_at_the_next_start() {
     let account = AccountId::new(ACCOUNT);
     insert_partial_batch(&world, &id).await;
     assert!(batches::feed(&world.app, None).await.unwrap().batches.is_empty(), "it is nothing yet");
-    assert!(batches::get(&world.app, &world.caller::<ReadCalls>(), &id).await.is_err());
-    let whole = send(&world, &batch("13800100001"), None).await.unwrap();
+    assert!(batches::get(&world.app, &world.principal::<ReadCalls>(), &id).await.is_err());
+    let complete_batch = send(&world, &batch("13800100001"), None).await.unwrap();
     assert_eq!(discard_unready(&world.app).await.unwrap(), 1);
     assert_eq!(discard_unready(&world.app).await.unwrap(), 0);
     let reader = world.app.store().reader();
     assert!(requests::get(reader, &account, &id).await.unwrap().is_none());
     assert_eq!(yunling_store::batches::count_unqueued(reader, &account).await.unwrap(), 1);
     assert!(
-        batches::get(&world.app, &world.caller::<ReadCalls>(), &whole.request_id).await.is_ok()
+        batches::get(&world.app, &world.principal::<ReadCalls>(), &complete_batch.request_id)
+            .await
+            .is_ok()
     );
 }
 

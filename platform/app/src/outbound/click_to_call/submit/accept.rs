@@ -1,38 +1,38 @@
-//! Stores an accepted request: reserves the caller's line, then writes the rows. The line is
+//! Stores an accepted request: reserves the caller's channel, then writes the rows. The channel is
 //! released if nothing is stored.
 
 use yunling_domain::{CallId, ConversationId, IdKind, Micros, RequestId};
 use yunling_store::RequestKind;
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::deliveries::UrlSource;
 use yunling_store::requests::NewRequest;
 
 use super::validate::CheckedClick;
-use super::{Accepted, Envelope, ROUTE};
+use super::{Accepted, ClickMetadata, ROUTE};
 use crate::config::directory::{Account, Application};
 use crate::requests::click_spec::ClickSpec;
-use crate::requests::gate::{self, PartySpec};
+use crate::requests::policy_check::{self, PartySpec};
 use crate::{App, AppError, callbacks, requests};
 
 /// A call that is not dialled within this time is dropped, because the user will have left.
 const DIAL_DEADLINE_MS: i64 = 10_000;
 
-/// The parties that the gate allowed.
+/// The parties that the outbound policy allowed.
 pub(super) struct AllowedParties {
     pub(super) caller: PartySpec,
     pub(super) callee: PartySpec,
     pub(super) rule: &'static str,
 }
 
-/// Releases the caller's line on drop, unless the request was stored.
-struct LineGuard<'a> {
+/// Releases the caller's channel on drop, unless the request was stored.
+struct ChannelGuard<'a> {
     app: &'a App,
     conversation: &'a ConversationId,
     is_stored: bool,
 }
 
-impl Drop for LineGuard<'_> {
+impl Drop for ChannelGuard<'_> {
     fn drop(&mut self) {
         if !self.is_stored
             && let Some(conversations) = self.app.conversations()
@@ -48,7 +48,7 @@ pub(super) async fn store(
     application: &Application,
     checked: CheckedClick,
     allowed: AllowedParties,
-    envelope: Envelope,
+    metadata: ClickMetadata,
     now: Micros,
 ) -> Result<Accepted, AppError> {
     let accepted = Accepted {
@@ -58,18 +58,18 @@ pub(super) async fn store(
     };
     // If this process makes no calls, the process that claims the row checks the limit.
     if let Some(conversations) = app.conversations() {
-        let pacing = gate::PacingWait::new(app);
-        let (conversation, side) = (&accepted.conversation, &allowed.caller);
+        let pacing = policy_check::PacingWait::new(app);
+        let (conversation, party) = (&accepted.conversation, &allowed.caller);
         while let Err(busy) =
-            conversations.reserve(&account.id, &application.id, conversation, side)
+            conversations.reserve(&account.id, &application.id, conversation, party)
         {
             if !pacing.wait(&busy).await {
-                return Err(gate::busy_error(busy));
+                return Err(policy_check::busy_error(busy));
             }
         }
     }
-    let mut line = LineGuard { app, conversation: &accepted.conversation, is_stored: false };
-    let subject = envelope.page.as_ref().map(|page| page.subject.clone());
+    let mut channel = ChannelGuard { app, conversation: &accepted.conversation, is_stored: false };
+    let subject = metadata.page.as_ref().map(|page| page.subject.clone());
     let caller_call = CallId::new(app.ids().mint(IdKind::Call));
     let start = ConversationStart {
         conversation: accepted.conversation.clone(),
@@ -87,10 +87,10 @@ pub(super) async fn store(
         request_id: accepted.request.clone(),
         account: account.id.clone(),
         application: application.id.clone(),
-        lane: AttemptLane::Interactive,
+        priority: DialPriority::Interactive,
         to_number: allowed.caller.number.clone(),
-        to_shown: allowed.caller.shown.clone(),
-        from_number: Some(allowed.caller.line.clone()),
+        to_as_entered: allowed.caller.number_as_entered.clone(),
+        from_number: Some(allowed.caller.caller_id.clone()),
         due_at: now,
         deadline_at: now.plus_ms(DIAL_DEADLINE_MS),
         rule: Some(allowed.rule.to_owned()),
@@ -121,23 +121,23 @@ pub(super) async fn store(
         to_raw: checked.callee_raw,
         userdata: checked.user_data,
         urls,
-        from_number: checked.callee_cli.as_ref().map(|line| line.national().to_owned()),
-        api_version: envelope.api_version,
+        from_number: checked.callee_cli.as_ref().map(|caller_id| caller_id.national().to_owned()),
+        api_version: metadata.api_version,
         created_at: now,
     };
-    let stored = requests::store_call::CallRows {
+    let rows = requests::store_call::CallRows {
         request,
         attempt,
         conversation_start: Some(start),
-        traceparent: envelope.traceparent,
-        idempotent_response: envelope
+        traceparent: metadata.traceparent,
+        idempotent_response: metadata
             .idempotency
-            .map(|given| given.with_response(&account.id, ROUTE, &accepted)),
+            .map(|idempotency| idempotency.with_response(&account.id, ROUTE, &accepted)),
     };
-    match requests::store_call::<Accepted>(app, stored).await? {
+    match requests::store_call::<Accepted>(app, rows).await? {
         None => {
-            line.is_stored = true;
-            drop(line);
+            channel.is_stored = true;
+            drop(channel);
             Ok(accepted)
         }
         Some(earlier) => Ok(Accepted { replayed: true, ..earlier }),

@@ -1,5 +1,5 @@
-//! click2call: accepts a request to connect two phones. It reserves a line for the caller, stores a
-//! row and wakes the dispatcher. The response never waits for SIP.
+//! click2call: accepts a request to connect two phones. It reserves a channel for the caller,
+//! stores a row and wakes the dispatcher. The response never waits for SIP.
 
 mod accept;
 mod request;
@@ -13,7 +13,7 @@ use yunling_domain::{ApplicationId, ConversationId, RequestId};
 use crate::auth::{Dial, Granted, PageGrant};
 use crate::compliance::caller_id_pools;
 use crate::requests::idempotency::Idempotency;
-use crate::requests::{gate, idempotency};
+use crate::requests::{idempotency, policy_check};
 use crate::{App, AppError};
 
 /// The route that scopes this use case's idempotency keys.
@@ -21,7 +21,7 @@ const ROUTE: &str = "ctc/Conversations";
 
 /// Request metadata from outside the body.
 #[derive(Debug, Clone, Default)]
-pub struct Envelope {
+pub struct ClickMetadata {
     /// The path's SoftVersion; empty if absent.
     pub api_version: String,
     /// The `Idempotency-Key` with its request.
@@ -43,19 +43,19 @@ pub struct Accepted {
     pub replayed: bool,
 }
 
-/// Accepts a click2call: validates it, applies the gate to both parties, reserves a line for the
-/// caller, and stores the request and attempt in one transaction.
+/// Accepts a click2call: validates it, applies the outbound policy to both parties, reserves a
+/// channel for the caller, and stores the request and attempt in one transaction.
 ///
 /// # Errors
 /// [`AppError`] with the reason for the refusal. A refused request causes no call and no callback.
 pub async fn submit(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     application: &ApplicationId,
     request: &ClickRequest,
-    envelope: Envelope,
+    metadata: ClickMetadata,
 ) -> Result<Accepted, AppError> {
-    let outcome = decide_and_store(app, caller, application, request, envelope).await;
+    let outcome = decide_and_store(app, principal, application, request, metadata).await;
     match &outcome {
         Ok(accepted) if accepted.replayed => {}
         Ok(_) => {
@@ -71,25 +71,30 @@ pub async fn submit(
 
 async fn decide_and_store(
     app: &App,
-    caller: &Granted<Dial>,
+    principal: &Granted<Dial>,
     application: &ApplicationId,
     request: &ClickRequest,
-    envelope: Envelope,
+    metadata: ClickMetadata,
 ) -> Result<Accepted, AppError> {
-    if let Some(idempotency) = &envelope.idempotency
+    if let Some(idempotency) = &metadata.idempotency
         && let Some(earlier) =
-            idempotency::find_response(app, caller.account(), ROUTE, idempotency).await?
+            idempotency::find_response(app, principal.account(), ROUTE, idempotency).await?
     {
         return Ok(Accepted { replayed: true, ..earlier });
     }
     app.ensure_accepting_requests()?;
     let directory = app.directory();
-    let found = directory.account(caller.account()).and_then(|account| {
+    let found = directory.account(principal.account()).and_then(|account| {
         let application = account.applications.get(application)?;
         Some((account, application))
     });
     let (account, application) = found.ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
-    let checked = validate::click(request, (account, application), caller, envelope.page.as_ref())?;
+    let checked = validate::validate_click(
+        request,
+        (account, application),
+        principal,
+        metadata.page.as_ref(),
+    )?;
     // A call to an agent's phone runs on the agent's node, so that the ACD knows of it.
     let parties = [&checked.caller, &checked.callee];
     match parties.iter().find_map(|number| account.agent_phones.agent_at(&number.stored())) {
@@ -99,28 +104,28 @@ async fn decide_and_store(
 
     let now = app.clock().now();
     let pool = ("callerCliPool", checked.caller_pool.as_deref());
-    let pooled =
+    let pool_caller_id =
         caller_id_pools::choose_requested(app, account, application, pool, &checked.caller).await?;
-    let (caller_side, rule) = gate::check_party(
+    let (caller_party, rule) = policy_check::check_party(
         app,
         application,
         ("caller", &checked.caller),
-        ("callerCli", pooled.as_ref().or(checked.caller_cli.as_ref())),
+        ("callerCli", pool_caller_id.as_ref().or(checked.caller_cli.as_ref())),
         now,
     )?;
     let pool = ("calleeCliPool", checked.callee_pool.as_deref());
-    let pooled =
+    let pool_caller_id =
         caller_id_pools::choose_requested(app, account, application, pool, &checked.callee).await?;
-    let (callee_side, _) = gate::check_party(
+    let (callee_party, _) = policy_check::check_party(
         app,
         application,
         ("callee", &checked.callee),
-        ("calleeCli", pooled.as_ref().or(checked.callee_cli.as_ref())),
+        ("calleeCli", pool_caller_id.as_ref().or(checked.callee_cli.as_ref())),
         now,
     )?;
-    let allowed = accept::AllowedParties { caller: caller_side, callee: callee_side, rule };
+    let allowed = accept::AllowedParties { caller: caller_party, callee: callee_party, rule };
     let accepted =
-        Box::pin(accept::store(app, account, application, checked, allowed, envelope, now)).await?;
+        Box::pin(accept::store(app, account, application, checked, allowed, metadata, now)).await?;
     if !accepted.replayed {
         app.wake().dispatcher();
     }

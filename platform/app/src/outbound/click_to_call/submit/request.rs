@@ -40,11 +40,11 @@ pub struct ClickRequest {
     pub callee: FieldText,
     /// `callerCli`
     pub caller_cli: FieldText,
-    /// Additive `callerCliPool`.
+    /// `callerCliPool`, an extension to the original API.
     pub caller_cli_pool: FieldText,
     /// `calleeCli`
     pub callee_cli: FieldText,
-    /// Additive `calleeCliPool`.
+    /// `calleeCliPool`, an extension to the original API.
     pub callee_cli_pool: FieldText,
     /// `greetVoice`
     pub greet_voice: FieldText,
@@ -72,7 +72,7 @@ pub struct ClickRequest {
     pub last_min_voice: FieldText,
     /// `timeout` (addCall only).
     pub timeout: FieldText,
-    /// Additive `maskedCallee`.
+    /// `maskedCallee`, an extension to the original API.
     pub masked_callee: FieldText,
 }
 
@@ -120,8 +120,8 @@ impl ClickRequest {
         }
     }
 
-    /// Returns the action, matched case-insensitively (RESOLUTIONS, action) against those that the
-    /// path allows.
+    /// Returns the action, matched case-insensitively (docs/spec/RESOLUTIONS.md, action) against
+    /// those that the path allows.
     ///
     /// # Errors
     /// `MISSING_PARAMETER` or `BAD_PARAMETER` for `action`.

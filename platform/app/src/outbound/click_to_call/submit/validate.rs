@@ -4,7 +4,8 @@
 use yunling_domain::Number;
 use yunling_domain::conversation::{RecordMode, Ringback};
 use yunling_domain::requests::click_parameter::{
-    masked, max_duration_s, record, ringback, timeout_s, user_data,
+    parse_masked_callee, parse_max_duration_s, parse_record, parse_ringback, parse_timeout_s,
+    validate_user_data,
 };
 
 use super::request::ClickRequest;
@@ -52,7 +53,7 @@ pub(crate) struct CheckedAddition {
     pub(crate) timeout_s: u32,
 }
 
-pub(super) fn click(
+pub(super) fn validate_click(
     request: &ClickRequest,
     (account, application): (&Account, &Application),
     principal: &Granted<Dial>,
@@ -73,20 +74,20 @@ pub(super) fn click(
         callee_cli: caller_id("calleeCli", &request.callee_cli)?,
         callee_pool: read_name("calleeCli", &request.callee_cli, &request.callee_cli_pool)?,
         voices: voices(request)?,
-        ringback: ringback(optional("ringbackMode", &request.ringback_mode)?)
+        ringback: parse_ringback(optional("ringbackMode", &request.ringback_mode)?)
             .map_err(parameter_error)?,
         user_data: optional("userData", &request.user_data)?
-            .map(user_data)
+            .map(validate_user_data)
             .transpose()
             .map_err(parameter_error)?
             .map(str::to_owned),
         status_url: parse_callback_url("statusUrl", &request.status_url)?,
         cdr_url: parse_callback_url("cdrUrl", &request.cdr_url)?,
-        record: record(optional("record", &request.record)?).map_err(parameter_error)?,
-        max_duration_s: max_duration_s(optional("maxDuration", &request.max_duration)?)
+        record: parse_record(optional("record", &request.record)?).map_err(parameter_error)?,
+        max_duration_s: parse_max_duration_s(optional("maxDuration", &request.max_duration)?)
             .map_err(parameter_error)?,
-        last_minute_voice: name("lastMinVoice", &request.last_min_voice)?,
-        masked: masked(optional("maskedCallee", &request.masked_callee)?)
+        last_minute_voice: voice_name("lastMinVoice", &request.last_min_voice)?,
+        masked: parse_masked_callee(optional("maskedCallee", &request.masked_callee)?)
             .map_err(parameter_error)?,
         created_by: principal.user().map(|user| user.user.email.to_string()),
     };
@@ -100,7 +101,7 @@ pub(super) fn click(
     Ok(checked)
 }
 
-pub(crate) fn addition(
+pub(crate) fn validate_addition(
     request: &ClickRequest,
     application: &Application,
 ) -> Result<CheckedAddition, AppError> {
@@ -110,10 +111,11 @@ pub(crate) fn addition(
         callee_cli: caller_id("calleeCli", &request.callee_cli)?,
         callee_pool: read_name("calleeCli", &request.callee_cli, &request.callee_cli_pool)?,
         voices: voices(request)?,
-        ringback: ringback(optional("ringbackMode", &request.ringback_mode)?)
+        ringback: parse_ringback(optional("ringbackMode", &request.ringback_mode)?)
             .map_err(parameter_error)?,
-        record: record(optional("record", &request.record)?).map_err(parameter_error)?,
-        timeout_s: timeout_s(optional("timeout", &request.timeout)?).map_err(parameter_error)?,
+        record: parse_record(optional("record", &request.record)?).map_err(parameter_error)?,
+        timeout_s: parse_timeout_s(optional("timeout", &request.timeout)?)
+            .map_err(parameter_error)?,
     };
     check_voices_exist(&checked.voices, application)?;
     Ok(checked)
@@ -158,10 +160,10 @@ fn apply_token_restrictions(
     }
     if let Some(fixed) = &page.caller {
         let given = optional("caller", &request.caller)?;
-        let same = given.is_none_or(|given| {
+        let matches_token = given.is_none_or(|given| {
             Number::parse_dialable(given).is_ok_and(|number| number.stored() == *fixed)
         });
-        if !same {
+        if !matches_token {
             return Err(bad_field("caller", "must be omitted or match the browser token"));
         }
         request.caller = FieldText::Text(fixed.clone());
@@ -180,17 +182,17 @@ fn caller_id(field: &str, text: &FieldText) -> Result<Option<Number>, AppError> 
     optional(field, text)?.map(|text| parse_dialable_number(field, text)).transpose()
 }
 
-fn name(field: &str, text: &FieldText) -> Result<Option<String>, AppError> {
+fn voice_name(field: &str, text: &FieldText) -> Result<Option<String>, AppError> {
     Ok(optional(field, text)?.map(|name| name.trim().to_owned()))
 }
 
 fn voices(request: &ClickRequest) -> Result<VoiceNames, AppError> {
     Ok(VoiceNames {
-        greet: name("greetVoice", &request.greet_voice)?,
-        ringback: name("ringbackVoice", &request.ringback_voice)?,
-        fail: name("failVoice", &request.fail_voice)?,
-        caller: name("callerVoice", &request.caller_voice)?,
-        callee: name("calleeVoice", &request.callee_voice)?,
+        greet: voice_name("greetVoice", &request.greet_voice)?,
+        ringback: voice_name("ringbackVoice", &request.ringback_voice)?,
+        fail: voice_name("failVoice", &request.fail_voice)?,
+        caller: voice_name("callerVoice", &request.caller_voice)?,
+        callee: voice_name("calleeVoice", &request.callee_voice)?,
     })
 }
 

@@ -6,7 +6,7 @@ use yunling_store::deliveries::UrlSource;
 use yunling_store::requests::NewRequest;
 
 use super::validate::{Callee, ValidatedNotice};
-use super::{AcceptedCall, GateApproval, RequestMetadata, SingleCallKind};
+use super::{AcceptedCall, PolicyApproval, RequestMetadata, SingleCallKind};
 use crate::config::directory::{Account, Application};
 use crate::{App, AppError, callbacks, requests};
 
@@ -15,8 +15,8 @@ pub(super) async fn store(
     call_kind: SingleCallKind,
     account: &Account,
     application: &Application,
-    checked: ValidatedNotice<Callee>,
-    approval: GateApproval,
+    validated: ValidatedNotice<Callee>,
+    approval: PolicyApproval,
     metadata: RequestMetadata,
 ) -> Result<AcceptedCall, AppError> {
     let now = approval.checked_at;
@@ -25,7 +25,7 @@ pub(super) async fn store(
         call_id: CallId::new(app.ids().mint(IdKind::Call)),
         replayed: false,
     };
-    let spec = serde_json::to_value(&checked.spec)
+    let spec = serde_json::to_value(&validated.spec)
         .expect("a spec is texts and numbers, which become JSON");
     let request = NewRequest {
         id: accepted.request_id.clone(),
@@ -33,11 +33,11 @@ pub(super) async fn store(
         application: application.id.clone(),
         kind: call_kind.kind(),
         spec,
-        to_raw: checked.to.raw,
-        userdata: checked.userdata,
+        to_raw: validated.to.raw,
+        userdata: validated.userdata,
         // A request retains the URLs that were in force when it was accepted.
-        urls: urls_to_store(checked.cdr_url, checked.status_url, application),
-        from_number: checked.from.as_ref().map(|from| from.national().to_owned()),
+        urls: urls_to_store(validated.cdr_url, validated.status_url, application),
+        from_number: validated.from.as_ref().map(|from| from.national().to_owned()),
         api_version: metadata.api_version,
         created_at: now,
     };
@@ -48,9 +48,9 @@ pub(super) async fn store(
         request_id: accepted.request_id.clone(),
         account: account.id.clone(),
         application: application.id.clone(),
-        lane: call_kind.lane(),
-        to_number: checked.to.number.stored(),
-        to_shown: checked.to.number.national().to_owned(),
+        priority: call_kind.priority(),
+        to_number: validated.to.number.stored(),
+        to_as_entered: validated.to.number.national().to_owned(),
         from_number: Some(approval.from.stored()),
         due_at: approval.due_at,
         deadline_at: approval.due_at.plus_ms(wait_ms),
@@ -58,7 +58,7 @@ pub(super) async fn store(
         created_at: now,
         info: None,
     };
-    let stored = requests::store_call::CallRows {
+    let rows = requests::store_call::CallRows {
         request,
         attempt,
         conversation_start: None,
@@ -67,7 +67,7 @@ pub(super) async fn store(
             .idempotency
             .map(|key| key.with_response(&account.id, call_kind.route(), &accepted)),
     };
-    let earlier = requests::store_call::<AcceptedCall>(app, stored).await?;
+    let earlier = requests::store_call::<AcceptedCall>(app, rows).await?;
     Ok(earlier.map_or(accepted, AcceptedCall::into_replayed))
 }
 

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) use single::SingleCallKind;
 use validate::{Callee, ValidatedNotice};
 use yunling_domain::error_code::{MISSING_APPLICATION, UNKNOWN_APPLICATION};
-use yunling_domain::policy::{CalleeFacts, Decision, GateInput, decide};
+use yunling_domain::policy::{CalleeDetails, Decision, PolicyInput, decide};
 use yunling_domain::{ApplicationId, CallId, Micros, Number, RequestId};
 
 use crate::auth::{Granted, SendNotices};
@@ -54,34 +54,34 @@ impl AcceptedCall {
 }
 
 /// Validates a notice request in the order of docs/spec/RESOLUTIONS.md ("Voice surface", codes),
-/// checks the gate, and stores the request and its attempt in one transaction.
+/// checks the outbound policy, and stores the request and its attempt in one transaction.
 ///
 /// # Errors
-/// [`AppError`]: `-3` for the appid, `-4` for any other field, `-5` if the gate or the queue limit
-/// rejects it or the platform fails, `-6` if every allowed trunk is known to be down. A rejected
-/// request causes no call and no callback.
+/// [`AppError`]: `-3` for the appid, `-4` for any other field, `-5` if the policy or the queue
+/// limit rejects it or the platform fails, `-6` if every allowed trunk is known to be down. A
+/// rejected request causes no call and no callback.
 pub async fn submit(
     app: &App,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     request: &NoticeRequest,
     metadata: RequestMetadata,
 ) -> Result<AcceptedCall, AppError> {
     let check = |account: &Account, application: &Application| {
         validate::check_single(app, request, account, application)
     };
-    submit_single(app, SingleCallKind::Notice, caller, &request.appid, check, metadata).await
+    submit_single(app, SingleCallKind::Notice, principal, &request.appid, check, metadata).await
 }
 
 /// Accepts a request for one notice or captcha call.
 pub(crate) async fn submit_single(
     app: &App,
     call_kind: SingleCallKind,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     appid: &FieldText,
     check: impl FnOnce(&Account, &Application) -> Result<ValidatedNotice<Callee>, AppError>,
     metadata: RequestMetadata,
 ) -> Result<AcceptedCall, AppError> {
-    let outcome = decide_and_store(app, call_kind, caller, appid, check, metadata).await;
+    let outcome = decide_and_store(app, call_kind, principal, appid, check, metadata).await;
     let kind = call_kind.kind().as_str();
     match &outcome {
         Ok(accepted) if accepted.replayed => {}
@@ -100,13 +100,13 @@ pub(crate) fn count_rejection(kind: &'static str, error: &AppError) {
 async fn decide_and_store(
     app: &App,
     call_kind: SingleCallKind,
-    caller: &Granted<SendNotices>,
+    principal: &Granted<SendNotices>,
     appid: &FieldText,
     check: impl FnOnce(&Account, &Application) -> Result<ValidatedNotice<Callee>, AppError>,
     metadata: RequestMetadata,
 ) -> Result<AcceptedCall, AppError> {
     if let Some(key) = &metadata.idempotency {
-        let account = caller.account();
+        let account = principal.account();
         let earlier =
             idempotency::find_response::<AcceptedCall>(app, account, call_kind.route(), key)
                 .await?;
@@ -117,37 +117,37 @@ async fn decide_and_store(
     app.ensure_accepting_requests()?;
     let directory = app.directory();
     let account =
-        directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+        directory.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let application = find_application(account, appid)?;
-    let checked = check(account, application)?;
+    let validated = check(account, application)?;
 
     let now = app.clock().now();
-    let callee = compliance::callee_caps::callee_facts(
+    let callee = compliance::callee_caps::callee_details(
         app,
         account,
         call_kind.kind(),
-        &checked.to.number,
+        &validated.to.number,
         now,
     )
     .await?;
-    let pool = ("fromPool", checked.from_pool.as_deref());
+    let pool = ("fromPool", validated.from_pool.as_deref());
     let pool_number =
-        caller_id_pools::choose_requested(app, account, application, pool, &checked.to.number)
+        caller_id_pools::choose_requested(app, account, application, pool, &validated.to.number)
             .await?;
-    let to = (&checked.to.number, callee);
+    let to = (&validated.to.number, callee);
     let approval =
-        check_gate(app, application, to, pool_number.as_ref().or(checked.from.as_ref()), now)?;
+        check_policy(app, application, to, pool_number.as_ref().or(validated.from.as_ref()), now)?;
     let reserve_mode = match metadata.idempotency {
         Some(_) => ReserveMode::OnCommit,
         None => ReserveMode::Immediate,
     };
     // Half the maximum wait: by then, part of the queue has drained.
     let retry_s = (call_kind.max_wait_s(app) / 2).max(1);
-    let queue = (&**account, call_kind.lane());
+    let queue = (&**account, call_kind.priority());
     let reservation =
         requests::capacity::reserve(app, queue, (1, reserve_mode), now, retry_s).await?;
     let accepted =
-        accept::store(app, call_kind, account, application, checked, approval, metadata).await?;
+        accept::store(app, call_kind, account, application, validated, approval, metadata).await?;
     if !accepted.replayed {
         reservation.commit();
         app.wake().dispatcher();
@@ -176,35 +176,35 @@ pub(crate) fn find_application<'a>(
         .ok_or_else(|| AppError::field(UNKNOWN_APPLICATION, "appid", UNKNOWN_APPLICATION.en))
 }
 
-/// The gate's decision to allow or defer a call.
+/// The outbound policy's decision to allow or defer a call.
 #[derive(Debug)]
-pub(crate) struct GateApproval {
+pub(crate) struct PolicyApproval {
     pub(crate) from: Number,
     pub(crate) rule: &'static str,
     pub(crate) due_at: Micros,
     pub(crate) checked_at: Micros,
 }
 
-pub(crate) fn check_gate(
+pub(crate) fn check_policy(
     app: &App,
     application: &Application,
-    (to, callee): (&Number, CalleeFacts),
+    (to, callee): (&Number, CalleeDetails),
     from: Option<&Number>,
     now: Micros,
-) -> Result<GateApproval, AppError> {
+) -> Result<PolicyApproval, AppError> {
     let (directory, trunks_down) = (app.directory(), app.trunks().known_down());
-    let facts = GateInput {
+    let input = PolicyInput {
         to,
         from,
         caller_ids: &application.caller_ids,
-        allowed_classes: &application.open_classes,
+        allowed_classes: &application.allowed_classes,
         routes: directory.routes(),
         trunks_down: &trunks_down,
         callee,
     };
-    match decide(&facts, now) {
+    match decide(&input, now) {
         Decision::Allow { from, rule, .. } => {
-            Ok(GateApproval { from, rule: rule.name(), due_at: now, checked_at: now })
+            Ok(PolicyApproval { from, rule: rule.name(), due_at: now, checked_at: now })
         }
         Decision::Refuse { code, rule } => Err(AppError::new(code).with_detail(rule.en())),
         // The final caller ID is chosen when the call is due; until then, the requested or default
@@ -215,7 +215,7 @@ pub(crate) fn check_gate(
                 .or_else(|| application.caller_ids.first().map(|id| id.number.clone()));
             let from =
                 from.ok_or_else(|| AppError::new(yunling_domain::error_code::NO_CALLER_ID))?;
-            Ok(GateApproval { from, rule: rule.name(), due_at: until, checked_at: now })
+            Ok(PolicyApproval { from, rule: rule.name(), due_at: until, checked_at: now })
         }
     }
 }

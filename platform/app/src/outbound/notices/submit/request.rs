@@ -5,30 +5,31 @@ use serde_json::{Map, Value};
 use crate::AppError;
 use crate::requests::fields::{FieldText, json_fields};
 
-/// The fields of VoiceNotices and BatchVoiceNotices, named as in the published interface.
+/// The fields of VoiceNotices and BatchVoiceNotices, named as in the public API.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct NoticeRequest {
     pub appid: FieldText,
     pub to: FieldText,
-    /// Additive `extension`, for single notices only.
+    /// `extension`, an addition to the original API, for single notices only.
     pub extension: FieldText,
     pub from: FieldText,
-    /// Additive `fromPool`: a caller-ID pool, instead of `from`.
+    /// `fromPool`, an extension to the original API: a caller-ID pool, instead of `from`.
     pub from_pool: FieldText,
     /// A list of objects, or a string that contains one. `None` for `null` or `""`.
     pub contents: Option<Value>,
-    /// Additive `variables`: the values of `{name}` in the contents.
+    /// `variables`, an extension to the original API: the values of `{name}` in the contents.
     pub variables: Option<Value>,
     pub userdata: FieldText,
     pub times: FieldText,
     pub finishkey: FieldText,
     pub repeatkey: FieldText,
     pub finishvoice: FieldText,
-    /// Additive: the default language of the contents.
+    /// An extension to the original API: the default language of the contents.
     pub lang: FieldText,
-    /// Additive `cdrUrl`: where the result callback goes, instead of the application's URL.
+    /// `cdrUrl`, an extension to the original API: where the result callback goes, instead of the
+    /// application's URL.
     pub cdr_url: FieldText,
-    /// Additive `statusUrl`.
+    /// `statusUrl`, an extension to the original API.
     pub status_url: FieldText,
 }
 

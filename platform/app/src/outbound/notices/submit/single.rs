@@ -1,5 +1,5 @@
 use yunling_store::RequestKind;
-use yunling_store::attempts::AttemptLane;
+use yunling_store::attempts::DialPriority;
 
 use crate::App;
 
@@ -20,11 +20,11 @@ impl SingleCallKind {
         }
     }
 
-    /// The dispatcher lane. Captchas go before notices.
-    pub(crate) const fn lane(self) -> AttemptLane {
+    /// The dial priority. Captchas go before notices.
+    pub(crate) const fn priority(self) -> DialPriority {
         match self {
-            Self::Notice => AttemptLane::Notice,
-            Self::Captcha => AttemptLane::Captcha,
+            Self::Notice => DialPriority::Notice,
+            Self::Captcha => DialPriority::Captcha,
         }
     }
 
@@ -36,7 +36,7 @@ impl SingleCallKind {
         }
     }
 
-    /// How long the call may wait for a line.
+    /// How long the call may wait for a channel.
     pub(crate) fn max_wait_s(self, app: &App) -> u32 {
         let max_wait = &app.settings().calls.queue_max_wait;
         match self {

@@ -3,14 +3,14 @@ use std::sync::atomic::Ordering;
 
 use serde_json::{Value, json};
 use yunling_domain::AccountId;
-use yunling_store::attempts::{self, AttemptLane, for_request};
+use yunling_store::attempts::{self, DialPriority, for_request};
 use yunling_store::requests;
 
 use super::*;
 use crate::auth::Operator;
 use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 
-/// The sample request from the published interface.
+/// The sample request from the API specification.
 fn sample() -> Value {
     json!({
         "appid": APPID, "from": "01080001001", "to": "13800100001",
@@ -43,7 +43,7 @@ async fn send_with(
     let metadata = RequestMetadata { api_version: "v1".into(), idempotency, traceparent: None };
     super::submit(
         &world.app,
-        &world.caller(),
+        &world.principal(),
         &NoticeRequest::from_body(text.as_bytes())?,
         metadata,
     )
@@ -76,11 +76,11 @@ async fn published_sample_becomes_a_request_and_a_queued_attempt() {
     let queued = &attempts[0].queued;
     let now = world.app.clock().now();
     assert_eq!(
-        (attempts.len(), &queued.call_id, queued.lane),
-        (1, &accepted.call_id, AttemptLane::Notice)
+        (attempts.len(), &queued.call_id, queued.priority),
+        (1, &accepted.call_id, DialPriority::Notice)
     );
     assert_eq!(
-        (queued.to_number.as_str(), queued.to_shown.as_str()),
+        (queued.to_number.as_str(), queued.to_as_entered.as_str()),
         ("+8613800100001", "13800100001")
     );
     assert_eq!(queued.from_number.as_deref(), Some("+861080001001"));
@@ -189,11 +189,11 @@ async fn every_refusal_has_its_code_and_names_its_field() {
         (json!({"from": "01080009999"}), -5, "caller_id_not_owned", ""),
         (json!({"from": "01080001002"}), -5, "caller_id_not_for_application", ""),
     ];
-    for (changes, surface, name, field) in cases {
+    for (changes, api_code, name, field) in cases {
         let error = send(&world, &sample_with(changes.clone())).await.unwrap_err();
         let actual =
-            (error.code.surface, error.code.name, error.field.as_deref().unwrap_or_default());
-        assert_eq!(actual, (surface, name, field), "{changes}: {}", error.detail);
+            (error.code.status_code, error.code.name, error.field.as_deref().unwrap_or_default());
+        assert_eq!(actual, (api_code, name, field), "{changes}: {}", error.detail);
         assert!(!error.detail.is_empty());
         if name.starts_with("missing") {
             assert_eq!(error.detail, format!("missing {field}"));
@@ -202,7 +202,7 @@ async fn every_refusal_has_its_code_and_names_its_field() {
     assert_eq!(world.wake.dispatcher.load(Ordering::Relaxed), 0);
     let account = AccountId::new(ACCOUNT);
     assert_eq!(
-        attempts::queue_len(world.app.store().reader(), &account, AttemptLane::Notice)
+        attempts::queue_len(world.app.store().reader(), &account, DialPriority::Notice)
             .await
             .unwrap(),
         0
@@ -216,7 +216,7 @@ async fn down_trunk_is_skipped_and_all_down_returns_minus_six() {
     assert!(send(&world, &sample()).await.is_ok());
     world.trunk_down("carrier-b");
     let error = send(&world, &sample()).await.unwrap_err();
-    assert_eq!((error.code.surface, error.code.name), (-6, "all_trunks_down"));
+    assert_eq!((error.code.status_code, error.code.name), (-6, "all_trunks_down"));
 }
 
 #[tokio::test]
@@ -227,14 +227,14 @@ async fn a_route_chooses_the_trunks_or_refuses() {
         let tenant = crate::testing::fakes::TENANT.replace("accounts:", third);
         format!("{tenant}routes: [{{ prefix: \"0086138\", trunks: [{trunk}] }}]\n")
     };
-    let dangling = world.apply(&routed("carrier-x")).await.unwrap_err().to_string();
-    assert!(dangling.contains("carrier-x"), "{dangling}");
+    let message = world.apply(&routed("carrier-x")).await.unwrap_err().to_string();
+    assert!(message.contains("carrier-x"), "{message}");
     world.apply(&routed("carrier-b")).await.unwrap();
     world.trunk_down("carrier-a");
     assert!(send(&world, &sample()).await.is_ok());
     world.apply(&routed("carrier-c")).await.unwrap();
     let error = send(&world, &sample()).await.unwrap_err();
-    assert_eq!((error.code.surface, error.code.number), (-5, 20_007));
+    assert_eq!((error.code.status_code, error.code.number), (-5, 20_007));
     let elsewhere = sample_with(json!({ "to": "13900100001" }));
     assert!(send(&world, &elsewhere).await.is_ok(), "another prefix has no route");
 }
@@ -265,7 +265,7 @@ async fn full_queue_rejects_with_retry_after() {
     }
     let error = send(&world, &sample()).await.unwrap_err();
     assert_eq!(
-        (error.code.surface, error.code.name, error.retry_after_s),
+        (error.code.status_code, error.code.name, error.retry_after_s),
         (-5, "queue_full", Some(15))
     );
 }
@@ -292,7 +292,7 @@ async fn same_idempotency_key_gets_the_same_response_and_one_call() {
     assert_eq!(error.code.name, "unknown_application", "another account's key is another key");
     let account = AccountId::new(ACCOUNT);
     assert_eq!(
-        attempts::queue_len(world.app.store().reader(), &account, AttemptLane::Notice)
+        attempts::queue_len(world.app.store().reader(), &account, DialPriority::Notice)
             .await
             .unwrap(),
         1
@@ -315,11 +315,11 @@ async fn concurrent_requests_with_one_idempotency_key_make_one_call() {
     }
     let accepted: Vec<AcceptedCall> =
         sending.join_all().await.into_iter().map(Result::unwrap).collect();
-    assert!(accepted.iter().all(|one| one.call_id == accepted[0].call_id));
-    assert_eq!(accepted.iter().filter(|one| !one.replayed).count(), 1);
+    assert!(accepted.iter().all(|response| response.call_id == accepted[0].call_id));
+    assert_eq!(accepted.iter().filter(|response| !response.replayed).count(), 1);
     let account = AccountId::new(ACCOUNT);
     assert_eq!(
-        attempts::queue_len(world.app.store().reader(), &account, AttemptLane::Notice)
+        attempts::queue_len(world.app.store().reader(), &account, DialPriority::Notice)
             .await
             .unwrap(),
         1
@@ -331,7 +331,7 @@ async fn a_refusal_is_not_remembered() {
     let world = World::open().await;
     world.trunk_down("carrier-a");
     world.trunk_down("carrier-b");
-    assert_eq!(send_with(&world, &sample(), Some("k")).await.unwrap_err().code.surface, -6);
+    assert_eq!(send_with(&world, &sample(), Some("k")).await.unwrap_err().code.status_code, -6);
     world.trunk_up("carrier-a");
     assert!(send_with(&world, &sample(), Some("k")).await.is_ok());
 }
@@ -341,7 +341,7 @@ async fn a_closed_database_is_the_platforms_fault() {
     let world = World::open().await;
     world.app.store().clone().close().await.unwrap();
     let error = send(&world, &sample()).await.unwrap_err();
-    assert_eq!(error.code.surface, -5);
+    assert_eq!(error.code.status_code, -5);
     assert_eq!(error.code.fault, yunling_domain::Fault::Platform, "{error}");
 }
 

@@ -1,9 +1,9 @@
-//! Validates a notice's fields in the published order: missing fields, then invalid ones, then
-//! audio files absent from the library. Batches differ only in `to`; captchas share the rules for
-//! individual fields.
+//! Validates a notice's fields in the order of the API specification: missing fields, then invalid
+//! ones, then audio files absent from the library. Batches differ only in `to`; captchas share the
+//! rules for individual fields.
 
 use yunling_domain::contents::{Content, KeyRule, NoticeSpec, extension};
-use yunling_domain::requests::parameter::{times, userdata};
+use yunling_domain::requests::parameter::{parse_times, validate_userdata};
 use yunling_domain::{Lang, Number};
 
 use super::request::NoticeRequest;
@@ -45,11 +45,11 @@ pub(super) fn check_single(
     account: &Account,
     application: &Application,
 ) -> Result<ValidatedNotice<Callee>, AppError> {
-    let mut checked = check(app, request, account, application, parse_callee)?;
+    let mut validated = check(app, request, account, application, parse_callee)?;
     if let Some(text) = optional("extension", &request.extension)? {
-        checked.spec.extension = Some(extension(text).map_err(parameter_error)?.to_owned());
+        validated.spec.extension = Some(extension(text).map_err(parameter_error)?.to_owned());
     }
-    Ok(checked)
+    Ok(validated)
 }
 
 pub(crate) fn check<T>(
@@ -70,10 +70,10 @@ pub(crate) fn check<T>(
     let contents =
         super::contents::parse_contents(app, account, contents, request.variables.as_ref(), lang)?;
     let userdata = optional("userdata", &request.userdata)?
-        .map(userdata)
+        .map(validate_userdata)
         .transpose()
         .map_err(parameter_error)?;
-    let times = times(optional("times", &request.times)?).map_err(parameter_error)?;
+    let times = parse_times(optional("times", &request.times)?).map_err(parameter_error)?;
     let spec = NoticeSpec {
         contents,
         times,
@@ -83,7 +83,7 @@ pub(crate) fn check<T>(
             .map(|name| name.trim().to_owned()),
         extension: None,
     };
-    let checked = ValidatedNotice {
+    let validated = ValidatedNotice {
         to,
         from,
         from_pool: caller_id_pools::read_name("from", &request.from, &request.from_pool)?,
@@ -92,8 +92,8 @@ pub(crate) fn check<T>(
         status_url: parse_callback_url("statusUrl", &request.status_url)?,
         spec,
     };
-    check_media_exist(&checked.spec, application)?;
-    Ok(checked)
+    check_media_exist(&validated.spec, application)?;
+    Ok(validated)
 }
 
 pub(crate) fn parse_lang(field: impl Into<String>, text: &str) -> Result<Lang, AppError> {

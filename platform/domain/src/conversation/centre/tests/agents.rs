@@ -70,7 +70,7 @@ fn the_sign_in_chooses_the_phone() {
     assert_eq!(rig.try_op("b", "login phoneType=2"), Err(Refused::NoPhone));
     rig.op("a", "login phoneType=2").call("a").call("b");
     let to = crate::Number::parse_voice("13900100001").unwrap();
-    assert_eq!(rig.phone("a").target, Target::Number { to, by: None });
+    assert_eq!(rig.phone("a").target, Target::Number { to, caller_id_agent: None });
     assert_eq!(rig.phone("b").target, Target::Phone { auto_answer: false, colleague: None });
 }
 

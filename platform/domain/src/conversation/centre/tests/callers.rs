@@ -70,10 +70,10 @@ fn a_customer_who_returns_to_the_queue_counts_once_and_hears_nothing_twice() {
         if is_answered_again {
             rig.answer("b").after(6);
         }
-        let visit = &rig.bye("c0").exits(0, &[Exit::Answered]).calls[0].visits[&0];
-        let shares: Vec<_> =
-            visit.shares.iter().map(|share| (&*share.agent, share.talk_ms)).collect();
-        assert_eq!(shares, [("a", 2_000), ("b", 6_000)][..1 + usize::from(is_answered_again)]);
+        let visit = &rig.bye("c0").exits(0, &[Exit::Answered]).calls[0].queue_visits[&0];
+        let agent_times: Vec<_> =
+            visit.agent_times.iter().map(|times| (&*times.agent, times.talk_ms)).collect();
+        assert_eq!(agent_times, [("a", 2_000), ("b", 6_000)][..1 + usize::from(is_answered_again)]);
         assert_eq!(visit.wait_ms, 1_000);
     }
 }

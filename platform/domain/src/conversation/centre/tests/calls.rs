@@ -18,8 +18,13 @@ pub(super) fn consulting() -> Rig {
 
 pub(super) fn on_second_line() -> Rig {
     let mut rig = Rig::talking(json!({}));
-    assert_eq!(rig.command("a", "a", Command::SecondLine(to("b"))), Err(Refused::CallState));
-    rig.phone_hold("a", true).command("a", "a", Command::SecondLine(to("b"))).unwrap();
+    assert_eq!(
+        rig.command("a", "a", Command::SecondLine(destination_named("b"))),
+        Err(Refused::CallState)
+    );
+    rig.phone_hold("a", true)
+        .command("a", "a", Command::SecondLine(destination_named("b")))
+        .unwrap();
     rig.hears("line=RingbackTone").answer("b").hears("c0=HoldMusic, a=, line=b, b=line");
     rig
 }
@@ -53,7 +58,10 @@ fn call_out_events_depend_on_the_phone() {
             .signal("c0", LegInput::EarlyAudio)
             .hears("a=c0, c0=");
         let to = crate::Number::parse_voice(CUSTOMER).unwrap();
-        assert_eq!(rig.phone("c0").target, Target::Number { to, by: Some("a".into()) });
+        assert_eq!(
+            rig.phone("c0").target,
+            Target::Number { to, caller_id_agent: Some("a".into()) }
+        );
         assert_eq!(rig.last_events["a"].1.state, "ringing");
         rig.answer("c0").hears("a=c0, c0=a").received("a", events);
         assert_eq!(rig.last_events["a"].1.state, "connected");
@@ -228,7 +236,7 @@ fn a_second_line_is_private_until_a_conference() {
 #[test]
 fn refer_transfers_the_call_and_reports_the_result() {
     let result = |code| Effect::ReferResult(Party(1), code);
-    let blind = |name| Some(CallControl::Transfer(to(name)));
+    let blind = |name| Some(CallControl::Transfer(destination_named(name)));
     let talking = || Rig::talking(json!({}));
     talking().refer("a", blind("b")).answer("b").emitted(result(200)).hears("c0=b, a=ended");
     talking().refer("a", blind("r")).emitted(result(200)).hears("c0=overflow");
@@ -250,7 +258,7 @@ fn refer_from_a_trunk_is_refused() {
     let mut rig = Rig::talking(json!({}));
     rig.op("a", "transfer number=13800100002").answer("outside").received("a", "up/3 completed/2");
     for (name, party) in [("c0", Party(0)), ("outside", Party(2))] {
-        rig.refer(name, Some(CallControl::Transfer(to(CUSTOMER))));
+        rig.refer(name, Some(CallControl::Transfer(destination_named(CUSTOMER))));
         rig.emitted(Effect::ReferResult(party, 403)).rings("");
     }
 }

@@ -177,7 +177,7 @@ fn voicemail_records_from_the_tone_to_the_key_the_limit_or_the_hang_up() {
             json!({"voicemail": {"say": voice_prompt("speak"), "max_s": 5, "next": "yes"}}),
         );
         assert!(!rig.hears("c0=speak").after(1).hears("c0=Beep").calls[0].is_recording);
-        rig.after(1).emitted(Effect::Voicemail("f".into(), "start".into()));
+        rig.after(1).emitted(Effect::MarkVoicemail("f".into(), "start".into()));
         assert!(rig.press("c0", "1").calls[0].is_recording);
         assert!(!end(&mut rig).calls[0].is_recording);
     }

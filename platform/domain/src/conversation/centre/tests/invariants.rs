@@ -36,7 +36,7 @@ const HANDOVERS: [&str; 6] = [
 struct Simulation {
     rig: Rig,
     /// The legs that an agent has asked to connect to the customer.
-    permitted: BTreeSet<(usize, Party)>,
+    permitted_legs: BTreeSet<(usize, Party)>,
     /// The time at which each agent's phone or microphone stopped working.
     broken_since: BTreeMap<&'static str, Micros>,
     /// The time for which each call's customer has heard a live party. `None` if no report covers
@@ -59,13 +59,13 @@ impl Simulation {
         customer.playing.is_none()
             && self
                 .legs(customer.call)
-                .any(|phone| is_live(phone) && customer.listens_to.contains(&phone.party))
+                .any(|phone| is_live(phone) && customer.audio_sources.contains(&phone.party))
     }
 
     fn permit(&mut self, call: usize, predicate: impl Fn(&Phone) -> bool) {
         let legs: Vec<_> =
             self.legs(call).filter(|phone| predicate(phone)).map(|phone| phone.party).collect();
-        self.permitted.extend(legs.into_iter().map(|party| (call, party)));
+        self.permitted_legs.extend(legs.into_iter().map(|party| (call, party)));
     }
 
     /// Hanging up completes a consultation from the toolbar. On a second line it does so only for a
@@ -93,9 +93,9 @@ impl Simulation {
             .collect();
         for call in talking {
             let exits: Vec<_> =
-                self.rig.calls[call].visits.values().map(|item| item.exit).collect();
+                self.rig.calls[call].queue_visits.values().map(|item| item.exit).collect();
             let first_agent = self.legs(call).find(|item| item.is_handler).map(|item| &item.agent);
-            let is_reported = self.rig.calls[call].visits.get(&0).map(|item| &item.agent)
+            let is_reported = self.rig.calls[call].queue_visits.get(&0).map(|item| &item.agent)
                 == first_agent
                 && exits
                     .iter()
@@ -126,7 +126,8 @@ impl Simulation {
             .iter()
             .filter(|candidate| candidate.is_up() && candidate.agent.is_some())
             .collect();
-        let (ringing, destination) = (self.rig.ringing(), to(pick(&DESTINATIONS, choice)));
+        let (ringing, destination) =
+            (self.rig.ringing(), destination_named(pick(&DESTINATIONS, choice)));
         let leg = |phones: &[&Phone]| {
             let phone = (!phones.is_empty()).then(|| pick(phones, selector))?;
             Some((phone.call, phone.party, phone.agent.clone().unwrap_or_default()))
@@ -141,12 +142,15 @@ impl Simulation {
                 self.rig.bye(&customer);
             }
             (4, _, Some((call, party, agent))) => {
-                let is_permitted = self.permitted.contains(&(call, party));
+                let is_permitted = self.permitted_legs.contains(&(call, party));
                 let end = match choice % 4 {
                     0 if !agent.is_empty() => {
                         self.rig.input(
                             call,
-                            message(Message::Forwarded(party, to(pick(&DESTINATIONS, choice / 4)))),
+                            message(Message::Forwarded(
+                                party,
+                                destination_named(pick(&DESTINATIONS, choice / 4)),
+                            )),
                         );
                         Termination::rejected(302)
                     }
@@ -209,19 +213,19 @@ impl Simulation {
 
     fn customers_hear_something(&self) {
         for customer in self.customers() {
-            let is_served = customer.playing.is_some() || self.hears_live_party(customer);
-            assert!(is_served, "{} hears silence", customer.name);
+            let hears_audio = customer.playing.is_some() || self.hears_live_party(customer);
+            assert!(hears_audio, "{} hears silence", customer.name);
         }
     }
 
     fn customers_are_connected_only_by_routing_or_on_request(&self) {
         for customer in self.customers() {
             for other in
-                self.legs(customer.call).filter(|phone| phone.is_up() && phone.is_side_call)
+                self.legs(customer.call).filter(|phone| phone.is_up() && phone.is_secondary_call)
             {
-                let is_connected = customer.listens_to.contains(&other.party)
-                    || other.listens_to.contains(&customer.party);
-                let is_permitted = self.permitted.contains(&(other.call, other.party));
+                let is_connected = customer.audio_sources.contains(&other.party)
+                    || other.audio_sources.contains(&customer.party);
+                let is_permitted = self.permitted_legs.contains(&(other.call, other.party));
                 assert!(!is_connected || is_permitted, "{} got {}", customer.name, other.name);
             }
         }
@@ -230,7 +234,9 @@ impl Simulation {
     fn only_calls_with_media_count_as_answered(&self) {
         for (index, call) in self.rig.calls.iter().enumerate() {
             let answered = || self.legs(index).filter(|phone| phone.was_answered);
-            for visit in call.visits.values().filter(|visit| visit.exit == Some(Exit::Answered)) {
+            for visit in
+                call.queue_visits.values().filter(|visit| visit.exit == Some(Exit::Answered))
+            {
                 assert!(answered().any(|phone| phone.agent == visit.agent));
             }
             if let Some(Output::Finished(Outcome { bridged_at: Some(_), .. })) = call.outputs.last()
@@ -258,14 +264,14 @@ impl Simulation {
         for call in 0..self.rig.calls.len() {
             self.rig.input(call, Input::Shutdown);
             let Some(Some(talk_ms)) = self.talk_ms.get(&call) else { continue };
-            let Call { visits, outputs, .. } = &self.rig.calls[call];
-            let is_second_call = |output: &Output| matches!(output, Output::Centre(effect) if matches!(**effect, Effect::SecondCall(..)));
+            let Call { queue_visits: visits, outputs, .. } = &self.rig.calls[call];
+            let is_second_line_continued = |output: &Output| matches!(output, Output::Centre(effect) if matches!(**effect, Effect::ContinueSecondLine(..)));
             // The last visit may be that of a second line which outlived the customer.
-            if visits.len() > 1 && outputs.iter().any(is_second_call) {
+            if visits.len() > 1 && outputs.iter().any(is_second_line_continued) {
                 continue;
             }
-            let shares = visits.values().flat_map(|visit| &visit.shares);
-            assert_eq!(shares.map(|share| share.talk_ms).sum::<i64>(), *talk_ms);
+            let agent_times = visits.values().flat_map(|visit| &visit.agent_times);
+            assert_eq!(agent_times.map(|times| times.talk_ms).sum::<i64>(), *talk_ms);
         }
     }
 }
@@ -283,7 +289,7 @@ proptest! {
     ) {
         let mut simulation = Simulation {
             rig: centre(strategy),
-            permitted: BTreeSet::new(),
+            permitted_legs: BTreeSet::new(),
             broken_since: BTreeMap::new(),
             talk_ms: BTreeMap::new(),
             phones_seen: 0,

@@ -2,27 +2,31 @@
 
 use super::*;
 
-fn shared_agent(queue: Value) -> Rig {
+fn rig_with_agent_in_both_queues(queue: Value) -> Rig {
     Rig::queue(queue, json!({"a": {"queues": {"q": 1, "r": 1}}}))
 }
 
 #[test]
 fn wrap_up_holds_in_all_queues_and_after_a_transfer() {
     for op in ["hangup", "transfer queue=r"] {
-        let mut rig = shared_agent(json!({"wrap_up_s": 5}));
+        let mut rig = rig_with_agent_in_both_queues(json!({"wrap_up_s": 5}));
         rig.call("q").answer("a").call("r").op("a", op).after(4).rings("").after(1).rings("a:1");
     }
 }
 
 #[test]
 fn the_longest_wait_wins_among_queues_of_equal_priority() {
-    let mut rig = shared_agent(json!({}));
+    let mut rig = rig_with_agent_in_both_queues(json!({}));
     rig.op("a", "pause").call("r").after(1).call("q").op("a", "ready").rings("a:0");
 }
 
 #[test]
 fn an_unservable_caller_does_not_block_others() {
-    shared_agent(json!({"skills": {"en": 1}})).call("q").after(1).call("r").rings("a:1");
+    rig_with_agent_in_both_queues(json!({"skills": {"en": 1}}))
+        .call("q")
+        .after(1)
+        .call("r")
+        .rings("a:1");
     let flow = json!({"steps": {"start": {"queue": {"queue": "q", "skills": {"en": 1}}}}});
     let mut rig = Rig::new(json!({"flows": {"f": flow}, "queues": {"q": {}}, "agents": {"a": {}}}));
     rig.call("f").after(1).call("q").rings("a:1");
@@ -75,8 +79,9 @@ fn a_busy_or_unregistered_agent_is_passed_over_at_once() {
 
 #[test]
 fn an_agent_who_frees_up_during_an_announcement_is_rung_at_once() {
-    let mut rig =
-        shared_agent(json!({"announcements": [{"say": voice_prompt("busy"), "every_s": 10}]}));
+    let mut rig = rig_with_agent_in_both_queues(
+        json!({"announcements": [{"say": voice_prompt("busy"), "every_s": 10}]}),
+    );
     rig.op("a", "pause").call("q").after(30).op("a", "ready").hears("c0=busy");
     rig.answer("a").hears("c0=a").after(10).hears("c0=a");
 }
@@ -92,7 +97,7 @@ fn time_in_a_menu_does_not_count_in_the_queue() {
 
 #[test]
 fn an_agent_on_a_direct_call_gets_no_offer() {
-    let mut rig = shared_agent(json!({}));
+    let mut rig = rig_with_agent_in_both_queues(json!({}));
     rig.call("a").call("q").answer("a").after(5).rings("").bye("a").after(1).rings("a:1");
 }
 

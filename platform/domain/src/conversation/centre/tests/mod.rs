@@ -1,4 +1,5 @@
-//! Contact-centre calls against a real ACD, on simulated time.
+//! Contact-centre calls against a real ACD, on simulated time. `rig.rs` explains the notation of
+//! the assertions.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 mod agents;
@@ -17,9 +18,9 @@ mod web_phones;
 
 use serde_json::{Value, json};
 
-use self::rig::{CUSTOMER, OUTSIDE, Rig, to, voice_prompt};
+use self::rig::{CUSTOMER, OUTSIDE, Rig, destination_named, voice_prompt};
 use super::{Command, Effect, Message, Origin, Target};
-use crate::centre::acd::{AcdRequest, Activity, Exit, Outbound, Ticket};
+use crate::centre::acd::{AcdRequest, Activity, DialConditions, Exit, Ticket};
 use crate::centre::operation::{CallControl, Refused};
 use crate::conversation::{HangUpReason, Input, LegInput, Output, Party, PlayEnd};
 use crate::{ConversationId, EndKind, Micros, Termination};

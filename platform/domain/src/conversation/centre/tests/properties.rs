@@ -82,7 +82,7 @@ fn step(rig: &mut Rig, (kind, selector, choice): (u8, u8, u8)) {
     let (phone, agent) = (pick(&live, selector), pick(&AGENTS, selector));
     let (call, party) = (phone.call, phone.party);
     let actor = AGENTS.into_iter().find(|agent| *agent == phone.name).unwrap_or(agent);
-    let destination = to(pick(&DESTINATIONS, choice));
+    let destination = destination_named(pick(&DESTINATIONS, choice));
     match kind {
         1 => rig.is_lagging = choice < 100,
         2 => (0..choice / 4).for_each(|_| rig.tick()),
@@ -112,7 +112,7 @@ fn step(rig: &mut Rig, (kind, selector, choice): (u8, u8, u8)) {
             };
             rig.input(call, Input::Leg(party, input));
         }
-        15 if choice < 32 => _ = rig.queue_call(),
+        15 if choice < 32 => _ = rig.add_outbound_customer(),
         15 if rig.acd.agent(agent).unwrap().conversation.is_none() => {
             _ = rig.keypad(agent, pick(&DESTINATIONS, choice))
         }
@@ -133,7 +133,7 @@ fn assert_no_caller_is_lost(rig: &Rig) {
         let live: Vec<_> =
             rig.phones.iter().filter(|phone| phone.call == index && phone.is_live()).collect();
         assert_eq!(live.is_empty(), call.machine.is_finished());
-        assert!(call.is_queued || call.visits.values().all(|visit| visit.exit.is_some()));
+        assert!(call.is_queued || call.queue_visits.values().all(|visit| visit.exit.is_some()));
         if let [alone] = live[..]
             && alone.status == CallStatus::Answered
         {

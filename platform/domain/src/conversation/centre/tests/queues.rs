@@ -105,12 +105,12 @@ fn a_visit_counts_the_wait_from_the_welcome_to_the_bridge() {
     }));
     rig.hears("c0=hello").rings("").after(3).answer("a").hears("c0=jazz, a=sales");
     rig.after(1).hears("c0=a, a=c0").after(7).op("a", "holdCall").hears("c0=jazz");
-    let visit = &rig.after(2).bye("c0").exits(0, &[Exit::Answered]).calls[0].visits[&0];
+    let visit = &rig.after(2).bye("c0").exits(0, &[Exit::Answered]).calls[0].queue_visits[&0];
     assert_eq!((visit.wait_ms, visit.talk_ms, visit.hold_ms), (3_000, 7_000, 2_000));
     assert_eq!((visit.agent.as_deref(), visit.within_s), (Some("a"), 15));
     for output in &rig.calls[0].outputs {
         if let Output::Centre(effect) = output
-            && let Effect::Load(prompt) = &**effect
+            && let Effect::LoadPrompt(prompt) = &**effect
         {
             assert_eq!(prompt.library.as_ref().unwrap().as_str(), "library");
         }
@@ -181,7 +181,7 @@ fn a_closed_queue_neither_accepts_nor_dials_calls() {
             "agents": {"a": {}},
         }));
         rig.call("q").hears(heard).exits(0, &[Exit::Closed]);
-        rig.queue_call().after(59).rings("").after(1).rings("c1:1");
+        rig.add_outbound_customer().after(59).rings("").after(1).rings("c1:1");
     }
 }
 
@@ -211,8 +211,8 @@ fn a_call_back_needs_a_number_and_must_be_stored() {
 fn an_outbound_customer_yields_to_callers_until_they_answer() {
     let mut rig = Rig::queue(json!({}), json!({"a": {}}));
     rig.op("a", "pause")
-        .queue_call()
-        .queue_call()
+        .add_outbound_customer()
+        .add_outbound_customer()
         .after(60)
         .call("q")
         .op("a", "ready")

@@ -1,5 +1,5 @@
 //! The test actions and assertions. A phone is named after its agent, or `c0` for the customer of
-//! call 0, `outside` for another number, or `line` for a second line.
+//! call 0, `outside` for another number, or `line` for the second line of an agent's phone.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -34,14 +34,14 @@ pub(super) struct Rig {
     pub(super) is_lagging: bool,
     pub(super) in_flight: VecDeque<(usize, Input)>,
     pub(super) to_dial: BTreeMap<ConversationId, Origin>,
-    pub(super) loaded: Option<String>,
+    pub(super) loaded_prompt: Option<String>,
     pub(super) replies: Vec<Result<(), Refused>>,
     pub(super) events: BTreeMap<String, Vec<String>>,
     pub(super) last_events: BTreeMap<String, (usize, CallEvent)>,
     pub(super) parties: BTreeMap<String, Vec<PartyView>>,
     pub(super) wrap_ups_ms: Vec<i64>,
     routing: Arc<Routing>,
-    ids: u32,
+    id_count: u32,
 }
 
 pub(super) fn voice_prompt(text: &str) -> Value {
@@ -49,7 +49,7 @@ pub(super) fn voice_prompt(text: &str) -> Value {
 }
 
 /// Queues are `q` and `r`, and flows are `f` and `g`.
-pub(super) fn to(name: &str) -> Destination {
+pub(super) fn destination_named(name: &str) -> Destination {
     match name {
         "q" | "r" => Destination::Queue(name.into()),
         "f" | "g" => Destination::Flow(name.into()),
@@ -130,8 +130,8 @@ impl Rig {
     }
 
     pub(super) fn next_id(&mut self) -> ConversationId {
-        self.ids += 1;
-        ConversationId::new(format!("CV{}", self.ids))
+        self.id_count += 1;
+        ConversationId::new(format!("CV{}", self.id_count))
     }
 
     pub(super) fn create(&mut self, id: ConversationId, origin: Origin) -> usize {
@@ -154,7 +154,7 @@ impl Rig {
             machine,
             timers: BTreeMap::new(),
             outputs: Vec::new(),
-            visits: BTreeMap::new(),
+            queue_visits: BTreeMap::new(),
             is_recording: false,
             is_queued: false,
         });
@@ -170,7 +170,7 @@ impl Rig {
     /// Starts an inbound call. If `name` is empty, a webhook routes it.
     pub(super) fn call(&mut self, name: &str) -> &mut Self {
         let id = self.next_id();
-        self.start(id, Origin::Inbound((!name.is_empty()).then(|| to(name))))
+        self.start(id, Origin::Inbound((!name.is_empty()).then(|| destination_named(name))))
     }
 
     pub(super) fn keypad(&mut self, agent: &str, dialled: &str) -> &mut Self {
@@ -188,18 +188,18 @@ impl Rig {
         )
     }
 
-    pub(super) fn add_outbound(&mut self, ticket: Ticket, outbound: Outbound) {
+    pub(super) fn add_outbound(&mut self, ticket: Ticket, outbound: DialConditions) {
         let (id, customer) = (self.next_id(), Number::parse_voice(CUSTOMER).unwrap());
         self.acd.add_outbound(&id, ticket.clone(), outbound);
         self.to_dial.insert(id, Origin::Outbound { customer, greeting: Prompt::default(), ticket });
     }
 
     /// Adds a customer for `q` to dial when no caller is waiting.
-    pub(super) fn queue_call(&mut self) -> &mut Self {
+    pub(super) fn add_outbound_customer(&mut self) -> &mut Self {
         let ticket = Ticket::new("q".into(), ApplicationId::new("app"), self.now);
         self.add_outbound(
-            Ticket { priority: Ticket::BACKGROUND, ..ticket },
-            Outbound { not_before: self.now, after: None },
+            Ticket { priority: Ticket::BACKGROUND_PRIORITY, ..ticket },
+            DialConditions { not_before: self.now, after_call: None },
         );
         self.flush();
         self
@@ -216,7 +216,10 @@ impl Rig {
             Operation::CallOut { number, .. } => {
                 let id = self.next_id();
                 let assignment = self.acd.originate(agent, &id, self.now)?;
-                self.start(id, Origin::Agent { assignment, to: to(&number), is_keypad: false });
+                self.start(
+                    id,
+                    Origin::Agent { assignment, to: destination_named(&number), is_keypad: false },
+                );
             }
             Operation::Call(control) => self.command(agent, agent, Command::Control(control))?,
             Operation::Supervise { mode, agent: target_agent } => self.command(
@@ -285,13 +288,14 @@ impl Rig {
     #[track_caller]
     pub(super) fn second_line(&mut self, agent: &str, dialled: &str) -> &mut Self {
         self.phone_hold(agent, true);
-        _ = self.command(agent, agent, Command::SecondLine(to(dialled)));
+        _ = self.command(agent, agent, Command::SecondLine(destination_named(dialled)));
         self
     }
 
     /// The phone replies 302.
     pub(super) fn forward(&mut self, name: &str, target: &str) -> &mut Self {
-        self.message(name, |party| Message::Forwarded(party, to(target))).reject(name, 302)
+        self.message(name, |party| Message::Forwarded(party, destination_named(target)))
+            .reject(name, 302)
     }
 
     pub(super) fn lose_media(&mut self, name: &str) -> &mut Self {
@@ -303,7 +307,7 @@ impl Rig {
     }
 
     pub(super) fn reply(&mut self, body: &str) -> &mut Self {
-        self.message("c0", |_| Message::Reply(ivr::Reply::parse(body.as_bytes())))
+        self.message("c0", |_| Message::WebhookReply(ivr::Reply::parse(body.as_bytes())))
     }
 
     #[track_caller]
@@ -348,7 +352,7 @@ impl Rig {
         let speakers = self
             .phones
             .iter()
-            .filter(|other| other.call == phone.call && phone.listens_to.contains(&other.party));
+            .filter(|other| other.call == phone.call && phone.audio_sources.contains(&other.party));
         match &phone.playing {
             _ if !phone.is_live() => "ended".to_owned(),
             Some((_, text, _)) => text.clone(),
@@ -367,6 +371,10 @@ impl Rig {
     }
 
     /// Asserts an agent's events since the last check, in the specification's notation.
+    ///
+    /// A call event is `name/callSubtype`, followed by `:cause` if it has one. `°` marks an
+    /// `answered` without a bridge, and `up/N` stands for `initiated/N ringing/N answered/N`. A
+    /// status event is its name, followed by `:` and any pause cause or wrap-up seconds.
     #[track_caller]
     pub(super) fn received(&mut self, agent: &str, expected: &str) -> &mut Self {
         let events = self.events.remove(agent).unwrap_or_default().join(" ");
@@ -386,7 +394,7 @@ impl Rig {
     #[track_caller]
     pub(super) fn exits(&mut self, call: usize, expected: &[Exit]) -> &mut Self {
         let exits: Vec<_> =
-            self.calls[call].visits.values().filter_map(|visit| visit.exit).collect();
+            self.calls[call].queue_visits.values().filter_map(|visit| visit.exit).collect();
         assert_eq!(exits, expected);
         self
     }
@@ -394,8 +402,8 @@ impl Rig {
     /// Asserts that call 0 produced an effect exactly once.
     #[track_caller]
     pub(super) fn emitted(&mut self, effect: Effect) -> &mut Self {
-        let wanted = Output::Centre(effect.into());
-        assert_eq!(self.calls[0].outputs.iter().filter(|output| **output == wanted).count(), 1);
+        let expected = Output::Centre(effect.into());
+        assert_eq!(self.calls[0].outputs.iter().filter(|output| **output == expected).count(), 1);
         self
     }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::*;
 use crate::centre::{Name, acd};
-use crate::conversation::centre::{AgentEvent, LegRole, Visit};
+use crate::conversation::centre::{AgentEvent, LegRole, QueueVisit};
 use crate::conversation::{CallStatus, Conversation, Segment, Timer};
 
 /// The length of every prompt and beep.
@@ -15,7 +15,7 @@ pub(super) struct Call {
     pub(super) machine: Conversation,
     pub(super) timers: BTreeMap<Timer, Micros>,
     pub(super) outputs: Vec<Output>,
-    pub(super) visits: BTreeMap<u16, Visit>,
+    pub(super) queue_visits: BTreeMap<u16, QueueVisit>,
     pub(super) is_recording: bool,
     pub(super) is_queued: bool,
 }
@@ -27,7 +27,7 @@ pub(super) struct Phone {
     pub(super) target: Target,
     pub(super) status: CallStatus,
     pub(super) hung_up: Option<HangUpReason>,
-    pub(super) listens_to: Vec<Party>,
+    pub(super) audio_sources: Vec<Party>,
     /// The agent who owns this phone.
     pub(super) agent: Option<Name>,
     /// The colleague on the display. `None` means the customer.
@@ -36,8 +36,9 @@ pub(super) struct Phone {
     pub(super) was_answered: bool,
     /// Whether this phone has talked to the customer, or dialled them.
     pub(super) is_handler: bool,
-    /// Whether this phone was rung while an agent had the customer, and so not by routing.
-    pub(super) is_side_call: bool,
+    /// Whether this phone was rung while an agent had the customer, as for a consultation or
+    /// transfer, and so not by routing.
+    pub(super) is_secondary_call: bool,
     /// The current play's ID, text and end time.
     pub(super) playing: Option<(u32, String, Option<Micros>)>,
 }
@@ -92,9 +93,9 @@ impl Rig {
     fn settle(&mut self) {
         for effect in self.acd.settle(self.now) {
             match effect {
-                acd::Effect::Notify(id, notice) => {
+                acd::Effect::Notify(id, event) => {
                     let call = self.calls.iter().position(|call| call.id == id).unwrap();
-                    self.in_flight.push_back((call, Input::Centre(Message::Acd(notice).into())));
+                    self.in_flight.push_back((call, Input::Centre(Message::Acd(event).into())));
                 }
                 acd::Effect::Dial(id) => {
                     let origin = self.to_dial.remove(&id).expect("dialled once");
@@ -109,9 +110,9 @@ impl Rig {
                         format!("{}:{}", event.name, detail.unwrap_or_default()),
                     );
                 }
-                acd::Effect::WrappedUp { ms, .. } => self.wrap_ups_ms.push(ms),
+                acd::Effect::WrappedUp { duration_ms: ms, .. } => self.wrap_ups_ms.push(ms),
                 acd::Effect::CallBackServed(id) => drop(self.to_dial.remove(&id)),
-                acd::Effect::Changed { .. } => {}
+                acd::Effect::AgentChanged { .. } => {}
             }
         }
     }
@@ -163,11 +164,13 @@ impl Rig {
                 leg.status = status;
                 leg.was_answered |= status == CallStatus::Answered;
             }
-            Output::Listen { party, to } => self.leg(call, party).listens_to = to,
+            Output::SetAudioSources { party, sources: to } => {
+                self.leg(call, party).audio_sources = to
+            }
             Output::StopPlay { party, .. } => self.leg(call, party).playing = None,
             Output::Play { party, play, segment } => {
                 let text = match segment {
-                    Segment::Prompt | Segment::QueueMusic => self.loaded.take().unwrap(),
+                    Segment::Prompt | Segment::QueueMusic => self.loaded_prompt.take().unwrap(),
                     _ => format!("{segment:?}"),
                 };
                 let ms = if segment == Segment::BusyTone { 5_000 } else { PLAY_MS };
@@ -187,7 +190,7 @@ impl Rig {
             }
             Output::Finished(_) => {
                 assert!(state.timers.is_empty() && !state.is_recording);
-                assert!(state.visits.values().all(|visit| visit.exit.is_some()));
+                assert!(state.queue_visits.values().all(|visit| visit.exit.is_some()));
                 self.acd.request(&state.id, AcdRequest::Ended, self.now);
             }
             _ => {}
@@ -213,13 +216,16 @@ impl Rig {
                         if (&other.caller, &other.queue) == (&ticket.caller, &ticket.queue))
                 });
                 if !self.is_store_down && !is_promised {
-                    self.add_outbound(ticket, Outbound { not_before: self.now, after: Some(id) });
+                    self.add_outbound(
+                        ticket,
+                        DialConditions { not_before: self.now, after_call: Some(id) },
+                    );
                 }
                 return Some(Message::CallBackStored(!self.is_store_down));
             }
             Effect::NewLeg { party, target, info } => {
                 let agent = info.agent.clone();
-                let is_side_call = self
+                let is_secondary_call = self
                     .phones
                     .iter()
                     .any(|phone| phone.call == call && phone.is_up() && phone.is_handler);
@@ -245,13 +251,13 @@ impl Rig {
                     target,
                     status: CallStatus::Initiated,
                     hung_up: None,
-                    listens_to: Vec::new(),
+                    audio_sources: Vec::new(),
                     agent,
                     displayed_colleague,
                     is_holding: false,
                     was_answered: false,
                     is_handler: info.role == LegRole::Handler,
-                    is_side_call,
+                    is_secondary_call,
                     playing: None,
                 });
             }
@@ -265,17 +271,19 @@ impl Rig {
             Effect::Answer(party) => {
                 self.in_flight.push_back((call, Input::Leg(party, LegInput::Answered)))
             }
-            Effect::Load(prompt) => {
+            Effect::LoadPrompt(prompt) => {
                 let items: Vec<_> = prompt.contents.iter().map(|(item, _)| item.text()).collect();
-                self.loaded = Some(items.join(" "));
+                self.loaded_prompt = Some(items.join(" "));
             }
-            Effect::Visit(visit) => drop(self.calls[call].visits.insert(visit.number, visit)),
-            Effect::Reply(reply) => self.replies.push(reply),
+            Effect::StoreQueueVisit(visit) => {
+                drop(self.calls[call].queue_visits.insert(visit.number, visit))
+            }
+            Effect::CommandReply(reply) => self.replies.push(reply),
             Effect::Agent(agent, AgentEvent::Call(event)) => {
                 let (name, subtype) = (event.name, event.subtype as u8);
                 match self.last_events.insert(agent.to_string(), (call, event.clone())) {
-                    Some((open, last)) if last.state != "idle" => {
-                        assert_eq!(open, call, "{agent} got no idle")
+                    Some((previous_call, last)) if last.state != "idle" => {
+                        assert_eq!(previous_call, call, "{agent} got no idle")
                     }
                     // The exceptions to `initiated` are a call out that fails at once, and a
                     // barging supervisor who takes over.

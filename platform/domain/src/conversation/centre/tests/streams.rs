@@ -32,7 +32,10 @@ impl Rig {
     }
 
     fn join_stream(&mut self, otherwise: Option<&str>) -> &mut Self {
-        self.message("c0", |_| Message::JoinStream { max_s: 60, otherwise: otherwise.map(to) })
+        self.message("c0", |_| Message::JoinStream {
+            max_s: 60,
+            otherwise: otherwise.map(destination_named),
+        })
     }
 }
 

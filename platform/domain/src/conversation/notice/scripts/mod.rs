@@ -76,8 +76,9 @@ fn run(script: &Script) {
         let is_play =
             |output: &&Output| matches!(output, Output::Play { segment: Segment::Contents, .. });
         plays += outputs.iter().filter(is_play).count();
-        let shown: Vec<_> = outputs.iter().filter_map(|output| show(output, plays)).collect();
-        assert_eq!(shown.join(", "), expected.trim(), "{}: {line}", script.name);
+        let actual: Vec<_> =
+            outputs.iter().filter_map(|output| format_output(output, plays)).collect();
+        assert_eq!(actual.join(", "), expected.trim(), "{}: {line}", script.name);
     }
 }
 
@@ -115,8 +116,8 @@ fn parse_input(text: &str) -> Input {
         ["ended", kind] => {
             Input::Leg(CALLEE, LegInput::Ended(Termination::new(parse_name::<EndKind>(kind))))
         }
-        ["timer", reason] => {
-            Input::Timer(TIMERS.into_iter().find(|timer| timer_name(timer) == *reason).unwrap())
+        ["timer", name] => {
+            Input::Timer(TIMERS.into_iter().find(|timer| timer_name(timer) == *name).unwrap())
         }
         ["cancel"] => Input::Cancel,
         ["shutdown"] => Input::Shutdown,
@@ -132,7 +133,7 @@ fn name_of(value: impl serde::Serialize) -> String {
     serde_json::to_value(value).unwrap().as_str().unwrap().to_owned()
 }
 
-fn show(output: &Output, plays: usize) -> Option<String> {
+fn format_output(output: &Output, plays: usize) -> Option<String> {
     Some(match output {
         Output::Event(..) | Output::Status { .. } => return None,
         Output::Dial { attempt, .. } => format!("dial {attempt}"),
@@ -143,7 +144,7 @@ fn show(output: &Output, plays: usize) -> Option<String> {
         Output::HangUp { reason, .. } => format!("hang_up {}", reason.name()),
         Output::Arm { timer, after_ms } => format!("arm {} {after_ms}", timer_name(timer)),
         Output::Disarm(timer) => format!("disarm {}", timer_name(timer)),
-        Output::Finished(outcome) => show_outcome(outcome, plays),
+        Output::Finished(outcome) => format_outcome(outcome, plays),
         other => panic!("unexpected {other:?}"),
     })
 }
@@ -158,14 +159,14 @@ pub(super) const TIMERS: [Timer; 6] = [
 ];
 
 fn timer_name(timer: &Timer) -> String {
-    click_to_call::scripts::show_timer(*timer).replace(" caller", "")
+    click_to_call::scripts::format_timer(*timer).replace(" caller", "")
 }
 
 fn last_event(outcome: &Outcome) -> EventBody {
     outcome.summary.event(outcome.verdict.call_cause, outcome.verdict.fault)
 }
 
-fn show_outcome(outcome: &Outcome, plays: usize) -> String {
+fn format_outcome(outcome: &Outcome, plays: usize) -> String {
     let EventBody::Finished { result, reason, cause, fault, input_key } = last_event(outcome)
     else {
         panic!("{outcome:?}");
@@ -174,11 +175,11 @@ fn show_outcome(outcome: &Outcome, plays: usize) -> String {
     assert_eq!(leg.is_some_and(|leg| leg.answered_at.is_some()), cause == CallCause::Completed);
     let (cause, fault, attempts) =
         (cause.as_str(), fault.name(), leg.map_or(0, |leg| leg.attempts));
-    let mut shown = format!("finished {result} {cause} {fault} attempts {attempts} plays {plays}");
-    shown.extend(input_key.map(|key| format!(" key {key}")));
-    shown.extend(reason.map(|reason| format!(" reason {reason}")));
-    shown.extend(leg.filter(|leg| leg.crossed_answer).map(|_| " crossed"));
-    shown
+    let mut text = format!("finished {result} {cause} {fault} attempts {attempts} plays {plays}");
+    text.extend(input_key.map(|key| format!(" key {key}")));
+    text.extend(reason.map(|reason| format!(" reason {reason}")));
+    text.extend(leg.filter(|leg| leg.crossed_answer).map(|_| " crossed"));
+    text
 }
 
 #[test]

@@ -24,7 +24,7 @@ pub(super) struct LiveConversation {
     from: Option<String>,
     /// The called number. For click-to-call, the callee.
     to: String,
-    /// `queued` (for a line), `dialing`, `ringing` or `answered`.
+    /// `queued` (waiting for a free channel), `dialing`, `ringing` or `answered`.
     state: String,
     /// When its request was accepted.
     started_at: String,

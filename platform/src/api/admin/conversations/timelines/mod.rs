@@ -21,8 +21,8 @@ use yunling_domain::ConversationId;
 use self::live::{LiveConversation, LiveConversations};
 use self::view::{ConversationTimeline, TimelineEvent};
 use crate::api::admin::Problem;
-use crate::api::admin::conventions::caller::Caller;
-use crate::api::admin::conventions::query::page;
+use crate::api::admin::conventions::principal::ScopedPrincipal;
+use crate::api::admin::conventions::query::parse_page;
 use crate::api::tags::Tags;
 
 /// The keep-alive interval of an idle stream. Proxies close connections that are silent for a
@@ -62,14 +62,14 @@ impl TimelinesApi {
     )]
     async fn get_timeline(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The ID of the conversation, one of its calls, or its request (`requestid`).
         #[oai(name = "conversationId")]
         conversation_id: Path<String>,
     ) -> Result<Json<ConversationTimeline>, Problem> {
-        let found = timeline::get(&app, &caller.0, &conversation_id.0).await?;
-        Ok(Json(ConversationTimeline::new(&app, found)))
+        let timeline = timeline::get(&app, &principal.0, &conversation_id.0).await?;
+        Ok(Json(ConversationTimeline::new(&app, timeline)))
     }
 
     /// List live conversations
@@ -84,13 +84,13 @@ impl TimelinesApi {
     )]
     async fn list_live_conversations(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
     ) -> Result<Json<LiveConversations>, Problem> {
-        let limit = page(limit.0, None)?.limit;
-        let live = timeline::list_live(&app, &caller.0, limit).await?;
+        let limit = parse_page(limit.0, None)?.limit;
+        let live = timeline::list_live(&app, &principal.0, limit).await?;
         let conversations = live.into_iter().map(LiveConversation::from).collect();
         Ok(Json(LiveConversations { conversations }))
     }
@@ -108,13 +108,13 @@ impl TimelinesApi {
     )]
     async fn hang_up_conversation(
         &self,
-        caller: Caller<Dial>,
+        principal: ScopedPrincipal<Dial>,
         app: Data<&App>,
         /// The conversation ID.
         #[oai(name = "conversationId")]
         conversation_id: Path<String>,
     ) -> Result<HangUpResponse, Problem> {
-        hang_up(&app, &caller.0, &ConversationId::new(conversation_id.0)).await?;
+        hang_up(&app, &principal.0, &ConversationId::new(conversation_id.0)).await?;
         Ok(HangUpResponse::NoContent)
     }
 
@@ -131,13 +131,13 @@ impl TimelinesApi {
     )]
     async fn follow_timeline(
         &self,
-        caller: Caller<ReadCalls>,
+        principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
         /// The ID of the conversation, one of its calls, or its request (`requestid`).
         #[oai(name = "conversationId")]
         conversation_id: Path<String>,
     ) -> Result<StreamResponse, Problem> {
-        let subscription = timeline::follow(&app, caller.0, &conversation_id.0).await?;
+        let subscription = timeline::follow(&app, principal.0, &conversation_id.0).await?;
         let events = unfold((subscription, None), |(mut subscription, started_at)| async move {
             let entry = subscription.next().await?;
             let started_at = started_at.unwrap_or(entry.at);

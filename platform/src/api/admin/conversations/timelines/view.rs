@@ -192,7 +192,7 @@ impl From<Leg> for TimelineLeg {
             agent_no: leg.agent,
             queue: leg.queue,
             number: leg.number,
-            line: leg.line,
+            line: leg.caller_id,
             trunk: leg.trunk,
             state: leg.state.to_owned(),
             started_at: leg.started_at.map(format_time),

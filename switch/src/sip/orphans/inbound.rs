@@ -8,7 +8,7 @@ use std::time::Instant;
 use bytes::Bytes;
 use yunling_switch_contract::DialogState;
 
-use super::{Output, Reaper, send_output};
+use super::{OrphanCleanup, Output, send_output};
 use crate::sip::call::Hop;
 use crate::sip::compose::Composer;
 use crate::sip::transaction::ClientTransaction;
@@ -30,7 +30,7 @@ pub(super) fn rejection(dialog: &DialogState) -> Option<Bytes> {
     Some(response.finish())
 }
 
-impl Reaper {
+impl OrphanCleanup {
     pub(super) fn send_rejection(&mut self, now: Instant, out: &mut Vec<Output>) {
         let Some((bytes, _)) = self.pending_rejection.take() else { return };
         out.push(send_output(bytes.clone(), Hop::Known(self.trunk)));

@@ -13,7 +13,7 @@ use crate::csv::{
     Column, ColumnRole, CsvError, Record, Records, is_number, number_column, phone_number,
     push_record, strip_text_marker,
 };
-use crate::requests::parameter::{MAX_USERDATA_BYTES, userdata};
+use crate::requests::parameter::{MAX_USERDATA_BYTES, validate_userdata};
 
 /// How many rows above the header are skipped as titles.
 const MAX_TITLE_ROWS: usize = 20;
@@ -43,15 +43,15 @@ pub struct RejectedRow {
     /// The line on which the row starts, from 1.
     pub line: u32,
     pub reason: String,
-    /// The row as a CSV record with the columns of [`Roster::header`], without a line ending. A row
-    /// that does not fit them goes entirely into the first column, because the extra comma cannot
-    /// be located.
+    /// The row as a CSV record with the columns of [`NumberList::header`], without a line ending. A
+    /// row that does not fit them goes entirely into the first column, because the extra comma
+    /// cannot be located.
     pub row: String,
 }
 
 /// A parsed list.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Roster {
+pub struct NumberList {
     /// The list's own column names, formatted like [`RejectedRow::row`].
     pub header: String,
     /// The same columns and their roles.
@@ -66,7 +66,7 @@ pub struct Roster {
 
 /// An error that rejects the whole list (a client error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum RosterError {
+pub enum NumberListError {
     #[error("the file is empty: expected a header row followed by data rows")]
     Empty,
     /// The header cannot be parsed.
@@ -98,7 +98,7 @@ pub struct Columns {
     /// Further columns that become variables. Their cells may be empty.
     extra: Vec<(String, usize)>,
     /// All columns except [`REJECTED_HEADERS`].
-    own: Vec<usize>,
+    list_columns: Vec<usize>,
     count: usize,
 }
 
@@ -106,15 +106,15 @@ impl Columns {
     /// Assigns roles by header name.
     ///
     /// # Errors
-    /// [`RosterError`].
+    /// [`NumberListError`].
     pub fn from_header(
         header: &Record,
         placeholders: &BTreeSet<&str>,
-    ) -> Result<Self, RosterError> {
+    ) -> Result<Self, NumberListError> {
         let names: Vec<String> = header.fields.iter().map(|name| name.trim().to_owned()).collect();
         let mut seen = HashSet::new();
         if let Some(duplicate) = names.iter().find(|name| !name.is_empty() && !seen.insert(*name)) {
-            return Err(RosterError::DuplicateColumn(duplicate.clone()));
+            return Err(NumberListError::DuplicateColumn(duplicate.clone()));
         }
         let find = |wanted: &str| {
             let exact = names.iter().position(|name| name == wanted);
@@ -122,12 +122,12 @@ impl Columns {
         };
         let placeholders = placeholders.iter().map(|placeholder| match find(placeholder) {
             Some(column) => Ok(((*placeholder).to_owned(), column)),
-            None => Err(RosterError::NoColumn((*placeholder).to_owned())),
+            None => Err(NumberListError::NoColumn((*placeholder).to_owned())),
         });
-        let is_own = |column: &usize| !REJECTED_HEADERS.contains(&names[*column].as_str());
+        let is_list_column = |column: &usize| !REJECTED_HEADERS.contains(&names[*column].as_str());
         Ok(Self {
-            own: (0..names.len()).filter(is_own).collect(),
-            number: number_column(&names).ok_or(RosterError::NoNumbers)?,
+            list_columns: (0..names.len()).filter(is_list_column).collect(),
+            number: number_column(&names).ok_or(NumberListError::NoNumbers)?,
             userdata: find(USERDATA_HEADER),
             // Case-sensitive, because a column named `Area` more often holds a region than an area
             // code.
@@ -140,7 +140,8 @@ impl Columns {
 
     /// Turns the remaining named columns into variables, up to the variable limit.
     fn include_extra_columns(&mut self, header: &Record) {
-        let others = self.own.iter().filter(|column| self.role(**column) == ColumnRole::Ignored);
+        let others =
+            self.list_columns.iter().filter(|column| self.role(**column) == ColumnRole::Ignored);
         let named = others.map(|column| (header.fields[*column].trim().to_owned(), *column));
         let usable = named.filter(|(name, _)| (1..=MAX_NAME_BYTES).contains(&name.len()));
         self.extra = usable.take(MAX_VARIABLES).collect();
@@ -170,7 +171,7 @@ impl Columns {
             name: header.fields[*column].trim().to_owned(),
             role: self.role(*column),
         };
-        self.own.iter().map(describe).collect()
+        self.list_columns.iter().map(describe).collect()
     }
 
     fn split_amounts<'a>(
@@ -180,8 +181,9 @@ impl Columns {
         contents: &CampaignContents,
     ) -> Vec<SplitAmountDetector<'a>> {
         let amounts = contents.amount_placeholders();
-        let spoken = self.placeholders.iter().map(|(_, column)| *column);
-        let used: Vec<usize> = spoken.chain([self.number]).chain(self.area).collect();
+        let placeholder_columns = self.placeholders.iter().map(|(_, column)| *column);
+        let used_columns: Vec<usize> =
+            placeholder_columns.chain([self.number]).chain(self.area).collect();
         let placeholders = self
             .placeholders
             .iter()
@@ -189,7 +191,7 @@ impl Columns {
         // A flow can speak any column, so its amounts are recognised by their headers.
         let extra = self.extra.iter().filter(|(name, _)| is_amount_header(name));
         let detector = |(_, column): &(_, usize)| {
-            SplitAmountDetector::new(text, &header.fields, *column, &used)
+            SplitAmountDetector::new(text, &header.fields, *column, &used_columns)
         };
         placeholders.chain(extra).map(detector).collect()
     }
@@ -235,9 +237,9 @@ impl Columns {
                 return Err(format!("the application's media library has no file {name:?}"));
             }
         }
-        let echoed = non_empty(self.userdata);
-        if let Some(text) = &echoed {
-            userdata(text)
+        let row_userdata = non_empty(self.userdata);
+        if let Some(text) = &row_userdata {
+            validate_userdata(text)
                 .map_err(|_| format!("userdata: expected at most {MAX_USERDATA_BYTES} bytes"))?;
         }
         let area = non_empty(self.area);
@@ -246,7 +248,7 @@ impl Columns {
         {
             return Err(format!("area: expected an area code such as 010 or 0571, found {area:?}"));
         }
-        Ok(Entry { number, variables, userdata: echoed, area })
+        Ok(Entry { number, variables, userdata: row_userdata, area })
     }
 
     /// Formats a record with only the list's own columns.
@@ -256,12 +258,12 @@ impl Columns {
         }
         let field =
             |column: &usize| fields.get(*column).map_or("", |field| strip_text_marker(field));
-        to_csv_row(self.own.iter().map(field))
+        to_csv_row(self.list_columns.iter().map(field))
     }
 
     /// Formats text that does not fit the columns as a row, with all of it in the first column.
     fn malformed_row(&self, text: &str) -> String {
-        to_csv_row(once(text).chain(repeat_n("", self.own.len().saturating_sub(1))))
+        to_csv_row(once(text).chain(repeat_n("", self.list_columns.len().saturating_sub(1))))
     }
 }
 
@@ -279,34 +281,34 @@ fn contains_nul(fields: &[String]) -> bool {
 }
 
 fn is_area(text: &str) -> bool {
-    let digits = text.bytes().all(|byte| byte.is_ascii_digit());
-    digits && text.starts_with('0') && matches!(text.len(), 3 | 4)
+    let is_digits = text.bytes().all(|byte| byte.is_ascii_digit());
+    is_digits && text.starts_with('0') && matches!(text.len(), 3 | 4)
 }
 
 /// Skips title rows up to the header. A row with a phone number is never a title. For a bare column
 /// of numbers, generates a header and also returns the rows already read.
 fn find_header(
     records: impl Iterator<Item = Result<Record, CsvError>>,
-) -> Result<(Record, Vec<Record>), RosterError> {
-    let mut above: Vec<Record> = Vec::new();
+) -> Result<(Record, Vec<Record>), NumberListError> {
+    let mut rows_above: Vec<Record> = Vec::new();
     for record in records.take(MAX_TITLE_ROWS + 1) {
         let record = record?;
         let number = record.fields.iter().position(|field| is_number(field));
         if number.is_none() && number_column(&record.fields).is_some() {
             return Ok((record, Vec::new()));
         }
-        above.push(record);
+        rows_above.push(record);
         let Some(column) = number else { continue };
         let cells = |row: &Record| row.fields.iter().filter(|cell| !cell.trim().is_empty()).count();
-        if above.iter().any(|row| cells(row) > 1) {
+        if rows_above.iter().any(|row| cells(row) > 1) {
             break;
         }
         // A mistyped number above the first valid one is a row, not a title.
-        above.retain(|row| !is_title(&row.fields.concat()));
+        rows_above.retain(|row| !is_title(&row.fields.concat()));
         let fields = repeat_n("", column).chain(["number"]).map(str::to_owned).collect();
-        return Ok((Record { line: 0, fields }, above));
+        return Ok((Record { line: 0, fields }, rows_above));
     }
-    Err(if above.is_empty() { RosterError::Empty } else { RosterError::NoNumbers })
+    Err(if rows_above.is_empty() { NumberListError::Empty } else { NumberListError::NoNumbers })
 }
 
 /// Whether the text has letters and no more digits than a date.
@@ -319,14 +321,14 @@ fn is_title(text: &str) -> bool {
 /// counts all rows, valid or not.
 ///
 /// # Errors
-/// [`RosterError`] if the file as a whole is unusable. Errors in single rows go to
-/// [`Roster::rejected`].
+/// [`NumberListError`] if the file as a whole is unusable. Errors in single rows go to
+/// [`NumberList::rejected`].
 pub fn read(
     text: &str,
     contents: &CampaignContents,
     has_media: impl Fn(&str) -> bool,
     limit: usize,
-) -> Result<Roster, RosterError> {
+) -> Result<NumberList, NumberListError> {
     let is_blank = |record: &Record| record.fields.iter().all(|field| field.trim().is_empty());
     let records = Records::new(text);
     let may_split_amounts = records.may_split_amounts();
@@ -337,37 +339,37 @@ pub fn read(
     if contents.keeps_columns {
         columns.include_extra_columns(&header);
     }
-    let mut roster = Roster {
+    let mut list = NumberList {
         header: columns.row(&header.fields),
         columns: columns.describe(&header),
-        ..Roster::default()
+        ..NumberList::default()
     };
     let amounts =
         if may_split_amounts { columns.split_amounts(text, &header, contents) } else { Vec::new() };
     let mut seen = HashSet::new();
     for (count, record) in first_rows.into_iter().map(Ok).chain(records).enumerate() {
         if count == limit {
-            return Err(RosterError::TooLong { limit });
+            return Err(NumberListError::TooLong { limit });
         }
         let record = match record {
             Ok(record) => record,
             Err(CsvError { line, problem, text }) => {
                 let (reason, row) = (problem.to_string(), columns.malformed_row(&text));
-                roster.rejected.push(RejectedRow { line, reason, row });
+                list.rejected.push(RejectedRow { line, reason, row });
                 continue;
             }
         };
         let split = amounts.iter().find_map(|amount| amount.problem(&record.fields));
         match split.map_or_else(|| columns.entry(&record, contents, &has_media), Err) {
-            Ok(entry) if seen.insert(entry.number.stored()) => roster.entries.push(entry),
-            Ok(_) => roster.duplicates += 1,
+            Ok(entry) if seen.insert(entry.number.stored()) => list.entries.push(entry),
+            Ok(_) => list.duplicates += 1,
             Err(reason) => {
                 let row = columns.row(&record.fields);
-                roster.rejected.push(RejectedRow { line: record.line, reason, row });
+                list.rejected.push(RejectedRow { line: record.line, reason, row });
             }
         }
     }
-    Ok(roster)
+    Ok(list)
 }
 
 #[cfg(test)]

@@ -18,22 +18,22 @@ use crate::http::{Forwarded, RequestId};
 
 const X_REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 
-pub(super) struct Guard(pub(super) App);
+pub(super) struct RequestMiddleware(pub(super) App);
 
-impl<E: Endpoint> Middleware<E> for Guard {
-    type Output = Guarded<E>;
+impl<E: Endpoint> Middleware<E> for RequestMiddleware {
+    type Output = WrappedEndpoint<E>;
 
-    fn transform(&self, inner: E) -> Guarded<E> {
-        Guarded { inner, app: self.0.clone() }
+    fn transform(&self, inner: E) -> WrappedEndpoint<E> {
+        WrappedEndpoint { inner, app: self.0.clone() }
     }
 }
 
-pub(super) struct Guarded<E> {
+pub(super) struct WrappedEndpoint<E> {
     inner: E,
     app: App,
 }
 
-impl<E: Endpoint> Endpoint for Guarded<E> {
+impl<E: Endpoint> Endpoint for WrappedEndpoint<E> {
     type Output = Response;
 
     async fn call(&self, mut request: Request) -> Result<Response> {

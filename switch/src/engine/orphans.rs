@@ -1,37 +1,38 @@
-//! The task that ends an orphaned call by driving the reaping state machine.
+//! The task that ends an orphaned call (one left by an earlier process) by driving its clean-up
+//! state machine.
 
 use std::sync::Arc;
 use std::time::Instant;
 
 use tokio::time::sleep_until;
-use yunling_switch_contract::{LegId, Orphan, Owner, ReapOutcome, Termination, TerminationKind};
+use yunling_switch_contract::{LegId, Orphan, OrphanOutcome, Owner, Termination, TerminationKind};
 
 use super::registry::Registry;
-use super::reporter::ReapReporter;
+use super::reporter::OrphanReporter;
 use super::{Core, stats};
 use crate::sip::authorizer::Authorizer;
 use crate::sip::call::{Hop, OutgoingMessage};
 use crate::sip::dialog::Dialog;
 use crate::sip::invite::Invite;
-use crate::sip::reap::{Output, Reaper};
+use crate::sip::orphans::{OrphanCleanup, Output};
 use crate::sip::stack::{ConnectedServer, Unreachable};
 
 pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orphan) {
-    let mut reporter = ReapReporter::new(Arc::clone(&core), leg.clone(), owner);
+    let mut reporter = OrphanReporter::new(Arc::clone(&core), leg.clone(), owner);
     if core.registry.is_live(&leg) {
         // A platform bug: a live leg is not an orphan.
         tracing::error!(%leg, "ignored a reap command for an active leg");
         return;
     }
     let is_phone = matches!(orphan, Orphan::Phone { .. });
-    let ConnectedServer { target: trunk, party, servers, .. } =
-        match reach(&core, &leg, &orphan).await {
-            Ok(reached) => reached,
+    let ConnectedServer { target, party, servers, .. } =
+        match connect_peer(&core, &leg, &orphan).await {
+            Ok(server) => server,
             Err(error) => {
                 tracing::warn!(%error, "the peer of an orphaned call is unreachable");
                 let mut termination = Termination::new(TerminationKind::Unreachable);
                 termination.text = error.to_string().chars().take(128).collect();
-                return reporter.reaped(ReapOutcome::Unknown(termination));
+                return reporter.report_outcome(OrphanOutcome::Unknown(termination));
             }
         };
     let (mut out, now, timers) = (Vec::new(), Instant::now(), core.timers);
@@ -39,7 +40,7 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
         Orphan::Invited { peer, .. } | Orphan::Answered { peer, .. } => peer.credentials.clone(),
         Orphan::Phone { .. } => None,
     };
-    let (mut inbox, mut reaping, _trace) = match orphan {
+    let (mut inbox, mut cleanup, _trace) = match orphan {
         Orphan::Invited { peer, attempt, to, from } => {
             let mut invite = Invite::new(&core.ids, &leg, attempt, &peer, (&to, &from), party);
             invite.routes = core.trunks.service_route(&peer.name);
@@ -47,8 +48,9 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
             let trace = core.tracer.follow(&invite.ids.call_id, owner, &leg, attempt);
             let cnonce = invite.ids.cnonce.clone();
             let authorizer = Authorizer::new(credentials, servers, cnonce);
-            let reaping = Reaper::cancel_invite(invite, trunk, authorizer, timers, now, &mut out);
-            (inbox, reaping, trace)
+            let cleanup =
+                OrphanCleanup::cancel_invite(invite, target, authorizer, timers, now, &mut out);
+            (inbox, cleanup, trace)
         }
         Orphan::Answered { dialog, .. } | Orphan::Phone { dialog } => {
             let inbox = match dialog.origin.as_ref().filter(|_| !is_phone) {
@@ -62,9 +64,10 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
             let trace = core.tracer.follow(&dialog.call_id, owner, &leg, 0);
             let ids = core.ids.restored(&leg, &dialog);
             let authorizer = Authorizer::new(credentials, servers, ids.cnonce.clone());
-            let dialog = Dialog::restored(dialog, ids, party, trunk);
-            let reaping = Reaper::end_dialog(dialog, trunk, authorizer, timers, now, &mut out);
-            (inbox, reaping, trace)
+            let dialog = Dialog::restored(dialog, ids, party, target);
+            let cleanup =
+                OrphanCleanup::end_dialog(dialog, target, authorizer, timers, now, &mut out);
+            (inbox, cleanup, trace)
         }
     };
     loop {
@@ -72,28 +75,32 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
             match output {
                 Output::Send(OutgoingMessage { bytes, hop, .. }) => {
                     // A phone's Contact may be behind a NAT.
-                    let hop = if is_phone { Hop::ReplyTo(trunk) } else { hop };
+                    let hop = if is_phone { Hop::ReplyTo(target) } else { hop };
                     if let Err(error) = core.sip_sender.send(&bytes, &hop).await {
                         tracing::debug!(%leg, %error, "the peer of an orphaned call is unreachable");
                     }
                 }
                 Output::ForeignChallenge(source) => stats::foreign_challenge(source),
-                Output::Reaped(outcome) => reporter.reaped(outcome),
+                Output::OrphanEnded(outcome) => reporter.report_outcome(outcome),
             }
         }
-        if reaping.is_finished(Instant::now()) {
+        if cleanup.is_finished(Instant::now()) {
             break;
         }
         tokio::select! {
             Some(envelope) = inbox.recv() => {
-                reaping.on_message(&envelope.0, envelope.1, Instant::now(), &mut out);
+                cleanup.on_message(&envelope.0, envelope.1, Instant::now(), &mut out);
             }
-            () = sleep_until(reaping.deadline().into()) => reaping.on_time(Instant::now(), &mut out),
+            () = sleep_until(cleanup.deadline().into()) => cleanup.on_time(Instant::now(), &mut out),
         }
     }
 }
 
-async fn reach(core: &Core, leg: &LegId, orphan: &Orphan) -> Result<ConnectedServer, Unreachable> {
+async fn connect_peer(
+    core: &Core,
+    leg: &LegId,
+    orphan: &Orphan,
+) -> Result<ConnectedServer, Unreachable> {
     let (peer, dialog) = match orphan {
         Orphan::Invited { peer, attempt, .. } => {
             return core

@@ -6,28 +6,28 @@ use yunling_store::accounts::audit::{AuditEntry, AuditFilter};
 use yunling_store::attempts::{AccountLoad, finish_attempt};
 use yunling_store::cdrs::call_counts;
 use yunling_store::cdrs::call_counts::cross_tenant::roll_up;
-use yunling_store::cdrs::call_counts::{CallCount, QUARTER_US};
+use yunling_store::cdrs::call_counts::{CallCount, QUARTER_HOUR_US};
 use yunling_store::requests::api_requests;
 use yunling_store::requests::api_requests::{ApiRequest, ApiRequestFilter};
 use yunling_store::{Cursor, PageRequest, TimeRange, attempts};
 
 use crate::database::{TestDatabase, query_i64, write};
-use crate::rows::{NOON, account, attempt, claimed, ending, queue};
+use crate::rows::{NOON, account, attempt, ending, queue, queue_and_claim};
 
 #[tokio::test]
 async fn calls_are_counted_once_before_and_after_aggregation() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    let quarter = Micros(NOON.0 - NOON.0.rem_euclid(QUARTER_US));
+    let bucket_start = Micros(NOON.0 - NOON.0.rem_euclid(QUARTER_HOUR_US));
     for (n, name) in ["1", "2", "3", "4"].into_iter().enumerate() {
-        let one = claimed(store, "a", name).await;
-        let (tenant, mut ending) = (account("a"), ending(&one));
+        let claimed_attempt = queue_and_claim(store, "a", name).await;
+        let (tenant, mut ending) = (account("a"), ending(&claimed_attempt));
         if name == "3" {
             ending.calls[0].result = 1;
             ending.calls[0].duration_s = 0;
         }
         if name == "4" {
-            ending.calls[0].started_at = Micros(quarter.0 + QUARTER_US);
+            ending.calls[0].started_at = Micros(bucket_start.0 + QUARTER_HOUR_US);
         }
         assert!(write!(store, |tx| finish_attempt(tx, &tenant, &ending)).unwrap());
         if n % 2 == 0 {
@@ -35,12 +35,12 @@ async fn calls_are_counted_once_before_and_after_aggregation() {
         }
     }
     let count = |at, calls, answered, talk_s| CallCount { at, calls, answered, talk_s };
-    let next = Micros(quarter.0 + QUARTER_US);
+    let next = Micros(bucket_start.0 + QUARTER_HOUR_US);
     let all = TimeRange::default();
     let list = async |tenant: &str, range| {
         call_counts::list(store.reader(), &account(tenant), range).await.unwrap()
     };
-    assert_eq!(list("a", all).await, [count(quarter, 3, 2, 30), count(next, 1, 1, 15)]);
+    assert_eq!(list("a", all).await, [count(bucket_start, 3, 2, 30), count(next, 1, 1, 15)]);
     assert_eq!(list("a", TimeRange { from: Some(next), to: None }).await.len(), 1);
     assert_eq!(list("b", all).await, []);
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM call_tally").await, 1);
@@ -51,32 +51,32 @@ async fn calls_are_counted_once_before_and_after_aggregation() {
 async fn live_calls_are_found_by_account_and_conversation() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    let one = claimed(store, "a", "1").await;
+    let claimed_attempt = queue_and_claim(store, "a", "1").await;
     queue(store, attempt("a", "2")).await;
     let reader = store.reader();
     let load = async |tenant: &str| attempts::account_load(reader, &account(tenant)).await.unwrap();
     assert_eq!(load("a").await, AccountLoad { conversations: 0, calls: 0, queued: 2 });
     let invite = attempts::Invite {
-        node: one.node.as_deref().unwrap().parse().unwrap(),
+        node: claimed_attempt.node.as_deref().unwrap().parse().unwrap(),
         trunk: "carrier-a".to_owned(),
         from_number: "01080001001".to_owned(),
         try_no: 1,
         rule: None,
         at: NOON,
     };
-    let (tenant, id) = (account("a"), one.id);
+    let (tenant, id) = (account("a"), claimed_attempt.id);
     write!(store, |tx| attempts::mark_invited(tx, &tenant, id, &invite)).unwrap();
     assert_eq!(load("a").await, AccountLoad { conversations: 1, calls: 1, queued: 1 });
     assert_eq!(load("b").await, AccountLoad::default());
     assert_eq!(attempts::cross_tenant::count_active_calls(reader).await.unwrap(), 1);
-    for (tenant, conversation, found) in [
-        ("a", one.queued.conversation_id.clone(), 1),
+    for (tenant, conversation, expected_count) in [
+        ("a", claimed_attempt.queued.conversation_id.clone(), 1),
         ("a", attempt("a", "2").conversation_id, 1),
-        ("b", one.queued.conversation_id.clone(), 0),
+        ("b", claimed_attempt.queued.conversation_id.clone(), 0),
         ("a", ConversationId::new("CV0"), 0),
     ] {
         let rows = attempts::for_live_conversation(reader, &account(tenant), &conversation).await;
-        assert_eq!(rows.unwrap().len(), found, "{tenant} {conversation}");
+        assert_eq!(rows.unwrap().len(), expected_count, "{tenant} {conversation}");
     }
     assert_eq!(attempts::list_active(reader, &account("a"), 10).await.unwrap().len(), 1);
 }
@@ -140,14 +140,15 @@ async fn requests_are_logged_once_found_and_expired() {
     assert_eq!(find("b", by_request_id, None).await.rows, []);
 
     // Each page scans two rows, and the match is beyond the first two.
-    let wanted = ApiRequestFilter { path: some("/Accounts/a/Old"), ..any() };
+    let old_path_filter = ApiRequestFilter { path: some("/Accounts/a/Old"), ..any() };
     let old = ApiRequest { path: "/Accounts/a/Old".to_owned(), ..request("0", NOON.plus_ms(-1)) };
     let stored = [old.clone()];
     write!(store, |tx| api_requests::cross_tenant::insert(tx, &stored)).unwrap();
     let (mut page, mut pages) = (PageRequest { after: None, limit: 2 }, Vec::new());
     loop {
         let tenant = account("a");
-        let found = api_requests::list(store.reader(), &tenant, &wanted, &page, 2).await.unwrap();
+        let found =
+            api_requests::list(store.reader(), &tenant, &old_path_filter, &page, 2).await.unwrap();
         pages.push(found.rows);
         page.after = found.next;
         if page.after.is_none() {

@@ -17,7 +17,7 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 #[tokio::test]
 async fn the_overview_counts_calls_before_and_after_they_are_added_up() {
     let world = World::open().await;
-    let ended = world.finished_notice().await;
+    let attempt = world.finished_notice().await;
     world.send_notice(&sample()).await;
     for _ in 0..2 {
         let overview = world.get("/api/v1/overview?hours=3").await.body;
@@ -30,13 +30,20 @@ async fn the_overview_counts_calls_before_and_after_they_are_added_up() {
         assert_eq!(overview["lately"], json!([]));
         cdrs::count(&world.app).await.unwrap();
     }
-    assert!(ended.queued.created_at <= world.app.clock().now());
-    let foreign = basic(OTHER, OTHER_TOKEN);
-    let got = world.request(Method::GET, "/api/v1/overview", &foreign, Value::Null).await;
-    assert_eq!((&got.body["today"]["calls"], &got.body["live"]["queued"]), (&json!(0), &json!(0)));
+    assert!(attempt.queued.created_at <= world.app.clock().now());
+    let other_authorization = basic(OTHER, OTHER_TOKEN);
+    let response =
+        world.request(Method::GET, "/api/v1/overview", &other_authorization, Value::Null).await;
+    assert_eq!(
+        (&response.body["today"]["calls"], &response.body["live"]["queued"]),
+        (&json!(0), &json!(0))
+    );
     for hours in ["0", "745", "x"] {
-        let got = world.get(&format!("/api/v1/overview?hours={hours}")).await;
-        assert_eq!((got.status, &got.body["field"]), (StatusCode::BAD_REQUEST, &json!("hours")));
+        let response = world.get(&format!("/api/v1/overview?hours={hours}")).await;
+        assert_eq!(
+            (response.status, &response.body["field"]),
+            (StatusCode::BAD_REQUEST, &json!("hours"))
+        );
     }
 }
 
@@ -44,13 +51,13 @@ async fn the_overview_counts_calls_before_and_after_they_are_added_up() {
 async fn wait_for_log(world: &World, query: &str, count: usize) -> Vec<Value> {
     let started = Instant::now();
     loop {
-        let got = world.get(&format!("/api/v1/requests?{query}")).await;
-        let rows = got.body["requests"].as_array().unwrap().clone();
+        let response = world.get(&format!("/api/v1/requests?{query}")).await;
+        let rows = response.body["requests"].as_array().unwrap().clone();
         if rows.len() >= count {
             assert_eq!(rows.len(), count, "{query}: {rows:#?}");
             return rows;
         }
-        assert!(started.elapsed() < TIMEOUT, "{query}: {}", got.text);
+        assert!(started.elapsed() < TIMEOUT, "{query}: {}", response.text);
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }
@@ -59,18 +66,18 @@ async fn wait_for_log(world: &World, query: &str, count: usize) -> Vec<Value> {
 async fn api_requests_are_logged_without_secrets() {
     let world = World::open().await;
     tokio::spawn(request_log::run_writer(world.app.clone()));
-    let sent = world.send_notice(&sample()).await;
-    let notice = sent.body["requestid"].as_str().unwrap().to_owned();
-    let wrong = sample_with(&json!({ "to": "x" }));
-    world.request(Method::POST, &notices_path(), &basic(ACCOUNT, TOKEN), wrong).await;
+    let notice_response = world.send_notice(&sample()).await;
+    let notice = notice_response.body["requestid"].as_str().unwrap().to_owned();
+    let invalid_notice = sample_with(&json!({ "to": "x" }));
+    world.request(Method::POST, &notices_path(), &basic(ACCOUNT, TOKEN), invalid_notice).await;
     world.request(Method::POST, &notices_path(), &basic(ACCOUNT, "guessed"), sample()).await;
     let captcha = json!({ "appid": APPID, "to": "13800100001", "code": "918273" });
     let path = format!("/v1/Accounts/{ACCOUNT}/VoiceCaptchas");
     world.request(Method::POST, &path, &basic(ACCOUNT, TOKEN), captcha).await;
     ctc::post(&world, &ctc::path(), &ctc::sample()).await;
     let (_, key) = world.create_key(&["calls:read"]).await;
-    let login = format!("Bearer {key}");
-    world.request(Method::GET, "/api/v1/calls/CA0", &login, Value::Null).await;
+    let authorization = format!("Bearer {key}");
+    world.request(Method::GET, "/api/v1/calls/CA0", &authorization, Value::Null).await;
     world.request(Method::GET, "/api/v1/calls", "Bearer eyJhbGciOi.x.y", Value::Null).await;
 
     let rows = wait_for_log(&world, &format!("path=/Accounts/{ACCOUNT}/VoiceNotices"), 3).await;
@@ -80,17 +87,20 @@ async fn api_requests_are_logged_without_secrets() {
         codes,
         [(&json!("0"), null), (&json!("-4"), &json!("12005")), (&json!("-1"), &json!("10001"))]
     );
-    let ours = &rows[2];
-    assert_eq!((&ours["requestId"], &ours["method"]), (&json!(notice), &json!("POST")));
+    let accepted_entry = &rows[2];
     assert_eq!(
-        (&ours["id"].as_str(), &ours["status"]),
-        (&sent.header("x-request-id"), &json!(200))
+        (&accepted_entry["requestId"], &accepted_entry["method"]),
+        (&json!(notice), &json!("POST"))
     );
-    assert!(ours["requestBody"].as_str().unwrap().contains("prompt1.wav"));
-    assert!(ours["credential"].is_string() && rows[0]["credential"].is_null());
+    assert_eq!(
+        (&accepted_entry["id"].as_str(), &accepted_entry["status"]),
+        (&notice_response.header("x-request-id"), &json!(200))
+    );
+    assert!(accepted_entry["requestBody"].as_str().unwrap().contains("prompt1.wav"));
+    assert!(accepted_entry["credential"].is_string() && rows[0]["credential"].is_null());
 
-    let found = wait_for_log(&world, &format!("requestId={notice}"), 1).await;
-    assert_eq!(found[0]["id"], ours["id"]);
+    let matches = wait_for_log(&world, &format!("requestId={notice}"), 1).await;
+    assert_eq!(matches[0]["id"], accepted_entry["id"]);
     let captcha = &wait_for_log(&world, "path=/v1/", 1).await[0]["requestBody"];
     assert!(!captcha.as_str().unwrap().contains("918273"), "{captcha}");
     let click = &wait_for_log(&world, "path=/Accounts/&code=00000", 1).await[0]["requestBody"];
@@ -101,8 +111,9 @@ async fn api_requests_are_logged_without_secrets() {
     assert!(wait_for_log(&world, "path=/api/v1/calls&status=401", 0).await.is_empty());
     let all = world.get("/api/v1/requests?limit=500").await.text;
     assert!(!all.contains(&key) && !all.contains(TOKEN) && !all.contains("guessed"));
-    let got = world.request(Method::GET, "/api/v1/requests", &login, Value::Null).await;
-    assert_eq!(got.status, StatusCode::FORBIDDEN, "it has no scope audit:read");
+    let response =
+        world.request(Method::GET, "/api/v1/requests", &authorization, Value::Null).await;
+    assert_eq!(response.status, StatusCode::FORBIDDEN, "it has no scope audit:read");
 }
 
 #[tokio::test]
@@ -112,14 +123,15 @@ async fn request_log_limits_unauthenticated_entries_and_omits_non_json_bodies() 
     for _ in 0..30 {
         world.request(Method::POST, &notices_path(), &basic(ACCOUNT, "guessed"), sample()).await;
     }
-    let own = basic(ACCOUNT, TOKEN);
-    let headers = [("authorization", own.as_bytes()), ("content-type", &b"application/json"[..])];
+    let authorization = basic(ACCOUNT, TOKEN);
+    let headers =
+        [("authorization", authorization.as_bytes()), ("content-type", &b"application/json"[..])];
     for body in ["{password: hunter2}", "password: hunter2"] {
         world.send(Method::PUT, "/api/v1/agents/1001", &headers, body.into()).await;
     }
-    let refused = wait_for_log(&world, "path=/api/v1/agents", 2).await;
+    let rejected_entries = wait_for_log(&world, "path=/api/v1/agents", 2).await;
     assert_eq!(
-        (&refused[0]["requestBody"], &refused[1]["requestBody"]),
+        (&rejected_entries[0]["requestBody"], &rejected_entries[1]["requestBody"]),
         (&Value::Null, &json!("…"))
     );
     // The limit is ten per minute, and the test may span two minutes.
@@ -132,18 +144,18 @@ async fn request_log_limits_unauthenticated_entries_and_omits_non_json_bodies() 
 async fn audit_log_is_per_account_and_operator_sees_all() {
     let world = World::open().await;
     world.create_key(&["calls:read"]).await;
-    let own = world.get("/api/v1/audit?action=api_key").await.body;
-    let entry = &own["entries"][0];
+    let account_log = world.get("/api/v1/audit?action=api_key").await.body;
+    let entry = &account_log["entries"][0];
     assert_eq!((&entry["action"], &entry["accountSid"]), (&json!("api_key.mint"), &Value::Null));
     assert!(entry["who"].as_str().unwrap().starts_with("credential "));
     for query in ["who=nobody", "object=nothing", "until=2020-01-01T00:00:00Z"] {
-        let none = world.get(&format!("/api/v1/audit?{query}")).await.body;
-        assert_eq!(none["entries"], json!([]), "{query}");
+        let empty_page = world.get(&format!("/api/v1/audit?{query}")).await.body;
+        assert_eq!(empty_page["entries"], json!([]), "{query}");
     }
-    let login = format!("Bearer {}", world.operator_token());
+    let authorization = format!("Bearer {}", world.operator_token());
     let get = |path: String| {
-        let (world, login) = (&world, &login);
-        async move { world.request(Method::GET, &path, login, Value::Null).await.body }
+        let (world, authorization) = (&world, &authorization);
+        async move { world.request(Method::GET, &path, authorization, Value::Null).await.body }
     };
     let all = get("/api/v1/system/audit?limit=500".to_owned()).await;
     let accounts: std::collections::BTreeSet<_> = all["entries"]
@@ -153,8 +165,8 @@ async fn audit_log_is_per_account_and_operator_sees_all() {
         .map(|entry| entry["accountSid"].as_str().unwrap_or("").to_owned())
         .collect();
     assert!(accounts.contains(ACCOUNT) && accounts.contains(OTHER) && accounts.contains(""));
-    let one = get(format!("/api/v1/system/audit?accountSid={OTHER}&limit=1")).await;
-    assert_eq!(one["entries"][0]["accountSid"], OTHER);
+    let filtered_page = get(format!("/api/v1/system/audit?accountSid={OTHER}&limit=1")).await;
+    assert_eq!(filtered_page["entries"][0]["accountSid"], OTHER);
     let first = get("/api/v1/system/audit?limit=1".to_owned()).await;
     let cursor = first["nextCursor"].as_str().unwrap();
     let second = get(format!("/api/v1/system/audit?limit=1&cursor={cursor}")).await;
@@ -164,12 +176,12 @@ async fn audit_log_is_per_account_and_operator_sees_all() {
 #[tokio::test]
 async fn the_operator_sees_database_disk_and_configuration() {
     let world = World::open().await;
-    let login = format!("Bearer {}", world.operator_token());
-    let got = world.request(Method::GET, "/api/v1/system", &login, Value::Null).await;
-    assert_eq!(got.status, StatusCode::OK, "{}", got.text);
-    let (database, disk) = (&got.body["database"], &got.body["disk"]);
+    let authorization = format!("Bearer {}", world.operator_token());
+    let response = world.request(Method::GET, "/api/v1/system", &authorization, Value::Null).await;
+    assert_eq!(response.status, StatusCode::OK, "{}", response.text);
+    let (database, disk) = (&response.body["database"], &response.body["disk"]);
     assert!(["sqlite", "postgresql"].contains(&database["kind"].as_str().unwrap()));
     assert!(database["bytes"].as_u64().unwrap() > 10_000, "{database}");
     assert!(disk["free"].as_u64().unwrap() <= disk["total"].as_u64().unwrap(), "{disk}");
-    assert_eq!(got.body["callsNow"], 0);
+    assert_eq!(response.body["callsNow"], 0);
 }

@@ -33,9 +33,8 @@ fn wav(rate_hz: u32, channels: u16, bits: u16) -> Vec<u8> {
 
 fn fuzz_import(name: &str, seeds: Vec<Vec<u8>>, dictionary: &[&str]) {
     let longest = seeds.iter().map(Vec::len).max().unwrap() + 4_096;
-    let run_by = "test -p yunling-assets --test hostile";
-    let target =
-        Target { name, cargo_args: run_by, seeds, dictionary, max_len: longest, limits: LIMITS };
+    let cargo_args = "test -p yunling-assets --test assets fuzzing";
+    let target = Target { name, cargo_args, seeds, dictionary, max_len: longest, limits: LIMITS };
     let options = ImportOptions { max_length_s: MAX_DURATION_S, level: LevelMode::Normalised };
     target.run(|input| match import(input, options) {
         Ok(imported) => {

@@ -1,5 +1,5 @@
-//! Ends the calls that an earlier process left behind. A pure state machine, driven like
-//! [`super::call`]. [`Output::Reaped`] is emitted exactly once. The machine then runs on until
+//! Ends the orphaned calls that an earlier process left behind. A pure state machine, driven like
+//! [`super::call`]. [`Output::OrphanEnded`] is emitted exactly once. The machine then runs on until
 //! 64·T1, to acknowledge and end a late answer.
 
 mod inbound;
@@ -12,7 +12,7 @@ use std::time::Instant;
 
 use bytes::Bytes;
 use yunling_switch_contract::{
-    HangUpReason, ReapOutcome, SessionTimer, Termination, TerminationKind,
+    HangUpReason, OrphanOutcome, SessionTimer, Termination, TerminationKind,
 };
 
 use super::authorizer::{AuthTries, Authorizer, MAX_AUTH_ATTEMPTS};
@@ -25,19 +25,19 @@ use super::stack::{Message, Method, StartLine, Target};
 use super::timers::Timers;
 use super::transaction::{ClientTransaction, TimerAction};
 
-/// An action or event for the reaper's task.
+/// An action or event for the task that drives the cleanup.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Output {
     Send(OutgoingMessage),
     /// A host other than the trunk sent a challenge. Reported for metrics.
     ForeignChallenge(SocketAddr),
     /// Emitted exactly once.
-    Reaped(ReapOutcome),
+    OrphanEnded(OrphanOutcome),
 }
 
 /// The state machine that ends one orphaned call.
 #[derive(Debug)]
-pub(crate) struct Reaper {
+pub(crate) struct OrphanCleanup {
     trunk: Target,
     timers: Timers,
     authorizer: Authorizer,
@@ -76,10 +76,10 @@ struct PendingBye {
     dialog: Dialog,
     transaction: Option<ClientTransaction>,
     /// Reported when the BYE gets its response.
-    outcome: ReapOutcome,
+    outcome: OrphanOutcome,
 }
 
-impl Reaper {
+impl OrphanCleanup {
     /// Cancels an INVITE that may be pending.
     pub(crate) fn cancel_invite(
         invite: Invite,
@@ -91,14 +91,14 @@ impl Reaper {
     ) -> Self {
         // With a password, a challenged INVITE was retried with the next CSeq. The pending one is
         // unknown, and an unmatched CANCEL is harmless.
-        let first = if authorizer.has_password() { MAX_AUTH_ATTEMPTS } else { 1 };
+        let max_attempts = if authorizer.has_password() { MAX_AUTH_ATTEMPTS } else { 1 };
         let raises =
             if invite.session_timer == SessionTimer::Off { 0 } else { MAX_INTERVAL_RAISES };
         let tag = invite.ids.tag.clone();
-        let mut reaper = Self::new(Some(invite), tag, (authorizer, trunk, timers), now);
-        reaper.send_cancels(1..first + 1, now, out);
-        reaper.deferred_cseqs = first + 1..first + 1 + raises;
-        reaper
+        let mut cleanup = Self::new(Some(invite), tag, (authorizer, trunk, timers), now);
+        cleanup.send_cancels(1..max_attempts + 1, now, out);
+        cleanup.deferred_cseqs = max_attempts + 1..max_attempts + 1 + raises;
+        cleanup
     }
 
     fn send_cancels(&mut self, cseqs: Range<u32>, now: Instant, out: &mut Vec<Output>) {
@@ -129,12 +129,12 @@ impl Reaper {
         out: &mut Vec<Output>,
     ) -> Self {
         let tag = dialog.state().local_tag.clone();
-        let mut reaper = Self::new(None, tag, (authorizer, trunk, timers), now);
-        let outcome = ReapOutcome::Ended(Termination::new(TerminationKind::LocalBye));
-        reaper.pending_rejection =
+        let mut cleanup = Self::new(None, tag, (authorizer, trunk, timers), now);
+        let outcome = OrphanOutcome::Ended(Termination::new(TerminationKind::LocalBye));
+        cleanup.pending_rejection =
             inbound::rejection(dialog.state()).map(|bytes| (bytes, now + timers.t1 * 4));
-        reaper.send_bye(dialog, outcome, now, out);
-        reaper
+        cleanup.send_bye(dialog, outcome, now, out);
+        cleanup
     }
 
     fn new(
@@ -154,7 +154,7 @@ impl Reaper {
             pending_rejection: None,
             sent_rejection: None,
             tag,
-            report_at: now + timers.reap,
+            report_at: now + timers.orphan_timeout,
             finish_at: now + timers.t1x64(),
             timers,
             reported: false,
@@ -165,7 +165,7 @@ impl Reaper {
         self.reported && now >= self.finish_at
     }
 
-    /// Returns when [`Reaper::on_time`] is next due.
+    /// Returns when [`OrphanCleanup::on_time`] is next due.
     pub(crate) fn deadline(&self) -> Instant {
         let report = (!self.reported).then_some(self.report_at);
         self.transactions()
@@ -259,7 +259,7 @@ impl Reaper {
                 let hop = dialog.hop();
                 out.push(send_output(dialog.ack(response.cseq(), &[]), hop));
                 let kind = TerminationKind::CancelledAfterAnswer;
-                let outcome = ReapOutcome::Ended(termination_from(kind, response));
+                let outcome = OrphanOutcome::Ended(termination_from(kind, response));
                 if self.bye.is_none() {
                     for cancel in &mut self.cancels {
                         cancel.transaction = None;
@@ -291,7 +291,7 @@ impl Reaper {
                 } else {
                     TerminationKind::Rejected
                 };
-                self.report(ReapOutcome::NeverAnswered(termination_from(kind, response)), out);
+                self.report(OrphanOutcome::NeverAnswered(termination_from(kind, response)), out);
             }
         }
     }
@@ -326,14 +326,14 @@ impl Reaper {
         }
         if self.cancels.iter().any(|cancel| cancel.challenged) {
             let termination = Termination::new(TerminationKind::Cancelled);
-            self.report(ReapOutcome::NeverAnswered(termination), out);
+            self.report(OrphanOutcome::NeverAnswered(termination), out);
         }
     }
 
     fn send_bye(
         &mut self,
         mut dialog: Dialog,
-        outcome: ReapOutcome,
+        outcome: OrphanOutcome,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
@@ -353,18 +353,18 @@ impl Reaper {
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let ours = |bye: &&mut PendingBye| {
+        let matches_response = |bye: &&mut PendingBye| {
             bye.dialog.state().local_cseq == response.cseq()
                 && bye.dialog.matches_response(response, Method::Bye)
         };
-        let Some(bye) = self.bye.as_mut().filter(ours) else { return };
+        let Some(bye) = self.bye.as_mut().filter(matches_response) else { return };
         bye.transaction = None;
         if self.authorizer.on_challenge(&mut self.tries, response, status).is_ok() {
             let (dialog, outcome) = (bye.dialog.clone(), bye.outcome.clone());
             return self.send_bye(dialog, outcome, now, out);
         }
         let outcome = if self.invite.is_none() && !(200..300).contains(&status) {
-            ReapOutcome::Unknown(termination_from(TerminationKind::LocalBye, response))
+            OrphanOutcome::Unknown(termination_from(TerminationKind::LocalBye, response))
         } else {
             bye.outcome.clone()
         };
@@ -391,7 +391,7 @@ impl Reaper {
                     sip_code: Some(inbound::REJECTION_STATUS),
                     ..Termination::new(TerminationKind::Cancelled)
                 };
-                return self.report(ReapOutcome::NeverAnswered(termination), out);
+                return self.report(OrphanOutcome::NeverAnswered(termination), out);
             }
             Method::Ack => return,
             Method::Bye if in_dialog => (200, "OK"),
@@ -401,26 +401,26 @@ impl Reaper {
         out.push(send_output(response, Hop::ReplyTo(reply_to)));
         if status == 200 {
             let termination = Termination::new(TerminationKind::RemoteBye);
-            self.report(ReapOutcome::Ended(termination), out);
+            self.report(OrphanOutcome::Ended(termination), out);
         }
     }
 
-    fn unknown_outcome(&self) -> ReapOutcome {
+    fn unknown_outcome(&self) -> OrphanOutcome {
         let mut termination = Termination::new(TerminationKind::NoReply);
         if self.cancels.iter().any(|cancel| cancel.not_found) {
             termination.sip_code = Some(481);
         }
-        ReapOutcome::Unknown(termination)
+        OrphanOutcome::Unknown(termination)
     }
 
-    fn report(&mut self, outcome: ReapOutcome, out: &mut Vec<Output>) {
+    fn report(&mut self, outcome: OrphanOutcome, out: &mut Vec<Output>) {
         if !self.reported {
             self.reported = true;
-            out.push(Output::Reaped(outcome));
+            out.push(Output::OrphanEnded(outcome));
         }
     }
 }
 
 fn send_output(bytes: Bytes, hop: Hop) -> Output {
-    Output::Send(OutgoingMessage { bytes, hop, purpose: Purpose::Reply })
+    Output::Send(OutgoingMessage { bytes, hop, purpose: Purpose::BestEffort })
 }

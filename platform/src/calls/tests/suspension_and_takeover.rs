@@ -10,7 +10,7 @@ use yunling_app::outbound::batches::change::BatchAction;
 use yunling_app::outbound::notices::submit::{NoticeRequest, RequestMetadata};
 use yunling_domain::{AccountId, CallId, RequestId};
 use yunling_store::attempts::{self, Attempt, AttemptState};
-use yunling_store::{BULK_ROWS, ConnectionTrait as _, Lane};
+use yunling_store::{BULK_ROWS, ConnectionTrait as _, WritePriority};
 use yunling_switch_contract as engine;
 
 use super::always_answer;
@@ -30,11 +30,11 @@ fn answer_139_only(command: &engine::Command) -> Vec<engine::EventKind> {
     }
 }
 
-fn caller() -> Granted<SendNotices> {
+fn principal() -> Granted<SendNotices> {
     Operator::authenticated("test").in_account(AccountId::new(ACCOUNT))
 }
 
-async fn submit_to(rig: &Rig, to: &str) -> RequestId {
+async fn submit_batch(rig: &Rig, to: &str) -> RequestId {
     let body = json!({
         "appid": APPLICATION,
         "to": to,
@@ -42,14 +42,15 @@ async fn submit_to(rig: &Rig, to: &str) -> RequestId {
         "times": 1,
     });
     let request = NoticeRequest::from_body(body.to_string().as_bytes()).expect("an object");
-    let caller = caller();
-    let slot = rig.app.batch_capacity().acquire(caller.account()).expect("a place");
+    let principal = principal();
+    let slot = rig.app.batch_capacity().acquire(principal.account()).expect("a place");
     let accepted =
-        batches::submit(&rig.app, &caller, request, RequestMetadata::default(), &slot).await;
+        batches::submit(&rig.app, &principal, request, RequestMetadata::default(), &slot).await;
     accepted.expect("the batch is accepted").request_id
 }
 
-/// Starts a node whose two lines ring for ever, so that further calls wait.
+/// Starts a node whose two channels are taken by calls that ring for ever, so that further calls
+/// wait.
 async fn busy_rig() -> Rig {
     let limits = rig::Limits { max_calls: 1, ..rig::Limits::default() };
     let rig = Rig::start_with(Script::new(answer_139_only), limits).await;
@@ -79,10 +80,10 @@ async fn wait_for_both(rig: &Rig, batch: &RequestId, state: AttemptState) -> Vec
 #[tokio::test]
 async fn batch_resumes_when_its_account_is_reactivated() {
     let rig = busy_rig().await;
-    let batch = submit_to(&rig, "13900100001,13900100002").await;
+    let batch = submit_batch(&rig, "13900100001,13900100002").await;
     wait_for_both(&rig, &batch, AttemptState::Claimed).await;
     // This change suspends the account and restores the trunk limits, so both calls could get a
-    // line.
+    // channel.
     set_account_status(&rig, "suspended").await;
     wait_for_both(&rig, &batch, AttemptState::Queued).await;
     assert_eq!((rig.script.dials().len(), rig.callbacks().await.len()), (2, 0));
@@ -90,7 +91,7 @@ async fn batch_resumes_when_its_account_is_reactivated() {
     set_account_status(&rig, "active").await;
     // A resumed batch continues at once.
     for change in [BatchAction::Pause, BatchAction::Resume] {
-        let changed = batches::change(&rig.app, &caller(), &batch, change).await;
+        let changed = batches::change(&rig.app, &principal(), &batch, change).await;
         changed.expect("it runs");
     }
     wait_for_both(&rig, &batch, AttemptState::Ended).await;
@@ -101,7 +102,7 @@ async fn batch_resumes_when_its_account_is_reactivated() {
 async fn defers_more_rows_than_fit_in_one_statement() {
     const EXTRA_ROWS: usize = 2 * BULK_ROWS + 50;
     let rig = busy_rig().await;
-    let batch = submit_to(&rig, "13900100001,13900100002").await;
+    let batch = submit_batch(&rig, "13900100001,13900100002").await;
     wait_for_both(&rig, &batch, AttemptState::Claimed).await;
     set_account_status(&rig, "suspended").await;
     let rows = wait_for_both(&rig, &batch, AttemptState::Queued).await;
@@ -154,7 +155,7 @@ async fn orphan_two_calls(dir: Arc<tempfile::TempDir>, lease_until: i64) -> (Cal
 }
 
 async fn execute(rig: &Rig, sql: String) {
-    let done = rig.app.store().writer().write(Lane::Live, move |tx| {
+    let done = rig.app.store().writer().write(WritePriority::Live, move |tx| {
         Box::pin(async move { Ok(tx.execute_unprepared(&sql).await.map(drop)?) })
     });
     done.await.expect("a sound statement");
@@ -168,15 +169,15 @@ async fn rig_after_crash(lease_until: i64) -> (Rig, CallId, CallId) {
         let dir = Arc::clone(&dir);
         move || {
             let runtime = tokio::runtime::Runtime::new().expect("a runtime");
-            let left = runtime.block_on(orphan_two_calls(dir, lease_until));
+            let calls = runtime.block_on(orphan_two_calls(dir, lease_until));
             runtime.shutdown_background();
-            left
+            calls
         }
     });
     let (ringing, waiting) = first.join().expect("the first process dials");
     let script = Script::new(|command| match command {
-        engine::Command::Reap { .. } => vec![engine::EventKind::Reaped {
-            outcome: engine::ReapOutcome::NeverAnswered(rig::termination(
+        engine::Command::EndOrphan { .. } => vec![engine::EventKind::OrphanEnded {
+            outcome: engine::OrphanOutcome::NeverAnswered(rig::termination(
                 engine::TerminationKind::Cancelled,
             )),
         }],
@@ -188,9 +189,9 @@ async fn rig_after_crash(lease_until: i64) -> (Rig, CallId, CallId) {
 #[tokio::test]
 async fn dead_nodes_attempts_are_taken_over() {
     let (rig, ringing, waiting) = rig_after_crash(1).await;
-    let record = rig.record_of(&ringing).await;
+    let record = rig.wait_for_cdr(&ringing).await;
     assert_eq!((record.result, record.fault.as_deref()), (1, Some("platform")));
-    assert_eq!(rig.record_of(&waiting).await.result, 0, "it had not been dialled, and is");
+    assert_eq!(rig.wait_for_cdr(&waiting).await.result, 0, "it had not been dialled, and is");
     assert_eq!(rig.script.dials().len(), 1);
 }
 
@@ -201,22 +202,22 @@ async fn call_from_an_unconfirmed_takeover_is_ended_by_a_later_check() {
     let row =
         attempts::for_call(rig.app.store().reader(), &AccountId::new(ACCOUNT), &ringing).await;
     let row = row.expect("a read").expect("the row");
-    let mut doubtful = InDoubtCalls::from([(row.id, row)]);
+    let mut in_doubt = InDoubtCalls::from([(row.id, row)]);
     // (the row's node, calls to end, calls still in doubt)
     for (node, ours, left) in [("10009", 0, 1), ("10000", 1, 0), ("10000", 0, 0)] {
         execute(&rig, format!("UPDATE attempt SET node = '{node}' WHERE call_id = '{ringing}'"))
             .await;
         let settled =
-            recovery::resolve_in_doubt(rig.context(), &mut doubtful).await.expect("a read");
-        assert_eq!((settled.len(), doubtful.len()), (ours, left), "{node}");
+            recovery::resolve_in_doubt(rig.context(), &mut in_doubt).await.expect("a read");
+        assert_eq!((settled.len(), in_doubt.len()), (ours, left), "{node}");
         recovery::end_all(rig.context(), settled).await;
     }
-    assert_eq!(rig.record_of(&ringing).await.result, 1);
+    assert_eq!(rig.wait_for_cdr(&ringing).await.result, 1);
     assert!(rig.script.dials().is_empty());
 }
 
 #[tokio::test]
-async fn call_marked_invited_but_never_sent_ends_without_a_reap() {
+async fn call_marked_invited_but_never_sent_ends_without_orphan_cleanup() {
     let rig = busy_rig().await;
     let call = rig.submit("13900100003").await;
     let account = AccountId::new(ACCOUNT);
@@ -229,12 +230,12 @@ async fn call_marked_invited_but_never_sent_ends_without_a_reap() {
     // The write was committed, although the database reported a failure.
     execute(&rig, format!("UPDATE attempt SET invited_at = 1 WHERE call_id = '{call}'")).await;
     requeue(rig.context(), row).await;
-    let record = rig.record_of(&call).await;
+    let record = rig.wait_for_cdr(&call).await;
     assert_eq!(
         (record.result, record.reason, record.fault.as_deref()),
         (1, Some(2), Some("platform"))
     );
     let commands = rig.script.commands.lock();
-    assert!(commands.iter().all(|command| !matches!(command, engine::Command::Reap { .. })));
+    assert!(commands.iter().all(|command| !matches!(command, engine::Command::EndOrphan { .. })));
     assert_eq!(commands.len(), 2, "nobody but the first two was dialled");
 }

@@ -1,6 +1,6 @@
 //! Authentication for the admin API. An operation's signature states what it requires:
-//! `Caller<ReadCalls>` a credential with that scope, `OperatorCaller` the platform operator, and
-//! `UserCaller` a signed-in user.
+//! `ScopedPrincipal<ReadCalls>` a credential with that scope, `OperatorPrincipal` the platform
+//! operator, and `UserPrincipal` a signed-in user.
 
 use std::net::IpAddr;
 
@@ -20,13 +20,13 @@ use yunling_domain::error_code::{INTERNAL, SCOPE_MISSING, UNAUTHORIZED};
 
 use crate::api::admin::Problem;
 use crate::api::operator::OperatorToken;
-use crate::api::user_token::{self, SESSION, register_session};
+use crate::api::user_token::{self, SESSION_SCHEME, register_session};
 use crate::api::voice::{BASIC, register_basic};
 use crate::http::client_address;
 
-const API_KEY: &str = "apiKey";
-const OPERATOR: &str = "operatorToken";
-/// Selects the account, for callers with access to several.
+const API_KEY_SCHEME: &str = "apiKey";
+const OPERATOR_SCHEME: &str = "operatorToken";
+/// Selects the account, for clients with access to several.
 const ACCOUNT_HEADER: &str = "Yunling-Account";
 /// The actor name of the operator token in the audit log.
 const OPERATOR_NAME: &str = "operator token";
@@ -37,14 +37,14 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
     GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent),
 );
 
-/// A caller with scope `S` in its own account or the one that it selects.
-pub(crate) struct Caller<S: ScopeKind>(pub(crate) Granted<S>);
+/// A client with scope `S` in its own account or the one that it selects.
+pub(crate) struct ScopedPrincipal<S: ScopeKind>(pub(crate) Granted<S>);
 
 /// The platform operator.
-pub(crate) struct OperatorCaller(pub(crate) Operator);
+pub(crate) struct OperatorPrincipal(pub(crate) Operator);
 
 /// A signed-in user, with any role.
-pub(crate) struct UserCaller(pub(crate) SignedIn);
+pub(crate) struct UserPrincipal(pub(crate) SignedIn);
 
 /// The identity that the `Authorization` header proves.
 enum Authenticated {
@@ -57,7 +57,8 @@ async fn authenticate(request: &Request) -> Result<Authenticated, AppError> {
     if let Some(user) = user_token::authenticate(request).await {
         return user.map(Authenticated::User);
     }
-    let (Some(app), Some(operator)) = (request.data::<App>(), request.data::<OperatorToken>())
+    let (Some(app), Some(operator_token)) =
+        (request.data::<App>(), request.data::<OperatorToken>())
     else {
         tracing::error!("the API was mounted without its application state");
         return Err(AppError::new(INTERNAL));
@@ -71,7 +72,7 @@ async fn authenticate(request: &Request) -> Result<Authenticated, AppError> {
     let (scheme, rest) = header.split_once(char::is_whitespace).unwrap_or((header, ""));
     let rest = rest.trim();
     if scheme.eq_ignore_ascii_case("bearer") {
-        if operator.matches(rest) || OperatorToken::belongs_to_other_node(app, rest) {
+        if operator_token.matches(rest) || OperatorToken::belongs_to_other_node(app, rest) {
             return Ok(Authenticated::Operator(Operator::authenticated(OPERATOR_NAME)));
         }
         authenticate_api_key(app, &PlainSecret::new(rest), client_address(request))
@@ -89,7 +90,7 @@ fn unauthorized(detail: &str) -> AppError {
     ))
 }
 
-/// Checks that the caller has scope `S` in the selected account, or otherwise in its own.
+/// Checks that the client has scope `S` in the selected account, or otherwise in its own.
 async fn authorize<S: ScopeKind>(request: &Request) -> Result<Granted<S>, AppError> {
     let selected_account =
         request.headers().get(ACCOUNT_HEADER).map(|value| value.to_str().unwrap_or("?"));
@@ -108,17 +109,17 @@ fn authenticate_api_key(
     address: Option<IpAddr>,
 ) -> Result<Principal, AppError> {
     let directory = app.directory();
-    let unknown = || unauthorized("the API key is not valid");
+    let invalid_key = || unauthorized("the API key is not valid");
     let credential = app
         .keyring()
         .all_hashes(key)
         .find_map(|hash| directory.credential(&hash))
-        .ok_or_else(unknown)?;
+        .ok_or_else(invalid_key)?;
     match credential.kind {
         CredentialKind::ApiKey(_) => {
             Principal::from_credential(&directory, credential, address).map_err(AppError::from)
         }
-        CredentialKind::Token => Err(unknown()),
+        CredentialKind::Token => Err(invalid_key()),
     }
 }
 
@@ -129,7 +130,7 @@ fn basic_user(encoded: &str) -> Option<String> {
     Some(text.split_once(':')?.0.trim().to_owned())
 }
 
-fn bearer(description: &'static str) -> MetaSecurityScheme {
+fn bearer_scheme(description: &'static str) -> MetaSecurityScheme {
     MetaSecurityScheme {
         ty: "http",
         description: Some(description),
@@ -142,7 +143,7 @@ fn bearer(description: &'static str) -> MetaSecurityScheme {
     }
 }
 
-impl<'a, S: ScopeKind + Send> ApiExtractor<'a> for Caller<S> {
+impl<'a, S: ScopeKind + Send> ApiExtractor<'a> for ScopedPrincipal<S> {
     const TYPES: &'static [ApiExtractorType] = &[ApiExtractorType::SecurityScheme];
     type ParamType = ();
     type ParamRawType = ();
@@ -150,8 +151,8 @@ impl<'a, S: ScopeKind + Send> ApiExtractor<'a> for Caller<S> {
     fn register(registry: &mut Registry) {
         register_basic(registry);
         registry.create_security_scheme(
-            API_KEY,
-            bearer(
+            API_KEY_SCHEME,
+            bearer_scheme(
                 "An API key (`ylk_…`) with the scope that the operation requires. With the account token or the `accounts:manage` scope, set `Yunling-Account` to act in a sub-account.",
             ),
         );
@@ -159,7 +160,7 @@ impl<'a, S: ScopeKind + Send> ApiExtractor<'a> for Caller<S> {
     }
 
     fn security_schemes() -> Vec<&'static str> {
-        vec![BASIC, API_KEY, SESSION]
+        vec![BASIC, API_KEY_SCHEME, SESSION_SCHEME]
     }
 
     async fn from_request(
@@ -172,21 +173,21 @@ impl<'a, S: ScopeKind + Send> ApiExtractor<'a> for Caller<S> {
     }
 }
 
-impl<'a> ApiExtractor<'a> for OperatorCaller {
+impl<'a> ApiExtractor<'a> for OperatorPrincipal {
     const TYPES: &'static [ApiExtractorType] = &[ApiExtractorType::SecurityScheme];
     type ParamType = ();
     type ParamRawType = ();
 
     fn register(registry: &mut Registry) {
-        let scheme = bearer(
+        let scheme = bearer_scheme(
             "The operator token (`ylo_…`), stored in operator.token in the node's data folder. Only this token has the `platform:apply` scope.",
         );
-        registry.create_security_scheme(OPERATOR, scheme);
+        registry.create_security_scheme(OPERATOR_SCHEME, scheme);
         register_session(registry);
     }
 
     fn security_schemes() -> Vec<&'static str> {
-        vec![OPERATOR, SESSION]
+        vec![OPERATOR_SCHEME, SESSION_SCHEME]
     }
 
     async fn from_request(
@@ -204,12 +205,13 @@ impl<'a> ApiExtractor<'a> for OperatorCaller {
             ),
             Err(error) => return Err(Problem(error).into()),
         };
-        let missing = |detail| Problem(AppError::new(SCOPE_MISSING).with_detail(detail)).into();
-        operator.map(Self).map_err(missing)
+        let scope_missing =
+            |detail| Problem(AppError::new(SCOPE_MISSING).with_detail(detail)).into();
+        operator.map(Self).map_err(scope_missing)
     }
 }
 
-impl<'a> ApiExtractor<'a> for UserCaller {
+impl<'a> ApiExtractor<'a> for UserPrincipal {
     const TYPES: &'static [ApiExtractorType] = &[ApiExtractorType::SecurityScheme];
     type ParamType = ();
     type ParamRawType = ();
@@ -219,7 +221,7 @@ impl<'a> ApiExtractor<'a> for UserCaller {
     }
 
     fn security_schemes() -> Vec<&'static str> {
-        vec![SESSION]
+        vec![SESSION_SCHEME]
     }
 
     async fn from_request(

@@ -1,8 +1,9 @@
 //! Concurrency limits for callbacks. Pure.
 //!
-//! Each receiver (an account's scheme, host and port: one endpoint row) has its own lane, so a dead
-//! receiver slows no other, however many URLs it has. An account gets at most half of all slots,
-//! however many dead receivers it has. First attempts of one conversation are sent in sequence.
+//! Each receiver (an account's scheme, host and port: one endpoint row) has its own queue, so a
+//! dead receiver slows no other, however many URLs it has. Each delivery in flight takes a slot. An
+//! account gets at most half of all slots, however many dead receivers it has. First attempts of
+//! one conversation are sent in sequence.
 
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet, VecDeque};
@@ -10,9 +11,9 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use yunling_domain::{AccountId, ConversationId, Micros};
 use yunling_store::deliveries::Delivery;
 
-/// The maximum number of idle lanes retained only because their receivers did not respond.
+/// The maximum number of idle queues retained only because their receivers did not respond.
 const MAX_IDLE_SUSPECTS: usize = 10_000;
-/// The maximum number of paused lanes. Further ones are only narrowed.
+/// The maximum number of paused endpoints. Further ones are only limited to one delivery at a time.
 const MAX_PAUSED: usize = 1_000;
 
 /// Limits on deliveries in flight.
@@ -22,24 +23,24 @@ pub(crate) struct Limits {
     pub(crate) per_endpoint: usize,
 }
 
-/// The lanes and their deliveries in flight.
+/// The endpoint queues and their deliveries in flight.
 #[derive(Debug)]
-pub(crate) struct Lanes {
+pub(crate) struct EndpointQueues {
     limits: Limits,
-    lanes: HashMap<i64, Lane>,
+    queues: HashMap<i64, EndpointQueue>,
     /// Slots in use by each account. Idle accounts have no entry.
     accounts: HashMap<AccountId, usize>,
     /// Keyed by delivery ID.
     in_flight: HashMap<String, Slot>,
     /// Conversations with a first attempt in flight. Tracked per endpoint, so that a dead CDR
     /// receiver does not delay status events to another receiver.
-    heads: HashSet<(i64, ConversationId)>,
+    first_attempts: HashSet<(i64, ConversationId)>,
     /// Endpoints that asked us to slow down, and when their pause ends.
     paused: HashMap<i64, Micros>,
 }
 
 #[derive(Debug, Default, Clone, Copy)]
-struct Lane {
+struct EndpointQueue {
     in_flight: usize,
     /// The last attempt got no response or an overload status. Until it responds normally, the
     /// receiver gets one delivery at a time, and all suspect receivers share at most half of the
@@ -51,10 +52,10 @@ struct Lane {
 struct Slot {
     endpoint: i64,
     account: AccountId,
-    head_of: Option<ConversationId>,
+    first_attempt_of: Option<ConversationId>,
 }
 
-/// The result of [`Lanes::pick`].
+/// The result of [`EndpointQueues::pick`].
 #[derive(Debug)]
 pub(crate) struct Picked {
     /// Deliveries that got a slot and must be sent now.
@@ -65,14 +66,14 @@ pub(crate) struct Picked {
     pub(crate) has_backlog: bool,
 }
 
-impl Lanes {
+impl EndpointQueues {
     pub(crate) fn new(limits: Limits) -> Self {
         Self {
             limits,
-            lanes: HashMap::new(),
+            queues: HashMap::new(),
             accounts: HashMap::new(),
             in_flight: HashMap::new(),
-            heads: HashSet::new(),
+            first_attempts: HashSet::new(),
             paused: HashMap::new(),
         }
     }
@@ -83,7 +84,7 @@ impl Lanes {
 
     /// Returns the number of endpoints with deliveries in flight.
     pub(crate) fn busy_endpoints(&self) -> usize {
-        self.lanes.values().filter(|lane| lane.in_flight > 0).count()
+        self.queues.values().filter(|queue| queue.in_flight > 0).count()
     }
 
     pub(crate) fn has_capacity(&self) -> bool {
@@ -93,15 +94,15 @@ impl Lanes {
     /// Returns the endpoints that are at their limit or paused.
     pub(crate) fn full_endpoints(&self) -> Vec<i64> {
         let suspects_full = self.suspects_in_flight() >= self.suspects_limit();
-        let full = self.lanes.iter().filter(|(_, lane)| {
-            lane.in_flight >= self.width(**lane) || (lane.suspect && suspects_full)
+        let full = self.queues.iter().filter(|(_, queue)| {
+            queue.in_flight >= self.endpoint_limit(**queue) || (queue.suspect && suspects_full)
         });
         let full = full.map(|(endpoint, _)| *endpoint);
         let full = full.filter(|endpoint| !self.paused.contains_key(endpoint));
         full.chain(self.paused.keys().copied()).collect()
     }
 
-    /// Returns whether only its lane's width can keep this delivery waiting.
+    /// Returns whether only its endpoint's concurrency limit can keep this delivery waiting.
     pub(crate) fn is_unconstrained(&self, delivery: &Delivery) -> bool {
         self.has_capacity()
             && self.account_slots(&delivery.account) < self.account_limit()
@@ -143,15 +144,15 @@ impl Lanes {
         }
         let mut picked = Picked { ready: Vec::new(), rest: Vec::new(), has_backlog: false };
         while !waiting.is_empty() && self.has_capacity() {
-            waiting.retain_mut(|(endpoint, queue)| {
-                let taken = self.pick_one(*endpoint, queue, &mut picked.rest);
+            waiting.retain_mut(|(endpoint, deliveries)| {
+                let taken = self.pick_one(*endpoint, deliveries, &mut picked.rest);
                 if taken.is_none() {
-                    picked.rest.extend(queue.drain(..));
+                    picked.rest.extend(deliveries.drain(..));
                 }
                 taken.map(|delivery| picked.ready.push(delivery)).is_some()
             });
         }
-        picked.rest.extend(waiting.into_iter().flat_map(|(_, queue)| queue));
+        picked.rest.extend(waiting.into_iter().flat_map(|(_, deliveries)| deliveries));
         picked.has_backlog = !picked.rest.is_empty();
         picked
     }
@@ -160,60 +161,62 @@ impl Lanes {
     fn pick_one(
         &mut self,
         endpoint: i64,
-        queue: &mut VecDeque<Delivery>,
+        deliveries: &mut VecDeque<Delivery>,
         skipped: &mut Vec<Delivery>,
     ) -> Option<Delivery> {
-        while let Some(delivery) = queue.front() {
+        while let Some(delivery) = deliveries.front() {
             if self.in_flight.contains_key(&delivery.event.id) {
                 // Its claim expired during a stalled attempt, which will still finish by itself.
-                queue.pop_front();
+                deliveries.pop_front();
                 continue;
             }
-            let head_of = delivery.event.conversation_id.clone().filter(|_| delivery.tries == 0);
-            if let Some(conversation) = &head_of
-                && self.heads.contains(&(endpoint, conversation.clone()))
+            let first_attempt_of =
+                delivery.event.conversation_id.clone().filter(|_| delivery.tries == 0);
+            if let Some(conversation) = &first_attempt_of
+                && self.first_attempts.contains(&(endpoint, conversation.clone()))
             {
-                skipped.extend(queue.pop_front());
+                skipped.extend(deliveries.pop_front());
                 continue;
             }
-            let lane = self.lanes.get(&endpoint).copied().unwrap_or_default();
-            let suspects_full = lane.suspect
+            let queue = self.queues.get(&endpoint).copied().unwrap_or_default();
+            let suspects_full = queue.suspect
                 && (self.suspects_in_flight() >= self.suspects_limit()
                     || self.account_suspect_slots(&delivery.account)
                         >= self.account_suspects_limit());
             let account_full = self.account_slots(&delivery.account) >= self.account_limit();
-            let lane_full = lane.in_flight >= self.width(lane) || suspects_full;
+            let endpoint_full = queue.in_flight >= self.endpoint_limit(queue) || suspects_full;
             if !self.has_capacity()
                 || account_full
-                || lane_full
+                || endpoint_full
                 || self.paused.contains_key(&endpoint)
             {
                 return None;
             }
-            let delivery = queue.pop_front()?;
-            self.take_slot(&delivery, head_of);
+            let delivery = deliveries.pop_front()?;
+            self.take_slot(&delivery, first_attempt_of);
             return Some(delivery);
         }
         None
     }
 
-    fn take_slot(&mut self, delivery: &Delivery, head_of: Option<ConversationId>) {
+    fn take_slot(&mut self, delivery: &Delivery, first_attempt_of: Option<ConversationId>) {
         let endpoint = delivery.endpoint_id;
-        self.lanes.entry(endpoint).or_default().in_flight += 1;
-        if let Some(conversation) = &head_of {
-            self.heads.insert((endpoint, conversation.clone()));
+        self.queues.entry(endpoint).or_default().in_flight += 1;
+        if let Some(conversation) = &first_attempt_of {
+            self.first_attempts.insert((endpoint, conversation.clone()));
         }
         let account = delivery.account.clone();
         *self.accounts.entry(account.clone()).or_default() += 1;
-        self.in_flight.insert(delivery.event.id.clone(), Slot { endpoint, account, head_of });
+        self.in_flight
+            .insert(delivery.event.id.clone(), Slot { endpoint, account, first_attempt_of });
     }
 
     /// Frees a slot. `responsive` is whether the receiver responded without an overload status, or
     /// `None` if it was not contacted.
     pub(crate) fn release(&mut self, id: &str, responsive: Option<bool>) {
         let Some(slot) = self.in_flight.remove(id) else { return };
-        if let Some(conversation) = slot.head_of {
-            self.heads.remove(&(slot.endpoint, conversation));
+        if let Some(conversation) = slot.first_attempt_of {
+            self.first_attempts.remove(&(slot.endpoint, conversation));
         }
         if let Entry::Occupied(mut slots) = self.accounts.entry(slot.account) {
             *slots.get_mut() -= 1;
@@ -221,17 +224,17 @@ impl Lanes {
                 slots.remove();
             }
         }
-        let Some(lane) = self.lanes.get_mut(&slot.endpoint) else { return };
-        lane.in_flight -= 1;
-        lane.suspect = responsive.map_or(lane.suspect, |responsive| !responsive);
-        let idle = lane.in_flight == 0;
-        if idle && (!lane.suspect || self.lanes.len() > MAX_IDLE_SUSPECTS) {
-            self.lanes.remove(&slot.endpoint);
+        let Some(queue) = self.queues.get_mut(&slot.endpoint) else { return };
+        queue.in_flight -= 1;
+        queue.suspect = responsive.map_or(queue.suspect, |responsive| !responsive);
+        let idle = queue.in_flight == 0;
+        if idle && (!queue.suspect || self.queues.len() > MAX_IDLE_SUSPECTS) {
+            self.queues.remove(&slot.endpoint);
         }
     }
 
-    fn width(&self, lane: Lane) -> usize {
-        if lane.suspect { 1 } else { self.limits.per_endpoint }
+    fn endpoint_limit(&self, queue: EndpointQueue) -> usize {
+        if queue.suspect { 1 } else { self.limits.per_endpoint }
     }
 
     fn account_slots(&self, account: &AccountId) -> usize {
@@ -239,7 +242,8 @@ impl Lanes {
     }
 
     fn account_suspect_slots(&self, account: &AccountId) -> usize {
-        let suspect = |slot: &Slot| self.lanes.get(&slot.endpoint).is_some_and(|lane| lane.suspect);
+        let suspect =
+            |slot: &Slot| self.queues.get(&slot.endpoint).is_some_and(|queue| queue.suspect);
         self.in_flight.values().filter(|slot| slot.account == *account && suspect(slot)).count()
     }
 
@@ -258,10 +262,10 @@ impl Lanes {
     }
 
     fn suspects_in_flight(&self) -> usize {
-        self.lanes.values().filter(|lane| lane.suspect).map(|lane| lane.in_flight).sum()
+        self.queues.values().filter(|queue| queue.suspect).map(|queue| queue.in_flight).sum()
     }
 }
 
 #[cfg(test)]
-#[path = "lanes_tests.rs"]
+#[path = "endpoint_queues_tests.rs"]
 mod tests;

@@ -7,9 +7,9 @@ use std::sync::Arc;
 use yunling_app::config::directory::{Account, Application, Trunk};
 use yunling_app::{App, Directory};
 use yunling_domain::numbers::Prefix;
-use yunling_domain::policy::{self, CalleeFacts, Decision, GateInput, Rule};
+use yunling_domain::policy::{self, CalleeDetails, Decision, PolicyInput, Rule};
 use yunling_domain::{AccountId, ApplicationId, ErrorCode, Micros, Number, error_code};
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_switch_contract::Engine;
 
 use super::admission::{Admission, Blocked, Permit, Share, WaitsFor};
@@ -21,7 +21,7 @@ const PORT_POLL_MS: i64 = 100;
 
 /// Decides whether a leg may be dialled. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct Gate {
+pub(crate) struct CallAdmission {
     pub(crate) app: App,
     pub(crate) admission: Arc<Admission>,
     pub(crate) monitor: TrunkMonitor,
@@ -33,7 +33,7 @@ pub(crate) struct DialRequest<'a> {
     pub(crate) account: &'a AccountId,
     pub(crate) application: &'a ApplicationId,
     /// Determines the leg's share of the limits.
-    pub(crate) lane: AttemptLane,
+    pub(crate) priority: DialPriority,
     /// The number to call, in stored form.
     pub(crate) to: &'a str,
     /// The requested caller ID, in stored form.
@@ -47,7 +47,7 @@ impl<'a> DialRequest<'a> {
         Self {
             account: &queued.account,
             application: &queued.application,
-            lane: queued.lane,
+            priority: queued.priority,
             to: &queued.to_number,
             from: queued.from_number.as_deref(),
             held: None,
@@ -85,7 +85,7 @@ pub(crate) enum Verdict {
     },
 }
 
-impl Gate {
+impl CallAdmission {
     /// Applies the outbound policy and acquires a permit.
     pub(crate) fn admit(
         &self,
@@ -108,19 +108,19 @@ impl Gate {
         let (Ok(to), Ok(from)) = (to, from) else {
             return refuse(error_code::BAD_PARAMETER, "number_readable");
         };
-        let closed = self.app.trunks().unavailable();
-        let facts = GateInput {
+        let trunks_down = self.app.trunks().unavailable();
+        let input = PolicyInput {
             to: &to,
             from: from.as_ref(),
             caller_ids: &application.caller_ids,
-            allowed_classes: &application.open_classes,
+            allowed_classes: &application.allowed_classes,
             routes: directory.routes(),
-            trunks_down: &closed,
+            trunks_down: &trunks_down,
             // The callee is checked just before dialling (`runtime::program`), because the
             // do-not-call list can grow while rows wait.
-            callee: CalleeFacts::default(),
+            callee: CalleeDetails::default(),
         };
-        match policy::decide(&facts, now) {
+        match policy::decide(&input, now) {
             // The request was already accepted, so it waits for a trunk to come up.
             Decision::Refuse { rule: Rule::TrunksDown, .. } => Verdict::Wait(Blocked {
                 waits_for: WaitsFor::Trunks,
@@ -129,21 +129,21 @@ impl Gate {
             }),
             Decision::Refuse { code, rule } => refuse(code, rule.name()),
             Decision::Defer { rule, until } => Verdict::Defer { rule, until },
-            Decision::Allow { trunks, skipped_trunks: passed_over, from, route, rule } => {
+            Decision::Allow { trunks, skipped_trunks, from, route, rule } => {
                 let trunks: Vec<_> =
                     trunks.iter().filter_map(|name| directory.trunk(name)).cloned().collect();
-                let above = directory.parent_of(request.account);
-                let accounts: Vec<_> = iter::once(account).chain(above).collect();
+                let parent = directory.parent_of(request.account);
+                let accounts: Vec<_> = iter::once(account).chain(parent).collect();
                 match self.acquire_permit(
                     &accounts,
                     &trunks,
                     request.held,
-                    self.share(request.lane),
+                    self.share(request.priority),
                     now,
                 ) {
                     Ok((permit, first)) => {
-                        for trunk in &passed_over {
-                            self.monitor.skipped(trunk);
+                        for trunk in &skipped_trunks {
+                            self.monitor.record_skipped(trunk);
                         }
                         Verdict::Pass(Box::new(Clearance {
                             application: Arc::clone(application),
@@ -162,11 +162,12 @@ impl Gate {
         }
     }
 
-    /// Returns a lane's share of the limits. A person is waiting for every call except a batch's.
-    pub(crate) fn share(&self, lane: AttemptLane) -> Share {
-        match lane {
-            AttemptLane::Interactive | AttemptLane::Captcha | AttemptLane::Notice => Share::Full,
-            AttemptLane::Batch => {
+    /// Returns the share of the limits that calls of this priority may use. A person is waiting for
+    /// every call except a batch's.
+    pub(crate) fn share(&self, priority: DialPriority) -> Share {
+        match priority {
+            DialPriority::Interactive | DialPriority::Captcha | DialPriority::Notice => Share::Full,
+            DialPriority::Batch => {
                 Share::Reduced { percent: self.app.settings().calls.live_share_percent }
             }
         }
@@ -185,7 +186,7 @@ impl Gate {
             Share::Reduced { percent } => percent,
         };
         let port = self.engine.reserve_port(spare_percent).ok_or_else(|| Blocked {
-            waits_for: WaitsFor::Line("rtp_ports".to_owned()),
+            waits_for: WaitsFor::Channel("rtp_ports".to_owned()),
             until: Some(now.plus_ms(PORT_POLL_MS)),
             is_leasing: false,
         })?;
@@ -219,7 +220,7 @@ impl Gate {
                 Err(blocked) => {
                     let is_earlier = match &earliest {
                         None => true,
-                        Some(known) => match (blocked.until, known.until) {
+                        Some(earliest_so_far) => match (blocked.until, earliest_so_far.until) {
                             (Some(this), Some(other)) => this < other,
                             (Some(_), None) => true,
                             (None, _) => false,

@@ -1,5 +1,6 @@
-//! Applies the gate to one party before anything is stored. A request is never deferred, because a
-//! person is waiting by the phone (RESOLUTIONS, trunk or account at its limit).
+//! Applies the outbound policy to one party before anything is stored. A request is never deferred,
+//! because a person is waiting by the phone (docs/spec/RESOLUTIONS.md, trunk or account at its
+//! limit).
 
 use std::time::Duration;
 
@@ -7,15 +8,15 @@ use serde::{Deserialize, Serialize};
 use yunling_domain::error_code::{
     ACCOUNT_AT_LIMIT, ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, TRUNK_AT_LIMIT,
 };
-use yunling_domain::policy::{CalleeFacts, Decision, GateInput, decide};
+use yunling_domain::policy::{CalleeDetails, Decision, PolicyInput, decide};
 use yunling_domain::{Micros, Number};
 
 use crate::config::directory::Application;
 use crate::ports::Busy;
 use crate::{App, AppError};
 
-/// The suggested retry delay when no line is free.
-const LINE_RETRY_S: u32 = 5;
+/// The suggested retry delay when no channel is free.
+const CHANNEL_RETRY_S: u32 = 5;
 
 /// The numbers used to call one party.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,12 +24,14 @@ pub struct PartySpec {
     /// The number as it is stored and dialled ([`yunling_domain::Number::stored`]).
     pub number: String,
     /// The national form, as shown in callbacks.
-    pub shown: String,
+    #[serde(rename = "shown")]
+    pub number_as_entered: String,
     /// The caller ID presented to the party, in stored form.
-    pub line: String,
+    #[serde(rename = "line")]
+    pub caller_id: String,
 }
 
-/// Applies the gate to one party. Returns how to dial it and the rule that allowed it.
+/// Applies the outbound policy to one party. Returns how to dial it and the rule that allowed it.
 ///
 /// # Errors
 /// The refusing rule's code, attributed to the party's field or to its caller ID field.
@@ -36,24 +39,31 @@ pub(crate) fn check_party(
     app: &App,
     application: &Application,
     (field, to): (&str, &Number),
-    (caller_id_field, line): (&str, Option<&Number>),
+    (caller_id_field, caller_id): (&str, Option<&Number>),
     now: Micros,
 ) -> Result<(PartySpec, &'static str), AppError> {
     let (directory, trunks_down) = (app.directory(), app.trunks().known_down());
-    let facts = GateInput {
+    let input = PolicyInput {
         to,
-        from: line,
+        from: caller_id,
         caller_ids: &application.caller_ids,
-        allowed_classes: &application.open_classes,
+        allowed_classes: &application.allowed_classes,
         routes: directory.routes(),
         trunks_down: &trunks_down,
         // No callee restrictions: one party is waiting for the other.
-        callee: CalleeFacts::default(),
+        callee: CalleeDetails::default(),
     };
-    match decide(&facts, now) {
+    match decide(&input, now) {
         Decision::Allow { from, rule, .. } => {
-            let shown = to.national().to_owned();
-            Ok((PartySpec { number: to.stored(), shown, line: from.stored() }, rule.name()))
+            let displayed_number = to.national().to_owned();
+            Ok((
+                PartySpec {
+                    number: to.stored(),
+                    number_as_entered: displayed_number,
+                    caller_id: from.stored(),
+                },
+                rule.name(),
+            ))
         }
         Decision::Refuse { code, rule } => {
             let is_caller_id_error = code.name.starts_with("caller_id");
@@ -69,23 +79,25 @@ pub(crate) fn check_party(
     }
 }
 
-/// Converts the reason why no line is free into the client's error.
+/// Converts the reason why no channel is free into the client's error.
 pub(crate) fn busy_error(busy: Busy) -> AppError {
     match busy {
         Busy::Limit(limit) if limit == "account" => {
-            AppError::new(ACCOUNT_AT_LIMIT).retry_after(LINE_RETRY_S)
+            AppError::new(ACCOUNT_AT_LIMIT).retry_after(CHANNEL_RETRY_S)
         }
         // The trunk's identity is not disclosed to the client.
-        Busy::Limit(_) | Busy::Paced(_) => AppError::new(TRUNK_AT_LIMIT).retry_after(LINE_RETRY_S),
+        Busy::Limit(_) | Busy::Paced(_) => {
+            AppError::new(TRUNK_AT_LIMIT).retry_after(CHANNEL_RETRY_S)
+        }
         Busy::TrunksDown => AppError::new(ALL_TRUNKS_DOWN),
         Busy::Refused { code } => AppError::new(code),
     }
 }
 
-/// The longest total wait for a trunk that has free lines but is at its call rate limit.
+/// The longest total wait for a trunk that has free channels but is at its call rate limit.
 const MAX_PACING_WAIT_MS: i64 = 2_000;
 
-/// One request's bounded wait for a paced line.
+/// One request's bounded wait for a trunk's call rate limit.
 pub(crate) struct PacingWait<'a> {
     app: &'a App,
     deadline: Micros,
@@ -98,7 +110,7 @@ impl<'a> PacingWait<'a> {
     }
 
     /// Waits for the next pacing slot. Returns false at once if that is past the deadline, or if
-    /// the line is busy for a reason other than pacing.
+    /// `busy` has a cause other than pacing.
     pub(crate) async fn wait(&self, busy: &Busy) -> bool {
         let Busy::Paced(at) = busy else { return false };
         let now = self.app.clock().now();

@@ -22,7 +22,7 @@ use super::temp_engine::{TempEngine, free_ports};
 use crate::dev::network::free_port_at;
 
 /// The length of the test audio.
-const SPEECH_MS: u32 = 1_000;
+const TEST_AUDIO_MS: u32 = 1_000;
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Allows for a few of the second's packets to be missing at either end.
 const MIN_PACKETS: u64 = 40;
@@ -61,7 +61,7 @@ pub(super) async fn check(settings: &Settings, running: Running, report: &mut Re
         max_lateness_ms: worst_lateness_ms,
         ..
     } = stats;
-    let found = both!(
+    let finding = both!(
         "{address}：发 {sent_packets} 包，收 {received_packets} 包，丢 {lost_packets} 包，抖动 {jitter_ms:.1} ms，发送最晚 {worst_lateness_ms:.1} ms",
         "{address}: {sent_packets} packets sent, {received_packets} received, {lost_packets} lost, jitter {jitter_ms:.1} ms, maximum send delay {worst_lateness_ms:.1} ms"
     );
@@ -70,7 +70,7 @@ pub(super) async fn check(settings: &Settings, running: Running, report: &mut Re
             "本机防火墙拦截了 UDP，或 rtp.address 不通",
             "a local firewall blocks UDP, or rtp.address is unreachable"
         );
-        report.fail("media", found, advice);
+        report.fail("media", finding, advice);
     } else if worst_lateness_ms > MAX_LATENESS_MS || jitter_ms > MAX_LATENESS_MS {
         let advice = match running {
             Running::Yes => both!(
@@ -82,9 +82,9 @@ pub(super) async fn check(settings: &Settings, running: Running, report: &mut Re
                 "the machine is busy or throttled (steal time, cgroup quota)"
             ),
         };
-        report.warn("media", found, advice);
+        report.warn("media", finding, advice);
     } else {
-        report.ok("media", found);
+        report.ok("media", finding);
     }
 }
 
@@ -127,7 +127,7 @@ async fn dial_and_play(engine: &mut TempEngine, to: SocketAddr) -> anyhow::Resul
         let event = event.context("the engine stopped")?;
         match event.kind {
             EventKind::Answered { .. } => {
-                let items = vec![PlayItem::Silence { ms: SPEECH_MS }];
+                let items = vec![PlayItem::Silence { ms: TEST_AUDIO_MS }];
                 let mode = PlayMode::Once;
                 let play = Play { leg: leg.clone(), play, items, mode };
                 engine.switch.send(Command::Play(Box::new(play)))?;
@@ -155,7 +155,7 @@ async fn dial_and_play(engine: &mut TempEngine, to: SocketAddr) -> anyhow::Resul
             | EventKind::TransferRequested { .. }
             | EventKind::MediaLost { .. }
             | EventKind::Recorded { .. }
-            | EventKind::Reaped { .. } => {}
+            | EventKind::OrphanEnded { .. } => {}
         }
     }
 }

@@ -84,8 +84,8 @@ async fn a_429_pauses_the_whole_receiver_and_no_other() {
         world.enqueue(vec![world.event(&id, &healthy.cdr_url())]).await;
         world.wait_delivered(&[id]).await;
     }
-    let width = settings.callbacks.max_in_flight_per_endpoint as usize;
-    assert!(busy.count() <= width, "{} were sent during the pause", busy.count());
+    let endpoint_limit = settings.callbacks.max_in_flight_per_endpoint as usize;
+    assert!(busy.count() <= endpoint_limit, "{} were sent during the pause", busy.count());
 
     until("no attempt is in flight", async || {
         world.count("delivery_attempt", "status = 429").await == busy.count() as i64
@@ -113,12 +113,12 @@ async fn a_fast_receiver_that_asks_for_a_pause_is_not_sent_its_backlog() {
         refused > 0 && world.count("delivery", "tries = 0 AND next_at <> created_at").await == 0
     })
     .await;
-    let width = settings.callbacks.max_in_flight_per_endpoint as usize;
-    assert!(receiver.count() <= 1 + width, "{} were sent", receiver.count());
+    let endpoint_limit = settings.callbacks.max_in_flight_per_endpoint as usize;
+    assert!(receiver.count() <= 1 + endpoint_limit, "{} were sent", receiver.count());
 
     receiver.respond_with(OK);
     world.clock.set(world.app.clock().now().plus_ms(133_000));
     world.wait_delivered(&ids).await;
-    assert!(receiver.count() <= 1 + width + ids.len(), "{} were sent", receiver.count());
+    assert!(receiver.count() <= 1 + endpoint_limit + ids.len(), "{} were sent", receiver.count());
     deliveries.stop().await;
 }

@@ -8,17 +8,17 @@ use yunling_domain::conversation::{LegOutcome, Party, Role, Summary};
 use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::records::call_quality::Mos;
 use yunling_domain::{CallId, EndKind, Fault, Micros, Termination};
-use yunling_store::attempts::{Attempt, AttemptLane, NewAttempt};
+use yunling_store::attempts::{Attempt, DialPriority, NewAttempt};
 use yunling_store::centre::dispositions::Dispositions;
 
 use crate::recordings::RecordingSummary;
 
 /// An ended conversation.
 #[derive(Debug, Clone)]
-pub struct ConversationFacts {
+pub struct ConversationDetails {
     /// The attempt that the conversation started from.
     pub attempt: Attempt,
-    /// The program's result.
+    /// The result of the conversation's state machine.
     pub summary: Summary,
     /// Ordered by `callSeq`; never empty.
     pub legs: Vec<LegRecord>,
@@ -33,8 +33,8 @@ pub struct ConversationFacts {
     pub dispositions: Dispositions,
 }
 
-impl ConversationFacts {
-    /// Creates facts with no bridge, recording, masking, earlier callback or disposition.
+impl ConversationDetails {
+    /// Creates details with no bridge, recording, masking, earlier callback or disposition.
     pub fn new(attempt: Attempt, summary: Summary, legs: Vec<LegRecord>) -> Self {
         Self {
             attempt,
@@ -54,9 +54,9 @@ impl ConversationFacts {
     }
 }
 
-/// Returns the role of an outbound leg, from its lane and position.
+/// Returns the role of an outbound leg, from its dial priority and position.
 pub fn role_of(row: &NewAttempt, party: Party) -> Role {
-    match (row.lane, party) {
+    match (row.priority, party) {
         _ if row
             .info
             .as_ref()
@@ -64,7 +64,7 @@ pub fn role_of(row: &NewAttempt, party: Party) -> Role {
         {
             Role::Callee
         }
-        (AttemptLane::Interactive, Party::CALLER) => Role::Caller,
+        (DialPriority::Interactive, Party::CALLER) => Role::Caller,
         (_, Party(2..)) => Role::ThirdParty,
         _ => Role::Callee,
     }
@@ -81,9 +81,9 @@ pub struct LegRecord {
     /// The called number, in stored form.
     pub number: String,
     /// The called number, as callbacks show it.
-    pub shown: String,
+    pub number_as_entered: String,
     /// The caller ID, in stored form.
-    pub line: String,
+    pub caller_id: String,
     /// The last trunk tried.
     pub trunk: Option<Arc<str>>,
     /// The time of the first dial, or of the decision not to dial.
@@ -93,11 +93,11 @@ pub struct LegRecord {
     /// `None` also for an answer that crossed our CANCEL.
     pub answered_at: Option<Micros>,
     pub ended_at: Micros,
-    /// The published cause.
+    /// The cause, as the public API reports it.
     pub cause: CallCause,
     /// The party responsible for a failure.
     pub fault: Fault,
-    /// Additive `hangupReason`.
+    /// `hangupReason`, an extension to the original API.
     pub hangup_reason: &'static str,
     /// How the network ended the leg; `None` if it was never dialled.
     pub termination: Option<Termination>,
@@ -106,7 +106,7 @@ pub struct LegRecord {
     pub no_media: bool,
     /// The estimated audio quality.
     pub mos: Option<Mos>,
-    /// The gate rule that decided the call.
+    /// The outbound policy rule that decided the call.
     pub rule: Option<String>,
     /// Present on contact-centre legs.
     pub info: Option<LegInfo>,
@@ -121,8 +121,8 @@ impl LegRecord {
             attempts: 0,
             call: row.call_id.clone(),
             number: row.to_number.clone(),
-            shown: row.to_shown.clone(),
-            line: row.from_number.clone().unwrap_or_default(),
+            number_as_entered: row.to_as_entered.clone(),
+            caller_id: row.from_number.clone().unwrap_or_default(),
             trunk: None,
             started_at: at,
             ring_at: None,

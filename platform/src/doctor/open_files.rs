@@ -25,7 +25,7 @@ pub(super) fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Rep
     let calls =
         if trunk_capacity == 0 { settings.rtp.ports.0.pairs().into() } else { trunk_capacity };
     let needed = calls * FILES_PER_CALL + OTHER_FILES;
-    let found = both!(
+    let finding = both!(
         "本会话上限 {limit}，{calls} 路呼叫需 {needed}",
         "the limit of this session is {limit}, {calls} calls need {needed}"
     );
@@ -34,9 +34,9 @@ pub(super) fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Rep
             "systemd 单元设置 LimitNOFILE={needed}（deploy/yunling.service 已设置）；本检查看到的是当前会话的上限",
             "set LimitNOFILE={needed} in the systemd unit (deploy/yunling.service does); this check sees only the current session's limit"
         );
-        report.warn("open_files", found, advice);
+        report.warn("open_files", finding, advice);
     } else {
-        report.ok("open_files", found);
+        report.ok("open_files", finding);
     }
 }
 

@@ -1,4 +1,4 @@
-//! Tests of the reaper against a scripted peer, in simulated time.
+//! Tests of ending orphaned calls, against a scripted peer in simulated time.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
@@ -11,7 +11,7 @@ use crate::sip::ids::IdSource;
 use crate::sip::invite::LocalParty;
 
 struct Orphan {
-    reaper: Reaper,
+    cleanup: OrphanCleanup,
     now: Instant,
     out: Vec<Output>,
     trunk: Target,
@@ -32,9 +32,9 @@ fn trunk() -> Target {
 }
 
 impl Orphan {
-    fn invited(password: bool) -> Self {
+    fn invited(has_password: bool) -> Self {
         let credentials = Credentials { username: "u".into(), password: "p".into() };
-        let credentials = password.then_some(credentials);
+        let credentials = has_password.then_some(credentials);
         let peer = Peer {
             credentials: credentials.clone(),
             identity: IdentityHeader::None,
@@ -46,8 +46,9 @@ impl Orphan {
         let timers = Timers::default();
         let servers = [trunk.address.ip()].into();
         let authorizer = Authorizer::new(credentials, servers, invite.ids.cnonce.clone());
-        let reaper = Reaper::cancel_invite(invite, trunk, authorizer, timers, now, &mut out);
-        Self { reaper, now, out, trunk }
+        let cleanup =
+            OrphanCleanup::cancel_invite(invite, trunk, authorizer, timers, now, &mut out);
+        Self { cleanup, now, out, trunk }
     }
 
     fn answered() -> Self {
@@ -67,8 +68,8 @@ impl Orphan {
         let dialog = Dialog::restored(state, ids, local(), trunk);
         let authorizer = Authorizer::new(None, Default::default(), String::new());
         let timers = Timers::default();
-        let reaper = Reaper::end_dialog(dialog, trunk, authorizer, timers, now, &mut out);
-        Self { reaper, now, out, trunk }
+        let cleanup = OrphanCleanup::end_dialog(dialog, trunk, authorizer, timers, now, &mut out);
+        Self { cleanup, now, out, trunk }
     }
 
     fn sent(&self, method: &str) -> Vec<String> {
@@ -84,13 +85,13 @@ impl Orphan {
     }
 
     /// Responds to our request, or to the INVITE with the same branch.
-    fn respond(&mut self, request: &str, to: &str, status: u16) {
+    fn respond(&mut self, request: &str, method: &str, status: u16) {
         let mut text = format!("SIP/2.0 {status} x\r\n");
         for line in request.lines().take_while(|line| !line.is_empty()) {
             match line.split(':').next().unwrap() {
                 "CSeq" => {
                     let number = line.split_whitespace().nth(1).unwrap();
-                    text += &format!("CSeq: {number} {to}\r\n");
+                    text += &format!("CSeq: {number} {method}\r\n");
                 }
                 "To" if !line.contains(";tag=") => text += &format!("{line};tag=r\r\n"),
                 "Via" | "From" | "To" | "Call-ID" => text += &format!("{line}\r\n"),
@@ -99,30 +100,30 @@ impl Orphan {
         }
         text += "Contact: <sip:b@10.0.0.1>\r\n\r\n";
         let message = Message::parse(&text);
-        self.reaper.on_message(&message, self.trunk, self.now, &mut self.out);
+        self.cleanup.on_message(&message, self.trunk, self.now, &mut self.out);
     }
 
     fn advance(&mut self, ms: u64) {
         let until = self.now + Duration::from_millis(ms);
-        while self.reaper.deadline() <= until && !self.reaper.is_finished(self.now) {
-            self.now = self.now.max(self.reaper.deadline());
-            self.reaper.on_time(self.now, &mut self.out);
+        while self.cleanup.deadline() <= until && !self.cleanup.is_finished(self.now) {
+            self.now = self.now.max(self.cleanup.deadline());
+            self.cleanup.on_time(self.now, &mut self.out);
         }
         self.now = until;
     }
 
     /// Returns the reported outcome, and asserts that there is at most one.
-    fn outcome(&self) -> Option<&ReapOutcome> {
-        let reaped: Vec<&ReapOutcome> = self
+    fn outcome(&self) -> Option<&OrphanOutcome> {
+        let outcomes: Vec<&OrphanOutcome> = self
             .out
             .iter()
             .filter_map(|output| match output {
-                Output::Reaped(outcome) => Some(outcome),
+                Output::OrphanEnded(outcome) => Some(outcome),
                 Output::Send(_) | Output::ForeignChallenge(_) => None,
             })
             .collect();
-        assert!(reaped.len() <= 1, "{reaped:?}");
-        reaped.first().copied()
+        assert!(outcomes.len() <= 1, "{outcomes:?}");
+        outcomes.first().copied()
     }
 }
 
@@ -133,12 +134,12 @@ fn a_cancelled_orphan_was_never_answered() {
     orphan.respond(&cancel, "CANCEL", 200);
     orphan.respond(&cancel, "INVITE", 487);
     assert!(
-        matches!(orphan.outcome(), Some(ReapOutcome::NeverAnswered(t)) if t.sip_code == Some(487))
+        matches!(orphan.outcome(), Some(OrphanOutcome::NeverAnswered(t)) if t.sip_code == Some(487))
     );
     orphan.respond(&cancel, "INVITE", 487);
     assert_eq!(orphan.sent("ACK").len(), 2, "each 487 is acknowledged");
     orphan.advance(40_000);
-    assert!(orphan.reaper.is_finished(orphan.now) && orphan.outcome().is_some());
+    assert!(orphan.cleanup.is_finished(orphan.now) && orphan.outcome().is_some());
 }
 
 #[test]
@@ -148,7 +149,7 @@ fn a_late_answer_is_ended_even_after_the_report() {
     orphan.respond(&cancel, "CANCEL", 481);
     assert_eq!(orphan.outcome(), None, "an answer may still be on its way");
     orphan.advance(6_000);
-    assert!(matches!(orphan.outcome(), Some(ReapOutcome::Unknown(t)) if t.sip_code == Some(481)));
+    assert!(matches!(orphan.outcome(), Some(OrphanOutcome::Unknown(t)) if t.sip_code == Some(481)));
     orphan.respond(&cancel, "INVITE", 200);
     orphan.respond(&cancel, "INVITE", 200);
     assert_eq!((orphan.sent("ACK").len(), orphan.sent("BYE").len()), (2, 1));
@@ -161,7 +162,7 @@ fn a_call_counts_as_answered_even_if_its_bye_is_lost() {
     orphan.respond(&cancel, "INVITE", 200);
     assert_eq!(orphan.outcome(), None);
     orphan.advance(6_000);
-    assert!(matches!(orphan.outcome(), Some(ReapOutcome::Ended(_))));
+    assert!(matches!(orphan.outcome(), Some(OrphanOutcome::Ended(_))));
     assert!(orphan.sent("BYE").len() > 1);
 }
 
@@ -178,7 +179,7 @@ fn a_challenged_orphan_that_was_not_repeated_never_rang() {
         assert_eq!(orphan.outcome(), None, "one that asked for a longer session may ring");
         orphan.respond(cancel, "CANCEL", 481);
     }
-    assert!(matches!(orphan.outcome(), Some(ReapOutcome::NeverAnswered(_))));
+    assert!(matches!(orphan.outcome(), Some(OrphanOutcome::NeverAnswered(_))));
 }
 
 /// If a proxy and the server each challenged and each nonce went stale, any of five INVITEs may be
@@ -194,7 +195,7 @@ fn every_invite_that_can_have_been_sent_is_cancelled() {
         }
         assert_eq!(orphan.outcome(), None);
         orphan.respond(&cancels[pending], "INVITE", 487);
-        assert!(matches!(orphan.outcome(), Some(ReapOutcome::NeverAnswered(_))), "{pending}");
+        assert!(matches!(orphan.outcome(), Some(OrphanOutcome::NeverAnswered(_))), "{pending}");
     }
     assert_eq!(Orphan::invited(false).sent("CANCEL").len(), 1, "nothing was ever answered");
 }
@@ -216,7 +217,7 @@ fn an_invite_retried_after_422_is_cancelled_too() {
         assert!(cancels[1].contains("CSeq: 2 CANCEL"));
         assert_eq!(orphan.outcome(), None);
         orphan.respond(&cancels[1], "INVITE", 487);
-        assert!(matches!(orphan.outcome(), Some(ReapOutcome::NeverAnswered(_))));
+        assert!(matches!(orphan.outcome(), Some(OrphanOutcome::NeverAnswered(_))));
     }
 }
 
@@ -234,7 +235,7 @@ fn a_foreign_challenge_is_dropped() {
     assert!(matches!(orphan.out.last(), Some(Output::ForeignChallenge(_))));
     orphan.trunk = trunk;
     orphan.respond(&bye, "BYE", 200);
-    assert!(matches!(orphan.outcome(), Some(ReapOutcome::Ended(_))));
+    assert!(matches!(orphan.outcome(), Some(OrphanOutcome::Ended(_))));
 }
 
 #[test]
@@ -243,18 +244,18 @@ fn without_a_response_the_outcome_is_unknown() {
     orphan.advance(4_999);
     assert_eq!(orphan.outcome(), None);
     orphan.advance(1);
-    assert!(matches!(orphan.outcome(), Some(ReapOutcome::Unknown(_))));
+    assert!(matches!(orphan.outcome(), Some(OrphanOutcome::Unknown(_))));
     assert!(orphan.sent("CANCEL").len() > 2);
 }
 
 /// Each row has the response to the BYE and the expected outcome.
 #[test]
 fn a_stored_dialog_is_ended() {
-    type OutcomeCheck = fn(&ReapOutcome) -> bool;
+    type OutcomeCheck = fn(&OrphanOutcome) -> bool;
     let rows: [(u16, OutcomeCheck); 3] = [
-        (200, |outcome| matches!(outcome, ReapOutcome::Ended(_))),
-        (481, |outcome| matches!(outcome, ReapOutcome::Unknown(t) if t.sip_code == Some(481))),
-        (500, |outcome| matches!(outcome, ReapOutcome::Unknown(_))),
+        (200, |outcome| matches!(outcome, OrphanOutcome::Ended(_))),
+        (481, |outcome| matches!(outcome, OrphanOutcome::Unknown(t) if t.sip_code == Some(481))),
+        (500, |outcome| matches!(outcome, OrphanOutcome::Unknown(_))),
     ];
     for (status, expected) in rows {
         let mut orphan = Orphan::answered();

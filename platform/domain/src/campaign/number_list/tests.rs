@@ -20,7 +20,7 @@ fn contents() -> CampaignContents {
     }
 }
 
-fn read_roster(text: &str) -> Result<Roster, RosterError> {
+fn read_list(text: &str) -> Result<NumberList, NumberListError> {
     read(text, &contents(), |name| name == "hello.wav", 20)
 }
 
@@ -38,16 +38,16 @@ fn every_row_is_accepted_or_rejected_with_a_reason() {
         壬,13800100007,hello,1,,,more\r\n\
         癸,110,hello,1,,\r\n\
         \"子\"x,13800100008,hello,1,,\r\n";
-    let roster = read_roster(text).unwrap();
-    let accepted: Vec<&str> = roster.entries.iter().map(|entry| entry.number.national()).collect();
+    let list = read_list(text).unwrap();
+    let accepted: Vec<&str> = list.entries.iter().map(|entry| entry.number.national()).collect();
     assert_eq!(accepted, ["13800100001", "13800100002"]);
-    assert_eq!(roster.duplicates, 1);
-    let first = &roster.entries[0];
+    assert_eq!(list.duplicates, 1);
+    let first = &list.entries[0];
     assert_eq!(first.variables["金额"], "12.50");
     assert_eq!((first.userdata.as_deref(), first.area.as_deref()), (Some("order-1"), Some("021")));
-    assert_eq!(roster.entries[1].userdata, None);
+    assert_eq!(list.entries[1].userdata, None);
     let reasons: Vec<(u32, &str)> =
-        roster.rejected.iter().map(|row| (row.line, row.reason.as_str())).collect();
+        list.rejected.iter().map(|row| (row.line, row.reason.as_str())).collect();
     let expected = [
         (5, "service"),
         (6, "no file \"goodbye.wav\""),
@@ -62,14 +62,14 @@ fn every_row_is_accepted_or_rejected_with_a_reason() {
     for ((line, reason), (expected_line, fragment)) in reasons.into_iter().zip(expected) {
         assert!(line == expected_line && reason.contains(fragment), "{line}: {reason}");
     }
-    assert_eq!(roster.rejected[1].row, "戊,13800100003,goodbye,1,,");
-    assert_eq!(roster.rejected[5].row, "\"壬,13800100007,hello,1,,,more\",,,,,");
-    assert_eq!(roster.rejected[7].row, "\"\"\"子\"\"x,13800100008,hello,1,,\",,,,,");
+    assert_eq!(list.rejected[1].row, "戊,13800100003,goodbye,1,,");
+    assert_eq!(list.rejected[5].row, "\"壬,13800100007,hello,1,,,more\",,,,,");
+    assert_eq!(list.rejected[7].row, "\"\"\"子\"\"x,13800100008,hello,1,,\",,,,,");
 }
 
 #[test]
 fn an_untidy_file_gives_the_same_entries() {
-    let clean = read_roster("to,greeting,金额,userdata\n13800100001,hello,1,a\n").unwrap();
+    let clean = read_list("to,greeting,金额,userdata\n13800100001,hello,1,a\n").unwrap();
     assert_eq!(clean.entries.len(), 1);
     for text in [
         "to,greeting,金额,userdata\r13800100001,hello,1,a\r",
@@ -78,8 +78,8 @@ fn an_untidy_file_gives_the_same_entries() {
         "家长电话,greeting,金额,userdata\n138-0010-0001,hello,1,a\n",
         "Mobile;greeting;金额;userdata\n=\"13800100001\";hello;1;a",
     ] {
-        let roster = read_roster(text).unwrap();
-        assert_eq!((&roster.entries, roster.rejected.len()), (&clean.entries, 0), "{text:?}");
+        let list = read_list(text).unwrap();
+        assert_eq!((&list.entries, list.rejected.len()), (&clean.entries, 0), "{text:?}");
     }
 }
 
@@ -102,9 +102,9 @@ fn an_amount_that_a_comma_has_split_is_rejected() {
     for (next, ends, rejected) in cases {
         let rows = ends.iter().enumerate().map(|(n, end)| format!("1380010000{n},hello,{end}\n"));
         let text = format!("to,greeting,金额{next}\n{}", rows.collect::<String>());
-        let roster = read_roster(&text).unwrap();
-        assert_eq!(roster.rejected.len(), rejected, "{text}");
-        assert!(roster.rejected.iter().all(|row| row.reason.contains("comma")), "{text}");
+        let list = read_list(&text).unwrap();
+        assert_eq!(list.rejected.len(), rejected, "{text}");
+        assert!(list.rejected.iter().all(|row| row.reason.contains("comma")), "{text}");
     }
 }
 
@@ -113,14 +113,14 @@ fn rejected_rows_can_be_uploaded_again() {
     let text = "号码,greeting,金额,userdata\n\
         +86 138 0010 0001,hello,much,@a\n\
         138,hello,1,\"b,c\"\n";
-    let first = read_roster(text).unwrap();
+    let first = read_list(text).unwrap();
     let rows = first.rejected.iter().map(|row| format!("{},why,{}\r\n", row.row, row.line));
     let headers = REJECTED_HEADERS.join(",");
     let file = format!("{},{headers}\r\n{}", first.header, rows.collect::<String>());
     assert!(file.starts_with("号码,greeting,金额,userdata,rejectedReason,rejectedLine\r\n"));
-    assert_eq!(read_roster(&file).unwrap(), first, "without those columns a second time");
+    assert_eq!(read_list(&file).unwrap(), first, "without those columns a second time");
 
-    let corrected = read_roster(&file.replace("much", "2")).unwrap();
+    let corrected = read_list(&file.replace("much", "2")).unwrap();
     assert_eq!(corrected.rejected.len(), 1);
     let entry = &corrected.entries[0];
     assert_eq!((entry.number.national(), entry.userdata.as_deref()), ("13800100001", Some("@a")));
@@ -130,17 +130,17 @@ fn rejected_rows_can_be_uploaded_again() {
 fn unusable_file_is_rejected_as_a_whole() {
     let long = format!("to,greeting,金额\n{}", "x\n".repeat(21));
     let cases = [
-        ("", RosterError::Empty),
-        ("name,greeting,金额\n", RosterError::NoNumbers),
-        ("业务员电话,业主手机,greeting,金额\n", RosterError::NoNumbers),
-        ("to,to,greeting,金额\n", RosterError::DuplicateColumn("to".to_owned())),
-        ("to,greeting\n", RosterError::NoColumn("金额".to_owned())),
-        (long.as_str(), RosterError::TooLong { limit: 20 }),
+        ("", NumberListError::Empty),
+        ("name,greeting,金额\n", NumberListError::NoNumbers),
+        ("业务员电话,业主手机,greeting,金额\n", NumberListError::NoNumbers),
+        ("to,to,greeting,金额\n", NumberListError::DuplicateColumn("to".to_owned())),
+        ("to,greeting\n", NumberListError::NoColumn("金额".to_owned())),
+        (long.as_str(), NumberListError::TooLong { limit: 20 }),
     ];
     for (text, expected) in cases {
-        assert_eq!(read_roster(text), Err(expected), "{text:?}");
+        assert_eq!(read_list(text), Err(expected), "{text:?}");
     }
-    assert!(read_roster("To,greeting,金额").unwrap().entries.is_empty());
+    assert!(read_list("To,greeting,金额").unwrap().entries.is_empty());
 }
 
 #[test]
@@ -149,10 +149,10 @@ fn flow_gets_the_other_columns_as_variables() {
     let long = "长".repeat(86);
     let text =
         format!("姓名,手机号,备注,,userdata\n甲,13800100001,,x,u\n乙,13800100002,{long},,\n");
-    let roster = read(&text, &contents, |_| false, 20).unwrap();
+    let list = read(&text, &contents, |_| false, 20).unwrap();
     let variables = [("姓名", "甲"), ("备注", "")].map(|(name, text)| (name.into(), text.into()));
-    assert_eq!(roster.entries[0].variables, variables.into());
-    assert_eq!(roster.rejected[0].reason, "备注: expected at most 256 bytes");
+    assert_eq!(list.entries[0].variables, variables.into());
+    assert_eq!(list.rejected[0].reason, "备注: expected at most 256 bytes");
 }
 
 #[test]
@@ -160,8 +160,8 @@ fn a_flow_gets_no_split_amount() {
     let contents = CampaignContents { keeps_columns: true, contents: Vec::new(), ..contents() };
     let text =
         "号码,金额,备注\n13801004121,1,234.50\n13801004122,\"1,234.50\",\n13801004123,8,急\n";
-    let roster = read(text, &contents, |_| false, 20).unwrap();
-    let amounts: Vec<_> = roster.entries.iter().map(|entry| &entry.variables["金额"]).collect();
+    let list = read(text, &contents, |_| false, 20).unwrap();
+    let amounts: Vec<_> = list.entries.iter().map(|entry| &entry.variables["金额"]).collect();
     assert_eq!(amounts, ["1,234.50", "8"]);
-    assert!(roster.rejected[0].reason.starts_with("金额: the comma in 1,234.50 is ambiguous"));
+    assert!(list.rejected[0].reason.starts_with("金额: the comma in 1,234.50 is ambiguous"));
 }

@@ -16,7 +16,7 @@ pub(crate) const ADMIN: &str = "admin@example.com";
 pub(crate) const ANALYST: &str = "analyst@example.com";
 pub(crate) const AGENT: &str = "agent@example.com";
 pub(crate) const OPERATOR: &str = "operator@example.com";
-pub(crate) const FOREIGN: &str = "owner@other.example";
+pub(crate) const OTHER_OWNER: &str = "owner@other.example";
 
 const USERS: &str = r#"
 set: people
@@ -58,8 +58,8 @@ impl World {
     pub(crate) async fn add_user_and_invitation(&self, email: &str) -> String {
         let invite = async |email: &str| {
             let body = json!({ "email": email, "role": "agent" });
-            let own = basic(ACCOUNT, TOKEN);
-            self.request(Method::POST, "/api/v1/invitations", &own, body).await.body
+            let authorization = basic(ACCOUNT, TOKEN);
+            self.request(Method::POST, "/api/v1/invitations", &authorization, body).await.body
         };
         let url = invite(email).await["url"].as_str().unwrap().to_owned();
         let (_, token) = url.split_once("#token=").unwrap();

@@ -14,12 +14,13 @@ use yunling_store::cluster::lease::NodeRow;
 
 /// A node renews its lease every second, and is treated as dead after this long without a renewal.
 pub(super) const DEAD_AFTER: Duration = Duration::from_secs(6);
-/// Shorter than [`DEAD_AFTER`], so that a node notices that it is cut off before its peers do.
+/// Shorter than [`DEAD_AFTER`], so that a node notices that it is cut off before the other nodes
+/// do.
 const CUT_OFF_AFTER: Duration = Duration::from_secs(5);
 /// While a node's silence is in this range, it may hold locks in an open transaction. PostgreSQL
 /// ends that transaction itself after 20 s.
 const MAY_HOLD_LOCKS: Range<Duration> = Duration::from_millis(1_500)..Duration::from_secs(25);
-/// The most that one poll adds to a peer's silence.
+/// The most that one poll adds to another node's silence.
 const MAX_STEP: Duration = Duration::from_secs(1);
 
 /// The state that a node publishes about itself.
@@ -45,7 +46,7 @@ pub(super) fn process_name(node: &str, started_at: Micros) -> String {
     format!("{node}:{}", started_at.0)
 }
 
-pub(super) struct Peer {
+pub(super) struct OtherNode {
     pub(super) node: String,
     pub(super) process: String,
     /// `None` while the node starts, and for a release that publishes no profile.
@@ -57,7 +58,7 @@ pub(super) struct Peer {
     was_alive: bool,
 }
 
-impl Peer {
+impl OtherNode {
     pub(super) fn is_live(&self) -> bool {
         self.was_alive && !self.is_dead()
     }
@@ -82,17 +83,17 @@ impl Peer {
     }
 }
 
-pub(super) struct Peers {
+pub(super) struct OtherNodes {
     own_node: String,
-    peers: BTreeMap<String, Peer>,
+    nodes: BTreeMap<String, OtherNode>,
     polled_at: Instant,
     /// This node's lease, and when it was last seen to change.
     heartbeat: (Micros, Instant),
 }
 
-impl Peers {
+impl OtherNodes {
     pub(super) fn new(own: String, at: Instant) -> Self {
-        Self { own_node: own, peers: BTreeMap::new(), polled_at: at, heartbeat: (Micros(0), at) }
+        Self { own_node: own, nodes: BTreeMap::new(), polled_at: at, heartbeat: (Micros(0), at) }
     }
 
     pub(super) fn observe(
@@ -103,7 +104,7 @@ impl Peers {
         at: Instant,
     ) {
         let step = (at - std::mem::replace(&mut self.polled_at, at)).min(MAX_STEP);
-        let before = std::mem::take(&mut self.peers);
+        let before = std::mem::take(&mut self.nodes);
         for NodeRow { node, until: lease_until, roles, started_at, .. } in rows {
             if node == self.own_node {
                 if lease_until != self.heartbeat.0 {
@@ -112,33 +113,34 @@ impl Peers {
                 continue;
             }
             let (silent_for, was_alive) = match before.get(&node) {
-                Some(known) if known.lease_until == lease_until => {
-                    (known.silent_for + step, known.was_alive)
+                Some(previous) if previous.lease_until == lease_until => {
+                    (previous.silent_for + step, previous.was_alive)
                 }
                 Some(_) => (Duration::ZERO, true),
                 None => (Duration::ZERO, lease_until > now),
             };
             let process = process_name(&node, started_at.unwrap_or_default());
             let profile = profiles.remove(&node).filter(|profile| profile.process == process);
-            let peer = Peer { node, process, profile, silent_for, roles, lease_until, was_alive };
-            self.peers.insert(peer.node.clone(), peer);
+            let other =
+                OtherNode { node, process, profile, silent_for, roles, lease_until, was_alive };
+            self.nodes.insert(other.node.clone(), other);
         }
     }
 
-    pub(super) fn get(&self, node: &str) -> Option<&Peer> {
-        self.peers.get(node)
+    pub(super) fn get(&self, node: &str) -> Option<&OtherNode> {
+        self.nodes.get(node)
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = &Peer> {
-        self.peers.values()
+    pub(super) fn iter(&self) -> impl Iterator<Item = &OtherNode> {
+        self.nodes.values()
     }
 
     pub(super) fn is_cut_off(&self, at: Instant) -> bool {
-        at - self.heartbeat.1 >= CUT_OFF_AFTER && self.iter().any(Peer::is_live)
+        at - self.heartbeat.1 >= CUT_OFF_AFTER && self.iter().any(OtherNode::is_live)
     }
 
     pub(super) fn may_be_running(&self, process: &str) -> bool {
-        self.iter().any(|peer| peer.process == process && !peer.is_dead())
+        self.iter().any(|other| other.process == process && !other.is_dead())
     }
 }
 
@@ -151,48 +153,51 @@ mod tests {
         NodeRow { node, until: Micros(lease_until), roles: None, version: None, started_at: None }
     }
 
-    fn live(peers: &Peers) -> Vec<&str> {
-        peers.iter().filter(|peer| peer.is_live()).map(|peer| peer.node.as_str()).collect()
+    fn live(others: &OtherNodes) -> Vec<&str> {
+        others.iter().filter(|other| other.is_live()).map(|other| other.node.as_str()).collect()
     }
 
     #[test]
     fn node_is_live_while_it_renews_its_lease_despite_clock_skew() {
         let start = Instant::now();
-        let mut peers = Peers::new("1".to_owned(), start);
+        let mut others = OtherNodes::new("1".to_owned(), start);
         for second in 0..=6 {
             // Node 2's clock is far behind, and node 3 has stopped.
             let rows = vec![row("1", 900 + second), row("2", second), row("3", 900)];
             let at = start + Duration::from_secs(second.unsigned_abs());
-            peers.observe(rows, HashMap::new(), Micros(100), at);
+            others.observe(rows, HashMap::new(), Micros(100), at);
             let expected = match second {
                 0 => vec!["3"],
                 6 => vec!["2"],
                 _ => vec!["2", "3"],
             };
-            assert_eq!(live(&peers), expected, "after {second} s");
-            assert!(!peers.is_cut_off(at));
+            assert_eq!(live(&others), expected, "after {second} s");
+            assert!(!others.is_cut_off(at));
         }
     }
 
     #[test]
-    fn outage_cuts_this_node_off_and_marks_no_peer_dead() {
+    fn outage_cuts_this_node_off_and_marks_no_other_node_dead() {
         let start = Instant::now();
-        let mut peers = Peers::new("1".to_owned(), start);
+        let mut others = OtherNodes::new("1".to_owned(), start);
         let rows = || vec![row("1", 900), row("2", 900)];
-        peers.observe(rows(), HashMap::new(), Micros(0), start);
+        others.observe(rows(), HashMap::new(), Micros(0), start);
         let later = start + Duration::from_secs(60);
-        assert!(peers.is_cut_off(later));
-        peers.observe(rows(), HashMap::new(), Micros(0), later);
-        assert_eq!(live(&peers), ["2"]);
+        assert!(others.is_cut_off(later));
+        others.observe(rows(), HashMap::new(), Micros(0), later);
+        assert_eq!(live(&others), ["2"]);
     }
 
     #[test]
     fn only_nodes_with_the_calls_role_dial() {
-        let mut peers = Peers::new("0".to_owned(), Instant::now());
+        let mut others = OtherNodes::new("0".to_owned(), Instant::now());
         let with_roles =
             |node, roles: &str| NodeRow { roles: Some(roles.to_owned()), ..row(node, 9) };
         let rows = vec![with_roles("1", "api,calls"), with_roles("2", "workers"), row("3", 9)];
-        peers.observe(rows, HashMap::new(), Micros(0), Instant::now());
-        assert_eq!(peers.iter().map(Peer::has_calls_role).collect::<Vec<_>>(), [true, false, true]);
+        others.observe(rows, HashMap::new(), Micros(0), Instant::now());
+        assert_eq!(
+            others.iter().map(OtherNode::has_calls_role).collect::<Vec<_>>(),
+            [true, false, true]
+        );
     }
 }

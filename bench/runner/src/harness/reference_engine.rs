@@ -11,13 +11,13 @@ use xtask::workspace::run;
 
 use super::engine_only::{EngineBench, Load};
 
-/// The running comparison engine. Stopped when dropped.
-pub(crate) struct Peer {
+/// The running reference engine. Stopped when dropped.
+pub(crate) struct ReferenceEngine {
     folder: PathBuf,
     pid: String,
 }
 
-impl Peer {
+impl ReferenceEngine {
     /// Starts the engine from a copy of `from`, because the scripts write to their own directory.
     pub(crate) fn start(from: &Path, out: &Path) -> Result<Self> {
         let folder = out.join("peer");
@@ -75,7 +75,7 @@ impl Peer {
         &self,
         conversations: u32,
         recorded: Recorded,
-    ) -> Result<PeerBridgeStats> {
+    ) -> Result<ReferenceBridgeStats> {
         let (name, extension) = match recorded {
             Recorded::No => ("bridge", "plain"),
             Recorded::Yes => ("record", "rec"),
@@ -90,7 +90,7 @@ impl Peer {
         let result = parse_report(&output.stdout)?;
         eprintln!("  the peer: {result}");
         let number = |value: &Value| value.as_f64().context("the peer's report lacks a figure");
-        Ok(PeerBridgeStats {
+        Ok(ReferenceBridgeStats {
             percent_per_100: number(&result["cpu_pct_per_100_calls"])?,
             round_trip_p99_ms: number(&result["gen"]["p99"])?,
         })
@@ -102,7 +102,7 @@ impl Peer {
         (callers, callees): (&str, &str),
         count: u32,
     ) -> Result<PathBuf> {
-        // The peer may run in a chroot.
+        // The reference engine may run in a chroot.
         let recordings = Path::new("/proc").join(&self.pid).join("root/var/ast/rec/quality");
         // Left by the last run.
         let _ = std::fs::remove_dir_all(&recordings);
@@ -164,13 +164,13 @@ pub(crate) enum Recorded {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct PeerBridgeStats {
+pub(crate) struct ReferenceBridgeStats {
     /// Percent of a core per 100 conversations.
     pub(crate) percent_per_100: f64,
     pub(crate) round_trip_p99_ms: f64,
 }
 
-impl Drop for Peer {
+impl Drop for ReferenceEngine {
     fn drop(&mut self) {
         let stopped = Command::new("bash")
             .current_dir(&self.folder)

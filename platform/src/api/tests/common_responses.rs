@@ -1,0 +1,128 @@
+//! Behaviour common to all HTTP responses.
+
+use poem::http::{Method, StatusCode};
+use serde_json::json;
+use yunling_domain::error_code::{INTERNAL, UNKNOWN_PATH};
+
+use super::support::world::{World, notices_path, sample};
+
+#[tokio::test]
+async fn every_response_has_unique_request_id_and_nosniff() {
+    let world = World::open().await;
+    let mut request_ids = std::collections::BTreeSet::new();
+    for path in ["/docs", "/openapi.json", "/nothing", "/api/v1/calls", &notices_path(), "/panics"]
+    {
+        let response = world.get(path).await;
+        assert_eq!(response.header("x-content-type-options"), Some("nosniff"), "{path}");
+        assert!(request_ids.insert(response.header("x-request-id").unwrap().to_owned()), "{path}");
+    }
+}
+
+#[tokio::test]
+async fn panic_returns_500_without_internal_details() {
+    let world = World::open().await;
+    let response = world.get("/panics").await;
+    assert_eq!(response.status, StatusCode::INTERNAL_SERVER_ERROR);
+    assert_eq!(response.body["requestId"].as_str(), response.header("x-request-id"));
+    assert_eq!((response.body.get("detail"), response.body.get("field")), (None, None));
+    assert!(!response.text.contains("panic"), "{}", response.text);
+    assert_eq!(world.send_notice(&sample()).await.envelope()[0], "0", "the next one is answered");
+}
+
+#[tokio::test]
+async fn panic_in_published_api_returns_its_envelope() {
+    let world = World::open().await;
+    for path in ["/Accounts/panics/now", "/2013-12-26/Accounts/panics/now"] {
+        let response = world.get(path).await;
+        let [status_code, statusmsg, error_code, detail] = response.envelope();
+        assert_eq!(
+            (response.status, status_code, statusmsg),
+            (StatusCode::OK, "-5", "call failed")
+        );
+        assert_eq!(error_code.len(), 5, "{}", response.text);
+        assert!(
+            !detail.contains("panic") && response.body["requestid"].is_string(),
+            "{}",
+            response.text
+        );
+    }
+}
+
+#[tokio::test]
+async fn unknown_path_returns_404_problem() {
+    let world = World::open().await;
+    for path in
+        ["/nothing", "/accounts/x/VoiceNotices", "/Accounts", "/docs/nothing", "/api/v1", "/%ff"]
+    {
+        let response = world.request(Method::POST, path, "", json!({})).await;
+        assert_eq!(
+            (response.status, &response.body["code"]),
+            (StatusCode::NOT_FOUND, &json!("unknown_path")),
+            "{path}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn problem_titles_follow_accept_language() {
+    let world = World::open().await;
+    let (zh, en) = (UNKNOWN_PATH.zh, UNKNOWN_PATH.en);
+    for (accept_language, title) in [
+        ("zh", zh),
+        ("ZH-cn,zh;q=0.9,en;q=0.8", zh),
+        ("fr, en;q=0.5, zh-TW; q=0.8", zh),
+        ("en-US,zh;q=0.9", en),
+        ("zh;q=0", en),
+        ("zh;q=x", en),
+        ("fr", en),
+        ("*", en),
+    ] {
+        let headers = [("accept-language", accept_language.as_bytes())];
+        let response = world.send(Method::GET, "/api/v1/nothing", &headers, Vec::new()).await;
+        assert_eq!(response.body["title"], title, "{accept_language}");
+        assert_eq!(response.body["detail"], title, "{accept_language}");
+        assert_eq!(response.body["code"], "unknown_path", "{accept_language}");
+        assert_eq!(response.header("vary"), Some("Accept-Language"), "{accept_language}");
+    }
+    assert_eq!(world.get("/api/v1/nothing").await.body["title"], en);
+
+    let headers = [("accept-language", "zh".as_bytes())];
+    let response = world.send(Method::GET, "/panics", &headers, Vec::new()).await;
+    assert_eq!(response.body["title"], INTERNAL.zh);
+}
+
+#[tokio::test]
+async fn details_follow_accept_language_and_fixed_messages_do_not() {
+    let world = World::open().await;
+    for (accept_language, detail) in
+        [("zh", "地址不能包含 %00"), ("en", "the URL must not contain %00")]
+    {
+        let headers = [("accept-language", accept_language.as_bytes())];
+        let response = world.send(Method::GET, "/api/v1/calls?to=%00", &headers, Vec::new()).await;
+        assert_eq!(response.body["detail"], detail);
+        let response =
+            world.send(Method::GET, "/Accounts/x/Calls?to=%00", &headers, Vec::new()).await;
+        assert_eq!(response.body["errorDetail"], detail);
+        assert_eq!(response.body["statusmsg"], "bad parameter");
+    }
+}
+
+#[tokio::test]
+async fn database_outage_is_server_error_without_internal_details() {
+    let world = World::open().await;
+    world.app.store().clone().close().await.unwrap();
+    let response = world.send_notice(&sample()).await;
+    assert_eq!(
+        (response.status, response.envelope()[0]),
+        (StatusCode::OK, "-5"),
+        "{}",
+        response.text
+    );
+    let response = world.get("/api/v1/calls").await;
+    assert!(response.status.is_server_error(), "{}", response.text);
+    let fields: Vec<&String> = response.body.as_object().unwrap().keys().collect();
+    assert_eq!(fields, ["code", "errorCode", "requestId", "status", "title", "type"]);
+    for internal_term in ["sql", "sqlite", "store", "pool"] {
+        assert!(!response.text.to_lowercase().contains(internal_term), "{}", response.text);
+    }
+}
