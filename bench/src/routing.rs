@@ -129,7 +129,7 @@ impl Centre {
         self.now = self.now.plus_ms(1_000);
         let started = Instant::now();
         self.acd.request(id, request, self.now);
-        let effects = self.acd.settle(self.now);
+        let effects = self.acd.evaluate(self.now);
         let elapsed = started.elapsed();
         for effect in effects {
             if let Effect::Notify(id, AcdEvent::Offer { decision, .. }) = effect {

@@ -24,7 +24,7 @@ use yunling_workers::Workers;
 
 use crate::adapters::object_store::S3;
 use crate::adapters::smtp::Smtp;
-use crate::calls::{Calls, EventRouter, settle_recordings};
+use crate::calls::{Calls, EventRouter, recover_recordings};
 use crate::clock::{SystemClock, SystemRandom};
 use crate::cluster::{self, Cluster, Profile};
 use crate::ports::{EventBroadcaster, IdSource, Wakers};
@@ -154,7 +154,7 @@ impl Node {
         if roles.calls {
             // This must precede the engine's start, when no recording can be live. Live and
             // abandoned recordings are otherwise indistinguishable.
-            settle_recordings(&node.app, &node_number.to_string()).await?;
+            recover_recordings(&node.app, &node_number.to_string()).await?;
             node.start_switch(sip_key).await?;
         }
         if roles.workers {

@@ -39,7 +39,7 @@ impl Dist {
         console::build(workspace)?;
         phonekit::build(workspace)?;
         workspace.claim_target_dir()?;
-        // The release profile has no debug info, which would slow down `cargo install`.
+        // Line tables are enabled only here. In the profile they would slow down `cargo install`.
         run(workspace
             .cargo("build")
             .env("CARGO_PROFILE_RELEASE_DEBUG", "line-tables-only")

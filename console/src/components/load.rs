@@ -121,7 +121,7 @@ impl<T: Clone + Send + Sync + 'static> Load<T> {
         self.result.with(Option::is_some)
     }
 
-    /// Whether a request is in flight, tracked.
+    /// Whether a request is in flight or waiting for a retry, tracked.
     pub fn is_busy(self) -> bool {
         self.busy.get()
     }

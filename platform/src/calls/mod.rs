@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 pub(crate) use centre::Hub;
-pub(crate) use cluster::recovery::settle_recordings;
+pub(crate) use cluster::recovery::recover_recordings;
 use cluster::{commands, limits, recovery, takeover};
 use context::CallContext;
 use dispatch::{admission, call_admission, dispatcher, halted};

@@ -1,4 +1,6 @@
 //! Starts and stops the shards (media threads), and opens legs on them.
+//!
+//! An [`Owner`] is the conversation that a leg belongs to.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr, UdpSocket};
@@ -31,7 +33,7 @@ pub(super) const COMMAND_QUEUE_CAPACITY: usize = 8_192;
 /// How long a released port stays unused, so that one call's late packets do not reach the next.
 const QUARANTINE: Duration = Duration::from_secs(4);
 
-/// The number of busy ports that `open` tries before it gives up.
+/// The number of busy ports that `bind` tries before it gives up.
 const BIND_ATTEMPTS: usize = 32;
 
 /// The media plane of one node.

@@ -11,6 +11,11 @@ use crate::harness::node::{APPID, CUSTOMER_IP};
 use crate::harness::table::{Row, Target};
 use crate::harness::{Tools, api_client, log_progress};
 
+// The values of `--only`.
+const LEG_CPU: char = 'a';
+const EVENT_LATENCY: char = 'b';
+const IDLE_MEMORY: char = 'c';
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Phone {
     Sip,
@@ -18,15 +23,15 @@ enum Phone {
 }
 
 pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
-    if options.includes_part('a') {
+    if options.includes_part(LEG_CPU) {
         let plain_rtp_percent = measure_legs(tools, options, Phone::Sip, rows)?;
         let ratio = measure_legs(tools, options, Phone::Web, rows)? / plain_rtp_percent;
         rows.push(
             Row::new('a', "WebRTC ÷ plain RTP", ratio, Value::Null).target(Target::AtMost(2.0)),
         );
     }
-    if options.includes_part('b') || options.includes_part('c') {
-        measure_connected(tools, options, rows)?;
+    if options.includes_part(EVENT_LATENCY) || options.includes_part(IDLE_MEMORY) {
+        measure_signed_in(tools, options, rows)?;
     }
     Ok(())
 }
@@ -54,18 +59,18 @@ fn measure_legs(
     Ok(percent)
 }
 
-fn measure_connected(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
+fn measure_signed_in(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
     let count = options.run_length().full_or_quick(1_000, 100);
     log_progress(&format!("{count} connected agents"));
     let centre = Centre::start(tools, count)?;
     let mut agents = Agents::start(tools, &centre, Phone::Web)?;
     let (kb, detail) = centre.marginal_kb(count, |count| agents.sign_in(count))?;
-    if options.includes_part('c') {
+    if options.includes_part(IDLE_MEMORY) {
         rows.push(
             Row::new('c', "memory per idle agent: KB", kb, detail).target(Target::AtMost(100.0)),
         );
     }
-    if options.includes_part('b') {
+    if options.includes_part(EVENT_LATENCY) {
         agents.process.send_line(&format!("events {}", 2 * count))?;
         let latency = agents.process.wait_for("timed", TIMEOUT)?["latency"].take();
         let p99 = latency["p99_ms"].as_f64().context("p99_ms is missing")?;

@@ -16,6 +16,10 @@ use crate::harness::rounds::Series;
 use crate::harness::table::{Row, Target};
 use crate::harness::{Tools, log_progress};
 
+// The values of `--only`.
+const CPU_PER_CALL: char = 'a';
+const TAKEOVER_TIME: char = 'b';
+
 const NODES: u8 = 3;
 /// The number of calls on the node that is killed.
 const ORPHANED_CALLS: u32 = 30;
@@ -26,10 +30,10 @@ pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> 
     provision::ensure(provision::BENCH)?;
     provision::ensure(&[provision::POSTGRES])?;
     let mut callees = FarEnd::start(tools)?;
-    if options.includes_part('a') {
+    if options.includes_part(CPU_PER_CALL) {
         rows.extend(measure_costs(&mut EndToEndBench { tools, callees: &mut callees }, options)?);
     }
-    if options.includes_part('b') {
+    if options.includes_part(TAKEOVER_TIME) {
         log_progress("(b) takeover");
         rows.push(measure_takeover(tools, &mut callees)?);
     }

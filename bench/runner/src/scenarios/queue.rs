@@ -10,11 +10,16 @@ use crate::harness::far_end::FarEnd;
 use crate::harness::table::{Row, Target};
 use crate::harness::{Tools, api_client, log_progress};
 
+// The values of `--only`.
+const WAITING_CPU: char = 'a';
+const WAITING_MEMORY: char = 'b';
+const ROUTING_TIME: char = 'c';
+
 pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
-    if options.includes_part('a') || options.includes_part('b') {
+    if options.includes_part(WAITING_CPU) || options.includes_part(WAITING_MEMORY) {
         measure_waiting(tools, options, rows)?;
     }
-    if options.includes_part('c') {
+    if options.includes_part(ROUTING_TIME) {
         measure_routing(tools, options, rows)?;
     }
     Ok(())
@@ -36,12 +41,12 @@ fn measure_waiting(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Res
     let waiting =
         &api_client::get(centre.node.http, "/api/v1/wallboard")?.0["queues"][0]["waiting"];
     ensure!(*waiting == count, "{waiting} of {count} callers are waiting");
-    if options.includes_part('b') {
+    if options.includes_part(WAITING_MEMORY) {
         rows.push(
             Row::new('b', "memory per waiting caller: KB", kb, detail).target(Target::AtMost(40.0)),
         );
     }
-    if !options.includes_part('a') {
+    if !options.includes_part(WAITING_CPU) {
         return Ok(());
     }
     let (node_percent, detail) = centre.cpu_percent(&mut callers, options.window())?;

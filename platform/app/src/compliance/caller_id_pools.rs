@@ -65,8 +65,8 @@ pub async fn choose(
         let calls =
             caller_ids::latest_calls(reader, &account.id, &candidate.number, rest.over_calls)
                 .await?;
-        candidate.rests_until = rest.rests_until(&calls).filter(|until| *until > now);
-        if candidate.rests_until.is_none() {
+        candidate.cooldown_until = rest.cooldown_until(&calls).filter(|until| *until > now);
+        if candidate.cooldown_until.is_none() {
             break Some(index);
         }
     };
@@ -124,7 +124,7 @@ fn allowed_caller_ids(application: &Application, rules: &CallerIdRules) -> Vec<P
     let ids: HashSet<String> = ids.map(|id| id.number.stored()).collect();
     let numbers = rules.numbers.iter().filter(|number| ids.contains(*number));
     numbers
-        .map(|number| PoolCallerId { number: number.clone(), calls: 0, rests_until: None })
+        .map(|number| PoolCallerId { number: number.clone(), calls: 0, cooldown_until: None })
         .collect()
 }
 

@@ -1,4 +1,4 @@
-//! Applications' audio files, and rendering contents to audio.
+//! Applications' audio files, and rendering messages to audio.
 
 pub mod import;
 pub(crate) mod query;

@@ -48,7 +48,7 @@ pub struct CallerIdCall {
 impl RestRule {
     /// Returns the end of the rest period if the recent calls trigger one. Calls before the last
     /// rest do not count.
-    pub fn rests_until(&self, newest_first: &[CallerIdCall]) -> Option<Micros> {
+    pub fn cooldown_until(&self, newest_first: &[CallerIdCall]) -> Option<Micros> {
         let rest_ms = i64::from(self.rest_min) * 60_000;
         let newest = newest_first.first()?;
         let pause =
@@ -69,12 +69,12 @@ pub struct PoolCallerId {
     pub number: String,
     /// The campaign's calls with this caller ID.
     pub calls: u64,
-    pub rests_until: Option<Micros>,
+    pub cooldown_until: Option<Micros>,
 }
 
 impl PoolCallerId {
     fn is_available(&self, at: Micros) -> bool {
-        self.rests_until.is_none_or(|until| until <= at)
+        self.cooldown_until.is_none_or(|until| until <= at)
     }
 }
 
@@ -105,7 +105,7 @@ impl CallerIdRules {
         let available: Vec<&PoolCallerId> =
             pool.iter().filter(|caller_id| caller_id.is_available(at)).collect();
         if available.is_empty() {
-            let soonest = pool.iter().filter_map(|caller_id| caller_id.rests_until).min();
+            let soonest = pool.iter().filter_map(|caller_id| caller_id.cooldown_until).min();
             // Every caller ID is resting, so `soonest` is set.
             return CallerIdChoice::AllResting(soonest.unwrap_or(at));
         }
@@ -172,7 +172,7 @@ mod tests {
     }
 
     fn pool_entry(number: &str, calls: u64) -> PoolCallerId {
-        PoolCallerId { number: number.to_owned(), calls, rests_until: None }
+        PoolCallerId { number: number.to_owned(), calls, cooldown_until: None }
     }
 
     fn default_rules() -> CallerIdRules {
@@ -265,7 +265,7 @@ mod tests {
     #[test]
     fn resting_caller_id_is_not_used() {
         let rests = |number: &str, until| PoolCallerId {
-            rests_until: Some(minutes(until)),
+            cooldown_until: Some(minutes(until)),
             ..pool_entry(number, 0)
         };
         let pool = [rests(BEIJING, 130), pool_entry(SHANGHAI, 9)];
@@ -315,7 +315,7 @@ mod tests {
                 .iter()
                 .map(|(at, answered)| CallerIdCall { at: minutes(*at), answered: *answered })
                 .collect();
-            assert_eq!(rule.rests_until(&calls), expected.map(minutes), "{name}");
+            assert_eq!(rule.cooldown_until(&calls), expected.map(minutes), "{name}");
         }
     }
 }

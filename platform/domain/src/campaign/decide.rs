@@ -9,7 +9,7 @@ use super::{Opening, Rules};
 use crate::{Micros, Number};
 
 /// Caps, calling hours and caller ID cool-downs can each defer a call into another's limit. Each
-/// pass advances by at least a day or a cool-down. If none settles the number, it is checked again
+/// pass advances by at least a day or a cool-down. If none decides, it is checked again
 /// at the time reached.
 const MAX_PASSES: usize = 16;
 
@@ -211,7 +211,7 @@ mod tests {
         let caller_id = |until: Option<&str>| PoolCallerId {
             number: "+861080001001".to_owned(),
             calls: 0,
-            rests_until: until.map(at),
+            cooldown_until: until.map(at),
         };
         let called = |texts: &[&str]| -> Vec<PastCall> {
             texts.iter().map(|text| PastCall { at: at(text), from: None }).collect()
@@ -349,7 +349,7 @@ mod tests {
             let pool = [PoolCallerId {
                 number: "+861080001001".to_owned(),
                 calls: 0,
-                rests_until: rest.map(|in_min| now.plus_ms(minutes(in_min))),
+                cooldown_until: rest.map(|in_min| now.plus_ms(minutes(in_min))),
             }];
             let rules = Rules {
                 caps: Caps { a_day, a_week },
@@ -375,7 +375,7 @@ mod tests {
                 }
             };
             prop_assert!(called_at >= input.not_before);
-            prop_assert!(pool[0].rests_until.is_none_or(|until| until <= called_at));
+            prop_assert!(pool[0].cooldown_until.is_none_or(|until| until <= called_at));
             let zone = chrono_tz::Tz::Asia__Shanghai;
             prop_assert!(rules.caps.reached(zone, &past, called_at).is_none());
             let open = matches!(rules.schedule.at(zone, called_at), Opening::Open { .. });

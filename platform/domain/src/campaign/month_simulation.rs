@@ -150,7 +150,7 @@ impl CallerIdHistory {
         PoolCallerId {
             number: number.to_owned(),
             calls: self.calls,
-            rests_until: rule.rests_until(&self.newest_first),
+            cooldown_until: rule.cooldown_until(&self.newest_first),
         }
     }
 }
@@ -197,7 +197,7 @@ fn a_month_of_calls_obeys_every_rule() {
                 assert_call_allowed(&rules, callee, &pool, &from, now, until);
                 calls += 1;
                 calls_while_resting +=
-                    u32::from(pool[1].rests_until.is_some_and(|until| until > now));
+                    u32::from(pool[1].cooldown_until.is_some_and(|until| until > now));
                 let result = outcome(&from, now, &mut rng);
                 let ended_at = now.plus_ms(30_000);
                 let history = histories.get_mut(from.as_str()).unwrap();
@@ -274,9 +274,9 @@ fn assert_call_allowed(
     assert!(callee.past.iter().filter(same_day).count() < 2, "{context}: beyond the day's cap");
     assert!(callee.past.iter().filter(same_week).count() < 3, "{context}: beyond the week's cap");
     let caller_id = pool.iter().find(|caller_id| caller_id.number == from).unwrap();
-    assert!(caller_id.rests_until.is_none_or(|until| until <= now), "{context}: {from} rests");
+    assert!(caller_id.cooldown_until.is_none_or(|until| until <= now), "{context}: {from} rests");
     let has_other = pool.iter().any(|caller_id| {
-        caller_id.number != from && caller_id.rests_until.is_none_or(|until| until <= now)
+        caller_id.number != from && caller_id.cooldown_until.is_none_or(|until| until <= now)
     });
     assert!(callee.avoid.as_deref() != Some(from) || !has_other, "{context}: the same caller ID");
 }

@@ -265,7 +265,7 @@ impl Hub {
         );
         let result = f(state, now);
         let Some(context) = self.context() else { return result };
-        for effect in state.acd.settle(now) {
+        for effect in state.acd.evaluate(now) {
             match effect {
                 acd::Effect::Status(agent, _) | acd::Effect::AgentChanged { agent, .. }
                     if !self.serves(state, &agent) => {}

@@ -100,7 +100,7 @@ pub(crate) async fn inherit(
     context.app.wake().dispatcher();
     // Before the CDRs, which link to the recordings.
     if !orphaned.is_empty()
-        && let Err(error) = settle_recordings(&context.app, &from.node).await
+        && let Err(error) = recover_recordings(&context.app, &from.node).await
     {
         tracing::warn!(error = format!("{error:#}"), "failed to publish a dead node's recordings");
     }
@@ -136,7 +136,7 @@ pub(crate) async fn resolve_in_doubt(
 
 /// Repairs and publishes what a dead process of `node` was recording. A recording whose file is not
 /// on this node's disk is marked as failed.
-pub(crate) async fn settle_recordings(app: &App, node: &str) -> anyhow::Result<()> {
+pub(crate) async fn recover_recordings(app: &App, node: &str) -> anyhow::Result<()> {
     let root = app.settings().recordings.folder();
     let folder = root.join(node);
     let repaired = tokio::task::spawn_blocking(move || yunling_switch::repair(&folder))

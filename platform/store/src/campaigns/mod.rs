@@ -3,9 +3,10 @@
 //!
 //! A campaign is [defined](define), loads its [list](lists), may be [redefined](mod@redefine), is
 //! [fed](feed) to the dispatcher, and may be [paused, resumed and cancelled](control). Its ended
-//! calls are [settled](settle) and appear in its [report](report). A recurring campaign makes no
+//! calls' [results](call_results) appear in its [report](report). A recurring campaign makes no
 //! calls itself: each occurrence creates a [run](runs), which is a separate campaign.
 
+mod call_results;
 mod control;
 mod define;
 mod feed;
@@ -14,8 +15,8 @@ mod purge;
 mod redefine;
 mod report;
 mod runs;
-mod settle;
 
+pub use call_results::{CampaignCallEnd, record_result};
 pub use control::{CampaignTransition, cancel, pause, resume, start};
 pub use define::{NewCampaign, insert};
 pub use feed::{DueNumber, upcoming};
@@ -29,7 +30,6 @@ pub use report::{
     outcomes, rejected, user_data,
 };
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter};
-pub use settle::{CampaignCallEnd, record_result};
 use strum::{EnumString, IntoStaticStr};
 use yunling_domain::campaign::{CallResult, NumberResult, Rules};
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
@@ -41,6 +41,10 @@ use crate::{Cursor, Page, PageRequest, StoreError};
 
 /// Cross-tenant operations.
 pub mod cross_tenant {
+    pub use super::call_results::{
+        CountDelta, NumberUpdate, UnappliedResult, add_counts, close_waiting, finish,
+        has_unapplied_results, take_ended,
+    };
     pub use super::feed::{
         DialDetails, NewCampaignCall, add_caller_id_usage, caller_id_calls, caller_id_usage, close,
         defer, dial_details, due, due_cutoff, has_due, insert_calls, list_live, lock_callees,
@@ -51,10 +55,6 @@ pub mod cross_tenant {
     pub use super::runs::{
         NewRun, advance_schedule, begin_run, copy_entries, end_recurring, finish_copy,
         has_unfinished_run, skip_occurrence,
-    };
-    pub use super::settle::{
-        CountDelta, NumberUpdate, SettledCall, add_counts, close_waiting, finish, has_unsettled,
-        take_ended,
     };
 }
 

@@ -1,4 +1,4 @@
-//! The start of each multi-leg conversation (the `click` table): its request and who may see it.
+//! The start of a click-to-call or centre call (the `click` table): its request and who may see it.
 //! The row is written with the request, so the conversation can be found before, during and after
 //! the call.
 use std::collections::BTreeSet;

@@ -54,9 +54,9 @@ pub struct UnmetPrerequisites {
     /// The database's encoding, if it is not UTF8.
     pub encoding: Option<String>,
     /// Statements that an administrator must run before this role can use the tables.
-    pub to_run: Vec<String>,
+    pub runtime_grants: Vec<String>,
     /// Statements that an administrator must run before this role can migrate.
-    pub to_migrate: Vec<String>,
+    pub migration_grants: Vec<String>,
     /// The owners of Yunling's tables that this role cannot act as. Only an owner can migrate.
     pub other_owners: Vec<String>,
 }
@@ -71,11 +71,12 @@ pub async fn check(connection: &impl ConnectionTrait) -> Result<UnmetPrerequisit
     let entries = |kind: &str| -> Vec<String> {
         rows.iter().filter(|row| row.0 == kind).map(|row| row.1.clone()).collect()
     };
-    let (to_run, to_migrate, other_owners) = (entries("run"), entries("migrate"), entries("owner"));
+    let (runtime_grants, migration_grants, other_owners) =
+        (entries("run"), entries("migrate"), entries("owner"));
     Ok(UnmetPrerequisites {
         encoding: wrong_encoding(connection).await?,
-        to_run,
-        to_migrate,
+        runtime_grants,
+        migration_grants,
         other_owners,
     })
 }
@@ -99,6 +100,6 @@ pub async fn advice(connection: &impl ConnectionTrait) -> Option<String> {
         let owners = unmet.other_owners.join(", ");
         return Some(format!("run `yunling migrate` as the owner of the tables ({owners})"));
     }
-    let statements = [unmet.to_migrate, unmet.to_run].concat().join("; ");
+    let statements = [unmet.migration_grants, unmet.runtime_grants].concat().join("; ");
     (!statements.is_empty()).then(|| format!("an administrator must run: {statements}"))
 }

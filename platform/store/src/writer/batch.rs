@@ -33,20 +33,20 @@ pub(super) enum ConnectionState {
     /// No transaction could be started, or the database has become read-only.
     Refused(StoreError),
     /// The connection was lost during the commit.
-    Unsettled(Unsettled),
+    InDoubt(CommitInDoubt),
 }
 
 /// The operations of a transaction whose commit outcome is unknown.
-pub(super) struct Unsettled {
+pub(super) struct CommitInDoubt {
     applied: Vec<Applied>,
     pub(super) receipt: Receipt,
     /// The error received instead of the commit's response.
     pub(super) error: StoreError,
 }
 
-impl Unsettled {
+impl CommitInDoubt {
     /// Reports the commit's outcome to every caller.
-    pub(super) fn settle(self, committed: &Result<(), StoreError>) {
+    pub(super) fn resolve(self, committed: &Result<(), StoreError>) {
         for operation in self.applied {
             operation.done.respond(committed.clone());
         }
@@ -186,7 +186,7 @@ impl<'q> BatchRunner<'q> {
                 ConnectionState::Reusable
             }
             (Err(error), Some(receipt)) if may_have_committed(&error) => {
-                ConnectionState::Unsettled(Unsettled { applied, receipt, error })
+                ConnectionState::InDoubt(CommitInDoubt { applied, receipt, error })
             }
             (Err(error), _) => fail_all(applied, &error),
         }

@@ -6,7 +6,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::Connector;
-use super::batch::{BatchRunner, ConnectionState, Unsettled};
+use super::batch::{BatchRunner, CommitInDoubt, ConnectionState};
 use super::queue::Queue;
 use super::receipt::Receipt;
 use crate::{StoreError, Unavailability};
@@ -16,7 +16,7 @@ use crate::{StoreError, Unavailability};
 const MIN_BACKOFF: Duration = Duration::from_millis(50);
 const MAX_BACKOFF: Duration = Duration::from_millis(800);
 /// How long to retry checking a commit's outcome, and so the longest that its callers wait.
-const SETTLE_TIMEOUT: Duration = Duration::from_secs(60);
+const RESOLVE_TIMEOUT: Duration = Duration::from_secs(60);
 /// The timeout for one check of a commit.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(3);
 /// The timeout for closing a connection cleanly.
@@ -91,9 +91,9 @@ async fn serve(queue: Arc<Queue>, connector: Connector, step_timeout: Option<Dur
                 open = Some(OpenConnection { connection, is_proven: true });
             }
             ConnectionState::Suspect => discard(connection).await,
-            ConnectionState::Unsettled(unsettled) => {
+            ConnectionState::InDoubt(commit) => {
                 discard(connection).await;
-                settle(&queue, &connector, unsettled).await;
+                resolve(&queue, &connector, commit).await;
             }
             ConnectionState::Refused(error) => {
                 discard(connection).await;
@@ -122,14 +122,14 @@ async fn back_off(backoff: &mut Duration) {
 
 /// Determines the outcome of a commit whose response was lost, and reports it. Other writes are
 /// refused while the server is unreachable.
-async fn settle(queue: &Queue, connector: &Connector, unsettled: Unsettled) {
-    let (receipt, commit_error) = (unsettled.receipt.clone(), unsettled.error.clone());
+async fn resolve(queue: &Queue, connector: &Connector, commit: CommitInDoubt) {
+    let (receipt, commit_error) = (commit.receipt.clone(), commit.error.clone());
     tracing::warn!(error = %commit_error, "a commit got no response; checking its outcome");
-    let (give_up_at, mut backoff) = (Instant::now() + SETTLE_TIMEOUT, MIN_BACKOFF);
+    let (give_up_at, mut backoff) = (Instant::now() + RESOLVE_TIMEOUT, MIN_BACKOFF);
     while Instant::now() < give_up_at {
         match is_committed(connector, &receipt).await {
-            Ok(true) => return unsettled.settle(&Ok(())),
-            Ok(false) => return unsettled.settle(&Err(commit_error)),
+            Ok(true) => return commit.resolve(&Ok(())),
+            Ok(false) => return commit.resolve(&Err(commit_error)),
             Err(error) => refuse_all(queue, &error),
         }
         back_off(&mut backoff).await;
@@ -137,7 +137,7 @@ async fn settle(queue: &Queue, connector: &Connector, unsettled: Unsettled) {
     tracing::error!("failed to determine the outcome of a commit");
     metrics::counter!("yunling_store_unsettled_commits_total").increment(1);
     let error = StoreError::unavailable(Unavailability::CommitUnknown, commit_error);
-    unsettled.settle(&Err(error));
+    commit.resolve(&Err(error));
 }
 
 async fn is_committed(connector: &Connector, receipt: &Receipt) -> Result<bool, StoreError> {

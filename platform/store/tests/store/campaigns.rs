@@ -13,8 +13,8 @@ use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::campaigns::cross_tenant::{
     CountDelta, NewCampaignCall, NewRun, NumberUpdate, add_caller_id_usage, add_counts, begin_run,
     caller_id_calls, caller_id_usage, close, close_waiting, copy_entries, defer, dial_details, due,
-    end_recurring, finish, finish_copy, finished_before, has_due, has_unfinished_run,
-    has_unsettled, insert_calls, list_live, loading_on_node, lock_running, mark_dispatched,
+    end_recurring, finish, finish_copy, finished_before, has_due, has_unapplied_results,
+    has_unfinished_run, insert_calls, list_live, loading_on_node, lock_running, mark_dispatched,
     past_calls, purge, purge_rows, take_ended,
 };
 use yunling_store::campaigns::{
@@ -294,12 +294,12 @@ async fn result_is_taken_once_and_last_result_finishes_campaign() {
     let store = &database.store;
     insert_running(store, "a", "1", 3, None).await;
     queue_calls(store, "1", &[0, 1, 2]).await;
-    assert!(!has_unsettled(store.reader(), &id("1")).await.unwrap());
+    assert!(!has_unapplied_results(store.reader(), &id("1")).await.unwrap());
     end_call(store, "10", CallResult::Confirmed).await;
     end_call(store, "11", CallResult::Busy).await;
     end_call(store, "12", CallResult::PutBack).await;
     end_call(store, "10", CallResult::Failed).await; // ignored: the call already has a result
-    assert!(has_unsettled(store.reader(), &id("1")).await.unwrap());
+    assert!(has_unapplied_results(store.reader(), &id("1")).await.unwrap());
     let mut taken = write!(store, |tx| take_ended(tx, &id("1"), 2)).unwrap();
     assert_eq!(taken.len(), 2);
     taken.extend(write!(store, |tx| take_ended(tx, &id("1"), 2)).unwrap());

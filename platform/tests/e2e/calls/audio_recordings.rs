@@ -290,7 +290,7 @@ async fn record_three(world: &World, index: usize) -> bool {
 /// The link has the documented shape, is signed and expires (docs/spec/RESOLUTIONS.md,
 /// `recordingUrl`).
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_link_is_signed_and_expires() {
+async fn the_link_is_signed_and_rejects_tampering() {
     let short_expiry = |document: &mut Value| {
         document["accounts"][0]["applications"][0]["recording_link_s"] = 60.into();
     };

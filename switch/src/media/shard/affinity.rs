@@ -1,4 +1,4 @@
-//! Assigns all of an owner's legs to one shard (media thread), so that they can hear each other.
+//! Assigns all legs of a conversation (an [`Owner`]) to one shard (media thread), so that they can hear each other.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -15,14 +15,14 @@ use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number};
 use yunling_store::attempts::{self, DialPriority, NewAttempt};
 use yunling_store::campaigns::cross_tenant::{
     CountDelta, NewCampaignCall, add_caller_id_usage, add_counts, caller_id_calls, caller_id_usage,
-    close, defer, due, due_cutoff, has_due, has_unsettled, insert_calls, list_live, lock_running,
-    mark_dispatched, queued_counts,
+    close, defer, due, due_cutoff, has_due, has_unapplied_results, insert_calls, list_live,
+    lock_running, mark_dispatched, queued_counts,
 };
 use yunling_store::campaigns::{Campaign, CampaignState, DueNumber};
 use yunling_store::compliance::do_not_call;
 use yunling_store::{BULK_ROWS, DatabaseTransaction, StoreError, WritePriority};
 
-use super::{pacing, recur, settle};
+use super::{call_results, pacing, recur};
 use crate::{App, compliance};
 
 /// How far back a callee's sticky caller ID is searched, so that monthly or quarterly calls show
@@ -66,7 +66,7 @@ pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> 
         };
         if changes_state
             || accounts.contains(&campaign.account)
-            || has_unsettled(reader, &campaign.id).await?
+            || has_unapplied_results(reader, &campaign.id).await?
             || has_numbers_due(app, &campaign, now).await?
         {
             accounts.insert(campaign.account);
@@ -101,7 +101,7 @@ pub async fn feed_campaigns(
     for campaign in &campaigns {
         let advanced = async {
             recur::advance(app, campaign).await?;
-            settle::settle(app, campaign).await
+            call_results::apply_results(app, campaign).await
         };
         advanced.await.or_else(|error| skip_or_fail(campaign, error))?;
     }
@@ -298,16 +298,16 @@ pub(super) async fn load_pool(
     let use_counts = caller_id_usage(reader, &campaign.id).await?;
     let mut pool = Vec::with_capacity(numbers.len());
     for number in numbers {
-        let rests_until = match rules.rest {
+        let cooldown_until = match rules.rest {
             Some(rest) => {
                 let calls =
                     caller_id_calls(reader, &campaign.account, number, rest.over_calls).await?;
-                rest.rests_until(&calls)
+                rest.cooldown_until(&calls)
             }
             None => None,
         };
         let calls = use_counts.get(number).copied().unwrap_or_default();
-        pool.push(PoolCallerId { number: number.clone(), calls, rests_until });
+        pool.push(PoolCallerId { number: number.clone(), calls, cooldown_until });
     }
     Ok(pool)
 }

@@ -1,6 +1,7 @@
 //! Campaigns: a notice to a list of numbers, with rules for hours, caps, retries, caller IDs and
 //! exclusions.
 
+mod call_results;
 pub mod call_speech;
 pub mod change;
 pub mod create;
@@ -23,7 +24,6 @@ mod redefine_tests;
 pub mod report;
 #[cfg(test)]
 mod running_tests;
-mod settle;
 #[cfg(test)]
 mod tests;
 pub mod upload_list;

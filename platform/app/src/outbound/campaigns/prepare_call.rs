@@ -141,5 +141,5 @@ async fn is_caller_id_resting(
     };
     let reader = app.store().reader();
     let calls = caller_id_calls(reader, &attempt.account, from, rest.over_calls).await?;
-    Ok(rest.rests_until(&calls).is_some_and(|until| until > app.clock().now()))
+    Ok(rest.cooldown_until(&calls).is_some_and(|until| until > app.clock().now()))
 }

@@ -29,7 +29,7 @@ use crate::{ApplicationId, ConversationId, Micros};
 /// Gives a caller time to put the phone down before the call-back.
 const CALL_BACK_DELAY_MS: i64 = 2_000;
 
-/// The ACD. Call [`Acd::settle`] after every change, and several times a second.
+/// The ACD. Call [`Acd::evaluate`] after every change, and several times a second.
 #[derive(Debug, Default)]
 pub struct Acd {
     routing: Arc<Routing>,
@@ -310,7 +310,7 @@ impl Acd {
     }
 
     /// Runs timers, routes every call that can be routed, and returns the effects.
-    pub fn settle(&mut self, now: Micros) -> Vec<Effect> {
+    pub fn evaluate(&mut self, now: Micros) -> Vec<Effect> {
         self.start_day(now);
         self.agents.iter_mut().for_each(|agent| agent.tick(now, &mut self.effects));
         for queue in self.queues.iter_mut().filter(|queue| queue.config.when_nobody.is_some()) {

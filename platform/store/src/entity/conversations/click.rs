@@ -1,4 +1,4 @@
-//! The start of each multi-leg conversation.
+//! The start of a click-to-call or contact-centre conversation.
 use sea_orm::entity::prelude::*;
 
 /// One row of `click`.

@@ -59,9 +59,9 @@ impl Rig {
         self.flush();
     }
 
-    /// Settles the ACD, and delivers in-flight inputs unless `is_lagging` is set.
+    /// Runs the ACD, and delivers in-flight inputs unless `is_lagging` is set.
     pub(super) fn flush(&mut self) {
-        self.settle();
+        self.run_acd();
         while !self.is_lagging
             && let Some((call, input)) = self.in_flight.pop_front()
         {
@@ -90,8 +90,8 @@ impl Rig {
         self.flush();
     }
 
-    fn settle(&mut self) {
-        for effect in self.acd.settle(self.now) {
+    fn run_acd(&mut self) {
+        for effect in self.acd.evaluate(self.now) {
             match effect {
                 acd::Effect::Notify(id, event) => {
                     let call = self.calls.iter().position(|call| call.id == id).unwrap();
@@ -140,7 +140,7 @@ impl Rig {
                     assert_eq!(next.replace(Input::Centre(response.into())), None);
                 }
             }
-            self.settle();
+            self.run_acd();
         }
     }
 

@@ -1,4 +1,4 @@
-//! Settles campaign calls: applies their results to their numbers and to the campaign's counts. The
+//! Applies the results of campaign calls to their numbers and to the campaign's counts. The
 //! transaction that ends a call writes only that call's row, so calls never contend. The campaign
 //! feed job updates the number later.
 
@@ -55,7 +55,7 @@ struct ExistsRow {
 }
 
 /// Whether the campaign has ended calls that are not counted yet.
-pub async fn has_unsettled(
+pub async fn has_unapplied_results(
     connection: &impl ConnectionTrait,
     id: &RequestId,
 ) -> Result<bool, StoreError> {
@@ -71,7 +71,7 @@ pub async fn has_unsettled(
 
 /// An ended call, with its number's earlier tries.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SettledCall {
+pub struct UnappliedResult {
     /// The number's position in the list.
     pub n: u32,
     pub result: CallResult,
@@ -107,7 +107,7 @@ pub async fn take_ended(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     limit: u32,
-) -> Result<Vec<SettledCall>, StoreError> {
+) -> Result<Vec<UnappliedResult>, StoreError> {
     // Concurrent nodes take disjoint calls.
     let lock = match tx.get_database_backend() {
         DbBackend::Postgres => " FOR UPDATE OF k SKIP LOCKED",
@@ -137,15 +137,15 @@ pub async fn take_ended(
     let mut values: Vec<sea_orm::Value> = vec![call_state::COUNTED.into()];
     values.extend(call_ids());
     tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, values)).await?;
-    rows.into_iter().map(to_settled_call).collect()
+    rows.into_iter().map(to_call_result).collect()
 }
 
-fn to_settled_call(row: EndedCallRow) -> Result<SettledCall, StoreError> {
+fn to_call_result(row: EndedCallRow) -> Result<UnappliedResult, StoreError> {
     let result = row.result.and_then(CallResult::from_stored).ok_or_else(|| {
         let detail = format!("the result {:?} of call {}", row.result, row.call_id);
         StoreError::Undecodable { table: "campaign_call", detail }
     })?;
-    Ok(SettledCall {
+    Ok(UnappliedResult {
         n: row.n.unsigned_abs(),
         result,
         ended_at: Micros(row.ended_at.unwrap_or_default()),

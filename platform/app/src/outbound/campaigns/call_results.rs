@@ -5,8 +5,8 @@ use yunling_domain::campaign::{
 };
 use yunling_domain::{AccountId, Micros, RequestId};
 use yunling_store::campaigns::cross_tenant::{
-    CountDelta, NumberUpdate, SettledCall, add_counts, close_waiting, finish, has_unsettled,
-    take_ended,
+    CountDelta, NumberUpdate, UnappliedResult, add_counts, close_waiting, finish,
+    has_unapplied_results, take_ended,
 };
 use yunling_store::campaigns::{self, Campaign, CampaignState};
 use yunling_store::deliveries::{self, NewDelivery};
@@ -18,13 +18,13 @@ use crate::App;
 /// The delay before a number whose call was not dialled is evaluated again.
 const PUT_BACK_DELAY_MS: i64 = 1_000;
 
-/// Settles ended calls, and finishes the campaign if nothing is left.
-pub(super) async fn settle(app: &App, campaign: &Campaign) -> Result<(), StoreError> {
+/// Applies the results of ended calls, and finishes the campaign if nothing is left.
+pub(super) async fn apply_results(app: &App, campaign: &Campaign) -> Result<(), StoreError> {
     let max_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
     let mut changed = false;
-    while has_unsettled(app.store().reader(), &campaign.id).await? {
+    while has_unapplied_results(app.store().reader(), &campaign.id).await? {
         changed = true;
-        if settle_chunk(app, campaign, max_rows).await? < BULK_ROWS {
+        if apply_chunk(app, campaign, max_rows).await? < BULK_ROWS {
             break;
         }
     }
@@ -39,7 +39,7 @@ pub(super) async fn settle(app: &App, campaign: &Campaign) -> Result<(), StoreEr
     Ok(())
 }
 
-async fn settle_chunk(app: &App, campaign: &Campaign, max_rows: u32) -> Result<usize, StoreError> {
+async fn apply_chunk(app: &App, campaign: &Campaign, max_rows: u32) -> Result<usize, StoreError> {
     let (id, rules) = (campaign.id.clone(), campaign.rules.clone());
     app.store()
         .writer()
@@ -67,7 +67,7 @@ async fn settle_chunk(app: &App, campaign: &Campaign, max_rows: u32) -> Result<u
 }
 
 /// Returns a number's state after a call.
-fn next_state(rules: &Rules, call: &SettledCall, tries: RetryCounts) -> NumberUpdate {
+fn next_state(rules: &Rules, call: &UnappliedResult, tries: RetryCounts) -> NumberUpdate {
     let Some(result) = NumberResult::from_last_call(call.result) else {
         debug_assert_eq!(call.result, CallResult::PutBack);
         return NumberUpdate::Undialled(call.ended_at.plus_ms(PUT_BACK_DELAY_MS));
