@@ -17,6 +17,11 @@ use crate::harness::relay::Relay;
 use crate::harness::table::{Row, Target};
 use crate::harness::{Tools, log_progress};
 
+// The values of `--only`.
+const BATCH_RATE: char = 'a';
+const CAPTCHA_LATENCY: char = 'b';
+const ROUND_TRIPS: char = 'c';
+
 const CARRIER_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 2));
 const LATENCY: Duration = Duration::from_millis(2);
 /// Short calls and many channels make the node the bottleneck.
@@ -28,18 +33,18 @@ const TIMEOUT: Duration = Duration::from_secs(600);
 
 pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
     let numbers = options.run_length().full_or_quick(10_000, 1_000);
-    if options.includes_part('a') || options.includes_part('b') {
+    if options.includes_part(BATCH_RATE) || options.includes_part(CAPTCHA_LATENCY) {
         let node = RelayedNode::start(tools, CHANNELS)?;
-        if options.includes_part('a') {
+        if options.includes_part(BATCH_RATE) {
             compare(&node, numbers, options.run_length().full_or_quick(2, 1), rows)?;
         }
-        if options.includes_part('b') {
+        if options.includes_part(CAPTCHA_LATENCY) {
             let result = node.run_batch(numbers, LATENCY, 10_000)?;
             let label = "captcha request to INVITE beside the batch with latency, p99, ms";
             rows.push(row('b', label, "captcha_p99_ms", &result).target(Target::AtMost(150.0)));
         }
     }
-    if options.includes_part('c') {
+    if options.includes_part(ROUND_TRIPS) {
         let result =
             RelayedNode::start(tools, FEW_CHANNELS)?.run_batch(numbers / 10, Duration::ZERO, 0)?;
         let label = format!("round trips per call on {FEW_CHANNELS} lines, polling included");
