@@ -6,7 +6,9 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, from_value, json};
-use yunling_domain::centre::acd::{Acd, AcdEvent, AcdRequest, Effect, Release, SignIn, Ticket};
+use yunling_domain::centre::acd::{
+    Acd, AcdEvent, AcdRequest, Effect, QueueTicket, Release, SignIn,
+};
 use yunling_domain::centre::{self, Name, PhoneType, Strategy};
 use yunling_domain::{ApplicationId, ConversationId, Micros};
 
@@ -140,7 +142,7 @@ impl Centre {
     }
 
     fn enqueue(&mut self, skill: &str) -> Duration {
-        let mut ticket = Ticket::new(QUEUE.into(), ApplicationId::new(APPLICATION), self.now);
+        let mut ticket = QueueTicket::new(QUEUE.into(), ApplicationId::new(APPLICATION), self.now);
         ticket.skills.insert(skill.into(), 1);
         self.step(
             &ConversationId::new(format!("CV{:030}", self.now.0)),

@@ -13,7 +13,7 @@ use yunling_app::ports::Clock as _;
 use yunling_app::secrets::Keyring;
 use yunling_app::system::request_log;
 use yunling_app::{App, AppParts, mail, recordings};
-use yunling_assets::Packs;
+use yunling_assets::PromptPacks;
 use yunling_domain::Lang;
 use yunling_store::cluster::lease::NodeLease;
 use yunling_store::db::ids::IdMint;
@@ -82,7 +82,7 @@ impl Node {
         })?;
         let keyring = Keyring::open(&settings.data_dir, &SystemRandom)?;
         let sip_key = keyring.derive("sip identifiers");
-        let packs = Packs::load(settings.speech.packs.as_deref())?;
+        let packs = PromptPacks::load(settings.speech.packs.as_deref())?;
         for warning in Lang::ALL.iter().flat_map(|lang| packs.get(*lang).warnings()) {
             tracing::warn!("speech.packs: {warning}");
         }

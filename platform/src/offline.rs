@@ -6,7 +6,7 @@ use yunling_app::config::settings::Settings;
 use yunling_app::ports::{Events, Ids};
 use yunling_app::secrets::Keyring;
 use yunling_app::{App, AppParts};
-use yunling_assets::Packs;
+use yunling_assets::PromptPacks;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ConversationId, IdKind};
 use yunling_store::Store;
@@ -37,7 +37,7 @@ pub(crate) async fn build_app(
 ) -> anyhow::Result<App> {
     let parts = AppParts {
         store,
-        packs: Packs::default(),
+        packs: PromptPacks::default(),
         settings: settings.clone(),
         keyring,
         clock: Arc::new(SystemClock),

@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use arc_swap::ArcSwap;
 use tokio::sync::watch;
-use yunling_assets::Packs;
+use yunling_assets::PromptPacks;
 use yunling_domain::error_code::SHUTTING_DOWN;
 use yunling_store::{Store, StoreError};
 
@@ -42,7 +42,7 @@ const DRAIN_RETRY_S: u32 = 5;
 pub struct AppParts {
     pub store: Store,
     /// The prompt packs of all languages.
-    pub packs: Packs,
+    pub packs: PromptPacks,
     pub settings: Settings,
     pub keyring: Keyring,
     pub clock: Arc<dyn Clock>,
@@ -283,7 +283,7 @@ impl App {
         self.reload().await.map(|()| true)
     }
 
-    pub fn packs(&self) -> &Packs {
+    pub fn packs(&self) -> &PromptPacks {
         &self.0.parts.packs
     }
 

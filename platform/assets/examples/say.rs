@@ -11,7 +11,7 @@ use std::error::Error;
 use std::io::BufRead;
 use std::path::PathBuf;
 
-use yunling_assets::{Packs, Piece, TELEPHONE_RATE_HZ, speak};
+use yunling_assets::{Piece, PromptPacks, TELEPHONE_RATE_HZ, speak};
 use yunling_domain::Lang;
 use yunling_domain::speech::{Kind, Settings, say, tokens_to_text};
 
@@ -20,7 +20,7 @@ const ALAW_SILENCE: u8 = 0xD5;
 fn main() -> Result<(), Box<dyn Error>> {
     let mut arguments = std::env::args_os().skip(1).map(PathBuf::from);
     let folder = arguments.next().ok_or("expected a folder to write to")?;
-    let packs = Packs::load(arguments.next().as_deref())?;
+    let packs = PromptPacks::load(arguments.next().as_deref())?;
     for (n, line) in std::io::stdin().lock().lines().enumerate() {
         let line = line?;
         let [lang, kind, value] = line.splitn(3, '\t').collect::<Vec<_>>()[..] else {

@@ -2,7 +2,7 @@
 //!
 //! A *pack* holds one language's recordings: a unit for every token of the speech grammar
 //! (`yunling_domain::speech`), and phrases. The default packs are embedded; an operator can replace
-//! one with a folder of studio recordings ([`Packs::load`]). [`speak`] converts tokens to pieces to
+//! one with a folder of studio recordings ([`PromptPacks::load`]). [`speak`] converts tokens to pieces to
 //! play, and [`import`] converts a tenant's own audio file.
 
 pub mod area;
@@ -38,7 +38,7 @@ pub use import::{
 pub use loudness::Loudness;
 pub use manifest::Gaps;
 pub use pack::{Pack, UnitPosition};
-pub use packs::{PackError, Packs};
+pub use packs::{PackError, PromptPacks};
 pub use preview::preview_wav;
 pub use sniff::AudioFormat;
 pub use speak::{Piece, UnknownToken, speak};

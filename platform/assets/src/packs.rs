@@ -41,14 +41,14 @@ fn format_list(label: &str, items: &[String]) -> String {
 /// One pack for each language.
 ///
 /// The default value holds the default packs and decodes each on first use, which suits commands
-/// and tests. A node uses [`Packs::load`], so that no call waits for decoding.
+/// and tests. A node uses [`PromptPacks::load`], so that no call waits for decoding.
 #[derive(Debug, Clone, Default)]
-pub struct Packs {
+pub struct PromptPacks {
     zh: OnceLock<Pack>,
     en: OnceLock<Pack>,
 }
 
-impl Packs {
+impl PromptPacks {
     /// Loads the packs. `operator_dir` may hold a folder for each language, `zh` and `en`, with a
     /// `manifest.json`. Such a folder replaces that language's whole default pack, except for
     /// phrases that it lacks.
@@ -56,8 +56,8 @@ impl Packs {
     /// # Errors
     ///
     /// [`PackError`] if a folder exists but is unusable. An invalid pack is never silently ignored.
-    pub fn load(operator_dir: Option<&Path>) -> Result<Packs, PackError> {
-        Ok(Packs {
+    pub fn load(operator_dir: Option<&Path>) -> Result<PromptPacks, PackError> {
+        Ok(PromptPacks {
             zh: load_effective(Lang::Zh, operator_dir)?.into(),
             en: load_effective(Lang::En, operator_dir)?.into(),
         })

@@ -24,7 +24,7 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 pub(crate) use trunks::TrunkMonitor;
-pub(crate) use trunks::trunk::plan as trunk_plan;
+pub(crate) use trunks::trunk::trunk_config;
 use yunling_app::App;
 use yunling_domain::NodeNumber;
 use yunling_switch_contract::Engine;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::Context as _;
 use clap::Args;
 use yunling_app::config::settings::Settings;
-use yunling_assets::Packs;
+use yunling_assets::PromptPacks;
 
 use super::serve::stop_signal;
 use crate::dev::inbox::Inbox;
@@ -47,7 +47,7 @@ impl Dev {
             _ => format!("http://{address}"),
         };
         let network = SimulatedCarrier::start(&self.data.join("heard")).await?;
-        let packs = Packs::load(None)?;
+        let packs = PromptPacks::load(None)?;
         let inbox_url = format!("{url}/dev/inbox");
         let resources = demo::write(&self.data.join("demo"), &packs, network.address, &inbox_url)?;
         let settings = settings(&self.data, address, &resources, &self.speech)?;

@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use yunling_assets::{EncodedAudio, Packs, phrase};
+use yunling_assets::{EncodedAudio, PromptPacks, phrase};
 use yunling_domain::Lang;
 
 /// The sample account of the published document.
@@ -47,7 +47,7 @@ const PROMPTS: [(&str, &str); 6] = [
 /// updates the inbox URL if the server's address has changed.
 pub(crate) fn write(
     dir: &Path,
-    packs: &Packs,
+    packs: &PromptPacks,
     network: SocketAddr,
     inbox_url: &str,
 ) -> anyhow::Result<Vec<PathBuf>> {

@@ -39,7 +39,7 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
             ),
         );
     }
-    report_missing_rights(&unmet.to_run, report);
+    report_missing_rights(&unmet.runtime_grants, report);
     let state = match tokio::time::timeout(TIMEOUT, Store::schema(url)).await {
         Ok(Ok(state)) => state,
         Ok(Err(error)) => {
@@ -151,7 +151,7 @@ fn report_pending(
     match settings.database.migrate {
         Migration::Automatic if owners.is_empty() => {
             report.ok("database", finding);
-            report_missing_rights(&unmet.to_migrate, report);
+            report_missing_rights(&unmet.migration_grants, report);
         }
         Migration::Automatic => report.fail(
             "database",

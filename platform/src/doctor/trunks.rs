@@ -13,7 +13,7 @@ use yunling_switch_contract::{Engine as _, TlsTrust, TrunkEventKind};
 use super::certificates::{self, CertificateOwner};
 use super::report::{Report, both};
 use super::temp_engine::TempEngine;
-use crate::calls::trunk_plan;
+use crate::calls::trunk_config;
 
 /// Longer than any usable carrier takes.
 const TIMEOUT: Duration = Duration::from_secs(6);
@@ -35,7 +35,7 @@ pub(super) async fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &m
         }
     };
     let plans = trunks.iter().map(|trunk| {
-        let mut plan = trunk_plan(trunk);
+        let mut plan = trunk_config(trunk);
         plan.register = None;
         plan.probe_interval = Some(PROBE_INTERVAL);
         plan
@@ -54,7 +54,7 @@ pub(super) async fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &m
     engine.switch.close().await;
     for trunk in trunks {
         evaluate(trunk, results.get(&trunk.name), report);
-        let peer = trunk_plan(trunk).peer;
+        let peer = trunk_config(trunk).peer;
         if let Some(certificate) = engine.switch.certificate_of(&peer) {
             let owner = match peer.trust {
                 TlsTrust::Pinned(_) => CertificateOwner::Pinned,

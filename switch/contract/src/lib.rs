@@ -45,7 +45,7 @@ pub use recovery::{DialogOrigin, DialogState, Orphan, OrphanOutcome};
 pub use tap::{TAP_FRAME, Tap, TapTrack};
 pub use termination::{Termination, TerminationKind};
 pub use trace::{SipTrace, TraceDirection, TrunkTrace};
-pub use trunk::{RegistrationPlan, TrunkEvent, TrunkEventKind, TrunkPlan};
+pub use trunk::{RegistrationPlan, TrunkConfig, TrunkEvent, TrunkEventKind};
 
 /// Identifies a leg by the platform's call ID (`CA…`). The SIP Call-ID, From tag and Via branch are
 /// derived from it, so a restarted engine can still send requests for the leg.
@@ -89,7 +89,7 @@ pub trait Engine: Send + Sync + 'static {
 
     /// Replaces the set of trunks to register and probe. Unchanged trunks continue undisturbed, and
     /// removed ones are unregistered. Calls are not affected.
-    fn set_trunks(&self, trunks: Vec<TrunkPlan>);
+    fn set_trunks(&self, trunks: Vec<TrunkConfig>);
 
     /// Reserves a port pair for a [`Dial`], provided that `spare_percent` of all pairs remain free.
     fn reserve_port(&self, _spare_percent: u32) -> Option<PortReservation> {

@@ -38,7 +38,7 @@ impl Transport {
 /// The trunk settings that the engine needs to place a call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Peer {
-    /// The trunk's name ([`crate::TrunkPlan::name`]), used in logs and to look up its registrar's
+    /// The trunk's name ([`crate::TrunkConfig::name`]), used in logs and to look up its registrar's
     /// service route.
     pub name: String,
     /// Host name or address, without port.

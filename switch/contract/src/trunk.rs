@@ -5,7 +5,7 @@ use crate::Peer;
 
 /// How the engine registers with and probes a trunk.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct TrunkPlan {
+pub struct TrunkConfig {
     /// The trunk's unique name, returned with its events.
     pub name: Arc<str>,
     /// The same peer settings as for calls.

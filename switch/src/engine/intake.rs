@@ -1,4 +1,6 @@
 //! Reads commands from the engine's queue in order, and dispatches each to its leg.
+//!
+//! An *owner* is the conversation that a leg belongs to.
 
 use std::sync::Arc;
 

@@ -28,12 +28,12 @@ use std::time::Duration;
 pub(crate) use out_of_dialog::{PeerTrust, stateless_response};
 pub(crate) use registry::{Envelope, Inbox, Registry};
 use sip_sender::SipSender;
-pub(crate) use stats::foreign_challenge;
+pub(crate) use stats::challenge_from_unknown_host;
 use tokio::sync::mpsc;
 pub(crate) use trace::{TraceGuard, Tracer};
 use yunling_switch_contract::{
     Binding, Command, Engine, EventSink, IncomingId, Overloaded, Peer, PhoneId, PortReservation,
-    Transport, TrunkPlan, WebSocket, WebSocketInput,
+    Transport, TrunkConfig, WebSocket, WebSocketInput,
 };
 
 use crate::config::{StartError, SwitchConfig, TlsIdentity};
@@ -260,10 +260,10 @@ impl Engine for Switch {
         self.commands.try_send(command).map_err(|_| Overloaded)
     }
 
-    fn set_trunks(&self, trunks: Vec<TrunkPlan>) {
+    fn set_trunks(&self, trunks: Vec<TrunkConfig>) {
         self.core.sources.set(&trunks);
         self.core.has_trunks.store(true, Ordering::Release);
-        self.core.trunks.set_plans(trunks);
+        self.core.trunks.set_configs(trunks);
     }
 
     fn reserve_port(&self, spare_percent: u32) -> Option<PortReservation> {

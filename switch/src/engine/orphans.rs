@@ -1,5 +1,7 @@
 //! The task that ends an orphaned call (one left by an earlier process) by driving its clean-up
 //! state machine.
+//!
+//! An *owner* is the conversation that a leg belongs to.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -80,7 +82,9 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
                         tracing::debug!(%leg, %error, "the peer of an orphaned call is unreachable");
                     }
                 }
-                Output::ForeignChallenge(source) => stats::foreign_challenge(source),
+                Output::ChallengeFromUnknownHost(source) => {
+                    stats::challenge_from_unknown_host(source)
+                }
                 Output::OrphanEnded(outcome) => reporter.report_outcome(outcome),
             }
         }

@@ -2,6 +2,8 @@
 //!
 //! Commands find a leg by its ID, and messages by Call-ID. An ended call's retransmit cache stays
 //! under its Call-ID for 64·T1, without a task.
+//!
+//! An *owner* is the conversation that a leg belongs to.
 
 use std::collections::{HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};

@@ -1,4 +1,6 @@
 //! Guarantees exactly one last event per leg, even if its task is dropped.
+//!
+//! An *owner* is the conversation that a leg belongs to.
 
 use std::sync::Arc;
 use std::time::Instant;

@@ -6,6 +6,8 @@
 //! joined.
 //!
 //! With tracing off, a message costs one call to `wants_trace`.
+//!
+//! An *owner* is the conversation that a leg belongs to.
 
 use std::borrow::Cow;
 use std::collections::{HashMap, VecDeque};

@@ -1,4 +1,6 @@
 //! Delivers a leg's media events to its owner.
+//!
+//! An *owner* is the conversation that a leg belongs to.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -62,8 +62,8 @@ impl WavFile {
         Self { file, path: path.to_owned(), unfinished_path: unfinished_path(path) }
     }
 
-    /// Appends interleaved stereo samples, left first. Samples after the first `final_len` are a
-    /// draft: they survive a crash, and the next append overwrites them.
+    /// Appends interleaved stereo samples, left first. Samples after the first `final_len` are
+    /// provisional: they survive a crash, and the next append overwrites them.
     pub(super) fn append(&mut self, samples: &[i16], final_len: usize) -> io::Result<()> {
         let bytes: Vec<_> = samples.iter().map(|sample| sample.to_le_bytes()).collect();
         self.file.write_all(bytes.as_flattened())?;

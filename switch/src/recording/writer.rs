@@ -1,5 +1,7 @@
 //! The recorder thread. It owns the files, so shards (media threads) send it samples and never wait
 //! for the disk.
+//!
+//! An *owner* is the conversation that a leg belongs to.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -29,7 +31,7 @@ pub(crate) enum RecorderCommand {
     /// Creates a file.
     Start(RecordingId, RecordingOwner, PathBuf),
     /// Appends interleaved stereo samples, left first. The count is how many are final; the rest
-    /// are a draft, which the next command overwrites.
+    /// are provisional, which the next command overwrites.
     Samples(RecordingId, Vec<i16>, usize),
     /// Appends this many stereo sample pairs of silence in place of lost audio.
     Silence(RecordingId, u64),

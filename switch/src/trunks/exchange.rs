@@ -11,7 +11,7 @@ use yunling_switch_contract::{Credentials, Peer};
 use super::TrunkContext;
 use super::outcome::{Outcome, TrunkResponse};
 use super::requests::{Request, RequestIds};
-use crate::engine::{Envelope, Inbox, Registry, TraceGuard, foreign_challenge};
+use crate::engine::{Envelope, Inbox, Registry, TraceGuard, challenge_from_unknown_host};
 use crate::random;
 use crate::sip::authorizer::{AuthTries, Authorizer};
 use crate::sip::stack::{ConnectedServer, StartLine};
@@ -203,7 +203,7 @@ impl RequestSeries {
         match *status {
             ..200 => ResponseKind::Provisional,
             status if self.authorizer.is_foreign_challenge(status, *from) => {
-                foreign_challenge(from.address);
+                challenge_from_unknown_host(from.address);
                 ResponseKind::Ignored
             }
             _ => ResponseKind::Final,

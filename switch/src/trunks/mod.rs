@@ -29,7 +29,7 @@ pub(crate) use service_routes::ServiceRoutes;
 pub(crate) use sources::TrunkSources;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
-use yunling_switch_contract::{EventSink, TrunkPlan};
+use yunling_switch_contract::{EventSink, TrunkConfig};
 
 use crate::engine::{Registry, Tracer};
 use crate::sip::stack::Stack;
@@ -66,7 +66,7 @@ struct State {
 }
 
 struct RunningMonitor {
-    plan: TrunkPlan,
+    config: TrunkConfig,
     stop: StopSignal,
     finished: CancellationToken,
 }
@@ -80,14 +80,14 @@ struct StoppingMonitor {
 /// registered again, or the old monitor's unregistration would undo the new registration.
 type Binding = (String, String);
 
-fn binding(plan: &TrunkPlan) -> Option<Binding> {
-    plan.register.as_ref().map(|register| (plan.peer.host.clone(), register.user.clone()))
+fn binding(config: &TrunkConfig) -> Option<Binding> {
+    config.register.as_ref().map(|register| (config.peer.host.clone(), register.user.clone()))
 }
 
-/// Whether two plans register the same contact with the same registrar.
-fn has_same_binding(one: &TrunkPlan, other: &TrunkPlan) -> bool {
-    let registrar = |plan: &TrunkPlan| {
-        let peer = &plan.peer;
+/// Whether two configs register the same contact with the same registrar.
+fn has_same_binding(one: &TrunkConfig, other: &TrunkConfig) -> bool {
+    let registrar = |config: &TrunkConfig| {
+        let peer = &config.peer;
         (
             peer.host.clone(),
             peer.port,
@@ -112,63 +112,63 @@ impl Trunks {
 
     /// Replaces the set of trunks. An unchanged trunk is not disturbed, a changed one is restarted,
     /// and a removed one is unregistered.
-    pub(crate) fn set_plans(&self, plans: Vec<TrunkPlan>) {
+    pub(crate) fn set_configs(&self, configs: Vec<TrunkConfig>) {
         let mut state = self.state.lock();
         if state.closed {
             return;
         }
         state.stopping.retain(|stopping| !stopping.finished.is_cancelled());
         let mut previous = std::mem::take(&mut state.running);
-        let mut to_start: Vec<TrunkPlan> = Vec::new();
-        for plan in plans {
-            let is_already_listed = to_start.iter().any(|other| other.name == plan.name);
-            if is_already_listed || state.running.contains_key(&plan.name) {
-                tracing::error!(trunk = %plan.name, "duplicate trunk definition; using the first");
+        let mut to_start: Vec<TrunkConfig> = Vec::new();
+        for config in configs {
+            let is_already_listed = to_start.iter().any(|other| other.name == config.name);
+            if is_already_listed || state.running.contains_key(&config.name) {
+                tracing::error!(trunk = %config.name, "duplicate trunk definition; using the first");
                 continue;
             }
-            match previous.remove(&plan.name) {
-                Some(monitor) if monitor.plan == plan => {
-                    state.running.insert(Arc::clone(&plan.name), monitor);
+            match previous.remove(&config.name) {
+                Some(monitor) if monitor.config == config => {
+                    state.running.insert(Arc::clone(&config.name), monitor);
                 }
                 Some(monitor) => {
                     // Do not unregister: the next registration replaces this one without a gap.
-                    if has_same_binding(&monitor.plan, &plan) {
+                    if has_same_binding(&monitor.config, &config) {
                         monitor.stop.request_without_unregister();
                     }
                     state.stopping.push(monitor.request_stop());
-                    to_start.push(plan);
+                    to_start.push(config);
                 }
-                None => to_start.push(plan),
+                None => to_start.push(config),
             }
         }
         for (_, removed_monitor) in previous {
             state.stopping.push(removed_monitor.request_stop());
         }
         // Start the new monitors only once all stopping ones are known.
-        for plan in to_start {
-            let binding = binding(&plan);
+        for config in to_start {
+            let binding = binding(&config);
             let predecessors: Vec<CancellationToken> = state
                 .stopping
                 .iter()
                 .filter(|stopping| binding.is_some() && stopping.binding == binding)
                 .map(|stopping| stopping.finished.clone())
                 .collect();
-            let monitor = self.spawn_monitor(plan, predecessors);
-            state.running.insert(Arc::clone(&monitor.plan.name), monitor);
+            let monitor = self.spawn_monitor(config, predecessors);
+            state.running.insert(Arc::clone(&monitor.config.name), monitor);
         }
     }
 
     fn spawn_monitor(
         &self,
-        plan: TrunkPlan,
+        config: TrunkConfig,
         predecessors: Vec<CancellationToken>,
     ) -> RunningMonitor {
         let monitor = RunningMonitor {
-            plan,
+            config,
             stop: StopSignal::default(),
             finished: CancellationToken::new(),
         };
-        let (context, plan) = (Arc::clone(&self.context), monitor.plan.clone());
+        let (context, config) = (Arc::clone(&self.context), monitor.config.clone());
         let (stop, finished) = (monitor.stop.clone(), monitor.finished.clone());
         tokio::spawn(async move {
             let _finished = finished.drop_guard();
@@ -176,7 +176,7 @@ impl Trunks {
                 // Their unregistration has a timeout too.
                 let _bounded = timeout(context.timers.teardown * 2, other.cancelled()).await;
             }
-            supervise(&context, &plan, &stop).await;
+            supervise(&context, &config, &stop).await;
         });
         monitor
     }
@@ -213,22 +213,22 @@ impl Drop for Trunks {
 impl RunningMonitor {
     fn request_stop(self) -> StoppingMonitor {
         self.stop.request();
-        StoppingMonitor { binding: binding(&self.plan), finished: self.finished }
+        StoppingMonitor { binding: binding(&self.config), finished: self.finished }
     }
 }
 
 /// Runs a monitor until it is stopped. Restarts it after a delay if it panics.
-async fn supervise(context: &TrunkContext, plan: &TrunkPlan, stop: &StopSignal) {
+async fn supervise(context: &TrunkContext, config: &TrunkConfig, stop: &StopSignal) {
     let mut delay = MIN_RESTART_DELAY;
     loop {
         let started_at = Instant::now();
-        let run = AssertUnwindSafe(monitor::run(context, plan, stop)).catch_unwind();
+        let run = AssertUnwindSafe(monitor::run(context, config, stop)).catch_unwind();
         if run.await.is_ok() {
             return;
         }
         // The panic hook has printed the location.
         tracing::error!(
-            trunk = %plan.name,
+            trunk = %config.name,
             "a trunk's monitoring task panicked; restarting it"
         );
         stats::count_monitor_panic();

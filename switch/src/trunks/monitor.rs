@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use tokio::time::{sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
-use yunling_switch_contract::{RegistrationPlan, TrunkEvent, TrunkEventKind, TrunkPlan};
+use yunling_switch_contract::{RegistrationPlan, TrunkConfig, TrunkEvent, TrunkEventKind};
 
 use super::exchange::{RequestSeries, connection_lost, random_u64};
 use super::outcome::Outcome;
@@ -49,34 +49,34 @@ impl StopSignal {
 }
 
 /// Monitors a trunk until `stop` is signalled.
-pub(super) async fn run(context: &TrunkContext, plan: &TrunkPlan, stop: &StopSignal) {
+pub(super) async fn run(context: &TrunkContext, config: &TrunkConfig, stop: &StopSignal) {
     let registration = async {
-        match &plan.register {
-            Some(registration) => run_registration(context, plan, registration, stop).await,
+        match &config.register {
+            Some(registration) => run_registration(context, config, registration, stop).await,
             None => {
                 // The trunk may have been registered before its settings changed.
-                context.service_routes.remove(&plan.name);
+                context.service_routes.remove(&config.name);
                 stop.requested().await;
             }
         }
     };
     // The loops run concurrently, so a slow registrar does not delay probes.
-    tokio::join!(registration, run_probes(context, plan, stop));
+    tokio::join!(registration, run_probes(context, config, stop));
 }
 
 async fn run_registration(
     context: &TrunkContext,
-    plan: &TrunkPlan,
+    config: &TrunkConfig,
     registration_plan: &RegistrationPlan,
     stop: &StopSignal,
 ) {
     let RegistrationPlan { user, expires_s } = registration_plan;
-    let peer = &plan.peer;
+    let peer = &config.peer;
     let second = context.timers.second;
-    let mut series = RequestSeries::new(context, &plan.name, peer.credentials.clone());
+    let mut series = RequestSeries::new(context, &config.name, peer.credentials.clone());
     let mut registration = Registration::new(user, *expires_s, second, Instant::now());
     let mut lost: Option<CancellationToken> = None;
-    stats::set_registered(&plan.name, false);
+    stats::set_registered(&config.name, false);
     // Whether a REGISTER was interrupted, so that the registrar may hold a binding unknown to us.
     let in_doubt = loop {
         tokio::select! {
@@ -101,15 +101,15 @@ async fn run_registration(
         let is_registered = registration.is_registered(Instant::now());
         match result.outcome {
             Outcome::Responded(response) if is_registered && response.code < 300 => {
-                context.service_routes.set(&plan.name, response.service_route);
+                context.service_routes.set(&config.name, response.service_route);
             }
             _ if is_registered => {}
-            _ => context.service_routes.remove(&plan.name),
+            _ => context.service_routes.remove(&config.name),
         }
-        stats::set_registered(&plan.name, is_registered);
+        stats::set_registered(&config.name, is_registered);
         if let Some(event) = event {
-            log_registration(plan, &event);
-            report(context, plan, event);
+            log_registration(config, &event);
+            report(context, config, event);
         }
     };
     let may_be_registered = in_doubt || registration.is_registered(Instant::now());
@@ -118,36 +118,36 @@ async fn run_registration(
         let exchange = series.send(context, peer, &request, context.timers.teardown);
         match timeout(context.timers.teardown, exchange).await.map(|result| result.outcome) {
             Ok(Outcome::Responded(response)) if response.code < 300 => {
-                tracing::info!(trunk = %plan.name, "unregistered");
+                tracing::info!(trunk = %config.name, "unregistered");
             }
             Ok(outcome) => {
                 let text = outcome.text();
-                tracing::warn!(trunk = %plan.name, text, "failed to unregister; the registration will expire");
+                tracing::warn!(trunk = %config.name, text, "failed to unregister; the registration will expire");
             }
             Err(_elapsed) => {
-                tracing::warn!(trunk = %plan.name, "unregistering timed out; the registration will expire");
+                tracing::warn!(trunk = %config.name, "unregistering timed out; the registration will expire");
             }
         }
     }
-    stats::set_registered(&plan.name, false);
+    stats::set_registered(&config.name, false);
 }
 
-fn log_registration(plan: &TrunkPlan, event: &TrunkEventKind) {
+fn log_registration(config: &TrunkConfig, event: &TrunkEventKind) {
     match event {
         TrunkEventKind::Registered { expires_s } => {
-            tracing::debug!(trunk = %plan.name, expires_s, "registered");
+            tracing::debug!(trunk = %config.name, expires_s, "registered");
         }
         TrunkEventKind::NotRegistered { sip_code, text, retry_ms } => {
-            tracing::warn!(trunk = %plan.name, sip_code, text, retry_ms, "registration failed");
+            tracing::warn!(trunk = %config.name, sip_code, text, retry_ms, "registration failed");
         }
         TrunkEventKind::Alive { .. } | TrunkEventKind::ProbeFailed { .. } => {}
     }
 }
 
-async fn run_probes(context: &TrunkContext, plan: &TrunkPlan, stop: &StopSignal) {
-    let Some(interval) = plan.probe_interval else { return stop.requested().await };
+async fn run_probes(context: &TrunkContext, config: &TrunkConfig, stop: &StopSignal) {
+    let Some(interval) = config.probe_interval else { return stop.requested().await };
     let second = context.timers.second;
-    let mut series = RequestSeries::new(context, &plan.name, None);
+    let mut series = RequestSeries::new(context, &config.name, None);
     let mut probe = Probe::new(interval, second, Instant::now(), random_u64());
     loop {
         tokio::select! {
@@ -155,9 +155,9 @@ async fn run_probes(context: &TrunkContext, plan: &TrunkPlan, stop: &StopSignal)
             () = stop.requested() => break,
             () = sleep_until(probe.due().into()) => {}
         }
-        let request = Request::options(&plan.peer);
+        let request = Request::options(&config.peer);
         let exchange =
-            series.send(context, &plan.peer, &request, context.timers.t1 * PROBE_TIMEOUT_T1);
+            series.send(context, &config.peer, &request, context.timers.t1 * PROBE_TIMEOUT_T1);
         let result = tokio::select! {
             biased;
             () = stop.requested() => break,
@@ -165,15 +165,15 @@ async fn run_probes(context: &TrunkContext, plan: &TrunkPlan, stop: &StopSignal)
         };
         let event =
             probe.on_outcome(&result.outcome, result.round_trip, Instant::now(), random_u64());
-        stats::record_probe(&plan.name, &event);
+        stats::record_probe(&config.name, &event);
         if let TrunkEventKind::ProbeFailed { text, failures: 1, .. } = &event {
-            tracing::warn!(trunk = %plan.name, text, "the trunk is not responding");
+            tracing::warn!(trunk = %config.name, text, "the trunk is not responding");
         }
-        report(context, plan, event);
+        report(context, config, event);
     }
-    stats::reset_probe(&plan.name);
+    stats::reset_probe(&config.name);
 }
 
-fn report(context: &TrunkContext, plan: &TrunkPlan, kind: TrunkEventKind) {
-    context.sink.trunk(TrunkEvent { trunk: Arc::clone(&plan.name), at: Instant::now(), kind });
+fn report(context: &TrunkContext, config: &TrunkConfig, kind: TrunkEventKind) {
+    context.sink.trunk(TrunkEvent { trunk: Arc::clone(&config.name), at: Instant::now(), kind });
 }

@@ -8,7 +8,7 @@ use futures_util::future::join_all;
 use ipnet::IpNet;
 use parking_lot::RwLock;
 use tokio::sync::Notify;
-use yunling_switch_contract::{SessionTimer, SrtpMode, Transport, TrunkPlan};
+use yunling_switch_contract::{SessionTimer, SrtpMode, Transport, TrunkConfig};
 
 use crate::sip::stack::{Stack, Target};
 use crate::sip::timers::Timers;
@@ -28,7 +28,7 @@ pub(crate) struct TrunkSources {
 }
 
 struct Entry {
-    plan: TrunkPlan,
+    config: TrunkConfig,
     /// Each address with the time at which DNS last returned it.
     servers: Vec<((IpAddr, u16), Instant)>,
 }
@@ -36,14 +36,14 @@ struct Entry {
 impl Entry {
     fn networks(&self) -> impl Iterator<Item = IpNet> {
         let listed =
-            self.plan.accept_from.iter().filter_map(|(ip, bits)| IpNet::new(*ip, *bits).ok());
+            self.config.accept_from.iter().filter_map(|(ip, bits)| IpNet::new(*ip, *bits).ok());
         self.servers.iter().map(|((ip, _), _)| IpNet::from(*ip)).chain(listed)
     }
 
     /// Stores the addresses from a lookup. Earlier ones stay for the registration's lifetime,
     /// because a registrar keeps sending calls until it expires, even if DNS has moved on.
     fn update_servers(&mut self, servers: Vec<(IpAddr, u16)>, timers: Timers, now: Instant) {
-        let retain_s = self.plan.register.as_ref().map_or(0, |register| register.expires_s);
+        let retain_s = self.config.register.as_ref().map_or(0, |register| register.expires_s);
         self.servers
             .retain(|(old, seen)| now < *seen + timers.second * retain_s && !servers.contains(old));
         self.servers.splice(..0, servers.into_iter().map(|server| (server, now)));
@@ -71,19 +71,19 @@ impl TrunkSources {
     }
 
     /// Replaces the trunks. Literal addresses and `accept_from` apply at once.
-    pub(crate) fn set(&self, plans: &[TrunkPlan]) {
+    pub(crate) fn set(&self, configs: &[TrunkConfig]) {
         let mut entries = self.entries.write();
-        let entry = |plan: &TrunkPlan| {
+        let entry = |config: &TrunkConfig| {
             let previous =
-                || Some(entries.iter().find(|old| old.plan.peer == plan.peer)?.servers.clone());
+                || Some(entries.iter().find(|old| old.config.peer == config.peer)?.servers.clone());
             let located = || {
-                let servers = self.stack.locate_cached(&plan.peer)?.into_iter();
+                let servers = self.stack.locate_cached(&config.peer)?.into_iter();
                 Some(servers.map(|server| (server, Instant::now())).collect())
             };
             let servers = previous().or_else(located).unwrap_or_default();
-            Entry { plan: plan.clone(), servers }
+            Entry { config: config.clone(), servers }
         };
-        *entries = plans.iter().map(entry).collect();
+        *entries = configs.iter().map(entry).collect();
         self.trust(&entries);
         self.changed.notify_one();
     }
@@ -97,7 +97,7 @@ impl TrunkSources {
         // The source of a datagram can be forged, which a TLS trunk is meant to rule out.
         let entries = entries
             .iter()
-            .filter(|entry| source.is_reliable() || entry.plan.peer.transport != Transport::Tls);
+            .filter(|entry| source.is_reliable() || entry.config.peer.transport != Transport::Tls);
         let has_exact = entries.clone().any(is_exact);
         entries
             .filter(|entry| {
@@ -107,8 +107,8 @@ impl TrunkSources {
                     entry.networks().any(|network| network.contains(&ip))
                 }
             })
-            .map(|Entry { plan, .. }| {
-                (Arc::clone(&plan.name), (plan.peer.session_timer, plan.peer.srtp))
+            .map(|Entry { config, .. }| {
+                (Arc::clone(&config.name), (config.peer.session_timer, config.peer.srtp))
             })
             .collect()
     }
@@ -117,11 +117,11 @@ impl TrunkSources {
         let _elapsed =
             tokio::time::timeout(timers.second * REFRESH_S, self.changed.notified()).await;
         let peers: Vec<_> =
-            self.entries.read().iter().map(|entry| entry.plan.peer.clone()).collect();
+            self.entries.read().iter().map(|entry| entry.config.peer.clone()).collect();
         join_all(peers.iter().enumerate().map(|(index, peer)| async move {
             let servers = self.stack.locate(peer).await;
             let mut entries = self.entries.write();
-            if let Some(entry) = entries.get_mut(index).filter(|entry| entry.plan.peer == *peer) {
+            if let Some(entry) = entries.get_mut(index).filter(|entry| entry.config.peer == *peer) {
                 entry.update_servers(servers, timers, Instant::now());
             }
         }))

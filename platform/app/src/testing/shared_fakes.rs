@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, AtomicU32, Ordering};
 
-use yunling_assets::Packs;
+use yunling_assets::PromptPacks;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::ids::format_id;
 use yunling_domain::{ConversationId, IdKind, Micros};
@@ -47,7 +47,7 @@ pub async fn store(settings: &Settings) -> Store {
 pub fn parts(store: Store, settings: Settings, keyring: Keyring) -> AppParts {
     AppParts {
         store,
-        packs: Packs::default(),
+        packs: PromptPacks::default(),
         settings,
         keyring,
         clock: Arc::new(FakeClock::default()),

@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
-use yunling_assets::{Pack, PackError, Packs, Piece, UnitPosition, phrase, speak};
+use yunling_assets::{Pack, PackError, Piece, PromptPacks, UnitPosition, phrase, speak};
 use yunling_domain::Lang;
 use yunling_domain::speech::{Kind, Settings, lexicon, required_tokens, say};
 
@@ -20,7 +20,7 @@ fn default_manifest(lang: Lang) -> Value {
 
 #[test]
 fn default_packs_are_complete_and_have_no_warnings() {
-    let packs = Packs::load(None).unwrap();
+    let packs = PromptPacks::load(None).unwrap();
     for lang in Lang::ALL {
         let pack = packs.get(lang);
         assert_eq!(pack.lang(), lang);
@@ -105,8 +105,8 @@ fn a_studio_folder_replaces_the_pack_of_its_language() {
     fs::create_dir(folder.join("extra")).unwrap();
     fs::write(folder.join("extra/hello.wav"), beep(16_000, 0.14)).unwrap();
 
-    let packs = Packs::load(Some(dir.path())).unwrap();
-    let defaults = Packs::load(None).unwrap();
+    let packs = PromptPacks::load(Some(dir.path())).unwrap();
+    let defaults = PromptPacks::load(None).unwrap();
     let zh = packs.get(Lang::Zh);
     assert_eq!(zh.title(), "studio 2");
     // Trimmed to the beep plus a short margin on each side.
@@ -138,7 +138,7 @@ fn everything_that_is_missing_or_faulty_is_listed_at_once() {
     fs::write(folder.join("units/n2.wav"), b"not audio").unwrap();
     fs::write(folder.join("units/and.wav"), beep(8000, 0.0)).unwrap();
 
-    match Packs::load(Some(dir.path())).unwrap_err() {
+    match PromptPacks::load(Some(dir.path())).unwrap_err() {
         PackError::Unusable { missing, faults, .. } => {
             assert_eq!(missing, ["n1", "n4", "n5", "letter-q"]);
             assert_eq!(faults.len(), 3, "{faults:?}");
@@ -148,7 +148,7 @@ fn everything_that_is_missing_or_faulty_is_listed_at_once() {
         }
         other => panic!("{other}"),
     }
-    let message = Packs::load(Some(dir.path())).unwrap_err().to_string();
+    let message = PromptPacks::load(Some(dir.path())).unwrap_err().to_string();
     assert!(message.contains("4 missing: n1, n4, n5, letter-q; 3 faulty: "), "{message}");
 }
 
@@ -158,7 +158,7 @@ fn levels_out_of_range_are_warned_about() {
     let folder = write_studio_pack(dir.path(), Lang::En, &minimal_manifest(Lang::En));
     fs::write(folder.join("units/n1.wav"), beep(48_000, 0.03)).unwrap();
     fs::write(folder.join("units/n2.wav"), beep(48_000, 0.14)).unwrap();
-    let packs = Packs::load(Some(dir.path())).unwrap();
+    let packs = PromptPacks::load(Some(dir.path())).unwrap();
     let warnings = packs.get(Lang::En).warnings();
     let warns_about = |token: &str| warnings.iter().any(|warning| warning.contains(token));
     assert!(warns_about("units/n1.wav: the level is -3"), "{warnings:?}");
@@ -185,12 +185,12 @@ fn invalid_manifests_are_rejected() {
         let dir = tempfile::tempdir().unwrap();
         fs::create_dir(dir.path().join("zh")).unwrap();
         fs::write(dir.path().join("zh/manifest.json"), manifest).unwrap();
-        let error = Packs::load(Some(dir.path())).unwrap_err().to_string();
+        let error = PromptPacks::load(Some(dir.path())).unwrap_err().to_string();
         assert!(error.contains(reason), "{error}");
     }
     let dir = tempfile::tempdir().unwrap();
     fs::create_dir(dir.path().join("zh")).unwrap();
-    let error = Packs::load(Some(dir.path())).unwrap_err().to_string();
+    let error = PromptPacks::load(Some(dir.path())).unwrap_err().to_string();
     assert!(error.contains("file not found"), "{error}");
 }
 
@@ -211,7 +211,7 @@ fn readings_become_recordings_and_pauses() {
     let mut manifest = minimal_manifest(Lang::Zh);
     manifest["gaps_ms"] = json!({"join": 0, "part": 70, "digit": 200});
     write_studio_pack(dir.path(), Lang::Zh, &manifest);
-    let packs = Packs::load(Some(dir.path())).unwrap();
+    let packs = PromptPacks::load(Some(dir.path())).unwrap();
     let zh = packs.get(Lang::Zh);
     assert_eq!(
         pieces(Kind::Money, "2.14", zh),
@@ -241,7 +241,7 @@ fn variants_are_chosen_by_position() {
     let folder = write_studio_pack(dir.path(), Lang::Zh, &manifest);
     fs::write(folder.join("units/n1-mid.wav"), beep(8000, 0.15)).unwrap();
     fs::write(folder.join("units/n1-end.wav"), beep(8000, 0.16)).unwrap();
-    let packs = Packs::load(Some(dir.path())).unwrap();
+    let packs = PromptPacks::load(Some(dir.path())).unwrap();
     let zh = packs.get(Lang::Zh);
     let audio = |position| zh.unit_at("n1", position).unwrap().alaw.clone();
     let base = zh.unit("n1").unwrap().alaw.clone();

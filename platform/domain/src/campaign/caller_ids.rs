@@ -84,7 +84,7 @@ pub enum CallerIdChoice<'a> {
     /// `None` means the application's first caller ID.
     Use(Option<&'a str>),
     /// All caller IDs are resting. Holds the time when the first becomes available.
-    AllResting(Micros),
+    AllCoolingDown(Micros),
 }
 
 impl CallerIdRules {
@@ -107,7 +107,7 @@ impl CallerIdRules {
         if available.is_empty() {
             let soonest = pool.iter().filter_map(|caller_id| caller_id.cooldown_until).min();
             // Every caller ID is resting, so `soonest` is set.
-            return CallerIdChoice::AllResting(soonest.unwrap_or(at));
+            return CallerIdChoice::AllCoolingDown(soonest.unwrap_or(at));
         }
         let eligible = prefer(available, |caller_id| Some(caller_id.number.as_str()) != avoid);
         if self.sticky {
@@ -201,7 +201,7 @@ mod tests {
             .collect();
         match rules.choose(pool, &to, area, &past, avoid, minutes(100)) {
             CallerIdChoice::Use(number) => Ok(number.map(str::to_owned)),
-            CallerIdChoice::AllResting(at) => Err(at.0 / 60_000_000),
+            CallerIdChoice::AllCoolingDown(at) => Err(at.0 / 60_000_000),
         }
     }
 

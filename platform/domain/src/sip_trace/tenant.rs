@@ -61,11 +61,11 @@ pub fn redact(trace: &SipTrace) -> SipTrace {
 
 /// The placeholder address for this node (0) or a peer (from 1).
 fn placeholder_address(is_ipv6: bool, index: usize) -> SocketAddr {
-    let last_octet = u8::try_from(index % 254).unwrap_or(0) + 1;
+    let host = u8::try_from(index % 254).unwrap_or(0) + 1;
     let ip: IpAddr = if is_ipv6 {
-        Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, last_octet.into()).into()
+        Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, host.into()).into()
     } else {
-        Ipv4Addr::new(192, 0, 2, last_octet).into()
+        Ipv4Addr::new(192, 0, 2, host).into()
     };
     SocketAddr::new(ip, PLACEHOLDER_PORT)
 }

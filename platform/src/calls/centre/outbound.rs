@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use yunling_domain::centre::acd::{DialConditions, Ticket};
+use yunling_domain::centre::acd::{DialConditions, QueueTicket};
 use yunling_domain::centre::{Prompt, Routing, acd};
 use yunling_domain::conversation::centre::Origin;
 use yunling_domain::{AccountId, ConversationId, Micros};
@@ -30,8 +30,8 @@ pub(super) struct PendingQueueCall {
 }
 
 /// Returns the call's ACD ticket. Only a call-back is linked to its customer's other calls.
-fn acd_ticket(call: &QueueCall) -> Ticket {
-    Ticket { caller: call.is_call_back.then(|| call.to.clone()), ..call.ticket.clone() }
+fn acd_ticket(call: &QueueCall) -> QueueTicket {
+    QueueTicket { caller: call.is_call_back.then(|| call.to.clone()), ..call.ticket.clone() }
 }
 
 impl AccountState {
@@ -220,8 +220,8 @@ pub(super) fn dial(
     };
     let QueueCall { to, from, caller_id_pool, mut ticket, user_data, is_masked, .. } =
         queue_call.clone();
-    if ticket.priority == Ticket::BACKGROUND_PRIORITY {
-        (ticket.priority, ticket.entered_at) = (Ticket::DEFAULT_PRIORITY, now);
+    if ticket.priority == QueueTicket::BACKGROUND_PRIORITY {
+        (ticket.priority, ticket.entered_at) = (QueueTicket::DEFAULT_PRIORITY, now);
     }
     let call = CentreCall { caller_id: from, caller_id_pool, user_data, is_masked, permit, ..call };
     let start = CallStart::new(

@@ -34,12 +34,12 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
             .await;
         // Distinguish a row that this node still holds from one that another node now owns, which
         // must not get a CDR from here.
-        let is_held = match released {
+        let is_claimed = match released {
             Ok(1..) => return context.app.wake().dispatcher(),
-            Ok(0) => is_held(context, &attempt).await,
+            Ok(0) => is_claimed(context, &attempt).await,
             Err(error) => Err(error),
         };
-        match is_held {
+        match is_claimed {
             Ok(false) => return,
             // The row was marked as invited although that write reported a failure, so it is never
             // dialled.
@@ -66,7 +66,7 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
 
 /// Whether this node still owns the row. It does not if an earlier try requeued it without
 /// confirmation, or if another node has taken over this node's calls.
-async fn is_held(context: &CallContext, attempt: &Attempt) -> Result<bool, StoreError> {
+async fn is_claimed(context: &CallContext, attempt: &Attempt) -> Result<bool, StoreError> {
     let queued = &attempt.queued;
     let reader = context.app.store().reader();
     let stored = attempts::for_call(reader, &queued.account, &queued.call_id).await?;

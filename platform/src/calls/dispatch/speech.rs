@@ -27,7 +27,7 @@ pub(crate) enum SpeechState {
     #[default]
     NotStarted,
     Pending(oneshot::Receiver<Outcome>),
-    /// The provider failed. The row is retried from this time, unless it is still paused.
+    /// Its batch or campaign was paused after a provider failure. Check again at this time.
     Paused(Micros),
     Ready(SynthesisedTexts),
 }

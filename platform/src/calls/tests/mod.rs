@@ -283,7 +283,7 @@ async fn sub_account_calls_count_against_the_parent_limit() {
 #[tokio::test]
 async fn engine_receives_the_configured_trunks() {
     let rig = Rig::start(Script::new(always_answer)).await;
-    let names = |plans: &[engine::TrunkPlan]| -> Vec<String> {
+    let names = |plans: &[engine::TrunkConfig]| -> Vec<String> {
         plans.iter().map(|plan| plan.name.to_string()).collect()
     };
     let trunk_lists = rig.script.wait_for_trunk_lists(1).await;

@@ -22,8 +22,8 @@ use yunling_store::db::test_database;
 use yunling_store::{PageRequest, attempts, deliveries};
 use yunling_switch_contract::{
     Codec, Command, Dial, DialogState, Engine, Event, EventKind, EventSink, LegId, Media,
-    MediaStats, Overloaded, Owner, Termination, TerminationKind, TrunkEvent, TrunkEventKind,
-    TrunkPlan,
+    MediaStats, Overloaded, Owner, Termination, TerminationKind, TrunkConfig, TrunkEvent,
+    TrunkEventKind,
 };
 
 use crate::calls::context::CallContext;
@@ -53,7 +53,7 @@ pub(super) struct Script {
     reaction: Box<Reaction>,
     pub(super) commands: Mutex<Vec<Command>>,
     /// Every trunk list that the engine has received.
-    trunk_lists: Mutex<Vec<Vec<TrunkPlan>>>,
+    trunk_lists: Mutex<Vec<Vec<TrunkConfig>>>,
     pub(super) peak_calls: AtomicUsize,
     live_legs: Mutex<std::collections::HashMap<LegId, Owner>>,
     sink: Mutex<Option<Arc<EventRouter>>>,
@@ -85,7 +85,7 @@ impl Script {
     }
 
     /// Waits until the engine has received `count` trunk lists, and returns them.
-    pub(super) async fn wait_for_trunk_lists(&self, count: usize) -> Vec<Vec<TrunkPlan>> {
+    pub(super) async fn wait_for_trunk_lists(&self, count: usize) -> Vec<Vec<TrunkConfig>> {
         let reached = async {
             loop {
                 let notified = self.commanded.notified();
@@ -160,7 +160,7 @@ impl Script {
 }
 
 impl Engine for Script {
-    fn set_trunks(&self, trunks: Vec<TrunkPlan>) {
+    fn set_trunks(&self, trunks: Vec<TrunkConfig>) {
         self.trunk_lists.lock().push(trunks);
         self.commanded.notify_waiters();
     }
@@ -337,7 +337,7 @@ async fn app(dir: &tempfile::TempDir, limits: &Limits) -> (App, Wakers) {
     let settings = shared_fakes::settings(dir.path(), &database_url(dir.path()).await, &extra);
     let wakers = Wakers::default();
     // Decoding a pack on first use would stall a call.
-    let packs = yunling_assets::Packs::load(None).expect("the default packs");
+    let packs = yunling_assets::PromptPacks::load(None).expect("the default packs");
     let parts =
         AppParts { packs, wake: Arc::new(wakers.clone()), ..ports::test_parts(settings).await };
     let app = App::assemble(parts).await.expect("an app");

@@ -5,21 +5,21 @@ use std::sync::Arc;
 use yunling_app::App;
 use yunling_app::config::directory::Directory;
 use yunling_domain::trunk_health::TrunkState;
-use yunling_switch_contract::{Engine, TrunkPlan};
+use yunling_switch_contract::{Engine, TrunkConfig};
 
 use super::{set_up_gauge, trunk};
 
 /// Follows the configuration until the future is dropped.
 pub(in super::super) async fn sync_trunks(app: App, engine: Arc<dyn Engine>) {
     let mut changes = app.watch_directory();
-    let mut last_sent: Option<Vec<TrunkPlan>> = None;
+    let mut last_sent: Option<Vec<TrunkConfig>> = None;
     loop {
         changes.borrow_and_update();
         let directory = app.directory();
-        let plans = plans(&directory);
-        if last_sent.as_ref() != Some(&plans) {
-            engine.set_trunks(plans.clone());
-            last_sent = Some(plans);
+        let configs = configs(&directory);
+        if last_sent.as_ref() != Some(&configs) {
+            engine.set_trunks(configs.clone());
+            last_sent = Some(configs);
         }
         update_gauges(&app, &directory);
         // The change may unblock waiting calls.
@@ -31,11 +31,11 @@ pub(in super::super) async fn sync_trunks(app: App, engine: Arc<dyn Engine>) {
 }
 
 /// Includes draining trunks, because their calls continue and they may be resumed.
-fn plans(directory: &Directory) -> Vec<TrunkPlan> {
+fn configs(directory: &Directory) -> Vec<TrunkConfig> {
     directory
         .trunks()
         .filter(|trunk| trunk.enabled)
-        .map(|trunk_config| trunk::plan(trunk_config))
+        .map(|trunk_config| trunk::trunk_config(trunk_config))
         .collect()
 }
 

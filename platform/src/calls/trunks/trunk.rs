@@ -13,7 +13,7 @@ use yunling_domain::Number;
 use yunling_domain::numbers::{for_trunk, for_trunk_with_area};
 use yunling_switch_contract::{
     Codec, Credentials, IdentityHeader, Peer, Refresher, RegistrationPlan, ReliableProvisionals,
-    SessionTimer, SrtpMode, TlsTrust, Transport, TrunkPlan,
+    SessionTimer, SrtpMode, TlsTrust, Transport, TrunkConfig,
 };
 
 /// Returns the trunk's address and SIP options.
@@ -79,8 +79,8 @@ fn session_timer(timer: SessionTimerDoc) -> SessionTimer {
 }
 
 /// Returns the trunk's registration and probe settings for the engine.
-pub(crate) fn plan(trunk: &Trunk) -> TrunkPlan {
-    TrunkPlan {
+pub(crate) fn trunk_config(trunk: &Trunk) -> TrunkConfig {
+    TrunkConfig {
         name: Arc::clone(&trunk.name),
         peer: peer(trunk),
         register: trunk.register.as_ref().map(|register| RegistrationPlan {

@@ -20,7 +20,7 @@ pub enum OrphanScope {
 }
 
 /// Matches claimed, invited and answered rows. Must match the partial index's condition exactly.
-fn is_held() -> SimpleExpr {
+fn is_in_progress() -> SimpleExpr {
     Expr::cust("state IN (1, 2, 3)")
 }
 
@@ -29,7 +29,7 @@ fn orphan_condition(scope: OrphanScope) -> Condition {
         OrphanScope::Node(node) => Column::Node.eq(node.to_string()),
         OrphanScope::LeaseExpired(now) => Column::LeaseUntil.lte(now.0),
     };
-    Condition::all().add(is_held()).add(owner)
+    Condition::all().add(is_in_progress()).add(owner)
 }
 
 /// Returns the rows that were claimed, invited or answered when their node died, oldest first. Rows
@@ -125,7 +125,7 @@ pub async fn is_any_dialled_before(
     let found = Entity::find()
         .select_only()
         .column(Column::Id)
-        .filter(is_held())
+        .filter(is_in_progress())
         .filter(Column::Account.eq(account.as_str()))
         .filter(Column::InvitedAt.lt(before.0))
         .into_tuple::<i64>()
@@ -197,7 +197,7 @@ pub async fn renew_leases(
     node: NodeNumber,
     lease_until: Micros,
 ) -> Result<u64, StoreError> {
-    // Waiting for a row could deadlock with the express writer. A lease outlasts several renewals.
+    // Waiting for a row could deadlock with the express (low-latency) writer. A lease outlasts several renewals.
     let select = "SELECT id FROM attempt WHERE state IN (1, 2, 3) AND node = ?";
     let unlocked = backend::in_unlocked_rows(tx.get_database_backend(), "id", select);
     let sql = format!("UPDATE attempt SET lease_until = ? WHERE {unlocked}");

@@ -5,7 +5,7 @@ use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use yunling_domain::campaign::Variables;
-use yunling_domain::centre::acd::Ticket;
+use yunling_domain::centre::acd::QueueTicket;
 use yunling_domain::{AccountId, ConversationId, Micros, Number};
 
 use crate::StoreError;
@@ -25,7 +25,7 @@ pub struct QueueCall {
     /// Takes precedence over `from`.
     pub caller_id_pool: Option<String>,
     /// The position in the queue.
-    pub ticket: Ticket,
+    pub ticket: QueueTicket,
     /// Data for the screen pop.
     pub variables: Variables,
     /// Returned in events and the CDR.

@@ -8,7 +8,7 @@ use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction, Transact
 use tokio::time::Instant;
 
 use super::operation::{Executed, Operation};
-use super::queue::{Job, Queue, Ticket};
+use super::queue::{Job, Queue, QueueTicket};
 use super::receipt::Receipt;
 use super::{Urgency, WritePriority};
 use crate::db::backend;
@@ -67,7 +67,7 @@ pub(super) struct BatchRunner<'q> {
 /// An operation that has run and awaits the commit, with its queue ticket.
 struct Applied {
     done: Executed,
-    ticket: Ticket,
+    ticket: QueueTicket,
 }
 
 /// The savepoint that a failed operation rolls back to. If it is unexpectedly missing, the
@@ -224,7 +224,11 @@ impl<'q> BatchRunner<'q> {
 }
 
 /// Runs an operation, and records its count and duration in the metrics.
-async fn run(operation: Box<dyn Operation>, ticket: &Ticket, tx: &DatabaseTransaction) -> Executed {
+async fn run(
+    operation: Box<dyn Operation>,
+    ticket: &QueueTicket,
+    tx: &DatabaseTransaction,
+) -> Executed {
     let (name, started) = (operation.name(), Instant::now());
     let done = operation.run(tx).await;
     let busy_us = u64::try_from(started.elapsed().as_micros()).unwrap_or(u64::MAX);
@@ -236,7 +240,7 @@ async fn run(operation: Box<dyn Operation>, ticket: &Ticket, tx: &DatabaseTransa
 }
 
 /// Replies to a failed operation. A group's writes are queued again individually.
-fn fail(queue: &Queue, mut done: Executed, ticket: Ticket) {
+fn fail(queue: &Queue, mut done: Executed, ticket: QueueTicket) {
     queue.put_back(ticket, std::mem::take(&mut done.retries));
     done.respond(Ok(()));
 }

@@ -116,12 +116,12 @@ struct QueueCapacity {
 
 pub(super) struct Job {
     pub(super) operation: Box<dyn Operation>,
-    pub(super) ticket: Ticket,
+    pub(super) ticket: QueueTicket,
 }
 
 /// An operation's position, and the queue permits (one per write) that it holds until it is replied
 /// to.
-pub(super) struct Ticket {
+pub(super) struct QueueTicket {
     priority: WritePriority,
     pub(super) urgency: Urgency,
     permits: OwnedSemaphorePermit,
@@ -130,7 +130,7 @@ pub(super) struct Ticket {
     seq: u64,
 }
 
-impl Ticket {
+impl QueueTicket {
     fn new(priority: WritePriority, urgency: Urgency, permits: OwnedSemaphorePermit) -> Self {
         Self { priority, urgency, permits, queued_at: Instant::now(), seq: 0 }
     }
@@ -214,7 +214,10 @@ impl Queue {
             if state.closed {
                 return Err(StoreError::Closed);
             }
-            state.append(Job { operation, ticket: Ticket::new(priority, Urgency::Now, permit) });
+            state.append(Job {
+                operation,
+                ticket: QueueTicket::new(priority, Urgency::Now, permit),
+            });
         }
         self.arrived.notify_one();
         Ok(())
@@ -253,8 +256,10 @@ impl Queue {
                 return Ok(());
             }
         } else {
-            let job =
-                Job { operation: Box::new(group), ticket: Ticket::new(priority, urgency, permit) };
+            let job = Job {
+                operation: Box::new(group),
+                ticket: QueueTicket::new(priority, urgency, permit),
+            };
             match urgency {
                 Urgency::Now => state.append(job),
                 Urgency::NextTick => state.awaiting_tick.push((self.next_tick(priority), job)),
@@ -272,18 +277,18 @@ impl Queue {
     }
 
     /// Puts the writes of a failed group at the front of its queue.
-    pub(super) fn put_back(&self, mut ticket: Ticket, retries: Vec<Box<dyn Operation>>) {
+    pub(super) fn put_back(&self, mut ticket: QueueTicket, retries: Vec<Box<dyn Operation>>) {
         let mut state = self.state.lock();
         for operation in retries.into_iter().rev() {
             let permits = ticket.permits.split(1).expect("each write of a group has a place");
             state
                 .jobs_mut(ticket.priority)
-                .push_front(Job { operation, ticket: Ticket { permits, ..ticket } });
+                .push_front(Job { operation, ticket: QueueTicket { permits, ..ticket } });
         }
     }
 
     /// Removes the next non-bulk operation, if `is_wanted` accepts it.
-    pub(super) fn pop_non_bulk(&self, is_wanted: impl Fn(&Ticket) -> bool) -> Option<Job> {
+    pub(super) fn pop_non_bulk(&self, is_wanted: impl Fn(&QueueTicket) -> bool) -> Option<Job> {
         let job = {
             let mut state = self.state.lock();
             state.release_due();

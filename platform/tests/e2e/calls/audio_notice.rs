@@ -8,7 +8,7 @@
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
-use yunling_assets::{ImportOptions, Packs, import};
+use yunling_assets::{ImportOptions, PromptPacks, import};
 use yunling_domain::Lang;
 use yunling_domain::speech::required_tokens;
 
@@ -95,7 +95,7 @@ fn library_audio(law: Law, name: &str) -> Vec<i16> {
 }
 
 /// Returns the expected samples for one play of the items.
-fn render(law: Law, packs: &Packs, items: &[Item]) -> Vec<i16> {
+fn render(law: Law, packs: &PromptPacks, items: &[Item]) -> Vec<i16> {
     let item_audio = |item: &Item| -> Vec<i16> {
         if item.units.is_empty() {
             return library_audio(law, item.content);
@@ -218,7 +218,7 @@ async fn notice(world: &World, carrier: usize, to: &str, fields: Value) -> Value
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_kind_of_content_is_heard_whole_and_in_order() {
-    let packs = Packs::load(None).unwrap();
+    let packs = PromptPacks::load(None).unwrap();
     let world = World::start(WorldConfig { carriers: CARRIERS, ..WorldConfig::default() }).await;
     let rows = [
         ("Chinese", DEFAULT_CARRIER, Law::Pcma, "13800000100", CHINESE),
@@ -249,7 +249,7 @@ async fn every_kind_of_content_is_heard_whole_and_in_order() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn dtmf_controls_replays_and_the_finish_prompt() {
-    let packs = Packs::load(None).unwrap();
+    let packs = PromptPacks::load(None).unwrap();
     let settings = json!({ "calls": { "key_window_ms": 3_000 } });
     let world =
         World::start(WorldConfig { settings, carriers: CARRIERS, ..WorldConfig::default() }).await;
@@ -380,7 +380,7 @@ async fn dtmf_controls_replays_and_the_finish_prompt() {
 /// case.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_captcha_is_introduced_and_spelled_twice() {
-    let packs = Packs::load(None).unwrap();
+    let packs = PromptPacks::load(None).unwrap();
     let world = World::start_default().await;
     const ZH: &[(&str, usize)] = &[("n9", 250), ("n0", 250), ("n2", 250), ("n7", 0)];
     const EN: &[(&str, usize)] = &[("letter-a", 250), ("n7", 250), ("letter-z", 250), ("n2", 0)];
@@ -464,7 +464,7 @@ async fn a_studio_folder_replaces_the_default_pack() {
     let ended = futures_util::future::join_all(calls).await;
 
     let heard = Carrier::recording(&ended[0]);
-    let packs = Packs::load(Some(studio.path())).unwrap();
+    let packs = PromptPacks::load(Some(studio.path())).unwrap();
     let mut cursor = RecordingCursor::new(&heard, Law::Pcma);
     cursor.expect("the studio's", &render(Law::Pcma, &packs, &chinese));
     cursor.expect_end();
@@ -478,7 +478,7 @@ async fn a_studio_folder_replaces_the_default_pack() {
 
     // The other language is unaffected.
     let heard = Carrier::recording(&ended[1]);
-    let packs = Packs::load(None).unwrap();
+    let packs = PromptPacks::load(None).unwrap();
     let mut cursor = RecordingCursor::new(&heard, Law::Pcma);
     cursor.expect("the default", &render(Law::Pcma, &packs, &english));
     cursor.expect_end();

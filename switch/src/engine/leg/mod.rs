@@ -329,7 +329,9 @@ impl Leg {
                         self.reporter.deliver(EventKind::Dtmf { key, source: DtmfSource::Info });
                     }
                 },
-                Output::ForeignChallenge(source) => stats::foreign_challenge(source),
+                Output::ChallengeFromUnknownHost(source) => {
+                    stats::challenge_from_unknown_host(source)
+                }
                 Output::StopMedia => {
                     if let Some(connecting) = &mut self.connecting {
                         connecting.clear_answer();

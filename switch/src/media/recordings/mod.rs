@@ -1,5 +1,7 @@
 //! A shard's recordings. Each receives its legs' packets as they arrive, and sends its audio to the
 //! recorder once a second. Nothing here waits for the disk.
+//!
+//! An *owner* is the conversation that a leg belongs to.
 
 pub(crate) mod stereo;
 pub(crate) mod track;
@@ -21,7 +23,7 @@ const CATCH_UP_SAMPLES: i64 = 400;
 /// the oldest is replaced by silence and counted as lost.
 const MAX_PENDING_CHUNKS: usize = 30;
 
-/// Chunks buffered per shard: 64 MiB plus their drafts. Beyond this, each recording retains only
+/// Chunks buffered per shard: 64 MiB plus their provisional ends. Beyond this, each recording retains only
 /// its newest.
 const MAX_PENDING_PER_SHARD: usize = 2_048;
 
@@ -240,7 +242,7 @@ impl ActiveRecording {
 
     fn queue(&mut self, chunk: Chunk, is_backlogged: bool) {
         if let Some(previous) = self.pending.back_mut() {
-            previous.drop_draft();
+            previous.drop_provisional_tail();
         }
         self.pending.push_back(chunk);
         let max = if is_backlogged { 1 } else { MAX_PENDING_CHUNKS };

@@ -1,7 +1,7 @@
 //! Mixes a recording's tracks into its two channels, once a second. Pure.
 //!
 //! Audio is final only once no late packet can change it. To limit the loss in a crash, each chunk
-//! ends with a draft up to the present, which the next chunk overwrites.
+//! ends with provisional audio up to the present, which the next chunk overwrites.
 
 use yunling_switch_contract::LegId;
 
@@ -26,7 +26,7 @@ pub(crate) struct Chunk {
 }
 
 impl Chunk {
-    pub(crate) fn drop_draft(&mut self) {
+    pub(crate) fn drop_provisional_tail(&mut self) {
         self.samples.truncate(self.settled);
         self.samples.shrink_to_fit();
     }

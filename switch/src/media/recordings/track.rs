@@ -78,7 +78,7 @@ impl Track {
     }
 
     /// Adds the audio from `from` on to a mix. It is final up to `settled`, where the next call
-    /// starts; the rest is a draft from the packets that have arrived so far.
+    /// starts; the rest is provisional from the packets that have arrived so far.
     pub(crate) fn render(&mut self, from: i64, settled: i64, mix: &mut [i32]) {
         self.measure_lag();
         self.settle(from, settled);

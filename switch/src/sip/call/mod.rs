@@ -244,7 +244,7 @@ impl Call {
             StartLine::Response { status, .. } => *status,
         };
         if self.authorizer.is_foreign_challenge(status, reply_to) {
-            out.push(Output::ForeignChallenge(reply_to.address));
+            out.push(Output::ChallengeFromUnknownHost(reply_to.address));
             return;
         }
         match message.cseq_method() {

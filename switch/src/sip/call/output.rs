@@ -82,7 +82,7 @@ pub(crate) enum Output {
         probed_at: Instant,
     },
     /// A host other than the trunk sent a challenge. Reported for metrics.
-    ForeignChallenge(SocketAddr),
+    ChallengeFromUnknownHost(SocketAddr),
     /// Audio stops now. The leg ends shortly afterwards.
     StopMedia,
     /// The leg has ended. Emitted exactly once.

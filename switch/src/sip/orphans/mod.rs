@@ -30,7 +30,7 @@ use super::transaction::{ClientTransaction, TimerAction};
 pub(crate) enum Output {
     Send(OutgoingMessage),
     /// A host other than the trunk sent a challenge. Reported for metrics.
-    ForeignChallenge(SocketAddr),
+    ChallengeFromUnknownHost(SocketAddr),
     /// Emitted exactly once.
     OrphanEnded(OrphanOutcome),
 }
@@ -197,7 +197,7 @@ impl OrphanCleanup {
             StartLine::Response { status, .. } => *status,
         };
         if self.authorizer.is_foreign_challenge(status, reply_to) {
-            out.push(Output::ForeignChallenge(reply_to.address));
+            out.push(Output::ChallengeFromUnknownHost(reply_to.address));
             return;
         }
         match message.cseq_method() {

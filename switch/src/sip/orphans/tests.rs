@@ -119,7 +119,7 @@ impl Orphan {
             .iter()
             .filter_map(|output| match output {
                 Output::OrphanEnded(outcome) => Some(outcome),
-                Output::Send(_) | Output::ForeignChallenge(_) => None,
+                Output::Send(_) | Output::ChallengeFromUnknownHost(_) => None,
             })
             .collect();
         assert!(outcomes.len() <= 1, "{outcomes:?}");
@@ -232,7 +232,7 @@ fn a_foreign_challenge_is_dropped() {
     let bye = orphan.sent("BYE")[0].clone();
     orphan.respond(&bye, "BYE", 401);
     assert_eq!((orphan.sent("BYE").len(), orphan.outcome()), (1, None));
-    assert!(matches!(orphan.out.last(), Some(Output::ForeignChallenge(_))));
+    assert!(matches!(orphan.out.last(), Some(Output::ChallengeFromUnknownHost(_))));
     orphan.trunk = trunk;
     orphan.respond(&bye, "BYE", 200);
     assert!(matches!(orphan.outcome(), Some(OrphanOutcome::Ended(_))));

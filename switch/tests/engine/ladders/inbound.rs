@@ -3,15 +3,15 @@
 use std::time::Duration;
 
 use yunling_switch_contract::{
-    Command, Engine, HangUpReason, Owner, Recording, RecordingId, Source, TrunkPlan,
+    Command, Engine, HangUpReason, Owner, Recording, RecordingId, Source, TrunkConfig,
 };
 
 use super::support::rig::{Rig, config, peer, wait_for};
 use super::support::scripted_peer::SDP;
 use super::support::user_agent::{UserAgent, header};
 
-pub(crate) fn trunk(name: &str, port: u16) -> TrunkPlan {
-    TrunkPlan {
+pub(crate) fn trunk(name: &str, port: u16) -> TrunkConfig {
+    TrunkConfig {
         name: name.into(),
         peer: peer(port),
         register: None,
@@ -78,7 +78,7 @@ async fn the_source_selects_the_trunks() {
     let mut callers =
         ["127.0.0.1", "127.0.0.1", "127.0.1.7", "127.0.2.7"].map(|ip| UserAgent::udp(&rig, ip));
     let subnet_trunk =
-        TrunkPlan { accept_from: vec![([127, 0, 1, 0].into(), 24)], ..trunk("b", 9) };
+        TrunkConfig { accept_from: vec![([127, 0, 1, 0].into(), 24)], ..trunk("b", 9) };
     rig.switch.set_trunks(vec![trunk("a", callers[0].address.port()), subnet_trunk]);
     for (caller, names) in callers.iter_mut().zip([&["a"][..], &["a", "b"], &["b"]]) {
         caller.send("INVITE", 1, "", SDP);
@@ -272,7 +272,7 @@ async fn a_listed_source_has_no_flood_limit_but_pending_invites_are_bounded() {
     config.timers.second = Duration::from_secs(60);
     let rig = Rig::with(config).await;
     let mut carrier = UserAgent::udp(&rig, "127.0.1.7");
-    rig.switch.set_trunks(vec![TrunkPlan {
+    rig.switch.set_trunks(vec![TrunkConfig {
         accept_from: vec![([127, 0, 1, 1].into(), 24)],
         ..trunk("a", 9)
     }]);

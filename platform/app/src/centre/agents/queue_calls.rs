@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use yunling_domain::campaign::Variables;
-use yunling_domain::centre::acd::Ticket;
+use yunling_domain::centre::acd::QueueTicket;
 use yunling_domain::centre::operation::Params;
 use yunling_domain::{ApplicationId, ConversationId, IdKind, Number, error_code, policy};
 use yunling_store::centre::queue_calls;
@@ -100,9 +100,9 @@ pub async fn submit(
         to,
         from,
         caller_id_pool,
-        ticket: Ticket {
-            priority: Ticket::BACKGROUND_PRIORITY,
-            ..Ticket::new(Arc::clone(queue), application.id.clone(), now)
+        ticket: QueueTicket {
+            priority: QueueTicket::BACKGROUND_PRIORITY,
+            ..QueueTicket::new(Arc::clone(queue), application.id.clone(), now)
         },
         variables: Variables::new(),
         user_data: params.text("userData", 256)?,

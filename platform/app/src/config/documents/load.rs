@@ -41,7 +41,7 @@ pub struct DocumentFile {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct TenantFile {
+struct ResourceFile {
     set: Option<Parsed<Name>>,
     #[serde(default)]
     trunks: Vec<TrunkDoc>,
@@ -116,7 +116,7 @@ fn read_with_context(
     text: &str,
     context: LoadContext<'_>,
 ) -> Result<DocumentFile, FileErrors> {
-    let (tenant, outline) = yaml::parse::<TenantFile>(file, text).map_err(FileErrors::one)?;
+    let (tenant, outline) = yaml::parse::<ResourceFile>(file, text).map_err(FileErrors::one)?;
     let set = match &tenant.set {
         Some(set) => set.to_string(),
         None => Path::new(file)
@@ -148,7 +148,7 @@ fn read_with_context(
 }
 
 struct Loader<'a> {
-    outline: yaml::Outline,
+    outline: yaml::SourceMap,
     context: LoadContext<'a>,
     resources: Vec<Resource>,
     seen: HashMap<ResourceId, FieldPath>,

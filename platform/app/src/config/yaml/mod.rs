@@ -8,7 +8,7 @@ mod scalar;
 
 use std::fmt;
 
-pub use outline::Outline;
+pub use outline::SourceMap;
 pub use path::{FieldPath, Step};
 pub use scalar::{Parsed, Text, Zone};
 use serde::de::DeserializeOwned;
@@ -102,10 +102,10 @@ impl std::error::Error for FileErrors {}
 ///
 /// # Errors
 /// [`FileError`] with the location and field.
-pub fn parse<T: DeserializeOwned>(file: &str, text: &str) -> Result<(T, Outline), FileError> {
+pub fn parse<T: DeserializeOwned>(file: &str, text: &str) -> Result<(T, SourceMap), FileError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let with_hint = |error| lookalike::add_hint(text, error);
-    let outline = Outline::scan(file, text).map_err(with_hint)?;
+    let outline = SourceMap::scan(file, text).map_err(with_hint)?;
     Ok((
         serde_yaml::from_str(text).map_err(|error| with_hint(to_file_error(file, &error)))?,
         outline,

@@ -20,7 +20,7 @@ const NODE_BYTES: usize = 64;
 
 /// The positions of a document's fields.
 #[derive(Debug)]
-pub struct Outline {
+pub struct SourceMap {
     file: String,
     /// The root first.
     nodes: Vec<Node>,
@@ -45,7 +45,7 @@ struct OpenCollection {
     key: Option<usize>,
 }
 
-impl Outline {
+impl SourceMap {
     /// Scans `text`, and stops at the first syntax error or exceeded limit.
     pub(super) fn scan(file: &str, text: &str) -> Result<Self, FileError> {
         let outline = Self { file: file.to_owned(), nodes: Vec::new(), children: HashMap::new() };
@@ -114,7 +114,7 @@ fn error_at_mark(file: &str, at: Option<Mark>, problem: String) -> FileError {
 }
 
 struct Scan {
-    outline: Outline,
+    outline: SourceMap,
     open: Vec<OpenCollection>,
     /// By name: the node, and whether the name was defined before.
     anchors: HashMap<String, (usize, bool)>,

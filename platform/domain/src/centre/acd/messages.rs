@@ -1,6 +1,6 @@
 //! The ACD's requests, events and effects.
 //!
-//! A conversation joins a queue with a [`Ticket`]. The ACD then either *offers* the call to agents,
+//! A conversation joins a queue with a [`QueueTicket`]. The ACD then either *offers* the call to agents,
 //! whom it reserves until the conversation releases them, or *diverts* the caller (the queue is
 //! full, closed or unstaffed). A *queue visit* is one stay of a call in a queue.
 
@@ -14,7 +14,7 @@ use crate::{ApplicationId, ConversationId, Micros, Number};
 /// A request from a conversation to the ACD.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AcdRequest {
-    Enqueue(Ticket),
+    Enqueue(QueueTicket),
     /// Leave the queue. Agents who were offered the call are released separately.
     Leave {
         is_answered: bool,
@@ -36,14 +36,14 @@ pub enum AcdRequest {
 
 /// A customer's entry in a queue: their priority, required skills and time of entry.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ticket {
+pub struct QueueTicket {
     pub queue: Name,
     /// Counts the times that the conversation has joined a queue, so that an event for an earlier
     /// ticket is recognised.
     #[serde(rename = "visit")]
     pub seq: u16,
     pub application: ApplicationId,
-    /// 1 to 10, or [`Ticket::BACKGROUND_PRIORITY`].
+    /// 1 to 10, or [`QueueTicket::BACKGROUND_PRIORITY`].
     pub priority: u32,
     pub skills: Skills,
     pub entered_at: Micros,
@@ -56,7 +56,7 @@ pub struct Ticket {
     pub caller: Option<Number>,
 }
 
-impl Ticket {
+impl QueueTicket {
     pub const DEFAULT_PRIORITY: u32 = 5;
     /// The priority of customers who have not been dialled yet, who wait behind every caller.
     pub const BACKGROUND_PRIORITY: u32 = 0;

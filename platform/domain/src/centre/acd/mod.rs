@@ -2,7 +2,7 @@
 //!
 //! The ACD is the only owner of agent state, so no agent is offered two calls.
 //!
-//! A queue has two kinds of entry, each described by a [`Ticket`]: callers who are waiting on the
+//! A queue has two kinds of entry, each described by a [`QueueTicket`]: callers who are waiting on the
 //! phone, and *outbound* entries, which are customers to dial once an agent is free (call-backs,
 //! for example). An *offer* reserves agents and tells the conversation to ring them. To *divert* a
 //! caller is to remove them from the queue unanswered, so that the conversation routes them
@@ -19,7 +19,7 @@ use std::sync::Arc;
 use self::agent::AgentState;
 pub use self::messages::{
     AcdEvent, AcdRequest, Activity, AgentView, Assignment, Decision, DialConditions, Effect, Exit,
-    QueueView, Reason, Release, SignIn, StatusEvent, Ticket,
+    QueueTicket, QueueView, Reason, Release, SignIn, StatusEvent,
 };
 use self::queue::{Match, QueueState};
 use crate::centre::operation::{Refused, StatusChange};
@@ -157,7 +157,7 @@ impl Acd {
     pub fn add_outbound(
         &mut self,
         id: &ConversationId,
-        ticket: Ticket,
+        ticket: QueueTicket,
         mut outbound: DialConditions,
     ) {
         if let Some(queue) = self.queues.iter_mut().find(|queue| queue.config.name == ticket.queue)
@@ -264,7 +264,7 @@ impl Acd {
         })
     }
 
-    fn enqueue(&mut self, id: &ConversationId, mut ticket: Ticket, now: Micros) {
+    fn enqueue(&mut self, id: &ConversationId, mut ticket: QueueTicket, now: Micros) {
         self.request(id, AcdRequest::Leave { is_answered: false }, now);
         let reservation = self
             .agents
@@ -329,7 +329,7 @@ impl Acd {
                 let queue = &self.queues[*index];
                 let ticket = &queue.entries[matched.entry].ticket;
                 (
-                    ticket.priority == Ticket::BACKGROUND_PRIORITY,
+                    ticket.priority == QueueTicket::BACKGROUND_PRIORITY,
                     Reverse(queue.config.priority),
                     ticket.entered_at,
                 )
@@ -412,6 +412,6 @@ impl Acd {
     }
 }
 
-fn divert(id: &ConversationId, ticket: &Ticket, exit: Exit) -> Effect {
+fn divert(id: &ConversationId, ticket: &QueueTicket, exit: Exit) -> Effect {
     Effect::Notify(id.clone(), AcdEvent::Diverted { ticket_seq: ticket.seq, exit })
 }

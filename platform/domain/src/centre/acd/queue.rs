@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::sync::Arc;
 
 use super::agent::AgentState;
-use super::{Decision, DialConditions, Reason, Ticket};
+use super::{Decision, DialConditions, QueueTicket, Reason};
 use crate::centre::{Agent, Name, Queue, Routing, Strategy};
 use crate::{ConversationId, Micros};
 
@@ -34,7 +34,7 @@ pub(super) struct QueueState {
 #[derive(Debug)]
 pub(super) struct Entry {
     pub(super) id: ConversationId,
-    pub(super) ticket: Ticket,
+    pub(super) ticket: QueueTicket,
     /// When this wait started. The ticket's `entered_at` may be earlier.
     pub(super) waiting_since: Micros,
     pub(super) outbound: Option<DialConditions>,
@@ -65,10 +65,10 @@ impl QueueState {
     pub(super) fn insert(
         &mut self,
         id: &ConversationId,
-        ticket: Ticket,
+        ticket: QueueTicket,
         outbound: Option<DialConditions>,
     ) -> usize {
-        let order = |ticket: &Ticket| (Reverse(ticket.priority), ticket.entered_at);
+        let order = |ticket: &QueueTicket| (Reverse(ticket.priority), ticket.entered_at);
         let index = self.entries.partition_point(|entry| order(&entry.ticket) <= order(&ticket));
         let tried = ticket.transferred_by.iter().cloned().collect();
         let (id, since) = (id.clone(), ticket.entered_at);
@@ -87,7 +87,7 @@ impl QueueState {
     }
 
     /// Returns the pending call-backs for the ticket's caller.
-    pub(super) fn call_backs(&mut self, ticket: &Ticket) -> impl Iterator<Item = &mut Entry> {
+    pub(super) fn call_backs(&mut self, ticket: &QueueTicket) -> impl Iterator<Item = &mut Entry> {
         self.entries.iter_mut().filter(|entry| {
             entry.outbound.is_some()
                 && ticket.caller.is_some()
@@ -228,7 +228,7 @@ impl QueueState {
 
     fn required_skills<'a>(
         &'a self,
-        ticket: &'a Ticket,
+        ticket: &'a QueueTicket,
     ) -> impl Iterator<Item = (&'a Name, &'a u32)> {
         self.config.skills.iter().chain(&ticket.skills)
     }

@@ -184,7 +184,7 @@ impl Centre {
         if let Some(owner) = self.owner() {
             self.transferred_by = owner.agent();
         }
-        self.release_customer(core);
+        self.disconnect_other_parties(core);
         self.route_to(to, None, core);
     }
 

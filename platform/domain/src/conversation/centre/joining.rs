@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use super::members::{Member, MemberRole, ReportedCall};
-use super::{Centre, Effect, LegInfo, LegRole, Origin, Stage, Subtype, Target};
+use super::{AgentCallKind, Centre, Effect, LegInfo, LegRole, Origin, Stage, Target};
 use crate::centre::acd::{AcdRequest, Assignment, Exit};
 use crate::centre::{Destination, Name, PhoneType, Prompt};
 use crate::conversation::core::Core;
@@ -96,12 +96,16 @@ impl Centre {
         }
         let (own_subtype, secondary_subtype) = match member.role {
             MemberRole::Offered if self.second_line_call.is_some() => {
-                (Some(Subtype::ConsultIn), None)
+                (Some(AgentCallKind::ConsultIn), None)
             }
-            MemberRole::Offered if self.transferred_by.is_some() => (Some(Subtype::Transfer), None),
-            MemberRole::Offered => (Some(Subtype::Agent), None),
-            MemberRole::Transfer => (Some(Subtype::Transfer), Some(Subtype::Transfer)),
-            MemberRole::Consulted { .. } => (Some(Subtype::ConsultIn), Some(Subtype::ConsultOut)),
+            MemberRole::Offered if self.transferred_by.is_some() => {
+                (Some(AgentCallKind::Transfer), None)
+            }
+            MemberRole::Offered => (Some(AgentCallKind::Agent), None),
+            MemberRole::Transfer => (Some(AgentCallKind::Transfer), Some(AgentCallKind::Transfer)),
+            MemberRole::Consulted { .. } => {
+                (Some(AgentCallKind::ConsultIn), Some(AgentCallKind::ConsultOut))
+            }
             _ => (None, None),
         };
         let calling_agent =
@@ -138,7 +142,8 @@ impl Centre {
             queue: None,
         };
         let party = self.add_leg(target, info, None, core);
-        let subtype = if is_keypad || is_browser { Subtype::Customer } else { Subtype::Agent };
+        let subtype =
+            if is_keypad || is_browser { AgentCallKind::Customer } else { AgentCallKind::Agent };
         let reported_call = Some(ReportedCall {
             has_rung: is_keypad || is_browser,
             ..ReportedCall::new(party, subtype, None)
@@ -151,7 +156,7 @@ impl Centre {
         if is_keypad {
             core.push_effect(Effect::Answer(party));
         }
-        if subtype == Subtype::Agent {
+        if subtype == AgentCallKind::Agent {
             self.report_leg_event(party, "initiated", core);
         }
     }
@@ -162,7 +167,7 @@ impl Centre {
         if agent
             .reported_call
             .as_ref()
-            .is_some_and(|reported_call| reported_call.subtype == Subtype::Agent)
+            .is_some_and(|reported_call| reported_call.subtype == AgentCallKind::Agent)
         {
             self.report_leg_event(agent.party, "answered", core);
         }
@@ -181,7 +186,7 @@ impl Centre {
         self.customer = Some(customer);
         self.members = vec![Member {
             role,
-            reported_call: Some(ReportedCall::new(customer, Subtype::Customer, None)),
+            reported_call: Some(ReportedCall::new(customer, AgentCallKind::Customer, None)),
             ..agent.clone()
         }];
         self.report_leg_event(customer, "initiated", core);

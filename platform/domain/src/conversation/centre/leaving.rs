@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use super::members::{Member, MemberRole, ReportedCall};
-use super::{AgentEvent, Centre, Effect, LegRole, QueueVisit, Stage, Subtype};
+use super::{AgentCallKind, AgentEvent, Centre, Effect, LegRole, QueueVisit, Stage};
 use crate::EndKind;
 use crate::centre::acd::{AcdRequest, Exit, Release};
 use crate::centre::operation::Supervision;
@@ -43,7 +43,7 @@ impl Centre {
                 }
                 self.fall_back(core);
             }
-            MemberRole::CallingAgent => self.on_customer_left(party, core),
+            MemberRole::CallingAgent => self.on_originator_left(party, core),
             MemberRole::Transfer | MemberRole::Consulted { .. } => self.after_secondary_call(
                 member.is_bridged,
                 member.role == MemberRole::IN_CONFERENCE,
@@ -127,7 +127,7 @@ impl Centre {
             (*agent, *talk_ms, *hold_ms, *agent_times) = (None, 0, 0, Vec::new());
         }
         self.transferred_by = None;
-        self.release_customer(core);
+        self.disconnect_other_parties(core);
         if !self.requeue(core) {
             return self.say_goodbye(Segment::AgentsBusy, core);
         }
@@ -176,7 +176,7 @@ impl Centre {
         let Some(next) = next.and_then(|next| self.member_mut(next)) else { return false };
         let party = next.party;
         if matches!(next.role, MemberRole::Consulted { .. }) {
-            core.push_effect(Effect::ShowCustomer(party));
+            core.push_effect(Effect::ScreenPop(party));
         }
         if next.role == MemberRole::IN_CONFERENCE {
             next.notify(AgentEvent::Control, core);
@@ -186,8 +186,8 @@ impl Centre {
         next.notify_supervisor("ended", core);
         next.role = MemberRole::Transfer;
         next.reported_call
-            .get_or_insert(ReportedCall::new(party, Subtype::Transfer, owner.agent()))
-            .subtype = Subtype::Transfer;
+            .get_or_insert(ReportedCall::new(party, AgentCallKind::Transfer, owner.agent()))
+            .subtype = AgentCallKind::Transfer;
         if core.is_up(party) {
             self.complete_transfer(party, core);
         }
@@ -197,7 +197,7 @@ impl Centre {
     /// Requeues a customer who has lost their agent: in the queue that connected them, or else in
     /// one of that agent's queues.
     fn return_to_queue(&mut self, core: &mut Core) {
-        self.release_customer(core);
+        self.disconnect_other_parties(core);
         if self.requeue(core) {
             return;
         }
@@ -213,7 +213,7 @@ impl Centre {
     }
 
     /// Disconnects the other parties, so that the customer can be routed again.
-    pub(super) fn release_customer(&mut self, core: &mut Core) {
+    pub(super) fn disconnect_other_parties(&mut self, core: &mut Core) {
         self.end_second_line(HangUpReason::Normal, core);
         self.close_visit(Exit::Answered, core);
         self.remove_members(
@@ -251,7 +251,7 @@ impl Centre {
         let is_about_customer = member
             .reported_call
             .as_ref()
-            .is_some_and(|reported_call| reported_call.subtype == Subtype::Customer);
+            .is_some_and(|reported_call| reported_call.subtype == AgentCallKind::Customer);
         let final_event = match outcome(
             member.reported_call.as_ref().map_or(party, |reported_call| reported_call.party),
         )
@@ -284,7 +284,7 @@ impl Centre {
         if let Some(secondary_call) = member
             .reported_secondary_call
             .as_ref()
-            .filter(|secondary_call| secondary_call.subtype == Subtype::ConsultOut)
+            .filter(|secondary_call| secondary_call.subtype == AgentCallKind::ConsultOut)
         {
             self.emit_call_event(&member, secondary_call, ("completed", ""), false, core);
         }

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::{AgentEvent, CallEvent, Centre, Effect, PartyView, Subtype};
+use super::{AgentCallKind, AgentEvent, CallEvent, Centre, Effect, PartyView};
 use crate::centre::acd::{AcdRequest, Assignment};
 use crate::centre::operation::Supervision;
 use crate::centre::{Destination, Name, PhoneType};
@@ -80,13 +80,13 @@ pub(super) struct Member {
 #[derive(Debug, Clone)]
 pub(super) struct ReportedCall {
     pub(super) party: Party,
-    pub(super) subtype: Subtype,
+    pub(super) subtype: AgentCallKind,
     pub(super) co_agent: Option<Name>,
     pub(super) has_rung: bool,
 }
 
 impl ReportedCall {
-    pub(super) fn new(party: Party, subtype: Subtype, co_agent: Option<Name>) -> Self {
+    pub(super) fn new(party: Party, subtype: AgentCallKind, co_agent: Option<Name>) -> Self {
         Self { party, subtype, co_agent, has_rung: false }
     }
 }

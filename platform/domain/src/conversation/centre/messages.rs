@@ -9,7 +9,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::campaign::Variables;
-use crate::centre::acd::{AcdEvent, AcdRequest, Assignment, Exit, Ticket};
+use crate::centre::acd::{AcdEvent, AcdRequest, Assignment, Exit, QueueTicket};
 use crate::centre::operation::{CallControl, Refused, Supervision};
 use crate::centre::{Destination, Name, PhoneType, Prompt, Routing, ivr};
 use crate::conversation::{DialOptions, Party};
@@ -37,7 +37,7 @@ pub enum Origin {
     /// An agent calls, from PhoneKit or from a phone's keypad.
     Agent { assignment: Assignment, to: Destination, is_keypad: bool },
     /// The platform dials a customer, plays the greeting, and queues them.
-    Outbound { customer: Number, greeting: Prompt, ticket: Ticket },
+    Outbound { customer: Number, greeting: Prompt, ticket: QueueTicket },
     /// The platform dials a customer and starts a flow.
     Flow { customer: Number, flow: Name },
 }
@@ -111,14 +111,14 @@ pub enum Effect {
     StopStream,
     /// The next recording is a voicemail, taken at this flow and step.
     MarkVoicemail(Name, Name),
-    StoreCallBack(Ticket),
+    StoreCallBack(QueueTicket),
     StoreQueueVisit(QueueVisit),
     Agent(Name, AgentEvent),
     CommandReply(Result<(), Refused>),
     ReferResult(Party, u16),
     SendDtmf(Party, String),
     /// Show the customer on a phone that was showing a colleague.
-    ShowCustomer(Party),
+    ScreenPop(Party),
     /// The customer's call has ended, and the second line's call to this destination continues as a
     /// call of its own. The party becomes the customer.
     ContinueSecondLine(Party, Destination),
@@ -271,7 +271,7 @@ pub enum PartyState {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CallEvent {
     pub name: &'static str,
-    pub subtype: Subtype,
+    pub subtype: AgentCallKind,
     /// The leg that was rung.
     pub party: Party,
     /// Whether that leg is the agent's phone.
@@ -303,7 +303,7 @@ impl CallEvent {
 /// The public API's `callSubtype`. `ConsultIn` is for the agent who is consulted, and `ConsultOut`
 /// for the one who consults.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Subtype {
+pub enum AgentCallKind {
     Customer = 1,
     Agent = 2,
     Transfer = 3,

@@ -1,7 +1,7 @@
 //! The contact-centre program: a customer passes through flows and queues to agents.
 //!
 //! Terms used in this module:
-//! - *Customer*: the party being served, whoever placed the call. An agent who calls a colleague,
+//! - *Customer*: the party being served, in either direction. An agent who calls a colleague,
 //!   queue or flow is the customer of that call.
 //! - *Member*: the leg of an agent, a supervisor or an outside number.
 //! - *Owner*: the member who is handling the customer.
@@ -28,13 +28,13 @@ mod stream;
 
 use self::members::{Member, MemberRole};
 pub use self::messages::{
-    AgentEvent, AgentTimes, CallEvent, Command, Effect, LegInfo, LegRole, Message, Origin,
-    PartyKind, PartyState, PartyView, Plan, QueueVisit, Subtype, Target,
+    AgentCallKind, AgentEvent, AgentTimes, CallEvent, Command, Effect, LegInfo, LegRole, Message,
+    Origin, PartyKind, PartyState, PartyView, Plan, QueueVisit, Target,
 };
 use self::queue::{PlayedPrompts, QueueVisitState, Waiting};
 use self::second_line::SecondLineCall;
 use crate::campaign::Variables;
-use crate::centre::acd::{AcdEvent, Exit, Ticket};
+use crate::centre::acd::{AcdEvent, Exit, QueueTicket};
 use crate::centre::ivr::{Context, Ivr};
 use crate::centre::{Destination, Name, ivr};
 use crate::conversation::core::{Core, Event};
@@ -121,7 +121,7 @@ enum Stage {
     ApiStream {
         otherwise: Option<Destination>,
     },
-    Welcome(Ticket),
+    Welcome(QueueTicket),
     Waiting(Waiting),
     RingingDirect {
         ring_s: u32,
@@ -212,7 +212,7 @@ impl Centre {
             Event::Leg(party, LegEvent::Left | LegEvent::Failed)
                 if self.customer == Some(party) =>
             {
-                self.on_customer_left(party, core)
+                self.on_originator_left(party, core)
             }
             Event::Leg(party, LegEvent::Left | LegEvent::Failed) => {
                 self.leave(party, HangUpReason::Normal, core)
@@ -399,8 +399,8 @@ impl Centre {
                 (Some(owner), _) => self.connect(owner.party, core),
                 (None, Origin::Outbound { greeting, mut ticket, .. }) => {
                     // The customer has answered, and now waits like any caller.
-                    if ticket.priority == Ticket::BACKGROUND_PRIORITY {
-                        ticket.priority = Ticket::DEFAULT_PRIORITY;
+                    if ticket.priority == QueueTicket::BACKGROUND_PRIORITY {
+                        ticket.priority = QueueTicket::DEFAULT_PRIORITY;
                     }
                     self.play_welcome(ticket, greeting, core);
                 }
@@ -431,7 +431,7 @@ impl Centre {
                 // A call-back retains its queue position.
                 let entered_at =
                     if self.is_dialled_into_queue() { ticket.entered_at } else { self.context.now };
-                self.enqueue(Ticket { entered_at, ..ticket.clone() }, core);
+                self.enqueue(QueueTicket { entered_at, ..ticket.clone() }, core);
             }
             (Stage::Waiting(_), LegEvent::Played(..)) => self.on_announced(core),
             (Stage::Waiting(_), LegEvent::Dtmf(key)) => self.on_queue_dtmf(key, core),
@@ -442,7 +442,7 @@ impl Centre {
         }
     }
 
-    fn on_customer_left(&mut self, party: Party, core: &mut Core) {
+    fn on_originator_left(&mut self, party: Party, core: &mut Core) {
         if matches!(self.stage, Stage::Dialling) && self.owner().is_some() {
             self.set_ending_after(party, core);
             self.stage = Stage::CustomerNotReached;

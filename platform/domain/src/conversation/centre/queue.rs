@@ -2,7 +2,7 @@
 //! call-back.
 //!
 //! The party in the queue is the *routed party*: usually the customer, but possibly the second line
-//! of an agent's phone. It joins the ACD's queue with a [`Ticket`]. An *offer* from the ACD names
+//! of an agent's phone. It joins the ACD's queue with a [`QueueTicket`]. An *offer* from the ACD names
 //! the agents to ring; the *call-back offer* is an announcement. To *divert* is to send the party
 //! elsewhere unanswered.
 
@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use super::members::MemberRole;
 use super::{Centre, Effect, Origin, QueueVisit, Stage};
-use crate::centre::acd::{AcdRequest, Assignment, Decision, Exit, Release, Ticket};
+use crate::centre::acd::{AcdRequest, Assignment, Decision, Exit, QueueTicket, Release};
 use crate::centre::ivr::Ivr;
 use crate::centre::{Name, Prompt, Queue};
 use crate::contents::Content;
@@ -29,7 +29,7 @@ const CONNECT_GRACE_MS: u32 = 1_000;
 #[derive(Debug)]
 pub(super) struct QueueVisitState {
     pub(super) queue: Arc<Queue>,
-    pub(super) ticket: Ticket,
+    pub(super) ticket: QueueTicket,
     pub(super) record: QueueVisit,
     /// The customer was answered, lost their agent, and is waiting again. This counts as the same
     /// visit.
@@ -62,8 +62,8 @@ impl QueueVisitState {
 }
 
 impl Centre {
-    pub(super) fn new_ticket(&self, queue: Name) -> Ticket {
-        Ticket::new(queue, self.application.clone(), self.context.now)
+    pub(super) fn new_ticket(&self, queue: Name) -> QueueTicket {
+        QueueTicket::new(queue, self.application.clone(), self.context.now)
     }
 
     pub(super) fn is_waiting(&self, ticket_seq: u16) -> bool {
@@ -86,7 +86,7 @@ impl Centre {
         matches!(self.origin, Origin::Outbound { .. }) && self.next_visit_number == 0
     }
 
-    pub(super) fn enter_queue(&mut self, ticket: Ticket, core: &mut Core) {
+    pub(super) fn enter_queue(&mut self, ticket: QueueTicket, core: &mut Core) {
         let Some(queue) = self.context.routing.queues.get(&ticket.queue).cloned() else {
             return self.fall_back(core);
         };
@@ -107,7 +107,7 @@ impl Centre {
         }
     }
 
-    pub(super) fn play_welcome(&mut self, ticket: Ticket, prompt: Prompt, core: &mut Core) {
+    pub(super) fn play_welcome(&mut self, ticket: QueueTicket, prompt: Prompt, core: &mut Core) {
         if prompt.contents.is_empty() {
             return self.enqueue(ticket, core);
         }
@@ -115,7 +115,7 @@ impl Centre {
         core.play_prompt(self.routed_party(), prompt);
     }
 
-    fn open_visit(&mut self, queue: Arc<Queue>, ticket: Ticket, core: &mut Core) {
+    fn open_visit(&mut self, queue: Arc<Queue>, ticket: QueueTicket, core: &mut Core) {
         self.update_leg(self.routed_party(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
         let number = self.next_visit_number;
         self.next_visit_number = number.wrapping_add(1);
@@ -140,7 +140,7 @@ impl Centre {
             Some(Box::new(QueueVisitState { queue, ticket, record, is_requeued: false }));
     }
 
-    pub(super) fn enqueue(&mut self, ticket: Ticket, core: &mut Core) {
+    pub(super) fn enqueue(&mut self, ticket: QueueTicket, core: &mut Core) {
         let Some(queue) = self.context.routing.queues.get(&ticket.queue).cloned() else {
             return self.fall_back(core);
         };

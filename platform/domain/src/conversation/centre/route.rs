@@ -4,7 +4,7 @@
 
 use super::members::MemberRole;
 use super::{Centre, Effect, Stage};
-use crate::centre::acd::Ticket;
+use crate::centre::acd::QueueTicket;
 use crate::centre::ivr::{Action, Ivr, MAX_HOPS};
 use crate::centre::{Destination, ivr};
 use crate::conversation::core::Core;
@@ -118,7 +118,10 @@ impl Centre {
             }),
             Action::Queue { queue, priority, skills } => {
                 if self.count_hop(core) {
-                    self.enter_queue(Ticket { priority, skills, ..self.new_ticket(queue) }, core);
+                    self.enter_queue(
+                        QueueTicket { priority, skills, ..self.new_ticket(queue) },
+                        core,
+                    );
                 }
             }
             Action::Stream { spec, max_s } => self.start_stream(spec, max_s, core),

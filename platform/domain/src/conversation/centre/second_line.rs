@@ -6,7 +6,9 @@
 
 use super::members::{Member, MemberRole, ReportedCall};
 use super::queue::QueueVisitState;
-use super::{AgentEvent, BUSY_TONE_MS, Centre, Effect, LegInfo, LegRole, Stage, Subtype, Target};
+use super::{
+    AgentCallKind, AgentEvent, BUSY_TONE_MS, Centre, Effect, LegInfo, LegRole, Stage, Target,
+};
 use crate::centre::acd::{AcdRequest, Exit};
 use crate::centre::operation::{CallControl, Refused};
 use crate::centre::{Destination, PhoneType};
@@ -113,7 +115,7 @@ impl Centre {
     pub(super) fn connect_second_line(&mut self, party: Party, core: &mut Core) {
         let Some(member) = self.member_mut(party) else { return };
         member.role = MemberRole::CONSULTED;
-        let secondary_call = ReportedCall::new(party, Subtype::ConsultOut, member.agent());
+        let secondary_call = ReportedCall::new(party, AgentCallKind::ConsultOut, member.agent());
         if let Some(owner) = self.owner() {
             self.emit_call_event(owner, &secondary_call, ("initiated", ""), false, core);
         }
@@ -194,7 +196,7 @@ impl Centre {
             Stage::Welcome(ticket) => Some(ticket.clone()),
             _ => None,
         };
-        self.release_customer(core);
+        self.disconnect_other_parties(core);
         match ticket {
             Some(ticket) => self.enter_queue(ticket, core),
             None => self.route_to(to, None, core),
@@ -210,8 +212,8 @@ impl Centre {
             member
                 .reported_call
                 .iter_mut()
-                .for_each(|reported_call| reported_call.subtype = Subtype::Transfer);
-            core.push_effect(Effect::ShowCustomer(member.party));
+                .for_each(|reported_call| reported_call.subtype = AgentCallKind::Transfer);
+            core.push_effect(Effect::ScreenPop(member.party));
         }
         self.is_held = false;
         core.stop_play(self.customer());
@@ -274,7 +276,7 @@ impl Centre {
                     MemberRole::CallingAgent
                 },
                 assignment: owner.assignment,
-                reported_call: Some(ReportedCall::new(customer, Subtype::Customer, None)),
+                reported_call: Some(ReportedCall::new(customer, AgentCallKind::Customer, None)),
                 ..line
             },
         );

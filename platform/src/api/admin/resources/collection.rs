@@ -50,6 +50,7 @@ pub(super) enum Operation {
     Get,
     Put,
     Delete,
+    /// Stops managing the resource from configuration files.
     Detach,
 }
 

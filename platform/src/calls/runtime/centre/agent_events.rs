@@ -9,7 +9,7 @@ use yunling_app::ports::{AgentRef, Centre};
 use yunling_domain::centre::acd::Release;
 use yunling_domain::centre::{Name, PhoneType, acd};
 use yunling_domain::conversation::centre::{
-    AgentEvent, CallEvent, LegRole, PartyKind, PartyView, Subtype,
+    AgentCallKind, AgentEvent, CallEvent, LegRole, PartyKind, PartyView,
 };
 use yunling_domain::conversation::{CallStatus, HangUpReason, Party};
 use yunling_domain::{Number, NumberClass};
@@ -242,7 +242,8 @@ impl Task<'_> {
             (Party(2..), _) | (_, CallStatus::Completed) => return,
             _ => (party, status.as_str(), if is_bridged { "connected" } else { "ringing" }, ""),
         };
-        let subtype = if party == Party::CALLER { Subtype::Agent } else { Subtype::Customer };
+        let subtype =
+            if party == Party::CALLER { AgentCallKind::Agent } else { AgentCallKind::Customer };
         let event = CallEvent {
             name,
             subtype,

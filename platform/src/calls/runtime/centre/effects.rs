@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde_json::json;
 use tokio::sync::oneshot;
-use yunling_domain::centre::acd::Ticket;
+use yunling_domain::centre::acd::QueueTicket;
 use yunling_domain::centre::operation::{CallControl, Refused};
 use yunling_domain::centre::{Name, acd, ivr};
 use yunling_domain::conversation::centre::{Command, Effect, Message};
@@ -66,7 +66,7 @@ impl Task<'_> {
                     })
                     .await
             }
-            Effect::ShowCustomer(party) => self.show_customer(party).await,
+            Effect::ScreenPop(party) => self.show_customer(party).await,
             Effect::ContinueSecondLine(party, to) => {
                 let call = self.centre();
                 (call.second_call, call.customer) = (Some(party), to.dial_string());
@@ -131,7 +131,7 @@ impl Task<'_> {
             .map(Name::from)
     }
 
-    async fn store_call_back(&mut self, now: Micros, mut ticket: Ticket) -> Option<()> {
+    async fn store_call_back(&mut self, now: Micros, mut ticket: QueueTicket) -> Option<()> {
         ticket.last_agent = self.last_agent(&ticket.queue, now).await;
         let (context, row, variables) =
             (self.context, &self.row.queued, self.collected_variables());

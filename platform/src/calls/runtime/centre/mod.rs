@@ -12,7 +12,7 @@ use yunling_app::config::directory::{Account, Application, Trunk};
 use yunling_app::conversations::status_callbacks::StatusTarget;
 use yunling_app::{App, AppError};
 use yunling_domain::campaign::Variables;
-use yunling_domain::centre::acd::Ticket;
+use yunling_domain::centre::acd::QueueTicket;
 use yunling_domain::centre::operation::Refused;
 use yunling_domain::centre::{Name, Prompt};
 use yunling_domain::contents::Content;
@@ -178,7 +178,7 @@ pub(super) fn campaign_program(
     let origin = Origin::Outbound {
         customer: clearance.to.clone(),
         greeting: Prompt { contents: greeting, ..Prompt::default() },
-        ticket: Ticket::new(queue, row.application.clone(), app.clock().now()),
+        ticket: QueueTicket::new(queue, row.application.clone(), app.clock().now()),
     };
     Ok(call.into_program(app, origin, variables, None))
 }

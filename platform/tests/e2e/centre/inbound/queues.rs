@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use serde_json::json;
-use yunling_assets::Packs;
+use yunling_assets::PromptPacks;
 use yunling_domain::Lang;
 
 use crate::support::audio::audio_receiver::{AudioReceiver, connected};
@@ -38,7 +38,7 @@ async fn waiting_callers_hear_music_and_their_position_and_are_reported() {
     let (first, answered) = call_in(world, 0).await;
     first.has_heard(MUSIC.hz).await;
     let (second, abandoned) = call_in(world, 1).await;
-    let packs = Packs::load(None).unwrap();
+    let packs = PromptPacks::load(None).unwrap();
     for (caller, unit) in [(&first, "n1"), (&second, "n2")] {
         hears_speech(caller, unit, &packs.get(Lang::Zh).unit(unit).unwrap().alaw).await;
         caller.hears_only(&[MUSIC.hz]).await;

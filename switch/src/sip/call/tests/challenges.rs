@@ -5,7 +5,7 @@ use super::*;
 const CHALLENGE_HEADER: &str = "WWW-Authenticate: Digest realm=r, nonce=n, qop=auth\r\n";
 
 fn foreign_challenges(rig: &Rig) -> usize {
-    rig.out.iter().filter(|output| matches!(output, Output::ForeignChallenge(_))).count()
+    rig.out.iter().filter(|output| matches!(output, Output::ChallengeFromUnknownHost(_))).count()
 }
 
 /// The callee learns our branch from Via, and responds to our requests from its own address.

@@ -134,7 +134,7 @@ proptest! {
                 Output::Send(_)
                     | Output::StopMedia
                     | Output::Ended(_)
-                    | Output::ForeignChallenge(_)
+                    | Output::ChallengeFromUnknownHost(_)
             )
         };
         prop_assert!(!rig.out[ended..].iter().any(is_event), "something is told behind the end");

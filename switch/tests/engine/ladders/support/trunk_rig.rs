@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use yunling_switch::{SwitchConfig, Timers};
-use yunling_switch_contract::{Engine, Peer, RegistrationPlan, TrunkEventKind, TrunkPlan};
+use yunling_switch_contract::{Engine, Peer, RegistrationPlan, TrunkConfig, TrunkEventKind};
 
 use super::rig::{Rig, config, timers};
 
@@ -22,9 +22,9 @@ pub(crate) fn fast_timers() -> SwitchConfig {
 }
 
 /// A trunk that we register with as `u1`, for ten minutes.
-pub(crate) fn registering_trunk(peer: Peer) -> TrunkPlan {
+pub(crate) fn registering_trunk(peer: Peer) -> TrunkConfig {
     let register = Some(RegistrationPlan { user: "u1".into(), expires_s: 600 });
-    TrunkPlan {
+    TrunkConfig {
         name: Arc::from(peer.name.as_str()),
         peer,
         accept_from: Vec::new(),
@@ -34,9 +34,9 @@ pub(crate) fn registering_trunk(peer: Peer) -> TrunkPlan {
 }
 
 /// A trunk that is probed once per shortened minute.
-pub(crate) fn probed_trunk(peer: Peer) -> TrunkPlan {
+pub(crate) fn probed_trunk(peer: Peer) -> TrunkConfig {
     let interval = Some(Duration::from_millis(1_200));
-    TrunkPlan {
+    TrunkConfig {
         name: Arc::from(peer.name.as_str()),
         peer,
         accept_from: Vec::new(),
@@ -61,7 +61,7 @@ pub(crate) fn format_trunk_event(kind: &TrunkEventKind) -> String {
 }
 
 impl Rig {
-    pub(crate) fn set_trunks(&self, plans: &[TrunkPlan]) {
+    pub(crate) fn set_trunks(&self, plans: &[TrunkConfig]) {
         self.switch.set_trunks(plans.to_vec());
     }
 

@@ -29,7 +29,7 @@ use crate::{App, AppError, compliance, requests};
 /// A request's data from outside its body.
 #[derive(Debug, Clone, Default)]
 pub struct RequestMetadata {
-    /// The SoftVersion in the path; empty if there was none.
+    /// The API version in the URL path; empty if there was none.
     pub api_version: String,
     /// The `Idempotency-Key` with its request.
     pub idempotency: Option<Idempotency>,

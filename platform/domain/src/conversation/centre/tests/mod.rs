@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 
 use self::rig::{CUSTOMER, OUTSIDE, Rig, destination_named, voice_prompt};
 use super::{Command, Effect, Message, Origin, Target};
-use crate::centre::acd::{AcdRequest, Activity, DialConditions, Exit, Ticket};
+use crate::centre::acd::{AcdRequest, Activity, DialConditions, Exit, QueueTicket};
 use crate::centre::operation::{CallControl, Refused};
 use crate::conversation::{HangUpReason, Input, LegInput, Output, Party, PlayEnd};
 use crate::{ConversationId, EndKind, Micros, Termination};

@@ -188,7 +188,7 @@ impl Rig {
         )
     }
 
-    pub(super) fn add_outbound(&mut self, ticket: Ticket, outbound: DialConditions) {
+    pub(super) fn add_outbound(&mut self, ticket: QueueTicket, outbound: DialConditions) {
         let (id, customer) = (self.next_id(), Number::parse_voice(CUSTOMER).unwrap());
         self.acd.add_outbound(&id, ticket.clone(), outbound);
         self.to_dial.insert(id, Origin::Outbound { customer, greeting: Prompt::default(), ticket });
@@ -196,9 +196,9 @@ impl Rig {
 
     /// Adds a customer for `q` to dial when no caller is waiting.
     pub(super) fn add_outbound_customer(&mut self) -> &mut Self {
-        let ticket = Ticket::new("q".into(), ApplicationId::new("app"), self.now);
+        let ticket = QueueTicket::new("q".into(), ApplicationId::new("app"), self.now);
         self.add_outbound(
-            Ticket { priority: Ticket::BACKGROUND_PRIORITY, ..ticket },
+            QueueTicket { priority: QueueTicket::BACKGROUND_PRIORITY, ..ticket },
             DialConditions { not_before: self.now, after_call: None },
         );
         self.flush();

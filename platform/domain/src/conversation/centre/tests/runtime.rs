@@ -264,7 +264,7 @@ impl Rig {
             Effect::LegChanged(party, info) => {
                 self.leg(call, party).is_handler = info.role == LegRole::Handler
             }
-            Effect::ShowCustomer(party) => self.leg(call, party).displayed_colleague = None,
+            Effect::ScreenPop(party) => self.leg(call, party).displayed_colleague = None,
             Effect::Ring(party) => {
                 self.in_flight.push_back((call, Input::Leg(party, rig::RINGING)))
             }
