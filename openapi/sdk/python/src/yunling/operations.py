@@ -1569,10 +1569,10 @@ class Operations:
     ) -> t.CampaignPlan:
         """Dry-run a campaign
 
-        Evaluates every pending number as if the campaign ran now, lines were free and no call were
-        answered. Shows which numbers would be called now, called later (by hour), skipped by a campaign
-        rule or rejected by the outbound policy. A recurring campaign is evaluated for its next run.
-        Nothing is changed. Requires the `calls:read` scope.
+        Evaluates every pending number as if the campaign ran now, channels were free and no call
+        were answered. Shows which numbers would be called now, called later (by hour), skipped by a
+        campaign rule or rejected by the outbound policy. A recurring campaign is evaluated for its
+        next run. Nothing is changed. Requires the `calls:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -1630,8 +1630,8 @@ class Operations:
     ) -> Answer:
         """Download a campaign report
 
-        Returns hourly and total figures as CSV with the columns hour, calls, answered, confirmed and
-        talkSeconds. Hours are in the campaign's time zone. Requires the `calls:read` scope.
+        Returns hourly and total statistics as CSV with the columns hour, calls, answered, confirmed
+        and talkSeconds. Hours are in the campaign's time zone. Requires the `calls:read` scope.
         """
         return self._transport.file(
             "GET",
@@ -2138,8 +2138,8 @@ class Operations:
     ) -> t.AcceptedFlowCall:
         """Dial a customer into a flow
 
-        The call waits for a line like a voice notification, and the do-not-call list and frequency caps
-        apply. Requires the `calls:dial` scope.
+        The call waits for a free channel like a voice notification, and the do-not-call list and
+        frequency caps apply. Requires the `calls:dial` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.

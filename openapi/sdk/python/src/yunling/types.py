@@ -274,7 +274,7 @@ class AgentState(TypedDict):
 
 
 class AgentSummary(TypedDict):
-    """One agent's figures."""
+    """One agent's metrics."""
     activityMs: dict[str, int]
     """The time spent `ready`, `paused`, `ringing`, `talking` and in `wrap_up`."""
     agentNo: str
@@ -528,7 +528,7 @@ class BatchCounts(TypedDict):
     unanswered: int
     """Rang without an answer."""
     waiting: int
-    """Waiting for their turn or for a line."""
+    """Waiting for their turn or for a free channel."""
 
 
 # A voice notification to many numbers. Scalar values can be strings or numbers. Unknown fields are
@@ -1092,7 +1092,7 @@ class CampaignCounts(TypedDict):
     noSuchNumber: int
     """The number does not exist."""
     out: int
-    """Waiting for a line, or in a call."""
+    """Waiting for a free channel, or in a call."""
     refused: int
     """Blocked by a rule."""
     waiting: int
@@ -1134,7 +1134,7 @@ class CampaignPage(TypedDict):
 
 
 class CampaignPlan(TypedDict):
-    """A campaign dry run, which assumes free lines and no answered calls."""
+    """A campaign dry run, which assumes free channels and no answered calls."""
     at: str
     """The evaluated time: now, or a recurring campaign's next run."""
     later: list[PlannedHour]
@@ -2191,7 +2191,7 @@ class LimitsDocument(TypedDict):
     max_cps: NotRequired[int]
     """Maximum new calls per second."""
     queue_max_len: NotRequired[int]
-    """Maximum calls waiting for a line. Default: the node's `calls.queue_max_len`."""
+    """Maximum calls waiting for a free channel. Default: the node's `calls.queue_max_len`."""
     speech_chars_per_min: NotRequired[int]
     """Maximum characters synthesised per minute on each node. Default: the node's `speech.chars_per_min`."""
 
@@ -2220,7 +2220,7 @@ class ListPreview(TypedDict):
     numbers: int
     """Distinct valid numbers."""
     reasons: list[RejectedLine]
-    """The first 100 of them."""
+    """The first 100 rejected rows."""
     rejected: int
     """Rejected rows."""
     rows: list[PreviewRow]
@@ -2243,7 +2243,7 @@ LiveConversation = TypedDict(
         "node": 'NotRequired[str]',
         # When its request was accepted.
         "startedAt": 'str',
-        # `queued` (for a line), `dialing`, `ringing` or `answered`.
+        # `queued` (waiting for a free channel), `dialing`, `ringing` or `answered`.
         "state": 'str',
         # The called number. For click-to-call, the callee.
         "to": 'str',
@@ -2264,7 +2264,7 @@ class LiveLoad(TypedDict):
     maxCalls: NotRequired[int]
     """The account's maximum concurrent calls."""
     queued: int
-    """Calls waiting for a line."""
+    """Calls waiting for a free channel."""
 
 
 class LoggedRequest(TypedDict):
@@ -2963,13 +2963,13 @@ class PolicyRule(TypedDict):
 class PreviewColumn(TypedDict):
     """A column of a file."""
     name: str
-    """Its header."""
+    """The column's header."""
     role: str
     """`number`, `content`, `userdata`, `area`, `note` or `ignored`."""
 
 
 class PreviewRow(TypedDict):
-    """A number of a file."""
+    """A number in a file."""
     number: str
     """The number in national format."""
     texts: list[str]
@@ -3097,7 +3097,7 @@ class QueueDocument(TypedDict):
     any_skill_after_s: NotRequired[int]
     """Seconds of waiting after which skill requirements are dropped. Default: never."""
     application: NotRequired[str]
-    """The application whose media library has the audio files. Required if the flow plays any."""
+    """The application whose media library has the audio files. Required if the queue plays any."""
     call_back: NotRequired[CallBackDocument]
     """Offers waiting callers a call-back. Default: no offer."""
     dispositions: NotRequired[list[str]]
@@ -3152,7 +3152,7 @@ class QueueInterval(TypedDict):
 
 
 class QueueMetrics(TypedDict):
-    """Figures for queue visits. The base of both ratios is `offered` minus `shortAbandoned`,
+    """Metrics for queue visits. The base of both ratios is `offered` minus `shortAbandoned`,
     `callBacks` and `closed`. A ratio or average of no visits is null.
     """
     abandonRate: NotRequired[float]
@@ -3241,7 +3241,7 @@ class QueueStepDocument(TypedDict):
 
 
 class QueueSummary(TypedDict):
-    """One queue's figures."""
+    """One queue's metrics."""
     dispositions: dict[str, int]
     """How often each disposition was chosen. Each agent of a visit has their own."""
     intervals: list[QueueInterval]

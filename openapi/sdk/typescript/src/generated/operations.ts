@@ -1730,10 +1730,10 @@ export class Operations {
   /**
    * Dry-run a campaign
    *
-   * Evaluates every pending number as if the campaign ran now, lines were free and no call were
-   * answered. Shows which numbers would be called now, called later (by hour), skipped by a campaign
-   * rule or rejected by the outbound policy. A recurring campaign is evaluated for its next run.
-   * Nothing is changed. Requires the `calls:read` scope.
+   * Evaluates every pending number as if the campaign ran now, channels were free and no call
+   * were answered. Shows which numbers would be called now, called later (by hour), skipped by a
+   * campaign rule or rejected by the outbound policy. A recurring campaign is evaluated for its
+   * next run. Nothing is changed. Requires the `calls:read` scope.
    */
   planCampaign(
     campaignId: string,
@@ -1803,8 +1803,8 @@ export class Operations {
   /**
    * Download a campaign report
    *
-   * Returns hourly and total figures as CSV with the columns hour, calls, answered, confirmed and
-   * talkSeconds. Hours are in the campaign's time zone. Requires the `calls:read` scope.
+   * Returns hourly and total statistics as CSV with the columns hour, calls, answered, confirmed
+   * and talkSeconds. Hours are in the campaign's time zone. Requires the `calls:read` scope.
    */
   downloadCampaignReport(
     campaignId: string,
@@ -2365,8 +2365,8 @@ export class Operations {
   /**
    * Dial a customer into a flow
    *
-   * The call waits for a line like a voice notification, and the do-not-call list and frequency caps
-   * apply. Requires the `calls:dial` scope.
+   * The call waits for a free channel like a voice notification, and the do-not-call list and
+   * frequency caps apply. Requires the `calls:dial` scope.
    */
   createFlowCall(
     body: t.NewFlowCall,

@@ -282,7 +282,7 @@ export interface AgentState {
   since: string;
 }
 
-/** One agent's figures. */
+/** One agent's metrics. */
 export interface AgentSummary {
   /** The time spent `ready`, `paused`, `ringing`, `talking` and in `wrap_up`. */
   activityMs: Record<string, number>;
@@ -554,7 +554,7 @@ export interface BatchCounts {
   refused: number;
   /** Rang without an answer. */
   unanswered: number;
-  /** Waiting for their turn or for a line. */
+  /** Waiting for their turn or for a free channel. */
   waiting: number;
 }
 
@@ -1137,7 +1137,7 @@ export interface CampaignCounts {
   noAnswer: number;
   /** The number does not exist. */
   noSuchNumber: number;
-  /** Waiting for a line, or in a call. */
+  /** Waiting for a free channel, or in a call. */
   out: number;
   /** Blocked by a rule. */
   refused: number;
@@ -1182,7 +1182,7 @@ export interface CampaignPage {
   nextCursor?: string;
 }
 
-/** A campaign dry run, which assumes free lines and no answered calls. */
+/** A campaign dry run, which assumes free channels and no answered calls. */
 export interface CampaignPlan {
   /** The evaluated time: now, or a recurring campaign's next run. */
   at: string;
@@ -2312,7 +2312,7 @@ export interface LimitsDocument {
   max_calls?: number;
   /** Maximum new calls per second. */
   max_cps?: number;
-  /** Maximum calls waiting for a line. Default: the node's `calls.queue_max_len`. */
+  /** Maximum calls waiting for a free channel. Default: the node's `calls.queue_max_len`. */
   queue_max_len?: number;
   /** Maximum characters synthesised per minute on each node. Default: the node's `speech.chars_per_min`. */
   speech_chars_per_min?: number;
@@ -2344,7 +2344,7 @@ export interface ListPreview {
   duplicates: number;
   /** Distinct valid numbers. */
   numbers: number;
-  /** The first 100 of them. */
+  /** The first 100 rejected rows. */
   reasons: RejectedLine[];
   /** Rejected rows. */
   rejected: number;
@@ -2366,7 +2366,7 @@ export interface LiveConversation {
   node?: string;
   /** When its request was accepted. */
   startedAt: string;
-  /** `queued` (for a line), `dialing`, `ringing` or `answered`. */
+  /** `queued` (waiting for a free channel), `dialing`, `ringing` or `answered`. */
   state: string;
   /** The called number. For click-to-call, the callee. */
   to: string;
@@ -2384,7 +2384,7 @@ export interface LiveLoad {
   conversations: number;
   /** The account's maximum concurrent calls. */
   maxCalls?: number;
-  /** Calls waiting for a line. */
+  /** Calls waiting for a free channel. */
   queued: number;
 }
 
@@ -3116,13 +3116,13 @@ export type PolicySource = "account" | "node" | "nobody";
 
 /** A column of a file. */
 export interface PreviewColumn {
-  /** Its header. */
+  /** The column's header. */
   name: string;
   /** `number`, `content`, `userdata`, `area`, `note` or `ignored`. */
   role: string;
 }
 
-/** A number of a file. */
+/** A number in a file. */
 export interface PreviewRow {
   /** The number in national format. */
   number: string;
@@ -3257,7 +3257,7 @@ export interface QueueDocument {
   announcements?: AnnouncementDocument[];
   /** Seconds of waiting after which skill requirements are dropped. Default: never. */
   any_skill_after_s?: number;
-  /** The application whose media library has the audio files. Required if the flow plays any. */
+  /** The application whose media library has the audio files. Required if the queue plays any. */
   application?: string;
   /** Offers waiting callers a call-back. Default: no offer. */
   call_back?: CallBackDocument;
@@ -3313,7 +3313,7 @@ export interface QueueInterval {
 }
 
 /**
- * Figures for queue visits. The base of both ratios is `offered` minus `shortAbandoned`,
+ * Metrics for queue visits. The base of both ratios is `offered` minus `shortAbandoned`,
  * `callBacks` and `closed`. A ratio or average of no visits is null.
  */
 export interface QueueMetrics {
@@ -3405,7 +3405,7 @@ export interface QueueStepDocument {
   skills?: Record<string, number>;
 }
 
-/** One queue's figures. */
+/** One queue's metrics. */
 export interface QueueSummary {
   /** How often each disposition was chosen. Each agent of a visit has their own. */
   dispositions: Record<string, number>;
