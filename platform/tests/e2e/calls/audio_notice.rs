@@ -2,6 +2,8 @@
 //!
 //! The simulated carrier's recording is checked in two ways: sample by sample against the voice
 //! packs, and by similarity to the original studio files, which the product has not resampled.
+//!
+//! Long because its tests share one model of the expected audio.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 

@@ -1,6 +1,8 @@
 //! Click-to-call as the customer sees it: the parties dialled, status callbacks, the CDR and its
 //! `byeType`, and refusals (docs/spec/RESOLUTIONS.md, "Click-to-call surface" and "Why a leg
 //! failed").
+//!
+//! Long because most of it is two tables of cases.
 
 use futures_util::future::join_all;
 use serde_json::{Value, json};

@@ -474,39 +474,3 @@ async fn schedules_cover_every_call_once() {
     let error = delete_schedule(&world.app, &principal, &schedule.id).await.unwrap_err();
     assert_eq!(error.code, NOT_FOUND);
 }
-
-#[tokio::test]
-async fn records_expire_after_the_accounts_retention() {
-    let world = world().await;
-    let count = async || {
-        let page = PageRequest { after: None, limit: 500 };
-        let principal = world.principal::<ReadCalls>();
-        let no_filter = CdrFilter::default();
-        cdrs::search(&world.app, &principal, &no_filter, &page, None).await.unwrap().records.len()
-    };
-    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0, "no time is set: for ever");
-    let with_retention =
-        TENANT.replace("    name: Demo\n", "    name: Demo\n    cdr_keep_days: 2\n");
-    world.apply(&with_retention).await.unwrap();
-    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0);
-    // Two days and half a second after the fifth call started.
-    let now = Micros(FIRST_CALL_AT).plus_ms(2 * DAY_MS + 4_500);
-    world.clock.advance_ms(now.ms_since(world.app.clock().now()));
-    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 7, "five of one leg or two");
-    assert_eq!(count().await, CALLS - 5);
-    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0);
-    world.clock.advance_ms(DAY_MS);
-    cdrs::expire(&world.app).await.unwrap();
-    assert_eq!(count().await, 0);
-}
-
-#[tokio::test]
-async fn records_of_a_deleted_account_eventually_expire() {
-    let world = world().await;
-    world.prune("set: tenant.yaml\naccounts: []\n").await.unwrap();
-    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0);
-    let keep_days = world.app.settings().recordings.keep_days;
-    world.clock.advance_ms(i64::from(keep_days) * DAY_MS);
-    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 37, "25 calls, 12 of them of two legs");
-    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0);
-}

@@ -1,0 +1,59 @@
+//! Renews and releases the dispatcher's claims on attempts.
+
+use yunling_domain::Micros;
+use yunling_store::WritePriority;
+use yunling_store::attempts::cross_tenant::{release, renew_leases};
+
+use super::Dispatcher;
+use crate::calls::LEASE_MS;
+
+impl Dispatcher {
+    /// Gives up all waiting rows if their leases may have lapsed while the node or the database was
+    /// unavailable, because another node may have claimed them. Rows that this node still owns are
+    /// requeued.
+    pub(super) fn drop_lapsed_claims(&mut self, now: Micros) {
+        if now > self.renewed_at.plus_ms(LEASE_MS) {
+            self.withheld.extend(self.waiting.take_sorted().into_iter().map(|row| row.attempt.id));
+            self.renewed_at = now;
+        }
+    }
+
+    pub(super) async fn renew_leases(&mut self) {
+        let node = self.context.node;
+        let now = self.context.app.clock().now();
+        self.drop_lapsed_claims(now);
+        let until = now.plus_ms(LEASE_MS);
+        let writer = self.context.app.store().writer();
+        let renewed = writer
+            .write(WritePriority::Live, move |tx| {
+                Box::pin(async move { renew_leases(tx, node, until).await })
+            })
+            .await;
+        match renewed {
+            Ok(_) => self.renewed_at = now,
+            Err(error) => {
+                tracing::warn!(%error, "failed to renew the leases of active calls");
+            }
+        }
+    }
+
+    /// Requeues the rows that were claimed but not dialled. If that fails, the next start recovers
+    /// them as orphans.
+    pub(super) async fn release_claims(&mut self) {
+        let mut ids: Vec<i64> =
+            self.waiting.take_sorted().iter().map(|row| row.attempt.id).collect();
+        ids.append(&mut self.parked);
+        ids.append(&mut self.withheld);
+        let node = self.context.node;
+        let now = self.context.app.clock().now();
+        let writer = self.context.app.store().writer();
+        let released = writer
+            .write(WritePriority::Live, move |tx| {
+                Box::pin(async move { release(tx, node, &ids, now).await })
+            })
+            .await;
+        if let Err(error) = released {
+            tracing::warn!(%error, "failed to release claimed attempts");
+        }
+    }
+}
