@@ -76,7 +76,7 @@ pub enum Rule {
     /// The calling hours of the callee's zone, and holidays.
     CallingWindow,
     /// All caller IDs are cooling down.
-    CallerIdCooldown,
+    CallerIdsRest,
 }
 
 impl Rule {
@@ -99,7 +99,7 @@ impl Rule {
             Self::DayCap => "该号码当日呼叫次数已达上限",
             Self::WeekCap => "该号码本周呼叫次数已达上限",
             Self::CallingWindow => "不在被叫所在时区的允许呼叫时段内，或为节假日",
-            Self::CallerIdCooldown => "所有显示号码均在冷却中",
+            Self::CallerIdsRest => "所有显示号码均在冷却中",
         }
     }
 
@@ -115,7 +115,7 @@ impl Rule {
             Self::CallingWindow => {
                 "Outside the calling hours in the callee's time zone, or a holiday"
             }
-            Self::CallerIdCooldown => "All of the campaign's caller IDs are cooling down",
+            Self::CallerIdsRest => "All of the campaign's caller IDs are cooling down",
         }
     }
 }
@@ -157,7 +157,7 @@ pub fn decide(rules: &Rules, input: &DecisionInput<'_>, now: Micros) -> Decision
             rules.caller_ids.choose(input.pool, input.to, input.area, input.past, input.avoid, at);
         match chosen {
             CallerIdChoice::AllCoolingDown(available_at) if available_at > at => {
-                (at, rule) = (available_at, Rule::CallerIdCooldown);
+                (at, rule) = (available_at, Rule::CallerIdsRest);
             }
             CallerIdChoice::AllCoolingDown(_) => break,
             CallerIdChoice::Use(from) if at <= now => {
@@ -282,7 +282,7 @@ mod tests {
                 "a rest",
                 basic_rules(),
                 input(&to, &none, &resting),
-                later("2026-11-24T14:00:00+08:00", Rule::CallerIdCooldown),
+                later("2026-11-24T14:00:00+08:00", Rule::CallerIdsRest),
             ),
             (
                 "a rest into the night",
