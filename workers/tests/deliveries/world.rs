@@ -85,7 +85,7 @@ pub(crate) struct World {
 impl World {
     pub(crate) async fn open() -> Self {
         let dir = tempfile::tempdir().unwrap();
-        let url = test_database::fresh(dir.path()).await;
+        let url = test_database::migrated(dir.path()).await;
         let extra = "callbacks: { allow: [127.0.0.0/8] }\n";
         let settings = shared_fakes::settings(dir.path(), &url, extra);
         let keyring = Keyring::open(dir.path(), &CountingRandom::default()).unwrap();

@@ -71,7 +71,7 @@ impl World {
     pub(crate) async fn empty() -> Self {
         let folder = tempfile::tempdir().expect("a folder for the test");
         std::fs::write(folder.path().join("prompt1.wav"), tone_wav()).expect("a file for the test");
-        let url = test_database::fresh(folder.path()).await;
+        let url = test_database::migrated(folder.path()).await;
         let settings = shared_fakes::settings(folder.path(), &url, "");
         let parts = shared_fakes::parts(shared_fakes::store(&settings).await, settings, keyring());
         let (clock, wake) = (Arc::new(FakeClock::default()), Arc::new(CountingWake::default()));

@@ -323,7 +323,7 @@ async fn database_url(dir: &Path) -> String {
     if let Ok(url) = std::fs::read_to_string(&url_file) {
         return url;
     }
-    let fresh = test_database::fresh(dir).await;
+    let fresh = test_database::migrated(dir).await;
     std::fs::write(&url_file, &fresh).expect("the folder is ours");
     fresh
 }

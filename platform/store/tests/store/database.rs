@@ -25,7 +25,7 @@ impl TestDatabase {
     /// Opens a database on the test run's PostgreSQL server, or on SQLite if there is none.
     pub(crate) async fn fresh() -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let url = test_database::fresh(&folder.path().join("made")).await;
+        let url = test_database::migrated(&folder.path().join("made")).await;
         let store = Store::open(&url, OpenOptions::default()).await.unwrap();
         Self { url, store, folder }
     }

@@ -28,11 +28,11 @@ pub(crate) struct Node {
 }
 
 impl Node {
-    /// Starts a node with these resource documents and waits until it can take calls. `settings` are
-    /// merged over the generated ones (objects key by key, all else replaced).
+    /// Starts a node with these resource documents and waits until it can take calls. `settings`
+    /// are merged over the generated ones (objects key by key, all else replaced).
     pub(crate) async fn start(settings: &Value, tenant: &Value) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let url = test_database::fresh(&folder.path().join("data")).await;
+        let url = test_database::migrated(&folder.path().join("data")).await;
         Self::start_in(folder, ALL_ROLES, &url, settings, tenant).await
     }
 

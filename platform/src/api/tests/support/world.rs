@@ -103,7 +103,7 @@ pub(crate) struct HttpResponse {
 }
 
 impl HttpResponse {
-    /// Returns the published API's `statusCode`, `statusmsg`, `errorCode` and `errorDetail`.
+    /// Returns the `/Accounts` API's `statusCode`, `statusmsg`, `errorCode` and `errorDetail`.
     pub(crate) fn envelope(&self) -> [&str; 4] {
         ["statusCode", "statusmsg", "errorCode", "errorDetail"]
             .map(|name| self.body[name].as_str().unwrap_or(""))
@@ -134,7 +134,7 @@ impl World {
     pub(crate) async fn open_with(settings: &str) -> Self {
         let folder = tempfile::tempdir().unwrap();
         write_prompt(&folder);
-        let url = test_database::fresh(folder.path()).await;
+        let url = test_database::migrated(folder.path()).await;
         let extra = settings.replace("FOLDER", &folder.path().display().to_string());
         let parts = ports::test_parts(shared_fakes::settings(folder.path(), &url, &extra)).await;
         let operator = OperatorToken::open(&parts.settings.data_dir, &SystemRandom).unwrap();
