@@ -19,9 +19,9 @@ fn main() {
 
 fn run() -> Result<(), Box<dyn Error>> {
     let out = PathBuf::from(env::var_os("OUT_DIR").ok_or("OUT_DIR is not set")?);
-    // Relative to this package, because clones share a target directory and thus this output.
+    // Relative to this package, because checkouts share a target directory and thus this output.
     let root = Path::new("..");
-    let mut assets = Assets::in_clone(root);
+    let mut assets = Assets::in_checkout(root);
 
     // Every rerun recompiles the whole package, so development builds watch nothing else.
     println!("cargo::rerun-if-changed=build.rs");

@@ -57,7 +57,7 @@ pub(crate) struct Node {
     /// The router for engine events, held until [`Node::start_dialling`].
     event_router: Option<Arc<EventRouter>>,
     /// The contact centre. Set only with the `calls` role.
-    pub(crate) hub: Option<Arc<crate::calls::Hub>>,
+    pub(crate) centres: Option<Arc<crate::calls::ContactCentres>>,
     /// Set only on PostgreSQL.
     pub(crate) cluster: Option<Arc<Cluster>>,
     wakers: Wakers,
@@ -140,7 +140,7 @@ impl Node {
             metrics,
             switch: None,
             event_router: None,
-            hub: None,
+            centres: None,
             cluster,
             wakers,
             calls: None,
@@ -192,9 +192,9 @@ impl Node {
     async fn start_switch(&mut self, sip_key: [u8; 32]) -> anyhow::Result<()> {
         let event_router = Arc::new(EventRouter::default());
         event_router.set_traces(Arc::clone(self.app.sip_traces()));
-        let hub = self.hub.insert(Arc::clone(event_router.hub(&self.app)));
+        let centres = self.centres.insert(Arc::clone(event_router.centres(&self.app)));
         if let Some(cluster) = self.cluster.clone() {
-            hub.join_cluster(cluster);
+            centres.join_cluster(cluster);
         }
         let config = switch_config(self.app.settings(), sip_key)?;
         let switch = Switch::start(config, Arc::clone(&event_router) as _).await?;

@@ -73,7 +73,7 @@ impl Wake for Wakers {
     }
 }
 
-/// Generates IDs behind the stored high-water mark.
+/// Generates IDs that stay unique across restarts, using a stored high-water mark.
 pub(crate) struct IdSource(pub(crate) Arc<IdMint>);
 
 impl Ids for IdSource {

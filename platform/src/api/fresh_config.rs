@@ -5,7 +5,7 @@ use std::time::Duration;
 use poem::{Request, Result};
 use yunling_app::App;
 
-use super::soft_version::is_published;
+use super::soft_version::is_accounts_api;
 
 /// If the database is slower, the request goes ahead with the configuration that the node has.
 const TIMEOUT: Duration = Duration::from_secs(1);
@@ -14,7 +14,7 @@ const TIMEOUT: Duration = Duration::from_secs(1);
 pub(super) async fn refresh(request: Request) -> Result<Request> {
     if let Some(app) = request.data::<App>()
         && app.store().sqlite_file().is_none()
-        && (is_published(request.uri()) || request.uri().path().starts_with("/api/v1/"))
+        && (is_accounts_api(request.uri()) || request.uri().path().starts_with("/api/v1/"))
         && !matches!(tokio::time::timeout(TIMEOUT, app.refresh_in_cluster()).await, Ok(Ok(())))
     {
         tracing::debug!("failed to check the configuration version");

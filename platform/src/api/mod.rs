@@ -79,7 +79,7 @@ pub(crate) fn internal_failure(app: &App, uri: &Uri, id: &RequestId, lang: Lang)
     let error = AppError::new(INTERNAL);
     if soft_version::is_click_to_call(uri) {
         ctc::fallback_response(&error).into_response()
-    } else if soft_version::is_published(uri) {
+    } else if soft_version::is_accounts_api(uri) {
         voice::unhandled_error_response(app, &error).into_response()
     } else {
         admin::Problem(error).response(id, lang)

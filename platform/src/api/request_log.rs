@@ -13,7 +13,7 @@ use yunling_app::App;
 use yunling_app::secrets::PlainSecret;
 use yunling_app::system::request_log::Exchange;
 
-use super::soft_version::is_published;
+use super::soft_version::is_accounts_api;
 use crate::http::{Forwarded, RequestId, client_address};
 
 /// Middleware that logs every API request and response.
@@ -41,7 +41,7 @@ impl<E: Endpoint> Endpoint for LogRequestsEndpoint<E> {
     async fn call(&self, mut request: Request) -> Result<Response> {
         let settings = self.app.settings().request_log;
         let is_api_request =
-            is_published(request.uri()) || request.uri().path().starts_with("/api/v1/");
+            is_accounts_api(request.uri()) || request.uri().path().starts_with("/api/v1/");
         // The node that received a forwarded request logs it.
         let is_api_request = is_api_request && request.data::<Forwarded>().is_none();
         if !settings.is_enabled() || !is_api_request || request.method() == Method::OPTIONS {

@@ -1,4 +1,4 @@
-//! Responses of the published API. Success and failure both use HTTP 200, unless the application
+//! Responses of the `/Accounts` API. Success and failure both use HTTP 200, unless the application
 //! enables semantic statuses (docs/spec/RESOLUTIONS.md, HTTP status).
 
 use poem::http::{HeaderName, StatusCode, header};

@@ -1,4 +1,4 @@
-//! OpenAPI schemas for the published API's scalars: strings that may also be sent as numbers. The
+//! OpenAPI schemas for the `/Accounts` API's scalars: strings that may also be sent as numbers. The
 //! types only describe the values; the use cases parse them. The first form is the published type,
 //! and the others become `x-also-accepts` (`spec/generators.rs`).
 

@@ -45,8 +45,8 @@ impl<E: Endpoint> Endpoint for StripSoftVersionEndpoint<E> {
     }
 }
 
-/// Whether the URI belongs to the published API, with or without a version.
-pub(super) fn is_published(uri: &Uri) -> bool {
+/// Whether the URI belongs to the `/Accounts` API, with or without a version.
+pub(super) fn is_accounts_api(uri: &Uri) -> bool {
     uri.path().starts_with("/Accounts/") || split_version(uri).is_some()
 }
 

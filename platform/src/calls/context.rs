@@ -10,7 +10,7 @@ use yunling_switch_contract::Engine;
 
 use super::sip_trace::TraceWriter;
 use super::trunks::TrunkMonitor;
-use crate::calls::Hub;
+use crate::calls::ContactCentres;
 use crate::calls::dispatch::admission::Admission;
 use crate::calls::dispatch::call_admission::CallAdmission;
 use crate::calls::dispatch::halted::HaltedBatches;
@@ -34,7 +34,7 @@ pub(crate) struct CallContext {
     pub(crate) node: NodeNumber,
     /// Cancelled when the drain timeout expires, which ends all remaining conversations.
     pub(crate) closing: CancellationToken,
-    pub(crate) hub: Arc<Hub>,
+    pub(crate) centres: Arc<ContactCentres>,
     /// The conversation tasks that shutdown waits for.
     pub(crate) running: TaskTracker,
 }

@@ -14,7 +14,7 @@ mod trunks;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub(crate) use centre::Hub;
+pub(crate) use centre::ContactCentres;
 pub(crate) use cluster::recovery::recover_recordings;
 use cluster::{commands, limits, recovery, takeover};
 use context::CallContext;
@@ -52,7 +52,7 @@ pub(crate) struct Calls {
     takeover: tokio::task::JoinHandle<()>,
     limit_sharing: tokio::task::JoinHandle<()>,
     trace_writer: sip_trace::TraceWriterTask,
-    hub: Arc<Hub>,
+    centres: Arc<ContactCentres>,
     centre: tokio::task::JoinHandle<()>,
     context: Arc<CallContext>,
 }
@@ -84,9 +84,9 @@ impl Calls {
         };
         let conversations = Arc::new(runtime::ConversationRegistry::new(call_admission.clone()));
         app.set_conversations(Arc::clone(&conversations) as _);
-        let hub = Arc::clone(event_router.hub(&app));
+        let centres = Arc::clone(event_router.centres(&app));
         let context = Arc::new(CallContext {
-            hub: Arc::clone(&hub),
+            centres: Arc::clone(&centres),
             running: running.clone(),
             app: app.clone(),
             traces,
@@ -110,7 +110,7 @@ impl Calls {
         let commands_context = Arc::clone(&context);
         let commands = tokio::spawn(async move { commands::watch(&commands_context).await });
         let own_context = Arc::clone(&context);
-        let centre = tokio::spawn(Hub::run(Arc::clone(&context)));
+        let centre = tokio::spawn(ContactCentres::run(Arc::clone(&context)));
         let takeover = tokio::spawn(takeover::watch(Arc::clone(&context), draining.clone()));
         let limit_sharing = tokio::spawn(limits::watch(Arc::clone(&context)));
         let recovery = tokio::spawn(recover(context, scan_done));
@@ -137,7 +137,7 @@ impl Calls {
             takeover,
             limit_sharing,
             trace_writer,
-            hub,
+            centres,
             centre,
             context: own_context,
         }
@@ -151,7 +151,8 @@ impl Calls {
     /// Moves the contact centres of a draining node, and their idle agents, to other nodes.
     pub(crate) async fn hand_over(&self) {
         if self.context.app.nodes().is_some_and(|nodes| nodes.has_other_nodes()) {
-            let _ = tokio::time::timeout(HANGUP_TIMEOUT, self.hub.sync_homes(&self.context)).await;
+            let _ =
+                tokio::time::timeout(HANGUP_TIMEOUT, self.centres.sync_homes(&self.context)).await;
         }
     }
 
@@ -170,7 +171,7 @@ impl Calls {
         }
         self.centre.abort();
         self.hand_over().await;
-        self.hub.journal.flush(FLUSH_TIMEOUT).await;
+        self.centres.journal.flush(FLUSH_TIMEOUT).await;
         self.recovery.abort();
         self.takeover.abort();
         self.limit_sharing.abort();
@@ -197,8 +198,9 @@ async fn recover(context: Arc<CallContext>, scan_done: tokio::sync::oneshot::Sen
         }
     };
     let _ = scan_done.send(());
-    // Restore the hub after the scan, or its new calls would be mistaken for interrupted ones.
-    while let Err(error) = context.hub.restore(&context).await {
+    // Restore the centres after the scan, or their new calls would be mistaken for interrupted
+    // ones.
+    while let Err(error) = context.centres.restore(&context).await {
         tracing::error!(%error, "failed to load the contact centre's state; retrying");
         tokio::time::sleep(RECOVERY_RETRY_INTERVAL).await;
     }

@@ -22,7 +22,7 @@ use yunling_domain::centre::operation::{Action, Params};
 use yunling_domain::{Lang, error_code};
 
 use super::{Endpoint, Handshake, Server, send, socket_config};
-use crate::calls::Hub;
+use crate::calls::ContactCentres;
 use crate::calls::centre::stream::{Subscription, flag};
 use crate::cluster::Cluster;
 use crate::cluster::forward::Outgoing;
@@ -158,8 +158,8 @@ async fn authenticate(
             let [application, agent] =
                 ["appSid", "agentNo"].map(|name| text(name).unwrap_or_default());
             match endpoint.locate_server(application.trim(), agent.trim(), outgoing).await {
-                Ok(Server::Local(hub)) => {
-                    Connection::open(hub, Params(&params), &handshake, &client, lang).await
+                Ok(Server::Local(centres)) => {
+                    Connection::open(centres, Params(&params), &handshake, &client, lang).await
                 }
                 Ok(Server::Remote(cluster, mut relay)) => {
                     let auth = json!({ "id": id, "op": op, "params": params });
@@ -182,30 +182,30 @@ async fn authenticate(
 }
 
 struct Connection {
-    hub: Arc<Hub>,
+    centres: Arc<ContactCentres>,
     session: AgentSession,
     subscription: Subscription,
     page: String,
-    uses_number_token: bool,
+    tokenises_numbers: bool,
     lang: Lang,
 }
 
 impl Drop for Connection {
     fn drop(&mut self) {
-        self.hub.disconnect(&self.session.agent, self.subscription.id);
+        self.centres.disconnect(&self.session.agent, self.subscription.id);
     }
 }
 
 impl Connection {
     async fn open(
-        hub: Arc<Hub>,
+        centres: Arc<ContactCentres>,
         params: Params<'_>,
         handshake: &Handshake,
         client: &ClientInfo,
         lang: Lang,
     ) -> Result<(Self, Value), AppError> {
-        hub.ready().await?;
-        let (page, uses_number_token) =
+        centres.ready().await?;
+        let (page, tokenises_numbers) =
             (params.required("page", MAX_ID_BYTES)?, params.flag("encryptNumber")?);
         if page.len() < 8
             || !page.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte))
@@ -220,19 +220,19 @@ impl Connection {
             .text("stream", MAX_ID_BYTES)?
             .zip(params.text("after", MAX_ID_BYTES)?.and_then(|after| after.parse().ok()));
         handshake.check_origin(
-            &hub.app,
+            &centres.app,
             params.text("appSid", MAX_ID_BYTES)?.unwrap_or_default().trim(),
         )?;
-        let session = session::authenticate(&hub.app, params, client).await?;
-        let (subscription, view) = hub.connect(&session.agent, &page, resume)?;
-        let connection = Self { hub, session, subscription, page, uses_number_token, lang };
+        let session = session::authenticate(&centres.app, params, client).await?;
+        let (subscription, view) = centres.connect(&session.agent, &page, resume)?;
+        let connection = Self { centres, session, subscription, page, tokenises_numbers, lang };
         let data = connection.auth_reply_data(&view, &handshake.base_url);
         Ok((connection, data))
     }
 
     fn auth_reply_data(&self, view: &AgentView, base_url: &str) -> Value {
         let (app, agent @ AgentRef { account, application, number }) =
-            (&self.hub.app, &self.session.agent);
+            (&self.centres.app, &self.session.agent);
         let (snapshot, now) = (&self.subscription.snapshot, app.clock().now());
         // Wrap-up continues while a direct call rings.
         let wrap_up_until = snapshot
@@ -266,7 +266,7 @@ impl Connection {
             data["wrapUpSeconds"] = json!(left_ms.div_ceil(1_000).to_string());
         }
         if let Some(event) = &snapshot.last_call {
-            data["lastCall"] = json!(event.data(self.uses_number_token).to_string());
+            data["lastCall"] = json!(event.data(self.tokenises_numbers).to_string());
         }
         if let Some(disposition) = &snapshot.last_disposition {
             data["lastDisposition"] = json!(disposition);
@@ -275,8 +275,8 @@ impl Connection {
     }
 
     fn with_credentials(&self, mut data: Value) -> Value {
-        let (app, agent) = (&self.hub.app, &self.session.agent);
-        data["sipPwd"] = json!(self.hub.issue_sip_pwd(&self.session));
+        let (app, agent) = (&self.centres.app, &self.session.agent);
+        data["sipPwd"] = json!(self.centres.issue_sip_pwd(&self.session));
         data["iceServers"] = json!(agents::ice_servers(app, agent));
         data["resumeToken"] = json!(self.session.token(app));
         data
@@ -295,7 +295,7 @@ impl Connection {
                 biased;
                 event = self.subscription.events.recv() => {
                     let event = event?;
-                    let (seq, name, data) = (event.seq, event.name, event.data(self.uses_number_token));
+                    let (seq, name, data) = (event.seq, event.name, event.data(self.tokenises_numbers));
                     let frame = json!({ "type": "event", "seq": seq, "name": name, "data": data });
                     Message::Text(frame.to_string())
                 }
@@ -320,15 +320,15 @@ impl Connection {
 
     /// Returns `None` once the agent's credential is revoked.
     async fn heartbeat(&self) -> Option<Message> {
-        let app = &self.hub.app;
-        self.hub.with_stream(&self.session.agent, |stream| stream.trim(app.clock().now()));
+        let app = &self.centres.app;
+        self.centres.with_stream(&self.session.agent, |stream| stream.trim(app.clock().now()));
         (!self.is_revoked().await).then(|| Message::text(r#"{"type":"ping"}"#))
     }
 
     /// Treats a timeout as not revoked, so that an agent can control a call while the database
     /// hangs.
     async fn is_revoked(&self) -> bool {
-        let checking = self.session.is_revoked(&self.hub.app);
+        let checking = self.session.is_revoked(&self.centres.app);
         tokio::time::timeout(REVOCATION_TIMEOUT, checking).await.unwrap_or(false)
     }
 
@@ -349,7 +349,7 @@ impl Connection {
             "ping" => Ok(self.with_credentials(json!({}))),
             "attach" => {
                 let flag = |name| Params(&params).flag(name);
-                self.hub.attach(agent, &self.page, flag("hasAudio")?, flag("isHidden")?);
+                self.centres.attach(agent, &self.page, flag("hasAudio")?, flag("isHidden")?);
                 Ok(json!({}))
             }
             "microphone" => {
@@ -358,14 +358,15 @@ impl Connection {
                     let problem = "expected 0 or 1";
                     return Err(AppError::field(error_code::BAD_PARAMETER, "isAvailable", problem));
                 }
-                self.hub.set_microphone(agent, &self.page, params.flag("isAvailable")?);
+                self.centres.set_microphone(agent, &self.page, params.flag("isAvailable")?);
                 Ok(json!({}))
             }
             _ => {
                 let (action, actor) =
                     (Action::parse(&op, Params(&params))?, format!("agent {}", agent.number));
                 let conversation =
-                    agents::operate(&self.hub.app, agent, &actor, Some(&self.page), action).await?;
+                    agents::operate(&self.centres.app, agent, &actor, Some(&self.page), action)
+                        .await?;
                 Ok(conversation.map_or(json!({}), |id| json!({ "conversationSid": id })))
             }
         }

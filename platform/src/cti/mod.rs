@@ -1,4 +1,5 @@
-//! PhoneKit's server side: the CTI WebSocket, SIP over WebSocket, and its files (docs/reference/cti.md).
+//! PhoneKit's server side: the CTI WebSocket, SIP over WebSocket, and its files
+//! (docs/reference/cti.md).
 
 mod connection;
 mod files;
@@ -15,7 +16,7 @@ use yunling_app::{App, AppError};
 use yunling_domain::{ApplicationId, error_code};
 
 pub(crate) use self::files::file;
-use crate::calls::Hub;
+use crate::calls::ContactCentres;
 use crate::cluster::Cluster;
 use crate::cluster::forward::Outgoing;
 use crate::cluster::relay::Relay;
@@ -33,13 +34,13 @@ const MAX_UNAUTHENTICATED: usize = 2_048;
 pub(crate) fn mount(routes: Route, node: &Node) -> Route {
     let routes =
         routes.at("/PhoneKit.zip", get(files::serve)).at("/PhoneKit/*path", get(files::serve));
-    let hub = node.hub.clone().filter(|hub| hub.is_enabled());
-    if hub.is_none() && node.cluster.is_none() {
+    let centres = node.centres.clone().filter(|centres| centres.is_enabled());
+    if centres.is_none() && node.cluster.is_none() {
         return routes;
     }
     let unauthenticated = AddressLimit::new(MAX_UNAUTHENTICATED_PER_ADDRESS, MAX_UNAUTHENTICATED);
     let endpoint =
-        Endpoint { app: node.app.clone(), hub, cluster: node.cluster.clone(), unauthenticated };
+        Endpoint { app: node.app.clone(), centres, cluster: node.cluster.clone(), unauthenticated };
     routes
         .at("/cti", get(connection::open).data(endpoint.clone()))
         .at("/sip/:application/:agent/:page", get(sip_socket::open).data(endpoint))
@@ -49,7 +50,7 @@ pub(crate) fn mount(routes: Route, node: &Node) -> Route {
 #[derive(Clone)]
 struct Endpoint {
     app: App,
-    hub: Option<Arc<Hub>>,
+    centres: Option<Arc<ContactCentres>>,
     cluster: Option<Arc<Cluster>>,
     /// Counts the sockets that have not sent `auth` yet.
     unauthenticated: AddressLimit,
@@ -57,7 +58,7 @@ struct Endpoint {
 
 /// Where an agent's socket is served.
 enum Server {
-    Local(Arc<Hub>),
+    Local(Arc<ContactCentres>),
     Remote(Arc<Cluster>, Box<Relay>),
 }
 
@@ -79,11 +80,11 @@ impl Endpoint {
         let account = self.app.directory().owner_of(application).map(|account| account.id.clone());
         let (Some(cluster), Some(account)) = (&self.cluster, account) else {
             let refused = || AppError::new(error_code::SIGN_IN_REFUSED);
-            return self.hub.clone().map(Server::Local).ok_or_else(refused);
+            return self.centres.clone().map(Server::Local).ok_or_else(refused);
         };
         let found = handshake.from.scope(self.app.remote_centre_node(&account, Some(agent)));
         let Some(node) = found.await.0? else {
-            return self.hub.clone().map(Server::Local).ok_or_else(unreachable);
+            return self.centres.clone().map(Server::Local).ok_or_else(unreachable);
         };
         let relay =
             Relay::open(cluster, node, handshake, socket_config()).await.ok_or_else(unreachable)?;

@@ -42,8 +42,8 @@ pub(super) async fn open(
     let socket = socket.protocols(["sip"]).config(socket_config());
     let server =
         endpoint.locate_server(&application, &number, Outgoing::from_request(request)).await;
-    let hub = match server.map_err(|_| super::unavailable())? {
-        Server::Local(hub) => hub,
+    let centres = match server.map_err(|_| super::unavailable())? {
+        Server::Local(centres) => centres,
         Server::Remote(cluster, relay) => {
             // poem requires a `Sync` callback.
             let relay = parking_lot::Mutex::new(relay);
@@ -62,12 +62,12 @@ pub(super) async fn open(
         engine::PhoneId { account: account.id.as_str().into(), user: Arc::clone(&agent.number) },
         page.clone(),
     );
-    let context = hub.ready().await.or(Err(StatusCode::SERVICE_UNAVAILABLE))?;
-    let closed = hub.with_stream(&agent, |stream| {
+    let context = centres.ready().await.or(Err(StatusCode::SERVICE_UNAVAILABLE))?;
+    let closed = centres.with_stream(&agent, |stream| {
         stream.has_page(&page_id).then(|| stream.replace_sip_socket(&page_id))
     });
     let closed = closed.ok_or(StatusCode::FORBIDDEN)?;
-    let is_connected = move || hub.with_stream(&agent, |stream| stream.has_page(&page_id));
+    let is_connected = move || centres.with_stream(&agent, |stream| stream.has_page(&page_id));
     let remote = crate::http::client_address(request).zip(request.remote_addr().as_socket_addr());
     let remote =
         remote.map(|(ip, peer)| SocketAddr::new(ip, peer.port())).ok_or(StatusCode::FORBIDDEN)?;

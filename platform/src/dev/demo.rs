@@ -1,4 +1,4 @@
-//! The demo tenant: the sample account, application and numbers of the published API document. They
+//! The demo tenant: the sample account, application and numbers of the API specification. They
 //! are written as ordinary configuration files that a developer can edit.
 
 use std::fs;

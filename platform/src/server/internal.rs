@@ -10,19 +10,19 @@ use yunling_app::App;
 use yunling_domain::ConversationId;
 use yunling_domain::event::ConversationEvent;
 
-use crate::calls::Hub;
+use crate::calls::ContactCentres;
 use crate::cluster::internal::{EventLogRequest, Phases, PhasesRequest};
 use crate::http::Forwarded;
 
 /// The largest datagram, in base64.
 const MAX_BODY_BYTES: usize = 96 * 1024;
 
-pub(super) fn mount(routes: Route, hub: Option<&Arc<Hub>>) -> Route {
-    let Some(hub) = hub else { return routes };
+pub(super) fn mount(routes: Route, centres: Option<&Arc<ContactCentres>>) -> Route {
+    let Some(centres) = centres else { return routes };
     routes
         .at("/internal/story", post(event_log))
         .at("/internal/phases", post(phases))
-        .at("/internal/sip", post(sip).data(Arc::clone(hub)))
+        .at("/internal/sip", post(sip).data(Arc::clone(centres)))
 }
 
 async fn read<T: DeserializeOwned>(request: &Request, body: Body) -> Result<T, StatusCode> {
@@ -56,8 +56,12 @@ async fn phases(request: &Request, body: Body, app: Data<&App>) -> poem::Result<
 }
 
 #[handler]
-async fn sip(request: &Request, body: Body, hub: Data<&Arc<Hub>>) -> poem::Result<StatusCode> {
-    hub.receive_forwarded(read(request, body).await?).await;
+async fn sip(
+    request: &Request,
+    body: Body,
+    centres: Data<&Arc<ContactCentres>>,
+) -> poem::Result<StatusCode> {
+    centres.receive_forwarded(read(request, body).await?).await;
     Ok(StatusCode::NO_CONTENT)
 }
 

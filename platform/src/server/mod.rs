@@ -129,7 +129,7 @@ impl Listener {
     ) -> BoxEndpoint<'static, Response> {
         let mut routes = with_monitoring(crate::cti::mount(routes, node), node);
         if let Some(cluster) = &node.cluster {
-            routes = internal::mount(routes, node.hub.as_ref());
+            routes = internal::mount(routes, node.centres.as_ref());
             let url = cluster::node_url(node.app.settings(), self.address).await;
             tracing::info!(url, "serving requests from other nodes");
             cluster.update_profile(|profile| profile.url = Some(url));

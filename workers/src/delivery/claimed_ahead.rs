@@ -9,8 +9,8 @@ use yunling_store::deliveries::Delivery;
 
 /// A receiver is fast if it acknowledged its last callback within this time.
 pub(super) const FAST_MS: u32 = 250;
-/// How long a receiver counts as fast, and how long a claimed delivery may wait. A claim outlasts
-/// an attempt by more than this.
+/// How long a receiver counts as fast, and how long a claimed delivery may wait. The lease of a
+/// claim is longer than this plus the attempt timeout.
 const MAX_AGE: Duration = Duration::from_secs(4);
 /// The maximum number of waiting deliveries. The rest stay in the database.
 const CAPACITY: usize = 4_096;

@@ -24,13 +24,13 @@ pub struct Assets {
 
 impl Assets {
     /// The folders that `cargo xtask` builds in the clone at `root`.
-    pub fn in_clone(root: &Path) -> Self {
+    pub fn in_checkout(root: &Path) -> Self {
         Self { console: root.join(console::EMBEDDED), phonekit: root.join(phonekit::EMBEDDED) }
     }
 
     /// Uses the clone's builds if they are up to date, and builds the others in `out`.
     pub fn build(root: &Path, out: &Path) -> Result<Self> {
-        let mut assets = Self::in_clone(root);
+        let mut assets = Self::in_checkout(root);
         // PhoneKit takes seconds and the console minutes, so a missing npm is reported at once.
         let phonekit_hash = sources::hash_inputs(&root.join(phonekit::SOURCES))?;
         if !sources::is_built(&assets.phonekit, &phonekit_hash) {
@@ -127,7 +127,7 @@ mod tests {
     fn current_builds_in_the_clone_are_reused() {
         let inputs = ["console/src/lib.rs", "openapi/openapi.json", "phonekit/src/index.ts"];
         let root = clone_with("reuse", &inputs);
-        let assets = Assets::in_clone(&root);
+        let assets = Assets::in_checkout(&root);
         for (built, hash) in [
             (&assets.console, console::hash_inputs(&root).unwrap()),
             (&assets.phonekit, sources::hash_inputs(&root.join("phonekit")).unwrap()),

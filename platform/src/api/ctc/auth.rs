@@ -1,6 +1,6 @@
 //! Authentication for click-to-call: an account with Basic credentials as on the rest of the
-//! published API, a web page with a browser token, or a signed-in user. Each operation checks them
-//! before it reads the rest of the request.
+//! `/Accounts` API, a web page with a browser token, or a signed-in user. Each operation checks
+//! them before it reads the rest of the request.
 
 use std::net::IpAddr;
 use std::sync::Arc;

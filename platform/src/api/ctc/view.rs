@@ -1,4 +1,4 @@
-//! Conversations in the published API's format. As in its callbacks, all values are strings,
+//! Conversations in the `/Accounts` API's format. As in its callbacks, all values are strings,
 //! timestamps have 14 digits in the account's zone, and a missing value is `""`.
 
 use chrono_tz::Tz;
@@ -22,8 +22,8 @@ pub(super) struct ConversationRecord {
     conversation_sid: String,
     account_sid: String,
     app_sid: String,
-    /// `waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way` (on
-    /// an unreachable node) or `ended`.
+    /// `waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way`
+    /// (on an unreachable node) or `ended`.
     state: String,
     user_data: String,
     /// When it was accepted.
@@ -82,8 +82,8 @@ pub(super) struct TimelineEntry {
     /// The position in the conversation, from 0.
     pub(super) seq: String,
     timestamp: String,
-    /// The event type: `dialling`, `ringing`, `answered`, `connected`, `recording_started`, `ended`,
-    /// `talk_finished`, …
+    /// The event type: `dialling`, `ringing`, `answered`, `connected`, `recording_started`,
+    /// `ended`, `talk_finished`, …
     pub(super) event: String,
     /// The event's leg, or `""` if it concerns the whole conversation.
     call_seq: String,

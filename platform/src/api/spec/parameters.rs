@@ -4,7 +4,7 @@
 
 use serde_json::{Map, Value, json};
 
-/// The admin API's request schemas. The published API's are excluded, because its fields accept
+/// The admin API's request schemas. The `/Accounts` API's are excluded, because its fields accept
 /// more.
 const REQUEST_SCHEMAS: [&str; 10] = [
     "CdrConditions",

@@ -152,7 +152,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
     let invitation = world.add_user_and_invitation("li@example.com").await;
     super::config::resources::create_examples(&world).await;
     super::config::resources::create_sub_account(&world).await;
-    crate::calls::Hub::without_calls(&world.app);
+    crate::calls::ContactCentres::without_calls(&world.app);
     let send = async |method: Method, path: &str, body: Value| {
         let response = world.request(method, path, &basic(ACCOUNT, TOKEN), body).await;
         assert!(response.status.is_success(), "{}", response.text);
@@ -280,7 +280,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             assert_eq!(outcome(&world, &operation, &own, &basic(ACCOUNT, TOKEN)).await, "lower");
             continue;
         }
-        if operation.is_published() {
+        if operation.is_accounts_api() {
             assert_eq!(
                 outcome(&world, &operation, &own, &other_authorization).await,
                 "refused",
@@ -288,12 +288,12 @@ async fn every_operation_rejects_unauthorised_credentials() {
                 operation.id
             );
         }
-        if operation.is_published() || operation.path.contains('{') {
+        if operation.is_accounts_api() || operation.path.contains('{') {
             let actual = outcome(&world, &operation, &own, &foreign_user).await;
-            let foreign_outcome = if operation.is_published() { "refused" } else { "not found" };
+            let foreign_outcome = if operation.is_accounts_api() { "refused" } else { "not found" };
             assert_eq!(actual, foreign_outcome, "{} with another account's owner", operation.id);
         }
-        if !operation.is_published() {
+        if !operation.is_accounts_api() {
             let actual = outcome(&world, &operation, &own, &operator).await;
             assert_eq!(actual, "lower", "{} for an operator who named no account", operation.id);
         }

@@ -1,4 +1,5 @@
-//! Every operation of the OpenAPI document, tried with every role. `roles.txt` has the expected results.
+//! Every operation of the OpenAPI document, tried with every role. `roles.txt` has the expected
+//! results.
 
 use std::collections::BTreeMap;
 
@@ -56,7 +57,7 @@ async fn every_operation_is_open_to_exactly_the_roles_in_its_row() {
     apply(&world.app, &Operator::authenticated("test"), &[file], PlanOptions::default())
         .await
         .unwrap();
-    crate::calls::Hub::without_calls(&world.app);
+    crate::calls::ContactCentres::without_calls(&world.app);
     let mut sessions = Vec::new();
     for role in ROLES {
         sessions.push((role, world.bearer(&format!("{role}@example.com")).await));

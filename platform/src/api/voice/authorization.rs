@@ -1,4 +1,4 @@
-//! The published API's `Authorization` header. Each operation checks it before anything else,
+//! The `/Accounts` API's `Authorization` header. Each operation checks it before anything else,
 //! because the order of checks is part of the interface.
 
 use std::net::IpAddr;

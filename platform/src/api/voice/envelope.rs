@@ -1,4 +1,4 @@
-//! The published API's response envelope (docs/spec/RESOLUTIONS.md, voice surface).
+//! The `/Accounts` API's response envelope (docs/spec/RESOLUTIONS.md, voice surface).
 
 use poem::IntoResponse;
 use poem_openapi::Object;

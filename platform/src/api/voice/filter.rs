@@ -1,4 +1,4 @@
-//! Query parameters of the published API's call list.
+//! Query parameters of the `/Accounts` API's call list.
 
 use chrono::NaiveDateTime;
 use chrono_tz::Tz;

@@ -1,4 +1,4 @@
-//! Requests and calls in the published API's format. Fields match the result callback: all are
+//! Requests and calls in the `/Accounts` API's format. Fields match the result callback: all are
 //! strings, timestamps are 14 digits in the account's time zone, and absent values are `""`.
 
 use chrono_tz::Tz;
@@ -35,8 +35,8 @@ pub(super) struct CallRecord {
     requestid: String,
     conversationid: String,
     appid: String,
-    /// `queued`, `dialing`, `ringing`, `answered` or `ended`. The result fields are set once the call
-    /// has ended.
+    /// `queued`, `dialing`, `ringing`, `answered` or `ended`. The result fields are set once the
+    /// call has ended.
     state: String,
     to: String,
     /// The caller ID.

@@ -15,7 +15,7 @@ use yunling_domain::{AccountId, ConversationId, Micros};
 use yunling_store::StoreError;
 use yunling_store::centre::agents::in_calls_elsewhere;
 
-use super::{AccountState, Hub};
+use super::{AccountState, ContactCentres};
 use crate::calls::context::CallContext;
 use crate::cluster::{Cluster, Home};
 
@@ -85,7 +85,7 @@ pub(super) fn without_placeholder_call(mut view: AgentView) -> AgentView {
     view
 }
 
-impl Hub {
+impl ContactCentres {
     /// Whether this node publishes and stores the agent's state.
     pub(super) fn serves(&self, state: &AccountState, agent: &str) -> bool {
         let AcdOwnership { is_home, remote, retained, .. } = &state.ownership;

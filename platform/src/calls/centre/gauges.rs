@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use yunling_domain::centre::acd::Activity;
 
-use crate::calls::Hub;
+use crate::calls::ContactCentres;
 
 const INTERVAL: Duration = Duration::from_secs(1);
 const ACTIVITIES: [Activity; 6] = [
@@ -16,7 +16,7 @@ const ACTIVITIES: [Activity; 6] = [
     Activity::WrapUp,
 ];
 
-impl Hub {
+impl ContactCentres {
     pub(super) async fn export_gauges(&self) {
         loop {
             self.set_gauges();

@@ -61,7 +61,7 @@ pub(super) fn receive(context: &Arc<CallContext>, incoming: Incoming) {
 
 fn is_retained_agent(context: &CallContext, phone: &PhoneId) -> bool {
     let account = AccountId::new(Arc::clone(&phone.account));
-    !context.hub.is_home(&account) && context.hub.serves_agent(&account, &phone.user)
+    !context.centres.is_home(&account) && context.centres.serves_agent(&account, &phone.user)
 }
 
 /// Finds the inbound number that an INVITE from one of these trunks is addressed to.
@@ -104,14 +104,14 @@ fn accept_from_trunk(
         return Err(403);
     }
     let callers = [Some(&incoming.from_user), incoming.asserted_user.as_ref()];
-    let is_loop = |caller: Number| context.hub.ringing_forwards.is_loop(&did.number, &caller);
+    let is_loop = |caller: Number| context.centres.ringing_forwards.is_loop(&did.number, &caller);
     if callers.into_iter().flatten().filter_map(|user| parse_number(user, trunk)).any(is_loop) {
         tracing::warn!(account = %account.id, number = %did.number, "refused a forwarded call that was diverted back to its inbound number");
         metrics::counter!("yunling_forwarding_loops_total").increment(1);
         return Err(482);
     }
-    if super::has_contact_centre(account) && !context.hub.is_home(&account.id) {
-        return Err(if context.hub.remote_home(&account.id).is_some() { 503 } else { TRYING });
+    if super::has_contact_centre(account) && !context.centres.is_home(&account.id) {
+        return Err(if context.centres.remote_home(&account.id).is_some() { 503 } else { TRYING });
     }
     let call = CentreCall::new(&context.app, &account.id, &did.application).or(Err(404_u16))?;
     let accounts: Vec<_> =
@@ -171,8 +171,8 @@ fn accept_from_phone(
 ) -> Result<(), Status> {
     let (app, directory) = (&context.app, context.app.directory());
     let account = directory.account(&AccountId::new(Arc::clone(&phone.account))).ok_or(403_u16)?;
-    let view = context.hub.agent(&account.id, &phone.user).ok_or(403_u16)?;
-    if !context.hub.serves_agent(&account.id, &phone.user) {
+    let view = context.centres.agent(&account.id, &phone.user).ok_or(403_u16)?;
+    if !context.centres.serves_agent(&account.id, &phone.user) {
         return Err(TRYING);
     }
     let agent = agents::agent_ref(app, account, &view.agent, None).or(Err(403_u16))?;
@@ -186,7 +186,7 @@ fn accept_from_phone(
     let (incoming_id, invite) = (incoming.id, Some(Box::new(Invite { incoming, trunk: None })));
     let call = CentreCall::new(app, &agent.account, &agent.application).or(Err(403_u16))?;
     let id = new_conversation_id(app);
-    let current = context.hub.with_state(&account.id, |state, now| {
+    let current = context.centres.with_state(&account.id, |state, now| {
         let current = state.acd.agent(&agent.number)?.conversation;
         if current.is_none() {
             state.acd.request(&id, acd::AcdRequest::Occupy(Arc::clone(&agent.number)), now);

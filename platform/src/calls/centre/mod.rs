@@ -1,4 +1,4 @@
-//! The live contact centre. Its hub holds each account's ACD and agent event streams, and starts
+//! The live contact centre. It holds each account's ACD and agent event streams, and starts
 //! new calls.
 //!
 //! An account's state is behind one lock, which is never held across I/O. Changes are stored in
@@ -45,7 +45,7 @@ const TICK: Duration = Duration::from_millis(100);
 const MAX_PENDING_INVITES: usize = 1_024;
 const START_TIMEOUT: Duration = Duration::from_secs(5);
 
-pub(crate) struct Hub {
+pub(crate) struct ContactCentres {
     pub(crate) app: App,
     accounts: Mutex<HashMap<AccountId, Arc<Mutex<AccountState>>>>,
     /// Set once the stored state is loaded and the previous run's interrupted calls are found.
@@ -62,9 +62,9 @@ pub(crate) struct Hub {
     pub(super) ringing_forwards: loops::Forwards,
 }
 
-impl std::fmt::Debug for Hub {
+impl std::fmt::Debug for ContactCentres {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Hub")
+        f.write_str("ContactCentres")
     }
 }
 
@@ -84,10 +84,10 @@ fn has_contact_centre(account: &Account) -> bool {
     !account.routing.agents.is_empty() || !account.routing.queues.is_empty()
 }
 
-impl Hub {
+impl ContactCentres {
     pub(super) fn new(app: &App) -> Arc<Self> {
         let (invites, pending) = mpsc::channel(MAX_PENDING_INVITES);
-        let hub = Arc::new(Self {
+        let centres = Arc::new(Self {
             app: app.clone(),
             accounts: Mutex::default(),
             context: OnceLock::new(),
@@ -101,10 +101,10 @@ impl Hub {
             forwarded: sip_routing::ForwardedCalls::default(),
             ringing_forwards: loops::Forwards::default(),
         });
-        if hub.is_enabled() {
-            app.set_centre(Arc::clone(&hub) as _);
+        if centres.is_enabled() {
+            app.set_centre(Arc::clone(&centres) as _);
         }
-        hub
+        centres
     }
 
     /// Loads agents' sign-ins, registrations and call-backs.
@@ -166,7 +166,7 @@ impl Hub {
             .collect()
     }
 
-    /// Attaches the hub to a cluster. Call it before the engine starts.
+    /// Joins a cluster. Call it before the engine starts.
     pub(crate) fn join_cluster(&self, cluster: Arc<Cluster>) {
         let _ = self.cluster.set(cluster);
     }
@@ -177,28 +177,28 @@ impl Hub {
 
     /// Accepts inbound calls and runs the ACD's timers.
     pub(super) async fn run(context: Arc<CallContext>) {
-        let hub = &context.hub;
-        let Some(mut invites) = hub.pending_invites.lock().take() else { return };
-        hub.started.cancelled().await;
+        let centres = &context.centres;
+        let Some(mut invites) = centres.pending_invites.lock().take() else { return };
+        centres.started.cancelled().await;
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let mut changes = hub.app.watch_directory();
+        let mut changes = centres.app.watch_directory();
         let serve = async {
             loop {
                 tokio::select! {
                     Some(incoming) = invites.recv() => inbound::receive(&context, *incoming),
-                    Ok(()) = changes.changed() => hub.centre_accounts().iter().for_each(|account| drop(hub.state(&account.id))),
+                    Ok(()) = changes.changed() => centres.centre_accounts().iter().for_each(|account| drop(centres.state(&account.id))),
                     _ = tick.tick() => {
-                        for account in hub.account_ids() { hub.with_state(&account, |state, now| hub.expire_outbound(&account, state, now)); }
+                        for account in centres.account_ids() { centres.with_state(&account, |state, now| centres.expire_outbound(&account, state, now)); }
                     }
                 }
             }
         };
         tokio::join!(
             serve,
-            hub.watch_homes(&context),
-            hub.watch_credentials(&context),
-            hub.export_gauges()
+            centres.watch_homes(&context),
+            centres.watch_credentials(&context),
+            centres.export_gauges()
         );
     }
 
@@ -227,7 +227,7 @@ impl Hub {
         self.context().ok_or_else(|| AppError::new(error_code::SHUTTING_DOWN))
     }
 
-    /// Installs a hub that has agents and queues but cannot place calls.
+    /// Installs contact centres that have agents and queues but cannot place calls.
     #[cfg(test)]
     pub(crate) fn without_calls(app: &App) {
         Self::new(app).started.cancel();

@@ -16,7 +16,7 @@ use yunling_store::centre::dispositions;
 use yunling_store::centre::queue_calls::QueueCall;
 
 use super::acd_ownership;
-use crate::calls::Hub;
+use crate::calls::ContactCentres;
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::start::CallStart;
 use crate::calls::context::CallContext;
@@ -27,7 +27,7 @@ const STORE_TIMEOUT: Duration = Duration::from_millis(20);
 /// The same limit for a disposition, which a CRM may read back immediately.
 const DISPOSITION_TIMEOUT: Duration = Duration::from_millis(500);
 
-impl Centre for Hub {
+impl Centre for ContactCentres {
     fn adopt<'a>(&'a self, account: &'a AccountId) -> PortFuture<'a, Result<(), StoreError>> {
         Box::pin(self.adopt_now(account))
     }
@@ -169,7 +169,7 @@ impl Centre for Hub {
     }
 }
 
-impl Hub {
+impl ContactCentres {
     pub(super) fn current_call(&self, account: &AccountId, agent: &str) -> Option<ConversationId> {
         self.agent(account, agent)?.conversation
     }
@@ -260,7 +260,7 @@ async fn call_out(
     };
     let id = super::start::new_conversation_id(&context.app);
     let assignment = context
-        .hub
+        .centres
         .with_state(&agent.account, |state, now| state.acd.originate(&agent.number, &id, now))?;
     let on_stored =
         CallStart::new(id.clone(), Origin::Agent { assignment, to, is_keypad: false }, call)

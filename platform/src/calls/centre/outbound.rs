@@ -11,7 +11,7 @@ use yunling_store::attempts::DialPriority;
 use yunling_store::centre::queue_calls::QueueCall;
 
 use super::AccountState;
-use crate::calls::Hub;
+use crate::calls::ContactCentres;
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::start::CallStart;
 use crate::calls::context::CallContext;
@@ -78,7 +78,7 @@ impl AccountState {
     }
 }
 
-impl Hub {
+impl ContactCentres {
     /// Queues a stored call. `after` is the call in which a call-back was requested.
     pub(crate) fn add_outbound(
         &self,
@@ -216,7 +216,7 @@ pub(super) fn dial(
     let Ok(call) = CentreCall::new(app, account, &queue_call.ticket.application) else {
         state.acd.request(&id, acd::AcdRequest::Ended, now);
         state.outbound.remove(&id);
-        return context.hub.journal.add(account, Entry::QueueCallDone(queue_call.id));
+        return context.centres.journal.add(account, Entry::QueueCallDone(queue_call.id));
     };
     let QueueCall { to, from, caller_id_pool, mut ticket, user_data, is_masked, .. } =
         queue_call.clone();

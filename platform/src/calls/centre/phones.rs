@@ -14,7 +14,7 @@ use yunling_switch_contract as engine;
 use yunling_switch_contract::{Binding, LegId, PhoneId};
 
 use super::stream::{Connection, Subscription};
-use crate::calls::Hub;
+use crate::calls::ContactCentres;
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::stream::Stream;
 use crate::calls::context::CallContext;
@@ -59,7 +59,7 @@ impl Stream {
     }
 }
 
-impl Hub {
+impl ContactCentres {
     /// Connects a page. Returns its subscription and the agent's state at that point.
     pub(crate) fn connect(
         &self,

@@ -13,7 +13,7 @@ use yunling_domain::centre::operation::{Action, CallControl, Operation};
 use yunling_domain::{AccountId, ApplicationId, Micros};
 use yunling_switch_contract::{PhoneCredential, PhoneId};
 
-use crate::calls::Hub;
+use crate::calls::ContactCentres;
 use crate::calls::context::CallContext;
 
 /// The polling interval, which catches ended console sessions. Configuration changes are handled
@@ -31,7 +31,7 @@ pub(super) struct PhoneAccess {
     pub(super) registered: BTreeSet<String>,
 }
 
-impl Hub {
+impl ContactCentres {
     /// Returns a session's `sipPwd`, which the registrar accepts from now on.
     pub(crate) fn issue_sip_pwd(&self, session: &AgentSession) -> String {
         let now = self.app.clock().now();

@@ -13,7 +13,7 @@ use tokio::sync::Semaphore;
 use yunling_domain::AccountId;
 use yunling_switch_contract::{RequestKind, RouteDecision, UnroutedRequest};
 
-use super::{Hub, has_contact_centre, inbound};
+use super::{ContactCentres, has_contact_centre, inbound};
 use crate::cluster::internal::Datagram;
 
 const MAX_IN_FLIGHT: usize = 256;
@@ -55,7 +55,7 @@ impl ForwardedCalls {
     }
 }
 
-impl Hub {
+impl ContactCentres {
     pub(crate) fn route_sip(&self, request: &UnroutedRequest<'_>) -> RouteDecision {
         let Some(cluster) = self.cluster().cloned() else { return RouteDecision::Here };
         let earlier_route = self.forwarded.calls.lock().get(request.call_id).cloned();

@@ -63,7 +63,7 @@ impl CallStart {
             if let Err(error) = &started {
                 tracing::warn!(%error, conversation = %id, "failed to start a contact-centre call");
                 incoming.inspect(|incoming| task_context.engine.refuse(*incoming, 503));
-                task_context.hub.handle_start_failure(
+                task_context.centres.handle_start_failure(
                     &account,
                     &id,
                     matches!(error, StoreError::Conflict(_)),
@@ -86,7 +86,7 @@ impl CallStart {
         let row = self.store(context, request.clone(), first).await?;
         let log = EventLog::new(&row.queued, app.clone());
         if let Some((code, rule)) = refusal {
-            context.hub.send_acd_request(&request.account, &self.id, acd::AcdRequest::Ended);
+            context.centres.send_acd_request(&request.account, &self.id, acd::AcdRequest::Ended);
             runtime::finish_undialled(
                 Arc::clone(context),
                 row,

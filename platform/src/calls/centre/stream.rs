@@ -18,7 +18,7 @@ use yunling_store::deliveries::{NewDelivery, UrlSource};
 
 use super::recent::{RecentActivity, Snapshot};
 use super::revocation::PhoneAccess;
-use crate::calls::Hub;
+use crate::calls::ContactCentres;
 use crate::calls::centre::journal::Entry;
 
 const MAX_REPLAY_EVENTS: usize = 128;
@@ -238,7 +238,12 @@ impl Stream {
         );
     }
 
-    pub(super) fn publish_status(&mut self, hub: &Hub, agent: &AgentRef, event: &StatusEvent) {
+    pub(super) fn publish_status(
+        &mut self,
+        centres: &ContactCentres,
+        agent: &AgentRef,
+        event: &StatusEvent,
+    ) {
         let (work_status, pause_cause) = match (event.name, &event.sign_in.pause) {
             ("logout", _) => ("", ""),
             ("completed", _) => ("pause", "wrapup"),
@@ -253,20 +258,20 @@ impl Stream {
             "readyCause": if event.name == "autoReady" { "wrapup" } else { "" },
             "phoneType": event.sign_in.phone.code(),
         });
-        let published = self.publish(hub, agent, "status", data, None);
+        let published = self.publish(centres, agent, "status", data, None);
         self.recent.status_changed(event.wrap_up_s, published.at);
     }
 
     pub(super) fn publish_disposition(
         &mut self,
-        hub: &Hub,
+        centres: &ContactCentres,
         agent: &AgentRef,
         id: &ConversationId,
         disposition: &str,
     ) {
         self.recent.set_disposition(id, disposition);
         let data = json!({ "conversationSid": id, "disposition": disposition });
-        let event = self.publish(hub, agent, "disposition", data, None);
+        let event = self.publish(centres, agent, "disposition", data, None);
         let latest = self.recent.last_answered(None);
         if self.bridged.is_some() && latest.is_some_and(|call| call.conversation == *id) {
             self.current.insert(Slot::Disposition, event);
@@ -276,7 +281,7 @@ impl Stream {
     /// Publishes a call event. `data` has the fields that only the conversation knows.
     pub(crate) fn publish_call(
         &mut self,
-        hub: &Hub,
+        centres: &ContactCentres,
         agent: &AgentRef,
         (id, customer): (&ConversationId, Arc<Customer>),
         event: AgentEvent,
@@ -286,7 +291,7 @@ impl Stream {
         let (mut is_last, mut is_ended) = (false, false);
         let (name, slot) = match event {
             AgentEvent::Call(call) => {
-                let now = hub.app.clock().now();
+                let now = centres.app.clock().now();
                 if call.is_bridged && self.bridged.get_or_insert((call.party, now)).0 == call.party
                 {
                     let (conversation, queue_visit) = (id.clone(), call.queue_visit);
@@ -322,7 +327,7 @@ impl Stream {
                 ("supervise", Slot::Supervise)
             }
         };
-        let event = self.publish(hub, agent, name, data, (name == "call").then_some(customer));
+        let event = self.publish(centres, agent, name, data, (name == "call").then_some(customer));
         if is_last {
             self.forget_call();
             if name == "call" {
@@ -343,16 +348,16 @@ impl Stream {
 
     fn publish(
         &mut self,
-        hub: &Hub,
+        centres: &ContactCentres,
         agent: &AgentRef,
         name: &'static str,
         mut data: Value,
         customer: Option<Arc<Customer>>,
     ) -> Arc<Event> {
-        let (directory, at) = (hub.app.directory(), hub.app.clock().now());
+        let (directory, at) = (centres.app.directory(), centres.app.clock().now());
         let zone = directory
             .account(&agent.account)
-            .map_or(hub.app.settings().zone.0, |account| account.zone);
+            .map_or(centres.app.settings().zone.0, |account| account.zone);
         (data["appSid"], data["agentNo"], data["timestamp"]) =
             (json!(agent.application), json!(agent.number), json!(at.stamp14(zone)));
         self.seq += 1;
@@ -384,7 +389,7 @@ impl Stream {
                 body: body.to_string(),
                 created_at: at,
             };
-            hub.journal.add(&agent.account, Entry::Callback(delivery));
+            centres.journal.add(&agent.account, Entry::Callback(delivery));
         }
         event
     }

@@ -38,7 +38,8 @@ struct OtherNodesUsage {
 /// Updates whether the limits are shared, and returns the other nodes that share them. Call it
 /// before anything is dialled.
 pub(crate) fn refresh_other_nodes(context: &CallContext) -> Vec<Dialler> {
-    let mut others = context.hub.cluster().map(|cluster| cluster.diallers()).unwrap_or_default();
+    let mut others =
+        context.centres.cluster().map(|cluster| cluster.diallers()).unwrap_or_default();
     others.retain(|other| other.silent_for < DEAD_NODE_TIMEOUT);
     context.admission.set_shared(!others.is_empty());
     let live = others.iter().filter(|other| other.is_live).count();
@@ -49,7 +50,7 @@ pub(crate) fn refresh_other_nodes(context: &CallContext) -> Vec<Dialler> {
 
 /// Synchronises the leases until dropped.
 pub(crate) async fn watch(context: Arc<CallContext>) {
-    let Some(cluster) = context.hub.cluster() else { return };
+    let Some(cluster) = context.centres.cluster() else { return };
     if refresh_other_nodes(&context).iter().any(|other| other.is_live) {
         // A node that dialled alone holds no leases until it has noticed this one.
         tokio::time::sleep(cluster::PROPAGATION_DELAY.saturating_sub(cluster.age())).await;

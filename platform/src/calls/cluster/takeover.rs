@@ -32,7 +32,7 @@ pub(crate) async fn watch(context: Arc<CallContext>, draining: CancellationToken
     let (mut scanned_at, mut taken_over) = (Instant::now(), HashSet::new());
     while draining.run_until_cancelled(tokio::time::sleep(TICK)).await.is_some() {
         let mut silent_nodes =
-            context.hub.cluster().map(|cluster| cluster.diallers()).unwrap_or_default();
+            context.centres.cluster().map(|cluster| cluster.diallers()).unwrap_or_default();
         silent_nodes.retain(|other| other.silent_for >= TAKEOVER_TIMEOUT);
         taken_over.retain(|process| silent_nodes.iter().any(|other| other.process == *process));
         for dead in silent_nodes {
@@ -67,7 +67,7 @@ async fn take_over(
     let expired_by = context.app.clock().now().plus_ms(LEASE_MS);
     let gone = lost_nodes(context.app.store().reader(), context.node, expired_by).await?;
     // The write compares the lease again, so it must be the one that was observed unchanged.
-    let Some(cluster) = context.hub.cluster() else { return Ok(()) };
+    let Some(cluster) = context.centres.cluster() else { return Ok(()) };
     cluster.refresh().await?;
     for dead in gone.iter().filter(|gone| gone.node == node && !cluster.is_live(node)) {
         let interrupted = recovery::inherit(context, dead, expired_by, in_doubt).await?;

@@ -19,7 +19,7 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
         let due_at = context.app.clock().now().plus_ms(RETRY_DELAY_MS);
         let (node, id, row) = (context.node, attempt.id, attempt.queued.clone());
         // A queue campaign's call belongs on the node that has the agents.
-        let home = row.info.as_ref().and_then(|_| context.hub.remote_home(&row.account));
+        let home = row.info.as_ref().and_then(|_| context.centres.remote_home(&row.account));
         let writer = context.app.store().writer();
         let released = writer
             .write(WritePriority::Live, move |tx| {

@@ -15,7 +15,7 @@ use yunling_switch_contract::{
 };
 
 use crate::calls::trunks::TrunkMonitor;
-use crate::calls::{Hub, sip_trace};
+use crate::calls::{ContactCentres, sip_trace};
 
 /// Once this many events are queued for a conversation, informational ones (DTMF, ringing, marks)
 /// are dropped and counted. Events that the state machine waits for are never dropped.
@@ -28,7 +28,7 @@ pub(crate) struct EventRouter {
     owners: RwLock<HashMap<Owner, Arc<Mailbox>>>,
     trunk_monitor: OnceLock<TrunkMonitor>,
     traces: OnceLock<Arc<SipTraces>>,
-    hub: OnceLock<Arc<Hub>>,
+    centres: OnceLock<Arc<ContactCentres>>,
 }
 
 #[derive(Debug)]
@@ -69,9 +69,9 @@ impl EventRouter {
         Route { owner, mailbox, receiver, router: Arc::clone(self) }
     }
 
-    /// Returns the contact-centre hub, which receives inbound calls and registrations.
-    pub(crate) fn hub(&self, app: &App) -> &Arc<Hub> {
-        self.hub.get_or_init(|| Hub::new(app))
+    /// Returns the contact centres, which receive inbound calls and registrations.
+    pub(crate) fn centres(&self, app: &App) -> &Arc<ContactCentres> {
+        self.centres.get_or_init(|| ContactCentres::new(app))
     }
 }
 
@@ -114,26 +114,26 @@ impl EventSink for EventRouter {
     }
 
     fn incoming(&self, call: Incoming) -> bool {
-        self.hub.get().is_some_and(|hub| hub.queue_incoming(call))
+        self.centres.get().is_some_and(|centres| centres.queue_incoming(call))
     }
 
     fn route(&self, request: &UnroutedRequest<'_>) -> RouteDecision {
-        self.hub.get().map_or(RouteDecision::Here, |hub| hub.route_sip(request))
+        self.centres.get().map_or(RouteDecision::Here, |centres| centres.route_sip(request))
     }
 
     fn is_account(&self, account: &str) -> bool {
-        self.hub
-            .get()
-            .is_some_and(|hub| hub.app.directory().account(&AccountId::new(account)).is_some())
+        self.centres.get().is_some_and(|centres| {
+            centres.app.directory().account(&AccountId::new(account)).is_some()
+        })
     }
 
     fn phone_credentials(&self, phone: &PhoneId) -> Vec<PhoneCredential> {
-        self.hub.get().map(|hub| hub.phone_credentials(phone)).unwrap_or_default()
+        self.centres.get().map(|centres| centres.phone_credentials(phone)).unwrap_or_default()
     }
 
     fn bindings(&self, phone: &PhoneId, bindings: Vec<Binding>) {
-        if let Some(hub) = self.hub.get() {
-            hub.update_bindings(phone, bindings);
+        if let Some(centres) = self.centres.get() {
+            centres.update_bindings(phone, bindings);
         }
     }
 }

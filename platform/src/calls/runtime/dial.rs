@@ -246,7 +246,7 @@ impl Task<'_> {
         }
         let page = is_browser.then(|| {
             self.context
-                .hub
+                .centres
                 .with_stream(&agent, |stream| stream.assign_web_leg(&leg.id, leg.auto_answer))
         });
         let dial = DialPhone {

@@ -51,7 +51,7 @@ pub(crate) async fn supervise(
         let running = Box::pin(run(&context, &row, &mut route, launch, registration));
         let ended = AssertUnwindSafe(running).catch_unwind().await;
         if live.uses_acd.load(std::sync::atomic::Ordering::Relaxed) {
-            context.hub.send_acd_request(
+            context.centres.send_acd_request(
                 &row.queued.account,
                 &row.queued.conversation_id,
                 acd::AcdRequest::Ended,

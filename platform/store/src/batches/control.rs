@@ -5,7 +5,7 @@ use yunling_domain::batch::CANCELLED_RULE;
 use yunling_domain::{AccountId, Micros, RequestId};
 
 use super::BatchState;
-use super::feed::PARKED;
+use super::feed::NEVER;
 use crate::db::backend;
 use crate::requests::RequestState;
 use crate::transition::{RunState, change};
@@ -40,7 +40,7 @@ async fn update_queued(
     Ok(())
 }
 
-/// Pauses a batch and parks its queued attempts. Returns `None` if there is no such batch.
+/// Pauses a batch and defers its queued attempts. Returns `None` if there is no such batch.
 pub async fn pause(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -48,7 +48,7 @@ pub async fn pause(
 ) -> Result<Option<BatchTransition>, StoreError> {
     let changed = change(tx, account, id, &[BatchState::Running], BatchState::Paused).await?;
     if changed == Some(BatchTransition::Applied) {
-        update_queued(tx, id, "due_at = ?", vec![PARKED.0.into()]).await?;
+        update_queued(tx, id, "due_at = ?", vec![NEVER.0.into()]).await?;
     }
     Ok(changed)
 }

@@ -16,7 +16,7 @@ use crate::entity::batches::batch::{Column, Entity};
 use crate::entity::batches::batch_number;
 
 /// The due time of a paused batch's attempts: never.
-pub const PARKED: Micros = Micros(i64::MAX);
+pub const NEVER: Micros = Micros(i64::MAX);
 
 /// A batch that is not finished.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -93,9 +93,9 @@ pub async fn take_numbers(
         .collect())
 }
 
-/// Requeues rows that `node` has claimed from batches that it believes are paused. A row is parked
-/// if its batch is still paused, and is due at `due_at` if the batch has been resumed.
-pub async fn park(
+/// Requeues rows that `node` has claimed from batches that it believes are paused. A row is
+/// deferred if its batch is still paused, and is due at `due_at` if the batch has been resumed.
+pub async fn requeue_paused(
     tx: &impl ConnectionTrait,
     node: NodeNumber,
     ids: &[i64],
@@ -123,7 +123,7 @@ pub async fn park(
         let sql = format!(
             "UPDATE attempt SET due_at = ? WHERE request_id = ? AND state = 0 AND id IN ({placeholders})"
         );
-        let mut values = vec![PARKED.0.into(), request_id.into()];
+        let mut values = vec![NEVER.0.into(), request_id.into()];
         values.extend(id_values());
         tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, values)).await?;
     }

@@ -28,7 +28,7 @@ use crate::{Cursor, Page, PageRequest, StoreError};
 
 /// Cross-tenant operations.
 pub mod cross_tenant {
-    pub use super::feed::{LiveBatch, PARKED, list_live, park, take_numbers, upcoming};
+    pub use super::feed::{LiveBatch, NEVER, list_live, requeue_paused, take_numbers, upcoming};
     pub use super::load::{loading_on_lost_nodes, loading_on_node};
     pub use super::results::{RollUpStatus, finish, roll_up, roll_up_status};
 }

@@ -4,7 +4,7 @@ use yunling_domain::{ApplicationId, CallId, ConversationId, Micros, RequestId};
 use yunling_store::accounts::deleted_accounts;
 use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::batches::cross_tenant::{
-    LiveBatch, PARKED, finish, list_live, loading_on_node, park, roll_up, roll_up_status,
+    LiveBatch, NEVER, finish, list_live, loading_on_node, requeue_paused, roll_up, roll_up_status,
     take_numbers,
 };
 use yunling_store::batches::{BatchNumber, BatchProgress, BatchState, BatchTransition, NewBatch};
@@ -69,7 +69,7 @@ fn queued_attempt(tenant: &str, name: &str, call: &str) -> NewAttempt {
         conversation_id: ConversationId::new(format!("CV{call}")),
         priority: DialPriority::Batch,
         request_id: id(name),
-        deadline_at: PARKED,
+        deadline_at: NEVER,
         ..attempt(tenant, name)
     }
 }
@@ -167,10 +167,10 @@ async fn a_batch_is_paused_resumed_and_cancelled_once_with_its_queued_attempts()
     };
     assert_eq!(resume().await, Some(BatchTransition::Unchanged));
     assert_eq!(pause().await, Some(BatchTransition::Applied));
-    assert_eq!(attempt_state().await, (PARKED, PARKED, "allowed".to_owned()));
+    assert_eq!(attempt_state().await, (NEVER, NEVER, "allowed".to_owned()));
     assert_eq!(pause().await, Some(BatchTransition::Unchanged));
     assert_eq!(resume().await, Some(BatchTransition::Applied));
-    assert_eq!(attempt_state().await, (later, PARKED, "allowed".to_owned()));
+    assert_eq!(attempt_state().await, (later, NEVER, "allowed".to_owned()));
     assert_eq!(cancel("b").await, None, "another account's");
     assert_eq!(cancel("a").await, Some(BatchTransition::Applied));
     assert_eq!(attempt_state().await, (later, later, CANCELLED_RULE.to_owned()));
@@ -200,7 +200,7 @@ async fn later_batch_is_interleaved_with_its_accounts_queued_rows() {
     let store = &database.store;
     let later = NOON.plus_ms(5_000);
     for (tenant, name, due_at) in
-        [("a", "1", NOON), ("b", "2", NOON), ("a", "3", PARKED), ("a", "4", later)]
+        [("a", "1", NOON), ("b", "2", NOON), ("a", "3", NEVER), ("a", "4", later)]
     {
         insert_ready(store, tenant, name, 3).await;
         let rows = [1, 2, 3]
@@ -221,14 +221,14 @@ async fn later_batch_is_interleaved_with_its_accounts_queued_rows() {
 }
 
 #[tokio::test]
-async fn claimed_attempt_is_parked_only_while_its_batch_is_paused() {
+async fn claimed_attempt_is_deferred_only_while_its_batch_is_paused() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     insert_ready(store, "a", "1", 5).await;
     let row = queued_attempt("a", "1", "x");
     write!(store, |tx| attempts::insert(tx, &[row])).unwrap();
     let later = NOON.plus_ms(5_000);
-    for (paused, due_at) in [(true, PARKED), (false, later)] {
+    for (paused, due_at) in [(true, NEVER), (false, later)] {
         let claim_request = crate::rows::claim_request(NOON.plus_ms(1), 1);
         let claimed =
             write!(store, |tx| attempts::cross_tenant::claim_due(tx, &claim_request)).unwrap().due;
@@ -237,7 +237,7 @@ async fn claimed_attempt_is_parked_only_while_its_batch_is_paused() {
         if paused {
             write!(store, |tx| batches::pause(tx, &tenant, &batch_id)).unwrap();
         }
-        write!(store, |tx| park(tx, node(10_000), &ids, later)).unwrap();
+        write!(store, |tx| requeue_paused(tx, node(10_000), &ids, later)).unwrap();
         let row = attempts::for_call(store.reader(), &account("a"), &CallId::new("CAx")).await;
         assert_eq!(row.unwrap().unwrap().queued.due_at, due_at, "{paused}");
         if paused {

@@ -8,7 +8,7 @@ use yunling_domain::policy::Rule;
 use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number, batch};
 use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::batches::cross_tenant::{
-    LiveBatch, PARKED, finish, list_live, roll_up, roll_up_status, take_numbers, upcoming,
+    LiveBatch, NEVER, finish, list_live, roll_up, roll_up_status, take_numbers, upcoming,
 };
 use yunling_store::batches::{Batch, BatchNumber, BatchState};
 use yunling_store::{BULK_ROWS, StoreError, WritePriority, attempts};
@@ -192,7 +192,7 @@ fn new_attempt(
         from_number,
         due_at: now,
         // A batch has no deadline. For a cancelled one, the dispatcher only writes results.
-        deadline_at: if is_cancelled { now } else { PARKED },
+        deadline_at: if is_cancelled { now } else { NEVER },
         rule: Some(rule.to_owned()),
         created_at: now,
         info: None,

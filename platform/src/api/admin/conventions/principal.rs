@@ -31,7 +31,7 @@ const ACCOUNT_HEADER: &str = "Yunling-Account";
 /// The actor name of the operator token in the audit log.
 const OPERATOR_NAME: &str = "operator token";
 
-/// Base64 with optional padding, as on the published API.
+/// Base64 with optional padding, as on the `/Accounts` API.
 const BASE64: GeneralPurpose = GeneralPurpose::new(
     &alphabet::STANDARD,
     GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent),

@@ -24,7 +24,7 @@ async fn roles_limit_actions_and_a_forced_sign_out_is_audited() {
     apply(&world.app, &Operator::authenticated("test"), &[file], PlanOptions::default())
         .await
         .unwrap();
-    crate::calls::Hub::without_calls(&world.app);
+    crate::calls::ContactCentres::without_calls(&world.app);
     let (agent, admin) =
         (world.bearer("agent@example.com").await, world.bearer("admin@example.com").await);
     let (_, secret) = world.create_key(&["calls:dial"]).await;

@@ -20,7 +20,7 @@ pub(crate) struct Operation {
 }
 
 impl Operation {
-    pub(crate) fn is_published(&self) -> bool {
+    pub(crate) fn is_accounts_api(&self) -> bool {
         self.path.starts_with("/Accounts/")
     }
 
@@ -104,7 +104,7 @@ pub(crate) async fn outcome_with(
         operation.body.to_string().into_bytes()
     };
     let response = world.send(operation.method.clone(), path, &headers, body).await;
-    if operation.is_published() {
+    if operation.is_accounts_api() {
         assert_eq!(response.status, StatusCode::OK, "{} {}", operation.id, response.text);
         // An event stream has no envelope.
         let is_event_stream = response.header("content-type") == Some("text/event-stream");

@@ -1,4 +1,4 @@
-//! Reading notices and calls through the published API.
+//! Reading notices and calls through the `/Accounts` API.
 
 use serde_json::json;
 

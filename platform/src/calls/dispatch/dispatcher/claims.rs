@@ -42,7 +42,7 @@ impl Dispatcher {
     pub(super) async fn release_claims(&mut self) {
         let mut ids: Vec<i64> =
             self.waiting.take_sorted().iter().map(|row| row.attempt.id).collect();
-        ids.append(&mut self.parked);
+        ids.append(&mut self.paused);
         ids.append(&mut self.withheld);
         let node = self.context.node;
         let now = self.context.app.clock().now();

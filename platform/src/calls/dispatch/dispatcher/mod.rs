@@ -20,7 +20,7 @@ use yunling_store::attempts::cross_tenant::{
     Backlog, ClaimRequest, ClaimedAttempts, claim_from_backlog, read_backlog, release,
 };
 use yunling_store::attempts::{Attempt, DialPriority};
-use yunling_store::batches::cross_tenant::park;
+use yunling_store::batches::cross_tenant::requeue_paused;
 use yunling_store::config::resources;
 use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
@@ -48,7 +48,7 @@ const PENDING_ENDS_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The delay after a database failure.
 const FAILURE_BACKOFF: Duration = Duration::from_millis(500);
 
-/// The retry delay of a parked row whose batch was resumed before this node noticed.
+/// The retry delay of a paused row whose batch was resumed before this node noticed.
 const RESUMED_RETRY_MS: i64 = 250;
 /// The retry delay of a batch row whose account is suspended, or that is outside the calling hours.
 const WITHHELD_RETRY_MS: i64 = 15_000;
@@ -61,7 +61,7 @@ pub(crate) struct Dispatcher {
     running: TaskTracker,
     waiting: WaitQueue,
     /// Rows of paused batches, to be requeued.
-    parked: Vec<i64>,
+    paused: Vec<i64>,
     /// Rows to be requeued because their account is suspended, calling hours are closed, or their
     /// lease has lapsed.
     withheld: Vec<i64>,
@@ -83,7 +83,7 @@ impl Dispatcher {
         draining: CancellationToken,
         running: TaskTracker,
     ) -> Self {
-        let (waiting, parked, withheld) = (WaitQueue::default(), Vec::new(), Vec::new());
+        let (waiting, paused, withheld) = (WaitQueue::default(), Vec::new(), Vec::new());
         let renewed_at = context.app.clock().now();
         Self {
             context,
@@ -91,7 +91,7 @@ impl Dispatcher {
             draining,
             running,
             waiting,
-            parked,
+            paused,
             withheld,
             renewed_at,
             config_version: 0,
@@ -137,8 +137,8 @@ impl Dispatcher {
             self.start_waiting();
             // When calling hours end, this is every batch's rows, which is too many for one
             // statement.
-            if self.parked.len().max(self.withheld.len()) >= BULK_ROWS {
-                self.park().await?;
+            if self.paused.len().max(self.withheld.len()) >= BULK_ROWS {
+                self.requeue_paused().await?;
             }
             let capacity = self.waiting.claim_capacity(self.context.app.clock().now());
             let claimed = self.claim(capacity).await?;
@@ -163,7 +163,7 @@ impl Dispatcher {
             caught_up?;
         }
         self.start_waiting();
-        if self.park().await? {
+        if self.requeue_paused().await? {
             // Rows that became due meanwhile are still unclaimed, so retain the earlier due time.
             let before = self.backlog.next_due_at;
             self.refresh_backlog().await?;
@@ -284,7 +284,7 @@ impl Dispatcher {
             match self.context.halted.get(&row.attempt.queued.request_id) {
                 None => {}
                 Some(Halt::Paused) => {
-                    self.parked.push(row.attempt.id);
+                    self.paused.push(row.attempt.id);
                     continue;
                 }
                 Some(Halt::OutsideHours) => {
@@ -368,26 +368,26 @@ impl Dispatcher {
         }
     }
 
-    /// Requeues the parked rows, due when their batch resumes, and the withheld rows. On failure,
+    /// Requeues the paused rows, due when their batch resumes, and the withheld rows. On failure,
     /// the next round tries again. Returns whether there were any.
-    async fn park(&mut self) -> Result<bool, StoreError> {
-        if self.parked.is_empty() && self.withheld.is_empty() {
+    async fn requeue_paused(&mut self) -> Result<bool, StoreError> {
+        if self.paused.is_empty() && self.withheld.is_empty() {
             return Ok(false);
         }
-        let (parked, withheld) = (self.parked.clone(), self.withheld.clone());
+        let (paused, withheld) = (self.paused.clone(), self.withheld.clone());
         let (node, now) = (self.context.node, self.context.app.clock().now());
         let writer = self.context.app.store().writer();
         writer
             .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
-                    park(tx, node, &parked, now.plus_ms(RESUMED_RETRY_MS)).await?;
+                    requeue_paused(tx, node, &paused, now.plus_ms(RESUMED_RETRY_MS)).await?;
                     release(tx, node, &withheld, now.plus_ms(WITHHELD_RETRY_MS)).await?;
                     Ok::<_, StoreError>(())
                 })
             })
             .await?;
         self.next_poll_at = Instant::now();
-        self.parked.clear();
+        self.paused.clear();
         self.withheld.clear();
         Ok(true)
     }

@@ -58,8 +58,8 @@ impl Task<'_> {
     }
 
     pub(super) fn notify_agent(&mut self, number: Name, event: AgentEvent) {
-        let (customer, agent, hub) =
-            (self.customer_for(&number), self.agent_ref(number), &self.context.hub);
+        let (customer, agent, centres) =
+            (self.customer_for(&number), self.agent_ref(number), &self.context.centres);
         let data = match &event {
             AgentEvent::Call(call) => self.call_data(&agent, call, &customer),
             AgentEvent::Parties(parties) => {
@@ -68,9 +68,9 @@ impl Task<'_> {
             }
             _ => json!({}),
         };
-        hub.with_stream(&agent, |stream| {
+        centres.with_stream(&agent, |stream| {
             stream.publish_call(
-                hub,
+                centres,
                 &agent,
                 (&self.row.queued.conversation_id, customer),
                 event,
@@ -146,12 +146,12 @@ impl Task<'_> {
 
     /// Updates agent state after a leg's status changes.
     pub(crate) fn update_agent_state(&mut self, party: Party, status: CallStatus) {
-        let (hub, row, leg) = (&self.context.hub, &self.row.queued, self.leg(party));
+        let (centres, row, leg) = (&self.context.centres, &self.row.queued, self.leg(party));
         if let Some(info) =
             leg.row.info.as_ref().filter(|info| info.is_inbound || info.agent.is_some())
         {
             if let (PhoneType::Browser, Some(agent)) = (info.endpoint, info.agent.clone()) {
-                hub.with_stream(&self.agent_ref(agent), |stream| {
+                centres.with_stream(&self.agent_ref(agent), |stream| {
                     match (stream.web_leg.as_mut().filter(|web_leg| web_leg.leg == leg.id), status)
                     {
                         (Some(web_leg), CallStatus::Answered) => web_leg.auto_answer = true,
@@ -163,14 +163,14 @@ impl Task<'_> {
             return;
         }
         // An agent is busy during any call to their PSTN phone.
-        if status == CallStatus::Initiated && hub.is_enabled() {
+        if status == CallStatus::Initiated && centres.is_enabled() {
             let agent = self.context.app.directory().account(&row.account).and_then(|account| {
                 Some(Name::from(account.agent_phones.agent_at(&leg.row.to_number)?.as_str()))
             });
-            let agent = agent.filter(|agent| hub.serves_agent(&row.account, agent));
+            let agent = agent.filter(|agent| centres.serves_agent(&row.account, agent));
             if let Some(agent) = agent.clone() {
                 self.live.uses_acd.store(true, Ordering::Relaxed);
-                hub.send_acd_request(
+                centres.send_acd_request(
                     &row.account,
                     &row.conversation_id,
                     acd::AcdRequest::Occupy(agent),
@@ -181,7 +181,8 @@ impl Task<'_> {
         let is_click_to_call = self.centre.is_none() && row.priority == DialPriority::Interactive;
         // An agent's events describe one call at a time.
         let is_current = |agent: &Name| {
-            hub.agent(&row.account, agent)
+            centres
+                .agent(&row.account, agent)
                 .is_some_and(|view| view.conversation.as_ref() == Some(&row.conversation_id))
         };
         if is_click_to_call
@@ -208,7 +209,7 @@ impl Task<'_> {
             }
             CallStatus::Initiated | CallStatus::Ringing => return,
         };
-        hub.send_acd_request(&row.account, &row.conversation_id, request);
+        centres.send_acd_request(&row.account, &row.conversation_id, request);
     }
 
     /// Sends the call events of a click-to-call from an agent's phone. The last is sent when that

@@ -27,7 +27,7 @@ const LAST_AGENT_TIMEOUT: Duration = Duration::from_millis(500);
 
 impl Task<'_> {
     pub(crate) async fn perform(&mut self, at: Micros, effect: Effect) {
-        let (hub, row) = (&self.context.hub, &self.row.queued);
+        let (centres, row) = (&self.context.centres, &self.row.queued);
         match effect {
             Effect::NewLeg { party, target, info } => self.new_leg(at, party, target, info).await,
             Effect::LegChanged(party, info) => {
@@ -66,10 +66,10 @@ impl Task<'_> {
                     })
                     .await
             }
-            Effect::ScreenPop(party) => self.show_customer(party).await,
+            Effect::ScreenPop(party) => self.switch_display_to_customer(party).await,
             Effect::ContinueSecondLine(party, to) => {
                 let call = self.centre();
-                (call.second_call, call.customer) = (Some(party), to.dial_string());
+                (call.new_customer_leg, call.customer) = (Some(party), to.dial_string());
                 self.customer = None;
             }
             Effect::LoadPrompt(prompt) => self.centre().pending.prompt = prompt,
@@ -78,7 +78,7 @@ impl Task<'_> {
                     ticket.last_agent = self.last_agent(&ticket.queue, at).await;
                 }
                 if let Some(notice) =
-                    hub.send_acd_request(&row.account, &row.conversation_id, request)
+                    centres.send_acd_request(&row.account, &row.conversation_id, request)
                 {
                     self.feed_next(at, Message::Acd(notice));
                 }
@@ -101,9 +101,9 @@ impl Task<'_> {
                 let is_stored = self.store_call_back(at, ticket).await.is_some();
                 self.feed_next(at, Message::CallBackStored(is_stored));
             }
-            Effect::StoreQueueVisit(visit) => {
-                hub.journal.add(&row.account, Entry::QueueVisit(row.conversation_id.clone(), visit))
-            }
+            Effect::StoreQueueVisit(visit) => centres
+                .journal
+                .add(&row.account, Entry::QueueVisit(row.conversation_id.clone(), visit)),
             Effect::Agent(agent, event) => self.notify_agent(agent, event),
             Effect::CommandReply(result) => {
                 if let Some(reply) = self.centre().pending.reply.take() {
@@ -152,7 +152,7 @@ impl Task<'_> {
         };
         // Do not promise a call-back that the outbound policy would refuse.
         centre.application.allowed_classes.get(&call.to.class())?;
-        if context.hub.has_call_back(&row.account, &call) {
+        if context.centres.has_call_back(&row.account, &call) {
             return Some(());
         }
         let (account, stored) = (row.account.clone(), call.clone());
@@ -163,7 +163,7 @@ impl Task<'_> {
             .await
             .inspect_err(|error| tracing::warn!(%error, "failed to store a call-back"))
             .ok()?;
-        context.hub.add_outbound(&row.account, call, Some(row.conversation_id.clone()));
+        context.centres.add_outbound(&row.account, call, Some(row.conversation_id.clone()));
         Some(())
     }
 
@@ -174,8 +174,8 @@ impl Task<'_> {
         step: Option<(Name, Name)>,
         wait_s: u32,
     ) {
-        let (hub, live, row, variables) = (
-            Arc::clone(&self.context.hub),
+        let (centres, live, row, variables) = (
+            Arc::clone(&self.context.centres),
             Arc::clone(&self.live),
             &self.row.queued,
             self.collected_variables(),
@@ -199,7 +199,8 @@ impl Task<'_> {
         tokio::spawn(async move {
             let reply = match url.as_deref().or(application.inbound_url.as_deref()) {
                 Some(url) => {
-                    hub.http_client()
+                    centres
+                        .http_client()
                         .request(
                             url,
                             (&id, &body.to_string()),

@@ -119,12 +119,13 @@ impl Task<'_> {
         }
     }
 
-    /// Lets the hub recognise this leg if a carrier diverts it back to the inbound number.
+    /// Lets the contact centre recognise this leg if a carrier diverts it back to the inbound
+    /// number.
     pub(crate) fn register_forward(&mut self, party: Party) {
         let centre =
             self.centre.as_ref().filter(|_| self.leg(Party::FIRST).inbound_trunk.is_some());
         let forward = centre.zip(self.leg(party).route.as_ref()).and_then(|(centre, route)| {
-            Some(self.context.hub.ringing_forwards.add(Forward {
+            Some(self.context.centres.ringing_forwards.add(Forward {
                 hotline: centre.caller_id.clone()?,
                 caller: Number::parse_dialable(&centre.customer).ok(),
                 from: route.from.clone(),
@@ -140,7 +141,7 @@ impl Task<'_> {
         if customer.is_masked { String::new() } else { customer.number.clone() }
     }
 
-    pub(super) async fn show_customer(&mut self, party: Party) {
+    pub(super) async fn switch_display_to_customer(&mut self, party: Party) {
         let leg = self.leg_mut(party);
         let agent =
             leg.colleague.take().and(leg.row.info.as_ref()).and_then(|info| info.agent.clone());
@@ -152,7 +153,7 @@ impl Task<'_> {
 
     /// Returns the customer's leg. An agent who calls a colleague counts as the customer.
     pub(crate) fn customer_party(&self) -> Party {
-        if let Some(party) = self.centre.as_ref().and_then(|centre| centre.second_call) {
+        if let Some(party) = self.centre.as_ref().and_then(|centre| centre.new_customer_leg) {
             return party;
         }
         let is_second = self

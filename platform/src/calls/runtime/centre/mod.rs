@@ -53,7 +53,7 @@ pub(crate) struct CentreCall {
     pub(crate) pending: Pending,
     /// The leg that replaced the customer's, if an agent's second line outlasted the customer's
     /// call.
-    pub(crate) second_call: Option<Party>,
+    pub(crate) new_customer_leg: Option<Party>,
 }
 
 /// Data that an input or effect leaves for the next effect.
@@ -88,7 +88,7 @@ impl CentreCall {
             invite: None,
             permit: None,
             pending: Pending::default(),
-            second_call: None,
+            new_customer_leg: None,
         })
     }
 

@@ -21,7 +21,7 @@ use yunling_domain::stream::{Cue, Encoder, MAX_MESSAGE_BYTES, ServerMessage, Sta
 
 use super::StreamMessage;
 use super::pipe::{Frame, Pipe};
-use crate::calls::Hub;
+use crate::calls::ContactCentres;
 use crate::calls::runtime::registry::LiveConversation;
 
 const PING_INTERVAL: Duration = Duration::from_secs(2);
@@ -37,7 +37,7 @@ pub(super) enum StreamCommand {
 }
 
 pub(super) struct Connection {
-    pub(super) hub: Arc<Hub>,
+    pub(super) centres: Arc<ContactCentres>,
     pub(super) live: Arc<LiveConversation>,
     /// Provides the signing secrets.
     pub(super) application: Option<Arc<Application>>,
@@ -105,8 +105,8 @@ impl Connection {
         let url = format!("http{}", url.get(2..).unwrap_or_default());
         let secrets =
             self.application.as_ref().map_or(&[][..], |application| &application.webhook_secrets);
-        let now = self.hub.app.clock().now();
-        let response = self.hub.http_client().upgrade(&url, headers, id, secrets, now).await?;
+        let now = self.centres.app.clock().now();
+        let response = self.centres.http_client().upgrade(&url, headers, id, secrets, now).await?;
         let accept_key = response.headers().get(header::SEC_WEBSOCKET_ACCEPT);
         if response.status() != StatusCode::SWITCHING_PROTOCOLS
             || accept_key.is_none_or(|accept_key| *accept_key != derive_accept_key(key.as_bytes()))

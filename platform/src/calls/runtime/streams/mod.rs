@@ -170,7 +170,7 @@ impl Task<'_> {
         let ((pipe, frames), (commands, command_rx)) =
             (Pipe::new(listen_only), mpsc::channel(MAX_COMMANDS));
         let connection = Connection {
-            hub: Arc::clone(&self.context.hub),
+            centres: Arc::clone(&self.context.centres),
             live: Arc::clone(&self.live),
             application: self
                 .context
