@@ -832,8 +832,8 @@ CallRecord = TypedDict(
         # The final SIP status.
         "sipCode": 'str',
         "starttime": 'str',
-        # `queued`, `dialing`, `ringing`, `answered` or `ended`. The result fields are set once the call
-        # has ended.
+        # `queued`, `dialing`, `ringing`, `answered` or `ended`. The result fields are set once the
+        # call has ended.
         "state": 'str',
         "to": 'str',
     },
@@ -1634,8 +1634,8 @@ class ConversationRecord(TypedDict):
     recordingUrl: str
     """A new link to the recording, once it is ready."""
     state: str
-    """`waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way` (on
-    an unreachable node) or `ended`.
+    """`waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way`
+    (on an unreachable node) or `ended`.
     """
     timeline: list[ConversationTimelineEntry]
     """The events so far, in order."""
@@ -1688,8 +1688,8 @@ class ConversationTimelineEntry(TypedDict):
     detail: Any
     """Event details, which depend on `event`."""
     event: str
-    """The event type: `dialling`, `ringing`, `answered`, `connected`, `recording_started`, `ended`,
-    `talk_finished`, …
+    """The event type: `dialling`, `ringing`, `answered`, `connected`, `recording_started`,
+    `ended`, `talk_finished`, …
     """
     seq: str
     """The position in the conversation, from 0."""

@@ -862,8 +862,8 @@ export interface CallRecord {
   sipCode: string;
   starttime: string;
   /**
-   * `queued`, `dialing`, `ringing`, `answered` or `ended`. The result fields are set once the call
-   * has ended.
+   * `queued`, `dialing`, `ringing`, `answered` or `ended`. The result fields are set once the
+   * call has ended.
    */
   state: string;
   to: string;
@@ -1731,8 +1731,8 @@ export interface ConversationRecord {
   /** A new link to the recording, once it is ready. */
   recordingUrl: string;
   /**
-   * `waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way` (on
-   * an unreachable node) or `ended`.
+   * `waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way`
+   * (on an unreachable node) or `ended`.
    */
   state: string;
   /** The events so far, in order. */
@@ -1786,8 +1786,8 @@ export interface ConversationTimelineEntry {
   /** Event details, which depend on `event`. */
   detail: unknown;
   /**
-   * The event type: `dialling`, `ringing`, `answered`, `connected`, `recording_started`, `ended`,
-   * `talk_finished`, …
+   * The event type: `dialling`, `ringing`, `answered`, `connected`, `recording_started`,
+   * `ended`, `talk_finished`, …
    */
   event: string;
   /** The position in the conversation, from 0. */
