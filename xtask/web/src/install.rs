@@ -1,9 +1,12 @@
 //! Builds the web assets for `cargo install`. It writes nothing to the source tree and installs no
 //! system packages.
 
-use std::fs;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
+use std::{fs, thread};
 
 use anyhow::{Context, Result, bail};
 
@@ -12,6 +15,8 @@ use crate::{phonekit, sources};
 
 /// Set to `1` to embed only what `cargo xtask` has already built, which may be nothing.
 pub const SKIP_ENV_VAR: &str = "YUNLING_SKIP_WEB_BUILD";
+
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The folders that the binary embeds.
 #[derive(Debug, PartialEq, Eq)]
@@ -23,12 +28,12 @@ pub struct Assets {
 }
 
 impl Assets {
-    /// The folders that `cargo xtask` builds in the clone at `root`.
+    /// The folders that `cargo xtask` builds in the checkout at `root`.
     pub fn in_checkout(root: &Path) -> Self {
         Self { console: root.join(console::EMBEDDED), phonekit: root.join(phonekit::EMBEDDED) }
     }
 
-    /// Uses the clone's builds if they are up to date, and builds the others in `out`.
+    /// Uses the checkout's builds if they are up to date, and builds the others in `out`.
     pub fn build(root: &Path, out: &Path) -> Result<Self> {
         let mut assets = Self::in_checkout(root);
         // PhoneKit takes seconds and the console minutes, so a missing npm is reported at once.
@@ -55,13 +60,10 @@ impl Assets {
             }
             assets.console = out.join("console");
             let folder = root.join(console::SOURCES);
-            console::build(
-                &folder,
-                toolchain,
-                &["--locked"],
-                &out.join("target"),
-                &assets.console,
-            )?;
+            let target_dir = out.join("target");
+            with_progress(&target_dir, || {
+                console::build(&folder, toolchain, &["--locked"], &target_dir, &assets.console)
+            })?;
         }
         Ok(assets)
     }
@@ -71,6 +73,26 @@ impl Assets {
 /// `cargo install --git` makes, which Cargo marks with `.cargo-ok`.
 pub fn is_for_deployment(root: &Path, profile: &str) -> bool {
     profile == "release" || root.join(".cargo-ok").exists()
+}
+
+/// Runs the console's `build`, and reports its progress on the terminal if there is one. Cargo hides
+/// a build script's own output.
+fn with_progress<T>(target_dir: &Path, build: impl FnOnce() -> T) -> T {
+    let Ok(mut terminal) = fs::File::options().write(true).open("/dev/tty") else { return build() };
+    let libraries = target_dir.join(console::TARGET).join("release/deps");
+    let (running, finished) = mpsc::channel::<()>();
+    thread::spawn(move || {
+        while finished.recv_timeout(PROGRESS_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            let files = fs::read_dir(&libraries).into_iter().flatten().flatten();
+            let crates = files.filter(|file| file.path().extension() == Some("rlib".as_ref()));
+            // The escape sequence erases Cargo's progress bar.
+            let line = format!("\r\x1b[K   Compiling the console: {} crates done", crates.count());
+            let _ = writeln!(terminal, "{line}");
+        }
+    });
+    let result = build();
+    drop(running);
+    result
 }
 
 fn require(program: &str, remedy: &str) -> Result<()> {
