@@ -60,7 +60,7 @@ fn run_bindgen(wasm: &Path) -> Result<(String, Vec<u8>)> {
     let js_file_count =
         output.snippets().values().map(Vec::len).sum::<usize>() + output.local_modules().len();
     if js_file_count > 0 {
-        bail!("a library brings {js_file_count} JavaScript files of its own, which nobody serves");
+        bail!("a library brings {js_file_count} JavaScript files, which the server does not serve");
     }
     Ok((output.js().to_owned(), output.wasm_mut().emit_wasm()))
 }

@@ -41,7 +41,9 @@ pub enum EventBody {
         to: String,
     },
     /// The outbound policy allowed or refused the call.
-    GateDecided {
+    #[serde(rename = "gate_decided")]
+    #[strum(serialize = "gate_decided")]
+    PolicyDecided {
         /// The deciding rule ([`crate::policy::Rule::name`]).
         rule: String,
         allowed: bool,
@@ -64,7 +66,7 @@ pub enum EventBody {
     Dialling {
         /// 0 for the first trunk tried.
         attempt: u8,
-        /// An index into the `trunks` of [`Self::GateDecided`].
+        /// An index into the `trunks` of [`Self::PolicyDecided`].
         trunk: usize,
     },
     /// The trunk sent 100 Trying.
@@ -105,7 +107,7 @@ pub enum EventBody {
     },
     /// This trunk could not place the call; the next one is tried.
     TrunkFailed {
-        /// An index into the `trunks` of [`Self::GateDecided`].
+        /// An index into the `trunks` of [`Self::PolicyDecided`].
         trunk: usize,
         termination: Termination,
     },
@@ -138,7 +140,9 @@ pub enum EventBody {
         parties: Vec<Party>,
     },
     /// The parties no longer hear one another.
-    Parted,
+    #[serde(rename = "parted")]
+    #[strum(serialize = "parted")]
+    Unbridged,
     /// Media from the party stopped, so it is treated as gone.
     MediaLost {
         silent_ms: u64,
@@ -274,11 +278,11 @@ impl EventBody {
             | Self::MediaLost { .. } => true,
             Self::Accepted { .. }
             | Self::NoMedia
-            | Self::GateDecided { .. }
+            | Self::PolicyDecided { .. }
             | Self::Queued { .. }
             | Self::ThirdPartyAdded
             | Self::Connected { .. }
-            | Self::Parted
+            | Self::Unbridged
             | Self::Received { .. }
             | Self::FlowStep { .. }
             | Self::MenuKey { .. }

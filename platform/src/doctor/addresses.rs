@@ -7,7 +7,7 @@ use yunling_app::config::directory::Trunk;
 use yunling_app::config::settings::Settings;
 
 use super::callbacks::resolve;
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 
 /// The scope from which an address is reachable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,11 +51,11 @@ pub(super) async fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &m
         if ip.is_unspecified() {
             report.fail(
                 name,
-                both!(
+                bilingual!(
                     "通告地址 {ip} 对端无法访问",
                     "the advertised address {ip} is not reachable by peers"
                 ),
-                both!(
+                bilingual!(
                     "在 {key} 写明对端可达的地址",
                     "set {key} to the address at which peers reach this machine"
                 ),
@@ -65,11 +65,11 @@ pub(super) async fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &m
         let reach = Reach::from_ip(ip);
         match &farthest {
             Some((trunk, trunk_reach)) if reach < *trunk_reach => {
-                let finding = both!(
+                let finding = bilingual!(
                     "通告地址为 {ip}，但线路 {trunk} 在其网络之外",
                     "the advertised address is {ip}, but the trunk {trunk} is outside its network"
                 );
-                let advice = both!(
+                let advice = bilingual!(
                     "经 NAT 时在 {key} 写公网地址；若有 SIP/RTP 网关或 VPN 可忽略",
                     "behind NAT, set {key} to the public address; ignore this if a gateway or VPN is in between"
                 );
@@ -79,7 +79,7 @@ pub(super) async fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &m
                     report.warn(name, finding, advice);
                 }
             }
-            _ => report.ok(name, both!("通告地址为 {ip}", "the advertised address is {ip}")),
+            _ => report.ok(name, bilingual!("通告地址为 {ip}", "the advertised address is {ip}")),
         }
     }
     let sip = advertised.first().map(|(_, _, ip)| *ip);
@@ -91,11 +91,11 @@ pub(super) async fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &m
     {
         report.warn(
             "address match",
-            both!(
+            bilingual!(
                 "信令地址 {sip} 与媒体地址 {rtp} 不在同类网络",
                 "signalling advertises {sip} and media {rtp}, which are in different kinds of network"
             ),
-            both!(
+            bilingual!(
                 "通常两者相同；检查 sip.public_address 与 rtp.public_address",
                 "they are usually the same; check sip.public_address and rtp.public_address"
             ),

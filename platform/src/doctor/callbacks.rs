@@ -13,7 +13,7 @@ use yunling_workers::callback_refusal;
 
 use super::certificates::{self, CertificateOwner};
 use super::clock::ClockReading;
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 use crate::clock::SystemClock;
 
 const TIMEOUT: Duration = Duration::from_secs(4);
@@ -35,7 +35,7 @@ pub(super) async fn check(
         let unchecked = origins.len() - MAX_ORIGINS;
         report.skip(
             "callbacks",
-            both!(
+            bilingual!(
                 "另有 {unchecked} 个回调地址未检查",
                 "{unchecked} more callback URLs were not checked"
             ),
@@ -66,8 +66,8 @@ async fn check_origin(
         Err(error) => {
             report.fail(
                 name,
-                both!("{host} 无法解析：{error}", "{host} cannot be resolved: {error}"),
-                both!(
+                bilingual!("{host} 无法解析：{error}", "{host} cannot be resolved: {error}"),
+                bilingual!(
                     "检查应用的回调地址和本机 DNS",
                     "check the application's callback URL and this machine's DNS servers"
                 ),
@@ -80,8 +80,8 @@ async fn check_origin(
     if let Some(refusal) = refusal {
         report.fail(
             name,
-            both!("{host}：{refusal}", "{host}: {refusal}"),
-            both!(
+            bilingual!("{host}：{refusal}", "{host}: {refusal}"),
+            bilingual!(
                 "若确为内网接收方，把其网段加入 callbacks.allow",
                 "if the receiver is on an internal network, add its range to callbacks.allow"
             ),
@@ -99,8 +99,10 @@ async fn check_origin(
     match client.head(origin.clone()).send().await {
         Ok(response) => {
             let took = started.elapsed();
-            report
-                .ok(name, both!("{origin} 可达，{took:.0?}", "{origin} is reachable, {took:.0?}"));
+            report.ok(
+                name,
+                bilingual!("{origin} 可达，{took:.0?}", "{origin} is reachable, {took:.0?}"),
+            );
             let tls = response.extensions().get::<TlsInfo>();
             if let Some(certificate) = tls.and_then(TlsInfo::peer_certificate) {
                 let name = format!("certificate {host}");
@@ -115,8 +117,8 @@ async fn check_origin(
             let reason = if error.is_timeout() { "timeout".to_owned() } else { root_cause(&error) };
             report.warn(
                 name,
-                both!("{origin} 连接不上：{reason}", "cannot connect to {origin}: {reason}"),
-                both!("回调会重试约 3 天；请客户检查接收方、证书和防火墙", "callbacks are retried for about 3 days; ask the customer to check the receiver, its certificate and its firewall"),
+                bilingual!("{origin} 连接不上：{reason}", "cannot connect to {origin}: {reason}"),
+                bilingual!("回调会重试约 3 天；请客户检查接收方、证书和防火墙", "callbacks are retried for about 3 days; ask the customer to check the receiver, its certificate and its firewall"),
             );
             None
         }

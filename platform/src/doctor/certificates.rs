@@ -7,7 +7,7 @@ use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
 
 use super::Bilingual;
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 use super::validity::{Validity, first_pem_certificate};
 use crate::clock::SystemClock;
 
@@ -39,8 +39,8 @@ pub(super) fn check_sip(settings: &Settings, report: &mut Report) {
         Ok(der) => check_der(name, &der, CertificateOwner::Ours, report),
         Err(reason) => report.fail(
             name,
-            both!("{file}：{reason}", "{file}: {reason}"),
-            both!(
+            bilingual!("{file}：{reason}", "{file}: {reason}"),
+            bilingual!(
                 "修正 sip.tls.certificate；没有它节点无法启动",
                 "fix sip.tls.certificate, or the node will not start"
             ),
@@ -53,9 +53,11 @@ pub(super) fn check_https(settings: &Settings, report: &mut Report) {
     let Some(files) = &settings.http.tls else { return };
     let name = "certificate http.tls";
     if let Err(error) = crate::server::load_tls(files) {
-        let advice =
-            both!("修正 http.tls，否则节点无法启动", "fix http.tls, or the node will not start");
-        report.fail(name, both!("{error:#}", "{error:#}"), advice);
+        let advice = bilingual!(
+            "修正 http.tls，否则节点无法启动",
+            "fix http.tls, or the node will not start"
+        );
+        report.fail(name, bilingual!("{error:#}", "{error:#}"), advice);
         return;
     }
     let pem = fs::read_to_string(&files.certificate).unwrap_or_default();
@@ -76,7 +78,7 @@ pub(super) fn check_der(
 ) {
     match Validity::from_der(der) {
         Some(validity) => evaluate(name, validity, owner, SystemClock.now().0 / 1_000_000, report),
-        None => report.skip(name, both!("无法读出有效期", "cannot read the validity period")),
+        None => report.skip(name, bilingual!("无法读出有效期", "cannot read the validity period")),
     }
 }
 
@@ -92,13 +94,19 @@ fn evaluate(
     let left_days = left_s / DAY_S;
     let has_started = validity.from.and_utc().timestamp() <= now_s;
     let (is_valid, finding) = if left_s < 0 {
-        (false, both!("已于 {until} 过期", "expired on {until}"))
+        (false, bilingual!("已于 {until} 过期", "expired on {until}"))
     } else if !has_started {
-        (false, both!("{from} 起才有效", "not valid before {from}"))
+        (false, bilingual!("{from} 起才有效", "not valid before {from}"))
     } else if left_s < EXPIRY_WARNING_S {
-        (true, both!("{left_days} 天后过期（{until}）", "expires in {left_days} days, on {until}"))
+        (
+            true,
+            bilingual!(
+                "{left_days} 天后过期（{until}）",
+                "expires in {left_days} days, on {until}"
+            ),
+        )
     } else {
-        return report.ok(name, both!("有效期至 {until}", "valid until {until}"));
+        return report.ok(name, bilingual!("有效期至 {until}", "valid until {until}"));
     };
     if is_valid {
         report.warn(name, finding, advice(owner));
@@ -111,15 +119,15 @@ fn evaluate(
 
 fn advice(owner: CertificateOwner) -> Bilingual {
     match owner {
-        CertificateOwner::Ours => both!(
+        CertificateOwner::Ours => bilingual!(
             "换上新证书并重启节点（证书只在启动时读取）；若日期不对，检查本机时间",
             "renew it and restart the node; if the date is wrong, check this machine's clock"
         ),
-        CertificateOwner::Theirs => both!(
+        CertificateOwner::Theirs => bilingual!(
             "请对方及时更换证书：过期后无法再建立连接",
             "ask its owner to renew it: connections fail once it expires"
         ),
-        CertificateOwner::Pinned => both!(
+        CertificateOwner::Pinned => bilingual!(
             "向运营商索取新证书的指纹，更换当天写入线路的 tls.fingerprint",
             "ask the carrier for the new certificate's fingerprint, and update the trunk's tls.fingerprint when it changes"
         ),

@@ -5,7 +5,7 @@ use yunling_app::ports::Clock as _;
 use yunling_store::Store;
 
 use super::database;
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 use crate::clock::SystemClock;
 
 /// A reading of another machine's clock.
@@ -35,15 +35,15 @@ pub(super) async fn check(
 /// itself.
 fn evaluate(readings: &[ClockReading], report: &mut Report) {
     if readings.is_empty() {
-        report.skip("clock", both!("没有可比对的时钟", "no other clock to compare with"));
+        report.skip("clock", bilingual!("没有可比对的时钟", "no other clock to compare with"));
         return;
     }
     for ClockReading { source, ahead_s } in readings {
-        let finding = both!(
+        let finding = bilingual!(
             "{source} 的时钟比本机快 {ahead_s} 秒",
             "{source} is {ahead_s} s ahead of this machine"
         );
-        let advice = both!(
+        let advice = bilingual!(
             "启用 NTP（chrony 或 systemd-timesyncd）；若其他对象都一致，则是对方时钟有误",
             "run an NTP client (chrony or systemd-timesyncd); if only one peer differs, its clock is wrong"
         );

@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::process::Command;
 use tokio::time::timeout;
 
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 
 /// Ample for a program that only queries this machine.
 const TIMEOUT: Duration = Duration::from_secs(3);
@@ -78,19 +78,19 @@ fn evaluate(statuses: &[SyncStatus], report: &mut Report) {
     match (source(true), source(false)) {
         (Some(source), _) => report.ok(
             "clock_sync",
-            both!("{source}：系统时间已与时间服务器同步", "synchronised with a time server ({source})"),
+            bilingual!("{source}：系统时间已与时间服务器同步", "synchronised with a time server ({source})"),
         ),
         (None, Some(source)) => report.warn(
             "clock_sync",
-            both!("{source}：系统时间未与时间服务器同步", "not synchronised with a time server ({source})"),
-            both!(
+            bilingual!("{source}：系统时间未与时间服务器同步", "not synchronised with a time server ({source})"),
+            bilingual!(
                 "启用 NTP（chrony 或 systemd-timesyncd）；回调签名、证书和话单都以本机时间为准",
                 "run an NTP client (chrony or systemd-timesyncd): callback signatures, certificates and call records depend on this clock"
             ),
         ),
         (None, None) => report.skip(
             "clock_sync",
-            both!(
+            bilingual!(
                 "timedatectl 和 chronyc 均无法回答；容器使用宿主机的时钟，请在宿主机上查看",
                 "neither timedatectl nor chronyc is available; a container uses its host's clock, so check the host"
             ),

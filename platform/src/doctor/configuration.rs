@@ -16,7 +16,7 @@ use yunling_app::secrets::Keyring;
 use yunling_store::{OpenOptions, Store};
 
 use super::database;
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 use crate::clock::SystemRandom;
 use crate::offline::build_app;
 
@@ -69,12 +69,12 @@ pub(super) async fn load(settings: &Settings, report: &mut Report) -> Option<Loa
     match configured {
         Ok(configured) => {
             let (trunks, urls) = (configured.trunks().len(), configured.callback_urls().len());
-            let finding = both!(
+            let finding = bilingual!(
                 "{trunks} 条启用的线路，{urls} 个回调地址",
                 "{trunks} trunks enabled, {urls} callback URLs"
             );
             if trunks == 0 {
-                let advice = both!(
+                let advice = bilingual!(
                     "在控制台或用 yunling apply 添加线路，否则无法外呼",
                     "add a trunk in the console or with yunling apply: calls require one"
                 );
@@ -87,8 +87,8 @@ pub(super) async fn load(settings: &Settings, report: &mut Report) -> Option<Loa
         Err(error) => {
             report.fail(
                 "configuration",
-                both!("{error:#}", "{error:#}"),
-                both!(
+                bilingual!("{error:#}", "{error:#}"),
+                bilingual!(
                     "按上面的位置修正资源文件，或恢复匹配的 secret.key",
                     "fix the reported documents, or restore the database's secret.key"
                 ),

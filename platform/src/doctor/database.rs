@@ -7,7 +7,7 @@ use yunling_store::db::prerequisites::UnmetPrerequisites;
 use yunling_store::{Migrate, OpenOptions, Store, StoreError};
 use yunling_workers::tables;
 
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 
 const SAMPLE_WRITES: usize = 20;
 const SLOW_COMMIT: Duration = Duration::from_millis(50);
@@ -29,11 +29,11 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
     if let Some(encoding) = &unmet.encoding {
         report.fail(
             "database_encoding",
-            both!(
+            bilingual!(
                 "数据库编码为 {encoding}，应为 UTF8",
                 "the encoding is {encoding}, expected UTF8"
             ),
-            both!(
+            bilingual!(
                 "新建 UTF8 数据库；已有数据请先备份，再恢复到新库",
                 "create a UTF8 database; move existing data with backup and restore"
             ),
@@ -45,8 +45,8 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
         Ok(Err(error)) => {
             report.fail(
                 "database",
-                both!("{error}", "{error}"),
-                both!(
+                bilingual!("{error}", "{error}"),
+                bilingual!(
                     "检查 database.url、数据库服务和账号权限；备份恢复见 docs/operations/backup.md",
                     "check database.url, the server and the user's privileges; to restore, see docs/operations/backup.md"
                 ),
@@ -56,33 +56,36 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
         Err(_) => {
             report.fail(
                 "database",
-                both!("{TIMEOUT:?} 内没有应答", "no response within {TIMEOUT:?}"),
-                both!("检查数据库服务和网络", "check the server and the network connection"),
+                bilingual!("{TIMEOUT:?} 内没有应答", "no response within {TIMEOUT:?}"),
+                bilingual!("检查数据库服务和网络", "check the server and the network connection"),
             );
             return;
         }
     };
     let (applied, pending) = (state.applied.len(), state.pending.len());
     if applied == 0 {
-        let finding = both!("尚未创建，启动时建表", "not created yet; the first start creates it");
+        let finding =
+            bilingual!("尚未创建，启动时建表", "not created yet; the first start creates it");
         report_pending(settings, &unmet, finding, report);
         return;
     }
     if pending > 0 {
         let finding =
-            both!("结构落后 {pending} 个迁移", "the schema is {pending} migrations behind");
+            bilingual!("结构落后 {pending} 个迁移", "the schema is {pending} migrations behind");
         report_pending(settings, &unmet, finding, report);
         return;
     }
     // A failure to read them shows as missing rights above, or as a failed write below.
     if let Ok(pending @ 1..) = pending_job_migrations(url).await {
-        let finding =
-            both!("任务表落后 {pending} 个迁移", "the job tables are {pending} migrations behind");
+        let finding = bilingual!(
+            "任务表落后 {pending} 个迁移",
+            "the job tables are {pending} migrations behind"
+        );
         report_pending(settings, &unmet, finding, report);
     } else {
         report.ok(
             "database",
-            both!(
+            bilingual!(
                 "可连接，结构为最新（{applied} 个迁移）",
                 "reachable, schema up to date ({applied} migrations)"
             ),
@@ -90,12 +93,12 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
     }
     match time_writes(url).await {
         Ok([median, slowest]) => {
-            let finding = both!(
+            let finding = bilingual!(
                 "提交延迟：中位 {median:.1?}，最慢 {slowest:.1?}",
                 "commit latency {median:.1?} (p50), {slowest:.1?} (max)"
             );
             if median > SLOW_COMMIT {
-                let advice = both!(
+                let advice = bilingual!(
                     "数据库或其磁盘过慢；见 disk_speed",
                     "the database or its disk is slow; see disk_speed"
                 );
@@ -106,8 +109,8 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
         }
         Err(error) => report.fail(
             "database_writes",
-            both!("不能写入：{error}", "writes fail: {error}"),
-            both!(
+            bilingual!("不能写入：{error}", "writes fail: {error}"),
+            bilingual!(
                 "检查磁盘空间、权限，以及是否为只读副本",
                 "check disk space and privileges, and that it is not a read-only replica"
             ),
@@ -133,11 +136,11 @@ fn report_missing_rights(statements: &[String], report: &mut Report) {
     let statements = statements.join("; ");
     report.fail(
         "database_rights",
-        both!(
+        bilingual!(
             "数据库账号缺少权限，或缺少扩展",
             "the role lacks privileges, or extensions are missing"
         ),
-        both!("请数据库管理员执行：{statements}", "have an administrator run: {statements}"),
+        bilingual!("请数据库管理员执行：{statements}", "have an administrator run: {statements}"),
     );
 }
 
@@ -156,7 +159,7 @@ fn report_pending(
         Migration::Automatic => report.fail(
             "database",
             finding,
-            both!(
+            bilingual!(
                 "以表的所有者（{owners}）身份执行 yunling migrate",
                 "run yunling migrate as the owner of the tables ({owners})"
             ),
@@ -164,7 +167,7 @@ fn report_pending(
         Migration::Manual => report.fail(
             "database",
             finding,
-            both!(
+            bilingual!(
                 "执行 yunling migrate --config …（database.migrate 为 manual）",
                 "run yunling migrate --config … (database.migrate is manual)"
             ),

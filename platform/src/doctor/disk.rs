@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 use yunling_app::config::settings::Settings;
 use yunling_app::secrets::Keyring;
 
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 
-/// A busy node's CDRs soon fill less than this.
+/// Below this, a busy node soon fills the disk with CDRs.
 const WARN_FREE_MIB: u64 = 1_024;
 /// A migration or backup fails with less than this.
 const MIN_FREE_MIB: u64 = 100;
@@ -33,18 +33,18 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
         match creatable {
             Ok(true) => report.ok(
                 "data_dir",
-                both!(
+                bilingual!(
                     "{display_path}：尚不存在，首次启动时创建",
                     "{display_path}: not created yet; the first start creates it"
                 ),
             ),
             _ => report.fail(
                 "data_dir",
-                both!(
+                bilingual!(
                     "{display_path}：不存在，也无法创建",
                     "{display_path}: does not exist and cannot be created"
                 ),
-                both!(
+                bilingual!(
                     "创建该目录并归节点的用户所有，或修改 data_dir",
                     "create it with the node's user as its owner, or change data_dir"
                 ),
@@ -55,18 +55,18 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
     let probe_dir = dir.clone();
     match tokio::task::spawn_blocking(move || time_writes(&probe_dir)).await {
         Ok(Ok([median, p99])) => {
-            report.ok("data_dir", both!("{display_path}：可写", "{display_path}: writable"));
+            report.ok("data_dir", bilingual!("{display_path}：可写", "{display_path}: writable"));
             evaluate_speed(median, p99, report);
         }
         Ok(Err(error)) => report.fail(
             "data_dir",
-            both!("{display_path}：不可写：{error}", "{display_path}: not writable: {error}"),
-            both!(
+            bilingual!("{display_path}：不可写：{error}", "{display_path}: not writable: {error}"),
+            bilingual!(
                 "检查目录属主、挂载方式和剩余空间",
                 "check its owner, mount options and free space"
             ),
         ),
-        Err(_) => report.skip("data_dir", both!("未能测试", "not tested")),
+        Err(_) => report.skip("data_dir", bilingual!("未能测试", "not tested")),
     }
     check_free_space(&dir, report);
     check_key_file(&dir, report);
@@ -110,11 +110,11 @@ fn time_writes(dir: &Path) -> io::Result<[Duration; 2]> {
 }
 
 fn evaluate_speed(median: Duration, p99: Duration, report: &mut Report) {
-    let finding = both!(
+    let finding = bilingual!(
         "小块写入并落盘：中位 {median:.1?}，p99 {p99:.1?}",
         "fsync latency {median:.1?} (p50), {p99:.1?} (p99)"
     );
-    let advice = both!(
+    let advice = bilingual!(
         "使用本地 SSD；网络盘和无掉电保护的盘每次提交都要等待",
         "use a local SSD: network disks and disks without power-loss protection slow every commit"
     );
@@ -129,11 +129,12 @@ fn evaluate_speed(median: Duration, p99: Duration, report: &mut Report) {
 
 fn check_free_space(dir: &Path, report: &mut Report) {
     let Some(mib) = free_mib(dir) else {
-        report.skip("disk_space", both!("无法得知（没有 df）", "unknown (df is not available)"));
+        report
+            .skip("disk_space", bilingual!("无法得知（没有 df）", "unknown (df is not available)"));
         return;
     };
-    let finding = both!("剩余 {mib} MiB", "{mib} MiB free");
-    let advice = both!(
+    let finding = bilingual!("剩余 {mib} MiB", "{mib} MiB free");
+    let advice = bilingual!(
         "清理磁盘或扩容；磁盘满时节点停止受理呼叫",
         "free up disk space: a node with a full disk rejects calls"
     );
@@ -161,31 +162,31 @@ fn check_key_file(dir: &Path, report: &mut Report) {
         Ok(metadata) if metadata.permissions().mode() & 0o077 == 0 => {
             report.ok(
                 "secret_key",
-                both!("{display_path}：仅属主可读", "{display_path}: readable only by its owner"),
+                bilingual!("{display_path}：仅属主可读", "{display_path}: readable only by its owner"),
             );
         }
         Ok(metadata) => {
             let mode = metadata.permissions().mode() & 0o777;
             report.fail(
                 "secret_key",
-                both!(
+                bilingual!(
                     "{display_path}：权限 {mode:o}，其他用户可读",
                     "{display_path}: mode {mode:o}, readable by other users"
                 ),
-                both!("执行 chmod 600 {display_path}", "chmod 600 {display_path}"),
+                bilingual!("执行 chmod 600 {display_path}", "chmod 600 {display_path}"),
             );
         }
         Err(error) if error.kind() == io::ErrorKind::NotFound => report.ok(
             "secret_key",
-            both!(
+            bilingual!(
                 "尚不存在，首次启动时生成；请与备份分开保管",
                 "not created yet; the first start creates it; store a copy separately from the backups"
             ),
         ),
         Err(error) => report.fail(
             "secret_key",
-            both!("{display_path}：{error}", "{display_path}: {error}"),
-            both!("以节点的用户运行本命令", "run this as the node's user"),
+            bilingual!("{display_path}：{error}", "{display_path}: {error}"),
+            bilingual!("以节点的用户运行本命令", "run this as the node's user"),
         ),
     }
 }

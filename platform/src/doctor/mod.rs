@@ -26,7 +26,7 @@ mod validity;
 
 use std::path::Path;
 
-use report::both;
+use report::bilingual;
 pub(crate) use report::{Bilingual, Language, Report};
 use yunling_app::config::settings::Settings;
 
@@ -73,15 +73,18 @@ fn load_settings(config: &Path, report: &mut Report) -> Option<Settings> {
             let (node, zone) = (settings.node.0, settings.zone.0);
             report.ok(
                 "settings",
-                both!("{file}：节点 {node}，时区 {zone}", "{file}: node {node}, time zone {zone}"),
+                bilingual!(
+                    "{file}：节点 {node}，时区 {zone}",
+                    "{file}: node {node}, time zone {zone}"
+                ),
             );
             Some(settings)
         }
         Err(error) => {
             report.fail(
                 "settings",
-                both!("{error}", "{error}"),
-                both!(
+                bilingual!("{error}", "{error}"),
+                bilingual!(
                     "按上面的位置和要求修正；每个键的说明见 deploy/yunling.yaml",
                     "fix the reported line; deploy/yunling.yaml describes every key"
                 ),

@@ -7,7 +7,7 @@ use tokio::io::AsyncReadExt as _;
 use yunling_app::config::settings::{ObjectStore, Settings};
 use yunling_app::ports::{Clock as _, ObjectStorage as _};
 
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 use crate::adapters::object_store::{Deletion, S3};
 use crate::clock::SystemClock;
 
@@ -23,34 +23,34 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
     match probed.unwrap_or_else(|_| Err(anyhow::anyhow!("no response within {TIMEOUT:?}"))) {
         Ok(Deletion::Complete) => report.ok(
             CHECK,
-            both!("存储桶 {bucket} 可写入、读取和删除", "bucket {bucket}: put, get and delete work"),
+            bilingual!("存储桶 {bucket} 可写入、读取和删除", "bucket {bucket}: put, get and delete work"),
         ),
         Ok(Deletion::Hidden) => report.warn(
             CHECK,
-            both!(
+            bilingual!(
                 "存储桶 {bucket} 已开启版本控制，删除后的录音仍保留在历史版本中",
                 "bucket {bucket} is versioned, and deleted recordings remain as old versions"
             ),
-            both!(
+            bilingual!(
                 "授予 s3:ListBucketVersions 和 s3:DeleteObjectVersion，或添加清理历史版本的生命周期规则",
                 "allow s3:ListBucketVersions and s3:DeleteObjectVersion, or add a lifecycle rule that expires noncurrent versions"
             ),
         ),
         Ok(Deletion::Retained(cause)) => report.warn(
             CHECK,
-            both!(
+            bilingual!(
                 "存储桶 {bucket} 拒绝删除 {key} 的版本：{cause}",
                 "bucket {bucket} refused to delete a version of {key}: {cause}"
             ),
-            both!(
+            bilingual!(
                 "授予 s3:DeleteObjectVersion，或添加清理历史版本的生命周期规则",
                 "allow s3:DeleteObjectVersion, or add a lifecycle rule that expires noncurrent versions"
             ),
         ),
         Err(error) => report.fail(
             CHECK,
-            both!("存储桶 {bucket}：{error:#}", "bucket {bucket}: {error:#}"),
-            both!(
+            bilingual!("存储桶 {bucket}：{error:#}", "bucket {bucket}: {error:#}"),
+            bilingual!(
                 "检查 recordings.s3 的 endpoint、bucket、region、path_style、密钥及其权限",
                 "check endpoint, bucket, region and path_style in recordings.s3, and the key and its permissions"
             ),

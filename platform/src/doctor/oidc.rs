@@ -5,7 +5,7 @@ use yunling_app::AppError;
 use yunling_app::accounts::sign_in::oidc::Metadata;
 use yunling_app::config::settings::{OidcProvider, Settings};
 
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 use crate::adapters::oidc_client::OidcClients;
 
 pub(super) async fn check(settings: &Settings, report: &mut Report) {
@@ -13,11 +13,11 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
     for provider in &settings.oidc {
         let name = format!("oidc {}", provider.name);
         if let Err(problem) = provider.secret(&|name| std::env::var(name).ok()) {
-            let advice = both!(
+            let advice = bilingual!(
                 "修正 oidc 设置；运行 doctor 时也需要设置该环境变量",
                 "correct the oidc settings; doctor needs the environment variable too"
             );
-            report.fail(name, both!("{problem}", "{problem}"), advice);
+            report.fail(name, bilingual!("{problem}", "{problem}"), advice);
             continue;
         }
         match discover(&clients, provider).await {
@@ -26,8 +26,8 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
                 let cause = &error.detail;
                 report.fail(
                     name,
-                    both!("无法获取服务配置：{cause}", "discovery failed: {cause}"),
-                    both!(
+                    bilingual!("无法获取服务配置：{cause}", "discovery failed: {cause}"),
+                    bilingual!(
                         "检查 oidc.issuer、证书和防火墙",
                         "check oidc.issuer, the certificate and the firewall"
                     ),
@@ -44,18 +44,18 @@ async fn discover(clients: &OidcClients, provider: &OidcProvider) -> Result<Meta
 fn check_issuer(name: String, provider: &OidcProvider, metadata: &Metadata, report: &mut Report) {
     let (configured, actual) = (provider.issuer(), &metadata.issuer);
     if metadata.matches_issuer(provider) {
-        report.ok(name, both!("可连接，issuer 为 {actual}", "reachable, issuer {actual}"));
+        report.ok(name, bilingual!("可连接，issuer 为 {actual}", "reachable, issuer {actual}"));
         return;
     }
     let advice = if actual.contains("{tenantid}") {
-        both!(
+        bilingual!(
             "不支持 Entra 的多租户地址，请改用 https://login.microsoftonline.com/租户ID/v2.0",
             "Entra's multi-tenant issuers are not supported; use https://login.microsoftonline.com/TENANT_ID/v2.0"
         )
     } else {
-        both!("将 oidc.issuer 设为 {actual}", "set oidc.issuer to {actual}")
+        bilingual!("将 oidc.issuer 设为 {actual}", "set oidc.issuer to {actual}")
     };
-    let finding = both!(
+    let finding = bilingual!(
         "服务返回的 issuer 是 {actual}，而配置的是 {configured}",
         "the provider's issuer is {actual}, but {configured} is configured"
     );

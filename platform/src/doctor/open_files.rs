@@ -5,7 +5,7 @@ use std::sync::Arc;
 use yunling_app::config::directory::Trunk;
 use yunling_app::config::settings::Settings;
 
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 
 /// RTP and RTCP.
 const FILES_PER_CALL: u64 = 2;
@@ -16,7 +16,7 @@ pub(super) fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Rep
     let Some(limit) = hard_limit() else {
         report.skip(
             "open_files",
-            both!("/proc/self/limits 无法读取", "/proc/self/limits cannot be read"),
+            bilingual!("/proc/self/limits 无法读取", "/proc/self/limits cannot be read"),
         );
         return;
     };
@@ -25,12 +25,12 @@ pub(super) fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Rep
     let calls =
         if trunk_capacity == 0 { settings.rtp.ports.0.pairs().into() } else { trunk_capacity };
     let needed = calls * FILES_PER_CALL + OTHER_FILES;
-    let finding = both!(
+    let finding = bilingual!(
         "本会话上限 {limit}，{calls} 路呼叫需 {needed}",
         "the limit of this session is {limit}, {calls} calls need {needed}"
     );
     if limit < needed {
-        let advice = both!(
+        let advice = bilingual!(
             "systemd 单元设置 LimitNOFILE={needed}（deploy/yunling.service 已设置）；本检查看到的是当前会话的上限",
             "set LimitNOFILE={needed} in the systemd unit (deploy/yunling.service does); this check sees only the current session's limit"
         );

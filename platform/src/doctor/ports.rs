@@ -8,7 +8,7 @@ use std::time::Duration;
 use yunling_app::config::directory::Trunk;
 use yunling_app::config::settings::{Http, Settings};
 
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 
 /// The number of RTP ports to try.
 const SAMPLE_PORTS: u32 = 16;
@@ -26,16 +26,21 @@ pub(super) async fn check_sip(settings: &Settings, report: &mut Report) -> Runni
     let health = health_status(&settings.http).await;
     let running = if health.is_some() { Running::Yes } else { Running::No };
     match health {
-        Some(200) => report.ok("node", both!("正在运行，/healthz 正常", "running and healthy")),
+        Some(200) => {
+            report.ok("node", bilingual!("正在运行，/healthz 正常", "running and healthy"))
+        }
         Some(status) => report.fail(
             "node",
-            both!("正在运行，但 /healthz 返回 {status}", "running, but /healthz returns {status}"),
-            both!(
+            bilingual!(
+                "正在运行，但 /healthz 返回 {status}",
+                "running, but /healthz returns {status}"
+            ),
+            bilingual!(
                 "查看 /healthz 的内容和节点日志",
                 "check the /healthz response and the node's log"
             ),
         ),
-        None => report.ok("node", both!("未在运行", "not running")),
+        None => report.ok("node", bilingual!("未在运行", "not running")),
     }
     for listen in &settings.sip.listen {
         let listen = listen.0;
@@ -45,30 +50,30 @@ pub(super) async fn check_sip(settings: &Settings, report: &mut Report) -> Runni
             _ => TcpListener::bind(listen.address).map(drop),
         };
         match (bound, running) {
-            (Ok(()), Running::No) => report.ok(name, both!("空闲，可绑定", "available")),
+            (Ok(()), Running::No) => report.ok(name, bilingual!("空闲，可绑定", "available")),
             (Ok(()), Running::Yes) => report.fail(
                 name,
-                both!("运行中的节点没有占用它", "not bound by the running node"),
-                both!(
+                bilingual!("运行中的节点没有占用它", "not bound by the running node"),
+                bilingual!(
                     "节点可能使用另一份设置启动；重启节点",
                     "the node may have been started with other settings; restart it"
                 ),
             ),
             (Err(error), Running::Yes) if error.kind() == io::ErrorKind::AddrInUse => {
-                report.ok(name, both!("由运行中的节点占用", "bound by the running node"));
+                report.ok(name, bilingual!("由运行中的节点占用", "bound by the running node"));
             }
             (Err(error), Running::No) if error.kind() == io::ErrorKind::AddrInUse => report.fail(
                 name,
-                both!("被其他程序占用", "in use by another program"),
-                both!(
+                bilingual!("被其他程序占用", "in use by another program"),
+                bilingual!(
                     "用 ss -lunpt 找出并停止该程序，或修改 sip.listen",
                     "find it with ss -lunpt and stop it, or change sip.listen"
                 ),
             ),
             (Err(error), _) => report.fail(
                 name,
-                both!("无法绑定：{error}", "cannot be bound: {error}"),
-                both!(
+                bilingual!("无法绑定：{error}", "cannot be bound: {error}"),
+                bilingual!(
                     "sip.listen 须是本机地址，1024 以下端口需要权限",
                     "sip.listen must be an address of this machine; ports below 1024 require privileges"
                 ),
@@ -92,12 +97,12 @@ pub(super) fn check_rtp(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut
     let range = settings.rtp.ports.0;
     let pairs = range.pairs();
     let trunk_capacity: u32 = trunks.iter().filter_map(|trunk| trunk.limits.max_calls).sum();
-    let finding = both!(
+    let finding = bilingual!(
         "{range}：可容纳 {pairs} 路，线路并发合计 {trunk_capacity}",
         "{range}: capacity for {pairs} calls, the trunks allow {trunk_capacity}"
     );
     if trunk_capacity > pairs {
-        let advice = both!(
+        let advice = bilingual!(
             "扩大 rtp.ports 到至少 {trunk_capacity} 对端口",
             "widen rtp.ports to at least {trunk_capacity} port pairs"
         );
@@ -117,17 +122,17 @@ pub(super) fn check_rtp(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut
         let address = settings.rtp.address;
         report.fail(
             "rtp_address",
-            both!("{address} 无法绑定：{error}", "{address} cannot be bound: {error}"),
-            both!("rtp.address 须是本机地址；经 NAT 时对外地址写在 rtp.public_address", "rtp.address must be an address of this machine; behind NAT, put the public address in rtp.public_address"),
+            bilingual!("{address} 无法绑定：{error}", "{address} cannot be bound: {error}"),
+            bilingual!("rtp.address 须是本机地址；经 NAT 时对外地址写在 rtp.public_address", "rtp.address must be an address of this machine; behind NAT, put the public address in rtp.public_address"),
         );
     } else if taken * 2 > tried {
         report.warn(
             "rtp_address",
-            both!(
+            bilingual!(
                 "抽查 {tried} 个端口，{taken} 个已被占用",
                 "{taken} of {tried} sampled ports are in use"
             ),
-            both!(
+            bilingual!(
                 "改用空闲的端口段，或确认占用者就是运行中的通话",
                 "choose a free range, or confirm that active calls are using these ports"
             ),
@@ -135,7 +140,7 @@ pub(super) fn check_rtp(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut
     } else {
         report.ok(
             "rtp_address",
-            both!(
+            bilingual!(
                 "抽查 {tried} 个端口，{taken} 个使用中",
                 "{taken} of {tried} sampled ports in use"
             ),
@@ -149,7 +154,7 @@ fn check_overlap(settings: &Settings, report: &mut Report) {
     let Some((first, last)) = ephemeral_range() else {
         report.skip(
             "rtp_overlap",
-            both!("{EPHEMERAL_RANGE_FILE} 无法读取", "{EPHEMERAL_RANGE_FILE} cannot be read"),
+            bilingual!("{EPHEMERAL_RANGE_FILE} 无法读取", "{EPHEMERAL_RANGE_FILE} cannot be read"),
         );
         return;
     };
@@ -157,11 +162,11 @@ fn check_overlap(settings: &Settings, report: &mut Report) {
         let reserved = format!("net.ipv4.ip_local_reserved_ports={range}");
         report.warn(
             "rtp_overlap",
-            both!(
+            bilingual!(
                 "与系统临时端口 {first}-{last} 重叠",
                 "overlaps the ephemeral port range {first}-{last}"
             ),
-            both!(
+            bilingual!(
                 "执行 sysctl -w {reserved} 并写入 /etc/sysctl.d",
                 "run sysctl -w {reserved}, and persist it in /etc/sysctl.d"
             ),
@@ -169,7 +174,7 @@ fn check_overlap(settings: &Settings, report: &mut Report) {
     } else {
         report.ok(
             "rtp_overlap",
-            both!(
+            bilingual!(
                 "不与系统临时端口 {first}-{last} 重叠",
                 "outside the ephemeral port range {first}-{last}"
             ),

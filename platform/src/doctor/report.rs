@@ -12,12 +12,12 @@ pub(crate) struct Bilingual {
 }
 
 /// Builds a [`Bilingual`] from two format strings, Chinese first.
-macro_rules! both {
+macro_rules! bilingual {
     ($zh:literal, $en:literal) => {
         $crate::doctor::Bilingual { zh: format!($zh), en: format!($en) }
     };
 }
-pub(super) use both;
+pub(super) use bilingual;
 
 /// The outcome of a check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -152,10 +152,10 @@ mod tests {
     #[test]
     fn renders_both_languages_and_a_warning_is_not_a_failure() {
         let mut report = Report::default();
-        report.ok("one", both!("好", "good"));
-        report.warn("two", both!("慢", "slow"), both!("换盘", "another disk"));
+        report.ok("one", bilingual!("好", "good"));
+        report.warn("two", bilingual!("慢", "slow"), bilingual!("换盘", "another disk"));
         assert!(report.is_healthy());
-        report.fail("three", both!("坏", "broken"), both!("修", "mend it"));
+        report.fail("three", bilingual!("坏", "broken"), bilingual!("修", "mend it"));
         assert!(!report.is_healthy());
         let english = report.to_text(Language::En);
         assert!(english.contains("FAIL  three"), "{english}");

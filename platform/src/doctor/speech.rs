@@ -7,12 +7,12 @@ use yunling_app::media::speech::{decode, test_text};
 use yunling_app::ports::Synthesiser;
 use yunling_domain::Lang;
 
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 use crate::adapters::speech_provider::Provider;
 
 pub(super) async fn check(settings: &Settings, report: &mut Report) {
     let advice = || {
-        both!(
+        bilingual!(
             "检查 speech 设置（url 或 command、model、voice、api_key），并确认语音合成服务已启动",
             "check the speech settings (url or command, model, voice, api_key), and that the provider is running"
         )
@@ -21,7 +21,7 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
         Ok(Some(provider)) => provider,
         Ok(None) => return,
         Err(problem) => {
-            return report.fail("speech", both!("{problem:#}", "{problem:#}"), advice());
+            return report.fail("speech", bilingual!("{problem:#}", "{problem:#}"), advice());
         }
     };
     let mut failures = Vec::new();
@@ -35,12 +35,12 @@ pub(super) async fn check(settings: &Settings, report: &mut Report) {
         match audio.map(|audio| audio.duration_ms()) {
             Ok(ms) => report.ok(
                 "speech",
-                both!(
+                bilingual!(
                     "语音合成（{lang}）可用：{ms} 毫秒的语音耗时 {took_ms} 毫秒",
                     "text to speech ({lang}) made {ms} ms of audio in {took_ms} ms"
                 ),
             ),
-            Err(reason) => failures.push(both!(
+            Err(reason) => failures.push(bilingual!(
                 "语音合成（{lang}）失败：{reason}",
                 "text to speech ({lang}) failed: {reason}"
             )),

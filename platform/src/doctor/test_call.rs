@@ -17,7 +17,7 @@ use yunling_switch_contract::{
 };
 
 use super::ports::Running;
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 use super::temp_engine::{TempEngine, free_ports};
 use crate::dev::network::free_port_at;
 
@@ -41,11 +41,11 @@ pub(super) async fn check(settings: &Settings, running: Running, report: &mut Re
         Err(error) => {
             report.fail(
                 "media",
-                both!(
+                bilingual!(
                     "{address}：试呼失败：{error:#}",
                     "{address}: the test call failed: {error:#}"
                 ),
-                both!(
+                bilingual!(
                     "检查 rtp.address、本机防火墙（UDP）和 open_files",
                     "check rtp.address, this machine's firewall (UDP), and open_files"
                 ),
@@ -61,23 +61,23 @@ pub(super) async fn check(settings: &Settings, running: Running, report: &mut Re
         max_lateness_ms: worst_lateness_ms,
         ..
     } = stats;
-    let finding = both!(
+    let finding = bilingual!(
         "{address}：发 {sent_packets} 包，收 {received_packets} 包，丢 {lost_packets} 包，抖动 {jitter_ms:.1} ms，发送最晚 {worst_lateness_ms:.1} ms",
         "{address}: {sent_packets} packets sent, {received_packets} received, {lost_packets} lost, jitter {jitter_ms:.1} ms, maximum send delay {worst_lateness_ms:.1} ms"
     );
     if sent_packets < MIN_PACKETS || received_packets < MIN_PACKETS {
-        let advice = both!(
+        let advice = bilingual!(
             "本机防火墙拦截了 UDP，或 rtp.address 不通",
             "a local firewall blocks UDP, or rtp.address is unreachable"
         );
         report.fail("media", finding, advice);
     } else if worst_lateness_ms > MAX_LATENESS_MS || jitter_ms > MAX_LATENESS_MS {
         let advice = match running {
-            Running::Yes => both!(
+            Running::Yes => bilingual!(
                 "机器繁忙；查看节点的 yunling_rtp 指标",
                 "the machine is busy; check the node's media metrics"
             ),
-            Running::No => both!(
+            Running::No => bilingual!(
                 "机器繁忙或被限速（虚拟机 steal、cgroup 配额）",
                 "the machine is busy or throttled (steal time, cgroup quota)"
             ),

@@ -11,7 +11,7 @@ use yunling_app::config::settings::Settings;
 use yunling_switch_contract::{Engine as _, TlsTrust, TrunkEventKind};
 
 use super::certificates::{self, CertificateOwner};
-use super::report::{Report, both};
+use super::report::{Report, bilingual};
 use super::temp_engine::TempEngine;
 use crate::calls::trunk_config;
 
@@ -29,8 +29,10 @@ pub(super) async fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &m
     let mut engine = match TempEngine::start(settings, |_| {}).await {
         Ok(engine) => engine,
         Err(error) => {
-            report
-                .skip("trunks", both!("无法探测：{error:#}", "cannot probe the trunks: {error:#}"));
+            report.skip(
+                "trunks",
+                bilingual!("无法探测：{error:#}", "cannot probe the trunks: {error:#}"),
+            );
             return;
         }
     };
@@ -70,13 +72,13 @@ fn evaluate(trunk: &Trunk, result: Option<&TrunkEventKind>, report: &mut Report)
     let name = format!("trunk {}", trunk.name);
     let (host, transport) = (&trunk.host, trunk.transport.as_str());
     let port = trunk.port.map_or_else(String::new, |port| format!(":{port}"));
-    let advice = both!(
+    let advice = bilingual!(
         "检查地址、防火墙和对端白名单；{transport} 须放行",
         "check the address, the firewalls, and that the carrier allows this machine over {transport}"
     );
     match result {
         Some(TrunkEventKind::Alive { sip_code, round_trip_ms }) => {
-            let finding = both!(
+            let finding = bilingual!(
                 "{host}{port} 经 {transport} 应答 {sip_code}，往返 {round_trip_ms:.1} ms",
                 "{host}{port} answers {sip_code} over {transport} in {round_trip_ms:.1} ms"
             );
@@ -84,7 +86,7 @@ fn evaluate(trunk: &Trunk, result: Option<&TrunkEventKind>, report: &mut Report)
                 report.warn(
                     name,
                     finding,
-                    both!("链路时延偏高，检查网络", "high latency: check the network"),
+                    bilingual!("链路时延偏高，检查网络", "high latency: check the network"),
                 );
             } else {
                 report.ok(name, finding);
@@ -92,19 +94,19 @@ fn evaluate(trunk: &Trunk, result: Option<&TrunkEventKind>, report: &mut Report)
         }
         Some(TrunkEventKind::ProbeFailed { sip_code: Some(code), text, .. }) => report.fail(
             name,
-            both!("{host}{port} 应答 {code}：{text}", "{host}{port} answers {code}: {text}"),
-            both!(
+            bilingual!("{host}{port} 应答 {code}：{text}", "{host}{port} answers {code}: {text}"),
+            bilingual!(
                 "对端在线但拒绝服务，联系运营商",
                 "the carrier is reachable but rejects the request: contact the carrier"
             ),
         ),
         Some(TrunkEventKind::ProbeFailed { text, .. }) => {
-            report.fail(name, both!("{host}{port}：{text}", "{host}{port}: {text}"), advice);
+            report.fail(name, bilingual!("{host}{port}：{text}", "{host}{port}: {text}"), advice);
         }
         Some(TrunkEventKind::Registered { .. } | TrunkEventKind::NotRegistered { .. }) | None => {
             report.fail(
                 name,
-                both!(
+                bilingual!(
                     "{host}{port} 在 {TIMEOUT:?} 内没有应答",
                     "{host}{port} does not answer within {TIMEOUT:?}"
                 ),

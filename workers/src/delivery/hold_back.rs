@@ -1,5 +1,6 @@
-//! Holds back the pending deliveries of a disabled receiver or URL, in bulk transactions. If this
-//! stops half-way, the rest are attempted, get the same response, and are held back then.
+//! Holds back the pending deliveries of a disabled receiver or URL: they are not attempted until
+//! they are resent. If this stops half-way, the rest are attempted, get the same response, and are
+//! held back then.
 
 use yunling_app::App;
 use yunling_store::deliveries::cross_tenant::{PendingFilter, hold_back, list_pending};

@@ -14,7 +14,7 @@ const UNSIGNED_DELAY_MS: i64 = 60_000;
 pub(crate) const MAX_JITTER_PER_MILLE: u16 = 100;
 /// The pause after a 429 without `Retry-After`.
 const DEFAULT_PAUSE_MS: i64 = 1_000;
-/// A pause holds back every URL of a receiver, so it is capped far below a single retry.
+/// A pause delays every URL of a receiver, so it is capped.
 const MAX_PAUSE_MS: i64 = 5 * 60_000;
 
 /// The outcome of one attempt.

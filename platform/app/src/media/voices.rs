@@ -8,7 +8,7 @@ use yunling_domain::conversation::Segment;
 use crate::App;
 use crate::config::directory::Application;
 use crate::media::render::{Piece, render_file};
-use crate::requests::click_spec::VoiceNames;
+use crate::requests::click_spec::PromptNames;
 
 /// The language of the default spoken prompts, which is that of the API specification.
 const LANG: Lang = Lang::Zh;
@@ -19,7 +19,7 @@ const LANG: Lang = Lang::Zh;
 pub async fn segment_audio(
     app: &App,
     application: &Application,
-    names: &VoiceNames,
+    names: &PromptNames,
     last_minute: Option<&str>,
     segment: Segment,
 ) -> Vec<Piece> {
@@ -80,14 +80,14 @@ mod tests {
         let application =
             directory.application(&AccountId::new(ACCOUNT), &ApplicationId::new(APPID)).unwrap();
         let given = |name: &str| Some(name.to_owned());
-        let all = VoiceNames {
+        let all = PromptNames {
             greet: given("prompt1.wav"),
             ringback: given("prompt1.wav"),
             fail: given("prompt1.wav"),
             caller: given("prompt1.wav"),
             callee: given("gone.wav"),
         };
-        let none = VoiceNames::default();
+        let none = PromptNames::default();
         let cases = [
             (Segment::Greeting, &all, "prompt1.wav"),
             (Segment::Greeting, &none, ""),

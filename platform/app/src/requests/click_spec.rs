@@ -13,7 +13,7 @@ pub struct ClickSpec {
     /// `callee`: dialled on the caller's behalf.
     pub callee: PartySpec,
     /// The prompts for the callee's call.
-    pub voices: VoiceNames,
+    pub voices: PromptNames,
     /// `ringbackMode`.
     pub ringback: Ringback,
     /// `record`.
@@ -38,7 +38,7 @@ pub struct ClickSpec {
 impl ClickSpec {
     /// Returns the names of the audio files that the request uses.
     pub(crate) fn prompts(&self) -> impl Iterator<Item = &str> {
-        let VoiceNames { greet, ringback, fail, caller, callee } = &self.voices;
+        let PromptNames { greet, ringback, fail, caller, callee } = &self.voices;
         let names = [greet, ringback, fail, caller, callee, &self.last_minute_voice];
         names.into_iter().filter_map(Option::as_deref)
     }
@@ -48,7 +48,7 @@ impl ClickSpec {
 /// one.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct VoiceNames {
+pub struct PromptNames {
     /// `greetVoice`: before the party is dialled.
     pub greet: Option<String>,
     /// `ringbackVoice`.
@@ -67,7 +67,7 @@ pub struct AddCallSpec {
     /// The third party.
     pub callee: PartySpec,
     /// The prompts for the third party's call.
-    pub voices: VoiceNames,
+    pub voices: PromptNames,
     /// `ringbackMode`.
     pub ringback: Ringback,
     /// `record`: when to start recording, if none is running.

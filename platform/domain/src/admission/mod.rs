@@ -45,7 +45,7 @@ impl Limits {
 /// The reason that a permit was denied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Wait {
-    /// At the limit. Retry when a call ends.
+    /// At the limit. Retry when a call ends or the limits change.
     ForRelease,
     /// Rate limited. Retry at this time.
     Until(Micros),

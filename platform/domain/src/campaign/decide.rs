@@ -76,7 +76,9 @@ pub enum Rule {
     /// The calling hours of the callee's zone, and holidays.
     CallingWindow,
     /// All caller IDs are cooling down.
-    CallerIdsRest,
+    #[serde(rename = "caller_ids_rest")]
+    #[strum(serialize = "caller_ids_rest")]
+    CallerIdCooldown,
 }
 
 impl Rule {
@@ -99,7 +101,7 @@ impl Rule {
             Self::DayCap => "该号码当日呼叫次数已达上限",
             Self::WeekCap => "该号码本周呼叫次数已达上限",
             Self::CallingWindow => "不在被叫所在时区的允许呼叫时段内，或为节假日",
-            Self::CallerIdsRest => "所有显示号码均在冷却中",
+            Self::CallerIdCooldown => "所有显示号码均在冷却中",
         }
     }
 
@@ -115,7 +117,7 @@ impl Rule {
             Self::CallingWindow => {
                 "Outside the calling hours in the callee's time zone, or a holiday"
             }
-            Self::CallerIdsRest => "All of the campaign's caller IDs are cooling down",
+            Self::CallerIdCooldown => "All of the campaign's caller IDs are cooling down",
         }
     }
 }
@@ -140,7 +142,7 @@ pub fn decide(rules: &Rules, input: &DecisionInput<'_>, now: Micros) -> Decision
         }
         let until = match rules.schedule.at(zone, at) {
             Opening::Ended => return Decision::Never { rule: Rule::ScheduleOver },
-            Opening::Opens { at: opens, before_start } => {
+            Opening::OpensLater { at: opens, before_start } => {
                 at = opens;
                 rule = match rule {
                     _ if before_start => Rule::NotStarted,
@@ -157,7 +159,7 @@ pub fn decide(rules: &Rules, input: &DecisionInput<'_>, now: Micros) -> Decision
             rules.caller_ids.choose(input.pool, input.to, input.area, input.past, input.avoid, at);
         match chosen {
             CallerIdChoice::AllCoolingDown(available_at) if available_at > at => {
-                (at, rule) = (available_at, Rule::CallerIdsRest);
+                (at, rule) = (available_at, Rule::CallerIdCooldown);
             }
             CallerIdChoice::AllCoolingDown(_) => break,
             CallerIdChoice::Use(from) if at <= now => {
@@ -282,7 +284,7 @@ mod tests {
                 "a rest",
                 basic_rules(),
                 input(&to, &none, &resting),
-                later("2026-11-24T14:00:00+08:00", Rule::CallerIdsRest),
+                later("2026-11-24T14:00:00+08:00", Rule::CallerIdCooldown),
             ),
             (
                 "a rest into the night",

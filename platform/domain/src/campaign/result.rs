@@ -26,9 +26,13 @@ pub enum CallResult {
     /// The outbound policy refused the call.
     Refused = 7,
     /// Not dialled for a temporary reason, so the number is requeued.
-    PutBack = 8,
+    #[serde(rename = "put_back")]
+    #[strum(serialize = "put_back")]
+    Requeued = 8,
     /// Answered, then interrupted by a platform fault. Whether the callee confirmed is unknown.
-    BrokenOff = 9,
+    #[serde(rename = "broken_off")]
+    #[strum(serialize = "broken_off")]
+    Interrupted = 9,
     /// The platform lost track of the call. Whether the callee answered is unknown.
     Lost = 10,
 }
@@ -80,21 +84,21 @@ impl CallResult {
         Self::NoSuchNumber,
         Self::Failed,
         Self::Refused,
-        Self::PutBack,
-        Self::BrokenOff,
+        Self::Requeued,
+        Self::Interrupted,
         Self::Lost,
     ];
 
     pub fn from_details(details: &CallDetails<'_>) -> Self {
         if !details.dialled {
             let is_permanent = details.rule.is_some_and(|rule| PERMANENT_RULES.contains(&rule));
-            return if is_permanent { Self::Refused } else { Self::PutBack };
+            return if is_permanent { Self::Refused } else { Self::Requeued };
         }
         let is_platform_fault = details.fault == Fault::Platform;
         if details.answered {
             return match (details.confirmed, is_platform_fault) {
                 (true, _) => Self::Confirmed,
-                (false, true) => Self::BrokenOff,
+                (false, true) => Self::Interrupted,
                 (false, false) => Self::Answered,
             };
         }
@@ -128,7 +132,7 @@ impl CallResult {
     /// Returns the result used in reports. How a call was lost matters only for retries.
     pub const fn counted_as(self) -> Self {
         match self {
-            Self::BrokenOff => Self::Answered,
+            Self::Interrupted => Self::Answered,
             Self::Lost => Self::Failed,
             Self::Confirmed
             | Self::Answered
@@ -138,7 +142,7 @@ impl CallResult {
             | Self::NoSuchNumber
             | Self::Failed
             | Self::Refused
-            | Self::PutBack => self,
+            | Self::Requeued => self,
         }
     }
 
@@ -147,11 +151,11 @@ impl CallResult {
     }
 
     pub const fn was_dialled(self) -> bool {
-        !matches!(self, Self::Refused | Self::PutBack)
+        !matches!(self, Self::Refused | Self::Requeued)
     }
 
     pub const fn is_answered(self) -> bool {
-        matches!(self, Self::Confirmed | Self::Answered | Self::BrokenOff)
+        matches!(self, Self::Confirmed | Self::Answered | Self::Interrupted)
     }
 
     /// Returns the retry condition that this result meets. A lost call is never retried, because
@@ -167,8 +171,8 @@ impl CallResult {
             | Self::Declined
             | Self::NoSuchNumber
             | Self::Refused
-            | Self::PutBack
-            | Self::BrokenOff
+            | Self::Requeued
+            | Self::Interrupted
             | Self::Lost => None,
         }
     }
@@ -217,14 +221,14 @@ impl NumberResult {
     pub const fn from_last_call(result: CallResult) -> Option<Self> {
         match result {
             CallResult::Confirmed => Some(Self::Confirmed),
-            CallResult::Answered | CallResult::BrokenOff => Some(Self::Answered),
+            CallResult::Answered | CallResult::Interrupted => Some(Self::Answered),
             CallResult::Busy => Some(Self::Busy),
             CallResult::NoAnswer => Some(Self::NoAnswer),
             CallResult::Declined => Some(Self::Declined),
             CallResult::NoSuchNumber => Some(Self::NoSuchNumber),
             CallResult::Failed | CallResult::Lost => Some(Self::Failed),
             CallResult::Refused => Some(Self::Refused),
-            CallResult::PutBack => None,
+            CallResult::Requeued => None,
         }
     }
 
@@ -288,15 +292,15 @@ mod tests {
             (platform_fault(Some(EndKind::CancelledAfterAnswer)), CallResult::Lost),
             (platform_fault(Some(EndKind::NoReply)), CallResult::Lost),
             (platform_fault(None), CallResult::Lost),
-            (CallDetails { answered: true, ..platform_fault(None) }, CallResult::BrokenOff),
+            (CallDetails { answered: true, ..platform_fault(None) }, CallResult::Interrupted),
             (
                 CallDetails { answered: true, confirmed: true, ..platform_fault(None) },
                 CallResult::Confirmed,
             ),
             (CallDetails { rule: Some("destination_class"), ..not_dialled }, CallResult::Refused),
-            (CallDetails { rule: Some("queue_max_wait"), ..not_dialled }, CallResult::PutBack),
-            (CallDetails { rule: Some("campaign_paused"), ..not_dialled }, CallResult::PutBack),
-            (CallDetails { rule: Some("trunks_down"), ..not_dialled }, CallResult::PutBack),
+            (CallDetails { rule: Some("queue_max_wait"), ..not_dialled }, CallResult::Requeued),
+            (CallDetails { rule: Some("campaign_paused"), ..not_dialled }, CallResult::Requeued),
+            (CallDetails { rule: Some("trunks_down"), ..not_dialled }, CallResult::Requeued),
         ];
         for (details, expected) in cases {
             assert_eq!(CallResult::from_details(&details), expected, "{details:?}");

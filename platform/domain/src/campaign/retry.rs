@@ -127,7 +127,7 @@ mod tests {
     fn lost_calls_are_not_retried() {
         let rule = |on| RetryRule { on, after_min: vec![1, 1], other_caller_id: false };
         let rules = RetryOn::ALL.map(rule);
-        for result in [CallResult::Lost, CallResult::BrokenOff] {
+        for result in [CallResult::Lost, CallResult::Interrupted] {
             let mut counts = RetryCounts::default();
             counts.record(result, true);
             assert_eq!(counts.next_retry(&rules, result, true, Micros(0)), None, "{result:?}");

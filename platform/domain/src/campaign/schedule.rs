@@ -69,7 +69,7 @@ pub enum Opening {
         until: Micros,
     },
     /// Opens later.
-    Opens {
+    OpensLater {
         at: Micros,
         /// The campaign's start time has not been reached.
         before_start: bool,
@@ -118,7 +118,7 @@ impl Schedule {
             return Opening::Ended;
         }
         if start > now {
-            return Opening::Opens { at: start, before_start: from > now };
+            return Opening::OpensLater { at: start, before_start: from > now };
         }
         Opening::Open { until: self.ends_at.map_or(closes, |end| end.min(closes)) }
     }
@@ -229,7 +229,7 @@ mod tests {
     #[test]
     fn hours_use_the_callees_zone() {
         let shanghai = Tz::Asia__Shanghai;
-        let opens = |at: &str| Opening::Opens { at: utc(at), before_start: false };
+        let opens = |at: &str| Opening::OpensLater { at: utc(at), before_start: false };
         let open = |until: &str| Opening::Open { until: utc(until) };
         // 2026-11-24 is a Tuesday. (zone, now, expected)
         let cases = [
@@ -260,7 +260,7 @@ mod tests {
         let cases = [
             (
                 "2026-11-24T10:00:00+08:00",
-                Opening::Opens { at: utc("2026-11-25T10:00:00+08:00"), before_start: true },
+                Opening::OpensLater { at: utc("2026-11-25T10:00:00+08:00"), before_start: true },
             ),
             (
                 "2026-11-25T10:00:00+08:00",
@@ -298,15 +298,15 @@ mod tests {
         let berlin = Tz::Europe__Berlin;
         assert_eq!(
             schedule("02:30", "24:00").at(berlin, utc("2026-03-28T23:30:00Z")),
-            Opening::Opens { at: utc("2026-03-29T01:00:00Z"), before_start: false }
+            Opening::OpensLater { at: utc("2026-03-29T01:00:00Z"), before_start: false }
         );
         assert_eq!(
             schedule("02:30", "24:00").at(berlin, utc("2026-10-25T00:40:00Z")),
-            Opening::Opens { at: utc("2026-10-25T01:30:00Z"), before_start: false }
+            Opening::OpensLater { at: utc("2026-10-25T01:30:00Z"), before_start: false }
         );
         // Apia skipped 30 December 2011.
         let apia = schedule("09:00", "18:00").at(Tz::Pacific__Apia, utc("2011-12-30T05:00:00Z"));
-        let Opening::Opens { at, .. } = apia else { panic!("{apia:?}") };
+        let Opening::OpensLater { at, .. } = apia else { panic!("{apia:?}") };
         assert_eq!(local(Tz::Pacific__Apia, at).to_string(), "2011-12-31 09:00:00");
     }
 
@@ -344,7 +344,7 @@ mod tests {
             };
             let (start, until) = match schedule.at(zone, now) {
                 Opening::Open { until } => (now, until),
-                Opening::Opens { at, .. } => {
+                Opening::OpensLater { at, .. } => {
                     prop_assert!(at > now);
                     match schedule.at(zone, at) {
                         Opening::Open { until } => (at, until),

@@ -144,7 +144,7 @@ mod tests {
             (campaign(&[], Some("urumqi"), false), "10-09T20:00", "10-12T12:00"),
         ];
         for (schedule, now, opens) in cases {
-            let expected = Opening::Opens { at: at(opens), before_start: false };
+            let expected = Opening::OpensLater { at: at(opens), before_start: false };
             assert_eq!(schedule.at(Tz::Asia__Shanghai, at(now)), expected, "{schedule:?}");
         }
         let open = campaign(&[], Some("own"), false).at(Tz::Asia__Shanghai, at("10-10T12:00"));

@@ -1,4 +1,4 @@
-//! The state shared by all programs (the logic of each call type): legs, plays, each leg's audio
+//! The state shared by all call types: legs, plays, each leg's audio
 //! sources and the recording.
 
 use super::centre::Effect;
@@ -13,14 +13,14 @@ use crate::event::EventBody;
 use crate::records::call_cause::{Classification, LegDetails, classify};
 use crate::{EndKind, Micros, Termination};
 
-/// An event for a program to handle.
+/// An event for the call logic to handle.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Event {
     Start,
     Leg(Party, LegEvent),
     Timer(Timer),
     Add(Addition),
-    /// A cancel or a shutdown. The program must call [`Core::end`].
+    /// A cancel or a shutdown. The call logic must call [`Core::end`].
     Stop(HangUpReason),
 }
 
@@ -36,7 +36,7 @@ pub(super) struct Core {
 
 impl Core {
     /// Applies an input to the legs. Once the conversation is ending, only commands reach the
-    /// program, so that it can refuse them.
+    /// call logic, so that it can refuse them.
     pub(super) fn handle(&mut self, now: Micros, input: Input) -> Option<Event> {
         self.effects.now = now;
         let event = match input {
@@ -130,7 +130,7 @@ impl Core {
 
     pub(super) fn unbridge(&mut self) {
         self.route_audio(|_, _| false);
-        self.effects.push(Output::Event(None, EventBody::Parted));
+        self.effects.push(Output::Event(None, EventBody::Unbridged));
     }
 
     /// Lets one leg hear another that has not answered yet.
@@ -151,7 +151,7 @@ impl Core {
     /// Hangs up every leg. The conversation finishes when all of them have ended.
     pub(super) fn end(&mut self, reason: HangUpReason) {
         self.ending = Some(reason);
-        self.effects.disarm_program_timers();
+        self.effects.disarm_non_leg_timers();
         self.stop_recording();
         for leg in &mut self.legs {
             leg.hang_up(reason, &mut self.effects);

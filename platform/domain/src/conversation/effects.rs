@@ -68,7 +68,7 @@ impl Effects {
     }
 
     /// Disarms all timers except those of legs, which disarm their own.
-    pub(super) fn disarm_program_timers(&mut self) {
+    pub(super) fn disarm_non_leg_timers(&mut self) {
         for timer in self.timers.keys().copied().collect::<Vec<_>>() {
             if !matches!(timer, Timer::NoReply(_) | Timer::Ring(_) | Timer::EarlyAudio(_)) {
                 self.disarm(timer);

@@ -62,7 +62,7 @@ enum LateResponse {
     Answered,
 }
 
-/// An event from a leg to the conversation's program.
+/// An event from a leg to the conversation's call logic.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum LegEvent {
     /// An 18x arrived.
@@ -293,7 +293,7 @@ impl Leg {
             hangup_reason: self.outcome().map(|outcome| outcome.hangup_reason()),
         });
         match (self.answered_at, self.hung_up) {
-            // The program has already treated the party as gone.
+            // The call logic has already treated the party as gone.
             (Some(_), Some(HangUpReason::MediaLost)) => None,
             (Some(_), _) => Some(LegEvent::Left),
             (None, _) => Some(LegEvent::Failed),

@@ -1,6 +1,5 @@
 //! The conversation state machine: a core with legs, plays (playbacks), each leg's audio sources,
-//! recording and timers, and a *program*, the logic of one call type, that decides what to do with
-//! them.
+//! recording and timers, and the logic of one call type, which decides what to do with them.
 //!
 //! It takes an [`Input`] and returns [`Output`]s to execute in order. Late, repeated and unknown
 //! inputs are ignored. For any sequence of inputs:
@@ -24,7 +23,7 @@ mod party;
 
 pub use callback::{CdrCallback, StatusCallback, StatusCallbackInput};
 use click_to_call::ClickToCall;
-pub use click_to_call::{Addition, ConversationPhase, RecordMode, Ringback, Voices};
+pub use click_to_call::{Addition, ClickPrompts, ConversationPhase, RecordMode, Ringback};
 pub use input::{Input, LegInput, PlayEnd, Timer};
 pub use leg::DialOptions;
 use notice::Notice;
@@ -38,13 +37,13 @@ use crate::Micros;
 #[derive(Debug)]
 pub struct Conversation {
     core: Core,
-    program: Program,
+    logic: CallLogic,
     is_finished: bool,
 }
 
 /// The call logic for each type of conversation.
 #[derive(Debug)]
-enum Program {
+enum CallLogic {
     Notice(Notice),
     ClickToCall(ClickToCall),
     Centre(Box<centre::Centre>),
@@ -53,70 +52,70 @@ enum Program {
 impl Conversation {
     /// Creates a notice or verification code call, which waits for [`Input::Start`].
     pub fn notice(plan: notice::Plan) -> Self {
-        Self::new(Program::Notice(Notice::new(plan)))
+        Self::new(CallLogic::Notice(Notice::new(plan)))
     }
 
     /// Creates a click-to-call conversation, which waits for [`Input::Start`].
     pub fn click_to_call(plan: click_to_call::Plan) -> Self {
-        Self::new(Program::ClickToCall(ClickToCall::new(plan)))
+        Self::new(CallLogic::ClickToCall(ClickToCall::new(plan)))
     }
 
     /// Creates a contact-centre call.
     pub fn centre(plan: centre::Plan) -> Self {
-        Self::new(Program::Centre(Box::new(centre::Centre::new(plan))))
+        Self::new(CallLogic::Centre(Box::new(centre::Centre::new(plan))))
     }
 
     /// Returns the variables that a contact-centre call's flows have collected.
     pub fn variables(&self) -> Option<&crate::campaign::Variables> {
-        match &self.program {
-            Program::Centre(program) => Some(program.variables()),
-            Program::Notice(_) | Program::ClickToCall(_) => None,
+        match &self.logic {
+            CallLogic::Centre(logic) => Some(logic.variables()),
+            CallLogic::Notice(_) | CallLogic::ClickToCall(_) => None,
         }
     }
 
     /// Returns the party that a contact-centre call's flow or queue acts on: the customer, or the
     /// second line of an agent's phone.
     pub fn routed_party(&self) -> Party {
-        match &self.program {
-            Program::Centre(program) => program.routed_party(),
-            Program::Notice(_) | Program::ClickToCall(_) => Party::FIRST,
+        match &self.logic {
+            CallLogic::Centre(logic) => logic.routed_party(),
+            CallLogic::Notice(_) | CallLogic::ClickToCall(_) => Party::FIRST,
         }
     }
 
     /// Returns the agent's second line if it, rather than the customer, is leaving a voicemail.
     pub fn second_line_in_voicemail(&self) -> Option<Party> {
-        match &self.program {
-            Program::Centre(program) => program.second_line_in_voicemail(),
-            Program::Notice(_) | Program::ClickToCall(_) => None,
+        match &self.logic {
+            CallLogic::Centre(logic) => logic.second_line_in_voicemail(),
+            CallLogic::Notice(_) | CallLogic::ClickToCall(_) => None,
         }
     }
 
-    fn new(program: Program) -> Self {
-        Self { core: Core::default(), program, is_finished: false }
+    fn new(logic: CallLogic) -> Self {
+        Self { core: Core::default(), logic, is_finished: false }
     }
 
     /// Applies an input and returns the outputs to execute.
     pub fn handle(&mut self, now: Micros, input: Input) -> Vec<Output> {
         if let Input::Centre(message) = input {
             self.core.effects.now = now;
-            if let Program::Centre(program) = &mut self.program {
-                program.on_message(*message, &mut self.core);
+            if let CallLogic::Centre(logic) = &mut self.logic {
+                logic.on_message(*message, &mut self.core);
             }
         } else if let Some(event) = self.core.handle(now, input) {
-            match &mut self.program {
-                Program::Notice(program) => program.on_event(event, &mut self.core),
-                Program::ClickToCall(program) => program.on_event(event, &mut self.core),
-                Program::Centre(program) => program.handle(event, &mut self.core),
+            match &mut self.logic {
+                CallLogic::Notice(logic) => logic.on_event(event, &mut self.core),
+                CallLogic::ClickToCall(logic) => logic.on_event(event, &mut self.core),
+                CallLogic::Centre(logic) => logic.handle(event, &mut self.core),
             }
         }
         if !self.is_finished
             && let Some(legs) = self.core.ended_legs()
         {
             self.is_finished = true;
-            let summary = match &self.program {
-                Program::Notice(program) => program.summary(),
-                Program::ClickToCall(program) => program.summary(&legs),
-                Program::Centre(program) => program.summary(),
+            let summary = match &self.logic {
+                CallLogic::Notice(logic) => logic.summary(),
+                CallLogic::ClickToCall(logic) => logic.summary(&legs),
+                CallLogic::Centre(logic) => logic.summary(),
             };
             self.core.finish(summary, legs);
         }
@@ -124,11 +123,11 @@ impl Conversation {
     }
 
     pub fn phase(&self) -> ConversationPhase {
-        match &self.program {
+        match &self.logic {
             _ if self.core.is_ending() => ConversationPhase::Ending,
-            Program::Notice(_) => ConversationPhase::Callee,
-            Program::ClickToCall(program) => program.phase(),
-            Program::Centre(program) => program.phase(),
+            CallLogic::Notice(_) => ConversationPhase::Callee,
+            CallLogic::ClickToCall(logic) => logic.phase(),
+            CallLogic::Centre(logic) => logic.phase(),
         }
     }
 

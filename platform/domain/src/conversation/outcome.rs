@@ -9,7 +9,7 @@ use crate::{Fault, Micros, Termination};
 /// The result of a conversation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outcome {
-    /// The program's result.
+    /// The call logic's result.
     pub summary: Summary,
     /// All legs, ordered by `callSeq`. Empty if the conversation was stopped before it started.
     pub legs: Vec<LegOutcome>,
@@ -19,7 +19,7 @@ pub struct Outcome {
     pub bridged_at: Option<Micros>,
 }
 
-/// A program's result, in addition to those of its legs.
+/// The call logic's result, in addition to those of its legs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Summary {
     /// A notice or verification code.

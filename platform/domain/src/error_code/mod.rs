@@ -12,7 +12,8 @@ use serde::{Serialize, Serializer};
 #[serde(rename_all = "snake_case")]
 pub enum Fault {
     /// No failure.
-    Nobody,
+    #[serde(rename = "nobody")]
+    None,
     /// The calling party.
     Caller,
     /// The called party: busy, unavailable or declining.
@@ -30,7 +31,7 @@ impl Fault {
     /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Nobody => "nobody",
+            Self::None => "nobody",
             Self::Caller => "caller",
             Self::Callee => "callee",
             Self::Trunk => "trunk",
@@ -54,7 +55,8 @@ pub enum Area {
     /// 13xxx: audio and spoken content.
     Media,
     /// 20xxx: refused by the outbound policy.
-    Gate,
+    #[serde(rename = "gate")]
+    Policy,
     /// 21xxx: refused by a limit.
     Limit,
     /// 22xxx: refused because of a conversation's state.
@@ -111,7 +113,7 @@ impl ErrorCode {
             11 => Area::RequestForm,
             12 => Area::Parameter,
             13 => Area::Media,
-            20 => Area::Gate,
+            20 => Area::Policy,
             21 => Area::Limit,
             22 => Area::Conversation,
             30 => Area::Trunk,

@@ -28,7 +28,7 @@ fn every_row_is_well_formed() {
         let chinese = |text: &str| text.chars().any(|c| ('\u{4e00}'..='\u{9fff}').contains(&c));
         assert!(chinese(code.zh) && chinese(code.what_to_do_zh), "{}", code.name);
         assert!(code.en.is_ascii() && code.what_to_do_en.is_ascii(), "{}", code.name);
-        assert_ne!(code.fault, Fault::Nobody);
+        assert_ne!(code.fault, Fault::None);
     }
 }
 
@@ -41,7 +41,7 @@ fn areas_agree_with_status_codes() {
             Area::RequestForm => &[-2, -4],
             Area::Parameter => &[-3, -4],
             Area::Media => &[-4],
-            Area::Gate | Area::Limit | Area::Conversation | Area::Platform => &[-5],
+            Area::Policy | Area::Limit | Area::Conversation | Area::Platform => &[-5],
             Area::Trunk => &[-6],
         };
         assert!(status_codes.contains(&code.status_code), "{}", code.name);

@@ -37,8 +37,8 @@ pub(super) fn describe_exit(queue: &str, exit: Exit, wait_ms: i64) -> LocalisedT
         Exit::Abandoned => ("客户放弃", "abandoned"),
         Exit::CallBack => ("已预约回呼", "call-back requested"),
         Exit::Full => ("队列已满", "queue full"),
-        Exit::Late => ("等待超时", "maximum wait reached"),
-        Exit::Nobody => ("无坐席在岗", "no agent on duty"),
+        Exit::TimedOut => ("等待超时", "maximum wait reached"),
+        Exit::NoAgents => ("无坐席在岗", "no agent on duty"),
         Exit::Closed => ("非工作时间", "closed"),
     };
     let seconds = wait_ms / 1_000;

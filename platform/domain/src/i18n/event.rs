@@ -10,7 +10,7 @@ pub fn event_title(body: &EventBody) -> LocalisedText {
         EventBody::Accepted { to } => {
             LocalisedText::new(format!("已受理，呼叫 {to}"), format!("accepted: call to {to}"))
         }
-        EventBody::GateDecided { rule: name, allowed: true, from, trunks, route } => {
+        EventBody::PolicyDecided { rule: name, allowed: true, from, trunks, route } => {
             let (zh, en) = match route {
                 Some(prefix) => (format!("，路由 {prefix}"), format!(", route {prefix}")),
                 None => Default::default(),
@@ -22,7 +22,7 @@ pub fn event_title(body: &EventBody) -> LocalisedText {
                 format!("allowed ({}), from {from}, trunks {trunks}{en}", describe_rule(name).en),
             )
         }
-        EventBody::GateDecided { rule: name, allowed: false, .. } => {
+        EventBody::PolicyDecided { rule: name, allowed: false, .. } => {
             let reason = describe_rule(name);
             LocalisedText::new(format!("未放行：{}", reason.zh), format!("blocked: {}", reason.en))
         }
@@ -159,7 +159,7 @@ pub fn event_title(body: &EventBody) -> LocalisedText {
             let count = parties.len();
             LocalisedText::new(format!("{count} 方通话"), format!("{count} parties connected"))
         }
-        EventBody::Parted => LocalisedText::new("暂停桥接", "bridge suspended"),
+        EventBody::Unbridged => LocalisedText::new("暂停桥接", "bridge suspended"),
         EventBody::MediaLost { silent_ms } => LocalisedText::new(
             format!("{silent_ms} 毫秒无媒体流"),
             format!("no media for {silent_ms} ms"),
@@ -195,13 +195,13 @@ pub fn event_title(body: &EventBody) -> LocalisedText {
 pub const fn event_symbol(body: &EventBody) -> char {
     match body {
         EventBody::Accepted { .. }
-        | EventBody::GateDecided { allowed: true, .. }
+        | EventBody::PolicyDecided { allowed: true, .. }
         | EventBody::Queued { .. }
         | EventBody::Trying
         | EventBody::AnswerCrossedCancel
         | EventBody::Ended { .. }
         | EventBody::ThirdPartyAdded => '·',
-        EventBody::GateDecided { allowed: false, .. }
+        EventBody::PolicyDecided { allowed: false, .. }
         | EventBody::TrunkFailed { .. }
         | EventBody::VoiceMissing { .. }
         | EventBody::StreamMessageSkipped { .. }
@@ -227,7 +227,7 @@ pub const fn event_symbol(body: &EventBody) -> char {
         | EventBody::EarlyAudio { .. } => '♪',
         EventBody::KeyPressed { .. } | EventBody::KeyIgnored { .. } => '⌨',
         EventBody::HangingUp { .. } => '←',
-        EventBody::Connected { .. } | EventBody::Parted => '⇄',
+        EventBody::Connected { .. } | EventBody::Unbridged => '⇄',
         EventBody::RecordingStarted { .. } | EventBody::RecordingEnded { .. } => '●',
         EventBody::ConversationFinished { .. } | EventBody::Finished { .. } => '■',
     }
@@ -306,7 +306,7 @@ fn describe_unanswered(cause: CallCause, fault: Fault) -> LocalisedText {
         CallCause::Failed | CallCause::Completed => ("未接通", "not connected"),
     };
     let (fault_zh, fault_en) = match fault {
-        Fault::Nobody => {
+        Fault::None => {
             return LocalisedText::new(format!("完成：{zh}"), format!("finished: {en}"));
         }
         Fault::Caller => ("主叫", "the caller"),

@@ -99,7 +99,7 @@ impl CallStart {
         let request =
             requests::Request { accepted: request, state: requests::RequestState::Accepted };
         let status_target = StatusTarget::for_request(app, &request, &self.id, self.call.is_masked);
-        let program = self.call.into_program(
+        let logic = self.call.into_logic(
             app,
             self.origin,
             self.queue_call.map(|call| call.variables).unwrap_or_default(),
@@ -109,7 +109,7 @@ impl CallStart {
         context.running.spawn(runtime::supervise(
             Arc::clone(context),
             row,
-            Launch::Prepared(Box::new(program)),
+            Launch::Prepared(Box::new(logic)),
             registration,
         ));
         Ok(())

@@ -43,7 +43,7 @@ pub(crate) struct DialRequest<'a> {
 }
 
 impl<'a> DialRequest<'a> {
-    pub(crate) fn from_row(queued: &'a NewAttempt) -> Self {
+    pub(crate) fn from_attempt(queued: &'a NewAttempt) -> Self {
         Self {
             account: &queued.account,
             application: &queued.application,
@@ -116,8 +116,8 @@ impl CallAdmission {
             allowed_classes: &application.allowed_classes,
             routes: directory.routes(),
             trunks_down: &trunks_down,
-            // The callee is checked just before dialling (`runtime::program`), because the
-            // do-not-call list can grow while rows wait.
+            // The callee is checked just before dialling (`runtime::call_logic`), because the
+            // do-not-call list can grow while calls wait.
             callee: CalleeDetails::default(),
         };
         match policy::decide(&input, now) {

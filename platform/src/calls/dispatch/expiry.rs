@@ -1,4 +1,4 @@
-//! The rule and fault recorded for a row that ends without being dialled.
+//! The rule and fault recorded for a call that ends without being dialled.
 
 use yunling_domain::batch::CANCELLED_RULE;
 use yunling_domain::{Fault, campaign};
@@ -7,10 +7,10 @@ use yunling_store::attempts::Attempt;
 /// No channel became free in time.
 pub(super) const WAITED_TOO_LONG: (&str, Fault) = ("queue_max_wait", Fault::Platform);
 
-/// The row's batch was cancelled.
+/// The call's batch was cancelled.
 pub(super) const CANCELLED: (&str, Fault) = (CANCELLED_RULE, Fault::Client);
 
-/// Returns the rule and fault for a row whose deadline has passed.
+/// Returns the rule and fault for a call whose deadline has passed.
 pub(super) fn expiry(attempt: &Attempt) -> (&'static str, Fault) {
     match attempt.queued.rule.as_deref() {
         Some(CANCELLED_RULE) => CANCELLED,

@@ -1,11 +1,11 @@
-//! Groups the rows that meet the same limits.
+//! Groups the calls that meet the same limits.
 
 use yunling_app::Directory;
 use yunling_domain::numbers::Prefix;
 use yunling_domain::{AccountId, ApplicationId, Number};
 use yunling_store::attempts::{Attempt, DialPriority};
 
-/// The properties that determine which limits apply to a row.
+/// The properties that determine which limits apply to a call.
 #[derive(PartialEq, Eq, Hash)]
 pub(super) struct LimitGroup {
     /// Batches may use less of a limit than calls of other priorities.

@@ -1,4 +1,4 @@
-//! Requeues rows that were claimed but could not be dialled.
+//! Requeues calls that were claimed but could not be dialled.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use yunling_store::{StoreError, WritePriority};
 use crate::calls::context::CallContext;
 use crate::calls::runtime::{OrphanEnded, finish_interrupted};
 
-/// The delay before retrying a row that a database failure kept from being dialled.
+/// The delay before retrying a call that a database failure kept from being dialled.
 const RETRY_DELAY_MS: i64 = 500;
 
 pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
@@ -17,22 +17,22 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
     let mut in_doubt = false;
     loop {
         let due_at = context.app.clock().now().plus_ms(RETRY_DELAY_MS);
-        let (node, id, row) = (context.node, attempt.id, attempt.queued.clone());
+        let (node, id, call) = (context.node, attempt.id, attempt.queued.clone());
         // A queue campaign's call belongs on the node that has the agents.
-        let home = row.info.as_ref().and_then(|_| context.centres.remote_home(&row.account));
+        let home = call.info.as_ref().and_then(|_| context.centres.remote_home(&call.account));
         let writer = context.app.store().writer();
         let released = writer
             .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     let released = attempts::cross_tenant::release(tx, node, &[id], due_at).await?;
                     if let Some(home) = &home {
-                        attempts::pin(tx, &row.account, &row.call_id, home).await?;
+                        attempts::pin(tx, &call.account, &call.call_id, home).await?;
                     }
                     Ok::<_, StoreError>(released)
                 })
             })
             .await;
-        // Distinguish a row that this node still holds from one that another node now owns, which
+        // Distinguish a call that this node still holds from one that another node now owns, which
         // must not get a CDR from here.
         let is_claimed = match released {
             Ok(1..) => return context.app.wake().dispatcher(),
@@ -41,10 +41,10 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
         };
         match is_claimed {
             Ok(false) => return,
-            // The row was marked as invited although that write reported a failure, so it is never
+            // The call was marked as invited although that write reported a failure, so it is never
             // dialled.
             Ok(true) => {
-                // No INVITE was sent, unless an earlier try requeued the row and it was claimed
+                // No INVITE was sent, unless an earlier try requeued the call and it was claimed
                 // again.
                 let termination = Termination::new(EndKind::NoCapacity);
                 let never_sent = (!in_doubt).then_some(OrphanEnded { was_up: false, termination });
@@ -58,13 +58,13 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
         }
         tokio::select! {
             () = tokio::time::sleep(Duration::from_millis(RETRY_DELAY_MS.unsigned_abs())) => {}
-            // The next start recovers the row as an orphan.
+            // The next start recovers the call as an orphan.
             () = context.closing.cancelled() => return,
         }
     }
 }
 
-/// Whether this node still owns the row. It does not if an earlier try requeued it without
+/// Whether this node still owns the call. It does not if an earlier try requeued it without
 /// confirmation, or if another node has taken over this node's calls.
 async fn is_claimed(context: &CallContext, attempt: &Attempt) -> Result<bool, StoreError> {
     let queued = &attempt.queued;

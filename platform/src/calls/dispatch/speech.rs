@@ -1,4 +1,4 @@
-//! Synthesises a row's texts while it waits in the dispatcher, so that it holds no channel
+//! Synthesises a call's texts while it waits in the dispatcher, so that it holds no channel
 //! meanwhile.
 
 use std::sync::Arc;
@@ -15,13 +15,13 @@ use yunling_store::attempts::{DialPriority, NewAttempt};
 
 use crate::calls::context::CallContext;
 
-/// How long a row waits for this node to notice that its batch or campaign was just paused.
+/// How long a call waits for this node to notice that its batch or campaign was just paused.
 const PAUSE_RETRY_MS: i64 = 1_000;
 
 /// The result of [`call_speech::synthesise_call`].
 type Outcome = Result<Option<SynthesisedTexts>, AppError>;
 
-/// The synthesis state of a row's texts. Dropping it cancels the synthesis.
+/// The synthesis state of a call's texts. Dropping it cancels the synthesis.
 #[derive(Default)]
 pub(crate) enum SpeechState {
     #[default]
@@ -33,16 +33,16 @@ pub(crate) enum SpeechState {
 }
 
 impl SpeechState {
-    /// Returns whether the row may reserve a channel. The first call starts the synthesis.
+    /// Returns whether the call may reserve a channel. The first poll starts the synthesis.
     ///
     /// # Errors
-    /// The rule and fault of a row that must not be dialled.
+    /// The rule and fault of a call that must not be dialled.
     pub(super) fn poll_ready(
         &mut self,
         context: &Arc<CallContext>,
-        row: &NewAttempt,
+        call: &NewAttempt,
     ) -> Result<bool, (&'static str, Fault)> {
-        let may_have_text = match row.priority {
+        let may_have_text = match call.priority {
             // A batch can outlive the provider's configuration.
             DialPriority::Batch => true,
             DialPriority::Notice => context.app.settings().speech.has_provider(),
@@ -53,7 +53,7 @@ impl SpeechState {
             Self::Ready(_) => return Ok(true),
             Self::NotStarted if !may_have_text => return Ok(true),
             Self::Paused(until) if now < *until => None,
-            Self::NotStarted | Self::Paused(_) => self.start(context, row),
+            Self::NotStarted | Self::Paused(_) => self.start(context, call),
             Self::Pending(outcome) => match outcome.try_recv() {
                 Ok(outcome) => Some(outcome),
                 Err(TryRecvError::Empty) => None,
@@ -66,11 +66,11 @@ impl SpeechState {
         Ok(!self.is_pending())
     }
 
-    /// Starts the synthesis. Returns the outcome if it is ready immediately, as it is for most rows
-    /// of a batch.
-    fn start(&mut self, context: &Arc<CallContext>, row: &NewAttempt) -> Option<Outcome> {
-        let (app, row) = (context.app.clone(), row.clone());
-        let mut work = Box::pin(async move { call_speech::synthesise_call(&app, &row).await });
+    /// Starts the synthesis. Returns the outcome if it is ready immediately, as it is for most
+    /// calls of a batch.
+    fn start(&mut self, context: &Arc<CallContext>, call: &NewAttempt) -> Option<Outcome> {
+        let (app, call) = (context.app.clone(), call.clone());
+        let mut work = Box::pin(async move { call_speech::synthesise_call(&app, &call).await });
         if let Some(outcome) = (&mut work).now_or_never() {
             return Some(outcome);
         }
@@ -90,8 +90,8 @@ impl SpeechState {
     }
 
     /// Whether this is a single notice that still waits for its texts.
-    pub(super) fn is_delaying_notice(&self, row: &NewAttempt) -> bool {
-        row.priority == DialPriority::Notice && self.is_pending()
+    pub(super) fn is_delaying_notice(&self, call: &NewAttempt) -> bool {
+        call.priority == DialPriority::Notice && self.is_pending()
     }
 
     pub(super) fn is_pending(&self) -> bool {

@@ -1,4 +1,4 @@
-//! Claimed attempt rows that wait for a channel. They stay in memory under their lease, so a full
+//! Claimed calls that wait for a channel. They stay in memory under their lease, so a full
 //! trunk costs no writes.
 
 use std::collections::HashMap;
@@ -10,55 +10,55 @@ use super::admission::Blocked;
 use super::speech::SpeechState;
 use crate::calls::runtime::event_log::EventLog;
 
-/// The most rows of one priority that wait in memory; the rest wait in the database. The limit is
+/// The most calls of one priority that wait in memory; the rest wait in the database. The limit is
 /// per priority, so a flood of notices cannot shut out captchas.
 const CAPACITY_PER_PRIORITY: usize = 2_048;
-/// No more rows of an account and priority are claimed once this many are waiting. That is enough
+/// No more calls of an account and priority are claimed once this many are waiting. That is enough
 /// to fill the channels that come free before the next round, and leaves space for other accounts.
 const ACCOUNT_QUOTA: usize = 8;
-/// The quota for rows whose trunks are all down. It is higher so that they do not block the
-/// account's other rows from free channels, but bounded because they take space from other
+/// The quota for calls whose trunks are all down. It is higher so that they do not block the
+/// account's other calls from free channels, but bounded because they take space from other
 /// accounts.
 const TRUNKS_DOWN_QUOTA: usize = 64;
-/// The quota for batch rows that wait for speech. Each batch or campaign is also limited to
+/// The quota for batch calls that wait for speech. Each batch or campaign is also limited to
 /// [`ACCOUNT_QUOTA`].
 const SPEECH_QUOTA: usize = 256;
 
-/// The most rows of one priority per claim.
+/// The most calls of one priority per claim.
 pub(super) const MAX_CLAIM: usize = 64;
 
-/// The waiting rows, with round-robin state for their accounts.
+/// The waiting calls, with round-robin state for their accounts.
 #[derive(Default)]
 pub(crate) struct WaitQueue {
-    rows: Vec<WaitingRow>,
+    calls: Vec<WaitingCall>,
     /// The value of `serve_count` when each account was last served.
     last_served: HashMap<AccountId, u64>,
     serve_count: u64,
     batch_claims: RecentClaims,
 }
 
-/// The number of rows claimed in the current second and in the previous one.
+/// The number of calls claimed in the current second and in the previous one.
 #[derive(Default)]
 struct RecentClaims {
     second: i64,
-    rows: [usize; 2],
+    calls: [usize; 2],
 }
 
 impl RecentClaims {
     fn counts_at(&self, now: Micros) -> [usize; 2] {
         match now.0 / 1_000_000 - self.second {
-            0 => self.rows,
-            1 => [0, self.rows[0]],
+            0 => self.calls,
+            1 => [0, self.calls[0]],
             _ => [0, 0],
         }
     }
 
     fn add(&mut self, now: Micros) {
         let [current, before] = self.counts_at(now);
-        *self = Self { second: now.0 / 1_000_000, rows: [current + 1, before] };
+        *self = Self { second: now.0 / 1_000_000, calls: [current + 1, before] };
     }
 
-    /// Returns how many rows to claim next, given the number that are still waiting.
+    /// Returns how many calls to claim next, given the number that are still waiting.
     fn next_claim_size(&self, now: Micros, waiting: usize) -> usize {
         self.counts_at(now)
             .iter()
@@ -68,17 +68,17 @@ impl RecentClaims {
     }
 }
 
-pub(crate) struct WaitingRow {
+pub(crate) struct WaitingCall {
     pub(crate) attempt: Attempt,
     pub(crate) log: EventLog,
     /// The earliest time to try again, if a limit gives one.
     pub(crate) until: Option<Micros>,
-    /// The limit that blocked the row at its last check. It is already in the event log.
+    /// The limit that blocked the call at its last check. It is already in the event log.
     pub(crate) waited_for: Option<Blocked>,
     pub(super) speech: SpeechState,
 }
 
-impl WaitingRow {
+impl WaitingCall {
     pub(super) fn new(attempt: Attempt, log: EventLog, until: Option<Micros>) -> Self {
         Self { attempt, log, until, waited_for: None, speech: SpeechState::default() }
     }
@@ -87,7 +87,7 @@ impl WaitingRow {
         self.attempt.queued.priority == DialPriority::Batch && self.speech.is_pending()
     }
 
-    /// Returns how many rows of this account and priority may wait for the same reason.
+    /// Returns how many calls of this account and priority may wait for the same reason.
     fn quota(&self) -> usize {
         let for_trunks = self.waited_for.as_ref().is_some_and(Blocked::is_waiting_for_trunks);
         if self.is_batch_awaiting_speech() {
@@ -102,55 +102,55 @@ impl WaitingRow {
 }
 
 impl WaitQueue {
-    /// Returns how many rows of each priority the next claim may take. Batch rows are claimed no
-    /// faster than they leave, because a batch that starts later cannot overtake the rows that wait
-    /// here.
+    /// Returns how many calls of each priority the next claim may take. Batch calls are claimed no
+    /// faster than they leave, because a batch that starts later cannot overtake the calls that
+    /// wait here.
     pub(crate) fn claim_capacity(&self, now: Micros) -> [usize; DialPriority::ALL.len()] {
         DialPriority::ALL.map(|priority| {
-            let rows =
-                self.rows.iter().filter(|row| row.attempt.queued.priority == priority).count();
+            let calls =
+                self.calls.iter().filter(|call| call.attempt.queued.priority == priority).count();
             let is_batch = priority == DialPriority::Batch;
             let claim =
-                if is_batch { self.batch_claims.next_claim_size(now, rows) } else { MAX_CLAIM };
-            CAPACITY_PER_PRIORITY.saturating_sub(rows).min(claim)
+                if is_batch { self.batch_claims.next_claim_size(now, calls) } else { MAX_CLAIM };
+            CAPACITY_PER_PRIORITY.saturating_sub(calls).min(claim)
         })
     }
 
     /// Returns the pairs of priority and account that have reached a quota.
     pub(crate) fn saturated(&self) -> Vec<(DialPriority, AccountId)> {
         let waiters = self
-            .rows
+            .calls
             .iter()
-            .map(|row| (row.attempt.queued.priority, &row.attempt.queued.account, row.quota()));
+            .map(|call| (call.attempt.queued.priority, &call.attempt.queued.account, call.quota()));
         saturated(waiters)
     }
 
-    /// Returns the batches and campaigns that have reached their quota of rows waiting for the
+    /// Returns the batches and campaigns that have reached their quota of calls waiting for the
     /// speech provider.
     pub(crate) fn waiting_for_speech(&self) -> Vec<RequestId> {
         let mut counts: HashMap<&RequestId, usize> = HashMap::new();
-        for row in self.rows.iter().filter(|row| row.is_batch_awaiting_speech()) {
-            *counts.entry(&row.attempt.queued.request_id).or_default() += 1;
+        for call in self.calls.iter().filter(|call| call.is_batch_awaiting_speech()) {
+            *counts.entry(&call.attempt.queued.request_id).or_default() += 1;
         }
         counts
             .into_iter()
-            .filter(|(_, rows)| *rows >= ACCOUNT_QUOTA)
+            .filter(|(_, calls)| *calls >= ACCOUNT_QUOTA)
             .map(|(id, _)| id.clone())
             .collect()
     }
 
-    /// Removes all rows and returns them in dispatch order: by priority, then round-robin across
+    /// Removes all calls and returns them in dispatch order: by priority, then round-robin across
     /// accounts (least recently served first), then by age.
-    pub(crate) fn take_sorted(&mut self) -> Vec<WaitingRow> {
-        let mut rows = std::mem::take(&mut self.rows);
-        rows.sort_by_key(|row| (row.attempt.queued.due_at, row.attempt.id));
+    pub(crate) fn take_sorted(&mut self) -> Vec<WaitingCall> {
+        let mut calls = std::mem::take(&mut self.calls);
+        calls.sort_by_key(|call| (call.attempt.queued.due_at, call.attempt.id));
         let priorities_and_accounts =
-            rows.iter().map(|row| (row.attempt.queued.priority, &row.attempt.queued.account));
+            calls.iter().map(|call| (call.attempt.queued.priority, &call.attempt.queued.account));
         let keys = sort_keys(priorities_and_accounts, &self.last_served);
-        let mut keyed: Vec<_> = keys.into_iter().zip(rows).collect();
-        // The sort is stable, so rows with equal keys stay in order of age.
+        let mut keyed: Vec<_> = keys.into_iter().zip(calls).collect();
+        // The sort is stable, so calls with equal keys stay in order of age.
         keyed.sort_by_key(|(key, _)| *key);
-        keyed.into_iter().map(|(_, row)| row).collect()
+        keyed.into_iter().map(|(_, call)| call).collect()
     }
 
     /// Records that an account got a channel.
@@ -159,46 +159,46 @@ impl WaitQueue {
         self.last_served.insert(account.clone(), self.serve_count);
     }
 
-    /// Clears the round-robin state if no rows are waiting.
+    /// Clears the round-robin state if no calls are waiting.
     pub(crate) fn reset_if_empty(&mut self) {
-        if self.rows.is_empty() {
+        if self.calls.is_empty() {
             self.last_served.clear();
         }
     }
 
-    /// Adds a row that was just claimed.
-    pub(crate) fn push_claimed(&mut self, row: WaitingRow, now: Micros) {
-        if row.attempt.queued.priority == DialPriority::Batch {
+    /// Adds a call that was just claimed.
+    pub(crate) fn push_claimed(&mut self, call: WaitingCall, now: Micros) {
+        if call.attempt.queued.priority == DialPriority::Batch {
             self.batch_claims.add(now);
         }
-        self.push(row);
+        self.push(call);
     }
 
-    /// Holds a row for the next round.
-    pub(crate) fn push(&mut self, row: WaitingRow) {
-        self.rows.push(row);
+    /// Holds a call for the next round.
+    pub(crate) fn push(&mut self, call: WaitingCall) {
+        self.calls.push(call);
     }
 
-    /// Returns when a row next needs checking even if no channel comes free: the earliest retry
+    /// Returns when a call next needs checking even if no channel comes free: the earliest retry
     /// time or deadline.
     pub(crate) fn next_check_at(&self) -> Option<Micros> {
-        self.rows
+        self.calls
             .iter()
-            .map(|row| {
-                row.until
-                    .unwrap_or(row.attempt.queued.deadline_at)
-                    .min(row.attempt.queued.deadline_at)
+            .map(|call| {
+                call.until
+                    .unwrap_or(call.attempt.queued.deadline_at)
+                    .min(call.attempt.queued.deadline_at)
             })
             .min()
     }
 
     pub(crate) fn len(&self) -> usize {
-        self.rows.len()
+        self.calls.len()
     }
 }
 
-/// Returns the pairs of priority and account that have used up a quota. Each row comes with its own
-/// quota.
+/// Returns the pairs of priority and account that have used up a quota. Each call comes with its
+/// own quota.
 fn saturated<'a>(
     waiters: impl Iterator<Item = (DialPriority, &'a AccountId, usize)>,
 ) -> Vec<(DialPriority, AccountId)> {
@@ -206,15 +206,15 @@ fn saturated<'a>(
     for waiter in waiters {
         *counts.entry(waiter).or_default() += 1;
     }
-    let full = counts.into_iter().filter(|((.., quota), rows)| rows >= quota);
+    let full = counts.into_iter().filter(|((.., quota), calls)| calls >= quota);
     full.map(|((priority, account, _), _)| (priority, account.clone())).collect()
 }
 
-/// A row's priority, its rank among its account's rows of that priority, and when that account was
-/// last served.
+/// A call's priority, its rank among its account's calls of that priority, and when that account
+/// was last served.
 type SortKey = (DialPriority, usize, u64);
 
-/// Returns the sort keys of rows that are given oldest first.
+/// Returns the sort keys of calls that are given oldest first.
 fn sort_keys<'a>(
     priorities_and_accounts: impl Iterator<Item = (DialPriority, &'a AccountId)>,
     last_served: &HashMap<AccountId, u64>,
@@ -234,21 +234,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rows_waiting_for_trunks_have_a_quota_too() {
+    fn calls_waiting_for_trunks_have_a_quota_too() {
         let account = AccountId::new("a");
-        for (rows, quota, expected) in [
+        for (calls, quota, expected) in [
             (7, ACCOUNT_QUOTA, 0),
             (8, ACCOUNT_QUOTA, 1),
             (63, TRUNKS_DOWN_QUOTA, 0),
             (64, TRUNKS_DOWN_QUOTA, 1),
         ] {
-            let waiters = (0..rows).map(|_| (DialPriority::Notice, &account, quota));
-            assert_eq!(saturated(waiters).len(), expected, "{rows} {quota}");
+            let waiters = (0..calls).map(|_| (DialPriority::Notice, &account, quota));
+            assert_eq!(saturated(waiters).len(), expected, "{calls} {quota}");
         }
     }
 
     #[test]
-    fn batch_claims_follow_the_rate_at_which_rows_leave() {
+    fn batch_claims_follow_the_rate_at_which_calls_leave() {
         let (mut claims, start) = (RecentClaims::default(), Micros(7_000_000));
         assert_eq!(claims.next_claim_size(start, 0), ACCOUNT_QUOTA);
         (0..30).for_each(|_| claims.add(start));
@@ -262,15 +262,15 @@ mod tests {
     }
 
     #[test]
-    fn rows_sort_by_priority_then_round_robin_by_account() {
+    fn calls_sort_by_priority_then_round_robin_by_account() {
         use DialPriority::{Batch, Captcha, Notice};
         let (a, b, c) = (AccountId::new("a"), AccountId::new("b"), AccountId::new("c"));
         // By age: a has a backlog, b and c came later; a was served last, b before it, c never.
-        let rows =
+        let calls =
             [(Notice, &a), (Notice, &a), (Batch, &c), (Notice, &a), (Notice, &b), (Captcha, &b)];
         let last_served = HashMap::from([(a.clone(), 9), (b.clone(), 4)]);
         let mut order: Vec<_> =
-            sort_keys(rows.into_iter(), &last_served).into_iter().zip(rows).collect();
+            sort_keys(calls.into_iter(), &last_served).into_iter().zip(calls).collect();
         order.sort_by_key(|(key, _)| *key);
         let order: Vec<_> =
             order.iter().map(|(_, (priority, account))| (*priority, account.as_str())).collect();

@@ -16,9 +16,9 @@ use yunling_domain::{EndKind, Fault, Micros, Termination};
 use yunling_store::attempts::DialPriority;
 use yunling_switch_contract::{Command, Dial, DialPhone, PhoneId};
 
+use super::call_logic::NotStarted;
 use super::invitation::InviteError;
 use super::leg::{LegStage, TrunkRoute};
-use super::program::NotStarted;
 use super::task::{Alarm, Task};
 use crate::calls::dispatch::admission::WaitsFor;
 use crate::calls::dispatch::call_admission::{Clearance, DialRequest, Verdict};
@@ -82,7 +82,7 @@ impl Task<'_> {
             Some(clearance) => Verdict::Pass(clearance),
             None => self.context.call_admission.admit(
                 &self.context.app.directory(),
-                DialRequest { held: leg.permit.take(), ..DialRequest::from_row(&leg.row) },
+                DialRequest { held: leg.permit.take(), ..DialRequest::from_attempt(&leg.row) },
                 at,
             ),
         };
@@ -111,7 +111,7 @@ impl Task<'_> {
 
     fn apply_clearance(&mut self, at: Micros, party: Party, clearance: Clearance) -> ChannelResult {
         let Clearance { application: _, trunks, permit, to, from, rule, route } = clearance;
-        let event = EventBody::GateDecided {
+        let event = EventBody::PolicyDecided {
             rule: rule.name().to_owned(),
             allowed: true,
             from: Some(from.clone()),

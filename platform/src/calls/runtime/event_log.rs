@@ -44,7 +44,7 @@ impl EventLog {
 
     /// Adds an event for a leg that a rule or limit refused.
     pub(super) fn emit_refusal(&self, at: Micros, party: Party, rule: String) {
-        let event = EventBody::GateDecided {
+        let event = EventBody::PolicyDecided {
             rule,
             allowed: false,
             from: None,

@@ -125,7 +125,7 @@ pub(super) async fn finish_undialled(
     .await;
 }
 
-/// Derives the summary of a program that did not run to completion (docs/spec/RESOLUTIONS.md,
+/// Derives the summary of a conversation that did not run to completion (docs/spec/RESOLUTIONS.md,
 /// byeType).
 pub(super) fn summary_from_rows(
     row: &Attempt,

@@ -18,7 +18,7 @@ use yunling_store::{StoreError, deliveries, requests};
 
 use super::event_log::EventLog;
 use super::registry::LiveConversation;
-use super::{finish, program};
+use super::{finish, logic};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 
@@ -153,7 +153,7 @@ impl StoredConversation {
                 .flatten();
         let spec = request
             .as_ref()
-            .and_then(|request| program::parse_spec::<ClickSpec>(&request.accepted).ok());
+            .and_then(|request| call_logic::parse_spec::<ClickSpec>(&request.accepted).ok());
         // Mask if the request cannot be read, because it may have required masking.
         let is_masked = match (&queued.info, &request) {
             (Some(_), Some(request)) => request.accepted.spec["masked"] == true,

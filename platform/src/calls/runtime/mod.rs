@@ -2,6 +2,7 @@
 
 pub(super) mod anchor;
 pub(super) mod answer_spool;
+mod call_logic;
 mod centre;
 mod dial;
 pub(super) mod event_log;
@@ -13,7 +14,6 @@ mod leg_writer;
 mod music;
 mod pending_prompts;
 mod playback;
-mod program;
 mod recorder;
 mod registry;
 mod status_outbox;

@@ -8,7 +8,7 @@ use futures_util::future::BoxFuture;
 use yunling_app::config::directory::Application;
 use yunling_app::media::render::{Piece, RenderedNotice, render_prompt};
 use yunling_app::media::voices;
-use yunling_app::requests::click_spec::VoiceNames;
+use yunling_app::requests::click_spec::PromptNames;
 use yunling_domain::Micros;
 use yunling_domain::centre::PhoneType;
 use yunling_domain::contents::Content;
@@ -28,7 +28,7 @@ pub(super) enum Prompts {
     /// Rendered before dialling.
     Rendered(RenderedNotice),
     /// Loaded from the application's library when played.
-    Named { application: Arc<Application>, names: VoiceNames, last_minute: Option<String> },
+    Named { application: Arc<Application>, names: PromptNames, last_minute: Option<String> },
 }
 
 impl Task<'_> {
@@ -173,7 +173,7 @@ impl Task<'_> {
         elapsed_ms.map_or(0, |elapsed_ms| ms.saturating_sub(elapsed_ms))
     }
 
-    /// Takes the prompt that the contact-centre program has loaded. Returns whether it needs text
+    /// Takes the prompt that the contact-centre logic has loaded. Returns whether it needs text
     /// to speech, and the future that renders it.
     fn take_prompt(
         &mut self,

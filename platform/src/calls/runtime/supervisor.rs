@@ -17,9 +17,9 @@ use yunling_store::requests::trace_contexts;
 use yunling_switch_contract as engine;
 use yunling_switch_contract::{Command, EventKind, HangUpReason, LegId};
 
+use super::call_logic::{self, NotStarted};
 use super::event_log::EventLog;
 use super::finish::{self, UndialledReason};
-use super::program::{self, NotStarted};
 use super::registry::{LiveConversation, Registration};
 use super::task::Task;
 use super::{interrupted, recorder};
@@ -31,12 +31,12 @@ use crate::calls::engine::event_router::Route;
 /// How long the legs may take to end after a panic.
 const HANG_UP_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The source of a conversation's program.
+/// The source of a conversation's call logic.
 pub(crate) enum Launch {
     /// Loaded from the stored request, once the first leg has passed the outbound policy and the
     /// limits.
     Dispatched(Box<Clearance>, SynthesisedTexts),
-    Prepared(Box<program::Program>),
+    Prepared(Box<call_logic::CallLogic>),
 }
 
 pub(crate) async fn supervise(
@@ -97,16 +97,16 @@ async fn run(
     registration: Registration,
 ) -> Result<Option<RecordingId>, NotStarted> {
     // Boxed, so that a call in progress holds no memory for its start and end.
-    let (program, clearance) = match launch {
+    let (logic, clearance) = match launch {
         Launch::Dispatched(clearance, speech) => (
             Box::new(
-                Box::pin(program::load(&context.app, &row.queued, &clearance, &speech)).await?,
+                Box::pin(call_logic::load(&context.app, &row.queued, &clearance, &speech)).await?,
             ),
             Some(clearance),
         ),
-        Launch::Prepared(program) => (program, None),
+        Launch::Prepared(logic) => (logic, None),
     };
-    let mut task = Task::new(context, row, route, clearance, *program, registration);
+    let mut task = Task::new(context, row, route, clearance, *logic, registration);
     let outcome = task.run().await?;
     Ok(Box::pin(task.finish(outcome)).await)
 }

@@ -21,11 +21,11 @@ use yunling_store::attempts::{Attempt, DialPriority, NewAttempt};
 use yunling_switch_contract::{Command, Event, EventKind, MAX_FORWARDS, PlayEnd};
 
 use super::anchor::ClockAnchor;
+use super::call_logic::{self, CallLogic, NotStarted};
 use super::leg::{Leg, LegStage};
 use super::leg_writer::LegWriter;
 use super::pending_prompts::PendingPrompts;
 use super::playback::Prompts;
-use super::program::{self, NotStarted, Program};
 use super::recorder::Recorder;
 use super::registry::{AddParty, LiveConversation, Registration, TaskMessage};
 use super::status_outbox::StatusOutbox;
@@ -42,7 +42,7 @@ use crate::calls::sip_trace;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Alarm {
-    Machine(Timer),
+    StateMachine(Timer),
     /// Retry acquiring a channel for the leg.
     Channel(Party),
     /// The call rate now allows the leg's INVITE.
@@ -93,11 +93,19 @@ impl<'a> Task<'a> {
         row: &'a Attempt,
         route: &'a mut Route,
         clearance: Option<Box<Clearance>>,
-        program: Program,
+        logic: CallLogic,
         registration: Registration,
     ) -> Self {
-        let Program { machine, prompts, callee, cap, status_target, is_masked, user_data, centre } =
-            program;
+        let CallLogic {
+            machine,
+            prompts,
+            callee,
+            cap,
+            status_target,
+            is_masked,
+            user_data,
+            centre,
+        } = logic;
         let Registration { live, commands, .. } = registration;
         let app = &context.app;
         let anchor = ClockAnchor::new(app.clock().now());
@@ -218,7 +226,7 @@ impl<'a> Task<'a> {
             () = self.context.closing.cancelled(), if !self.is_stopping => self.stop(Input::Shutdown),
             event = self.route.next() => self.on_engine_event(event),
             alarm = self.timers.next() => match alarm {
-                Alarm::Machine(timer) => self.feed(self.anchor.now(), Input::Timer(timer)),
+                Alarm::StateMachine(timer) => self.feed(self.anchor.now(), Input::Timer(timer)),
                 Alarm::Channel(party) => self.dial_trunk(self.anchor.now(), party).await?,
                 Alarm::Invite(party) => self.send_invite(self.anchor.now(), party).await,
                 Alarm::HangUp(party, reason) => self.hang_up(self.anchor.now(), party, reason).await,
@@ -246,7 +254,7 @@ impl<'a> Task<'a> {
             ring_ms: spec.timeout_s.saturating_mul(1_000),
             no_reply_ms: self.context.app.settings().calls.no_reply_ms,
         };
-        let voices = program::describe_voices(&spec.voices, spec.ringback);
+        let voices = call_logic::describe_voices(&spec.voices, spec.ringback);
         self.feed(self.anchor.now(), Input::Add(Addition { options, voices, record: spec.record }));
         self.pending_party = Some(command);
     }
@@ -340,9 +348,9 @@ impl<'a> Task<'a> {
                 ms => self.timers.arm(Alarm::HangUp(party, reason), Instant::now(), ms),
             },
             Output::Arm { timer, after_ms } => {
-                self.timers.arm(Alarm::Machine(timer), Instant::now(), after_ms)
+                self.timers.arm(Alarm::StateMachine(timer), Instant::now(), after_ms)
             }
-            Output::Disarm(timer) => self.timers.disarm(Alarm::Machine(timer)),
+            Output::Disarm(timer) => self.timers.disarm(Alarm::StateMachine(timer)),
             Output::Status { party, status, .. } => self.set_status(at, party, status).await,
             Output::Event(party, body) => {
                 if let (Some(party), EventBody::KeyPressed { key, meaning: KeyMeaning::Finish }) =

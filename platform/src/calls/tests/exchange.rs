@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use serde_json::{Value, json};
 use yunling_app::ports;
 use yunling_app::ports::{ConversationState, Conversations};
-use yunling_app::requests::click_spec::{AddCallSpec, ClickSpec, VoiceNames};
+use yunling_app::requests::click_spec::{AddCallSpec, ClickSpec, PromptNames};
 use yunling_app::requests::policy_check::PartySpec;
 use yunling_domain::conversation::{RecordMode, Ringback};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, IdKind, Number, RequestId};
@@ -47,7 +47,7 @@ pub(super) fn default_spec() -> ClickSpec {
     ClickSpec {
         caller: party_spec(CALLER),
         callee: party_spec(CALLEE),
-        voices: VoiceNames::default(),
+        voices: PromptNames::default(),
         ringback: Ringback::PassThrough,
         record: RecordMode::Off,
         max_duration_s: None,
@@ -62,7 +62,7 @@ pub(super) fn default_spec() -> ClickSpec {
 pub(super) fn third_party_spec() -> AddCallSpec {
     AddCallSpec {
         callee: party_spec(THIRD),
-        voices: VoiceNames::default(),
+        voices: PromptNames::default(),
         ringback: Ringback::PassThrough,
         record: RecordMode::Off,
         timeout_s: 120,

@@ -1,5 +1,5 @@
 //! Counts a batch's results. The transaction that ends a call appends a row, so calls never contend
-//! for one. The rows are rolled up into the batch a minute later.
+//! for a counter. The rows are rolled up into the batch a minute later.
 
 use sea_orm::{ActiveValue, ConnectionTrait, FromQueryResult};
 use yunling_domain::batch::BatchOutcome;

@@ -101,7 +101,7 @@ struct EndedCallRow {
     unconfirmed: i16,
 }
 
-/// Takes up to `limit` ended calls, each exactly once. Calls whose number was put back undialled
+/// Takes up to `limit` ended calls, each exactly once. Calls whose number was requeued undialled
 /// are deleted, and the others stay as history.
 pub async fn take_ended(
     tx: &impl ConnectionTrait,
@@ -130,7 +130,7 @@ pub async fn take_ended(
     let placeholders = vec!["?"; rows.len()].join(", ");
     let call_ids = || rows.iter().map(|row| sea_orm::Value::from(row.call_id.as_str()));
     let sql = format!("DELETE FROM campaign_call WHERE result = ? AND call_id IN ({placeholders})");
-    let mut values: Vec<sea_orm::Value> = vec![(CallResult::PutBack as i16).into()];
+    let mut values: Vec<sea_orm::Value> = vec![(CallResult::Requeued as i16).into()];
     values.extend(call_ids());
     tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, values)).await?;
     let sql = format!("UPDATE campaign_call SET state = ? WHERE call_id IN ({placeholders})");

@@ -218,7 +218,7 @@ struct PastCallRow {
 }
 
 /// Returns the account's campaign calls to these numbers since `since`, including calls in
-/// progress. A number that was put back undialled does not count.
+/// progress. A number that was requeued undialled does not count.
 pub async fn past_calls(
     connection: &impl ConnectionTrait,
     account: &AccountId,

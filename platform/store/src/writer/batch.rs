@@ -241,7 +241,7 @@ async fn run(
 
 /// Replies to a failed operation. A group's writes are queued again individually.
 fn fail(queue: &Queue, mut done: Executed, ticket: QueueTicket) {
-    queue.put_back(ticket, std::mem::take(&mut done.retries));
+    queue.requeue(ticket, std::mem::take(&mut done.retries));
     done.respond(Ok(()));
 }
 

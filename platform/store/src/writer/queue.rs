@@ -277,7 +277,7 @@ impl Queue {
     }
 
     /// Puts the writes of a failed group at the front of its queue.
-    pub(super) fn put_back(&self, mut ticket: QueueTicket, retries: Vec<Box<dyn Operation>>) {
+    pub(super) fn requeue(&self, mut ticket: QueueTicket, retries: Vec<Box<dyn Operation>>) {
         let mut state = self.state.lock();
         for operation in retries.into_iter().rev() {
             let permits = ticket.permits.split(1).expect("each write of a group has a place");

@@ -282,7 +282,7 @@ async fn number_is_selected_when_due_and_queued_once() {
     assert_eq!(recent, [], "none is over");
     // A call that never got a channel counts for neither the callee nor the caller ID, even before
     // its result is taken.
-    end_call(store, "11", CallResult::PutBack).await;
+    end_call(store, "11", CallResult::Requeued).await;
     let past = past_calls(store.reader(), &account("a"), &["+8613800000001"], NOON).await.unwrap();
     assert!(past.is_empty(), "{past:?}");
     assert_eq!(caller_id_calls(store.reader(), &account("a"), CALLER_ID, 9).await.unwrap(), []);
@@ -297,7 +297,7 @@ async fn result_is_taken_once_and_last_result_finishes_campaign() {
     assert!(!has_unapplied_results(store.reader(), &id("1")).await.unwrap());
     end_call(store, "10", CallResult::Confirmed).await;
     end_call(store, "11", CallResult::Busy).await;
-    end_call(store, "12", CallResult::PutBack).await;
+    end_call(store, "12", CallResult::Requeued).await;
     end_call(store, "10", CallResult::Failed).await; // ignored: the call already has a result
     assert!(has_unapplied_results(store.reader(), &id("1")).await.unwrap());
     let mut taken = write!(store, |tx| take_ended(tx, &id("1"), 2)).unwrap();
@@ -306,7 +306,7 @@ async fn result_is_taken_once_and_last_result_finishes_campaign() {
     assert!(write!(store, |tx| take_ended(tx, &id("1"), 2)).unwrap().is_empty());
     taken.sort_by_key(|call| call.n);
     let results: Vec<CallResult> = taken.iter().map(|call| call.result).collect();
-    assert_eq!(results, [CallResult::Confirmed, CallResult::Busy, CallResult::PutBack]);
+    assert_eq!(results, [CallResult::Confirmed, CallResult::Busy, CallResult::Requeued]);
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM campaign_call").await, 2, "it was no call");
 
     let due_at = NOON.plus_ms(60_000);

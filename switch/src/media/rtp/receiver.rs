@@ -108,7 +108,7 @@ impl RtpReceiver {
         let source = self.latch.classify_at(datagram.from, datagram.arrived);
         match source {
             Source::Peer | Source::Candidate => {}
-            Source::Straggler => return,
+            Source::Previous => return,
             Source::Foreign => {
                 self.foreign += 1;
                 meter.count_foreign();

@@ -110,7 +110,7 @@ impl RtcpSession {
         let source = self.latch.classify_at(datagram.from, datagram.arrived);
         match source {
             Source::Peer | Source::Candidate => {}
-            Source::Straggler => return,
+            Source::Previous => return,
             Source::Foreign => {
                 self.foreign += 1;
                 meter.count_foreign();

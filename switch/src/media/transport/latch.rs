@@ -39,7 +39,7 @@ pub(crate) enum Source {
     /// Possibly the peer. Call [`Latch::latch_to`] if the packet is valid.
     Candidate,
     /// The peer's previous address. The packet is stale.
-    Straggler,
+    Previous,
     /// Any other source.
     Foreign,
 }
@@ -111,7 +111,7 @@ impl Latch {
             && from == *previous
         {
             *stragglers -= 1;
-            return Source::Straggler;
+            return Source::Previous;
         }
         // The exact SDP address overrides an earlier source, such as a ringback server behind the
         // same gateway. This happens only once, because no other source overrides the SDP address.
@@ -223,7 +223,7 @@ mod tests {
         latch.latch_to(addr("192.0.2.9:9999"));
         latch.update(addr("203.0.113.5:6000"), vec![addr("203.0.113.5:0").ip()]);
         assert_eq!(latch.destination(), addr("203.0.113.5:6000"));
-        assert_eq!(latch.classify(addr("192.0.2.9:9999")), Source::Straggler);
+        assert_eq!(latch.classify(addr("192.0.2.9:9999")), Source::Previous);
         assert_eq!(latch.classify(addr("203.0.113.5:6000")), Source::Candidate);
     }
 
@@ -234,7 +234,7 @@ mod tests {
         latch.latch_to(addr(old_address));
         latch.update(addr(new_address), vec![addr(new_address).ip()]);
         for _ in 0..MAX_STRAGGLERS {
-            assert_eq!(latch.classify(addr(old_address)), Source::Straggler);
+            assert_eq!(latch.classify(addr(old_address)), Source::Previous);
         }
         assert_eq!(latch.classify(addr(old_address)), Source::Candidate);
         latch.latch_to(addr(new_address));

@@ -147,11 +147,11 @@ impl Simulator {
                 self.divert(Exit::Full, queue.when_full.as_ref())
             }
             (State::Queue(queue), .., Some("nobody")) => {
-                self.divert(Exit::Nobody, queue.when_nobody.as_ref())
+                self.divert(Exit::NoAgents, queue.when_nobody.as_ref())
             }
             (State::Queue(queue), .., Some("late")) => {
                 self.hops = 0;
-                self.divert(Exit::Late, queue.when_late.as_ref());
+                self.divert(Exit::TimedOut, queue.when_late.as_ref());
             }
             (State::Transfer(_), .., Some("no_answer")) => {
                 self.log("transfer_failed", None);

@@ -59,7 +59,7 @@ pub async fn finish(
         records(app, details, request).await?;
     // A campaign number that is requeued does not count as a call.
     let counts_as_call =
-        !matches!(&result, RequestResult::Campaign(ended) if ended.result == CallResult::PutBack);
+        !matches!(&result, RequestResult::Campaign(ended) if ended.result == CallResult::Requeued);
     let ending = AttemptEnding {
         attempt_id: details.attempt.id,
         ended_at,

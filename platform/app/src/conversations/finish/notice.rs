@@ -29,7 +29,7 @@ pub(super) async fn records(
                 if ended.result == CallResult::Refused
                     && has_other_caller_id(app, details, &number.rules.caller_ids)
                 {
-                    ended.result = CallResult::PutBack;
+                    ended.result = CallResult::Requeued;
                 }
                 request.userdata = number.userdata.or(request.userdata.take());
             }

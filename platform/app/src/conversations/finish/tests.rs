@@ -57,7 +57,7 @@ fn answered_call(attempt: Attempt) -> ConversationDetails {
         media_stats: Some(json!({"lost": 0})),
         cause: CallCause::Completed,
         termination: Some(Termination::new(yunling_domain::EndKind::LocalBye)),
-        ..LegRecord::undialled(&attempt.queued, Party::FIRST, start, Fault::Nobody)
+        ..LegRecord::undialled(&attempt.queued, Party::FIRST, start, Fault::None)
     };
     ConversationDetails::new(attempt, Summary::Notice { input_key: Some('1') }, vec![leg])
 }

@@ -22,7 +22,7 @@ pub fn closed_until(app: &App, account: &AccountId, now: Micros) -> Option<Micro
         workdays: Workdays::default(),
     };
     match schedule.at(zone, now) {
-        Opening::Opens { at, .. } => Some(at),
+        Opening::OpensLater { at, .. } => Some(at),
         // A daily schedule never ends, because the settings reject an empty window.
         Opening::Open { .. } | Opening::Ended => None,
     }

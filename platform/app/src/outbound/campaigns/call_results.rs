@@ -16,7 +16,7 @@ use super::FINISHED_URL_KEY;
 use crate::App;
 
 /// The delay before a number whose call was not dialled is evaluated again.
-const PUT_BACK_DELAY_MS: i64 = 1_000;
+const REQUEUE_DELAY_MS: i64 = 1_000;
 
 /// Applies the results of ended calls, and finishes the campaign if nothing is left.
 pub(super) async fn apply_results(app: &App, campaign: &Campaign) -> Result<(), StoreError> {
@@ -69,8 +69,8 @@ async fn apply_chunk(app: &App, campaign: &Campaign, max_rows: u32) -> Result<us
 /// Returns a number's state after a call.
 fn next_state(rules: &Rules, call: &UnappliedResult, tries: RetryCounts) -> NumberUpdate {
     let Some(result) = NumberResult::from_last_call(call.result) else {
-        debug_assert_eq!(call.result, CallResult::PutBack);
-        return NumberUpdate::Undialled(call.ended_at.plus_ms(PUT_BACK_DELAY_MS));
+        debug_assert_eq!(call.result, CallResult::Requeued);
+        return NumberUpdate::Undialled(call.ended_at.plus_ms(REQUEUE_DELAY_MS));
     };
     match tries.next_retry(&rules.retries, call.result, rules.has_key, call.ended_at) {
         Some(retry) => NumberUpdate::Retry {

@@ -389,7 +389,7 @@ fn new_attempt(
         to_as_entered: number.to_as_entered.clone(),
         from_number: from,
         due_at: now,
-        // A number that gets no channel before calling hours end is put back.
+        // A number that gets no channel before calling hours end is requeued.
         deadline_at: until,
         rule: Some(CALLED_RULE.to_owned()),
         created_at: now,

@@ -76,7 +76,7 @@ pub async fn prepare_call(
         return Ok(PreparedCall::Withhold(Rule::DoNotCall.name()));
     }
     if is_caller_id_resting(app, attempt, &details.rules.caller_ids).await? {
-        return Ok(PreparedCall::Withhold(Rule::CallerIdsRest.name()));
+        return Ok(PreparedCall::Withhold(Rule::CallerIdCooldown.name()));
     }
     let (queue, flow) = (details.rules.queue.clone(), details.rules.flow.clone());
     if !is_in_hours(app, attempt, details.rules)

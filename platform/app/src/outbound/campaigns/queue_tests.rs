@@ -155,7 +155,7 @@ async fn a_connected_call_counts_once_and_sends_its_result_and_cdr() {
         attempts: 1,
         answered_at: Some(at),
         cause: CallCause::Completed,
-        ..LegRecord::undialled(row, Party(n), at, Fault::Nobody)
+        ..LegRecord::undialled(row, Party(n), at, Fault::None)
     });
     let ending = Ending { bye_type: ByeType::CallerHungUp, by: EndedBy::Caller };
     let summary = Summary::MultiLeg { ending, hangup_reason: "remote_bye" };

@@ -159,7 +159,7 @@ async fn cancelling_preserves_earlier_results() {
     end_calls(
         &world,
         open_attempts(&world, &id).await,
-        CallResult::PutBack,
+        CallResult::Requeued,
         Some("campaign_cancelled"),
     )
     .await;
@@ -194,7 +194,7 @@ async fn narrowed_hours_apply_to_queued_calls() {
     let spec = serde_json::to_value(view_of(&world, &id).await.contents).unwrap();
     let prepared = prepare_call::prepare_call(&world.app, &attempt.queued, spec).await.unwrap();
     assert_eq!(prepared, PreparedCall::Withhold("calling_window"));
-    end_call(&world, attempt, CallResult::PutBack, Some("calling_window")).await;
+    end_call(&world, attempt, CallResult::Requeued, Some("calling_window")).await;
     world.clock.advance_ms(MINUTE_MS);
     assert_eq!(run_feed(&world).await.queued, 0);
     let plan = plan::plan_campaign(&world.app, &world.principal::<ReadCalls>(), &id).await.unwrap();
@@ -247,9 +247,9 @@ async fn a_call_that_lost_its_caller_id_gets_another_one() {
         caller_id_used
     };
     assert_eq!(caller_id_used(CallResult::Busy, None).await, "+861080001002");
-    assert_eq!(caller_id_used(CallResult::PutBack, Some("queue_max_wait")).await, "+861080001001");
+    assert_eq!(caller_id_used(CallResult::Requeued, Some("queue_max_wait")).await, "+861080001001");
     assert_eq!(
-        caller_id_used(CallResult::PutBack, None).await,
+        caller_id_used(CallResult::Requeued, None).await,
         "+861080001001",
         "it is still avoided"
     );

@@ -121,18 +121,18 @@ pub(super) async fn open_attempts(world: &World, id: &RequestId) -> Vec<Attempt>
 fn leg(attempt: &Attempt, result: CallResult, start: Micros) -> LegRecord {
     let answered = result.is_answered();
     let (reason, fault, code) = match result {
-        CallResult::Confirmed | CallResult::Answered => (None, Fault::Nobody, None),
-        CallResult::BrokenOff => (None, Fault::Platform, None),
+        CallResult::Confirmed | CallResult::Answered => (None, Fault::None, None),
+        CallResult::Interrupted => (None, Fault::Platform, None),
         CallResult::Lost => (Some(2), Fault::Platform, None),
         CallResult::Busy => (Some(2), Fault::Callee, Some(486)),
         CallResult::NoAnswer => (Some(1), Fault::Callee, None),
         CallResult::Declined => (Some(2), Fault::Callee, Some(603)),
         CallResult::NoSuchNumber => (Some(2), Fault::Client, Some(404)),
-        CallResult::Failed | CallResult::Refused | CallResult::PutBack => {
+        CallResult::Failed | CallResult::Refused | CallResult::Requeued => {
             (Some(2), Fault::Trunk, Some(503))
         }
     };
-    let is_lost = matches!(result, CallResult::Lost | CallResult::BrokenOff);
+    let is_lost = matches!(result, CallResult::Lost | CallResult::Interrupted);
     let mut termination =
         Termination::new(if is_lost { EndKind::NoReply } else { EndKind::Rejected });
     termination.sip_code = code;
@@ -324,12 +324,12 @@ async fn a_replaced_list_does_not_count_towards_the_limit() {
 }
 
 #[tokio::test]
-async fn a_number_without_a_channel_is_put_back_without_a_record() {
+async fn a_number_without_a_channel_is_requeued_without_a_record() {
     let world = World::open().await;
     let id = start_campaign(&world, &definition(), &list_of(1)).await;
     run_feed(&world).await;
     let attempt = open_attempts(&world, &id).await.pop().unwrap();
-    end_call(&world, attempt, CallResult::PutBack, Some("queue_max_wait")).await;
+    end_call(&world, attempt, CallResult::Requeued, Some("queue_max_wait")).await;
     let read_principal = world.principal::<ReadCalls>();
     let page = yunling_store::PageRequest { after: None, limit: 10 };
     let calls = crate::outbound::notices::list_calls(&world.app, &read_principal, &id, &page)
@@ -354,14 +354,14 @@ async fn a_number_without_a_channel_is_put_back_without_a_record() {
 }
 
 #[tokio::test]
-async fn a_possibly_dialled_number_is_not_put_back() {
+async fn a_possibly_dialled_number_is_not_requeued() {
     let world = World::open().await;
     let id = start_campaign(&world, &definition(), &list_of(1)).await;
     run_feed(&world).await;
     let mut attempt = open_attempts(&world, &id).await.pop().unwrap();
     // A restored row is marked like this if its call may have been made after the backup.
     attempt.invited_at = Some(world.app.clock().now());
-    end_call(&world, attempt, CallResult::PutBack, None).await;
+    end_call(&world, attempt, CallResult::Requeued, None).await;
     world.clock.advance_ms(60_000);
     assert_eq!(run_feed(&world).await.queued, 0);
     assert_eq!(counts(&view_of(&world, &id).await), BTreeMap::from([("failed", 1)]));
@@ -396,7 +396,7 @@ async fn a_campaign_is_paused_resumed_and_cancelled() {
     let spec = serde_json::to_value(view_of(&world, &id).await.contents).unwrap();
     let prepared = prepare_call::prepare_call(&world.app, &attempts[0].queued, spec).await.unwrap();
     assert_eq!(prepared, prepare_call::PreparedCall::Withhold("campaign_paused"));
-    end_calls(&world, attempts, CallResult::PutBack, Some("campaign_paused")).await;
+    end_calls(&world, attempts, CallResult::Requeued, Some("campaign_paused")).await;
     world.clock.advance_ms(60_000);
     let rule = feed::halt_rule(&view_of(&world, &id).await.progress.campaign);
     assert_eq!((run_feed(&world).await.queued, rule), (0, Some("campaign_paused")));
@@ -412,7 +412,7 @@ async fn a_campaign_is_paused_resumed_and_cancelled() {
     );
     let mut attempts = open_attempts(&world, &id).await;
     end_call(&world, attempts.remove(0), CallResult::Confirmed, None).await;
-    end_calls(&world, attempts, CallResult::PutBack, Some("campaign_cancelled")).await;
+    end_calls(&world, attempts, CallResult::Requeued, Some("campaign_cancelled")).await;
     while run_feed(&world).await.live > 0 {}
     let view = view_of(&world, &id).await;
     assert_eq!(counts(&view), BTreeMap::from([("cancelled", 299), ("confirmed", 1)]));
@@ -461,7 +461,7 @@ async fn caps_and_do_not_call_apply_across_campaigns() {
         Some("do_not_call"),
         "what waits for a line is stopped"
     );
-    end_call(&world, attempt, CallResult::PutBack, Some("do_not_call")).await;
+    end_call(&world, attempt, CallResult::Requeued, Some("do_not_call")).await;
     world.clock.advance_ms(DAY_MS);
     assert_eq!(run_feed(&world).await.queued, 2);
     let view = view_of(&world, &second).await;

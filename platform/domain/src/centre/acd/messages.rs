@@ -129,8 +129,7 @@ pub struct Assignment {
     pub phone: PhoneType,
 }
 
-/// How a queue visit ended. `Late` is the maximum wait, and `Nobody` means that no agent was on
-/// duty.
+/// How a queue visit ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Exit {
@@ -138,8 +137,10 @@ pub enum Exit {
     Abandoned,
     CallBack,
     Full,
-    Late,
-    Nobody,
+    #[serde(rename = "late")]
+    TimedOut,
+    #[serde(rename = "nobody")]
+    NoAgents,
     Closed,
 }
 
@@ -150,8 +151,8 @@ impl Exit {
             Self::Abandoned => "abandoned",
             Self::CallBack => "call_back",
             Self::Full => "full",
-            Self::Late => "late",
-            Self::Nobody => "nobody",
+            Self::TimedOut => "late",
+            Self::NoAgents => "nobody",
             Self::Closed => "closed",
         }
     }

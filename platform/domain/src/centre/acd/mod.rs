@@ -316,7 +316,7 @@ impl Acd {
         for queue in self.queues.iter_mut().filter(|queue| queue.config.when_nobody.is_some()) {
             if !queue.members.iter().any(|(index, _)| self.agents[*index].can_serve(now)) {
                 self.effects.extend(
-                    queue.callers().map(|entry| divert(&entry.id, &entry.ticket, Exit::Nobody)),
+                    queue.callers().map(|entry| divert(&entry.id, &entry.ticket, Exit::NoAgents)),
                 );
                 queue.entries.retain(|entry| entry.outbound.is_some());
             }

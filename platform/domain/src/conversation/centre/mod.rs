@@ -1,4 +1,4 @@
-//! The contact-centre program: a customer passes through flows and queues to agents.
+//! The contact-centre logic: a customer passes through flows and queues to agents.
 //!
 //! Terms used in this module:
 //! - *Customer*: the party being served, in either direction. An agent who calls a colleague,

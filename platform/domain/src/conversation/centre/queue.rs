@@ -305,7 +305,7 @@ impl Centre {
         core: &mut Core,
     ) {
         if self.is_waiting(ticket_seq) && agents.len() + OVERFLOW_LEGS > core.spare_legs() {
-            self.divert(Exit::Late, core);
+            self.divert(Exit::TimedOut, core);
         }
         if !self.is_waiting(ticket_seq) {
             for Assignment { agent, .. } in agents {
@@ -330,7 +330,7 @@ impl Centre {
             return core.effects.arm(Timer::MaxWait, CONNECT_GRACE_MS);
         }
         self.hops = 0;
-        self.divert(Exit::Late, core);
+        self.divert(Exit::TimedOut, core);
     }
 
     pub(super) fn divert(&mut self, exit: Exit, core: &mut Core) {
@@ -342,8 +342,8 @@ impl Centre {
         self.ivr = None;
         let to = self.queue_visit.as_ref().and_then(|visit| match exit {
             Exit::Full => visit.queue.when_full.clone(),
-            Exit::Late => visit.queue.when_late.clone(),
-            Exit::Nobody => visit.queue.when_nobody.clone(),
+            Exit::TimedOut => visit.queue.when_late.clone(),
+            Exit::NoAgents => visit.queue.when_nobody.clone(),
             Exit::Closed => visit.queue.when_closed.clone(),
             Exit::Answered | Exit::Abandoned | Exit::CallBack => None,
         });

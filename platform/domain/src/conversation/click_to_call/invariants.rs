@@ -184,7 +184,7 @@ impl Observer {
 
     fn check_connection(&mut self, party: Option<Party>, event: &EventBody) -> CheckResult {
         let (listeners, speakers) = match (party, event) {
-            (_, EventBody::Parted) => (Vec::new(), Vec::new()),
+            (_, EventBody::Unbridged) => (Vec::new(), Vec::new()),
             (Some(from), EventBody::EarlyAudio { heard_by }) => {
                 prop_assert!(self.legs[&from].is_live && !self.legs[&from].is_up);
                 (vec![*heard_by], vec![from])
@@ -268,11 +268,11 @@ fn options() -> impl Strategy<Value = DialOptions> {
     (1..=3_usize).prop_map(|trunks| DialOptions { trunks, ring_ms: 60_000, no_reply_ms: 4_000 })
 }
 
-fn voices() -> impl Strategy<Value = Voices> {
+fn voices() -> impl Strategy<Value = ClickPrompts> {
     (any::<bool>(), any::<bool>(), any::<bool>(), any::<bool>()).prop_map(
         |(greets, custom, caller_voice, callee_voice)| {
             let ringback = if custom { Ringback::Custom } else { Ringback::PassThrough };
-            Voices { greets, ringback, caller_voice, callee_voice }
+            ClickPrompts { greets, ringback, caller_voice, callee_voice }
         },
     )
 }

@@ -1,4 +1,4 @@
-//! The click-to-call program: call the caller, then the callee, bridge them, and add third parties.
+//! The click-to-call logic: call the caller, then the callee, bridge them, and add third parties.
 //!
 //! Source: docs/spec/RESOLUTIONS.md, "Click-to-call surface".
 
@@ -6,7 +6,7 @@ mod call_setup;
 mod plan;
 
 use call_setup::{CallSetup, SetupProgress};
-pub use plan::{Addition, Plan, RecordMode, Ringback, Voices};
+pub use plan::{Addition, ClickPrompts, Plan, RecordMode, Ringback};
 
 use super::core::{Core, Event};
 use super::leg::LegEvent;

@@ -9,7 +9,7 @@ pub struct Plan {
     pub caller: DialOptions,
     pub callee: DialOptions,
     /// The prompts for the call to the callee.
-    pub voices: Voices,
+    pub voices: ClickPrompts,
     /// When recording starts.
     pub record: RecordMode,
     /// The maximum talk time, counted from the first bridge.
@@ -18,7 +18,7 @@ pub struct Plan {
 
 /// The prompts for the call to one party.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Voices {
+pub struct ClickPrompts {
     /// `greetVoice`: played to the calling party before dialling.
     pub greets: bool,
     /// `ringbackMode`.
@@ -58,7 +58,7 @@ pub enum RecordMode {
 pub struct Addition {
     /// Dial options for the third party. The request's `timeout` is the ring time.
     pub options: DialOptions,
-    pub voices: Voices,
+    pub voices: ClickPrompts,
     /// Starts a recording if none is running.
     pub record: RecordMode,
 }

@@ -19,7 +19,7 @@ fn default_plan() -> Plan {
     Plan {
         caller: DIAL_OPTIONS,
         callee: DIAL_OPTIONS,
-        voices: Voices::default(),
+        voices: ClickPrompts::default(),
         record: RecordMode::Off,
         max_duration_s: None,
     }
@@ -28,7 +28,7 @@ fn default_plan() -> Plan {
 fn default_addition() -> Addition {
     Addition {
         options: DialOptions { ring_ms: 120_000, ..DIAL_OPTIONS },
-        voices: Voices::default(),
+        voices: ClickPrompts::default(),
         record: RecordMode::Off,
     }
 }
@@ -37,13 +37,17 @@ fn script(name: &'static str, plan: Plan, lines: &'static str) -> Script {
     Script { name, plan, addition: default_addition(), lines }
 }
 
-fn custom(voices: Voices) -> Voices {
-    Voices { ringback: Ringback::Custom, ..voices }
+fn custom(voices: ClickPrompts) -> ClickPrompts {
+    ClickPrompts { ringback: Ringback::Custom, ..voices }
 }
 
 fn scripts() -> Vec<Script> {
-    let all_voices =
-        Voices { greets: true, caller_voice: true, callee_voice: true, ..Voices::default() };
+    let all_voices = ClickPrompts {
+        greets: true,
+        caller_voice: true,
+        callee_voice: true,
+        ..ClickPrompts::default()
+    };
     vec![
         script(
             "the whole way, ringback passed through",
@@ -98,7 +102,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "custom voices; the caller leaves while it is told",
-            Plan { voices: custom(Voices::default()), record: RecordMode::FromRinging, ..default_plan() },
+            Plan { voices: custom(ClickPrompts::default()), record: RecordMode::FromRinging, ..default_plan() },
             "0 talk-to-callee
              1000 callee ringing 180 -> disarm no_reply callee, callee ringing, record, play caller 1 ringback_voice
              1100 callee ringing 183 media ->
@@ -212,7 +216,7 @@ fn scripts() -> Vec<Script> {
         Script {
             name: "a third party that is not reached: the two go on",
             plan: default_plan(),
-            addition: Addition { voices: custom(Voices::default()), ..default_addition() },
+            addition: Addition { voices: custom(ClickPrompts::default()), ..default_addition() },
             lines: "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, third-2 initiated, dial third-2 0, arm no_reply third-2 4000, arm ring third-2 120000
              1100 third-2 ringing 180 -> disarm no_reply third-2, third-2 ringing, play caller 1 ringback_voice
@@ -397,7 +401,7 @@ fn format_output(output: &Output) -> Option<String> {
         }
         Output::StopPlay { party, play } => format!("stop {party} {play}"),
         Output::Announce { party, segment } => format!("announce {party} {}", name_of(segment)),
-        Output::Event(_, EventBody::Parted) => "apart".to_owned(),
+        Output::Event(_, EventBody::Unbridged) => "apart".to_owned(),
         Output::Event(Some(from), EventBody::EarlyAudio { heard_by: to }) => {
             format!("{from} heard by {to}")
         }

@@ -1,4 +1,4 @@
-//! The program for a notice or verification code: dial, play, collect DTMF, hang up.
+//! The call logic for a notice or verification code: dial, play, collect DTMF, hang up.
 //!
 //! Source: docs/spec/RESOLUTIONS.md, "Voice surface".
 

@@ -13,7 +13,7 @@ use std::sync::LazyLock;
 use self::template::{Piece, Template};
 use crate::{Lang, error_code, policy};
 
-/// The earlier of two equal matches wins, so separators come first.
+/// The earlier of two equal matches wins, so the fragments come first.
 const FILES: [&str; 2] = [include_str!("zh-fragments.txt"), include_str!("zh.txt")];
 /// Longer lines stay in English. With `MAX_LOOKUPS`, this bounds the work that input can cause.
 const MAX_LINE_BYTES: usize = 2048;

@@ -143,11 +143,11 @@ fn fault_of(kind: EndKind, sip_code: Option<u16>) -> Fault {
 fn fault_after_answer(termination: &Termination, leg: &LegDetails) -> Fault {
     match (termination.kind, leg.hang_up_reason) {
         (EndKind::EngineFault, _) => Fault::Platform,
-        (EndKind::RemoteBye, _) => Fault::Nobody,
+        (EndKind::RemoteBye, _) => Fault::None,
         (EndKind::SessionExpired, _) => Fault::Trunk,
         (_, Some(HangUpReason::PlatformFault)) => Fault::Platform,
         (_, Some(HangUpReason::MediaLost)) => Fault::Trunk,
-        _ => Fault::Nobody,
+        _ => Fault::None,
     }
 }
 

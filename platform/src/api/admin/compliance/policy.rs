@@ -41,7 +41,8 @@ enum PolicySource {
     /// The platform's settings.
     Node,
     /// No source: there is no such limit.
-    Nobody,
+    #[oai(rename = "nobody")]
+    Unset,
 }
 
 /// The active prompt packs.
@@ -78,7 +79,7 @@ impl From<PolicyRule> for Rule {
             set_by: match rule.set_by {
                 SetBy::Account => PolicySource::Account,
                 SetBy::Node => PolicySource::Node,
-                SetBy::Unset => PolicySource::Nobody,
+                SetBy::Unset => PolicySource::Unset,
             },
         }
     }

@@ -102,7 +102,7 @@ async fn hang_up(world: &World) {
     let at = first.queued.created_at;
     let legs = (0..5).map(|n| LegRecord {
         answered_at: matches!(n, 0 | 4).then_some(at),
-        ..LegRecord::undialled(&leg(n, at), Party(n), at, Fault::Nobody)
+        ..LegRecord::undialled(&leg(n, at), Party(n), at, Fault::None)
     });
     let ending = Ending { bye_type: ByeType::CallerHungUp, by: EndedBy::Caller };
     let summary = Summary::MultiLeg { ending, hangup_reason: "remote_bye" };

@@ -29,7 +29,7 @@ async fn busy_day() -> World {
         (1, Some(Exit::Answered), 30_000),
         (2, Some(Exit::Abandoned), 4_999),
         (3, Some(Exit::Abandoned), 5_000),
-        (4, Some(Exit::Late), 60_000),
+        (4, Some(Exit::TimedOut), 60_000),
         (5, None, 0),
         (30, Some(Exit::CallBack), 9_000),
         (600, Some(Exit::Closed), 0),

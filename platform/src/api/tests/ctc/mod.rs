@@ -157,7 +157,7 @@ pub(super) async fn finish_click(world: &World, sid: &str) {
         answered_at: Some(at.plus_ms(1_000)),
         ended_at: at.plus_ms(9_000),
         cause: CallCause::Completed,
-        fault: Fault::Nobody,
+        fault: Fault::None,
         hangup_reason: "hung_up",
         termination: None,
         media_stats: None,

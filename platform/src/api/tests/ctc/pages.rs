@@ -199,9 +199,9 @@ async fn event_stream_runs_until_conversation_ends() {
         // Publish repeatedly, because the client may not have subscribed yet.
         loop {
             for (id, seq, body) in [
-                ("CV-other", 3, EventBody::Parted),
+                ("CV-other", 3, EventBody::Unbridged),
                 (sid.as_str(), 1, EventBody::Answered),
-                (sid.as_str(), 3, EventBody::Parted),
+                (sid.as_str(), 3, EventBody::Unbridged),
                 (
                     sid.as_str(),
                     4,

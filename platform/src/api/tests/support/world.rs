@@ -325,7 +325,7 @@ impl World {
             caller_id: "+861080001001".to_owned(),
             media_stats: Some(json!({ "jitter_ms": 1 })),
             cause: CallCause::Completed,
-            ..LegRecord::undialled(&attempt.queued, Party::FIRST, start, Fault::Nobody)
+            ..LegRecord::undialled(&attempt.queued, Party::FIRST, start, Fault::None)
         };
         let input =
             ConversationDetails::new(attempt, Summary::Notice { input_key: Some('1') }, vec![leg]);

@@ -8,12 +8,13 @@ use super::Dispatcher;
 use crate::calls::LEASE_MS;
 
 impl Dispatcher {
-    /// Gives up all waiting rows if their leases may have lapsed while the node or the database was
-    /// unavailable, because another node may have claimed them. Rows that this node still owns are
-    /// requeued.
+    /// Withholds all waiting calls if their leases may have lapsed while the node or the database
+    /// was unavailable, because another node may have claimed them. Those that no other node has
+    /// claimed are requeued later.
     pub(super) fn drop_lapsed_claims(&mut self, now: Micros) {
         if now > self.renewed_at.plus_ms(LEASE_MS) {
-            self.withheld.extend(self.waiting.take_sorted().into_iter().map(|row| row.attempt.id));
+            self.withheld
+                .extend(self.waiting.take_sorted().into_iter().map(|call| call.attempt.id));
             self.renewed_at = now;
         }
     }
@@ -37,11 +38,11 @@ impl Dispatcher {
         }
     }
 
-    /// Requeues the rows that were claimed but not dialled. If that fails, the next start recovers
+    /// Requeues the calls that were claimed but not dialled. If that fails, the next start recovers
     /// them as orphans.
     pub(super) async fn release_claims(&mut self) {
         let mut ids: Vec<i64> =
-            self.waiting.take_sorted().iter().map(|row| row.attempt.id).collect();
+            self.waiting.take_sorted().iter().map(|call| call.attempt.id).collect();
         ids.append(&mut self.paused);
         ids.append(&mut self.withheld);
         let node = self.context.node;

@@ -29,16 +29,16 @@ use super::call_admission::{Clearance, DialRequest, Verdict};
 use super::expiry::{CANCELLED, WAITED_TOO_LONG, expiry};
 use super::halted::Halt;
 use super::limit_group::LimitGroup;
-use super::waiting::{MAX_CLAIM, WaitQueue, WaitingRow};
+use super::waiting::{MAX_CLAIM, WaitQueue, WaitingCall};
 use crate::calls::context::CallContext;
 use crate::calls::runtime::UndialledReason;
 use crate::calls::runtime::event_log::EventLog;
 use crate::calls::{LEASE_MS, runtime};
 
 const RENEW_INTERVAL: Duration = Duration::from_secs(15);
-/// The longest sleep. Wake-ups can be lost, so the rows are polled at least this often.
+/// The longest sleep. Wake-ups can be lost, so the calls are polled at least this often.
 const SWEEP_INTERVAL_MS: i64 = 1_000;
-/// While this many call endings wait for the writer, no rows that may end immediately are claimed.
+/// While this many call endings wait for the writer, no calls that may end immediately are claimed.
 /// A cancelled batch would otherwise put tens of thousands of endings in memory, and callbacks
 /// would wait behind them.
 const MAX_PENDING_ENDS: usize = 256;
@@ -48,9 +48,10 @@ const PENDING_ENDS_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The delay after a database failure.
 const FAILURE_BACKOFF: Duration = Duration::from_millis(500);
 
-/// The retry delay of a paused row whose batch was resumed before this node noticed.
+/// The retry delay of a paused call whose batch was resumed before this node noticed.
 const RESUMED_RETRY_MS: i64 = 250;
-/// The retry delay of a batch row whose account is suspended, or that is outside the calling hours.
+/// The retry delay of a batch call whose account is suspended, or that is outside the calling
+/// hours.
 const WITHHELD_RETRY_MS: i64 = 15_000;
 
 pub(crate) struct Dispatcher {
@@ -60,14 +61,14 @@ pub(crate) struct Dispatcher {
     draining: CancellationToken,
     running: TaskTracker,
     waiting: WaitQueue,
-    /// Rows of paused batches, to be requeued.
+    /// Calls of paused batches, to be requeued.
     paused: Vec<i64>,
-    /// Rows to be requeued because their account is suspended, calling hours are closed, or their
+    /// Calls to be requeued because their account is suspended, calling hours are closed, or their
     /// lease has lapsed.
     withheld: Vec<i64>,
-    /// When the leases of claimed rows were last renewed.
+    /// When the leases of claimed calls were last renewed.
     renewed_at: Micros,
-    /// The configuration version at the last claim. No claimed row was accepted under a later one,
+    /// The configuration version at the last claim. No claimed call was accepted under a later one,
     /// and none is dialled under an earlier one.
     config_version: i64,
     /// The database's queue at the last poll.
@@ -100,7 +101,7 @@ impl Dispatcher {
         }
     }
 
-    /// Dispatches until the node drains, then releases the rows that it claimed but did not dial.
+    /// Dispatches until the node drains, then releases the calls that it claimed but did not dial.
     pub(crate) async fn run(mut self) {
         let mut renew = tokio::time::interval(RENEW_INTERVAL);
         renew.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -115,7 +116,7 @@ impl Dispatcher {
             tokio::select! {
                 () = self.draining.cancelled() => {}
                 () = self.wake.notified() => self.next_poll_at = Instant::now(),
-                // Wake even if no row waits here: a saturated account may have more rows in the
+                // Wake even if no call waits here: a saturated account may have more calls in the
                 // database.
                 () = self.context.admission.released.notified() => {}
                 () = tokio::time::sleep(sleep) => {}
@@ -135,7 +136,7 @@ impl Dispatcher {
         let mut more = true;
         while more && !self.draining.is_cancelled() {
             self.start_waiting();
-            // When calling hours end, this is every batch's rows, which is too many for one
+            // When calling hours end, this is every batch's calls, which is too many for one
             // statement.
             if self.paused.len().max(self.withheld.len()) >= BULK_ROWS {
                 self.requeue_paused().await?;
@@ -157,14 +158,14 @@ impl Dispatcher {
             let now = self.context.app.clock().now();
             for attempt in claimed.due {
                 let log = self.new_event_log(&attempt);
-                self.waiting.push_claimed(WaitingRow::new(attempt, log, None), now);
+                self.waiting.push_claimed(WaitingCall::new(attempt, log, None), now);
             }
-            // Propagate the error only now, so that the claimed rows stay for the next round.
+            // Propagate the error only now, so that the claimed calls stay for the next round.
             caught_up?;
         }
         self.start_waiting();
         if self.requeue_paused().await? {
-            // Rows that became due meanwhile are still unclaimed, so retain the earlier due time.
+            // Calls that became due meanwhile are still unclaimed, so retain the earlier due time.
             let before = self.backlog.next_due_at;
             self.refresh_backlog().await?;
             self.backlog.next_due_at = self.backlog.next_due_at.into_iter().chain(before).min();
@@ -182,7 +183,7 @@ impl Dispatcher {
         Ok(())
     }
 
-    /// Claims due rows, up to the capacity of each priority.
+    /// Claims due calls, up to the capacity of each priority.
     async fn claim(
         &mut self,
         capacity: [usize; DialPriority::ALL.len()],
@@ -235,7 +236,7 @@ impl Dispatcher {
         self.context.app.store().writer().waiting(WritePriority::Normal) >= MAX_PENDING_ENDS
     }
 
-    /// Returns the time until a row can next become due, at most [`SWEEP_INTERVAL_MS`].
+    /// Returns the time until a call can next become due, at most [`SWEEP_INTERVAL_MS`].
     fn idle_time(&self) -> Duration {
         let now = self.context.app.clock().now();
         let next =
@@ -243,132 +244,132 @@ impl Dispatcher {
         let at = next.map_or(now.plus_ms(SWEEP_INTERVAL_MS), |next| {
             next.min(now.plus_ms(SWEEP_INTERVAL_MS))
         });
-        // Add a millisecond, or a timer that fires just before its row is due would spin.
+        // Add a millisecond, or a timer that fires just before its call is due would spin.
         let ms = at.ms_since(now).clamp(0, SWEEP_INTERVAL_MS) + 1;
         let idle = Duration::from_millis(ms.unsigned_abs());
         let idle = idle.min(self.next_poll_at.saturating_duration_since(Instant::now()));
         if self.is_writer_backlogged() { idle.min(PENDING_ENDS_POLL_INTERVAL) } else { idle }
     }
 
-    /// Tries to start every waiting row, the most urgent first.
+    /// Tries to start every waiting call, the most urgent first.
     fn start_waiting(&mut self) {
         let directory = self.context.app.directory();
         let now = self.context.app.clock().now();
-        // Rows in the same group meet the same limits, so one blocked verdict serves the whole
+        // Calls in the same group meet the same limits, so one blocked verdict serves the whole
         // round.
         let mut blocked: HashMap<LimitGroup, Blocked> = HashMap::new();
-        for mut row in self.waiting.take_sorted() {
-            if row.attempt.cancelled_at.is_some() {
-                self.end_cancelled(row.attempt, row.log);
+        for mut call in self.waiting.take_sorted() {
+            if call.attempt.cancelled_at.is_some() {
+                self.end_cancelled(call.attempt, call.log);
                 continue;
             }
-            if row.attempt.queued.deadline_at <= now {
-                let (rule, fault) = match row.waited_for {
-                    _ if row.speech.is_delaying_notice(&row.attempt.queued) => {
+            if call.attempt.queued.deadline_at <= now {
+                let (rule, fault) = match call.waited_for {
+                    _ if call.speech.is_delaying_notice(&call.attempt.queued) => {
                         (SPEECH_RULE, Fault::Platform)
                     }
                     Some(blocked) => blocked.expiry(),
                     None => WAITED_TOO_LONG,
                 };
-                self.end_refused(row.attempt, row.log, rule, fault);
+                self.end_refused(call.attempt, call.log, rule, fault);
                 continue;
             }
-            if row.attempt.queued.priority == DialPriority::Interactive {
-                self.start_click_to_call(row, &directory, now);
+            if call.attempt.queued.priority == DialPriority::Interactive {
+                self.start_click_to_call(call, &directory, now);
                 continue;
             }
-            if row.until.is_some_and(|until| until > now) {
-                self.waiting.push(row);
+            if call.until.is_some_and(|until| until > now) {
+                self.waiting.push(call);
                 continue;
             }
-            match self.context.halted.get(&row.attempt.queued.request_id) {
+            match self.context.halted.get(&call.attempt.queued.request_id) {
                 None => {}
                 Some(Halt::Paused) => {
-                    self.paused.push(row.attempt.id);
+                    self.paused.push(call.attempt.id);
                     continue;
                 }
                 Some(Halt::OutsideHours) => {
-                    self.withheld.push(row.attempt.id);
+                    self.withheld.push(call.attempt.id);
                     continue;
                 }
                 Some(Halt::Cancelled) => {
                     let (rule, fault) = CANCELLED;
-                    self.end_refused(row.attempt, row.log, rule, fault);
+                    self.end_refused(call.attempt, call.log, rule, fault);
                     continue;
                 }
                 Some(Halt::Withdrawn(rule)) => {
-                    self.end_refused(row.attempt, row.log, rule, Fault::Client);
+                    self.end_refused(call.attempt, call.log, rule, Fault::Client);
                     continue;
                 }
             }
-            let queued = &row.attempt.queued;
+            let queued = &call.attempt.queued;
             let account = directory.account(&queued.account);
             // No person is waiting for a batch, so it resumes when its account does.
             if queued.priority == DialPriority::Batch
                 && account.is_some_and(|account| account.suspended)
             {
-                self.withheld.push(row.attempt.id);
+                self.withheld.push(call.attempt.id);
                 continue;
             }
-            match row.speech.poll_ready(&self.context, queued) {
+            match call.speech.poll_ready(&self.context, queued) {
                 Ok(true) => {}
                 Ok(false) => {
-                    self.waiting.push(row);
+                    self.waiting.push(call);
                     continue;
                 }
                 Err((rule, fault)) => {
-                    self.end_refused(row.attempt, row.log, rule, fault);
+                    self.end_refused(call.attempt, call.log, rule, fault);
                     continue;
                 }
             }
-            let group = LimitGroup::new(&row.attempt, &directory);
+            let group = LimitGroup::new(&call.attempt, &directory);
             let verdict = match blocked.get(&group) {
                 Some(limit) => Verdict::Wait(limit.clone()),
                 None => self.context.call_admission.admit(
                     &directory,
-                    DialRequest::from_row(&row.attempt.queued),
+                    DialRequest::from_attempt(&call.attempt.queued),
                     now,
                 ),
             };
             match verdict {
                 Verdict::Pass(clearance) => {
-                    self.waiting.mark_served(&row.attempt.queued.account);
-                    self.start(row, clearance);
+                    self.waiting.mark_served(&call.attempt.queued.account);
+                    self.start(call, clearance);
                 }
                 Verdict::Wait(limit) if limit.is_leasing => {
-                    row.until = limit.until;
+                    call.until = limit.until;
                     blocked.insert(group, limit);
-                    self.waiting.push(row);
+                    self.waiting.push(call);
                 }
                 Verdict::Wait(limit) => {
-                    if row.waited_for.as_ref().is_none_or(|before| before.limit() != limit.limit())
+                    if call.waited_for.as_ref().is_none_or(|before| before.limit() != limit.limit())
                     {
-                        tracing::debug!(conversation = %row.attempt.queued.conversation_id, limit = limit.limit(), "waiting for a line");
-                        row.log.emit(
+                        tracing::debug!(conversation = %call.attempt.queued.conversation_id, limit = limit.limit(), "waiting for a line");
+                        call.log.emit(
                             now,
                             None,
                             EventBody::Queued { limit: limit.limit().to_owned() },
                         );
                     }
-                    row.until = limit.until;
-                    row.waited_for = Some(limit.clone());
+                    call.until = limit.until;
+                    call.waited_for = Some(limit.clone());
                     blocked.insert(group, limit);
-                    self.waiting.push(row);
+                    self.waiting.push(call);
                 }
                 Verdict::Defer { rule, until } => {
-                    tracing::debug!(conversation = %row.attempt.queued.conversation_id, rule = rule.name(), "deferred by the outbound policy");
-                    row.until = Some(until);
-                    self.waiting.push(row);
+                    tracing::debug!(conversation = %call.attempt.queued.conversation_id, rule = rule.name(), "deferred by the outbound policy");
+                    call.until = Some(until);
+                    self.waiting.push(call);
                 }
                 Verdict::Refuse { code, rule } => {
-                    tracing::info!(conversation = %row.attempt.queued.conversation_id, code = code.name, rule, "rejected by the outbound policy when due");
-                    self.end_refused(row.attempt, row.log, rule, code.fault);
+                    tracing::info!(conversation = %call.attempt.queued.conversation_id, code = code.name, rule, "rejected by the outbound policy when due");
+                    self.end_refused(call.attempt, call.log, rule, code.fault);
                 }
             }
         }
     }
 
-    /// Requeues the paused rows, due when their batch resumes, and the withheld rows. On failure,
+    /// Requeues the calls of paused batches, due on resume, and the withheld calls. On failure,
     /// the next round tries again. Returns whether there were any.
     async fn requeue_paused(&mut self) -> Result<bool, StoreError> {
         if self.paused.is_empty() && self.withheld.is_empty() {
@@ -396,26 +397,26 @@ impl Dispatcher {
         EventLog::new(&attempt.queued, self.context.app.clone())
     }
 
-    fn start(&self, row: WaitingRow, clearance: Box<Clearance>) {
-        let registration = self.context.conversations.register(&row.attempt.queued, &row.log);
+    fn start(&self, call: WaitingCall, clearance: Box<Clearance>) {
+        let registration = self.context.conversations.register(&call.attempt.queued, &call.log);
         self.running.spawn(runtime::supervise(
             Arc::clone(&self.context),
-            row.attempt,
-            runtime::Launch::Dispatched(clearance, row.speech.into_speech()),
+            call.attempt,
+            runtime::Launch::Dispatched(clearance, call.speech.into_speech()),
             registration,
         ));
     }
 
     /// Starts a click-to-call conversation on its reserved channel. It does not wait for a channel:
     /// at a limit it ends immediately (docs/spec/RESOLUTIONS.md, at its limit).
-    fn start_click_to_call(&mut self, row: WaitingRow, directory: &Directory, now: Micros) {
-        let WaitingRow { attempt, log, .. } = row;
+    fn start_click_to_call(&mut self, call: WaitingCall, directory: &Directory, now: Micros) {
+        let WaitingCall { attempt, log, .. } = call;
         if attempt.cancelled_at.is_some() {
             return self.end_cancelled(attempt, log);
         }
         let mut registration = self.context.conversations.register(&attempt.queued, &log);
         let held = registration.permit.take();
-        let request = DialRequest { held, ..DialRequest::from_row(&attempt.queued) };
+        let request = DialRequest { held, ..DialRequest::from_attempt(&attempt.queued) };
         let (rule, fault) = match self.context.call_admission.admit(directory, request, now) {
             Verdict::Pass(clearance) => {
                 let context = Arc::clone(&self.context);
@@ -430,7 +431,7 @@ impl Dispatcher {
             }
             Verdict::Wait(blocked) if blocked.is_leasing => {
                 self.context.conversations.postpone(&attempt.queued.conversation_id, &registration);
-                return self.waiting.push(WaitingRow::new(attempt, log, blocked.until));
+                return self.waiting.push(WaitingCall::new(attempt, log, blocked.until));
             }
             Verdict::Wait(blocked) => (blocked.limit().to_owned(), blocked.expiry().1),
             Verdict::Refuse { code, rule } => (rule.to_owned(), code.fault),
@@ -451,7 +452,7 @@ impl Dispatcher {
         ));
     }
 
-    /// Ends a row without dialling it, recording the rule and fault.
+    /// Ends a call without dialling it, recording the rule and fault.
     fn end_refused(&self, attempt: Attempt, log: EventLog, rule: &str, fault: Fault) {
         let context = Arc::clone(&self.context);
         let reason = UndialledReason::Refused(rule.to_owned(), fault);

@@ -1,4 +1,4 @@
-//! Performs the effects of the contact-centre program.
+//! Performs the effects of the contact-centre logic.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -25,8 +25,8 @@ use yunling_switch_contract::Incoming;
 
 use crate::calls::dispatch::admission::Permit;
 use crate::calls::dispatch::call_admission::Clearance;
+use crate::calls::runtime::call_logic::CallLogic;
 use crate::calls::runtime::playback::Prompts;
-use crate::calls::runtime::program::Program;
 use crate::calls::runtime::task::Task;
 
 /// A received INVITE that has no leg yet.
@@ -92,13 +92,13 @@ impl CentreCall {
         })
     }
 
-    pub(crate) fn into_program(
+    pub(crate) fn into_logic(
         self,
         app: &App,
         origin: Origin,
         mut variables: Variables,
         status_target: Option<StatusTarget>,
-    ) -> Program {
+    ) -> CallLogic {
         variables.insert("caller".to_owned(), self.customer.clone());
         variables.insert("called".to_owned(), self.called());
         let calls = &app.settings().calls;
@@ -110,7 +110,7 @@ impl CentreCall {
             record: self.application.record_agent_calls,
             dial: DialOptions { trunks: 1, ring_ms: calls.ring_ms, no_reply_ms: calls.no_reply_ms },
         };
-        Program {
+        CallLogic {
             machine: Conversation::centre(plan),
             prompts: Prompts::Named {
                 application: Arc::clone(&self.application),
@@ -146,17 +146,17 @@ fn dispatched_call(
     })
 }
 
-/// Builds the program for an outbound call that starts in a flow.
-pub(super) fn flow_program(
+/// Builds the call logic for an outbound call that starts in a flow.
+pub(super) fn flow_logic(
     app: &App,
     row: &NewAttempt,
     clearance: &Clearance,
     FlowSpec { flow, variables }: FlowSpec,
     user_data: Option<String>,
     status_target: Option<StatusTarget>,
-) -> Result<Program, AppError> {
+) -> Result<CallLogic, AppError> {
     let origin = Origin::Flow { customer: clearance.to.clone(), flow };
-    Ok(dispatched_call(app, row, clearance, user_data)?.into_program(
+    Ok(dispatched_call(app, row, clearance, user_data)?.into_logic(
         app,
         origin,
         variables,
@@ -164,8 +164,8 @@ pub(super) fn flow_program(
     ))
 }
 
-/// Builds the program for a campaign call that goes to a queue.
-pub(super) fn campaign_program(
+/// Builds the call logic for a campaign call that goes to a queue.
+pub(super) fn campaign_logic(
     app: &App,
     row: &NewAttempt,
     clearance: &Clearance,
@@ -173,14 +173,14 @@ pub(super) fn campaign_program(
     greeting: Vec<(Content, Lang)>,
     variables: Variables,
     user_data: Option<String>,
-) -> Result<Program, AppError> {
+) -> Result<CallLogic, AppError> {
     let call = dispatched_call(app, row, clearance, user_data)?;
     let origin = Origin::Outbound {
         customer: clearance.to.clone(),
         greeting: Prompt { contents: greeting, ..Prompt::default() },
         ticket: QueueTicket::new(queue, row.application.clone(), app.clock().now()),
     };
-    Ok(call.into_program(app, origin, variables, None))
+    Ok(call.into_logic(app, origin, variables, None))
 }
 
 impl Task<'_> {

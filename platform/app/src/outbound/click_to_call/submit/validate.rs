@@ -13,7 +13,7 @@ use crate::AppError;
 use crate::auth::{Dial, Granted, PageGrant};
 use crate::compliance::caller_id_pools::read_name;
 use crate::config::directory::{Account, Application};
-use crate::requests::click_spec::VoiceNames;
+use crate::requests::click_spec::PromptNames;
 use crate::requests::fields::{
     FieldText, bad_field, optional, parameter_error, parse_callback_url, parse_dialable_number,
     require_media, required,
@@ -29,7 +29,7 @@ pub(super) struct CheckedClick {
     pub(super) caller_pool: Option<String>,
     pub(super) callee_cli: Option<Number>,
     pub(super) callee_pool: Option<String>,
-    pub(super) voices: VoiceNames,
+    pub(super) voices: PromptNames,
     pub(super) ringback: Ringback,
     pub(super) record: RecordMode,
     pub(super) max_duration_s: Option<u32>,
@@ -47,7 +47,7 @@ pub(crate) struct CheckedAddition {
     pub(crate) callee: Number,
     pub(crate) callee_cli: Option<Number>,
     pub(crate) callee_pool: Option<String>,
-    pub(crate) voices: VoiceNames,
+    pub(crate) voices: PromptNames,
     pub(crate) ringback: Ringback,
     pub(crate) record: RecordMode,
     pub(crate) timeout_s: u32,
@@ -186,8 +186,8 @@ fn voice_name(field: &str, text: &FieldText) -> Result<Option<String>, AppError>
     Ok(optional(field, text)?.map(|name| name.trim().to_owned()))
 }
 
-fn voices(request: &ClickRequest) -> Result<VoiceNames, AppError> {
-    Ok(VoiceNames {
+fn voices(request: &ClickRequest) -> Result<PromptNames, AppError> {
+    Ok(PromptNames {
         greet: voice_name("greetVoice", &request.greet_voice)?,
         ringback: voice_name("ringbackVoice", &request.ringback_voice)?,
         fail: voice_name("failVoice", &request.fail_voice)?,
@@ -196,7 +196,7 @@ fn voices(request: &ClickRequest) -> Result<VoiceNames, AppError> {
     })
 }
 
-fn check_voices_exist(voices: &VoiceNames, application: &Application) -> Result<(), AppError> {
+fn check_voices_exist(voices: &PromptNames, application: &Application) -> Result<(), AppError> {
     let named = [
         ("greetVoice", &voices.greet),
         ("ringbackVoice", &voices.ringback),

@@ -205,7 +205,7 @@ fn a_loop_ends_after_20_hops() {
     assert!(outputs.contains(&Output::Event(None, EventBody::RoutingStopped)));
     let queues =
         json!({"q": {"when_nobody": {"queue": "r"}}, "r": {"when_nobody": {"queue": "q"}}});
-    Rig::new(json!({"queues": queues})).call("q").exits(0, &[Exit::Nobody; 20]).ended(2);
+    Rig::new(json!({"queues": queues})).call("q").exits(0, &[Exit::NoAgents; 20]).ended(2);
 }
 
 #[test]

@@ -152,20 +152,23 @@ fn a_full_queue_diverts_only_callers_who_would_have_to_wait() {
 #[test]
 fn max_wait_s_diverts_unless_an_agent_has_accepted() {
     let mut rig = Rig::offered(json!({"max_wait_s": 3, "when_late": {"queue": "r"}}));
-    rig.after(3).hears("c0=overflow").exits(0, &[Exit::Late]).has_activity("a", Activity::Ready);
+    rig.after(3)
+        .hears("c0=overflow")
+        .exits(0, &[Exit::TimedOut])
+        .has_activity("a", Activity::Ready);
     Rig::offered(json!({"max_wait_s": 3})).after(3).hears("c0=AgentsBusy").after(1).ended(2);
     let mut rig = Rig::offered(json!({"max_wait_s": 1, "agent_hears": voice_prompt("sales")}));
     rig.tick();
     rig.answer("a").after(3).hears("c0=a");
     let mut rig = Rig::queue(json!({"max_wait_s": 3}), json!({"a": {"auto_answer": true}}));
-    rig.call("q").answer("a").after(3).exits(0, &[Exit::Late]);
+    rig.call("q").answer("a").after(3).exits(0, &[Exit::TimedOut]);
 }
 
 #[test]
 fn when_nobody_applies_once_the_last_agent_signs_off() {
     let mut rig = Rig::queue(json!({"when_nobody": {"queue": "r"}}), json!({"a": {}}));
     rig.op("a", "pause").call("q").hears("c0=RingbackTone");
-    rig.op("a", "logout").after(60).hears("c0=overflow").exits(0, &[Exit::Nobody]);
+    rig.op("a", "logout").after(60).hears("c0=overflow").exits(0, &[Exit::NoAgents]);
 }
 
 #[test]

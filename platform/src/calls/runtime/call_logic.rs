@@ -1,4 +1,4 @@
-//! Loads the program (the state machine for a type of call) and prompts for an attempt's request.
+//! Loads the state machine and prompts for an attempt's request.
 
 use std::sync::Arc;
 
@@ -10,12 +10,12 @@ use yunling_app::media::speech::SynthesisedTexts;
 use yunling_app::outbound::campaigns::prepare_call;
 use yunling_app::outbound::campaigns::prepare_call::PreparedCall;
 use yunling_app::requests::cache::request_of;
-use yunling_app::requests::click_spec::{ClickSpec, VoiceNames};
+use yunling_app::requests::click_spec::{ClickSpec, PromptNames};
 use yunling_app::requests::policy_check::PartySpec;
 use yunling_app::{App, AppError, media};
 use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::conversation::{
-    Conversation, DialOptions, Ringback, Voices, click_to_call, notice,
+    ClickPrompts, Conversation, DialOptions, Ringback, click_to_call, notice,
 };
 use yunling_domain::error_code::{
     DATABASE_UNAVAILABLE, INTERNAL, OVERLOADED, SHUTTING_DOWN, SPEECH_UNAVAILABLE,
@@ -30,7 +30,7 @@ use super::playback::Prompts;
 use crate::calls::dispatch::call_admission::Clearance;
 use crate::calls::runtime::CentreCall;
 
-pub(crate) struct Program {
+pub(crate) struct CallLogic {
     pub(super) machine: Conversation,
     pub(super) prompts: Prompts,
     /// The second leg, if there is one.
@@ -57,7 +57,7 @@ pub(super) async fn load(
     row: &NewAttempt,
     clearance: &Clearance,
     speech: &SynthesisedTexts,
-) -> Result<Program, NotStarted> {
+) -> Result<CallLogic, NotStarted> {
     // A queue campaign's call is left to the node that has the agents.
     if row.info.is_some() && !app.centre().is_some_and(|centre| centre.accepts_calls(&row.account))
     {
@@ -72,17 +72,17 @@ pub(super) async fn load(
             }
             RequestKind::Click => {
                 let request = Request { accepted: request, state: RequestState::Accepted };
-                click_to_call_program(app, row, clearance, &request).map(Ok)
+                click_to_call_logic(app, row, clearance, &request).map(Ok)
             }
-            RequestKind::Flow => flow_program(app, row, clearance, request).await,
+            RequestKind::Flow => flow_logic(app, row, clearance, request).await,
             RequestKind::Notice
             | RequestKind::Captcha
             | RequestKind::Batch
-            | RequestKind::Campaign => notice_program(app, row, clearance, request, speech).await,
+            | RequestKind::Campaign => notice_logic(app, row, clearance, request, speech).await,
         }
     };
     match loaded.await {
-        Ok(program) => program.map_err(|rule| NotStarted::Refused(rule, Fault::Client)),
+        Ok(logic) => logic.map_err(|rule| NotStarted::Refused(rule, Fault::Client)),
         // The message was changed or unreadable when its texts were synthesised.
         Err(error) if error.code == SPEECH_UNAVAILABLE => {
             Err(if app.settings().speech.has_provider() || row.priority == DialPriority::Batch {
@@ -130,12 +130,12 @@ async fn check_callee(
     })
 }
 
-async fn flow_program(
+async fn flow_logic(
     app: &App,
     row: &NewAttempt,
     clearance: &Clearance,
     request: NewRequest,
-) -> Result<Result<Program, &'static str>, AppError> {
+) -> Result<Result<CallLogic, &'static str>, AppError> {
     let cap = match check_callee(app, row, clearance, request.kind).await? {
         Ok(cap) => cap,
         Err(rule) => return Ok(Err(rule)),
@@ -146,18 +146,18 @@ async fn flow_program(
     }
     let request = Request { accepted: request, state: RequestState::Accepted };
     let status_target = StatusTarget::for_request(app, &request, &row.conversation_id, false);
-    let program = centre::flow_program(app, row, clearance, spec, user_data, status_target)?;
-    Ok(Ok(Program { cap, ..program }))
+    let logic = centre::flow_logic(app, row, clearance, spec, user_data, status_target)?;
+    Ok(Ok(CallLogic { cap, ..logic }))
 }
 
 /// The inner error is the rule that withholds the call.
-async fn notice_program(
+async fn notice_logic(
     app: &App,
     row: &NewAttempt,
     clearance: &Clearance,
     request: NewRequest,
     speech: &SynthesisedTexts,
-) -> Result<Result<Program, &'static str>, AppError> {
+) -> Result<Result<CallLogic, &'static str>, AppError> {
     let (kind, mut cap) = (request.kind, None);
     let spec = if kind == RequestKind::Campaign {
         match prepare_call::prepare_call(app, row, request.spec).await? {
@@ -166,13 +166,13 @@ async fn notice_program(
                 return Err(AppError::new(SPEECH_UNAVAILABLE));
             }
             PreparedCall::Queue { queue, greeting, variables, user_data } => {
-                return centre::campaign_program(
+                return centre::campaign_logic(
                     app, row, clearance, queue, greeting, variables, user_data,
                 )
                 .map(Ok);
             }
             PreparedCall::Flow { spec, user_data } => {
-                return centre::flow_program(app, row, clearance, spec, user_data, None).map(Ok);
+                return centre::flow_logic(app, row, clearance, spec, user_data, None).map(Ok);
             }
             PreparedCall::Withhold(rule) => return Ok(Err(rule)),
         }
@@ -197,7 +197,7 @@ async fn notice_program(
         ..notice::Plan::new(&spec, clearance.trunks.len())
     });
     let prompts = Prompts::Rendered(rendered);
-    Ok(Ok(Program {
+    Ok(Ok(CallLogic {
         machine,
         prompts,
         callee: None,
@@ -209,16 +209,16 @@ async fn notice_program(
     }))
 }
 
-fn click_to_call_program(
+fn click_to_call_logic(
     app: &App,
     row: &NewAttempt,
     clearance: &Clearance,
     request: &Request,
-) -> Result<Program, AppError> {
+) -> Result<CallLogic, AppError> {
     let spec: ClickSpec = parse_spec(&request.accepted)?;
     let calls = &app.settings().calls;
     let options = DialOptions { trunks: 1, ring_ms: calls.ring_ms, no_reply_ms: calls.no_reply_ms };
-    Ok(Program {
+    Ok(CallLogic {
         machine: Conversation::click_to_call(click_to_call::Plan {
             caller: options,
             callee: options,
@@ -241,8 +241,8 @@ fn click_to_call_program(
 }
 
 /// Describes to the state machine which prompts a call has.
-pub(super) fn describe_voices(names: &VoiceNames, ringback: Ringback) -> Voices {
-    Voices {
+pub(super) fn describe_voices(names: &PromptNames, ringback: Ringback) -> ClickPrompts {
+    ClickPrompts {
         greets: names.greet.is_some(),
         ringback,
         caller_voice: names.caller.is_some(),
