@@ -43,14 +43,15 @@ pub async fn list_queues(app: &App, _operator: &Operator) -> Result<Vec<Queue>, 
     let (running, mut stats) =
         (jobs::count_running(reader).await?, jobs::queue_stats(reader).await?);
     let queues = JOB_KINDS.iter().map(|kind| {
-        let QueueDepth { waiting, since } = depths.get(kind.queue).copied().unwrap_or_default();
+        let QueueDepth { waiting, since } =
+            depths.get(kind.queue.name).copied().unwrap_or_default();
         Queue {
-            name: kind.queue,
+            name: kind.queue.name,
             interval_s: kind.interval_s,
             waiting,
             waiting_since: since,
-            running: running.get(kind.queue).copied().unwrap_or_default(),
-            stats: stats.remove(kind.queue).unwrap_or_default(),
+            running: running.get(kind.queue.name).copied().unwrap_or_default(),
+            stats: stats.remove(kind.queue.name).unwrap_or_default(),
         }
     });
     Ok(queues.collect())
@@ -62,7 +63,7 @@ pub async fn list_queues(app: &App, _operator: &Operator) -> Result<Vec<Queue>, 
 /// `NOT_FOUND` for an unknown queue, `NO_WORKERS`, or a database error.
 pub async fn run_now(app: &App, operator: &Operator, queue: &str) -> Result<(), AppError> {
     let not_found = || {
-        let names = JOB_KINDS.map(|kind| kind.queue).join(", ");
+        let names = JOB_KINDS.map(|kind| kind.queue.name).join(", ");
         AppError::new(NOT_FOUND).with_detail(format!("queue not found: expected one of {names}"))
     };
     let kind = JobKind::find(queue).ok_or_else(not_found)?;

@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use apalis::prelude::{Task, TaskBuilder};
+use serde_json::Value;
 use tokio::sync::{Mutex, Notify};
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
 use yunling_store::JobPool;
 
-use super::worker::Job;
+use super::worker::{Job, Queue};
 use super::{postgres, sqlite};
 
 /// Shared state for jobs. Cheap to clone.
@@ -54,9 +55,11 @@ impl JobContext {
     /// # Errors
     /// The storage's error message.
     pub(crate) async fn push<J: Job>(&self, jobs: Vec<KeyedJob<J>>) -> Result<(), String> {
+        let jobs: Result<_, _> = jobs.into_iter().map(KeyedJob::into_json).collect();
+        let (queue, jobs) = (Queue::of::<J>(), jobs.map_err(|error| error.to_string())?);
         match self.pool() {
-            JobPool::Sqlite(pool) => sqlite::push(pool, jobs).await,
-            JobPool::Postgres(pool) => postgres::push(pool, jobs).await,
+            JobPool::Sqlite(pool) => sqlite::push(pool, queue, jobs).await,
+            JobPool::Postgres(pool) => postgres::push(pool, queue, jobs).await,
         }
     }
 }
@@ -70,8 +73,18 @@ pub(crate) struct KeyedJob<J> {
     pub(crate) run_at_s: Option<u64>,
 }
 
-impl<J> KeyedJob<J> {
-    pub(super) fn into_task(self) -> Task<J> {
+impl<J: Job> KeyedJob<J> {
+    fn into_json(self) -> serde_json::Result<KeyedJob<Value>> {
+        Ok(KeyedJob {
+            job: serde_json::to_value(self.job)?,
+            key: self.key,
+            run_at_s: self.run_at_s,
+        })
+    }
+}
+
+impl KeyedJob<Value> {
+    pub(super) fn into_task(self) -> Task<Value> {
         // apalis's own retries have no back-off.
         let task = TaskBuilder::new(self.job).idempotency_key(self.key).max_attempts(1);
         match self.run_at_s {

@@ -29,7 +29,7 @@ pub(crate) struct QueueDepth {
 pub(crate) async fn read(app: &App) -> Result<BTreeMap<&'static str, QueueDepth>, StoreError> {
     let (store, now) = (app.store(), app.clock().now());
     let mut depths: BTreeMap<&'static str, QueueDepth> =
-        JOB_KINDS.iter().map(|kind| (kind.queue, QueueDepth::default())).collect();
+        JOB_KINDS.iter().map(|kind| (kind.queue.name, QueueDepth::default())).collect();
     // The job tables may not exist yet if a process without workers started first.
     if tables::pending(store).await? == 0 {
         let jobs = match store.job_pool() {

@@ -15,7 +15,7 @@ use super::retention::Retention;
 use super::retry_deliveries::RetryDeliveries;
 use super::schedule;
 use super::sweep::Sweep;
-use super::worker::{self, Job};
+use super::worker::{Job, Queue};
 
 type TaskFn = fn(JobContext, CancellationToken) -> BoxFuture<'static, ()>;
 type PushFn = fn(JobContext, String, Value) -> BoxFuture<'static, Result<(), String>>;
@@ -30,12 +30,10 @@ pub(crate) enum Role {
 
 /// A job type's queue and type-erased operations.
 pub(crate) struct JobKind {
-    pub(crate) queue: &'static str,
+    pub(crate) queue: Queue,
     pub(crate) role: Role,
     /// The schedule's interval, or `None` if the job has no schedule.
     pub(crate) interval_s: Option<u32>,
-    /// Runs the queue's worker until the token is cancelled.
-    pub(crate) worker: TaskFn,
     /// Enqueues scheduled jobs until the token is cancelled.
     pub(crate) scheduler: TaskFn,
     /// Enqueues a job now, with this key and payload. The payload `{}` covers all subjects.
@@ -59,10 +57,9 @@ pub(crate) const JOB_KINDS: [JobKind; 10] = [
 impl JobKind {
     const fn new<J: Job>() -> Self {
         Self {
-            queue: J::QUEUE,
+            queue: Queue::of::<J>(),
             role: Role::Workers,
             interval_s: J::INTERVAL_S,
-            worker: |context, stopping| Box::pin(worker::run_worker::<J>(context, stopping)),
             scheduler: |context, stopping| Box::pin(schedule::run::<J>(context, stopping)),
             push: |context, key, payload| {
                 Box::pin(async move {
@@ -83,6 +80,6 @@ impl JobKind {
     }
 
     pub(crate) fn find(queue: &str) -> Option<&'static Self> {
-        const { &JOB_KINDS }.iter().find(|kind| kind.queue == queue)
+        const { &JOB_KINDS }.iter().find(|kind| kind.queue.name == queue)
     }
 }

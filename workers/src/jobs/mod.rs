@@ -106,11 +106,11 @@ fn spawn(role: Role, context: &JobContext, stopping: &CancellationToken) -> Join
     context.stopping = stopping.clone();
     for kind in JOB_KINDS.iter().filter(|kind| kind.role == role) {
         // An alert on increase() needs the series to exist before the first event.
-        metrics::counter!("yunling_jobs_given_up_total", "queue" => kind.queue).increment(0);
-        metrics::counter!("yunling_job_workers_restarted_total", "queue" => kind.queue)
+        metrics::counter!("yunling_jobs_given_up_total", "queue" => kind.queue.name).increment(0);
+        metrics::counter!("yunling_job_workers_restarted_total", "queue" => kind.queue.name)
             .increment(0);
         (context.db_lock, context.pushed) = Default::default();
-        tasks.spawn((kind.worker)(context.clone(), stopping.clone()));
+        tasks.spawn(worker::run_worker(kind.queue, context.clone(), stopping.clone()));
         tasks.spawn((kind.scheduler)(context.clone(), stopping.clone()));
     }
     tasks

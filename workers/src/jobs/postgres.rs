@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use apalis_postgres::{Config, PostgresStorage};
+use serde_json::Value;
 use sqlx::{AssertSqlSafe, PgPool, SqlSafeStr as _};
 use yunling_domain::Micros;
 
 use super::context::KeyedJob;
 use super::retention::{JOB_RETENTION_S, JOBS_PER_BATCH, WORKER_RETENTION_S};
-use super::worker::Job;
+use super::worker::Queue;
 
 /// A worker that misses this many 30 s heartbeats is dead, and another takes over its jobs. This
 /// matches SQLite; the apalis default is five minutes.
@@ -78,26 +79,30 @@ async fn applied(pool: &PgPool) -> Result<usize, sqlx::Error> {
 }
 
 /// Returns the storage for a job type's queue.
-pub(super) fn storage<J: Job>(pool: &PgPool) -> PostgresStorage<J> {
+pub(super) fn storage(pool: &PgPool, queue: Queue) -> PostgresStorage<Value> {
     let config = Config::default()
-        .queue(J::QUEUE)
-        .batch_size(J::BATCH_SIZE)
+        .queue(queue.name)
+        .batch_size(queue.batch_size)
         .heartbeat_interval(HEARTBEAT)
         .missed_heartbeats(MISSED_HEARTBEATS);
     PostgresStorage::new(pool).with_config(config)
 }
 
 /// Enqueues jobs, skipping those whose key already exists.
-pub(super) async fn push<J: Job>(pool: &PgPool, jobs: Vec<KeyedJob<J>>) -> Result<(), String> {
+pub(super) async fn push(
+    pool: &PgPool,
+    queue: Queue,
+    jobs: Vec<KeyedJob<Value>>,
+) -> Result<(), String> {
     let mut bodies = Vec::with_capacity(jobs.len());
     let mut run_at_s: Vec<Option<i64>> = Vec::with_capacity(jobs.len());
     let mut keys = Vec::with_capacity(jobs.len());
     for job in jobs {
-        bodies.push(serde_json::to_vec(&job.job).map_err(|error| error.to_string())?);
+        bodies.push(job.job.to_string().into_bytes());
         run_at_s.push(job.run_at_s.and_then(|second| i64::try_from(second).ok()));
         keys.push(job.key);
     }
-    let push = sqlx::query(PUSH).bind(J::QUEUE).bind(bodies).bind(run_at_s).bind(keys);
+    let push = sqlx::query(PUSH).bind(queue.name).bind(bodies).bind(run_at_s).bind(keys);
     push.execute(pool).await.map(drop).map_err(|error| error.to_string())
 }
 

@@ -3,12 +3,13 @@
 use apalis::prelude::{Task, TaskSink};
 use apalis_sqlite::{Config, SqliteStorage};
 use futures_util::stream;
+use serde_json::Value;
 use sqlx::SqlitePool;
 use yunling_domain::Micros;
 
 use super::context::KeyedJob;
 use super::retention::{JOB_RETENTION_S, JOBS_PER_BATCH, WORKER_RETENTION_S};
-use super::worker::Job;
+use super::worker::Queue;
 
 /// Replaces apalis's own clean-up, whose `VACUUM` rewrites the whole database.
 const PURGE_JOBS: &str = "DELETE FROM Jobs WHERE id IN (\
@@ -39,15 +40,19 @@ pub(super) async fn pending(pool: &SqlitePool) -> Result<usize, sqlx::Error> {
 }
 
 /// Returns the storage for a job type's queue.
-pub(super) fn storage<J: Job>(pool: &SqlitePool) -> SqliteStorage<J> {
+pub(super) fn storage(pool: &SqlitePool, queue: Queue) -> SqliteStorage<Value> {
     SqliteStorage::new(pool)
-        .with_config(Config::default().queue(J::QUEUE).batch_size(J::BATCH_SIZE))
+        .with_config(Config::default().queue(queue.name).batch_size(queue.batch_size))
 }
 
 /// Enqueues jobs, skipping those whose key already exists.
-pub(super) async fn push<J: Job>(pool: &SqlitePool, jobs: Vec<KeyedJob<J>>) -> Result<(), String> {
-    let tasks: Vec<Task<J>> = jobs.into_iter().map(KeyedJob::into_task).collect();
-    let mut storage = storage::<J>(pool);
+pub(super) async fn push(
+    pool: &SqlitePool,
+    queue: Queue,
+    jobs: Vec<KeyedJob<Value>>,
+) -> Result<(), String> {
+    let tasks: Vec<Task<Value>> = jobs.into_iter().map(KeyedJob::into_task).collect();
+    let mut storage = storage(pool, queue);
     storage.push_all(stream::iter(tasks)).await.map_err(|error| error.to_string())
 }
 

@@ -4,8 +4,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use apalis::prelude::{BackendExt, BoxDynError, Data, WorkerBuilder, WorkerError};
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde_json::Value;
 use tokio_util::sync::CancellationToken;
 use yunling_app::jobs::{self, AttemptError};
 use yunling_store::jobs::JobInfo;
@@ -46,11 +49,36 @@ pub(crate) trait Job:
     fn run(self, context: JobContext) -> impl Future<Output = Result<(), StoreError>> + Send;
 }
 
+type JobResult = Result<(), BoxDynError>;
+
+/// A job type's queue. apalis sees only JSON payloads, so its large worker is compiled once instead
+/// of once per job type.
+#[derive(Clone, Copy)]
+pub(crate) struct Queue {
+    pub(crate) name: &'static str,
+    pub(super) batch_size: usize,
+    poll_interval: Duration,
+    run: fn(Value, JobContext) -> BoxFuture<'static, JobResult>,
+}
+
+impl Queue {
+    pub(super) const fn of<J: Job>() -> Self {
+        Self {
+            name: J::QUEUE,
+            batch_size: J::BATCH_SIZE,
+            poll_interval: J::POLL_INTERVAL,
+            run: |payload, context| Box::pin(run_job::<J>(payload, context)),
+        }
+    }
+}
+
 /// Runs the queue's worker until `stopping` is cancelled.
-pub(crate) async fn run_worker<J: Job>(context: JobContext, stopping: CancellationToken) {
+pub(crate) async fn run_worker(queue: Queue, context: JobContext, stopping: CancellationToken) {
+    let run =
+        move |payload: Value, context: Data<JobContext>| (queue.run)(payload, context.0.clone());
     while !stopping.is_cancelled() {
-        let builder = WorkerBuilder::new(worker_name(&context, J::QUEUE));
-        let tick = PollTick::new(J::POLL_INTERVAL, Arc::clone(&context.pushed));
+        let builder = WorkerBuilder::new(worker_name(&context, queue.name));
+        let tick = PollTick::new(queue.poll_interval, Arc::clone(&context.pushed));
         let stop = stopping.clone();
         let stopped = async move {
             stop.cancelled().await;
@@ -58,19 +86,19 @@ pub(crate) async fn run_worker<J: Job>(context: JobContext, stopping: Cancellati
         };
         let ended = match context.pool() {
             JobPool::Sqlite(pool) => {
-                let storage = sqlite::storage::<J>(pool).poll_with_strategy(tick);
-                let worker = builder.backend(storage).data(context.clone()).build(run_job::<J>);
+                let storage = sqlite::storage(pool, queue).poll_with_strategy(tick);
+                let worker = builder.backend(storage).data(context.clone()).build(run);
                 worker.run_until(stopped).await
             }
             JobPool::Postgres(pool) => {
-                let storage = postgres::storage::<J>(pool).poll_with_strategy(tick);
-                let worker = builder.backend(storage).data(context.clone()).build(run_job::<J>);
+                let storage = postgres::storage(pool, queue).poll_with_strategy(tick);
+                let worker = builder.backend(storage).data(context.clone()).build(run);
                 worker.run_until(stopped).await
             }
         };
         if let Err(error) = ended {
-            tracing::warn!(queue = J::QUEUE, %error, "a worker stopped; restarting it");
-            metrics::counter!("yunling_job_workers_restarted_total", "queue" => J::QUEUE)
+            tracing::warn!(queue = queue.name, %error, "a worker stopped; restarting it");
+            metrics::counter!("yunling_job_workers_restarted_total", "queue" => queue.name)
                 .increment(1);
         }
         // Shutdown cuts the delay short.
@@ -88,8 +116,8 @@ fn worker_name(context: &JobContext, queue: &str) -> String {
 
 /// Runs a job and records the attempt. Catches panics, because one that reached apalis would leave
 /// the job "Running" for ever.
-async fn run_job<J: Job>(job: J, context: Data<JobContext>) -> Result<(), BoxDynError> {
-    let context = context.0.clone();
+async fn run_job<J: Job>(payload: Value, context: JobContext) -> JobResult {
+    let job: J = serde_json::from_value(payload)?;
     let work = JobInfo {
         queue: J::QUEUE.to_owned(),
         subject: job.subject(),
@@ -98,7 +126,7 @@ async fn run_job<J: Job>(job: J, context: Data<JobContext>) -> Result<(), BoxDyn
     };
     let (app, job_context) = (context.app().clone(), context.clone());
     let retry = job.clone();
-    let running = async move { Ok(job.run(job_context).await?) };
+    let running = async move { Ok(job.run(job_context).await?) }.boxed();
     let (outcome, unfinished) = match jobs::attempt(&app, work, running).await {
         Ok(()) => ("done", None),
         Err(unfinished @ AttemptError::Held) => ("held", Some(unfinished)),
