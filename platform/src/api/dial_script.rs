@@ -58,15 +58,15 @@ mod tests {
             assert_eq!(response.header(CONTENT_ENCODING), encoding, "{accept_encoding}");
             assert_eq!(response.header(VARY), Some("accept-encoding"), "{accept_encoding}");
             let body = response.into_body().into_vec().await.expect("a body");
-            let is_gzipped = body == *GZIPPED.as_ref().expect("it is packed");
+            let is_gzipped = body == *GZIPPED.as_ref().expect("the gzipped script exists");
             assert_eq!(is_gzipped, encoding.is_some(), "{accept_encoding}");
         }
     }
 
     /// Returns the part of the script between two markers.
     fn between(from: &str, to: &str) -> &'static str {
-        let (_, rest) = SCRIPT.split_once(from).expect("the script has the mark");
-        rest.split_once(to).expect("and the one behind it").0
+        let (_, rest) = SCRIPT.split_once(from).expect("the script has the start marker");
+        rest.split_once(to).expect("the script has the end marker").0
     }
 
     /// Each reason that the script can report has a message in both languages and is in the guide.
@@ -75,7 +75,7 @@ mod tests {
         let texts = between("texts = {\n", "},\n");
         let mut reasons = BTreeSet::new();
         for line in texts.lines() {
-            let (name, translations) = line.trim().split_once(": ").expect("a word and its texts");
+            let (name, translations) = line.trim().split_once(": ").expect("a reason and its messages");
             let translations = translations.trim_end_matches(',').replace('\'', "\"");
             let [en, zh]: [String; 2] =
                 serde_json::from_str(&translations).expect("English and Chinese");
@@ -83,7 +83,7 @@ mod tests {
             let is_chinese = |character| ('\u{4e00}'..='\u{9fff}').contains(&character);
             assert!(!zh.is_empty() && zh.chars().all(is_chinese), "{name}: {zh}");
             let guide = include_str!("../../../docs/reference/click-to-dial.md");
-            assert!(guide.contains(&format!("| `{name}` | {en} | {zh} |")), "{name} in the guide");
+            assert!(guide.contains(&format!("| `{name}` | {en} | {zh} |")), "{name} is documented");
             assert!(reasons.insert(name), "{name} twice");
         }
         let reported_reasons = between("reason = ", ";\n");
@@ -94,13 +94,13 @@ mod tests {
         assert_eq!(
             reported_reasons.collect::<BTreeSet<_>>(),
             reasons,
-            "what is given, what has texts"
+            "the reported reasons match the reasons that have messages"
         );
     }
 
     #[test]
     fn the_script_is_small_and_loads_nothing() {
-        let gzipped = GZIPPED.as_ref().expect("it is packed");
+        let gzipped = GZIPPED.as_ref().expect("the gzipped script exists");
         assert!(gzipped.len() <= 2_048, "{} bytes", gzipped.len());
         let mut decompressed = String::new();
         flate2::read::GzDecoder::new(&**gzipped).read_to_string(&mut decompressed).expect("gzip");

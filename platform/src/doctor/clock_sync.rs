@@ -124,7 +124,7 @@ mod tests {
             ];
             evaluate(&statuses, &mut report);
             assert_eq!(report.checks[0].verdict, verdict, "{timedatectl:?} {chronyc:?}");
-            assert!(report.is_healthy(), "a clock may be right by itself");
+            assert!(report.is_healthy(), "an unsynchronised clock does not fail the check");
         }
     }
 }

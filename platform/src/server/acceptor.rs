@@ -220,6 +220,6 @@ mod tests {
         }
         let error = served.read_exact(&mut byte).await.unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::TimedOut);
-        assert!(last.elapsed() >= stall_timeout, "the time began anew with the last byte");
+        assert!(last.elapsed() >= stall_timeout, "each byte restarts the stall timeout");
     }
 }

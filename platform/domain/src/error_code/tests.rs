@@ -46,7 +46,7 @@ fn areas_agree_with_status_codes() {
         };
         assert!(status_codes.contains(&code.status_code), "{}", code.name);
         let is_known_area = [10, 11, 12, 13, 20, 21, 22, 30, 50].contains(&(code.number / 1_000));
-        assert!(is_known_area, "{} is in no area", code.number);
+        assert!(is_known_area, "{} is outside the known code ranges", code.number);
     }
 }
 

@@ -49,7 +49,7 @@ fn english_years_agree_with_cldr() {
     let cldr = Spellout::load("en");
     for year in 1..=9999 {
         let ours = spell_out(Kind::Time, &format!("{year:04}-01-01"), Lang::En);
-        let ours = ours.strip_prefix("January first ").expect("both begin alike");
+        let ours = ours.strip_prefix("January first ").expect("the expected prefix");
         // CLDR's plain numbers leave out the "and" of its verbose ones.
         let theirs = cldr.spell("%spellout-numbering-year", year).replace('-', " ");
         assert_eq!(ours.replace(" and ", " "), theirs, "{year}");
@@ -83,12 +83,12 @@ fn chinese_numbers_agree_with_cldr_except_for_one_zero() {
             let low = cldr.spell("%spellout-cardinal", low);
             let inner_ten = if low.starts_with('十') { "一" } else { "" };
             assert_eq!(ours, format!("{high}亿零{inner_ten}{low}"), "{number}");
-            assert_ne!(ours, theirs, "{number}: no difference to explain");
+            assert_ne!(ours, theirs, "{number}: expected to differ from CLDR");
         } else {
             assert_eq!(ours, theirs, "{number}");
         }
     }
-    assert!(differing > 100, "the numbers do not reach the difference");
+    assert!(differing > 100, "too few numbers cover the known difference from CLDR");
 }
 
 /// From 10^12 CLDR counts in 兆, which mainland China does not. There, the part above 亿 is read as
@@ -100,7 +100,7 @@ fn chinese_numbers_from_a_trillion_count_in_yi() {
         let ours = spell_out(Kind::Number, &number.to_string(), Lang::Zh);
         let high = spell_out(Kind::Number, &(number / YI).to_string(), Lang::Zh);
         let after_one_yi = spell_out(Kind::Number, &(YI + number % YI).to_string(), Lang::Zh);
-        let low = after_one_yi.strip_prefix("一亿").expect("both begin alike");
+        let low = after_one_yi.strip_prefix("一亿").expect("the expected prefix");
         assert_eq!(ours, format!("{high}亿{low}"), "{number}");
     }
 }

@@ -275,7 +275,7 @@ fn every_lexicon_word_is_used_by_some_value() {
         let alphabet: String = ('a'..='z').chain(['1']).collect();
         collect_tokens(Kind::Digits, &alphabet, &YAO);
         for token in required_tokens(lang) {
-            assert!(used_tokens.contains(token), "{lang}: {token} is never said");
+            assert!(used_tokens.contains(token), "{lang}: {token} is never used");
         }
     }
 }

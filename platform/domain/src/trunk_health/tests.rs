@@ -39,9 +39,9 @@ fn run_steps(name: &str, expectations: TrunkExpectations, steps: &[Step]) {
         let status = health.status();
         let actual = (status.state, status.reason.as_ref().map(DownReason::name));
         assert_eq!(actual, (*state, *reason), "{name}: step {index} at {s} s");
-        assert_eq!(changed, before != *state, "{name}: step {index} is news or not");
+        assert_eq!(changed, before != *state, "{name}: step {index} reports only state changes");
         if changed {
-            assert_eq!(status.since, at(*s), "{name}: step {index} begins then");
+            assert_eq!(status.since, at(*s), "{name}: step {index} updates `since`");
         }
     }
 }
@@ -62,7 +62,7 @@ fn health_follows_registration() {
         ],
     );
     run_steps(
-        "a registrar that falls silent is trusted until the registration runs out",
+        "a trunk with a silent registrar stays up until the registration expires",
         REGISTERS,
         &[
             (0, registered(60), Up, None),
@@ -73,7 +73,7 @@ fn health_follows_registration() {
         ],
     );
     run_steps(
-        "a sign of life does not help who is not registered",
+        "a response does not bring an unregistered trunk up",
         REGISTERS,
         &[
             (0, unregistered(Some(401)), Down, down_reason),
@@ -83,7 +83,7 @@ fn health_follows_registration() {
         ],
     );
     run_steps(
-        "where none is wanted it does not count",
+        "registration is ignored if the trunk does not register",
         NO_REGISTRATION,
         &[(0, unregistered(Some(403)), Unknown, None), (1, probe_answered(), Up, None)],
     );
@@ -94,7 +94,7 @@ fn health_follows_options_probes() {
     use TrunkState::{Down, Unknown, Up};
     let down_reason = Some("options_silent");
     run_steps(
-        "silence of one that has answered lasts until it answers again",
+        "a trunk that stops answering OPTIONS is down until it answers again",
         NO_REGISTRATION,
         &[
             (0, probe_answered(), Up, None),
@@ -105,7 +105,7 @@ fn health_follows_options_probes() {
         ],
     );
     run_steps(
-        "one that never answered may ignore OPTIONS: a call decides",
+        "calls decide the state of a trunk that has never answered OPTIONS",
         NO_REGISTRATION,
         &[
             (0, probe_silent(1, None), Unknown, None),
@@ -130,7 +130,7 @@ fn health_follows_options_probes() {
         ],
     );
     run_steps(
-        "a call that is heard speaks against silent probes, the next silent one for them",
+        "a call response overrides unanswered probes until the next silent call",
         NO_REGISTRATION,
         &[
             (0, probe_answered(), Up, None),
@@ -156,7 +156,7 @@ fn health_follows_call_results() {
     use TrunkState::{Down, Unknown, Up};
     let (down_reason, silent_call) = (Some("calls_silent"), || Some(TrunkObservation::CallSilent));
     run_steps(
-        "left out after five, then one more is risked",
+        "down after five silent calls, then one trial call is allowed",
         NO_REGISTRATION,
         &[
             (0, silent_call(), Unknown, None),
@@ -179,11 +179,11 @@ fn health_follows_call_results() {
     }
     assert!(
         health.observe(at(2), probe_answered().unwrap()),
-        "an answered OPTIONS ends it at once"
+        "an answered OPTIONS brings the trunk up immediately"
     );
     assert!(
         health.observe(at(3), TrunkObservation::CallSilent),
-        "and one more silent call begins it again"
+        "one more silent call marks the trunk down again"
     );
 }
 
@@ -195,7 +195,7 @@ fn a_refusing_trunk_is_down_until_retry_after() {
         Some(TrunkObservation::CallRefused { retry_after_s, text: "Trunk Is Full".to_owned() })
     };
     run_steps(
-        "as long as it said, whatever is heard of it meanwhile",
+        "down for the time the trunk requested, despite responses in the meantime",
         NO_REGISTRATION,
         &[
             (0, refused(60), Down, down_reason),
@@ -242,7 +242,7 @@ fn status_reports_the_end_of_the_down_period_if_known() {
 fn a_registering_trunk_takes_no_calls_until_registered() {
     let mut health = TrunkHealth::new(REGISTERS, at(0));
     assert!(!health.accepts_calls());
-    assert_eq!(health.status().state, TrunkState::Unknown, "but it is not known to be down");
+    assert_eq!(health.status().state, TrunkState::Unknown, "an unregistered trunk starts as unknown");
     assert_eq!(health.registration().unwrap().state(at(0)), "pending");
     health.observe(at(1), registered(60).unwrap());
     assert!(health.accepts_calls());

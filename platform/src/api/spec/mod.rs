@@ -127,7 +127,7 @@ fn examples() -> Value {
 
 fn parse_json(json: &str) -> Value {
     serde_json::from_str(json)
-        .expect("the description is made of our own texts, and a test reads them all")
+        .expect("the OpenAPI document is built from embedded sources that a test parses")
 }
 
 /// poem-openapi sorts tags by name.
@@ -305,7 +305,7 @@ mod tests {
         }
         assert_eq!(
             operation_ids, ids_with_examples,
-            "examples.json names the operations that there are"
+            "examples.json lists exactly the existing operations"
         );
     }
 
@@ -336,7 +336,7 @@ mod tests {
         assert!(names(example).is_subset(&names(&callback)));
         let sum: u64 =
             example["counts"].as_object().unwrap().values().filter_map(Value::as_u64).sum();
-        assert_eq!(example["total"], sum, "its counts add up");
+        assert_eq!(example["total"], sum, "the example's counts add up to its total");
     }
 
     #[test]

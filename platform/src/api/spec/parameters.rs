@@ -134,15 +134,15 @@ mod tests {
         assert_eq!(schema(2)["format"], "time-zone");
         let mut empty_operation = json!({});
         complete(&mut empty_operation);
-        assert_eq!(empty_operation, json!({}), "what has no parameters gets none");
+        assert_eq!(empty_operation, json!({}), "an operation without parameters is unchanged");
 
         let mut document = spec();
         for name in REQUEST_SCHEMAS {
-            assert!(document["components"]["schemas"][name].is_object(), "{name} is no schema");
+            assert!(document["components"]["schemas"][name].is_object(), "no schema {name}");
         }
         let original = document.clone();
         complete_schemas(&mut document);
-        assert!(document == original, "a second time adds nothing");
+        assert!(document == original, "completing the schemas is idempotent");
         let properties = &original["components"]["schemas"]["NewApiKey"]["properties"];
         assert_eq!(properties["allowedAddresses"]["items"]["format"], "ip-range");
     }

@@ -74,7 +74,7 @@ async fn reads_calls_and_their_events() {
         assert_eq!(call[name], value, "{name}");
     }
     assert!(call["startedAt"].as_str().unwrap().ends_with('Z'));
-    assert_eq!(call.get("reason"), None, "what is not there is left out");
+    assert_eq!(call.get("reason"), None, "absent fields are omitted");
 
     let queued_call = world
         .get(&format!("/api/v1/calls/{}", queued_notice["callid"].as_str().unwrap()))
@@ -113,7 +113,7 @@ async fn deliveries_are_read_and_sent_again() {
     assert_eq!(
         post(resend_path, since).await.body,
         json!({ "resent": 0 }),
-        "a pending one is on its way"
+        "a pending delivery is not resent"
     );
     let pending = json!({ "since": "2000-01-01T00:00:00Z", "state": "pending" });
     assert_eq!(post(resend_path, pending).await.body, json!({ "resent": 1 }));

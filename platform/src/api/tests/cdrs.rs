@@ -112,7 +112,7 @@ async fn records_are_searched_by_every_condition() {
         .find(|delivery| delivery["kind"] == "click.cdr");
     let pushed: Value = serde_json::from_str(pushed.unwrap()["body"].as_str().unwrap()).unwrap();
     for (name, value) in pushed.as_object().unwrap() {
-        assert_eq!(record[name], *value, "as it was pushed: {name}");
+        assert_eq!(record[name], *value, "{name} matches the pushed CDR");
     }
     let response = world.get("/api/v1/cdrs/CV0").await;
     assert_eq!(response.status, StatusCode::NOT_FOUND);
@@ -191,7 +191,7 @@ async fn export_is_requested_polled_and_downloaded() {
     assert_eq!(file.status, StatusCode::OK);
     assert!(file.header("content-type").unwrap().starts_with("text/csv"));
     assert!(file.header("content-disposition").unwrap().starts_with("attachment; filename=\"EX"));
-    assert_eq!(file.text.lines().count(), 3, "a head and two legs: {}", file.text);
+    assert_eq!(file.text.lines().count(), 3, "a header and two legs: {}", file.text);
     assert_eq!(response.body["octets"], file.text.len());
 
     let link = response.body["url"].as_str().unwrap();
@@ -286,7 +286,7 @@ async fn records_are_pushed_again() {
         format!("/api/v1/cdr-exports/{}", response.body["export"]["id"].as_str().unwrap());
     let response = world.get(&export_path).await.body;
     assert_eq!([&response["state"], &response["records"]], [&json!("ready"), &json!(3)]);
-    assert_eq!(response.get("url"), None, "it has no file");
+    assert_eq!(response.get("url"), None, "a push export has no file URL");
     let response = push("/api/v1/cdrs/push".to_owned(), json!({})).await;
     assert_eq!(
         (response.status, &response.body["field"]),

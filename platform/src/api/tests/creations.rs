@@ -148,6 +148,6 @@ fn every_create_operation_takes_an_idempotency_key() {
     expected.sort_unstable();
     assert_eq!(
         ids_without_key, expected,
-        "a creation takes an `Idempotency-Key`, or says here why not"
+        "each create operation accepts an `Idempotency-Key` or is listed in WITHOUT_KEY"
     );
 }

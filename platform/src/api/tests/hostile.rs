@@ -75,9 +75,9 @@ async fn pathological_bodies_are_rejected_with_the_right_error() {
         let response = world.send_notice(&sample_with(&changes)).await;
         let excerpt: String = changes.to_string().chars().take(60).collect();
         assert_eq!(response.envelope()[0], status_code, "{excerpt}: {}", response.text);
-        assert!(response.text.len() < 2_048, "{excerpt}: its own text is not given back at length");
+        assert!(response.text.len() < 2_048, "{excerpt}: long input is not echoed in full");
     }
-    assert_eq!(world.queued_calls().await, 0, "nothing of it was accepted");
+    assert_eq!(world.queued_calls().await, 0, "no invalid request queues a call");
 }
 
 /// The last duplicate key wins, as in the JSON libraries that customers use.

@@ -101,7 +101,7 @@ fn operations() -> Vec<Operation> {
     assert!(operations.len() >= 21);
     operations.retain(|operation| !operation.is_sign_in_step());
     let operator_operations = operations.iter().filter(|operation| operation.is_operator_only());
-    assert!(operator_operations.count() >= 5, "apply, and those of the trunks");
+    assert!(operator_operations.count() >= 5, "apply and the trunk operations are operator-only");
     operations
 }
 
@@ -256,7 +256,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             || SEND_OPERATIONS.contains(&operation.id.as_str());
         let underprivileged = if needs_send_scope { &read_only_key } else { &send_only_key };
         let actual = outcome(&world, &operation, &own, &basic(ACCOUNT, underprivileged)).await;
-        assert_eq!(actual, "lower", "{} with a lower key", operation.id);
+        assert_eq!(actual, "lower", "{} with an underprivileged key", operation.id);
 
         if operation.is_user_only() {
             if REAUTH_OPERATIONS.contains(&operation.id.as_str()) {
@@ -270,7 +270,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
         let needs_dial_scope = DIAL_OPERATIONS.contains(&operation.id.as_str());
         let underprivileged = if needs_dial_scope { &analyst } else { &agent };
         let actual = outcome(&world, &operation, &own, underprivileged).await;
-        assert_eq!(actual, "lower", "{} with a lower role", operation.id);
+        assert_eq!(actual, "lower", "{} with an underprivileged role", operation.id);
 
         // Another account, with its own valid credential.
         let other_authorization = basic(OTHER, OTHER_TOKEN);
@@ -307,7 +307,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             assert_eq!(
                 (response.status, response.text.lines().count()),
                 (StatusCode::OK, 1),
-                "only the header: {}",
+                "the CSV has only its header: {}",
                 response.text
             );
         } else if operation.method == Method::GET && !SHARED_READS.contains(&&*operation.id) {

@@ -113,7 +113,7 @@ async fn api_requests_are_logged_without_secrets() {
     assert!(!all.contains(&key) && !all.contains(TOKEN) && !all.contains("guessed"));
     let response =
         world.request(Method::GET, "/api/v1/requests", &authorization, Value::Null).await;
-    assert_eq!(response.status, StatusCode::FORBIDDEN, "it has no scope audit:read");
+    assert_eq!(response.status, StatusCode::FORBIDDEN, "the key lacks the audit:read scope");
 }
 
 #[tokio::test]

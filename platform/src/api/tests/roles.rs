@@ -88,5 +88,5 @@ async fn every_operation_is_open_to_exactly_the_roles_in_its_row() {
         }
     }
     mismatches.extend(table.keys().map(|id| format!("{id} is not an operation")));
-    assert!(mismatches.is_empty(), "roles.txt does not hold:\n{}", mismatches.join("\n"));
+    assert!(mismatches.is_empty(), "permissions differ from roles.txt:\n{}", mismatches.join("\n"));
 }

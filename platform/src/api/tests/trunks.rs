@@ -65,7 +65,7 @@ async fn a_trunk_is_reported_as_this_node_sees_it() {
         [&down["state"], &down["why"], &down["detail"]],
         ["down", "options_silent", "no answer"]
     );
-    assert_eq!(down.get("until"), None, "until it answers");
+    assert_eq!(down.get("until"), None, "a silent trunk has no recovery time");
     assert_eq!(down["lastMessages"], json!([]));
     trunks.record_message(
         "carrier-a",
@@ -107,7 +107,7 @@ async fn a_drained_trunk_takes_no_calls_until_it_is_resumed() {
     let first = post("drain").await;
     assert_eq!((first.status, &first.body["draining"]), (StatusCode::OK, &json!(true)));
     assert_eq!(first.body["drainedBy"], "operator token");
-    assert_eq!(first.body["state"], "unknown", "that it lives is another matter");
+    assert_eq!(first.body["state"], "unknown", "draining does not change the health state");
     let again = post("drain").await;
     assert_eq!(again.body["drainingSince"], first.body["drainingSince"]);
     assert_eq!(world.send_notice(&sample()).await.envelope()[0], "-6");

@@ -122,8 +122,8 @@ async fn event_log(
 ) -> Vec<ConversationEvent> {
     let reader = exchange.rig.app.store().reader();
     let stored = conversations::get(reader, &Exchange::account(), conversation).await;
-    let stored = stored.expect("a read").expect("it is over");
-    stored.event_log.unpack().expect("as packed")
+    let stored = stored.expect("a read").expect("the conversation has ended");
+    stored.event_log.unpack().expect("the event log unpacks")
 }
 
 /// RESOLUTIONS, lastMinVoice: mixed over the conversation for all parties, 60 s before its end.
@@ -143,12 +143,12 @@ async fn last_minute_warning_plays_to_all_parties() {
     exchange.wait_for_end(&click).await;
     let events = event_log(&exchange, &click.conversation).await;
     let at = |wanted: fn(&EventBody) -> bool| {
-        events.iter().find(|event| wanted(&event.body)).map(|event| event.at).expect("it happened")
+        events.iter().find(|event| wanted(&event.body)).map(|event| event.at).expect("the event was logged")
     };
     let bridged = at(|body| matches!(body, EventBody::Connected { .. }));
     let warned = at(|body| matches!(body, EventBody::VoiceStarted { what: Segment::LastMinute }));
     let after_ms = warned.ms_since(bridged);
-    assert!((990..2_000).contains(&after_ms), "told {after_ms} ms after the bridge");
+    assert!((990..2_000).contains(&after_ms), "warning played {after_ms} ms after the bridge");
 }
 
 /// RESOLUTIONS, addCall refused: each refusal has its reason, and other accounts cannot see the
@@ -175,7 +175,7 @@ async fn third_parties_are_added_one_at_a_time() {
         ..third_party_spec()
     };
     assert!(matches!(add(disallowed_number).await, Err(CommandError::Busy(Busy::Refused { .. }))));
-    add(third_party_spec()).await.expect("two are connected");
+    add(third_party_spec()).await.expect("two parties are connected");
     assert_eq!(add(third_party_spec()).await, refused(AddRefusal::AlreadyThree));
     // The callee hears hold music, and the caller hears ringback.
     let callee = exchange.leg(CALLEE).await;
@@ -187,7 +187,7 @@ async fn third_parties_are_added_one_at_a_time() {
     exchange.simulate(THIRD, "leaves").await;
     exchange.wait_for_audio_sources(CALLER, &[CALLEE]).await;
     exchange.wait_for_state(&click, |state| state.phase == ConversationPhase::Connected).await;
-    add(third_party_spec()).await.expect("two are left");
+    add(third_party_spec()).await.expect("two parties remain");
     exchange.cancel(&account, &click.conversation).await;
     exchange.wait_for_end(&click).await;
     assert_eq!(exchange.records(&click).await.len(), 4);
@@ -304,14 +304,14 @@ async fn conversation_ends_when_its_row_is_marked() {
             attempts::request_hangup(tx, &account, &request, &conversation, now).await
         })
     });
-    assert!(marked.await.expect("a write"), "it runs");
+    assert!(marked.await.expect("a write"), "the running conversation is marked for hang-up");
     let conversation_end = exchange.wait_for_end(&click).await;
     assert_eq!(
         (conversation_end.bye_type.number(), conversation_end.ended_by.as_str()),
         (3, "api")
     );
     let phase = exchange.conversations().phase(&Exchange::account(), &other.conversation);
-    assert_eq!(phase, Some(ConversationPhase::Caller), "the other goes on");
+    assert_eq!(phase, Some(ConversationPhase::Caller), "the other conversation continues");
 }
 
 /// RESOLUTIONS, failover: only before any 18x; every trunk is tried with the same leg.
@@ -373,7 +373,7 @@ async fn cdr_callback_has_the_recording_url() {
     let cdr = single_cdr(&callbacks.cdrs, "recorded");
     assert_eq!(cdr["recordingDuration"], "3");
     let url = cdr["recordingUrl"].as_str().expect("a text");
-    let recording = conversation_end.recording.expect("it was recorded");
+    let recording = conversation_end.recording.expect("the conversation was recorded");
     assert!(url.contains(recording.as_str()), "{url}");
 }
 
@@ -381,7 +381,7 @@ async fn cdr_callback_has_the_recording_url() {
 async fn a_conversation_that_panics_ends_its_legs_and_gets_a_cdr() {
     let panic_on_bridge = |command: &Command| {
         let is_bridge = matches!(command, Command::SetAudioSources { sources: others, .. } if !others.is_empty());
-        assert!(!is_bridge, "the scripted engine breaks here");
+        assert!(!is_bridge, "deliberate panic in the scripted engine");
         None
     };
     let exchange = Exchange::open_with(rig::temp_dir(), Limits::default(), panic_on_bridge).await;
@@ -445,7 +445,7 @@ async fn orphaned_conversation_is_closed_once() {
             click
         }
     });
-    let click = first.join().expect("the first process talks");
+    let click = first.join().expect("the first process connects the call");
     let exchange = Exchange::open_with(dir, Limits::default(), |_| None).await;
     let conversation_end = exchange.wait_for_end(&click).await;
     assert_eq!(

@@ -38,7 +38,7 @@ fn cases() -> Vec<Case> {
     vec![
         case("the caller is busy", &["1 rejects 486"], ("0", "caller", "rejected"), &["failed"]),
         case(
-            "the caller does not pick up, says its network",
+            "the caller's network reports no answer",
             &["1 rings", "1 rejects 480"],
             ("0", "caller", "rejected"),
             &["no-answer"],
@@ -62,13 +62,13 @@ fn cases() -> Vec<Case> {
             &["completed", "failed"],
         ),
         case(
-            "the callee is busy, and the tone says so",
+            "the callee is busy, with a busy tone",
             &["1 answers", "2 rejects 486", "1 heard"],
             ("2", "callee", "rejected"),
             &["completed", "failed"],
         ),
         case(
-            "the callee's network plays why",
+            "the callee's network plays a failure announcement",
             &["1 answers", "2 rings-early", "2 audio", "2 rejects 404"],
             ("2", "callee", "rejected"),
             &["completed", "failed"],
@@ -80,7 +80,7 @@ fn cases() -> Vec<Case> {
             &["completed", "completed"],
         ),
         case(
-            "cancelled in the talk",
+            "cancelled while connected",
             &["1 answers", "2 answers", "connected", "cancel"],
             ("3", "api", "requested"),
             &["completed", "completed"],
@@ -100,14 +100,14 @@ fn cases() -> Vec<Case> {
         Case {
             spec: ClickSpec { max_duration_s: Some(1), ..default_spec() },
             ..case(
-                "the time is up",
+                "the time limit is reached",
                 &["1 answers", "2 answers", "connected"],
                 ("5", "time_limit", "max_duration"),
                 &["completed", "completed"],
             )
         },
         case(
-            "the last but one of three leaves",
+            "two of three parties leave",
             &[
                 "1 answers",
                 "2 answers",
@@ -122,7 +122,7 @@ fn cases() -> Vec<Case> {
             &["completed", "completed", "completed"],
         ),
         case(
-            "the callee ends it for three",
+            "the callee ends a three-party conversation",
             &["1 answers", "2 answers", "connected", "add", "3 answers", "three", "2 leaves"],
             ("4", "callee", "remote_bye"),
             &["completed", "completed", "completed"],
@@ -160,8 +160,8 @@ async fn run_case(exchange: &Exchange, case: &Case) {
                 added.unwrap_or_else(|refusal| panic!("{}: {refusal:?}", case.name));
             }
             other => {
-                let (party, action) = other.split_once(' ').expect("who and what");
-                let number = [CALLER, CALLEE, THIRD][party.parse::<usize>().expect("1 to 3") - 1];
+                let (party, action) = other.split_once(' ').expect("a party and an action");
+                let number = [CALLER, CALLEE, THIRD][party.parse::<usize>().expect("a party from 1 to 3") - 1];
                 exchange.simulate(number, action).await;
             }
         }
@@ -180,7 +180,7 @@ async fn run_case(exchange: &Exchange, case: &Case) {
     let expected: Vec<_> = (0..case.causes.len()).map(|seq| seq.to_string()).collect();
     assert_eq!(seqs, expected, "{}", case.name);
     let records = exchange.records(&click).await;
-    assert_eq!(records.len(), case.causes.len(), "{}: one record a leg", case.name);
+    assert_eq!(records.len(), case.causes.len(), "{}: one record per leg", case.name);
     let completed = callbacks.statuses.iter().filter(|status| status.contains("completed")).count();
     assert_eq!(completed, case.causes.len(), "{}: {:?}", case.name, callbacks.statuses);
     let query = attempts::for_request(exchange.rig.app.store().reader(), &account, &click.request);

@@ -46,7 +46,7 @@ fn run_and_crash_with(
         runtime.shutdown_background();
         (click, SystemClock.now())
     });
-    first.join().expect("the first process gets so far")
+    first.join().expect("the first process reaches the crash point")
 }
 
 async fn connect(exchange: &Exchange, click: &ClickToCallIds) {
@@ -135,7 +135,7 @@ async fn a_leg_that_was_refused_before_a_crash_is_not_forgotten() {
     let exchange = Exchange::open_with(dir, one_call_per_trunk(), |_| None).await;
     exchange.wait_for_end(&click).await;
     let dials = exchange.rig.script.dials();
-    assert!(dials.is_empty(), "nobody is dialled after a crash: {dials:?}");
+    assert!(dials.is_empty(), "no call is dialled after a crash: {dials:?}");
     let records = exchange.records(&click).await;
     assert_eq!(records.len(), 2, "{records:?}");
     let refused = &records[1];
@@ -171,7 +171,7 @@ async fn downtime_is_not_talk_time_when_the_trunk_was_removed() {
     let is_end_orphan = |command: &Command| matches!(command, Command::EndOrphan { .. });
     assert!(
         !exchange.rig.script.commands.lock().iter().any(is_end_orphan),
-        "there is nowhere to ask"
+        "no EndOrphan is sent for a removed trunk"
     );
     for record in exchange.records(&click).await {
         assert!(record.ended_at <= crashed_at, "{record:?} after {crashed_at:?}");
@@ -269,7 +269,7 @@ async fn bridge_does_not_wait_for_the_recording_row() {
     exchange.wait_for_audio_sources(CALLER, &[CALLEE]).await;
     exchange.wait_for_audio_sources(CALLEE, &[CALLER]).await;
     let is_record = |command: &Command| matches!(command, Command::Record(_));
-    assert!(!exchange.rig.script.commands.lock().iter().any(is_record), "rows first");
+    assert!(!exchange.rig.script.commands.lock().iter().any(is_record), "recording starts only after its rows are stored");
     drop(release);
     let recorded = |commands: &[Command]| commands.iter().any(is_record).then_some(());
     exchange.rig.script.wait_for("a recording", recorded).await;
@@ -302,15 +302,15 @@ async fn slow_recording_is_published_late() {
     let end = exchange.wait_for_end(&click).await;
     let callbacks = exchange.callbacks(&click).await;
     assert_eq!(single_cdr(&callbacks.cdrs, "a slow recording")["recordingUrl"], "");
-    let id = end.recording.expect("it is known");
+    let id = end.recording.expect("the conversation has a recording ID");
     let (app, account) = (&exchange.rig.app, Exchange::account());
     let state = async || {
         let row = recordings::get(app.store().reader(), &account, &id).await.expect("a read");
-        row.expect("noted").state
+        row.expect("the recording is stored").state
     };
     assert_eq!(state().await, RecordingState::Writing);
-    let settled = yunling_app::recordings::recover_unpublished(app).await.expect("a look");
-    assert_eq!(settled, 0, "the engine writes it");
+    let settled = yunling_app::recordings::recover_unpublished(app).await.expect("recovery succeeds");
+    assert_eq!(settled, 0, "a recording still being written is not recovered");
     let kind = EventKind::Recorded {
         recording: recording.id,
         duration_ms: 3_000,

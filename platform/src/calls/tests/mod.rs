@@ -85,7 +85,7 @@ async fn an_extension_is_sent_before_the_contents() {
 async fn a_conversation_that_panics_is_ended_and_gets_a_cdr() {
     // The scripted engine panics on the play command, inside the conversation task.
     let rig = Rig::start(Script::new(|command| {
-        assert!(!matches!(command, engine::Command::Play(_)), "the scripted engine breaks here");
+        assert!(!matches!(command, engine::Command::Play(_)), "deliberate panic in the scripted engine");
         always_answer(command)
     }))
     .await;
@@ -147,9 +147,9 @@ async fn call_that_waits_too_long_for_a_channel_is_reported_as_failed() {
     let record = rig.wait_for_cdr(&waiting).await;
     assert_eq!((record.result, record.reason), (1, Some(2)));
     assert_eq!(record.rule.as_deref(), Some("queue_max_wait"));
-    assert_eq!(rig.script.dials().len(), 2, "it was not dialled");
+    assert_eq!(rig.script.dials().len(), 2, "the expired call is not dialled");
     let callback = rig.callbacks().await;
-    let callback = callback.first().expect("a call that was not made has a result too");
+    let callback = callback.first().expect("an undialled call has a result callback");
     assert_eq!((&callback["callid"], &callback["ringtime"]), (&"".into(), &"".into()));
     assert_eq!(callback["starttime"], callback["endtime"]);
 }
@@ -174,7 +174,7 @@ async fn orphaned_call_is_ended_and_not_redialled() {
                 engine::TerminationKind::Cancelled,
             )),
         }],
-        other => panic!("nothing but a reap is asked for, got {other:?}"),
+        other => panic!("expected only orphan cleanup, got {other:?}"),
     });
     let rig = Rig::open(script, dir, &rig::Limits::default()).await;
     let record = rig.wait_for_cdr(&call).await;
@@ -246,7 +246,7 @@ async fn permits_come_back_when_calls_end() {
     for call in &submitted {
         assert_eq!(rig.wait_for_cdr(call).await.result, 0);
     }
-    assert!(rig.script.peak_calls.load(Ordering::Relaxed) <= 2, "two trunks of one call each");
+    assert!(rig.script.peak_calls.load(Ordering::Relaxed) <= 2, "two trunks with one channel each allow at most two calls");
 }
 
 #[tokio::test]
@@ -277,7 +277,7 @@ async fn sub_account_calls_count_against_the_parent_limit() {
         })
         .await;
     assert_eq!(record.rule.as_deref(), Some("queue_max_wait"));
-    assert_eq!(rig.script.dials().len(), 1, "there are trunks for more");
+    assert_eq!(rig.script.dials().len(), 1, "only one call is dialled despite free trunks");
 }
 
 #[tokio::test]
@@ -393,6 +393,6 @@ async fn callee_cap_admits_one_of_two_concurrent_notices() {
     assert_eq!(refused.rule.as_deref(), Some("callee_cap"));
     assert_eq!((refused.result, refused.trunk), (1, None));
     rig.script.wait_for_dials(3).await;
-    assert_eq!(rig.script.dials().len(), 3, "the other one was dialled");
-    assert_eq!(rig.callbacks().await.len(), 1, "and only the refused one is over");
+    assert_eq!(rig.script.dials().len(), 3, "the allowed call is dialled");
+    assert_eq!(rig.callbacks().await.len(), 1, "only the rejected call has a callback");
 }

@@ -95,7 +95,7 @@ impl Script {
                 notified.await;
             }
         };
-        tokio::time::timeout(TIMEOUT, reached).await.expect("trunks are to be kept")
+        tokio::time::timeout(TIMEOUT, reached).await.expect("the engine receives the trunk configuration")
     }
 
     pub(super) fn emit_trunk_event(&self, trunk: &str, kind: TrunkEventKind) {
@@ -141,7 +141,7 @@ impl Script {
         };
         let found = tokio::time::timeout(TIMEOUT, reached).await;
         found.unwrap_or_else(|_| {
-            panic!("not commanded: {description} in {:?}", self.commands.lock())
+            panic!("missing command: {description} in {:?}", self.commands.lock())
         })
     }
 
@@ -311,7 +311,7 @@ impl Rig {
             if let Some(found) = poll().await {
                 return found;
             }
-            assert!(Instant::now() < deadline, "{description} did not come about");
+            assert!(Instant::now() < deadline, "timed out waiting for: {description}");
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     }
@@ -324,7 +324,7 @@ async fn database_url(dir: &Path) -> String {
         return url;
     }
     let fresh = test_database::migrated(dir).await;
-    std::fs::write(&url_file, &fresh).expect("the folder is ours");
+    std::fs::write(&url_file, &fresh).expect("the test folder is writable");
     fresh
 }
 

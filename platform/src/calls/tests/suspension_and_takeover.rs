@@ -43,7 +43,7 @@ async fn submit_batch(rig: &Rig, to: &str) -> RequestId {
     });
     let request = NoticeRequest::from_body(body.to_string().as_bytes()).expect("an object");
     let principal = principal();
-    let slot = rig.app.batch_capacity().acquire(principal.account()).expect("a place");
+    let slot = rig.app.batch_capacity().acquire(principal.account()).expect("a batch slot");
     let accepted =
         batches::submit(&rig.app, &principal, request, RequestMetadata::default(), &slot).await;
     accepted.expect("the batch is accepted").request_id
@@ -92,7 +92,7 @@ async fn batch_resumes_when_its_account_is_reactivated() {
     // A resumed batch continues at once.
     for change in [BatchAction::Pause, BatchAction::Resume] {
         let changed = batches::change(&rig.app, &principal(), &batch, change).await;
-        changed.expect("it runs");
+        changed.expect("the batch action succeeds");
     }
     wait_for_both(&rig, &batch, AttemptState::Ended).await;
     assert_eq!(rig.script.dials().len(), 4);
@@ -158,7 +158,7 @@ async fn execute(rig: &Rig, sql: String) {
     let done = rig.app.store().writer().write(WritePriority::Live, move |tx| {
         Box::pin(async move { Ok(tx.execute_unprepared(&sql).await.map(drop)?) })
     });
-    done.await.expect("a sound statement");
+    done.await.expect("valid SQL");
 }
 
 /// Starts a node on the database of one that crashed. Also returns the ringing call and the waiting
@@ -191,7 +191,7 @@ async fn dead_nodes_attempts_are_taken_over() {
     let (rig, ringing, waiting) = rig_after_crash(1).await;
     let record = rig.wait_for_cdr(&ringing).await;
     assert_eq!((record.result, record.fault.as_deref()), (1, Some("platform")));
-    assert_eq!(rig.wait_for_cdr(&waiting).await.result, 0, "it had not been dialled, and is");
+    assert_eq!(rig.wait_for_cdr(&waiting).await.result, 0, "the queued call is dialled after the takeover");
     assert_eq!(rig.script.dials().len(), 1);
 }
 
@@ -237,5 +237,5 @@ async fn call_marked_invited_but_never_sent_ends_without_orphan_cleanup() {
     );
     let commands = rig.script.commands.lock();
     assert!(commands.iter().all(|command| !matches!(command, engine::Command::EndOrphan { .. })));
-    assert_eq!(commands.len(), 2, "nobody but the first two was dialled");
+    assert_eq!(commands.len(), 2, "only the first two calls are dialled");
 }

@@ -71,7 +71,7 @@ async fn only_the_claiming_node_can_dial() {
     }
     write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &invite(10_000))).unwrap();
     let twice = write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &invite(10_000)));
-    assert!(matches!(&twice, Err(StoreError::Conflict(_))), "one dialler a try: {twice:?}");
+    assert!(matches!(&twice, Err(StoreError::Conflict(_))), "an attempt is dialled only once: {twice:?}");
     // Failover to the next trunk uses the same attempt.
     let second = Invite { try_no: 2, trunk: "carrier-b".to_owned(), ..invite(10_000) };
     write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &second)).unwrap();
@@ -177,7 +177,7 @@ async fn only_uninvited_orphans_are_requeued() {
         let to_release = to_release.clone();
         write!(store, |tx| release(tx, node(number), &to_release, NOON.plus_ms(500))).unwrap()
     };
-    assert_eq!(release_as(10_001).await, 0, "another node's are not given back");
+    assert_eq!(release_as(10_001).await, 0, "a node cannot release another node's attempts");
     assert_eq!(release_as(10_000).await, 1);
     let early = claim_request(NOON.plus_ms(499), 10);
     let none = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &early)).unwrap();
@@ -217,18 +217,18 @@ async fn exactly_one_node_takes_over_expired_attempts() {
     };
     let lost_node =
         |held_until: i64| LostNode { node: "10000".to_owned(), lease_until: Micros(held_until) };
-    assert!(find_lost_nodes(10_001, early).await.is_empty(), "its leases hold");
-    assert!(find_lost_nodes(10_000, late).await.is_empty(), "nobody is the own heir");
+    assert!(find_lost_nodes(10_001, early).await.is_empty(), "a node with unexpired leases is not lost");
+    assert!(find_lost_nodes(10_000, late).await.is_empty(), "a node never reports itself as lost");
     assert_eq!(find_lost_nodes(10_001, late).await, [lost_node(0)]);
     let insert_lease_sql = "INSERT INTO node_lease (node, holder, until) VALUES ('10000', 'h', ";
     execute(store, &format!("{insert_lease_sql}{})", late.0 + 1)).await.unwrap();
-    assert!(find_lost_nodes(10_001, late).await.is_empty(), "its process lives");
+    assert!(find_lost_nodes(10_001, late).await.is_empty(), "a node with a live node lease is not lost");
 
     let take_over_as = async |successor: u32, now: Micros| {
         let lost_node = lost_node(0);
         write!(store, |tx| take_over(tx, &lost_node, node(successor), now)).unwrap()
     };
-    assert!(take_over_as(10_001, late).await.is_empty(), "nor has it an heir");
+    assert!(take_over_as(10_001, late).await.is_empty(), "a live node is not taken over");
     // To a clock that is far ahead the lease has expired, but the node is still renewing it.
     let ahead = late.plus_ms(3_600_000);
     assert_eq!(find_lost_nodes(10_001, ahead).await, [lost_node(late.0 + 1)]);
@@ -236,12 +236,12 @@ async fn exactly_one_node_takes_over_expired_attempts() {
     assert_eq!(find_lost_nodes(10_001, ahead).await, [lost_node(late.0 + 2)]);
     let stale_view = lost_node(late.0 + 1);
     let none = write!(store, |tx| take_over(tx, &stale_view, node(10_001), ahead)).unwrap();
-    assert!(none.is_empty(), "it has moved on");
+    assert!(none.is_empty(), "a renewed lease prevents the takeover");
     execute(store, "UPDATE node_lease SET roles = 'api,workers'").await.unwrap();
     assert_eq!(
         find_lost_nodes(10_001, late).await,
         [lost_node(0)],
-        "who makes no calls ends none either"
+        "a lease without the calls role does not prevent a takeover"
     );
     execute(store, "DELETE FROM node_lease").await.unwrap();
     assert!(take_over_as(10_001, early).await.is_empty());
@@ -253,7 +253,7 @@ async fn exactly_one_node_takes_over_expired_attempts() {
             .iter()
             .all(|row| row.node.as_deref() == Some("10001") && has_expected_lease(row))
     );
-    assert!(take_over_as(10_002, late).await.is_empty(), "they have an heir");
+    assert!(take_over_as(10_002, late).await.is_empty(), "attempts are taken over only once");
 }
 
 #[tokio::test]

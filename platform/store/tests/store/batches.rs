@@ -117,7 +117,7 @@ async fn a_batch_that_is_ready_is_not_dropped() {
     assert!(matches!(again, Err(StoreError::NotFound(_))), "{again:?}");
     let stored = read_progress(store, "a", "1").await.unwrap();
     assert_eq!((stored.batch.state, stored.waiting()), (BatchState::Running, 3));
-    assert_eq!(read_progress(store, "b", "1").await, None, "another account's");
+    assert_eq!(read_progress(store, "b", "1").await, None, "another account cannot read the batch");
 }
 
 #[tokio::test]
@@ -171,7 +171,7 @@ async fn a_batch_is_paused_resumed_and_cancelled_once_with_its_queued_attempts()
     assert_eq!(pause().await, Some(BatchTransition::Unchanged));
     assert_eq!(resume().await, Some(BatchTransition::Applied));
     assert_eq!(attempt_state().await, (later, NEVER, "allowed".to_owned()));
-    assert_eq!(cancel("b").await, None, "another account's");
+    assert_eq!(cancel("b").await, None, "another account cannot cancel the batch");
     assert_eq!(cancel("a").await, Some(BatchTransition::Applied));
     assert_eq!(attempt_state().await, (later, later, CANCELLED_RULE.to_owned()));
     assert_eq!(cancel("a").await, Some(BatchTransition::Unchanged));
@@ -273,7 +273,7 @@ async fn aggregation_preserves_counts_and_last_result_finishes_batch() {
     let finished_at = NOON.plus_ms(9_000);
     assert!(
         !write!(store, |tx| finish(tx, &id("2"), finished_at)).unwrap(),
-        "it has a number left"
+        "a batch with a pending number cannot finish"
     );
     assert!(write!(store, |tx| finish(tx, &id("1"), finished_at)).unwrap());
     assert!(!write!(store, |tx| finish(tx, &id("1"), finished_at)).unwrap());

@@ -173,9 +173,9 @@ async fn partial_list_is_ignored_and_replaced_by_the_next() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     insert_draft(store, "a", "1", None).await;
-    assert!(!open_list(store, "b", "1").await, "another account's");
+    assert!(!open_list(store, "b", "1").await, "another account cannot open the list");
     assert!(open_list(store, "a", "1").await);
-    assert!(!open_list(store, "a", "1").await, "somebody else loads");
+    assert!(!open_list(store, "a", "1").await, "a list that is loading cannot be opened again");
     write!(store, |tx| campaigns::add_entries(tx, &id("1"), &entries(5))).unwrap();
     let rejected = [(7, "no number".to_owned(), "x,1".to_owned())];
     write!(store, |tx| campaigns::add_rejected(tx, &id("1"), &rejected)).unwrap();
@@ -187,7 +187,7 @@ async fn partial_list_is_ignored_and_replaced_by_the_next() {
 
     // The node crashes and restarts.
     let loading_lists = async |number| loading_on_node(store.reader(), node(number)).await.unwrap();
-    assert!(loading_lists(10_001).await.is_empty(), "another node's");
+    assert!(loading_lists(10_001).await.is_empty(), "another node has no loading lists");
     assert_eq!(loading_lists(10_000).await, [(account("a"), id("1"))]);
     let tenant = account("a");
     write!(store, |tx| campaigns::abort_list(tx, &tenant, &id("1"))).unwrap();
@@ -210,11 +210,11 @@ async fn partial_list_is_ignored_and_replaced_by_the_next() {
     assert_eq!(
         list_live(store.reader(), None).await.unwrap(),
         [] as [Campaign; 0],
-        "it is a draft"
+        "a draft is not live"
     );
     assert_eq!(start("a").await, Some(CampaignTransition::Applied));
     assert_eq!(list_live(store.reader(), None).await.unwrap().len(), 1);
-    assert!(!open_list(store, "a", "1").await, "it is none any more");
+    assert!(!open_list(store, "a", "1").await, "a started campaign's list cannot be opened");
 }
 
 #[tokio::test]
@@ -234,7 +234,7 @@ async fn number_is_selected_when_due_and_queued_once() {
     write!(store, |tx| defer(tx, &id("1"), 0, later, Rule::CallingWindow)).unwrap();
     assert_eq!(due_numbers(9).await, [1, 2, 3]);
     queue_calls(store, "1", &[1, 2]).await;
-    assert!(!write!(store, |tx| mark_dispatched(tx, &id("1"), 1)).unwrap(), "it is out");
+    assert!(!write!(store, |tx| mark_dispatched(tx, &id("1"), 1)).unwrap(), "an entry is dispatched only once");
     let refused = NumberResult::Refused;
     let close_number =
         async |n| write!(store, |tx| close(tx, &id("1"), n, refused, "do_not_call")).unwrap();
@@ -279,7 +279,7 @@ async fn number_is_selected_when_due_and_queued_once() {
         assert_eq!(past.values().map(Vec::len).sum::<usize>(), count, "{tenant}");
     }
     let recent = caller_id_calls(store.reader(), &account("a"), CALLER_ID, 9).await.unwrap();
-    assert_eq!(recent, [], "none is over");
+    assert_eq!(recent, [], "no call has ended yet");
     // A call that never got a channel counts for neither the callee nor the caller ID, even before
     // its result is taken.
     end_call(store, "11", CallResult::Requeued).await;
@@ -307,7 +307,7 @@ async fn result_is_taken_once_and_last_result_finishes_campaign() {
     taken.sort_by_key(|call| call.n);
     let results: Vec<CallResult> = taken.iter().map(|call| call.result).collect();
     assert_eq!(results, [CallResult::Confirmed, CallResult::Busy, CallResult::Requeued]);
-    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM campaign_call").await, 2, "it was no call");
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM campaign_call").await, 2, "a requeued call is not stored as a campaign call");
 
     let due_at = NOON.plus_ms(60_000);
     let mut busy = RetryCounts::default();
@@ -348,7 +348,7 @@ async fn result_is_taken_once_and_last_result_finishes_campaign() {
         .collect();
     assert_eq!(actual, [(1, 1, Some(CALLER_ID), Some(NumberResult::Busy)), (2, 0, None, None)]);
 
-    assert!(!write!(store, |tx| finish(tx, &id("1"), due_at)).unwrap(), "two are left");
+    assert!(!write!(store, |tx| finish(tx, &id("1"), due_at)).unwrap(), "a campaign with two pending numbers cannot finish");
     let mut rest = CountDelta::default();
     rest.add_result(NumberResult::Busy);
     rest.add_result(NumberResult::Refused);
@@ -396,7 +396,7 @@ async fn state_changes_are_checked_and_expire_queued_attempts() {
     assert_eq!(resume().await, Some(CampaignTransition::Unchanged));
     assert_eq!(pause().await, Some(CampaignTransition::Applied));
     assert_eq!(pause().await, Some(CampaignTransition::Unchanged));
-    assert!(!is_running().await, "a paused campaign is not fed");
+    assert!(!is_running().await, "a paused campaign is not running");
     let queued = attempts::for_call(store.reader(), &account("a"), &CallId::new("CA10")).await;
     let queued = queued.unwrap().unwrap().queued;
     assert_eq!((queued.deadline_at, queued.rule.as_deref()), (now, Some("campaign_paused")));
@@ -418,7 +418,7 @@ async fn state_changes_are_checked_and_expire_queued_attempts() {
     let tenant = account("a");
     write!(store, |tx| campaigns::cancel(tx, &tenant, &id("2"), now)).unwrap();
     let cancelled = read_progress(store, "a", "2").await.unwrap().campaign;
-    assert_eq!(cancelled.finished_at, Some(now), "a draft is over at once");
+    assert_eq!(cancelled.finished_at, Some(now), "a cancelled draft finishes immediately");
 }
 
 #[tokio::test]
@@ -436,7 +436,7 @@ async fn recurring_run_is_created_once_with_the_whole_list() {
         write!(store, |tx| begin_run(tx, &parent, &run)).unwrap()
     };
     assert!(begin("run1", None).await);
-    assert!(!begin("run2", None).await, "that time has its run");
+    assert!(!begin("run2", None).await, "each scheduled time starts only one run");
     assert!(has_unfinished_run(store.reader(), &parent.id).await.unwrap());
     for copied in [2, 2, 1, 0] {
         let found = write!(store, |tx| copy_entries(tx, &id("run1"), &id("daily"), 2)).unwrap();
@@ -479,7 +479,7 @@ async fn do_not_call_list_is_per_account_and_stops_queued_calls() {
         let row = attempts::for_call(store.reader(), &account("a"), &CallId::new(call)).await;
         row.unwrap().unwrap().queued.deadline_at
     };
-    assert_eq!(deadline("CA10").await, NOON.plus_ms(30_000), "another account's list");
+    assert_eq!(deadline("CA10").await, NOON.plus_ms(30_000), "another account's do-not-call list has no effect");
     assert_eq!(add("a", vec![dnc_entry(0, "first"), dnc_entry(7, "")]).await, 2);
     assert_eq!(add("a", vec![dnc_entry(0, "second"), dnc_entry(8, "")]).await, 1);
     assert_eq!((deadline("CA10").await, deadline("CA11").await), (NOON, NOON.plus_ms(30_000)));
@@ -517,7 +517,7 @@ async fn finished_campaign_is_purged_once_unreferenced() {
         let tenant = tenant.clone();
         write!(store, |tx| purge_rows(tx, &tenant, &id("1"), 2)).unwrap()
     };
-    assert_eq!(purge_some(&tenant).await, 0, "it goes on");
+    assert_eq!(purge_some(&tenant).await, 0, "an unfinished campaign is not purged");
     let (account_a, now) = (tenant.clone(), NOON.plus_ms(1_000));
     write!(store, |tx| async {
         campaigns::cancel(tx, &account_a, &id("1"), now).await?;
@@ -541,7 +541,7 @@ async fn finished_campaign_is_purged_once_unreferenced() {
         let tenant = account("a");
         write!(store, |tx| purge(tx, &tenant, &id("1"))).unwrap()
     };
-    assert!(!purge_campaign().await, "an attempt refers to it");
+    assert!(!purge_campaign().await, "a campaign with an attempt is not purged");
     crate::database::execute(store, "DELETE FROM attempt").await.unwrap();
     assert!(purge_campaign().await && !purge_campaign().await);
     for table in ["campaign", "campaign_number", "campaign_call", "campaign_line", "request"] {

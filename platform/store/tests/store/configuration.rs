@@ -119,8 +119,8 @@ async fn credentials_are_created_and_revoked() {
         let before = NOON.plus_ms(before_ms);
         credentials::cross_tenant::deleted_accounts(store.reader(), before).await.unwrap()
     };
-    assert!(deleted_accounts(1).await.is_empty(), "not so long ago");
-    assert_eq!(deleted_accounts(2).await, [account("a")], "its credentials tell of it");
+    assert!(deleted_accounts(1).await.is_empty(), "the account was not deleted before the cutoff");
+    assert_eq!(deleted_accounts(2).await, [account("a")], "a deleted account is found by its credentials");
     let document = NewResource {
         kind: "account".to_owned(),
         account_sid: "a".to_owned(),

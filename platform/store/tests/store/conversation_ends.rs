@@ -101,7 +101,7 @@ async fn added_leg_is_leased_and_found_after_a_crash() {
     assert_eq!((row.ring_at, row.answered_at), (rang_at, Some(answered_at)));
     assert_eq!(row.ended_at, Some(NOON.plus_ms(5_000)));
     assert_eq!(row.leg_result, Some(json!({ "cause": "no-answer" })));
-    assert_eq!(row.state, AttemptState::Answered, "its conversation goes on");
+    assert_eq!(row.state, AttemptState::Answered, "the attempt stays answered until the conversation ends");
 }
 
 #[tokio::test]
@@ -136,7 +136,7 @@ async fn a_conversation_ends_exactly_once_with_all_its_legs() {
         conversation_end,
     );
     let other_account = account("b");
-    assert!(!finish(store, "b", end.clone()).await, "another tenant ends nothing");
+    assert!(!finish(store, "b", end.clone()).await, "another tenant cannot end the conversation");
     let outcomes = [finish(store, "a", end.clone()).await, finish(store, "a", end).await];
     assert_eq!(outcomes, [true, false]);
     for (table, rows) in [("\"call\"", 2), ("conversation", 1), ("talk", 1), ("delivery", 1)] {
@@ -152,7 +152,7 @@ async fn a_conversation_ends_exactly_once_with_all_its_legs() {
     assert_eq!(
         ends,
         [(ended, Some(NOON.plus_ms(20_000))), (ended, Some(NOON.plus_ms(5_000)))],
-        "whoever left before has left then"
+        "a leg that ended earlier retains its end time"
     );
     let conversation = &caller.queued.conversation_id;
     let found = conversation_ends::get(store.reader(), &a, conversation).await.unwrap();
@@ -189,9 +189,9 @@ async fn cancelled_click_to_call_is_never_dialled() {
         ))
         .unwrap()
     };
-    assert!(!cancel("b").await, "another tenant cancels nothing");
+    assert!(!cancel("b").await, "another tenant cannot cancel the call");
     assert!(cancel("a").await);
-    assert!(cancel("a").await, "the same again is the same");
+    assert!(cancel("a").await, "cancelling is idempotent");
     let invited = write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &invite()));
     assert!(matches!(invited, Err(StoreError::Conflict(_))), "{invited:?}");
     let released =
@@ -214,7 +214,7 @@ async fn cancelled_click_to_call_is_never_dialled() {
         NOON
     ))
     .unwrap();
-    assert!(!is_cancelled, "somebody is dialled already");
+    assert!(!is_cancelled, "cancelling fails once a party is dialled");
     let dialled_on =
         attempts::dialled_requests(store.reader(), &account("a"), &requests).await.unwrap();
     assert_eq!(dialled_on, [(requests[1].clone(), Some(invite().node.to_string()))]);

@@ -79,11 +79,11 @@ async fn acknowledged_writes_survive_a_kill() {
             }
         }
         child.wait().unwrap();
-        assert!(ack_count >= 100 * kill, "the child died by itself after {ack_count}");
+        assert!(ack_count >= 100 * kill, "the child exited early after {ack_count} writes");
     }
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
     for n in &acknowledged {
         let count = query_i64(&store, &format!("SELECT COUNT(*) FROM mark WHERE n = {n}")).await;
-        assert_eq!(count, 1, "{n} was acknowledged and is lost");
+        assert_eq!(count, 1, "acknowledged write {n} was lost");
     }
 }

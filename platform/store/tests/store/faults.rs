@@ -42,7 +42,7 @@ async fn full_disk_is_reported_and_recovers() {
             Ok(_) => acknowledged.push(n),
             Err(error) => break error,
         }
-        assert!(n < 100, "the limit does not hold");
+        assert!(n < 100, "the size limit is not enforced");
     };
     assert!(matches!(full, StoreError::Full(_)), "{full:?}");
     assert!(full.is_transient());
@@ -75,15 +75,15 @@ async fn full_disk_never_acknowledges_a_lost_write() {
             let row_count =
                 query_i64(store, &format!("SELECT COUNT(*) FROM ballast WHERE n = {n}")).await;
             match result {
-                Ok(_) => assert_eq!(row_count, 1, "row {n} was acknowledged"),
+                Ok(_) => assert_eq!(row_count, 1, "acknowledged row {n} is stored"),
                 Err(StoreError::Full(_)) => {
                     failures += 1;
-                    assert_eq!(row_count, 0, "row {n} was refused");
+                    assert_eq!(row_count, 0, "rejected row {n} is not stored");
                 }
                 Err(other) => panic!("{other:?}"),
             }
         }
-        assert!(failures > 0, "the disk was not full");
+        assert!(failures > 0, "no write failed with a full disk");
     }
 }
 
@@ -185,7 +185,7 @@ async fn a_job_that_leaves_its_transaction_open_does_not_keep_the_lock() {
     let jobs = database.store.sqlite_pool().unwrap();
     let mut job = jobs.acquire().await.unwrap();
     sqlx::query("BEGIN IMMEDIATE").execute(&mut *job).await.unwrap();
-    assert!(database.store.ping_writable().await.is_err(), "the job holds the lock");
+    assert!(database.store.ping_writable().await.is_err(), "the write check fails while a job holds the lock");
     drop(job);
     // The pool checks a returned connection in the background.
     let unlocked = async {

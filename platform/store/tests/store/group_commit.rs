@@ -248,7 +248,7 @@ async fn live_goes_before_bulk_which_is_not_starved() {
     for task in live {
         last_live = last_live.max(task.await.unwrap());
     }
-    assert!(bulk.await.unwrap() > last_live, "the bulk operation went first");
+    assert!(bulk.await.unwrap() > last_live, "live writes run before the bulk operation");
 
     // Bulk operations still run under an endless stream of live operations.
     let stop = Arc::new(AtomicUsize::new(0));

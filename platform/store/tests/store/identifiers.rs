@@ -19,7 +19,7 @@ fn mint_many(
     for n in 0..count {
         let id = mint.mint(IdKind::Call, now(n));
         assert_eq!(id.len(), 34);
-        assert!(seen.insert(id.clone()), "{id} came twice");
+        assert!(seen.insert(id.clone()), "duplicate ID {id}");
     }
 }
 
@@ -69,7 +69,7 @@ async fn unique_in_the_repeated_dst_hour() {
     let second = first.plus_ms(3_600_000);
     mint.reserve_ahead(second).await.unwrap();
     let late = mint.mint(IdKind::Call, second);
-    assert_eq!(early[..27], late[..27], "the same local stamp");
+    assert_eq!(early[..27], late[..27], "both IDs have the same local timestamp");
     assert_ne!(early, late);
 }
 

@@ -59,7 +59,7 @@ async fn other_nodes_are_woken_even_after_a_reconnect() {
         node_b.wait_for(WakeTarget::Dispatcher).await;
         node_a.notifier.wake(WakeTarget::Deliveries);
         let extra_wakeups = node_b.wait_for(WakeTarget::Deliveries).await;
-        assert!(extra_wakeups < 5, "a hundred at once are told as {extra_wakeups} more");
+        assert!(extra_wakeups < 5, "100 wake-ups were not coalesced: {extra_wakeups} extra");
         // A node also receives its own wake-ups.
         node_a.wait_for(WakeTarget::Deliveries).await;
         let disconnect_all = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity \

@@ -171,7 +171,7 @@ async fn paths_of_one_server_are_one_receiver_and_are_disabled_one_by_one() {
     let purge = async |before| {
         write!(store, |tx| endpoints::cross_tenant::purge_idle(tx, before, 10)).unwrap()
     };
-    assert_eq!(purge(NOON).await, 0, "not old enough");
+    assert_eq!(purge(NOON).await, 0, "a recently used endpoint is not purged");
     assert_eq!(purge(NOON.plus_ms(1)).await, 1);
     let left = endpoints::list(store.reader(), &account("a")).await.unwrap();
     assert_eq!((left.len(), left[0].id), (1, receiver));
@@ -253,7 +253,7 @@ async fn claim_is_exclusive_and_expires() {
     let (stored, attempts) =
         deliveries::get(store.reader(), &account("a"), "msg_1").await.unwrap().unwrap();
     assert_eq!(stored.next_at, NOON.plus_ms(40_000));
-    assert_eq!(attempts.len(), 1, "the attempt took place and is kept");
+    assert_eq!(attempts.len(), 1, "the delivery attempt is still recorded");
 }
 
 #[tokio::test]
@@ -368,7 +368,7 @@ async fn resends_one_delivery_or_a_range() {
     let mut filter = DeliveryFilter::default();
     filter.created.from = Some(NOON.plus_ms(1));
     filter.conversation_id = None;
-    assert_eq!(resend(store, filter, NOON).await, 2, "given up, and not before the range");
+    assert_eq!(resend(store, filter, NOON).await, 2, "only abandoned deliveries in the range are resent");
     let page = PageRequest { after: None, limit: 10 };
     let list = async |filter: DeliveryFilter| {
         let found = deliveries::list(store.reader(), &account("a"), &filter, &page).await;

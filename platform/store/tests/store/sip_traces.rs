@@ -57,7 +57,7 @@ async fn trace_is_stored_per_account_until_purged() {
     let replacement = trace("CV1", 1_500, &["again"]);
     save(store, vec![replacement.clone()]).await.unwrap();
     let found = sip_traces::get(reader, &account, &replacement.conversation).await.unwrap();
-    assert_eq!(found, Some(replacement.clone()), "the later one takes its place");
+    assert_eq!(found, Some(replacement.clone()), "a later trace replaces the earlier one");
 
     let purged = store
         .writer()

@@ -99,7 +99,7 @@ async fn callback_arrives_unchanged_after_any_receiver_fault() {
     join_all(faults.iter().enumerate().map(|(n, fault)| check_recovery(&world, &trap, n, fault)))
         .await;
     assert!(trap.callbacks().is_empty(), "a redirect was followed");
-    assert!(world.customer.callbacks().is_empty(), "each request named an address of its own");
+    assert!(world.customer.callbacks().is_empty(), "callbacks go only to each request's own URL");
 }
 
 async fn check_recovery(world: &World, trap: &CustomerServer, n: usize, fault: &Fault) {
@@ -160,9 +160,9 @@ async fn check_recovery(world: &World, trap: &CustomerServer, n: usize, fault: &
     assert_eq!(delivered["body"].as_str().unwrap().as_bytes(), acknowledged.body, "{name}");
 
     let callbacks = customer.callbacks();
-    assert_eq!(results::by_request(&callbacks).len(), 1, "{name}: one event, its repeats alike");
+    assert_eq!(results::by_request(&callbacks).len(), 1, "{name}: retries repeat the same event");
     if let Some(gap) = first_gap(&callbacks) {
-        assert!(gap >= fault.not_before, "{name}: tried again after {gap:?}");
+        assert!(gap >= fault.not_before, "{name}: retried too early, after {gap:?}");
     }
 }
 
@@ -264,7 +264,7 @@ async fn a_receiver_that_is_gone_is_disabled_and_a_resend_brings_it_back() {
     assert_eq!(held["state"], "disabled", "{held}");
     assert!(deliveries::attempts(&held).is_empty(), "{held}");
     assert_eq!(api.call(&second.call_id).await["state"], "ended");
-    assert_eq!(customer.callbacks().len(), 1, "nothing is sent to an address that wants nothing");
+    assert_eq!(customer.callbacks().len(), 1, "nothing is sent to a disabled endpoint");
 
     customer.respond_with(ResponseMode::Status(200));
     deliveries::resend(api, &refused).await;
@@ -335,7 +335,7 @@ async fn callbacks_to_private_addresses_are_blocked_unless_allowed() {
         }
     }))
     .await;
-    assert!(world.customer.callbacks().is_empty(), "somebody was called all the same");
+    assert!(world.customer.callbacks().is_empty(), "a callback reached a blocked address");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

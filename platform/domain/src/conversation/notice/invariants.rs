@@ -59,7 +59,7 @@ impl Observer {
         let was_awaiting = self.awaiting_keys;
         self.observe_input(&input);
         let outputs = self.machine.handle(self.now, input.clone());
-        prop_assert!(!was_finished || outputs.is_empty(), "after the end: {outputs:?}");
+        prop_assert!(!was_finished || outputs.is_empty(), "outputs after Finished: {outputs:?}");
         for output in outputs {
             prop_assert!(self.outcome.is_none(), "{output:?} after Finished");
             self.check(output, &input, was_awaiting)?;
@@ -91,7 +91,7 @@ impl Observer {
         match output {
             Output::Dial { attempt, party } => {
                 prop_assert!(!self.leg_up, "dialled while a leg is up");
-                prop_assert!(!self.callee_reached, "dialled after somebody was reached");
+                prop_assert!(!self.callee_reached, "dialled again after the callee was reached");
                 prop_assert_eq!(party, CALLEE);
                 prop_assert_eq!(usize::from(attempt), self.dials);
                 prop_assert!(self.dials < self.plan.trunks);
@@ -120,7 +120,7 @@ impl Observer {
             Output::AwaitDtmf { on, .. } => {
                 self.check_media("AwaitKeys")?;
                 prop_assert!(self.plan.finish_key.is_some() || self.plan.repeat_key.is_some());
-                prop_assert_ne!(self.awaiting_keys, on, "said twice");
+                prop_assert_ne!(self.awaiting_keys, on, "AwaitDtmf repeated the current setting");
                 self.awaiting_keys = on;
             }
             Output::HangUp { .. } => {
@@ -136,7 +136,7 @@ impl Observer {
             }
             Output::Event(_, EventBody::KeyPressed { key, .. }) => {
                 prop_assert_eq!(input, &Input::Leg(CALLEE, LegInput::Dtmf(key)));
-                prop_assert!(was_awaiting, "a key counted outside its window");
+                prop_assert!(was_awaiting, "a key press was reported while no keys were awaited");
             }
             Output::Event(_, EventBody::PlayStarted { replay, .. }) => {
                 self.replays += u8::from(replay);
@@ -144,7 +144,7 @@ impl Observer {
             Output::Event(..) | Output::Status { .. } => {}
             Output::Finished(outcome) => {
                 prop_assert!(!self.leg_up, "finished while a leg is up");
-                prop_assert!(self.armed_timers.is_empty(), "left armed: {:?}", self.armed_timers);
+                prop_assert!(self.armed_timers.is_empty(), "timers still armed at the finish: {:?}", self.armed_timers);
                 self.check_outcome(&outcome)?;
                 self.outcome = Some(outcome);
             }
@@ -204,7 +204,7 @@ impl Observer {
                 }
             }
         }
-        prop_assert!(false, "it does not end: {:?}", self.machine);
+        prop_assert!(false, "the state machine does not finish: {:?}", self.machine);
         Ok(())
     }
 }

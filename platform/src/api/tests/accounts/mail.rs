@@ -137,7 +137,7 @@ async fn user_resets_forgotten_password_and_signs_in() {
     let response = accept(&world, text_for(ACCOUNT), "correct horse").await;
     assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
     assert_eq!(world.sign_in(AGENT, "correct horse").await.status, StatusCode::CREATED);
-    assert!(sink.is_empty(), "nobody, operators and closed accounts get no link");
+    assert!(sink.is_empty(), "unknown addresses, operators and closed accounts get no link");
 }
 
 #[tokio::test]

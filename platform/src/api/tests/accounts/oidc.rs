@@ -194,19 +194,19 @@ async fn provider_identifies_the_user() {
     let owner = world.bearer(OWNER).await;
     world.request(Method::POST, "/api/v1/invitations", &owner, invitation).await;
     let redirect = sign_in_redirect(&world, &provider, json!({ "email": "li@example.com" })).await;
-    assert_eq!(redirect, REFUSED, "this subject is the owner");
+    assert_eq!(redirect, REFUSED, "the subject is already linked to the owner");
     let li_claims = json!({ "email": "li@example.com", "sub": "2" });
     let response = sign_in(&world, &provider, li_claims.clone()).await;
     assert_eq!(
         signed_in_email(&world, &response).await,
         "li@example.com",
-        "an invitation is enough"
+        "an invited user can sign in through the provider"
     );
     assert_eq!(
         signed_in_email(&world, &sign_in(&world, &provider, li_claims).await).await,
         "li@example.com"
     );
-    assert_eq!(world.sign_in("li@example.com", "").await.status.as_u16(), 401, "has no password");
+    assert_eq!(world.sign_in("li@example.com", "").await.status.as_u16(), 401, "no password is set");
 }
 
 #[tokio::test]
@@ -249,7 +249,7 @@ async fn invalid_id_token_or_state_is_rejected() {
     assert_eq!(
         signed_in_email(&world, &sign_in(&world, &provider, json!({})).await).await,
         OWNER,
-        "the test works"
+        "a valid token is accepted"
     );
 
     // A browser without a state cookie, and one that presents another browser's code and state.
@@ -318,7 +318,7 @@ async fn a_user_is_bound_to_the_first_subject_until_a_password_reset() {
     assert_eq!(
         sign_in_redirect(&world, &provider, admin("b")).await,
         REFUSED,
-        "the link is still unused"
+        "sign-in is refused while the reset link is unused"
     );
     let (_, secret) = link.body["url"].as_str().unwrap().split_once("#token=").unwrap();
     let body = json!({ "token": secret, "password": "another long password" });

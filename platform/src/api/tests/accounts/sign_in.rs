@@ -33,8 +33,8 @@ async fn browser_signs_in_refreshes_and_signs_out() {
     {
         assert!(set_cookie.contains(attribute), "{attribute} in {set_cookie}");
     }
-    assert!(!set_cookie.contains("Secure"), "this server is reached by http: {set_cookie}");
-    assert!(!response.text.contains("ylr_"), "no page can read it");
+    assert!(!set_cookie.contains("Secure"), "no Secure attribute over HTTP: {set_cookie}");
+    assert!(!response.text.contains("ylr_"), "the refresh token is not in the body");
     let me = &response.body["me"];
     assert_eq!((&me["role"], &me["name"]), (&json!("owner"), &json!("Owner")));
     assert_eq!(me["account"]["sid"], ACCOUNT);
@@ -106,7 +106,7 @@ async fn sign_in_prevents_session_fixation() {
     let headers = [("cookie", planted_cookie.as_bytes())];
     let response =
         world.send(Method::POST, SESSIONS, &headers, body.to_string().into_bytes()).await;
-    assert_eq!(response.body["me"]["role"], "owner", "whoever asks gives nobody a role");
+    assert_eq!(response.body["me"]["role"], "owner", "a role in the request is ignored");
     assert_ne!(cookie(&response), planted_cookie);
     assert_eq!(refresh(&world, &planted_cookie).await.body["me"]["email"], AGENT);
 }

@@ -38,7 +38,7 @@ async fn only_the_operator_lifts_a_suspension() {
     }
     let renamed = json!({ "sid": "part", "status": "suspended", "name": "Part" });
     let renamed = put(&world, "part", &renamed).await;
-    assert_eq!(renamed.status, StatusCode::OK, "it may be sent back: {}", renamed.text);
+    assert_eq!(renamed.status, StatusCode::OK, "an unchanged status is accepted: {}", renamed.text);
     set_as_operator(&world, "part", "status", json!("active")).await;
     assert_eq!(put(&world, "part", &json!({ "sid": "part" })).await.status, StatusCode::OK);
 }
@@ -88,7 +88,7 @@ async fn no_limit_of_a_sub_account_is_above_that_of_its_account() {
     assert_eq!(
         effective_limits(),
         (Some(3), Some(5), 20, Some(2)),
-        "what it does not say is inherited"
+        "unset limits are inherited"
     );
     set_as_operator(&world, ACCOUNT, "limits", json!({ "max_calls": 1 })).await;
     assert_eq!(effective_limits().0, Some(1));

@@ -28,7 +28,7 @@ async fn operator_manages_accounts_trunks_and_routes() {
     assert_eq!(
         applications.body,
         json!({ "resources": [] }),
-        "its token opens it: {}",
+        "the new account's token authenticates: {}",
         applications.text
     );
     let all = send_as_operator(Method::GET, "/api/v1/accounts", Value::Null).await;
@@ -56,7 +56,7 @@ async fn account_manages_only_its_own_sub_accounts() {
     let all = world.get(path).await;
     let keys: Vec<&Value> =
         all.body["resources"].as_array().unwrap().iter().map(|row| &row["key"]).collect();
-    assert_eq!(keys, ["branch"], "neither itself nor the others");
+    assert_eq!(keys, ["branch"], "only the account's own sub-accounts are listed");
     let created = send(&world, Method::POST, path, &[], "{\"name\":\"Shop\"}").await;
     assert_eq!(created.body["resource"]["document"]["parent"], ACCOUNT, "{}", created.text);
     assert_eq!(created.body["minted"][0]["name"], "token");
@@ -97,8 +97,8 @@ async fn deleted_accounts_sid_cannot_be_reused() {
         response.body["detail"].as_str().unwrap().replace(sid, "")
     };
     let expected_detail = refusal_detail("other").await;
-    assert_eq!(refusal_detail("gone").await, expected_detail, "nobody learns whether there is one");
-    assert_eq!(refusal_detail("branch").await, expected_detail, "not even one's own");
+    assert_eq!(refusal_detail("gone").await, expected_detail, "the error does not reveal whether the account exists");
+    assert_eq!(refusal_detail("branch").await, expected_detail, "a deleted sub-account gets the same error");
     let missing = world.get("/api/v1/sub-accounts/never").await;
     assert_eq!(missing.body["detail"].as_str().unwrap().replace("never", ""), expected_detail);
 }

@@ -66,7 +66,7 @@ async fn account_is_limited_to_1000_resources_per_kind_and_100_sub_accounts() {
         assert_eq!(
             put("last", &account_auth).await.status,
             StatusCode::OK,
-            "what is there can be changed"
+            "an existing resource can be updated at the limit"
         );
     }
     let refused =

@@ -49,10 +49,10 @@ async fn every_bad_field_is_refused_by_its_name() {
     for (changes, code, message) in cases {
         let response = post(&world, &path(), &sample_with(&changes)).await;
         assert_eq!(envelope(&response)[..2], [code, message], "{changes}: {}", response.text);
-        assert!(!envelope(&response)[2].is_empty(), "{changes} says what was expected");
+        assert!(!envelope(&response)[2].is_empty(), "{changes}: the error has a detail");
     }
     let response = post(&world, &path(), &sample_with(&json!({ "callee": "110" }))).await;
-    assert!(envelope(&response)[2].contains("callee"), "the field is named: {}", response.text);
+    assert!(envelope(&response)[2].contains("callee"), "the error names the field: {}", response.text);
     assert!(conversations.reserved.lock().is_empty());
     assert_eq!(world.queued_calls().await, 0);
 }

@@ -53,7 +53,7 @@ async fn browser_token_reaches_only_its_subjects_conversations() {
     assert_eq!(*conversations.cancelled.lock(), std::slice::from_ref(&sid));
     let add = json!({ "action": "addCall", "callee": "13800100003" });
     let response = world.request(Method::POST, &conversation_path, &agent_token, add).await;
-    assert_eq!(envelope(&response)[0], "10004", "it adds nobody: {}", response.text);
+    assert_eq!(envelope(&response)[0], "10004", "an agent token cannot add a party: {}", response.text);
 
     for (path, code) in [
         (format!("/Accounts/{ACCOUNT}/VoiceNotices"), "-1"),
@@ -115,7 +115,7 @@ async fn page_cannot_override_fields_fixed_by_token() {
     let revoke = format!("/api/v1/api-keys/{id}");
     world.request(Method::DELETE, &revoke, &basic(ACCOUNT, TOKEN), Value::Null).await;
     let dialled = world.request(Method::POST, &super::path(), &token, sample()).await;
-    assert_eq!(envelope(&dialled)[0], "10001", "its key is revoked: {}", dialled.text);
+    assert_eq!(envelope(&dialled)[0], "10001", "a revoked key's token is rejected: {}", dialled.text);
 }
 
 #[tokio::test]
@@ -182,7 +182,7 @@ async fn cors_allows_only_the_applications_origins() {
     );
     let notices = crate::api::tests::support::world::notices_path();
     let response = world.send(Method::POST, &notices, &headers, body()).await;
-    assert_eq!(response.header(allow_origin_header), None, "nothing else is opened to pages");
+    assert_eq!(response.header(allow_origin_header), None, "other endpoints do not allow CORS");
 }
 
 #[tokio::test]
@@ -219,7 +219,7 @@ async fn event_stream_runs_until_conversation_ends() {
     };
     let response = tokio::select! {
         response = stream => response,
-        () = publishing => unreachable!("it tells for ever"),
+        () = publishing => unreachable!("the publishing loop never ends"),
     };
     assert_eq!(response.header("content-type"), Some("text/event-stream"));
     let data = response.text.lines().filter_map(|line| line.strip_prefix("data:"));

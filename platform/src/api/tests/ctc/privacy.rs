@@ -32,7 +32,7 @@ async fn masked_numbers_are_unmasked_only_with_the_scope() {
         }
         let response =
             world.request(Method::GET, &conversation_path, &basic_auth(key), Value::Null).await;
-        assert_eq!(shows_full_number(&response), can_see, "the timeline too: {}", response.text);
+        assert_eq!(shows_full_number(&response), can_see, "the timeline follows the same masking: {}", response.text);
         assert!(
             response.text.contains("13800100001"),
             "the caller is not hidden: {}",
@@ -65,7 +65,7 @@ async fn masked_numbers_are_unmasked_only_with_the_scope() {
         assert_eq!(response.text.contains("138****0002"), !can_see, "{}", response.text);
         assert!(
             shows_full_number(&response),
-            "the other conversation's are open: {}",
+            "the other conversation's numbers are not masked: {}",
             response.text
         );
         let path = format!("/Accounts/{ACCOUNT}/Calls/CA-{masked_sid}");

@@ -67,7 +67,7 @@ async fn click_gets_published_response_and_is_stored_in_full() {
     assert_eq!(attempt.queued.conversation_id.as_str(), sid);
     let reserved = conversations.reserved.lock().clone();
     assert_eq!((reserved.len(), &reserved[0].1), (1, &spec.caller));
-    assert!(conversations.released.lock().is_empty(), "the conversation takes the line over");
+    assert!(conversations.released.lock().is_empty(), "the conversation holds the reserved channel");
 }
 
 #[tokio::test]
@@ -114,7 +114,7 @@ async fn at_a_limit_a_click_is_refused_at_once_and_nothing_is_stored() {
         assert_eq!(response.header("retry-after").is_some(), has_retry_after);
         assert!(
             !response.text.contains("carrier-a"),
-            "which trunk it is, is the operator's matter"
+            "the response does not name the trunk"
         );
     }
     // A paced request waits instead of failing, unless the wait would take seconds.
@@ -143,7 +143,7 @@ async fn replayed_click_reserves_no_second_channel() {
     let second = world.send(Method::POST, &path(), &headers, body).await;
     assert_eq!(first.body, second.body);
     assert_eq!(second.header("idempotent-replayed"), Some("true"));
-    assert_eq!(conversations.reserved.lock().len(), 1, "the second asked for no line");
+    assert_eq!(conversations.reserved.lock().len(), 1, "a replay reserves no channel");
     assert_eq!(world.queued_calls().await, 1);
     let other = sample_with(&json!({ "record": 1 })).to_string().into_bytes();
     let response = world.send(Method::POST, &path(), &headers, other).await;
@@ -392,7 +392,7 @@ async fn a_conversation_of_another_node_is_listed_and_cancelled_by_its_row() {
     let response = post(&world, &format!("{}/{}", path(), sids[0]), &cancel).await;
     assert_eq!(envelope(&response)[0], "00000", "{}", response.text);
     let dialled = invite(row(&sids[0]), 1).await;
-    assert!(matches!(dialled, Err(StoreError::Conflict(_))), "nobody is dialled: {dialled:?}");
+    assert!(matches!(dialled, Err(StoreError::Conflict(_))), "a cancelled call is not dialled: {dialled:?}");
     let reader = world.app.store().reader();
     assert_eq!(attempts::cross_tenant::hangup_requests(reader, node).await.unwrap(), []);
     for round in ["at first", "once more"] {

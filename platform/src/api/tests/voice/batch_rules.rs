@@ -31,7 +31,7 @@ async fn accepted_batch_response_matches_the_sample() {
     let world = World::open().await;
     let response = send(&world, &json!({ "to": "13800100001,13800100002,13800100003" })).await;
     let fields: Vec<&String> = response.body.as_object().unwrap().keys().collect();
-    assert_eq!(fields, ["requestid", "statusCode", "statusmsg"], "never a callid");
+    assert_eq!(fields, ["requestid", "statusCode", "statusmsg"], "a batch response has no callid");
     let id = response.body["requestid"].as_str().unwrap();
     let read = world.get(&format!("/Accounts/{ACCOUNT}/VoiceNotices/{id}")).await;
     assert_eq!(read.body["request"]["state"], "accepted", "{}", read.text);
@@ -80,7 +80,7 @@ async fn every_refusal_has_its_code() {
         assert!(response.body["requestid"].as_str().unwrap().starts_with("RQ"), "{changes}");
     }
     let list = world.get("/api/v1/batches").await;
-    assert_eq!(list.body, json!({ "batches": [] }), "nothing of it was taken");
+    assert_eq!(list.body, json!({ "batches": [] }), "a rejected request creates no batch");
 }
 
 #[tokio::test]

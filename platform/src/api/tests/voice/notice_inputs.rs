@@ -136,7 +136,7 @@ async fn every_wrong_field_is_named_with_its_code() {
         assert!(!detail.is_empty(), "{changes}");
         assert_has_request_id(&got.body);
     }
-    assert_eq!(world.queued_calls().await, 0, "what was refused waits for nothing");
+    assert_eq!(world.queued_calls().await, 0, "a rejected request queues no call");
 }
 
 /// Errors are reported in the order -1 to -5. Each request also has every later error.

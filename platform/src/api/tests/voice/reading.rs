@@ -123,5 +123,5 @@ async fn queued_call_is_not_listed() {
     let world = World::open().await;
     world.send_notice(&sample()).await;
     let got = world.get(&format!("/Accounts/{ACCOUNT}/Calls")).await;
-    assert_eq!(got.body["calls"], json!([]), "what waits is no record yet");
+    assert_eq!(got.body["calls"], json!([]), "a queued call is not listed");
 }

@@ -68,8 +68,8 @@ async fn one_export_per_account_is_claimed_oldest_first() {
     let (one, two, three) =
         (holder("10000", "x", until), holder("10001", "y", until), holder("10002", "z", until));
     assert_eq!(id_of(claim(store, &one, now).await), Some("2".to_owned()));
-    assert_eq!(id_of(claim(store, &two, now).await), Some("3".to_owned()), "not one of a's");
-    assert_eq!(claim(store, &three, now).await, None, "4 is not due");
+    assert_eq!(id_of(claim(store, &two, now).await), Some("3".to_owned()), "account a already has a claimed export");
+    assert_eq!(claim(store, &three, now).await, None, "export 4 is not due");
     let id = "2".to_owned();
     write!(store, |tx| cross_tenant::release(tx, &id, &one, now)).unwrap();
     let claimed = claim(store, &three, now).await.unwrap();
@@ -97,7 +97,7 @@ async fn dead_holder_loses_its_export() {
     assert_eq!(claimed.progress, progress);
     assert!(
         !save_progress(store, "1", &first, Progress::default()).await,
-        "it is not the first's any more"
+        "the previous holder cannot save progress"
     );
     // Another node cannot claim the export while it is held, or while the node with the file is
     // alive.
@@ -180,7 +180,7 @@ async fn an_export_ends_once_and_can_be_cancelled_until_then() {
     };
     assert!(!finish(&holder("10000", "somebody", until)).await);
     assert!(finish(&owner).await);
-    assert!(!finish(&owner).await, "a second time changes nothing");
+    assert!(!finish(&owner).await, "an export finishes only once");
     let found = exports::get(store.reader(), &account("a"), "1").await.unwrap().unwrap();
     assert_eq!((found.state, found.finished_at), (ExportState::Ready, Some(NOON.plus_ms(9_000))));
     assert_eq!(exports::get(store.reader(), &account("b"), "1").await.unwrap(), None);
@@ -188,10 +188,10 @@ async fn an_export_ends_once_and_can_be_cancelled_until_then() {
     let cancel = async |tenant: &'static str, id: &'static str| {
         write!(store, |tx| exports::cancel(tx, &account(tenant), id, NOON)).unwrap()
     };
-    assert!(!cancel("a", "2").await, "it is not a's");
+    assert!(!cancel("a", "2").await, "another account cannot cancel the export");
     assert!(cancel("b", "2").await);
     assert!(!cancel("b", "2").await);
-    assert_eq!(claim(store, &owner, until).await, None, "nothing is left to be written");
+    assert_eq!(claim(store, &owner, until).await, None, "no export is left to claim");
     assert_eq!(exports::count_unfinished(store.reader(), &account("b")).await.unwrap(), 0);
 
     let now = NOON.plus_ms(10_000);
@@ -277,7 +277,7 @@ async fn schedule_fires_once_across_nodes() {
         ))
     };
     assert!(fire("1").await.unwrap());
-    assert!(!fire("2").await.unwrap(), "the other node was faster");
+    assert!(!fire("2").await.unwrap(), "a schedule fires only once per due time");
     assert_eq!(exports::count_unfinished(store.reader(), &account("a")).await.unwrap(), 1);
     let schedules = export_schedules::list(store.reader(), &account("a")).await.unwrap();
     assert_eq!(

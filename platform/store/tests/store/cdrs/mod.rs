@@ -196,7 +196,7 @@ async fn every_page_and_budget_gives_the_same_results() {
     let store = &database.store;
     insert_conversations(store).await;
     let legs = all_legs(store).await;
-    assert!(legs.iter().any(|leg| leg.leg == 2), "there is something to be shown only once");
+    assert!(legs.iter().any(|leg| leg.leg == 2), "the fixture has a multi-leg conversation");
     for filter in filters() {
         let expected = expected(&legs, &filter);
         for (limit, scanned_rows) in [(1, 1), (3, 4), (100, 7), (7, 1_000), (100, 50_000)] {
@@ -221,8 +221,8 @@ async fn every_page_and_budget_gives_the_same_results() {
                     break;
                 }
             }
-            assert_eq!(after, None, "the pages come to an end");
-            assert_eq!(all, expected, "{filter:?} by {limit} of {scanned_rows}");
+            assert_eq!(after, None, "pagination terminates");
+            assert_eq!(all, expected, "{filter:?} with limit {limit} and scan budget {scanned_rows}");
         }
     }
 }
@@ -341,28 +341,28 @@ async fn purge_deletes_old_conversations_and_related_rows() {
     assert!(calls >= old_ids.len() as u64);
     let remaining_ids: BTreeSet<String> =
         all_legs(store).await.iter().map(|leg| leg.conversation_id.to_string()).collect();
-    assert!(remaining_ids.is_disjoint(&old_ids), "not a leg of them is left");
+    assert!(remaining_ids.is_disjoint(&old_ids), "the purged conversations have no legs left");
     assert_eq!(remaining_ids.len() + old_ids.len(), 40);
     let old_ids = old_ids.iter().map(|id| format!("'{id}'")).collect::<Vec<_>>().join(", ");
     let count_conversations = format!("SELECT COUNT(*) FROM conversation WHERE id IN ({old_ids})");
     assert_eq!(query_i64(store, &count_conversations).await, 0);
     let count_deliveries =
         format!("SELECT COUNT(*) FROM delivery WHERE conversation_id IN ({old_ids})");
-    assert_eq!(query_i64(store, &count_deliveries).await, 1, "what is to be delivered is");
+    assert_eq!(query_i64(store, &count_deliveries).await, 1, "a pending delivery is retained");
     let count_traces =
         format!("SELECT COUNT(*) FROM sip_trace WHERE conversation_id IN ({old_ids})");
-    assert_eq!(query_i64(store, &count_traces).await, 0, "their SIP messages too");
+    assert_eq!(query_i64(store, &count_traces).await, 0, "old SIP traces are purged");
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM sip_trace").await, 1);
     let requests = old_ids.replace("CV", "RQ");
     let count_requests = format!("SELECT COUNT(*) FROM request WHERE id IN ({requests})");
-    assert_eq!(query_i64(store, &count_requests).await, 1, "of a batch that goes on");
+    assert_eq!(query_i64(store, &count_requests).await, 1, "an unfinished batch's request is retained");
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM batch WHERE finished_at IS NULL").await, 1);
-    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM batch").await, 1, "the other has gone");
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM batch").await, 1, "the finished batch is purged");
     let count_attempts =
         format!("SELECT COUNT(*) FROM attempt WHERE conversation_id IN ({old_ids})");
-    assert_eq!(query_i64(store, &count_attempts).await, 0, "their numbers too");
+    assert_eq!(query_i64(store, &count_attempts).await, 0, "old attempts are purged");
     let others = i64::try_from(remaining_ids.len()).unwrap() + 1;
-    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM attempt").await, others, "of both accounts");
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM attempt").await, others, "other attempts of both accounts are retained");
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM request WHERE account = 'b'").await, 1);
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM \"call\" WHERE account = 'b'").await, 1);
 }
