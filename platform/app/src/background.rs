@@ -65,6 +65,8 @@ mod tests {
 
     #[tokio::test]
     async fn panic_becomes_an_error() {
-        assert!(run(|| assert!(std::hint::black_box(false), "on purpose")).await.is_err());
+        assert!(
+            run(|| assert!(std::hint::black_box(false), "deliberate test panic")).await.is_err()
+        );
     }
 }

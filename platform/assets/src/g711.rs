@@ -47,14 +47,14 @@ mod tests {
         for code in 0..=255_u8 {
             let value = decode(code);
             // µ-law has two codes for 0.
-            assert!(encode(value) == code || value == 0, "{code:#x} came back otherwise");
+            assert!(encode(value) == code || value == 0, "{code:#x} does not round-trip");
         }
         let mut last = 0;
         for sample in 0..=i16::MAX {
             let code = encode(sample);
-            assert_eq!(encode(!sample), code ^ 0x80, "{sample}: the halves differ");
+            assert_eq!(encode(!sample), code ^ 0x80, "{sample}: encoding is not symmetric");
             let value = decode(code);
-            assert!(value >= last, "{sample}: quieter than the sample before");
+            assert!(value >= last, "{sample}: encoding is not monotonic");
             last = value;
             // Half a step of the coarser law: 1/32 of the value and µ-law's bias; it ends at 32124.
             let deviation = (i32::from(sample) - i32::from(value)).abs();

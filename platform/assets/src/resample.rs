@@ -143,7 +143,10 @@ mod tests {
                     resampled.iter().zip(&expected).map(|(a, b)| a - b).collect();
                 // Also checks timing: a shift of 1/50 of a sample would fail.
                 let db = level_db(&difference);
-                assert!(db < -24.0, "{frequency_hz} Hz at {rate_hz} is late or bent: {db:.1} dB");
+                assert!(
+                    db < -24.0,
+                    "{frequency_hz} Hz at {rate_hz} is delayed or distorted: {db:.1} dB"
+                );
             }
         }
     }
@@ -174,7 +177,7 @@ mod tests {
                     );
                 }
                 resampler.finish(&mut resampled);
-                assert!(resampled == expected, "{rate_hz} Hz in pieces of {piece}");
+                assert!(resampled == expected, "{rate_hz} Hz in chunks of {piece}");
             }
         }
     }

@@ -183,6 +183,6 @@ mod tests {
         }
         assert!(music.iter().all(|sample| sample.unsigned_abs() < 20_000));
         let seam = (i32::from(music[0]) - i32::from(*music.last().unwrap_or(&0))).abs();
-        assert!(seam < 2_000, "its end leads into its beginning: {seam}");
+        assert!(seam < 2_000, "the music loops without a click: {seam}");
     }
 }

@@ -231,9 +231,9 @@ mod tests {
         let hash = app.keyring().hash_token(&minted.key);
         assert!(app.directory().credential(&hash).is_none());
         let report = world.apply("set: more\naccounts: [{ sid: fourth }]\n").await.unwrap();
-        assert_eq!(report.generated.len(), 1, "what was minted is told all the same");
+        assert_eq!(report.generated.len(), 1, "generated secrets are still reported");
         world.execute("DELETE FROM credential WHERE id = 's'").await;
         assert!(app.reload_if_changed().await.unwrap());
-        assert!(app.directory().credential(&hash).is_some(), "the watch repeats it");
+        assert!(app.directory().credential(&hash).is_some(), "the next poll retries the reload");
     }
 }

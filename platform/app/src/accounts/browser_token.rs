@@ -323,7 +323,7 @@ mod tests {
             sign(&world.app, &issuer, &application, &BrowserTokenRequest::default()).unwrap();
         let other =
             sign(&world.app, &issuer, &application, &BrowserTokenRequest::default()).unwrap();
-        assert_ne!(fresh.subject, other.subject, "nobody else's conversations");
+        assert_ne!(fresh.subject, other.subject, "each token gets its own subject");
         accounts::revoke_api_key(&world.app, &manager, &key.id).await.unwrap();
         assert_eq!(authenticate(&fresh.token).unwrap_err().code, UNAUTHORIZED);
     }

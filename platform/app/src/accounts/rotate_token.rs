@@ -129,7 +129,10 @@ mod tests {
         let third = rotate_token(&world.app, &world.principal()).await.unwrap();
         assert_eq!((account_of(&second), account_of(&third).as_deref()), (None, Some(ACCOUNT)));
 
-        assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "an initial value only");
+        assert!(
+            world.apply(TENANT).await.unwrap().plan.is_empty(),
+            "the file only sets the initial token"
+        );
         assert_eq!((account_of(&first), account_of(&third).as_deref()), (None, Some(ACCOUNT)));
     }
 

@@ -160,7 +160,10 @@ mod tests {
         );
         assert_eq!(keys(&world), [new_secret.expose()]);
 
-        assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "an initial value only");
+        assert!(
+            world.apply(TENANT).await.unwrap().plan.is_empty(),
+            "the file only sets the initial secret"
+        );
         assert_eq!(keys(&world), [new_secret.expose()]);
         let other = crate::Operator::authenticated("test")
             .in_account::<ManageKeys>(AccountId::new("other"));

@@ -93,6 +93,6 @@ mod tests {
         permits.remove(0);
         permits.push(try_acquire("a", "CV3").unwrap());
         drop((permits, other));
-        assert!(app.event_streams().0.lock().is_empty(), "nothing is left behind");
+        assert!(app.event_streams().0.lock().is_empty(), "released permits leave no entries");
     }
 }

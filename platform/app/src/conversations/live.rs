@@ -115,7 +115,7 @@ mod tests {
         assert_eq!(logs.events(&account, &id), Some(Vec::new()));
         drop(restarted);
         assert_eq!(logs.events(&account, &id), None);
-        assert!(logs.0.lock().is_empty(), "nothing is left behind");
+        assert!(logs.0.lock().is_empty(), "dropped logs leave no entries");
     }
 
     #[test]

@@ -61,7 +61,7 @@ async fn repeated_failures_create_a_dead_letter_and_success_clears_it() {
         assert!(matches!(failed, AttemptError::Failed { attempts: n, .. } if n == attempts));
         world.clock.advance_ms(200_000);
     }
-    let panicked = attempt(&world.app, work(""), async { panic!("a fault of ours") }).await;
+    let panicked = attempt(&world.app, work(""), async { panic!("deliberate test panic") }).await;
     let panicked: Result<(), AttemptError> = panicked;
     assert!(matches!(panicked, Err(AttemptError::Panicked { attempts: 5 })), "{panicked:?}");
     let dead_letter = dead_letters(&world).await.remove(0);
@@ -69,7 +69,7 @@ async fn repeated_failures_create_a_dead_letter_and_success_clears_it() {
     assert_eq!((&dead_letter.job.payload, is_held(&dead_letter)), (&json!({ "id": "7" }), false));
 
     attempt(&world.app, work(""), async { Ok(()) }).await.unwrap();
-    assert!(dead_letters(&world).await.is_empty(), "it went well");
+    assert!(dead_letters(&world).await.is_empty(), "success clears the dead letter");
     let stats = queue_stats(world.app.store().reader()).await.unwrap().remove("counting").unwrap();
     assert_eq!((stats.done, stats.failed), (1, 5));
     assert_eq!(stats.last_error.as_deref(), Some("the job panicked"));
@@ -97,7 +97,11 @@ async fn crashing_job_is_held_until_an_operator_retries_it() {
     assert_eq!(retry(&world.app, &operator(), &dead_letter.id).await.unwrap(), dead_letter);
     assert!(dead_letters(&world).await.is_empty());
     crash(&world, "").await;
-    assert_eq!(dead_letters(&world).await.remove(0).attempts, 4, "one more chance, and no more");
+    assert_eq!(
+        dead_letters(&world).await.remove(0).attempts,
+        4,
+        "a retry allows exactly one more attempt"
+    );
     delete(&world.app, &operator(), &dead_letter.id).await.unwrap();
     assert_eq!(
         delete(&world.app, &operator(), &dead_letter.id).await.unwrap_err().code.name,
@@ -136,10 +140,12 @@ async fn job_end_is_recorded_after_the_waiter_is_dropped() {
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(60), recorded).await.expect("its end is noted");
+    tokio::time::timeout(Duration::from_secs(60), recorded)
+        .await
+        .expect("the job's completion is recorded");
     let stats = queue_stats(reader).await.unwrap().remove("counting").unwrap();
     assert_eq!((stats.done, stats.failed), (1, 0));
-    assert_eq!(recover_previous_runs(&world.app).await.unwrap(), 0, "nothing is left for a crash");
+    assert_eq!(recover_previous_runs(&world.app).await.unwrap(), 0, "no run is left to recover");
 }
 
 #[tokio::test]
@@ -178,7 +184,11 @@ async fn failed_export_is_written_when_its_dead_letter_is_retried() {
     world.clock.advance_ms(25 * 3_600 * 1_000);
     exports::write_due(&world.app, &exports::ExportPace::default()).await.unwrap();
     let state = async || exports::get(&world.app, &principal, &id).await.unwrap().state;
-    assert_eq!(state().await, ExportState::Running, "it waited long, and fails for the first time");
+    assert_eq!(
+        state().await,
+        ExportState::Running,
+        "a first failure is retried, even after a long wait"
+    );
     world.clock.advance_ms(25 * 3_600 * 1_000);
     exports::write_due(&world.app, &exports::ExportPace::default()).await.unwrap();
     assert_eq!(state().await, ExportState::Failed);

@@ -24,7 +24,8 @@ impl FakeMailServer {
 impl Mailer for FakeMailServer {
     fn send<'a>(&'a self, email: &'a OutgoingEmail) -> SendMailFuture<'a> {
         self.emails.lock().push(email.clone());
-        let response = self.responses.lock().pop().expect("one try more than there are answers");
+        let response =
+            self.responses.lock().pop().expect("more send attempts than scripted responses");
         Box::pin(async move { response })
     }
 }
@@ -79,19 +80,19 @@ async fn sealed_email_survives_restart_and_expires_with_its_link() {
     let server = FakeMailServer::with_responses(vec![Ok(()), busy()]);
     poll_through_retries(&world, &restarted, &server).await;
     let sent = server.emails.lock().clone();
-    assert_eq!(sent.len(), 2, "the second try is the last");
+    assert_eq!(sent.len(), 2, "retries stop after the second attempt succeeds");
     assert_eq!(sent[1].to, "li@example.com");
     assert!(sent[1].text.expose().contains(&link.url));
 
     let link = invite_by_email(&world).await;
     withdraw(&world.app, &world.principal(), &link.id).await.unwrap();
     poll_through_retries(&world, &restarted, &server).await;
-    assert_eq!(server.emails.lock().len(), 2, "a link that was withdrawn is not sent");
+    assert_eq!(server.emails.lock().len(), 2, "a withdrawn link is not sent");
 
     invite_by_email(&world).await;
     world.clock.advance_ms(7 * 86_400_000);
     poll_through_retries(&world, &restarted, &server).await;
-    assert_eq!(server.emails.lock().len(), 2, "nor one that has run out");
+    assert_eq!(server.emails.lock().len(), 2, "an expired link is not sent");
 }
 
 #[tokio::test]

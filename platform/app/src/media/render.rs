@@ -245,7 +245,7 @@ mod tests {
         assert_eq!(pieces[..3], ["prompt1.wav", "150 ms", "mark 1"]);
         assert!(
             pieces.last().unwrap().ends_with("n2"),
-            "the pause between plays is the player's: {pieces:?}"
+            "the pause between repeats is left to the player: {pieces:?}"
         );
         assert_eq!(
             pieces[3..].iter().filter(|name| name.contains("n1") || name.contains("n2")).count(),

@@ -209,13 +209,13 @@ async fn recording_is_served_from_disk_then_from_the_object_store() {
         download(&world, &recording, Some("bytes=10-19")).await,
         (10..20).collect::<Vec<u8>>()
     );
-    assert_eq!(upload_pending(&world.app).await.unwrap(), 0, "the store is away");
+    assert_eq!(upload_pending(&world.app).await.unwrap(), 0, "the object store is down");
     assert!(path.exists());
 
     bucket.is_down.store(false, Ordering::Relaxed);
     upload_recording(&world.app, &recording).await.unwrap();
     assert!(!path.exists());
-    assert_eq!(upload_pending(&world.app).await.unwrap(), 0, "nothing is left");
+    assert_eq!(upload_pending(&world.app).await.unwrap(), 0, "no upload is pending");
     // A row read before the upload still leads to the file.
     assert_eq!(recording.location, RecordingLocation::Disk);
     assert_eq!(download(&world, &recording, None).await, (0..100).collect::<Vec<u8>>());
@@ -254,7 +254,7 @@ async fn pending_files_are_uploaded_and_a_removed_file_is_reported_once() {
     assert_eq!(open(&world.app, &reloaded, None).await.unwrap_err().code, RECORDING_DELETED);
     let node = world.app.settings().node.0.to_string();
     let on_disk = rows::cross_tenant::on_disk(reader, &node, None, 10);
-    assert_eq!(on_disk.await.unwrap(), [], "nothing is tried again");
+    assert_eq!(on_disk.await.unwrap(), [], "the upload is not retried");
     // A stale row from before the upload does not mark the recording as missing.
     assert!(!upload_recording(&world.app, &pending[0]).await.unwrap());
     let moved = rows::get(reader, &account(), &pending[0].initial.id).await.unwrap().unwrap();
@@ -277,7 +277,7 @@ async fn recordings_whose_folder_is_gone_are_not_given_up() {
     world.clock.advance_ms(DAY_MS);
     let todays = publish_recording(&world, "CV5").await;
     world.app.set_object_store(Arc::new(FakeBucket::default()));
-    assert_eq!(upload_pending(&world.app).await.unwrap(), 1, "those behind them are moved");
+    assert_eq!(upload_pending(&world.app).await.unwrap(), 1, "later recordings are still uploaded");
     assert_eq!(download(&world, &todays, None).await.len(), 100);
     std::fs::rename(&unmounted, &day).unwrap();
     assert_eq!(upload_pending(&world.app).await.unwrap(), 5);
@@ -358,7 +358,7 @@ async fn recording_whose_end_was_not_stored_is_recovered() {
         ));
     }
     let [(whole, _), (unfinished, _), (missing, _), (talking, _)] = started.as_slice() else {
-        panic!("four were begun")
+        panic!("expected four started recordings")
     };
     std::fs::write(&whole.file, [0; 44 + 32_000]).unwrap();
     let part = format!("{}.part", unfinished.file.display());
@@ -371,11 +371,19 @@ async fn recording_whose_end_was_not_stored_is_recovered() {
     let settings = world.app.settings().clone();
     let restarted = world.reopen_with_settings(settings).await;
     let original_app = std::mem::replace(&mut world.app, restarted);
-    assert_eq!(recover_unpublished(&world.app).await.unwrap(), 0, "its last words may still come");
+    assert_eq!(
+        recover_unpublished(&world.app).await.unwrap(),
+        0,
+        "recovery waits for the grace period"
+    );
     world.clock.advance_ms(2_000);
-    assert_eq!(recover_unpublished(&original_app).await.unwrap(), 0, "its engine may write them");
+    assert_eq!(
+        recover_unpublished(&original_app).await.unwrap(),
+        0,
+        "a process does not recover recordings it may still be writing"
+    );
     assert_eq!(recover_unpublished(&world.app).await.unwrap(), 2);
-    assert_eq!(recover_unpublished(&world.app).await.unwrap(), 0, "once");
+    assert_eq!(recover_unpublished(&world.app).await.unwrap(), 0, "recovery is idempotent");
     let whole = row(&world, whole).await;
     assert_eq!((whole.state, whole.duration_ms), (RecordingState::Ready, 1_000));
     let missing = row(&world, missing).await;
@@ -415,7 +423,11 @@ async fn files_expire_by_application_retention_and_rows_stay() {
     let recording = publish_recording(&world, "CV1").await;
     let path = world.app.settings().recordings.folder().join(&recording.initial.key);
     world.clock.advance_ms(29 * DAY_MS);
-    assert_eq!(expire(&world.app, RecordingLocation::Disk).await.unwrap(), 0, "180 days are usual");
+    assert_eq!(
+        expire(&world.app, RecordingLocation::Disk).await.unwrap(),
+        0,
+        "the default retention is 180 days"
+    );
     let month_retention_config = TENANT
         .replace("        name: demo\n", "        name: demo\n        recording_keep_days: 30\n");
     world.apply(&month_retention_config).await.unwrap();
@@ -431,12 +443,16 @@ async fn files_expire_by_application_retention_and_rows_stay() {
     world.app.set_object_store(bucket.clone());
     assert_eq!(upload_pending(&world.app).await.unwrap(), 1);
     world.clock.advance_ms(30 * DAY_MS);
-    assert_eq!(expire(&world.app, RecordingLocation::Disk).await.unwrap(), 0, "it lies elsewhere");
+    assert_eq!(
+        expire(&world.app, RecordingLocation::Disk).await.unwrap(),
+        0,
+        "disk expiry skips uploaded recordings"
+    );
     bucket.is_down.store(true, Ordering::Relaxed);
     assert_eq!(
         expire(&world.app, RecordingLocation::ObjectStore).await.unwrap(),
         0,
-        "the store is away: it is kept, and told so"
+        "nothing is reported as deleted while the object store is down"
     );
     bucket.is_down.store(false, Ordering::Relaxed);
     assert_eq!(expire(&world.app, RecordingLocation::ObjectStore).await.unwrap(), 1);
@@ -444,7 +460,7 @@ async fn files_expire_by_application_retention_and_rows_stay() {
     let page = PageRequest { limit: 10, after: None };
     let filter = rows::RecordingFilter::default();
     let all = rows::list(reader, &account(), &filter, &page).await.unwrap().rows;
-    assert_eq!(all.len(), 2, "rows stay: {}", fresh.initial.id);
+    assert_eq!(all.len(), 2, "rows are retained after expiry: {}", fresh.initial.id);
     assert!(all.iter().all(|row| row.state == RecordingState::Deleted));
 }
 
@@ -459,5 +475,5 @@ async fn recording_does_not_start_when_the_disk_is_nearly_full() {
     assert!(matches!(error, BeginRecordingError::DiskFull { .. }), "{error}");
     assert!(error.to_string().contains("recordings.min_free_mib"), "{error}");
     let found = summary_for_conversation(&world.app, &account(), &conversation).await.unwrap();
-    assert_eq!(found, None, "no row");
+    assert_eq!(found, None, "a rejected recording has no row");
 }

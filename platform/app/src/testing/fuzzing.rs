@@ -132,7 +132,7 @@ fn any_document_is_read_or_refused() {
                 assert!(message.contains("tenant.yaml"), "{message}");
                 assert!(
                     message.len() < 16_384 + text.len() * 64,
-                    "{} bytes of words",
+                    "error message too long: {} bytes",
                     message.len()
                 );
                 (false, message.lines().count())
@@ -192,7 +192,11 @@ fn any_settings_are_read_or_refused() {
             Err(error) => {
                 let message = error.to_string();
                 assert!(message.contains("yunling.yaml"), "{message}");
-                assert!(message.len() < 4_096 + text.len() * 8, "{} bytes of words", message.len());
+                assert!(
+                    message.len() < 4_096 + text.len() * 8,
+                    "error message too long: {} bytes",
+                    message.len()
+                );
                 (false, 0, message.chars().filter(char::is_ascii_alphabetic).take(24).collect())
             }
         }

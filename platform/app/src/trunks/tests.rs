@@ -29,11 +29,18 @@ async fn trunk_health_reaches_the_outbound_policy_and_survives_unrelated_changes
     let moved = crate::testing::fakes::TENANT.replace("127.0.0.1:5070", "127.0.0.1:5072");
     world.apply(&moved).await.unwrap();
     assert!(trunks.known_down().is_empty());
-    assert_eq!(trunks.snapshot("carrier-a", now).unwrap().counts.dialled, 1, "its counts go on");
+    assert_eq!(
+        trunks.snapshot("carrier-a", now).unwrap().counts.dialled,
+        1,
+        "counters survive an address change"
+    );
 
     let registers = moved.replace("username: u", "register: true, username: u");
     world.apply(&registers).await.unwrap();
-    assert!(trunks.known_down().is_empty(), "it is not known yet");
+    assert!(
+        trunks.known_down().is_empty(),
+        "a trunk that has yet to register is not known to be down"
+    );
     assert_eq!(Vec::from_iter(trunks.unavailable().iter().map(String::as_str)), ["carrier-b"]);
     trunks
         .record_observation("carrier-b", TrunkObservation::Registered { expires_s: 60 }, now)

@@ -137,7 +137,7 @@ fn warns_of_long_silence_and_cancelling_channels() {
     assert_eq!(
         imported.warnings,
         [ImportWarning::LongSilence { before_ms: 3000, after_ms: 1000 }],
-        "silence is kept and told"
+        "long silence is preserved and reported"
     );
     assert_eq!(imported.duration_ms, 5000);
 
@@ -211,7 +211,7 @@ fn the_same_file_gives_the_same_bytes_in_every_release() {
             format!("{name} {} {}", digest(&imported.alaw), digest(&imported.ulaw))
         })
         .collect();
-    assert_eq!(found, GOLDEN, "a changed render is heard by every tenant: is it meant?");
+    assert_eq!(found, GOLDEN, "rendered audio changed, which affects every tenant");
 }
 
 /// FLAC is lossless, so its digests equal those of the source WAV.
@@ -248,7 +248,7 @@ fn truncated_or_damaged_files_are_detected() {
             // end.
             let cut = &file[..file.len() * tenths / 10];
             let message = match import_default(cut) {
-                Ok(_) => panic!("{name} cut at {tenths}/10 was taken"),
+                Ok(_) => panic!("{name} truncated at {tenths}/10 was accepted"),
                 Err(error) => error.to_string(),
             };
             let expected = ["truncated", "damaged", "0 bytes", "empty", "Ogg file with no"];

@@ -51,11 +51,15 @@ fn default_manifests_have_the_text_and_digest_of_every_unit() {
             assert_eq!(unit["text"], word.text, "{lang} {}", word.token);
             assert_eq!(unit["sha256"].as_str().unwrap().len(), 64, "{lang} {}", word.token);
         }
-        assert_eq!(units.len(), lexicon(lang).len(), "{lang}: a unit too many");
+        assert_eq!(units.len(), lexicon(lang).len(), "{lang}: the manifest has extra units");
         let listed = units.len() + manifest["phrases"].as_object().unwrap().len();
         let on_disk =
             |folder: &str| fs::read_dir(default_folder(lang).join(folder)).unwrap().count();
-        assert_eq!(on_disk("units") + on_disk("phrases"), listed, "{lang}: stray files");
+        assert_eq!(
+            on_disk("units") + on_disk("phrases"),
+            listed,
+            "{lang}: files on disk differ from the manifest"
+        );
     }
 }
 

@@ -48,7 +48,11 @@ fn invites_released_by_a_slow_commit_are_paced() {
             gauge.count_send(at, nodes);
         }
         let caught_up = at_ms(2_000 + 10 * interval_ms - SEND_BACKLOG_MS);
-        assert_eq!(gauge.check(at_ms(2_000)), Err(Wait::Until(caught_up)), "new calls wait");
+        assert_eq!(
+            gauge.check(at_ms(2_000)),
+            Err(Wait::Until(caught_up)),
+            "new calls wait for the send backlog"
+        );
     }
 }
 
@@ -137,7 +141,7 @@ proptest! {
             match gauge.try_take(Micros(now)) {
                 Ok(()) => taken.push(now),
                 Err(Wait::Until(until)) => prop_assert!(until.0 > now),
-                Err(Wait::ForRelease) => prop_assert!(false, "no limit of calls is set"),
+                Err(Wait::ForRelease) => prop_assert!(false, "no concurrency limit is set"),
             }
         }
         let max = (cps + (cps / BURST_DIVISOR).max(1)) as usize;
@@ -184,7 +188,11 @@ fn reserve_never_takes_the_whole_limit() {
             "{limit} {percent}"
         );
     }
-    assert_eq!(Limits::default().minus_reserve(10), Limits::default(), "no limit, nothing to keep");
+    assert_eq!(
+        Limits::default().minus_reserve(10),
+        Limits::default(),
+        "nothing is reserved without a limit"
+    );
 }
 
 /// Nodes that lease from one ledger. Times are milliseconds.

@@ -218,11 +218,11 @@ mod tests {
         // (name, rules, callee, area, last caller ID, avoid, expected)
         let cases = [
             ("in order", &off, mobile, None, None, None, BEIJING),
-            ("not the one before", &off, mobile, None, None, Some(BEIJING), SHANGHAI),
-            ("in turns", &default_rules(), mobile, None, None, None, SHANGHAI),
-            ("the same as before", &default_rules(), mobile, None, Some(BEIJING), None, BEIJING),
+            ("skips the avoided caller ID", &off, mobile, None, None, Some(BEIJING), SHANGHAI),
+            ("rotation", &default_rules(), mobile, None, None, None, SHANGHAI),
+            ("sticky caller ID", &default_rules(), mobile, None, Some(BEIJING), None, BEIJING),
             (
-                "not the same",
+                "avoid overrides sticky",
                 &default_rules(),
                 mobile,
                 None,
@@ -231,7 +231,7 @@ mod tests {
                 SHANGHAI,
             ),
             (
-                "one that it has no more",
+                "sticky caller ID no longer in the pool",
                 &default_rules(),
                 mobile,
                 None,
@@ -239,9 +239,25 @@ mod tests {
                 None,
                 SHANGHAI,
             ),
-            ("of the callee's area", &default_rules(), "057112345678", None, None, None, HANGZHOU),
-            ("of the area in the list", &default_rules(), mobile, Some("010"), None, None, BEIJING),
-            ("of no area that it has", &default_rules(), "02012345678", None, None, None, SHANGHAI),
+            (
+                "matches the callee's area code",
+                &default_rules(),
+                "057112345678",
+                None,
+                None,
+                None,
+                HANGZHOU,
+            ),
+            (
+                "matches the list's area code",
+                &default_rules(),
+                mobile,
+                Some("010"),
+                None,
+                None,
+                BEIJING,
+            ),
+            ("no matching area code", &default_rules(), "02012345678", None, None, None, SHANGHAI),
             (
                 "another one first",
                 &default_rules(),
@@ -259,7 +275,11 @@ mod tests {
         assert_eq!(choose_caller_id(&default_rules(), &[], mobile, None, None, None), Ok(None));
         let alone = [pool_entry(BEIJING, 0)];
         let found = choose_caller_id(&default_rules(), &alone, mobile, None, None, Some(BEIJING));
-        assert_eq!(found, Ok(Some(BEIJING.to_owned())), "there is no other");
+        assert_eq!(
+            found,
+            Ok(Some(BEIJING.to_owned())),
+            "the only caller ID is used even if it should be avoided"
+        );
     }
 
     #[test]
@@ -279,7 +299,7 @@ mod tests {
         );
         let pool = [rests(BEIJING, 100)];
         let found = choose_caller_id(&default_rules(), &pool, "13800100001", None, None, None);
-        assert_eq!(found, Ok(Some(BEIJING.to_owned())), "its rest is over");
+        assert_eq!(found, Ok(Some(BEIJING.to_owned())), "the caller ID's cooldown has ended");
     }
 
     #[test]
@@ -289,22 +309,22 @@ mod tests {
         let cases: [(&str, &[(i64, bool)], Option<i64>); 6] = [
             ("too few to judge", &[(4, false), (3, false), (2, false), (1, false)], None),
             (
-                "nobody answers",
+                "no call is answered",
                 &[(5, false), (4, false), (3, false), (2, false), (1, false)],
                 Some(65),
             ),
             (
-                "one of five does",
+                "one call in five is answered",
                 &[(5, false), (4, true), (3, false), (2, false), (1, false)],
                 None,
             ),
             (
-                "older answers are forgotten",
+                "older answers are ignored",
                 &[(6, false), (5, false), (4, false), (3, false), (2, false), (1, true)],
                 Some(66),
             ),
             (
-                "after its rest it is judged anew",
+                "evaluation restarts after a cooldown",
                 &[(66, false), (5, false), (4, false), (3, false), (2, false), (1, false)],
                 None,
             ),

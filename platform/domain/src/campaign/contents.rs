@@ -262,7 +262,7 @@ mod tests {
         }
         assert!(
             template(&[("money", "x")]).placeholders().is_err(),
-            "it is the same for every row"
+            "invalid constant content is rejected up front"
         );
         assert!(template(&[("song", "x")]).placeholders().is_err());
     }

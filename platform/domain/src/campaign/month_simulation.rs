@@ -173,7 +173,7 @@ fn a_month_of_calls_obeys_every_rule() {
 
     while let Some(Reverse((now, index))) = due.pop() {
         decisions += 1;
-        assert!(decisions < 200_000, "a number is asked about again and again");
+        assert!(decisions < 200_000, "too many decisions: the simulation is looping");
         let pool: Vec<PoolCallerId> =
             CALLER_IDS.iter().map(|number| histories[number].to_pool_entry(number, rest)).collect();
         let callee = &mut callees[index];
@@ -189,7 +189,7 @@ fn a_month_of_calls_obeys_every_rule() {
         match decide(&rules, &input, now) {
             Decision::Never { rule } => callee.end = Some((now, Err(rule))),
             Decision::Later { at, rule } => {
-                assert!(at > now, "{rule:?} leads nowhere");
+                assert!(at > now, "{rule:?} must defer to a later time");
                 due.push(Reverse((at, index)));
             }
             Decision::Call { from, until } => {
@@ -219,7 +219,10 @@ fn a_month_of_calls_obeys_every_rule() {
         }
     }
 
-    assert!(callees.iter().all(|callee| callee.end.is_some()), "every number has its end");
+    assert!(
+        callees.iter().all(|callee| callee.end.is_some()),
+        "every number reaches a final state"
+    );
     let ended_by = |rule: Rule| {
         callees
             .iter()
@@ -237,11 +240,11 @@ fn a_month_of_calls_obeys_every_rule() {
     assert!(calls > 3_000, "retries were made: {calls}");
     assert!(
         calls_while_resting > 10,
-        "the caller ID that nobody answered rested: {calls_while_resting}"
+        "the unanswered caller ID went into cooldown: {calls_while_resting}"
     );
     assert!(
         CALLER_IDS.iter().all(|number| histories[number].calls > 500),
-        "and all of them called"
+        "every caller ID is used"
     );
 }
 
@@ -255,9 +258,12 @@ fn assert_call_allowed(
 ) {
     let local_time = local(callee.zone, now);
     let context = format!("{} at {local_time} in {}", callee.number, callee.zone);
-    assert!(callee.end.is_none(), "{context}: it was over");
+    assert!(callee.end.is_none(), "{context}: the number was already finished");
     assert!(now >= callee.not_before && until > now, "{context}");
-    assert!(callee.listed_at.is_none_or(|listed| listed > now), "{context}: it is on the list");
+    assert!(
+        callee.listed_at.is_none_or(|listed| listed > now),
+        "{context}: the number is on the do-not-call list"
+    );
     let schedule = &rules.schedule;
     assert!(schedule.starts_at <= Some(now) && Some(now) < schedule.ends_at, "{context}");
     assert!(!schedule.holidays.contains(&local_time.date()), "{context}: a holiday");
@@ -267,16 +273,22 @@ fn assert_call_allowed(
         Weekday::Sat => (600..720).contains(&minute),
         _ => (540..720).contains(&minute) || (840..1_200).contains(&minute),
     };
-    assert!(is_open, "{context}: outside of the hours");
+    assert!(is_open, "{context}: outside the calling hours");
     let same_day = |call: &&PastCall| local(callee.zone, call.at).date() == local_time.date();
     let week = local_time.date().iso_week();
     let same_week = |call: &&PastCall| local(callee.zone, call.at).date().iso_week() == week;
-    assert!(callee.past.iter().filter(same_day).count() < 2, "{context}: beyond the day's cap");
-    assert!(callee.past.iter().filter(same_week).count() < 3, "{context}: beyond the week's cap");
+    assert!(callee.past.iter().filter(same_day).count() < 2, "{context}: daily cap exceeded");
+    assert!(callee.past.iter().filter(same_week).count() < 3, "{context}: weekly cap exceeded");
     let caller_id = pool.iter().find(|caller_id| caller_id.number == from).unwrap();
-    assert!(caller_id.cooldown_until.is_none_or(|until| until <= now), "{context}: {from} rests");
+    assert!(
+        caller_id.cooldown_until.is_none_or(|until| until <= now),
+        "{context}: {from} is in cooldown"
+    );
     let has_other = pool.iter().any(|caller_id| {
         caller_id.number != from && caller_id.cooldown_until.is_none_or(|until| until <= now)
     });
-    assert!(callee.avoid.as_deref() != Some(from) || !has_other, "{context}: the same caller ID");
+    assert!(
+        callee.avoid.as_deref() != Some(from) || !has_other,
+        "{context}: an avoided caller ID was reused"
+    );
 }

@@ -149,7 +149,10 @@ mod tests {
         let signed = |algorithm: Algorithm, claims: &Value| {
             jsonwebtoken::encode(&header(algorithm), claims, &secret).unwrap()
         };
-        assert!(verify(&keys, &signed(ALGORITHM, &claims), NOW).is_ok(), "the forge works");
+        assert!(
+            verify(&keys, &signed(ALGORITHM, &claims), NOW).is_ok(),
+            "the test's signer makes valid tokens"
+        );
         let cases = [
             ("alg none", format!("{}.{body}.", encode_part(json!({ "alg": "none", "kid": "k1" })))),
             (
@@ -162,20 +165,20 @@ mod tests {
             ("no signature", format!("{head}.{body}.")),
             ("two parts", format!("{head}.{body}")),
             ("another HMAC", signed(Algorithm::HS512, &claims)),
-            ("what must be understood", {
+            ("crit header", {
                 let crit = Some(vec!["exp".to_owned()]);
                 let header = Header { crit, ..header(ALGORITHM) };
                 jsonwebtoken::encode(&header, &claims, &secret).unwrap()
             }),
             (
-                "a public key's",
+                "public-key algorithm",
                 format!(
                     "{}.{body}.{signature}",
                     encode_part(json!({ "alg": "RS256", "kid": "k1" }))
                 ),
             ),
             (
-                "no key's name",
+                "missing kid",
                 format!("{}.{body}.{signature}", encode_part(json!({ "alg": "HS256" }))),
             ),
             (
@@ -184,7 +187,7 @@ mod tests {
             ),
             ("another audience", signed(ALGORITHM, &with_claim("aud", json!("elsewhere")))),
             ("another issuer", signed(ALGORITHM, &with_claim("iss", json!("elsewhere")))),
-            ("no end", signed(ALGORITHM, &with_claim("exp", Value::Null))),
+            ("missing exp", signed(ALGORITHM, &with_claim("exp", Value::Null))),
             ("a key in the header", {
                 let head = encode_part(
                     json!({ "alg": "HS256", "kid": "k1", "jwk": { "kty": "oct", "k": "AA" } }),

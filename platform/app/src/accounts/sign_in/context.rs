@@ -94,7 +94,7 @@ mod tests {
         assert_eq!(
             context.is_live("a", now.plus_ms(SESSION_CACHE_TTL_MS)),
             None,
-            "looked up again"
+            "the cache entry expires after its TTL"
         );
         context.cache_session("a", false, now);
         context.cache_session("a", true, now);

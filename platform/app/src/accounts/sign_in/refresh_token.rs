@@ -113,7 +113,7 @@ mod tests {
         let text = first.encode(&ours);
         assert_eq!(RefreshToken::verify(&text, &ours).unwrap(), first);
         assert_eq!(first.next(&ours), first.next(&ours));
-        assert_ne!(first.next(&ours), first.next(&theirs), "nobody else can derive it");
+        assert_ne!(first.next(&ours), first.next(&theirs), "the next token depends on the key");
         let other = text.expose().replace("ses_1", "ses_2");
         let truncated = &text.expose()[..text.expose().len() - 2];
         let long = format!("{}{}", text.expose(), "A".repeat(MAX_BYTES));

@@ -91,14 +91,14 @@ async fn a_user_of_several_accounts_must_choose() {
     let SignInOutcome::ChooseAccount(choices) =
         with_password(&world.app, &request, &client).await.unwrap()
     else {
-        panic!("signed in")
+        panic!("expected an account choice")
     };
     let mut sids: Vec<_> = choices.iter().map(|choice| choice.account.as_str()).collect();
     sids.sort_unstable();
     assert_eq!(sids, ["elsewhere", "parent"]);
     request.account = Some("elsewhere".into());
     let outcome = with_password(&world.app, &request, &client).await.unwrap();
-    let SignInOutcome::SignedIn(tokens) = outcome else { panic!("chooses again") };
+    let SignInOutcome::SignedIn(tokens) = outcome else { panic!("expected a completed sign-in") };
     assert_eq!(tokens.me.account.unwrap().0.as_str(), "elsewhere");
     request.account = Some(ACCOUNT.into());
     assert!(with_password(&world.app, &request, &client).await.is_err());
@@ -126,7 +126,7 @@ async fn a_refresh_token_is_single_use_but_allows_concurrent_refreshes() {
     assert_eq!(
         rejection_code(&world, &third).await,
         "session_ended",
-        "at once, not when it expires"
+        "the access token is rejected before it expires"
     );
     assert!(refresh(app, &PlainSecret::new("ylr_x.y.z")).await.is_err());
 }
@@ -146,21 +146,32 @@ async fn sessions_expire_or_end_on_request() {
     end_session(app, &me, &other.id).await.unwrap();
     assert_eq!(rejection_code(&world, &there).await, "session_ended");
     assert!(refresh(app, &there.refresh_token).await.is_err());
-    assert_eq!(end_session(app, &me, &other.id).await.unwrap_err().code, NOT_FOUND, "it is over");
+    assert_eq!(
+        end_session(app, &me, &other.id).await.unwrap_err().code,
+        NOT_FOUND,
+        "the session has already ended"
+    );
     assert_eq!(list_sessions(app, &me).await.unwrap().len(), 1);
 
     world.clock.advance_ms(600_000);
-    assert_eq!(rejection_code(&world, &here).await, "session_ended", "after ten minutes");
+    assert_eq!(
+        rejection_code(&world, &here).await,
+        "session_ended",
+        "the access token expires after ten minutes"
+    );
     let mut last = refresh(app, &here.refresh_token).await.unwrap();
     for _ in 0..6 {
         world.clock.advance_ms(13 * 86_400_000);
         last = refresh(app, &last.refresh_token).await.unwrap();
     }
     world.clock.advance_ms(13 * 86_400_000);
-    assert!(refresh(app, &last.refresh_token).await.is_err(), "after ninety days");
+    assert!(refresh(app, &last.refresh_token).await.is_err(), "a session expires after 90 days");
     let idle = sign_in_as(&world, "admin@example.com", "change-me").await;
     world.clock.advance_ms(14 * 86_400_000);
-    assert!(refresh(app, &idle.refresh_token).await.is_err(), "after fourteen days of nothing");
+    assert!(
+        refresh(app, &idle.refresh_token).await.is_err(),
+        "a session expires after 14 idle days"
+    );
 }
 
 #[tokio::test]
@@ -175,7 +186,11 @@ async fn a_user_has_a_hundred_sessions_at_most() {
     assert!(authenticate(app, &first.access_token).await.is_ok());
     world.clock.advance_ms(1);
     open_session(app, &me.user, &ClientInfo::default(), "test").await.unwrap();
-    assert_eq!(rejection_code(&world, &first).await, "session_ended", "the oldest makes room");
+    assert_eq!(
+        rejection_code(&world, &first).await,
+        "session_ended",
+        "the oldest session is evicted"
+    );
     assert_eq!(list_sessions(app, &me).await.unwrap().len() as u64, open::MAX_SESSIONS);
 }
 
@@ -196,7 +211,11 @@ async fn disabling_or_suspending_ends_sessions_permanently() {
         let error = with_password(&world.app, &again, &ClientInfo::default()).await.unwrap_err();
         assert_eq!(error.code, expected_code);
         world.apply(TENANT).await.unwrap();
-        assert_eq!(rejection_code(&world, &before).await, "session_ended", "signs in anew");
+        assert_eq!(
+            rejection_code(&world, &before).await,
+            "session_ended",
+            "the old session is not restored"
+        );
         assert!(refresh(&world.app, &before.refresh_token).await.is_err());
     }
 }
@@ -264,13 +283,17 @@ async fn second_factor_is_required_and_codes_are_single_use() {
     let begin = async |password: &str| {
         begin_second_factor(app, &me, PlainSecret::new(password), &client).await
     };
-    assert_eq!(begin("x").await.unwrap_err().code, SIGN_IN_REFUSED, "a token is not enough");
+    assert_eq!(begin("x").await.unwrap_err().code, SIGN_IN_REFUSED, "setup requires the password");
     let setup = begin("change-me").await.unwrap();
     assert!(confirm_second_factor(app, &me, "000000").await.is_err());
     let recovery = confirm_second_factor(app, &me, &code_at(&setup.secret, &world)).await.unwrap();
     assert_eq!(recovery.len(), 10);
     assert!(profile(&world, &me).await.second_factor);
-    assert_eq!(begin("change-me").await.unwrap_err().code, CONFLICT, "remove it first");
+    assert_eq!(
+        begin("change-me").await.unwrap_err().code,
+        CONFLICT,
+        "a second factor is already set up"
+    );
 
     let sign_in_with_code = async |code: Option<&str>| {
         let code = code.map(str::to_owned);
@@ -285,7 +308,7 @@ async fn second_factor_is_required_and_codes_are_single_use() {
     assert_eq!(
         sign_in_with_code(Some(&code_at(&setup.secret, &world))).await,
         Err(SIGN_IN_REFUSED),
-        "it was used"
+        "a TOTP code works only once"
     );
     world.clock.advance_ms(30_000);
     let code = code_at(&setup.secret, &world);
@@ -293,7 +316,11 @@ async fn second_factor_is_required_and_codes_are_single_use() {
     let (one, other) = tokio::join!(sign_in_with_code(Some(&code)), sign_in_with_code(Some(&code)));
     assert!(one.is_ok() != other.is_ok(), "{one:?} {other:?}");
     assert_eq!(sign_in_with_code(Some(&recovery[3].to_uppercase())).await, Ok(()));
-    assert_eq!(sign_in_with_code(Some(&recovery[3])).await, Err(SIGN_IN_REFUSED), "it was used");
+    assert_eq!(
+        sign_in_with_code(Some(&recovery[3])).await,
+        Err(SIGN_IN_REFUSED),
+        "a recovery code works only once"
+    );
 
     let wrong = remove_second_factor(app, &me, PlainSecret::new("x"), &client).await.unwrap_err();
     assert_eq!(wrong.code, SIGN_IN_REFUSED);
@@ -316,7 +343,11 @@ async fn throttles_known_and_unknown_users_alike() {
         let error = attempt("change-me", &client).await.unwrap_err();
         assert_eq!((error.code, error.retry_after_s), (TOO_MANY_SIGN_INS, Some(2)), "{email}");
         let elsewhere = attempt("change-me", &from("192.0.2.8")).await;
-        assert_eq!(elsewhere.is_ok(), email.starts_with("admin"), "others are not locked out");
+        assert_eq!(
+            elsewhere.is_ok(),
+            email.starts_with("admin"),
+            "other addresses are not locked out"
+        );
         world.clock.advance_ms(2_000);
         assert_eq!(attempt("change-me", &client).await.is_ok(), email.starts_with("admin"));
     }

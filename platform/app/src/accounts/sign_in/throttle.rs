@@ -119,16 +119,24 @@ mod tests {
                 assert_eq!(
                     throttle.count_attempt(&keys, now),
                     Err(wait_s),
-                    "a refused try is not counted"
+                    "a throttled attempt is not counted"
                 );
                 now = now.plus_ms(i64::from(wait_s) * 1_000);
-                assert_eq!(throttle.count_attempt(&keys, now), Ok(()), "as it was said");
+                assert_eq!(
+                    throttle.count_attempt(&keys, now),
+                    Ok(()),
+                    "allowed after the reported wait"
+                );
             }
         }
         // Whole seconds, rounded down, plus one.
         assert_eq!(waits, [2, 3, 5, 6, 6]);
         assert_eq!(throttle.count_attempt(&keys, now.plus_ms(EXPIRY_MS)), Ok(()));
-        assert_eq!(throttle.count_attempt(&keys, now.plus_ms(EXPIRY_MS)), Ok(()), "begins anew");
+        assert_eq!(
+            throttle.count_attempt(&keys, now.plus_ms(EXPIRY_MS)),
+            Ok(()),
+            "the count resets after expiry"
+        );
     }
 
     #[test]
@@ -140,7 +148,10 @@ mod tests {
             assert_eq!(throttle.count_attempt(&keys_of(user), now), Ok(()));
         }
         assert_eq!(throttle.count_attempt(&keys_of("c"), now), Ok(()));
-        assert!(throttle.count_attempt(&keys_of("d"), now).is_err(), "the place has had its three");
+        assert!(
+            throttle.count_attempt(&keys_of("d"), now).is_err(),
+            "the network has used its three attempts"
+        );
         throttle.record_success(&keys_of("c"));
         assert_eq!(throttle.count_attempt(&keys_of("d"), now), Ok(()));
         assert!(throttle.count_attempt(&keys_of("e"), now).is_err());

@@ -79,9 +79,13 @@ mod tests {
         let at = |second: i64| Micros(second * 1_000_000);
         assert_eq!(matching_step(SECRET, "287082", 0, at(59)), Some(1));
         assert_eq!(matching_step(SECRET, " 287 082 ", 0, at(59)), Some(1));
-        assert_eq!(matching_step(SECRET, "287082", 0, at(89)), Some(1), "a step late");
-        assert_eq!(matching_step(SECRET, "287082", 0, at(90)), None, "two steps late");
-        assert_eq!(matching_step(SECRET, "287082", 1, at(59)), None, "it was used");
+        assert_eq!(
+            matching_step(SECRET, "287082", 0, at(89)),
+            Some(1),
+            "one step late is accepted"
+        );
+        assert_eq!(matching_step(SECRET, "287082", 0, at(90)), None, "two steps late is rejected");
+        assert_eq!(matching_step(SECRET, "287082", 1, at(59)), None, "a used code is rejected");
         for typed in ["", "28708", "2870820", "287083"] {
             assert_eq!(matching_step(SECRET, typed, 0, at(59)), None, "{typed:?}");
         }

@@ -136,13 +136,13 @@ mod tests {
         lru.put(&name("b"), audio(4), 20);
         assert!(lru.get("a").is_some());
         lru.put(&name("c"), audio(4), 20);
-        assert!(lru.get("b").is_none(), "b was not used since a was");
+        assert!(lru.get("b").is_none(), "the least recently used entry is evicted");
         assert!(lru.get("a").is_some() && lru.get("c").is_some());
         assert_eq!(lru.bytes, 16);
         lru.put(&name("c"), audio(2), 20);
-        assert_eq!(lru.bytes, 12, "the same name again does not count twice");
+        assert_eq!(lru.bytes, 12, "a replaced entry is counted once");
         lru.put(&name("d"), audio(11), 20);
-        assert!(lru.get("d").is_none(), "what is larger than the cache is not kept");
+        assert!(lru.get("d").is_none(), "an entry larger than the cache is not stored");
         assert_eq!(lru.bytes, 12);
     }
 }

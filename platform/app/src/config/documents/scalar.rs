@@ -265,7 +265,7 @@ mod tests {
             assert!(name.parse::<Name>().is_err(), "{name:?}");
         }
         assert!("abcdefghijklmnopqrstuvwxyz012345".parse::<Sid>().is_ok());
-        assert!("a:b".parse::<Sid>().is_err(), "a colon ends the user of Basic authorization");
+        assert!("a:b".parse::<Sid>().is_err(), "a colon would end the Basic auth user name");
         for name in ["prompt1.wav", "提示 1.wav"] {
             assert!(name.parse::<MediaName>().is_ok(), "{name:?}");
         }

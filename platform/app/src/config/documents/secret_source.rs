@@ -196,7 +196,7 @@ mod tests {
         ] {
             let parsed = serde_yaml::from_str::<SecretField>(yaml);
             if let Err(error) = &parsed {
-                assert!(!error.to_string().contains("1234"), "{yaml}: {error} tells it");
+                assert!(!error.to_string().contains("1234"), "{yaml}: {error} leaks the secret");
             }
             assert_eq!(parsed.ok(), expected, "{yaml}");
         }

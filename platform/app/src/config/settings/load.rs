@@ -268,7 +268,7 @@ resources: ["./tenant.yaml", "/etc/yunling/more.yaml"]
             .iter()
             .map(|(from, to)| {
                 let text = SAMPLE.replace(from, to);
-                assert_ne!(text, SAMPLE, "{from:?} is in the sample");
+                assert_ne!(text, SAMPLE, "{from:?} must occur in the sample");
                 format!("{to}\n    {}", read(&text).unwrap_err())
             })
             .collect();

@@ -78,13 +78,13 @@ async fn answered_call_stores_cdr_event_log_and_one_callback() {
     let details = answered_call(attempt);
     let events = event_log(details.legs[0].started_at);
     assert!(finish(&world.app, &details, &events).await.unwrap());
-    assert!(!finish(&world.app, &details, &events).await.unwrap(), "a second time changes nothing");
+    assert!(!finish(&world.app, &details, &events).await.unwrap(), "finishing twice is a no-op");
     assert_eq!(world.wake.deliveries.load(Ordering::Relaxed), 1);
 
     let CallView::Ended(record) =
         cdrs::get_call(&world.app, &reader, &accepted.call_id).await.unwrap()
     else {
-        panic!("the call is over");
+        panic!("expected an ended call");
     };
     assert_eq!((record.result, record.duration_s, record.input_key.as_deref()), (0, 10, Some("1")));
     assert_eq!((record.cause.as_str(), record.trunk.as_deref()), ("completed", Some("carrier-a")));

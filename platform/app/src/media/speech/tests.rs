@@ -92,5 +92,9 @@ async fn characters_are_limited_per_minute() {
     assert_eq!(charge(1_000, Urgency::Live, 3), Ok(()));
     limits.refund(&[&*account], 1_000);
     assert_eq!(charge(1_000, Urgency::Live, 3), Ok(()));
-    assert_eq!(charge(50_000, Urgency::Bulk, 63), Ok(()), "a long text passes when none is owed");
+    assert_eq!(
+        charge(50_000, Urgency::Bulk, 63),
+        Ok(()),
+        "an oversized text is allowed once the budget has refilled"
+    );
 }

@@ -44,7 +44,11 @@ mod tests {
         // 14:00 in Shanghai.
         let start = world.clock.now();
         let after_h = |hours: i64| start.plus_ms(hours * 3_600_000);
-        assert_eq!(closed_until(&world.app, &account, after_h(12)), None, "no hours are set");
+        assert_eq!(
+            closed_until(&world.app, &account, after_h(12)),
+            None,
+            "no calling hours are configured"
+        );
 
         let mut settings = world.app.settings().clone();
         settings.calls.batch_hours = Some(CampaignHours {

@@ -81,7 +81,11 @@ async fn cancelled_campaign_reports_after_its_calls_end() {
     run_feed(&world).await;
     apply_action(&world, &id, CampaignAction::Cancel).await;
     run_feed(&world).await;
-    assert_eq!(finished_callback(&world, &id).await, None, "calls of it are out");
+    assert_eq!(
+        finished_callback(&world, &id).await,
+        None,
+        "no callback while calls are still open"
+    );
     end_all(&world, &id, CallResult::Answered).await;
     while run_feed(&world).await.live > 0 {}
     let callback = finished_callback(&world, &id).await.unwrap();
@@ -102,14 +106,18 @@ async fn a_campaign_is_retained_as_long_as_its_cdrs() {
     run_feed(&world).await;
     assert_eq!(view_of(&world, &id).await.progress.campaign.state, CampaignState::Finished);
     world.clock.advance_ms(3 * DAY_MS);
-    assert_eq!(expire::expire_campaigns(&world.app).await.unwrap(), 0, "no time is set: for ever");
+    assert_eq!(
+        expire::expire_campaigns(&world.app).await.unwrap(),
+        0,
+        "campaigns do not expire without a retention period"
+    );
     let with_retention =
         TENANT.replace("    name: Demo\n", "    name: Demo\n    cdr_keep_days: 2\n");
     world.apply(&with_retention).await.unwrap();
     assert_eq!(
         expire::expire_campaigns(&world.app).await.unwrap(),
         0,
-        "its call's record is there"
+        "a campaign is retained while it has call records"
     );
     assert_eq!(crate::cdrs::expire(&world.app).await.unwrap(), 1);
     assert_eq!(expire::expire_campaigns(&world.app).await.unwrap(), 1);
@@ -117,7 +125,11 @@ async fn a_campaign_is_retained_as_long_as_its_cdrs() {
     let error =
         query::get_campaign(&world.app, &world.principal::<ReadCalls>(), &id).await.unwrap_err();
     assert_eq!(error.code, NOT_FOUND);
-    assert_eq!(view_of(&world, &running).await.progress.dispatched, 1, "what goes on stays");
+    assert_eq!(
+        view_of(&world, &running).await.progress.dispatched,
+        1,
+        "a running campaign is retained"
+    );
     let page = query::list_campaigns(&world.app, &world.principal(), None, &PAGE).await.unwrap();
     assert_eq!(page.rows.len(), 1);
 }
@@ -129,12 +141,16 @@ async fn deleted_accounts_campaigns_are_cancelled_and_expire() {
     start_campaign(&world, &definition(), &list_of(2)).await;
     let paused = start_campaign(&world, &definition(), &list_of(3)).await;
     apply_action(&world, &paused, CampaignAction::Pause).await;
-    assert_eq!(system::cancel_orphans(&world.app).await.unwrap(), 0, "its account is there");
+    assert_eq!(system::cancel_orphans(&world.app).await.unwrap(), 0, "the account still exists");
     world.prune("set: tenant.yaml\naccounts: []\n").await.unwrap();
     assert_eq!(system::cancel_orphans(&world.app).await.unwrap(), 3);
     assert_eq!(system::cancel_orphans(&world.app).await.unwrap(), 0);
     while run_feed(&world).await.live > 0 {}
-    assert_eq!(expire::expire_campaigns(&world.app).await.unwrap(), 0, "it was deleted just now");
+    assert_eq!(
+        expire::expire_campaigns(&world.app).await.unwrap(),
+        0,
+        "the retention period has not passed yet"
+    );
     let keep_days = i64::from(world.app.settings().recordings.keep_days);
     world.clock.advance_ms(keep_days * DAY_MS + 1);
     assert_eq!(expire::expire_campaigns(&world.app).await.unwrap(), 3);
@@ -191,7 +207,7 @@ async fn account_caps_count_every_unsolicited_call() {
     assert_eq!(submit_notice(&world, second).await.unwrap_err().code, CALLEE_AT_LIMIT);
     world.clock.advance_ms(DAY_MS);
     submit_notice(&world, second).await.unwrap();
-    assert_eq!(run_feed(&world).await.queued, 1, "the other one is called the next day");
+    assert_eq!(run_feed(&world).await.queued, 1, "the capped number is called the next day");
 }
 
 #[tokio::test]

@@ -121,7 +121,11 @@ async fn campaigns_share_the_spare_agents_of_an_open_queue() {
     centre.0.lock().is_open = true;
     assert_eq!(run_feed(&world).await.queued, 2, "three free agents, one waiting caller");
     start_campaign(&world, &sales(), &list_of(5)).await;
-    assert_eq!(run_feed(&world).await.queued, 0, "the first campaign's customers count");
+    assert_eq!(
+        run_feed(&world).await.queued,
+        0,
+        "the first campaign's calls use up the free agents"
+    );
 
     connect(&world, &open_attempts(&world, &first).await[0].queued).await;
     centre.0.lock().free = 2;

@@ -31,7 +31,7 @@ async fn a_paused_campaign_resumes_with_its_new_rules() {
     let world = World::open().await;
     let morning = CampaignDefinition { windows: hours("09:00", "12:00"), ..definition() };
     let id = start_campaign(&world, &morning, &list_of(3)).await;
-    assert_eq!(run_feed(&world).await.queued, 0, "it is two in the afternoon");
+    assert_eq!(run_feed(&world).await.queued, 0, "14:00 is outside the calling window");
     let longer = CampaignDefinition {
         name: "summer".to_owned(),
         windows: hours("09:00", "18:00"),
@@ -48,9 +48,9 @@ async fn a_paused_campaign_resumes_with_its_new_rules() {
         assert_eq!((campaign.name.as_str(), campaign.total), ("summer", 3));
         assert_eq!(campaign.rules.schedule.ends_at, longer.ends_at);
     }
-    assert_eq!(run_feed(&world).await.queued, 0, "it is paused all the same");
+    assert_eq!(run_feed(&world).await.queued, 0, "the campaign stays paused");
     apply_action(&world, &id, CampaignAction::Resume).await;
-    assert_eq!(run_feed(&world).await.queued, 3, "now, and not tomorrow at nine");
+    assert_eq!(run_feed(&world).await.queued, 3, "the new calling window applies immediately");
     let first = open_attempts(&world, &id).await.swap_remove(0);
     assert_eq!(first.queued.from_number.as_deref(), Some("+861080001001"));
 }
@@ -96,7 +96,11 @@ async fn a_recurring_campaign_fires_after_its_new_start() {
     let start = world.app.clock().now().plus_ms(2 * DAY_MS);
     let later = CampaignDefinition { starts_at: Some(start), ..daily };
     let campaign = try_redefine(&world, &id, &later).await.unwrap().progress.campaign;
-    assert_eq!(campaign.next_fire_at, Some(start.plus_ms(19 * 3_600_000)), "at nine the day after");
+    assert_eq!(
+        campaign.next_fire_at,
+        Some(start.plus_ms(19 * 3_600_000)),
+        "the first run is at 09:00 on the day after the new start"
+    );
 }
 
 #[tokio::test]

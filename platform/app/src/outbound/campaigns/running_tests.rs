@@ -56,7 +56,11 @@ async fn numbers_are_added_and_none_is_lost_or_called_twice() {
     let corrected = "number,amount,rejectedReason,rejectedLine\n13800000002,2,no number,3\n";
     assert_eq!(add_numbers(&id, corrected).await.unwrap(), (1, 2, 0));
     apply_action(&world, &id, CampaignAction::Start).await;
-    assert_eq!(add_numbers(&id, corrected).await.unwrap_err().code, CONFLICT, "it runs");
+    assert_eq!(
+        add_numbers(&id, corrected).await.unwrap_err().code,
+        CONFLICT,
+        "a running campaign rejects new numbers"
+    );
     assert_eq!(run_feed(&world).await.queued, 2);
     end_open_calls(&world, &id, CallResult::Confirmed).await;
     apply_action(&world, &id, CampaignAction::Pause).await;
@@ -65,7 +69,7 @@ async fn numbers_are_added_and_none_is_lost_or_called_twice() {
     assert_eq!(
         replacement.unwrap_err().code,
         CONFLICT,
-        "what became of its numbers would be forgotten"
+        "replacing the list would lose its call results"
     );
     apply_action(&world, &id, CampaignAction::Resume).await;
     assert_eq!(run_feed(&world).await.queued, 2);
@@ -88,7 +92,7 @@ async fn a_partial_addition_is_discarded() {
     world.execute("UPDATE campaign SET state = 'loading', node = '10000'").await;
     assert_eq!(reset_unfinished_lists(&world.app).await.unwrap(), 1);
     apply_action(&world, &id, CampaignAction::Start).await;
-    assert_eq!(run_feed(&world).await.queued, 2, "the list is as it was");
+    assert_eq!(run_feed(&world).await.queued, 2, "the original list is intact");
 }
 
 #[tokio::test]
@@ -102,7 +106,11 @@ async fn a_recurring_campaign_takes_a_new_list_and_reports_skipped_runs() {
     assert_eq!(view_of(&world, &id).await.progress.campaign.state, CampaignState::Paused);
     let resumed = apply_action(&world, &id, CampaignAction::Resume).await.progress.campaign;
     let plan = plan::plan_campaign(&world.app, &world.principal::<ReadCalls>(), &id).await.unwrap();
-    assert_eq!((Some(plan.at), plan.now), (resumed.next_fire_at, 3), "as it will be at nine");
+    assert_eq!(
+        (Some(plan.at), plan.now),
+        (resumed.next_fire_at, 3),
+        "the plan is for the next run at 09:00"
+    );
     world.clock.advance_ms(19 * HOUR_MS);
     // A run takes three passes: creation, copying the list, and feeding.
     for queued in [0, 0, 3] {
@@ -127,7 +135,11 @@ async fn a_campaign_finishes_at_its_end_and_cannot_start_after_it() {
     let id = start_campaign(&world, &short, &list_of(1)).await;
     run_feed(&world).await;
     end_open_calls(&world, &id, CallResult::NoAnswer).await;
-    assert_eq!(run_feed(&world).await.live, 1, "its end may still be put off");
+    assert_eq!(
+        run_feed(&world).await.live,
+        1,
+        "the campaign stays live because its end can be extended"
+    );
     world.clock.advance_ms(2 * HOUR_MS);
     while run_feed(&world).await.live > 0 {}
     let view = view_of(&world, &id).await;
@@ -176,7 +188,7 @@ async fn narrowed_hours_apply_to_running_campaigns() {
     let mut settings = world.app.settings().clone();
     settings.calls.campaign_hours.to = "14:00".parse().unwrap();
     world.app = world.reopen_with_settings(settings).await;
-    assert_eq!(run_feed(&world).await.queued, 0, "it is two in the afternoon");
+    assert_eq!(run_feed(&world).await.queued, 0, "14:00 is outside the campaign hours");
     assert_eq!(view_of(&world, &id).await.progress.waiting(), 1);
 }
 
@@ -200,7 +212,7 @@ async fn narrowed_hours_apply_to_queued_calls() {
     let plan = plan::plan_campaign(&world.app, &world.principal::<ReadCalls>(), &id).await.unwrap();
     assert_eq!(plan.never, [("calling_window", 1)].into());
     world.app = world.reopen_with_settings(default_settings).await;
-    assert_eq!(run_feed(&world).await.queued, 1, "the hours are back");
+    assert_eq!(run_feed(&world).await.queued, 1, "calling resumes once the hours are restored");
 }
 
 #[tokio::test]
@@ -251,7 +263,7 @@ async fn a_call_that_lost_its_caller_id_gets_another_one() {
     assert_eq!(
         caller_id_used(CallResult::Requeued, None).await,
         "+861080001001",
-        "it is still avoided"
+        "the caller ID that got a busy result is still avoided"
     );
     // The caller ID is removed while the call waits.
     let id =

@@ -195,7 +195,7 @@ async fn a_list_is_called_by_its_rules_and_counted() {
     let rules = CampaignDefinition { retries: vec![retry("busy", &[10])], ..definition() };
     let id = start_campaign(&world, &rules, &list_of(4)).await;
     assert_eq!(run_feed(&world).await, CampaignFeedReport { live: 1, queued: 4 });
-    assert_eq!(run_feed(&world).await.queued, 0, "they are out");
+    assert_eq!(run_feed(&world).await.queued, 0, "all numbers are already queued");
     let view = view_of(&world, &id).await;
     assert_eq!((view.progress.waiting(), view.progress.dispatched), (0, 4));
 
@@ -206,11 +206,14 @@ async fn a_list_is_called_by_its_rules_and_counted() {
         (DialPriority::Batch, "13800000000")
     );
     let nine_in_the_evening = world.app.clock().now().plus_ms(7 * 3_600_000);
-    assert_eq!(first.deadline_at, nine_in_the_evening, "no call after the hours");
+    assert_eq!(
+        first.deadline_at, nine_in_the_evening,
+        "the deadline is the end of the calling hours"
+    );
     let spec = serde_json::to_value(&view.contents).unwrap();
     let prepared = prepare_call::prepare_call(&world.app, &attempts[3].queued, spec).await.unwrap();
     let prepare_call::PreparedCall::Notice(spec) = prepared else { panic!("{prepared:?}") };
-    assert_eq!(spec.contents[1].0.text(), "3.50", "each hears its own amount");
+    assert_eq!(spec.contents[1].0.text(), "3.50", "each call uses its own row's amount");
 
     let results =
         [CallResult::Confirmed, CallResult::Answered, CallResult::Busy, CallResult::NoSuchNumber];
@@ -227,14 +230,14 @@ async fn a_list_is_called_by_its_rules_and_counted() {
 
     // The busy number is retried ten minutes after its call ended.
     world.clock.advance_ms(10 * 60_000);
-    assert_eq!(run_feed(&world).await.queued, 0, "its call ended half a minute after it began");
+    assert_eq!(run_feed(&world).await.queued, 0, "the retry delay starts when the 30 s call ends");
     world.clock.advance_ms(30_000);
     assert_eq!(run_feed(&world).await.queued, 1);
     let again = open_attempts(&world, &id).await.pop().unwrap();
     assert_eq!(again.queued.to_as_entered, "13800000002");
     end_call(&world, again, CallResult::Busy, None).await;
     assert_eq!(run_feed(&world).await.live, 1);
-    assert_eq!(run_feed(&world).await.live, 0, "it is finished");
+    assert_eq!(run_feed(&world).await.live, 0, "the campaign has finished");
     let view = view_of(&world, &id).await;
     assert_eq!(view.progress.campaign.state, CampaignState::Finished);
     assert_eq!(view.progress.campaign.count(NumberResult::Busy), 1);
@@ -266,7 +269,12 @@ async fn rejected_rows_are_returned_with_their_reasons() {
     let header = "number,amount,userdata,rejectedReason,rejectedLine\r\n";
     assert!(first.text.starts_with(&format!("{header}x,3,c,")), "{}", first.text);
     assert!(first.text.ends_with(",4\r\n"), "{}", first.text);
-    assert_eq!(first.text.lines().count(), 2, "the list before is forgotten: {}", first.text);
+    assert_eq!(
+        first.text.lines().count(),
+        2,
+        "the previous list's rejected rows are dropped: {}",
+        first.text
+    );
     let rest = report::export_rejected(&world.app, &read_principal, &id, first.after, Lang::En)
         .await
         .unwrap();
@@ -277,9 +285,17 @@ async fn rejected_rows_are_returned_with_their_reasons() {
         let error = upload(&world, &id, file).await.unwrap_err();
         assert_eq!((error.code, error.field.as_deref()), (BAD_PARAMETER, Some("body")));
     }
-    assert_eq!(view_of(&world, &id).await.progress.campaign.total, 1, "the list before stays");
+    assert_eq!(
+        view_of(&world, &id).await.progress.campaign.total,
+        1,
+        "a failed upload leaves the previous list intact"
+    );
     let gbk = b"\xba\xc5\xc2\xeb,amount\n13800000001,1\n13800000002,2\n";
-    assert_eq!(upload(&world, &id, gbk).await.unwrap().total, 2, "as Excel saves it in Chinese");
+    assert_eq!(
+        upload(&world, &id, gbk).await.unwrap().total,
+        2,
+        "GBK, as saved by Chinese Excel, is accepted"
+    );
     apply_action(&world, &id, CampaignAction::Start).await;
     let late_request = upload(&world, &id, list.as_bytes()).await;
     assert_eq!(late_request.unwrap_err().code, CONFLICT);
@@ -335,9 +351,9 @@ async fn a_number_without_a_channel_is_requeued_without_a_record() {
     let calls = crate::outbound::notices::list_calls(&world.app, &read_principal, &id, &page)
         .await
         .unwrap();
-    assert!(calls.rows.is_empty(), "no record of a call that was none");
+    assert!(calls.rows.is_empty(), "a call that was never placed has no record");
     world.clock.advance_ms(60_000);
-    assert_eq!(run_feed(&world).await.queued, 1, "it is called after all");
+    assert_eq!(run_feed(&world).await.queued, 1, "the requeued number is called later");
     let again = open_attempts(&world, &id).await.pop().unwrap();
     end_call(&world, again, CallResult::Refused, Some("destination_class")).await;
     run_feed(&world).await;
@@ -345,12 +361,16 @@ async fn a_number_without_a_channel_is_requeued_without_a_record() {
     let calls = crate::outbound::notices::list_calls(&world.app, &read_principal, &id, &page)
         .await
         .unwrap();
-    assert_eq!(calls.rows.len(), 1, "what the gate refused for good is told");
+    assert_eq!(calls.rows.len(), 1, "a permanent policy rejection produces a call record");
     let rows =
         report::list_numbers(&world.app, &read_principal, &id, &Default::default(), None, 10)
             .await
             .unwrap();
-    assert_eq!(rows[0].rule.as_deref(), Some("destination_class"), "and stands with the number");
+    assert_eq!(
+        rows[0].rule.as_deref(),
+        Some("destination_class"),
+        "the number's row names the rule"
+    );
 }
 
 #[tokio::test]
@@ -388,11 +408,14 @@ async fn a_call_record_has_the_rows_own_userdata_or_else_the_campaigns() {
 async fn a_campaign_is_paused_resumed_and_cancelled() {
     let world = World::open().await;
     let id = start_campaign(&world, &definition(), &list_of(300)).await;
-    assert_eq!(run_feed(&world).await.queued, 256, "a window of them");
+    assert_eq!(run_feed(&world).await.queued, 256, "one feed window is queued");
     apply_action(&world, &id, CampaignAction::Pause).await;
     let attempts = open_attempts(&world, &id).await;
     let now = world.app.clock().now();
-    assert!(attempts.iter().all(|item| item.queued.deadline_at == now), "their time is up");
+    assert!(
+        attempts.iter().all(|item| item.queued.deadline_at == now),
+        "pausing expires the queued attempts"
+    );
     let spec = serde_json::to_value(view_of(&world, &id).await.contents).unwrap();
     let prepared = prepare_call::prepare_call(&world.app, &attempts[0].queued, spec).await.unwrap();
     assert_eq!(prepared, prepare_call::PreparedCall::Withhold("campaign_paused"));
@@ -450,7 +473,7 @@ async fn caps_and_do_not_call_apply_across_campaigns() {
     let first = start_campaign(&world, &capped, &list_of(2)).await;
     assert_eq!(run_feed(&world).await.queued, 2);
     let second = start_campaign(&world, &capped, &list_of(3)).await;
-    assert_eq!(run_feed(&world).await.queued, 1, "two of them have had their call of the day");
+    assert_eq!(run_feed(&world).await.queued, 1, "two numbers have reached the daily cap");
     let write_principal = world.principal::<SendNotices>();
     crate::compliance::do_not_call::add_number(&world.app, &write_principal, "13800000002", "")
         .await
@@ -459,7 +482,7 @@ async fn caps_and_do_not_call_apply_across_campaigns() {
     assert_eq!(
         attempt.queued.rule.as_deref(),
         Some("do_not_call"),
-        "what waits for a line is stopped"
+        "a queued call to a newly blocked number is stopped"
     );
     end_call(&world, attempt, CallResult::Requeued, Some("do_not_call")).await;
     world.clock.advance_ms(DAY_MS);
@@ -515,7 +538,7 @@ async fn a_recurring_campaign_calls_its_list_each_time() {
     assert_eq!(
         run_feed(&world).await,
         CampaignFeedReport { live: 1, queued: 0 },
-        "it calls nobody itself"
+        "a recurring campaign places calls only through its runs"
     );
     let page = yunling_store::PageRequest { after: None, limit: 10 };
     let runs = async |count: usize| {
@@ -533,7 +556,7 @@ async fn a_recurring_campaign_calls_its_list_each_time() {
     let first_run = runs(1).await.pop().unwrap().campaign;
     assert_eq!(first_run.state, CampaignState::Loading);
     assert_eq!(run_feed(&world).await.live, 2);
-    assert_eq!(run_feed(&world).await.queued, 256, "all seven hundred are there");
+    assert_eq!(run_feed(&world).await.queued, 256, "the copied list fills a feed window");
     let run = view_of(&world, &first_run.id).await;
     assert_eq!((run.progress.campaign.total, run.progress.dispatched), (700, 256));
     let spec = serde_json::to_value(&run.contents).unwrap();
@@ -541,7 +564,7 @@ async fn a_recurring_campaign_calls_its_list_each_time() {
     let prepared = prepare_call::prepare_call(&world.app, &attempts[7].queued, spec).await.unwrap();
     assert!(
         matches!(prepared, prepare_call::PreparedCall::Notice(_)),
-        "a run has its own rows: {prepared:?}"
+        "a run has its own copy of the list: {prepared:?}"
     );
 
     // The run is still active on the next day, so that fire time is skipped.
@@ -553,10 +576,14 @@ async fn a_recurring_campaign_calls_its_list_each_time() {
     while run_feed(&world).await.live > 1 {}
     advance_hours(&world, 24);
     run_feed(&world).await;
-    assert_eq!(runs(2).await.len(), 2, "and the day after it comes round");
+    assert_eq!(runs(2).await.len(), 2, "a new run starts the next day");
     assert!(view_of(&world, &id).await.progress.campaign.next_fire_at.is_some());
     apply_action(&world, &id, CampaignAction::Cancel).await;
-    assert_eq!(view_of(&world, &id).await.progress.campaign.next_fire_at, None, "never again");
+    assert_eq!(
+        view_of(&world, &id).await.progress.campaign.next_fire_at,
+        None,
+        "a cancelled campaign has no next run"
+    );
     advance_hours(&world, 48);
     run_feed(&world).await;
     runs(2).await;
@@ -571,8 +598,8 @@ async fn a_recurring_campaign_skips_runs_missed_while_paused() {
     advance_hours(&world, 48);
     let resumed = apply_action(&world, &id, CampaignAction::Resume).await.progress.campaign;
     let tomorrow = world.app.clock().now().plus_ms(19 * 3_600_000);
-    assert_eq!(resumed.next_fire_at, Some(tomorrow), "at nine, and not at two in the afternoon");
-    assert_eq!(run_feed(&world).await.live, 1, "no run has begun");
+    assert_eq!(resumed.next_fire_at, Some(tomorrow), "the next run is at 09:00, not on resume");
+    assert_eq!(run_feed(&world).await.live, 1, "no run has started");
     advance_hours(&world, 19);
     run_feed(&world).await;
     assert_eq!(run_feed(&world).await.live, 2);
@@ -661,7 +688,7 @@ async fn a_simulated_month_respects_hours_and_caps() {
     let mut rng = 20_261_124_u64;
     let mut calls: BTreeMap<String, Vec<Micros>> = BTreeMap::new();
     for step in 0.. {
-        assert!(step < 4_000, "it comes to an end");
+        assert!(step < 4_000, "the campaign finishes within the step limit");
         if run_feed(&world).await.live == 0 {
             break;
         }
@@ -690,7 +717,7 @@ async fn a_simulated_month_respects_hours_and_caps() {
     let campaign = &view.progress.campaign;
     assert_eq!((campaign.state, campaign.done()), (CampaignState::Finished, 80));
     assert_eq!(campaign.calls as usize, calls.values().map(Vec::len).sum::<usize>());
-    assert_eq!(calls.len(), 80, "everybody was called");
+    assert_eq!(calls.len(), 80, "every number was called");
     let zone = chrono_tz::Asia::Shanghai;
     for (number, times) in &calls {
         let days: Vec<String> = times.iter().map(|at| at.stamp14(zone)[..8].to_owned()).collect();

@@ -39,7 +39,11 @@ async fn the_national_calendar_holds_for_campaigns_that_opt_in() {
     let national = CampaignDefinition { national_calendar: true, ..definition() };
     let principal = world.principal::<SendNotices>();
     let error = create::create_campaign(&world.app, &principal, &national, None).await.unwrap_err();
-    assert_eq!(error.field.as_deref(), Some("nationalCalendar"), "none is set");
+    assert_eq!(
+        error.field.as_deref(),
+        Some("nationalCalendar"),
+        "no national calendar is configured"
+    );
 
     let mut settings = world.app.settings().clone();
     let calendar = json!({ "holidays": [{ "from": "2026-11-24" }] });

@@ -109,7 +109,10 @@ fn a_field_changed_on_both_sides_waits_for_force() {
     assert!(plan.has_open_conflicts() && plan.is_empty());
     insta::assert_snapshot!(plan.to_string());
     execute(&mut stored, plan);
-    assert!(plan_of(&stored, &changed, NO_FORCE).has_open_conflicts(), "it stays one");
+    assert!(
+        plan_of(&stored, &changed, NO_FORCE).has_open_conflicts(),
+        "the conflict persists after apply"
+    );
     let forced = plan_of(&stored, &changed, FORCE);
     assert!(!forced.has_open_conflicts());
     execute(&mut stored, forced);
@@ -152,7 +155,10 @@ fn tokens_and_webhook_secrets_are_initial_values_only() {
         execute(&mut stored, plan);
         assert_eq!(fingerprints(&stored), ["0123456789abcdef", "minted"]);
     }
-    assert!(plan_of(&stored, &other, NO_FORCE).steps[0].notes.is_empty(), "it is said once");
+    assert!(
+        plan_of(&stored, &other, NO_FORCE).steps[0].notes.is_empty(),
+        "the note is shown only once"
+    );
 }
 
 #[test]
@@ -187,7 +193,7 @@ fn prune_deletes_only_the_sets_unmodified_resources() {
     execute(&mut stored, plan_of(&[], &[foreign], NO_FORCE));
     let one = [file("trunks: [{ name: s, uri: \"sip:x\" }]\n")];
     let unpruned = plan_of(&stored, &one, NO_FORCE);
-    assert!(unpruned.is_empty(), "without prune nothing goes: {unpruned}");
+    assert!(unpruned.is_empty(), "nothing is deleted without prune: {unpruned}");
     let plan = plan_of(&stored, &one, PRUNE);
     let gone: Vec<_> = plan
         .steps
@@ -213,7 +219,11 @@ fn prune_requires_an_explicit_set_name() {
             assert_eq!(problem.at, "t.yaml");
             assert!(problem.problem.starts_with("expected `set: NAME`"), "{}", problem.problem);
         }
-        assert_eq!(plan_of(&stored, &[file], NO_FORCE).problems.len(), 0, "without prune it may");
+        assert_eq!(
+            plan_of(&stored, &[file], NO_FORCE).problems.len(),
+            0,
+            "`set` is optional without prune"
+        );
     }
 }
 
@@ -228,7 +238,7 @@ fn dangling_reference_is_reported_with_its_location() {
     let without_applications = tenant_yaml.replace(", applications: [x]", "");
     assert!(
         plan_of(&stored, &[file(&without_applications)], NO_FORCE).problems.is_empty(),
-        "a stored trunk will do"
+        "a reference to a stored trunk is valid"
     );
     let caller_id_plan = plan_of(
         &stored,
@@ -238,7 +248,7 @@ fn dangling_reference_is_reported_with_its_location() {
     let mut stored = stored;
     execute(&mut stored, caller_id_plan);
     let gone = plan_of(&stored, &[file("trunks: []\n")], PRUNE);
-    assert_eq!(gone.problems.len(), 1, "a trunk that a line needs does not go: {gone}");
+    assert_eq!(gone.problems.len(), 1, "a trunk used by a caller ID cannot be pruned: {gone}");
 }
 
 #[test]

@@ -16,18 +16,22 @@ async fn apply_fills_the_directory_and_audit_log_and_is_idempotent() {
     assert_eq!(application.media.keys().collect::<Vec<_>>(), ["prompt1.wav", "prompt3.wav"]);
     let allowed: Vec<bool> =
         application.caller_ids.iter().map(|id| id.allowed_for_application).collect();
-    assert_eq!(allowed, [true, false], "the second line is the other application's");
+    assert_eq!(allowed, [true, false], "the second caller ID belongs to the other application");
     assert_eq!(application.caller_ids[0].trunks, ["carrier-a", "carrier-b"]);
     let login = directory.trunk("carrier-b").unwrap().login.clone().unwrap();
     assert_eq!((login.username.as_str(), login.password.expose()), ("u", "trunk-pass"));
     let minted = directory.application(&account, &ApplicationId::new("22")).unwrap();
-    assert_eq!(minted.webhook_secrets.len(), 1, "a secret was minted where none was given");
+    assert_eq!(minted.webhook_secrets.len(), 1, "a missing secret is generated");
 
     let page = PageRequest { after: None, limit: 100 };
     let entries = audit::list(world.app.store().reader(), &account, TimeRange::default(), &page)
         .await
         .unwrap();
-    assert_eq!(entries.rows.len(), 8, "account, user, two applications, two lines, two media");
+    assert_eq!(
+        entries.rows.len(),
+        8,
+        "account, user, two applications, two caller IDs, two media files"
+    );
     assert!(
         entries.rows.iter().all(|entry| entry.actor == "test" && entry.action == "resource.create")
     );
@@ -55,7 +59,7 @@ async fn no_secret_is_stored_in_plain_text() {
         crate::testing::fakes::TOKEN,
         "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3",
     ] {
-        assert!(!output.contains(secret), "{secret} lies in the clear");
+        assert!(!output.contains(secret), "{secret} is stored in plaintext");
     }
     assert!(output.contains("$argon2id$"));
 }
@@ -112,7 +116,7 @@ async fn pruning_an_account_revokes_its_credentials() {
     let options = PlanOptions { prune: true, ..PlanOptions::default() };
     let file = world.document("set: tenant.yaml\naccounts: []\n");
     let report = apply(&world.app, &operator, &[file], options).await.unwrap();
-    assert_eq!(report.plan.count(Action::Delete), 12, "all but the database itself: {report}");
+    assert_eq!(report.plan.count(Action::Delete), 12, "every resource is deleted: {report}");
     let header = "Basic YWJjZGVmZ2hpamtsbW5vcHFyc3R1dnd4eXowMTIzNDU6MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
     let failure =
         crate::auth::authenticate_basic(&world.app, Some(header), ACCOUNT, None).unwrap_err();
@@ -168,9 +172,12 @@ async fn documents_import_audio_and_preserve_api_uploads() {
     assert_eq!(normalised, media_blobs::content_hash(mp3));
     let explicit_default =
         world.apply(&document("file: hello.mp3, normalise: true")).await.unwrap();
-    assert!(explicit_default.plan.is_empty(), "what is so anyway is no change: {explicit_default}");
+    assert!(
+        explicit_default.plan.is_empty(),
+        "stating the default is not a change: {explicit_default}"
+    );
     world.apply(&document("file: hello.mp3, normalise: false")).await.unwrap();
-    assert_ne!(sha256(), normalised, "the same file at another level is other audio");
+    assert_ne!(sha256(), normalised, "turning normalisation off changes the hash");
 
     // An invalid audio file is reported at its field.
     std::fs::write(world.folder.path().join("short.mp3"), &mp3[..5000]).unwrap();
@@ -245,7 +252,10 @@ async fn another_file_can_extend_an_existing_account() {
     let report = world.apply(&more("")).await.unwrap();
     assert_eq!(report.plan.count(Action::Create), 1, "{report}");
     assert_eq!(world.app.directory().account(&AccountId::new(ACCOUNT)).unwrap().name, "Demo");
-    assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "the first file is not touched");
+    assert!(
+        world.apply(TENANT).await.unwrap().plan.is_empty(),
+        "the first file's resources are unchanged"
+    );
     let nowhere = more("").replace(ACCOUNT, "nowhere");
     let error = world.apply(&nowhere).await.unwrap_err().to_string();
     assert!(error.contains("account \"nowhere\" not found"), "{error}");

@@ -194,7 +194,7 @@ mod tests {
                 "",
             ),
             (
-                "both, alike",
+                "both changed, same value",
                 json!({"a": 1}),
                 json!({"a": 2}),
                 json!({"a": 2}),
@@ -204,7 +204,7 @@ mod tests {
                 "",
             ),
             (
-                "both, differing",
+                "both changed, different values",
                 json!({"a": 1}),
                 json!({"a": 9}),
                 json!({"a": 2}),
@@ -284,7 +284,7 @@ mod tests {
                 "a",
             ),
             (
-                "objects merge inside",
+                "objects merge recursively",
                 json!({"l": {"x": 1, "y": 1}}),
                 json!({"l": {"x": 9, "y": 1}}),
                 json!({"l": {"x": 1, "y": 2}}),
@@ -294,7 +294,7 @@ mod tests {
                 "",
             ),
             (
-                "lists do not",
+                "lists are not merged",
                 json!({"l": [1, 2]}),
                 json!({"l": [1, 3]}),
                 json!({"l": [2, 2]}),
@@ -304,7 +304,7 @@ mod tests {
                 "l",
             ),
             (
-                "an object takes a value's place",
+                "an object replaces a scalar",
                 json!({"f": "national"}),
                 json!({"f": "national"}),
                 json!({"f": {"prefix": "9"}}),

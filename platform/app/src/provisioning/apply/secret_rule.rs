@@ -133,7 +133,7 @@ mod tests {
             assert_eq!(
                 decide_secret(rule, fingerprints, true),
                 forced,
-                "{rule:?} {fingerprints:?} by force"
+                "{rule:?} {fingerprints:?} with force"
             );
         }
     }

@@ -111,7 +111,7 @@ async fn backup_round_trips() {
     let restored = rig.restore("new", false).await.unwrap();
     assert!(restored.aside_dirs.is_empty() && !restored.key_is_missing, "{restored:?}");
     assert_eq!(rig.files("new"), ["recordings/1.wav", "secret.key", "y.db"]);
-    assert!(consume_marker(&rig.settings("new")).await, "its rows are there");
+    assert!(consume_marker(&rig.settings("new")).await, "the database rows are restored");
 }
 
 /// The restore's own database writes must be in the file that is moved into place.
@@ -147,7 +147,11 @@ async fn queued_calls_are_held() {
     );
     let invited: Vec<_> =
         unfinished.await.unwrap().iter().map(|row| row.invited_at.unwrap().0).collect();
-    assert_eq!(invited, [NOW.0, NOW.0], "they are this node's, and are not dialled");
+    assert_eq!(
+        invited,
+        [NOW.0, NOW.0],
+        "restored attempts belong to this node and are not redialled"
+    );
     store.close().await.unwrap();
 }
 
@@ -171,10 +175,10 @@ async fn existing_data_is_replaced_only_by_force_and_set_aside() {
     let restored = rig.restore("data", true).await.unwrap();
     let aside = format!("before-restore-{}", NOW.0);
     assert_eq!(restored.aside_dirs, [rig.folder.path().join("./data").join(&aside)]);
-    assert!(consume_marker(&rig.settings("data")).await, "the old rows are back");
+    assert!(consume_marker(&rig.settings("data")).await, "the backed-up rows are restored");
     let replaced = fs::read(rig.folder.path().join("data").join(aside).join("recordings/1.wav"));
     assert_eq!(replaced.unwrap(), b"later");
-    assert!(!restored.key_is_missing, "it was left where it is: {restored:?}");
+    assert!(!restored.key_is_missing, "the existing key file is left in place: {restored:?}");
     assert!(rig.restore("new", false).await.unwrap().key_is_missing);
 }
 
@@ -218,7 +222,10 @@ async fn a_damaged_archive_is_refused_before_anything_is_replaced() {
         assert!(rig.files("data").iter().all(|file| !file.starts_with("before-")), "{name}");
         assert!(rig.files("data").iter().all(|file| !file.starts_with("restoring-")), "{name}");
     }
-    assert!(consume_marker(&rig.settings("data")).await, "the data are as they were");
+    assert!(
+        consume_marker(&rig.settings("data")).await,
+        "failed restores leave the data unchanged"
+    );
 }
 
 #[tokio::test]

@@ -118,7 +118,7 @@ fn rejected_rows_can_be_uploaded_again() {
     let headers = REJECTED_HEADERS.join(",");
     let file = format!("{},{headers}\r\n{}", first.header, rows.collect::<String>());
     assert!(file.starts_with("号码,greeting,金额,userdata,rejectedReason,rejectedLine\r\n"));
-    assert_eq!(read_list(&file).unwrap(), first, "without those columns a second time");
+    assert_eq!(read_list(&file).unwrap(), first, "the rejection columns are ignored on re-import");
 
     let corrected = read_list(&file.replace("much", "2")).unwrap();
     assert_eq!(corrected.rejected.len(), 1);

@@ -58,7 +58,7 @@ impl Observer {
         let outputs = self.machine.handle(self.now, input.clone());
         if was_finished {
             let quiet = outputs.iter().all(|output| matches!(output, Output::NotAdded(_)));
-            prop_assert!(quiet, "after the end: {outputs:?}");
+            prop_assert!(quiet, "unexpected outputs after Finished: {outputs:?}");
             return Ok(());
         }
         let add_replies = outputs
@@ -106,7 +106,7 @@ impl Observer {
             Output::Centre(effect) => panic!("unexpected {effect:?}"),
             Output::Dial { party, attempt } => {
                 let leg = self.legs.entry(party).or_default();
-                prop_assert!(!self.end_requested, "{party} dialled though all shall end");
+                prop_assert!(!self.end_requested, "{party} dialled after the end was requested");
                 prop_assert!(!leg.is_live, "{party} dialled while it is live");
                 prop_assert!(!leg.reached, "{party} dialled after it was reached");
                 prop_assert_eq!(attempt, leg.dials);
@@ -131,7 +131,7 @@ impl Observer {
                 leg.audio_sources = to;
             }
             Output::AwaitDtmf { .. } | Output::SendDtmf { .. } => {
-                prop_assert!(false, "keys pass from phone to phone")
+                prop_assert!(false, "unexpected DTMF output: DTMF passes directly between the legs")
             }
             Output::StartRecording => {
                 prop_assert_eq!(self.recording, None);
@@ -143,7 +143,10 @@ impl Observer {
             }
             Output::HangUp { party, .. } => {
                 let leg = self.legs.entry(party).or_default();
-                prop_assert!(leg.is_live && !leg.hung_up, "{party} hung up in vain");
+                prop_assert!(
+                    leg.is_live && !leg.hung_up,
+                    "{party} hung up twice or while not live"
+                );
                 (leg.hung_up, leg.is_up) = (true, false);
             }
             Output::Arm { timer, after_ms } => {
@@ -178,7 +181,7 @@ impl Observer {
 
     fn answered_leg(&mut self, party: Party) -> Result<&mut ObservedLeg, TestCaseError> {
         let leg = self.legs.entry(party).or_default();
-        prop_assert!(leg.is_up, "{party} is played something and is not up");
+        prop_assert!(leg.is_up, "audio played to {party}, which is not up");
         Ok(leg)
     }
 
@@ -190,7 +193,10 @@ impl Observer {
                 (vec![*heard_by], vec![from])
             }
             (_, EventBody::Connected { parties }) => {
-                prop_assert!((2..=3).contains(&parties.len()), "{parties:?} are connected");
+                prop_assert!(
+                    (2..=3).contains(&parties.len()),
+                    "expected 2 or 3 connected parties: {parties:?}"
+                );
                 (parties.clone(), parties.clone())
             }
             _ => return Ok(()),
@@ -207,8 +213,8 @@ impl Observer {
     }
 
     fn check_outcome(&mut self, outcome: Outcome) -> CheckResult {
-        prop_assert!(self.armed_timers.is_empty(), "left armed: {:?}", self.armed_timers);
-        prop_assert!(self.recording != Some(true), "a recording runs on");
+        prop_assert!(self.armed_timers.is_empty(), "timers still armed: {:?}", self.armed_timers);
+        prop_assert!(self.recording != Some(true), "the recording was not stopped");
         let parties: BTreeSet<Party> = outcome.legs.iter().map(|leg| leg.party).collect();
         let dialled = self.legs.iter().filter(|(_, leg)| leg.dials > 0).map(|(party, _)| *party);
         prop_assert_eq!(parties, dialled.collect::<BTreeSet<_>>());
@@ -259,7 +265,7 @@ impl Observer {
                 self.feed(Input::Leg(party, LegInput::Ended(confirmed)))?;
             }
         }
-        prop_assert!(self.outcome.is_some(), "it never ends: {:?}", self.machine);
+        prop_assert!(self.outcome.is_some(), "the conversation never finished: {:?}", self.machine);
         Ok(())
     }
 }

@@ -71,7 +71,7 @@ async fn an_invitation_is_single_use() {
     assert_eq!(
         list_invitations(app, &admin).await.unwrap().len(),
         1,
-        "the second in the first one's place"
+        "the second invitation replaces the first"
     );
 
     let mut request = accept_request(&link.url, "short");
@@ -92,7 +92,7 @@ async fn an_invitation_is_single_use() {
     }
     assert!(sign_in_as(&world, LI, NEW_PASSWORD).await.is_ok());
     let error = invite(app, &admin, LI, Role::Agent, None, None).await.unwrap_err();
-    assert_eq!(error.code, CONFLICT, "a user already");
+    assert_eq!(error.code, CONFLICT, "an existing user cannot be invited");
 }
 
 /// Together with the first user and one more invitation, these rows reach the account's limit.
@@ -134,7 +134,7 @@ async fn links_end_on_expiry_withdrawal_or_disabled_creator() {
     let orphan = invite(app, &admin, LI, Role::Admin, None, None).await.unwrap().outcome;
     let disable = UserUpdate { disabled: Some(true), ..UserUpdate::default() };
     change(app, &world.principal(), ADMIN, disable).await.unwrap();
-    assert!(!is_valid(&orphan.url).await, "who is out brings nobody in");
+    assert!(!is_valid(&orphan.url).await, "disabling a user revokes the invitations they sent");
 }
 
 #[tokio::test]
@@ -191,7 +191,10 @@ async fn file_managed_user_keeps_console_changes_and_cannot_be_removed() {
     let request =
         UserUpdate { role: Some(Role::Analyst), name: Some("Ann".into()), disabled: None };
     change(app, &principal, ADMIN, request).await.unwrap();
-    assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "the file did not change");
+    assert!(
+        world.apply(TENANT).await.unwrap().plan.is_empty(),
+        "an unchanged file does not undo the edit"
+    );
     let directory = app.directory();
     let user = directory.user(&AccountId::new(ACCOUNT), ADMIN).unwrap();
     assert_eq!((user.role, user.name.as_deref()), (Role::Analyst, Some("Ann")));
@@ -226,7 +229,10 @@ async fn changing_the_password_ends_other_sessions() {
     assert!(session_user(&world, &here).await.is_ok());
     assert_eq!(session_user(&world, &there).await.unwrap_err().code, SESSION_ENDED);
     assert!(sign_in_as(&world, ADMIN, "change-me").await.is_err());
-    assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "an initial value only");
+    assert!(
+        world.apply(TENANT).await.unwrap().plan.is_empty(),
+        "the file only sets the initial password"
+    );
     assert!(sign_in_as(&world, ADMIN, NEW_PASSWORD).await.is_ok());
 
     let link = reset_password(app, &world.principal(), ADMIN, None).await.unwrap().outcome;

@@ -100,10 +100,10 @@ async fn demotion_revokes_links_above_the_new_role() {
     }
     change(app, &principal, ONE, set_role(Role::Admin)).await.unwrap();
     assert!(!is_valid(&world, &owner).await);
-    assert!(is_valid(&world, &agent).await, "an admin invites agents too");
+    assert!(is_valid(&world, &agent).await, "an admin may still invite agents");
     assert!(!is_valid(&world, &elsewhere).await, "only owners act in sub-accounts");
     change(app, &principal, ONE, set_role(Role::Owner)).await.unwrap();
-    assert!(!is_valid(&world, &owner).await, "withdrawn is withdrawn");
+    assert!(!is_valid(&world, &owner).await, "restoring the role does not restore the link");
 }
 
 #[tokio::test]
@@ -130,7 +130,7 @@ async fn role_or_password_change_revokes_reset_links() {
     let admin = admin(&world).await;
     let early = reset_link(app, &admin, LI).await;
     change(app, &principal, LI, set_role(Role::Owner)).await.unwrap();
-    assert!(!is_valid(&world, &early).await, "an admin would be an owner by it");
+    assert!(!is_valid(&world, &early).await, "an admin's reset link must not work for an owner");
 
     // Simulates a link created during the change, while the user still appeared to be an agent.
     let late = reset_link(app, &principal, LI).await;
@@ -149,11 +149,11 @@ async fn role_or_password_change_revokes_reset_links() {
     )
     .await
     .unwrap();
-    assert!(!is_valid(&world, &pending).await, "whoever had it copied would have the last word");
+    assert!(!is_valid(&world, &pending).await, "a password change revokes pending reset links");
     let renamed = reset_link(app, &principal, LI).await;
     let name = UserUpdate { name: Some("Li".into()), ..UserUpdate::default() };
     change(app, &principal, LI, name).await.unwrap();
-    assert!(is_valid(&world, &renamed).await, "another name takes nothing away");
+    assert!(is_valid(&world, &renamed).await, "renaming a user does not revoke the link");
 }
 
 #[tokio::test]

@@ -121,7 +121,7 @@ fn previous_owner_cannot_write_to_a_restarted_file() {
 #[test]
 fn csv_round_trips() {
     let text = String::from_utf8(write_file(ExportFormat::Csv, None)).unwrap();
-    assert!(text.starts_with("\u{feff}conversationSid,"), "spreadsheets take it for UTF-8");
+    assert!(text.starts_with("\u{feff}conversationSid,"), "the CSV starts with a UTF-8 BOM");
     let rows: Vec<csv::Record> = csv::Records::new(&text).map(Result::unwrap).collect();
     assert_eq!(rows.len(), 11);
     assert_eq!(rows[0].fields, columns::NAMES);
@@ -193,7 +193,7 @@ fn a_workbook_is_an_archive_of_its_parts() {
     let sheet = &parts[0].1;
     assert_eq!(sheet.matches("<row>").count(), 11);
     assert!(sheet.ends_with("</row></sheetData></worksheet>"));
-    assert!(sheet.contains(">=\"订单\", &lt;b&gt;</t>"), "a text, and no formula");
+    assert!(sheet.contains(">=\"订单\", &lt;b&gt;</t>"), "written as text, not as a formula");
     assert_eq!(sheet.matches("<c><v>9</v></c>").count(), 10, "durations are numbers");
 }
 

@@ -91,5 +91,5 @@ async fn nightly_schedule_pushes_records() {
     world.clock.advance_ms(60_000);
     write_due(&world.app, &ExportPace::default()).await.unwrap();
     let sent = all_deliveries(&world).await;
-    assert_eq!(conversations(&sent).len(), CALLS, "each once");
+    assert_eq!(conversations(&sent).len(), CALLS, "each conversation is sent once");
 }

@@ -240,7 +240,7 @@ async fn the_file_omits_what_the_client_may_not_see() {
                 is_found && !sees_numbers,
                 "{line:?}"
             );
-            assert!(!text.contains("138****1105"), "the others are not masked");
+            assert!(!text.contains("138****1105"), "other numbers are not masked");
         }
     }
 }
@@ -281,7 +281,7 @@ async fn a_link_serves_the_file_until_it_expires() {
     assert_eq!(expire(&world.app).await.unwrap(), 0);
     world.clock.advance_ms(6 * DAY_MS);
     let error = open(&world.app, &export, None).await.unwrap_err();
-    assert_eq!(error.code, EXPORT_DELETED, "though nobody has deleted it yet");
+    assert_eq!(error.code, EXPORT_DELETED, "an expired export is unavailable even before cleanup");
     assert_eq!(expire(&world.app).await.unwrap(), 1);
     assert!(!file::path(&world.app, &export).exists());
     let export = reload(&world, &export).await;
@@ -344,10 +344,10 @@ async fn a_range_is_pushed_exactly_once_and_waits_for_its_receiver() {
     claim(&world.app).await.unwrap().unwrap();
     assert!(write_one(&world.app, &one_record_per_page).await.unwrap());
     assert!(write_one(&world.app, &one_record_per_page).await.unwrap());
-    assert_eq!(all_deliveries(&world).await.len(), 21, "so many may wait to be delivered");
+    assert_eq!(all_deliveries(&world).await.len(), 21, "pending deliveries stop at the limit");
     assert!(
         !write_one(&world.app, &one_record_per_page).await.unwrap(),
-        "it waits for its receiver"
+        "the export waits for pending callbacks to be delivered"
     );
     world.execute("UPDATE delivery SET state = 1, delivered_at = 0").await;
     world.clock.advance_ms(5_000);
@@ -363,7 +363,7 @@ async fn a_range_is_pushed_exactly_once_and_waits_for_its_receiver() {
     let expected: Vec<String> = (1100..1125).rev().map(|n| format!("CV{n}")).collect();
     assert_eq!(conversations(&callbacks), expected);
     let text: String = callbacks.iter().map(|delivery| delivery.event.body.as_str()).collect();
-    assert!(text.contains("138****1103"), "callbacks mask what is masked");
+    assert!(text.contains("138****1103"), "masked numbers are also masked in callbacks");
 }
 
 #[tokio::test]
@@ -376,7 +376,7 @@ async fn records_are_pushed_singly_and_in_batches() {
         cdrs::push::push_many(&world.app, &principal, &record_ids, None).await.unwrap().outcome;
     assert_eq!(callbacks.len(), 1);
     let sent = all_deliveries(&world).await;
-    assert_eq!(conversations(&sent), ["CV1101", "CV1102"], "each once");
+    assert_eq!(conversations(&sent), ["CV1101", "CV1102"], "each conversation is sent once");
     assert_eq!((&sent[0].event.id, &*sent[0].event.kind), (&callbacks[0], "cdr.batch"));
     let many: Vec<String> = (0..501).map(|n| format!("CV{n}")).collect();
     for (invalid, code) in [
@@ -388,7 +388,7 @@ async fn records_are_pushed_singly_and_in_batches() {
             cdrs::push::push_many(&world.app, &principal, &invalid, None).await.unwrap_err();
         assert_eq!(error.code, code);
     }
-    assert_eq!(all_deliveries(&world).await.len(), 1, "nothing of what was refused");
+    assert_eq!(all_deliveries(&world).await.len(), 1, "rejected pushes queue no callbacks");
 
     // A record that was never sent gets a new callback; otherwise the original is resent.
     let first_push = cdrs::push::push_one(&world.app, &principal, "CA1104-0").await.unwrap();
@@ -403,7 +403,7 @@ async fn records_are_pushed_singly_and_in_batches() {
         .filter(|delivery| delivery.state == deliveries::DeliveryState::Pending)
         .map(|delivery| delivery.event.id)
         .collect();
-    assert_eq!(waiting, second_push, "no second one was made");
+    assert_eq!(waiting, second_push, "no duplicate callback is created");
 
     // Without a URL, nothing can be pushed.
     world.apply(TENANT).await.unwrap();
@@ -464,7 +464,7 @@ async fn schedules_cover_every_call_once() {
     world.clock.advance_ms(60_000);
     assert!(write_one(&world.app, &SMALL_PACE).await.unwrap());
     assert_eq!(reload(&world, &export).await.state, ExportState::Running);
-    assert!(!write_one(&world.app, &SMALL_PACE).await.unwrap(), "it looks again in half a minute");
+    assert!(!write_one(&world.app, &SMALL_PACE).await.unwrap(), "the next check is 30 s later");
     world.execute("UPDATE attempt SET state = 4").await;
     world.clock.advance_ms(30_000);
     write_due(&world.app, &ExportPace::default()).await.unwrap();

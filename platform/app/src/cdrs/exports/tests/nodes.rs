@@ -26,7 +26,10 @@ async fn any_node_sharing_the_directory_serves_the_file() {
     write_due(&world.app, &ExportPace::default()).await.unwrap();
     let export = reload(&world, &export).await;
     assert_eq!(expire(&shared_dir_node).await.unwrap(), 0);
-    assert!(open(&shared_dir_node, &export, None).await.is_ok(), "it deletes nobody else's");
+    assert!(
+        open(&shared_dir_node, &export, None).await.is_ok(),
+        "a node does not delete another node's exports"
+    );
     let error = open(&separate_dir_node, &export, None).await.unwrap_err();
     assert_eq!(error.code, RECORDING_STORE_UNAVAILABLE);
     assert!(error.detail.contains("node 10000"), "{error}");

@@ -52,7 +52,7 @@ async fn deleted_account_has_its_schedules_cancelled() {
         export: ExportRequest::new(ExportFormat::Csv, CdrFilter::default()),
     };
     add_schedule(&world.app, &world.principal::<ReadCalls>(), daily, None).await.unwrap();
-    assert_eq!(system::cancel_orphans(&world.app).await.unwrap(), 0, "its account is there");
+    assert_eq!(system::cancel_orphans(&world.app).await.unwrap(), 0, "the account still exists");
     world.prune("set: tenant.yaml\naccounts: []\n").await.unwrap();
     assert_eq!(system::cancel_orphans(&world.app).await.unwrap(), 1);
     world.clock.advance_ms(DAY_MS);
@@ -68,7 +68,11 @@ async fn records_expire_after_the_accounts_retention() {
         let no_filter = CdrFilter::default();
         cdrs::search(&world.app, &principal, &no_filter, &page, None).await.unwrap().records.len()
     };
-    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0, "no time is set: for ever");
+    assert_eq!(
+        cdrs::expire(&world.app).await.unwrap(),
+        0,
+        "records do not expire without a retention period"
+    );
     let with_retention =
         TENANT.replace("    name: Demo\n", "    name: Demo\n    cdr_keep_days: 2\n");
     world.apply(&with_retention).await.unwrap();
@@ -76,7 +80,7 @@ async fn records_expire_after_the_accounts_retention() {
     // Two days and half a second after the fifth call started.
     let now = Micros(FIRST_CALL_AT).plus_ms(2 * DAY_MS + 4_500);
     world.clock.advance_ms(now.ms_since(world.app.clock().now()));
-    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 7, "five of one leg or two");
+    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 7, "5 calls, 2 of them with two legs");
     assert_eq!(count().await, CALLS - 5);
     assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0);
     world.clock.advance_ms(DAY_MS);
@@ -91,6 +95,6 @@ async fn records_of_a_deleted_account_eventually_expire() {
     assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0);
     let keep_days = world.app.settings().recordings.keep_days;
     world.clock.advance_ms(i64::from(keep_days) * DAY_MS);
-    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 37, "25 calls, 12 of them of two legs");
+    assert_eq!(cdrs::expire(&world.app).await.unwrap(), 37, "25 calls, 12 of them with two legs");
     assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0);
 }

@@ -83,11 +83,11 @@ mod tests {
         );
         let others = [acquire("b"), acquire("c")];
         assert!(others.iter().all(Result::is_ok));
-        assert!(acquire("d").is_err(), "all places are taken");
+        assert!(acquire("d").is_err(), "all permits are in use");
         let in_progress = others[0].clone();
         drop(others);
         assert!(acquire("d").is_ok());
         drop(first);
-        assert_eq!(capacity.0.lock().len(), 1, "{in_progress:?} is held");
+        assert_eq!(capacity.0.lock().len(), 1, "only {in_progress:?} is still held");
     }
 }

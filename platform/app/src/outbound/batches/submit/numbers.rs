@@ -165,7 +165,7 @@ mod tests {
         assert_eq!(rejection("13800100001,13800100002,abc").0, "bad_parameter");
         assert!(
             parse("13800100001,13800100002,13800100002", 2, |_| ()).is_ok(),
-            "a duplicate is none"
+            "duplicates do not count towards the limit"
         );
     }
 }

@@ -47,14 +47,14 @@ async fn a_batch_is_stored_before_the_response_and_then_fed() {
 
     let fed = batches::feed(&world.app, None).await.unwrap();
     assert_eq!(fed.queued, 256);
-    assert_eq!(batches::feed(&world.app, None).await.unwrap().queued, 0, "the window is full");
+    assert_eq!(batches::feed(&world.app, None).await.unwrap().queued, 0, "the feed window is full");
     let attempts = attempts_of(&world, &accepted.request_id).await;
     let number_as_entereds: Vec<&str> =
         attempts.iter().map(|item| item.queued.to_as_entered.as_str()).collect();
     assert_eq!(number_as_entereds, to[..256].iter().map(String::as_str).collect::<Vec<_>>());
     let first = &attempts[0].queued;
     assert_eq!(first.priority, DialPriority::Batch);
-    assert_eq!(first.from_number, None, "the account may have another one when it is dialled");
+    assert_eq!(first.from_number, None, "the caller ID is chosen at dial time");
 }
 
 #[tokio::test]
@@ -139,7 +139,7 @@ async fn the_same_key_gets_the_same_response_and_one_batch() {
         &AccountId::new(ACCOUNT),
     )
     .await;
-    assert_eq!(waiting.unwrap(), 2, "what lost the race left nothing");
+    assert_eq!(waiting.unwrap(), 2, "the request that lost the race stores no numbers");
     let other = send(&world, &batch("13800100002"), Some("k")).await.unwrap_err();
     assert_eq!(other.code.name, "idempotency_conflict");
 }
@@ -174,7 +174,7 @@ async fn discards_a_batch_if_the_client_disconnects() {
     written.unwrap();
     let account = AccountId::new(ACCOUNT);
     let again = send(&world, &batch("13800100001"), Some("k")).await.unwrap();
-    assert!(!again.replayed, "the first was nothing");
+    assert!(!again.replayed, "the aborted request is not replayed");
     // The first batch's task discards its partial rows.
     let page = yunling_store::PageRequest { after: None, limit: 10 };
     while yunling_store::batches::count_unqueued(world.app.store().reader(), &account)
@@ -225,7 +225,11 @@ async fn discards_a_dead_nodes_partial_batch() {
     let world = World::open().await;
     let id = RequestId::new(world.app.ids().mint(IdKind::Request));
     insert_partial_batch(&world, &id).await;
-    assert_eq!(discard_orphaned(&world.app).await.unwrap(), 0, "it may still be taken in");
+    assert_eq!(
+        discard_orphaned(&world.app).await.unwrap(),
+        0,
+        "a recent batch may still be loading"
+    );
     world.clock.advance_ms(11 * 60_000);
     assert_eq!(discard_orphaned(&world.app).await.unwrap(), 1);
     let waiting = yunling_store::batches::count_unqueued(
@@ -242,7 +246,10 @@ async fn discards_a_partial_batch_at_the_next_start() {
     let id = RequestId::new(world.app.ids().mint(IdKind::Request));
     let account = AccountId::new(ACCOUNT);
     insert_partial_batch(&world, &id).await;
-    assert!(batches::feed(&world.app, None).await.unwrap().batches.is_empty(), "it is nothing yet");
+    assert!(
+        batches::feed(&world.app, None).await.unwrap().batches.is_empty(),
+        "a partial batch is not fed"
+    );
     assert!(batches::get(&world.app, &world.principal::<ReadCalls>(), &id).await.is_err());
     let complete_batch = send(&world, &batch("13800100001"), None).await.unwrap();
     assert_eq!(discard_unready(&world.app).await.unwrap(), 1);

@@ -104,7 +104,7 @@ mod tests {
         }
         assert!(
             NoticeRequest::from_body(b"\xEF\xBB\xBF{}").is_ok(),
-            "a byte order mark is passed over"
+            "a byte order mark is ignored"
         );
     }
 }

@@ -236,7 +236,7 @@ async fn a_route_chooses_the_trunks_or_refuses() {
     let error = send(&world, &sample()).await.unwrap_err();
     assert_eq!((error.code.status_code, error.code.number), (-5, 20_007));
     let elsewhere = sample_with(json!({ "to": "13900100001" }));
-    assert!(send(&world, &elsewhere).await.is_ok(), "another prefix has no route");
+    assert!(send(&world, &elsewhere).await.is_ok(), "the route does not apply to other prefixes");
 }
 
 #[tokio::test]
@@ -251,7 +251,7 @@ async fn an_application_may_have_other_destinations_opened() {
     assert_eq!(
         attempts[0].queued.from_number.as_deref(),
         Some("+861080001001"),
-        "the first line that it may show"
+        "the first permitted caller ID is used"
     );
     let landline = json!({"appid": "22", "to": "01080001001", "contents": [{"type": "digits", "content": "1"}]});
     assert_eq!(send(&world, &landline).await.unwrap_err().code.name, "destination_not_allowed");
@@ -289,7 +289,10 @@ async fn same_idempotency_key_gets_the_same_response_and_one_call() {
     };
     let request = NoticeRequest::from_body(body.as_bytes()).unwrap();
     let error = super::submit(&world.app, &foreign, &request, metadata).await.unwrap_err();
-    assert_eq!(error.code.name, "unknown_application", "another account's key is another key");
+    assert_eq!(
+        error.code.name, "unknown_application",
+        "idempotency keys are scoped to the account"
+    );
     let account = AccountId::new(ACCOUNT);
     assert_eq!(
         attempts::queue_len(world.app.store().reader(), &account, DialPriority::Notice)

@@ -251,9 +251,12 @@ impl Simulation {
             let broken_ms = self.rig.now.ms_since(*since);
             let is_rung =
                 self.rig.phones[self.phones_seen..].iter().any(|phone| phone.name == *agent);
-            assert!(!is_rung || broken_ms <= OFFER_DELAY_MS, "{agent} was rung");
+            assert!(!is_rung || broken_ms <= OFFER_DELAY_MS, "{agent} was rung while unavailable");
             let view = self.rig.acd.agent(agent).unwrap();
-            assert!(view.activity != Activity::Ready || broken_ms <= PAUSE_MS, "{agent} is ready");
+            assert!(
+                view.activity != Activity::Ready || broken_ms <= PAUSE_MS,
+                "{agent} is still ready while unavailable"
+            );
             if let Some(cause) = view.sign_in.and_then(|sign_in| sign_in.pause) {
                 assert!(self.rig.events[*agent].contains(&format!("pause:{cause}")));
             }

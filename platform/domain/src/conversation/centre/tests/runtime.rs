@@ -283,7 +283,7 @@ impl Rig {
                 let (name, subtype) = (event.name, event.subtype as u8);
                 match self.last_events.insert(agent.to_string(), (call, event.clone())) {
                     Some((previous_call, last)) if last.state != "idle" => {
-                        assert_eq!(previous_call, call, "{agent} got no idle")
+                        assert_eq!(previous_call, call, "{agent} got no idle event between calls")
                     }
                     // The exceptions to `initiated` are a call out that fails at once, and a
                     // barging supervisor who takes over.
@@ -292,7 +292,7 @@ impl Rig {
                             (name, subtype),
                             ("initiated", _) | ("failed", 1) | ("answered", 3)
                         ),
-                        "{event:?} follows idle"
+                        "unexpected {event:?} after idle"
                     ),
                 }
                 let mark = if name == "answered" && !event.is_bridged { "°" } else { "" };
