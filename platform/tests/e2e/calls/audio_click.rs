@@ -174,7 +174,7 @@ async fn busy_without_media_is_the_busy_tone(world: &World) {
     scenario.run("caller answer, callee refuse 486").await;
     scenario.conversation.wait_for_cdr().await;
     let tones = scenario.audio("caller").tone_spans(PROGRESS_TONE_HZ);
-    assert!(tones.len() >= 3, "the tone is heard for a while: {tones:?}");
+    assert!(tones.len() >= 3, "the tone beeps at least 3 times: {tones:?}");
     for pair in tones.windows(2) {
         scenario.assert_length("a beep", &pair[0], 350);
         scenario.assert_length("from beep to beep", &(pair[0].start..pair[1].start), 700);
@@ -197,7 +197,7 @@ async fn custom_prompts_replace_network_audio(world: &World) {
     // The prompt loops.
     let second_loop_end = start + 2 * 1_000 * i64::try_from(RINGBACK.ms).unwrap();
     let caller = &scenario.handsets["caller"];
-    crate::support::until("ringbackVoice goes on", || {
+    crate::support::until("ringbackVoice continues", || {
         caller
             .received_audio()
             .tone_spans(RINGBACK.hz)
@@ -213,7 +213,7 @@ async fn custom_prompts_replace_network_audio(world: &World) {
     scenario.assert_follows("failVoice", scenario.time_of("callee", "refused").await, fail.start);
     scenario.assert_length("failVoice", &fail, i64::try_from(FAIL.ms).unwrap());
     let last = caller.tone_spans(RINGBACK.hz).last().unwrap().end;
-    assert!(last <= fail.start + TOLERANCE_US, "both at once: {:?}", caller.summary());
+    assert!(last <= fail.start + TOLERANCE_US, "ringback overlaps failVoice: {:?}", caller.summary());
     caller.assert_absent(scenario.name, EARLY_HZ);
     caller.assert_absent(scenario.name, PROGRESS_TONE_HZ);
 }
@@ -274,7 +274,7 @@ async fn per_party_prompts_play_privately_and_in_parallel(world: &World) {
 
     let silent = to_callee.end + TOLERANCE_US..to_caller.end - TOLERANCE_US;
     let loudness = callee.rms(&silent);
-    assert!(loudness < SILENCE_LEVEL, "{name}: who is done hears silence, not {loudness}");
+    assert!(loudness < SILENCE_LEVEL, "{name}: expected silence after calleeVoice, got {loudness}");
     for (party, heard, hz) in [("caller", &caller, CALLEE_HZ), ("callee", &callee, CALLER_HZ)] {
         let other = heard.expect_once(name, hz);
         assert!(
@@ -325,8 +325,8 @@ async fn three_parties_hear_one_another(world: &World) {
     let later = caller_left_us + MAX_DELAY_US + 1_000_000;
     for (party, other_hz) in [("callee", THIRD_HZ), ("third", CALLEE_HZ)] {
         let handset = &scenario.handsets[party];
-        crate::support::until(&format!("{party} goes on"), || {
-            assert_eq!(handset.count("ended"), 0, "{party} goes on");
+        crate::support::until(&format!("{party} stays connected"), || {
+            assert_eq!(handset.count("ended"), 0, "{party} stays connected");
             handset
                 .received_audio()
                 .tone_spans(other_hz)
@@ -353,7 +353,7 @@ async fn three_parties_hear_one_another(world: &World) {
             .tone_spans(hz)
             .into_iter()
             .find(|heard| heard.start < waiting.end && heard.end > waiting.start);
-        assert_eq!(overheard, None, "{name}: the callee hears {hz} Hz while it waits");
+        assert_eq!(overheard, None, "{name}: the waiting callee must not hear {hz} Hz");
     }
     for (party, hz) in [("callee", THIRD_HZ), ("third", CALLEE_HZ)] {
         let voice = heard(party).expect_once(name, hz);
@@ -379,7 +379,7 @@ async fn the_last_minute_is_announced(world: &World) {
     for party in ["caller", "callee"] {
         let handset = &scenario.handsets[party];
         let started = handset.hears(LAST_MINUTE.hz).await;
-        crate::support::until("the prompt is over and the talk goes on", || {
+        crate::support::until("the conversation continues after the prompt", || {
             handset.received_audio().last_us() >= started + 1_500_000
         })
         .await;
@@ -404,7 +404,7 @@ async fn the_last_minute_is_announced(world: &World) {
         assert!(longest_ms <= 250, "{party}: a gap of {longest_ms} ms: {:?}", heard.summary());
         if soak {
             let whole = speech[0].start..speech.last().unwrap().end;
-            scenario.assert_length("the whole talk", &whole, 62_000);
+            scenario.assert_length("the whole conversation", &whole, 62_000);
         }
     }
     assert_eq!(text(&record, "byeType"), if soak { "5" } else { "4" }, "{record:#}");
@@ -423,7 +423,7 @@ async fn keys_and_codecs_cross_the_bridge(world: &World) {
     scenario.run("caller hang_up").await;
     scenario.conversation.wait_for_cdr().await;
     for party in ["caller", "callee"] {
-        assert_eq!(scenario.handsets[party].count("key_heard"), 1, "a key is one key");
+        assert_eq!(scenario.handsets[party].count("key_heard"), 1, "each key press is received once");
     }
 }
 
@@ -446,7 +446,7 @@ async fn hold_and_retrieve(world: &World) {
     .await;
     let callee = &scenario.handsets["callee"];
     let before = callee.received_audio().tone_spans(CALLER_HZ).last().unwrap().end;
-    assert!(before <= held_us + MAX_DELAY_US, "what is held hears nothing");
+    assert!(before <= held_us + MAX_DELAY_US, "the callee receives no audio during the hold");
     scenario.run("callee retrieve").await;
     callee.hears_after(CALLER_HZ, held_us + MAX_DELAY_US).await;
     scenario.run("callee hang_up").await;

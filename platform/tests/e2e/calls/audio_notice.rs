@@ -145,7 +145,7 @@ fn assert_in_order(name: &str, heard: &[i16], items: &[Item], min_similarity: f3
         let similarity = sound::correlation_ignoring_loss(&reference, segment);
         assert!(
             similarity >= min_similarity,
-            "{name}: {unit} is not heard within {} of {}: the likest place is {} with {:.3}",
+            "{name}: {unit} is not heard within {} of {}: best match at {}, similarity {:.3}",
             sound::format_seconds(search_len),
             sound::format_seconds(from),
             sound::format_seconds(found.at),
@@ -430,7 +430,7 @@ async fn packet_loss_preserves_prompt_order() {
     let fields = json!({ "contents": contents(CHINESE), "times": 1 });
     let ended = notice(&world, DEFAULT_CARRIER, "13800020120", fields).await;
     let lost = ended["rtp"]["lost"].as_u64().unwrap();
-    assert!(lost > 0, "the line loses 5 %: {ended}");
+    assert!(lost > 0, "the simulated 5 % packet loss occurs: {ended}");
     // Half a packet next to a lost one may be mistaken for the loss, which lowers the similarity.
     assert_in_order("with losses", &Carrier::recording(&ended), CHINESE, 0.85);
 }
@@ -468,7 +468,7 @@ async fn a_studio_folder_replaces_the_default_pack() {
     let heard = Carrier::recording(&ended[0]);
     let packs = PromptPacks::load(Some(studio.path())).unwrap();
     let mut cursor = RecordingCursor::new(&heard, Law::Pcma);
-    cursor.expect("the studio's", &render(Law::Pcma, &packs, &chinese));
+    cursor.expect("the studio pack", &render(Law::Pcma, &packs, &chinese));
     cursor.expect_end();
     let (mut from, heard) = (0, sound::to_floats(&heard));
     for token in ["n9", "n0"] {
@@ -482,7 +482,7 @@ async fn a_studio_folder_replaces_the_default_pack() {
     let heard = Carrier::recording(&ended[1]);
     let packs = PromptPacks::load(None).unwrap();
     let mut cursor = RecordingCursor::new(&heard, Law::Pcma);
-    cursor.expect("the default", &render(Law::Pcma, &packs, &english));
+    cursor.expect("the default pack", &render(Law::Pcma, &packs, &english));
     cursor.expect_end();
 }
 

@@ -86,7 +86,7 @@ fn check_sides(name: &str, recording: &StereoRecording) -> usize {
         let crosstalk = tone_spans(channel, hz);
         assert!(
             crosstalk.is_empty(),
-            "{name}: the other is in the {side}'s channel: {crosstalk:?}"
+            "{name}: crosstalk in the {side}'s channel: {crosstalk:?}"
         );
     }
     let mut max_offset = 0;
@@ -96,7 +96,7 @@ fn check_sides(name: &str, recording: &StereoRecording) -> usize {
         if offset < samples(BEAT_MS) {
             assert!(
                 offset <= samples(TOLERANCE_MS),
-                "{name}: the two are {} apart at {}",
+                "{name}: the channels are {} apart at {}",
                 format_seconds(offset),
                 format_seconds(*start)
             );
@@ -140,7 +140,7 @@ async fn retry_until_checked(round: impl AsyncFn(usize) -> bool) {
             return;
         }
     }
-    panic!("the machine is too busy for the telephones themselves");
+    panic!("the machine is too busy for the simulated handsets to send on time");
 }
 
 /// Concurrent recordings lose no audio.
@@ -233,10 +233,10 @@ async fn record_field_selects_when_recording_starts() {
         );
         check_sides(name, &recording);
         let early = tone_spans(&recording.right, EARLY_HZ);
-        assert_eq!(!early.is_empty(), *before_ms > 0, "{name}: its network's tone: {early:?}");
+        assert_eq!(!early.is_empty(), *before_ms > 0, "{name}: recorded early media: {early:?}");
         for hz in [TO_CALLER.hz, TO_CALLEE.hz] {
             let counts = [&recording.left, &recording.right].map(|side| tone_spans(side, hz).len());
-            assert_eq!(counts, [0, 0], "{name}: what the platform says is not a side's voice");
+            assert_eq!(counts, [0, 0], "{name}: prompts are not recorded in either channel");
         }
         true
     };
@@ -278,7 +278,7 @@ async fn record_three(world: &World, index: usize) -> bool {
     let record = conversation.wait_for_cdr().await;
     records::check("three", &conversation, &record, &[&caller, &callee, &third], "");
     let recording = download_recording("three", &record).await;
-    assert!(tone_spans(&recording.left, THIRD_HZ).is_empty(), "the third is not the caller");
+    assert!(tone_spans(&recording.left, THIRD_HZ).is_empty(), "the left channel omits the third party");
     let is_checked = sent_on_time("three", &[&caller, &callee, &third]).await;
     if is_checked {
         check_sides("three", &recording);
@@ -300,10 +300,10 @@ async fn the_link_is_signed_and_rejects_tampering() {
     let record = Conversation::start(world, &caller, &callee, &fields).await.wait_for_cdr().await;
     let url = text(&record, "recordingUrl");
     download_recording("link", &record).await;
-    let path = url.strip_prefix(&world.node.url()).unwrap_or_else(|| panic!("{url} is not ours"));
+    let path = url.strip_prefix(&world.node.url()).unwrap_or_else(|| panic!("{url} is not on this node"));
     let (path, _) = path.split_once('?').expect("a link is signed");
     let parts: Vec<&str> = path.trim_start_matches('/').split('/').collect();
-    let ["record", node, day, file] = parts[..] else { panic!("{url} has another shape") };
+    let ["record", node, day, file] = parts[..] else { panic!("{url} has an unexpected path") };
     let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
     assert!(is_digits(node) && day.len() == 8 && is_digits(day), "{url}");
     let (sid, rest) = file.split_once("_D_").unwrap_or_else(|| panic!("{url}"));
@@ -319,7 +319,7 @@ async fn the_link_is_signed_and_rejects_tampering() {
         assert_ne!(tampered_url, url, "{name}");
         let (status, body) = download(&tampered_url).await;
         assert!((400..500).contains(&status), "{name}: {status} for {tampered_url}");
-        assert!(!body.starts_with(b"RIFF"), "{name}: the file all the same");
+        assert!(!body.starts_with(b"RIFF"), "{name}: a tampered URL returned the recording");
     }
 }
 
@@ -371,7 +371,7 @@ async fn a_node_without_workers_deletes_its_old_recordings() {
         if status["state"] == "deleted" {
             break;
         }
-        assert!(Instant::now() < deadline, "it is still kept: {status}");
+        assert!(Instant::now() < deadline, "the recording was not deleted: {status}");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     assert!(!file.exists());

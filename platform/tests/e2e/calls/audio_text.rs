@@ -241,7 +241,7 @@ async fn a_key_interrupts_a_prompt_that_is_still_being_synthesised() {
     assert_eq!(
         conversation.timeline("voice_missing").await.len(),
         0,
-        "the timeout was not awaited"
+        "the key interrupts the prompt before synthesis times out"
     );
 }
 

@@ -196,7 +196,7 @@ async fn a_batch_is_paused_resumed_and_cancelled() {
         120,
         "{finished}"
     );
-    assert!(answered_count < 60, "it went on after it was cancelled: {finished}");
+    assert!(answered_count < 60, "the batch continued after cancellation: {finished}");
 
     world.customer.wait_for_count(122, TIMEOUT).await;
     let results = batch::by_number(&world.customer.callbacks(), &id);
@@ -233,7 +233,7 @@ async fn batches_run_concurrently_and_leave_channels_for_captchas() {
     batch::wait_until(api, &first, "running", TIMEOUT, is_running).await;
     // All numbers of the first batch are queued by now.
     let second = batch::send(api, &second, &fields).await;
-    batch::wait_until(api, &second, "running beside it", TIMEOUT, is_running).await;
+    batch::wait_until(api, &second, "running concurrently", TIMEOUT, is_running).await;
 
     let other = api.as_account("other", &"f".repeat(32));
     for (api, account, appid) in [(api, ACCOUNT, APPID), (&other, "other", "theirs")] {
@@ -249,10 +249,10 @@ async fn batches_run_concurrently_and_leave_channels_for_captchas() {
         let has_event = |kind: &str| {
             timeline["events"].as_array().unwrap().iter().any(|event| event["kind"] == kind)
         };
-        assert!(has_event("dialling") && !has_event("queued"), "it waited for a line: {timeline}");
+        assert!(has_event("dialling") && !has_event("queued"), "the call was queued: {timeline}");
     }
     let progress = batch::progress(api, &second).await;
-    assert!(progress["counts"]["waiting"].as_u64() > Some(20), "the batches were over: {progress}");
+    assert!(progress["counts"]["waiting"].as_u64() > Some(20), "the batch ended early: {progress}");
     for id in [first, second] {
         batch::change(api, &id, "cancel").await;
     }

@@ -95,7 +95,7 @@ async fn pause_and_do_not_call_list_apply_to_queued_calls() {
         wait_until(api, &id, "at rest", TIMEOUT, |progress| progress["counts"]["out"] == 0).await;
     assert!(paused["counts"]["waiting"].as_u64() > Some(0), "{paused}");
     let called = carrier_calls(&world.carrier().events()).len();
-    assert_eq!(paused["calls"], called, "what was not dialled is no call: {paused}");
+    assert_eq!(paused["calls"], called, "only dialled numbers count as calls: {paused}");
 
     let last = numbers.last().unwrap();
     let body = json!({ "number": last });
@@ -111,7 +111,7 @@ async fn pause_and_do_not_call_list_apply_to_queued_calls() {
     );
     let dialled_calls = carrier_calls(&world.carrier().events());
     assert_no_number_called_twice(&dialled_calls);
-    assert!(dialled_calls.iter().all(|phone| phone.to != *last), "{last} is on the list");
+    assert!(dialled_calls.iter().all(|phone| phone.to != *last), "do-not-call {last} was dialled");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -156,7 +156,7 @@ fn cases() -> Vec<Case> {
         Case {
             fields: json!({ "ringbackMode": 1, "failVoice": tone_prompts::LONG_FAIL.name }),
             ..case(
-                "caller leaves while it is told of the failure",
+                "caller leaves during failVoice",
                 "caller answer, callee rings, callee refuse 486, caller hears 2050, caller hang_up",
                 ("2", "callee"),
                 [COMPLETED, FAILED],
@@ -164,7 +164,7 @@ fn cases() -> Vec<Case> {
         },
         // 3: the caller hung up or cancelCall was used, after the callee answered.
         case("caller hangs up", "UP, caller hang_up", ("3", "caller"), [COMPLETED, COMPLETED]),
-        case("cancelled in the talk", "UP, cancel, cancel", ("3", "api"), [COMPLETED, COMPLETED]),
+        case("cancelled while connected", "UP, cancel, cancel", ("3", "api"), [COMPLETED, COMPLETED]),
         Case {
             fields: with_prompts(),
             ..case(
@@ -201,14 +201,14 @@ fn cases() -> Vec<Case> {
         // 5: the maximum duration was reached.
         Case {
             fields: json!({ "maxDuration": "2" }),
-            ..case("as long as it may be", "UP", ("5", "time_limit"), [COMPLETED, COMPLETED])
+            ..case("maxDuration is reached", "UP", ("5", "time_limit"), [COMPLETED, COMPLETED])
         },
         // Responses that count as ringing.
         Case {
             caller: json!({ "ring": "progress" }),
             callee: silent(),
             ..case(
-                "183 is ringing, a bare 200 is none",
+                "183 counts as ringing, a bare 200 does not",
                 "UP, callee hang_up",
                 ("4", "callee"),
                 [COMPLETED, "initiated answered completed/completed"],
@@ -255,7 +255,7 @@ async fn run_case(world: &World, index: usize, case: &Case) {
     assert_eq!(
         (text(&record, "recordingUrl"), text(&record, "recordingDuration")),
         ("", ""),
-        "{}: nobody asked for a recording",
+        "{}: no recording unless requested",
         case.name
     );
     for handset in dialled {
@@ -263,7 +263,7 @@ async fn run_case(world: &World, index: usize, case: &Case) {
         let by = ended["by"].as_str().unwrap_or_default();
         assert!(
             ["caller", "cancel", "refused", "handset"].contains(&by),
-            "{}: {} was left up: {ended}",
+            "{}: {} was not hung up: {ended}",
             case.name,
             handset.number
         );
@@ -307,7 +307,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
     let empty = || json!({});
     vec![
         ThreePartyCase {
-            name: "the original callee ends it for all",
+            name: "the original callee ends the conversation",
             add_fields: empty(),
             steps: "THREE, callee hang_up",
             bye_type: "4",
@@ -315,7 +315,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
             statuses: [COMPLETED, ""],
         },
         ThreePartyCase {
-            name: "the third leaves, the two go on",
+            name: "the third party leaves, the other two continue",
             add_fields: empty(),
             steps: "THREE, third hang_up, third told completed, caller hang_up",
             bye_type: "3",
@@ -323,7 +323,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
             statuses: [COMPLETED, ""],
         },
         ThreePartyCase {
-            name: "the caller leaves, the third is the last to go",
+            name: "the caller leaves, then the third party",
             add_fields: empty(),
             steps: "THREE, caller hang_up, caller told completed, third hang_up",
             bye_type: "3",
@@ -340,7 +340,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
             statuses: [COMPLETED, COMPLETED],
         },
         ThreePartyCase {
-            name: "a third that does not answer in its time",
+            name: "the third party does not answer in time",
             add_fields: json!({ "timeout": 6 }),
             steps: "third joins, third told completed, callee hang_up",
             bye_type: "4",
@@ -348,7 +348,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
             statuses: [TIMED_OUT, ""],
         },
         ThreePartyCase {
-            name: "a third that is busy: another may be added",
+            name: "another party can be added after a busy one",
             add_fields: empty(),
             steps: "third joins, third rings, third refuse 486, third told completed, \
                     caller hears 450, callee hang_up",
@@ -453,11 +453,11 @@ async fn add_call_refusals_have_distinct_codes() {
     steps("callee answer, caller hears 850, third joins, third rings").await;
     assert_refused("22002", "the third rings").await;
     steps("third answer, callee hears 1050").await;
-    assert_refused("22002", "three are up").await;
+    assert_refused("22002", "three parties are connected").await;
     steps("callee hang_up").await;
     conversation.wait_for_cdr().await;
-    assert_refused("22003", "it is over").await;
-    assert_eq!(handsets["fourth"].count("invite"), 0, "a refusal never dials");
+    assert_refused("22003", "the conversation has ended").await;
+    assert_eq!(handsets["fourth"].count("invite"), 0, "a rejected request is not dialled");
 }
 
 /// A click-to-call is refused at once at a limit, because the caller is waiting (RESOLUTIONS.md,
@@ -479,11 +479,11 @@ async fn click_to_call_at_a_limit_is_refused_at_once() {
     assert_eq!(reply.body["statusCode"], "21004", "{reply:?}");
     let third = Handset::new(carrier, "13800300599", THIRD_HZ, json!({})).await;
     let reply = conversation.add(&third, &json!({})).await;
-    assert_eq!(reply.body["statusCode"], "21004", "a third party needs a line too: {reply:?}");
+    assert_eq!(reply.body["statusCode"], "21004", "a third party needs a free channel: {reply:?}");
     steps::run("limit", &conversation, &handsets, &json!({}), "callee hang_up").await;
     conversation.wait_for_cdr().await;
     for number in ["13800300399", "13800300599"] {
-        assert_eq!(world.carrier().count(number, "invite"), 0, "a refusal never dials");
+        assert_eq!(world.carrier().count(number, "invite"), 0, "a rejected request is not dialled");
     }
 
     // The channels are free again.

@@ -277,7 +277,7 @@ async fn every_kind_of_callee_has_its_result() {
     assert_eq!(refused.body["statusCode"], "-5", "{refused:?}");
 
     // Shutdown delivers any callbacks still in flight.
-    assert!(world.node.terminate().await.success(), "the node ends well");
+    assert!(world.node.terminate().await.success(), "the node exits successfully");
     let callbacks = world.customer.callbacks();
     let requests: BTreeSet<String> =
         callbacks.iter().map(|callback| callback.field("requestid")).collect();
@@ -343,7 +343,7 @@ fn check_envelope(
     let names: BTreeSet<&str> = fields.keys().map(|name| name.as_str()).collect();
     failures.check_eq("the set of fields", names, BTreeSet::from(FIELDS));
     for (name, value) in fields {
-        failures.check(value.is_string(), || format!("{name} is no string but {value}"));
+        failures.check(value.is_string(), || format!("{name} is not a string: {value}"));
     }
     for (name, expected) in [
         ("requestid", &*accepted.request_id),
@@ -372,7 +372,7 @@ fn check_result(failures: &mut Failures, body: &Value, expected: Expected) {
     let present = || stamps.iter().filter(|(_, stamp)| !stamp.is_empty());
     for (name, stamp) in present() {
         let is_14_digits = stamp.len() == 14 && stamp.bytes().all(|byte| byte.is_ascii_digit());
-        failures.check(is_14_digits, || format!("{name} is {stamp:?}, no 14 digits"));
+        failures.check(is_14_digits, || format!("{name} is {stamp:?}, not 14 digits"));
     }
     let in_order = present().map(|(_, stamp)| stamp).is_sorted();
     failures.check(in_order, || format!("its stamps are out of order: {stamps:?}"));

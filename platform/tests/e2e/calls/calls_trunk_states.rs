@@ -93,7 +93,7 @@ async fn a_trunk_registers_dies_and_comes_back() {
             .all(|text| messages.contains(text))
     });
     let messages = with_messages.await["lastMessages"].to_string();
-    assert!(!messages.contains("response="), "what a password was made into: {messages}");
+    assert!(!messages.contains("response="), "the digest response is exposed: {messages}");
     let events = world.carrier().events();
     assert!(events.iter().any(|event| event["kind"] == "registered" && event["user"] == "line"));
     assert_succeeds(&world, "13800600100", &world.api.notice("13800600100", &single_play()).await)
@@ -108,7 +108,7 @@ async fn a_trunk_registers_dies_and_comes_back() {
     assert!(world.node.metrics().await.contains("yunling_trunk_up{trunk=\"carrier-a\"} 0"));
     let refused = world.api.notice_refused("13800600200", &single_play()).await;
     assert_eq!(refused.body["statusCode"], "-6", "{refused:?}");
-    assert_eq!(world.node.healthz().await.unwrap().0, 200, "a trunk that is down does not count");
+    assert_eq!(world.node.healthz().await.unwrap().0, 200, "a down trunk does not fail healthz");
 
     world.carriers[0].restart().await;
     operator.wait_for_state("carrier-a", "up").await;
@@ -168,18 +168,18 @@ async fn a_drained_trunk_keeps_its_call_and_gets_no_other() {
     );
     assert_succeeds(&world, live, &live_notice).await;
     let ended = world.carriers[0].wait_for(live, "ended").await;
-    assert_eq!(ended["by"], "caller", "it was heard to its end: {ended}");
+    assert_eq!(ended["by"], "caller", "the notice plays to its end: {ended}");
 
     world.node.kill_9();
     world.node.restart().await;
-    assert_eq!(operator.trunk("carrier-a").await["draining"], true, "it survives a kill");
+    assert_eq!(operator.trunk("carrier-a").await["draining"], true, "draining survives a kill");
     assert_succeeds(&world, after_restart, &world.api.notice(after_restart, &single_play()).await)
         .await;
     assert_eq!(invite_count(&world.carriers[0], after_restart), 0);
 
     operator.post_trunk_action("carrier-b", "drain").await;
     let refused = world.api.notice_refused("13800620400", &single_play()).await;
-    assert_eq!(refused.body["statusCode"], "-6", "as if both were down: {refused:?}");
+    assert_eq!(refused.body["statusCode"], "-6", "drained trunks count as down: {refused:?}");
     operator.post_trunk_action("carrier-a", "resume").await;
     let after_resume = "13800620500";
     assert_succeeds(&world, after_resume, &world.api.notice(after_resume, &single_play()).await)
@@ -211,7 +211,7 @@ async fn a_route_chooses_the_trunk() {
     assert_eq!(refused.body["statusCode"], "-5", "{refused:?}");
     assert_eq!(
         refused.body["errorCode"], "20007",
-        "its only trunk is not the route's: {refused:?}"
+        "the caller ID has no trunk on the route: {refused:?}"
     );
 }
 
@@ -238,7 +238,7 @@ async fn calls_wait_for_a_trunk_that_comes_back() {
     // Leave time for an incorrect dial on the channel that is now free.
     tokio::time::sleep(Duration::from_secs(2)).await;
     let waiting = numbers.iter().filter(|to| invite_count(world.carrier(), to) == 0).count();
-    assert_eq!(waiting, 2, "none is dialled after the drain");
+    assert_eq!(waiting, 2, "queued calls are not dialled on a drained trunk");
     operator.post_trunk_action("carrier-a", "resume").await;
     for (to, accepted) in numbers.iter().zip(&accepted) {
         assert_succeeds(&world, to, accepted).await;
@@ -297,7 +297,7 @@ async fn a_burst_keeps_to_the_limits_of_both_trunks() {
         let too_fast =
             starts.windows(window).find(|calls| calls[window - 1] - calls[0] < 1_000_000);
         assert_eq!(too_fast, None, "more than {MAX_CPS} calls in a second");
-        assert!(starts.len() > CALLS / 6, "both carry their share: {}", starts.len());
+        assert!(starts.len() > CALLS / 6, "each trunk carries a share of the calls: {}", starts.len());
     }
     assert_eq!(total, CALLS, "each call was made once");
 }

@@ -66,7 +66,7 @@ async fn a_full_trunk_makes_calls_wait() {
 
     let callback = world.customer.wait_for_result(&too_late.request_id).await;
     callback.verify().unwrap();
-    assert_eq!(world.carrier().count("13800200300", "ended"), 0, "the line was never free");
+    assert_eq!(world.carrier().count("13800200300", "ended"), 0, "the channel stays in use");
     for (name, expected) in [
         ("result", "1"),
         ("reason", "2"),
@@ -77,12 +77,12 @@ async fn a_full_trunk_makes_calls_wait() {
         ("inputkey", ""),
         ("starttime", &callback.field("endtime")),
     ] {
-        assert_eq!(callback.field(name), expected, "{name} of one that waited too long");
+        assert_eq!(callback.field(name), expected, "{name} of a call that expired in the queue");
     }
-    assert_eq!(world.carrier().count("13800200400", "invite"), 0, "it was never dialled");
+    assert_eq!(world.carrier().count("13800200400", "invite"), 0, "an expired call is not dialled");
 
     let callback = world.customer.wait_for_result(&long_call.request_id).await;
-    assert_eq!(callback.field("result"), "0", "who talks is left alone: {}", callback.json());
+    assert_eq!(callback.field("result"), "0", "the active call is unaffected: {}", callback.json());
 }
 
 /// A call that fails over to a trunk at its rate limit waits there like any other call.

@@ -53,7 +53,7 @@ async fn callees_hear_the_uploaded_audio() {
     let (status, created) = media_request(&world, Method::PUT, "own.mp3", MP3).await;
     assert_eq!((status, &created["format"]), (StatusCode::CREATED, &json!("MP3")), "{created}");
 
-    for (to, file, label) in [("13800000100", MP3, "MP3"), ("13800000200", OGG, "Ogg in its place")]
+    for (to, file, label) in [("13800000100", MP3, "MP3"), ("13800000200", OGG, "replaced by Ogg")]
     {
         if file == OGG {
             let (status, replaced) = media_request(&world, Method::PUT, "own.mp3", OGG).await;
@@ -66,7 +66,7 @@ async fn callees_hear_the_uploaded_audio() {
         let found = sound::find(&studio, &sound::to_floats(&heard), 0..heard.len());
         assert!(
             found.correlation > MIN_SIMILARITY,
-            "{label}: the words are heard with {:.3}",
+            "{label}: the speech similarity is only {:.3}",
             found.correlation
         );
     }

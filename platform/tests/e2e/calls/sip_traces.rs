@@ -63,7 +63,7 @@ async fn wait_for_trace(world: &World, conversation: &str) -> Value {
             assert_eq!(reply.status, 200, "{:?}", reply.body);
             return reply.body;
         }
-        assert!(Instant::now() < deadline, "not kept within {TIMEOUT:?}: {body}");
+        assert!(Instant::now() < deadline, "no trace stored within {TIMEOUT:?}: {body}");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

@@ -188,14 +188,14 @@ fn answer_cases() -> Vec<Case> {
             &[COMPLETED, ("time-out", true)],
         ),
         case(
-            "the network says that nobody answers",
+            "the network reports no answer",
             ANSWERS,
             &[ReceiveInvite, Respond(180), Respond(480), ReceiveAck],
             NOT_REACHED,
             &[COMPLETED, ("no-answer", true)],
         ),
         case(
-            "Q.850 says that nobody answers",
+            "Q.850 reports no answer",
             ANSWERS,
             &[ReceiveInvite, Refuse(503, "Q.850;cause=19"), ReceiveAck],
             NOT_REACHED,
@@ -210,7 +210,7 @@ fn answer_cases() -> Vec<Case> {
             steps: "caller hears 1850, callee cue, caller heard 2050",
             heard: &[&[1_850, 2_050], &[]],
             ..case(
-                "ringbackMode 1: our voices in place of the network's",
+                "ringbackMode 1: prompts replace the network's audio",
                 ANSWERS,
                 &[ReceiveInvite, RespondWithSdp(183), Cue, Respond(486), ReceiveAck],
                 NOT_REACHED,
@@ -286,13 +286,13 @@ fn ending_cases() -> Vec<Case> {
         },
         Case {
             steps: "caller hears 850, callee hears 650, cancel, cancel",
-            ..case("cancelled in the talk", ANSWERS, ANSWERS, ("3", "api"), &[COMPLETED, COMPLETED])
+            ..case("cancelled while connected", ANSWERS, ANSWERS, ("3", "api"), &[COMPLETED, COMPLETED])
         },
         Case {
             fields: json!({ "maxDuration": 2 }),
             steps: "caller heard 850, callee heard 650",
             ..case(
-                "as long as it may be",
+                "maxDuration is reached",
                 ANSWERS,
                 ANSWERS,
                 ("5", "time_limit"),
@@ -321,7 +321,7 @@ fn ending_cases() -> Vec<Case> {
                     callee cue",
             heard: &[&[450, CALLEE_HZ, 1_650, 2_250], &[CALLER_HZ, 2_450]],
             ..case(
-                "each prompt to its own",
+                "each party hears only its own prompts",
                 ANSWERS,
                 ANSWERS_AND_HANGS_UP_ON_CUE,
                 ("4", "callee"),
@@ -339,7 +339,7 @@ fn three_party_cases() -> Vec<Case> {
             ladders: [HANGS_UP, ANSWERS, ANSWERS_AND_HANGS_UP_ON_CUE, &[]],
             steps: three!("third cue, third told completed, callee hears 650, caller cue"),
             heard: &[&[450, CALLEE_HZ, THIRD_HZ], &[CALLER_HZ, THIRD_HZ], &[CALLER_HZ, CALLEE_HZ]],
-            ..case("the third leaves, the two go on", &[], &[], ("3", "caller"), THREE_COMPLETED)
+            ..case("the third leaves, two remain", &[], &[], ("3", "caller"), THREE_COMPLETED)
         },
         Case {
             ladders: [HANGS_UP, ANSWERS, ANSWERS_AND_HANGS_UP_ON_CUE, &[]],
@@ -348,7 +348,7 @@ fn three_party_cases() -> Vec<Case> {
                  callee hears 1050, third hears 850, third cue"
             ),
             ..case(
-                "the caller leaves, the others go on",
+                "the caller leaves, the others continue",
                 &[],
                 &[],
                 ("3", "third_party"),
@@ -359,7 +359,7 @@ fn three_party_cases() -> Vec<Case> {
             ladders: [ANSWERS, HANGS_UP, ANSWERS_ON_CUE, &[]],
             steps: three!("callee cue"),
             ..case(
-                "the callee leaves, and that is the end",
+                "the callee leaves, ending the conversation",
                 &[],
                 &[],
                 ("4", "callee"),
@@ -391,7 +391,7 @@ fn three_party_cases() -> Vec<Case> {
             steps: "caller hears 850, third joins, third told ringing, third cue, \
                     third told completed, caller hears 850, callee hears 650, callee cue",
             ..case(
-                "the third is busy, the two go on",
+                "the third party is busy, the other two continue",
                 &[],
                 &[],
                 ("4", "callee"),
@@ -648,7 +648,7 @@ impl<'a> Scenario<'a> {
                 let heard = || endpoint.received_audio().summary();
                 assert!(
                     started.elapsed() < STEP_TIMEOUT,
-                    "{name}: not {step:?}; it heard {:?}",
+                    "{name}: step {step:?} timed out; heard {:?}",
                     heard()
                 );
                 tokio::time::sleep(POLL_INTERVAL * 2).await;
@@ -662,7 +662,7 @@ impl<'a> Scenario<'a> {
             })
         };
         match tokens[1..] {
-            ["cue"] => self.sipps[party_index].as_ref().expect("it has a ladder").cue().await,
+            ["cue"] => self.sipps[party_index].as_ref().expect("the party runs SIPp").cue().await,
             ["joins"] => {
                 let fields =
                     json!({ "callee": number, "calleeCli": caller_id(self.index, party_index) });
@@ -681,7 +681,7 @@ impl<'a> Scenario<'a> {
             ["misses", hz] => until(&|| !heard_recently(hz)).await,
             ["press", key] => endpoint.press(key.parse().unwrap()),
             ["gets", key] => until(&|| endpoint.keys() == key).await,
-            _ => panic!("{name}: {step:?} is no step"),
+            _ => panic!("{name}: unknown step {step:?}"),
         }
     }
 
@@ -735,5 +735,5 @@ async fn every_end_follows_its_ladder() {
         .zip(&outcomes)
         .filter(|(_, outcomes)| outcomes.is_err())
         .map(|(case, _)| case.name);
-    assert_eq!(failed.collect::<Vec<_>>(), [""; 0], "how each failed stands above");
+    assert_eq!(failed.collect::<Vec<_>>(), [""; 0], "these cases failed; details are above");
 }

@@ -27,7 +27,7 @@ async fn baresip(world: &World, transport: &str, answer_mode: &str) -> Softphone
 
 async fn login_when_registered(world: &World) -> Agent<'_> {
     let state = Agent::new(world, A).wait_for("isSipRegistered", true).await;
-    assert_eq!(state["isSignedIn"], false, "registering is not signing in");
+    assert_eq!(state["isSignedIn"], false, "SIP registration does not sign the agent in");
     Agent::login(world, A).await
 }
 

@@ -115,7 +115,7 @@ async fn a_draining_home_keeps_its_calls_and_hands_its_agents_over() {
         later_caller.hears_only(&[MUSIC.hz]).await;
         waiting_caller.hang_up().await;
         later_caller.hears_only(&[A.hz]).await;
-        assert_eq!(page.until(|_| false).await, None, "the page is told to reconnect");
+        assert_eq!(page.until(|_| false).await, None, "the page's socket closes so that it reconnects");
         let (_, state) = Page::open(&second, A).await.unwrap();
         assert_eq!(state["workStatus"], "1");
         assert_eq!(a.count("invite"), 3);
@@ -141,7 +141,7 @@ async fn agents_survive_their_home_node_and_get_no_second_call() {
     world.node.kill_9();
     let deadline = std::time::Instant::now() + TIMEOUT;
     while Page::open(&second, B).await.is_none() {
-        assert!(std::time::Instant::now() < deadline, "the account got no new home");
+        assert!(std::time::Instant::now() < deadline, "no node took over the account");
         tokio::time::sleep(POLL_INTERVAL * 10).await;
     }
     let (a, b) = (A.answering_phone(&world).await, B.answering_phone(&world).await);

@@ -80,7 +80,7 @@ async fn back_up_and_restore(server: Option<&Server>) {
     let accepted = join_all(posts).await;
     world
         .carrier()
-        .wait_until("some calls over", TIMEOUT, |events| {
+        .wait_until("some ended calls", TIMEOUT, |events| {
             let ended = carrier_calls(events).iter().filter(|call| call.ended_by.is_some()).count();
             (ended >= NOTICES / 10).then_some(())
         })
@@ -88,7 +88,7 @@ async fn back_up_and_restore(server: Option<&Server>) {
     let archive = folder.path().join("yunling.tar");
     let backup_output =
         assert_success(backup(&world.node.config(), &archive, &["--with-secrets"]).await);
-    assert!(backup_output.stderr.contains("files"), "it tells what it does: {backup_output:?}");
+    assert!(backup_output.stderr.contains("files"), "backup reports progress: {backup_output:?}");
     let reported_before = results::count_events(&world.customer.callbacks());
     // The node keeps running, and dials some numbers that were still queued in the backup.
     let call_count = carrier_calls(&world.carrier().events()).len();
@@ -129,7 +129,7 @@ async fn back_up_and_restore(server: Option<&Server>) {
     assert!(
         callbacks.iter().all(|callback| request_ids.contains(callback.field("requestid").as_str()))
     );
-    assert!(reported_before < NOTICES, "the backup was taken too late: nothing is proven");
+    assert!(reported_before < NOTICES, "inconclusive: the backup was taken too late");
     assert_no_number_called_twice(&carrier_calls(&world.carrier().events()));
     let later = world.api.notice("13900000055", &json!({ "times": 1 })).await;
     let result = world.customer.wait_for_result(&later.request_id).await;
@@ -159,7 +159,7 @@ async fn a_backup_goes_to_standard_output_without_secrets() {
     assert!(world.node.terminate().await.success());
     let restored = assert_success(restore(&config, &archive, &["--force"]).await);
     assert!(restored.text().contains("previous data"), "{restored:?}");
-    assert!(!restored.text().contains("was not in the archive"), "the key is there: {restored:?}");
+    assert!(!restored.text().contains("was not in the archive"), "the key is restored: {restored:?}");
     world.node.restart().await;
 
     // A restore into another directory reports the missing key.

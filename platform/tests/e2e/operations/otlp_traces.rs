@@ -80,7 +80,7 @@ async fn wait_for_spans(collector: &CustomerServer, names: &[&str]) -> HashMap<S
             return found;
         }
         let received: Vec<_> = found.keys().collect();
-        assert!(Instant::now() < deadline, "not {names:?} within {TIMEOUT:?} but {received:?}");
+        assert!(Instant::now() < deadline, "expected {names:?} in {TIMEOUT:?}, got {received:?}");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
@@ -169,7 +169,7 @@ async fn an_unreachable_collector_loses_only_spans() {
         line.strip_prefix("yunling_trace_spans_dropped_total ").is_some_and(|count| count != "0")
     };
     while !world.node.metrics().await.lines().any(has_dropped) {
-        assert!(Instant::now() < deadline, "nothing was dropped");
+        assert!(Instant::now() < deadline, "no spans were dropped");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     let started = Instant::now();

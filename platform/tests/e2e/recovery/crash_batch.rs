@@ -48,7 +48,7 @@ async fn kills_during_a_batch_lose_no_number_and_dial_none_twice() {
         println!("kill {kill} with {active_calls} calls up after {result_count} results");
         assert!(
             result_count < to.len(),
-            "the batch was over before kill {kill}: nothing is proven"
+            "inconclusive: the batch finished before kill {kill}"
         );
         world.node.restart().await;
     }

@@ -48,7 +48,7 @@ async fn kills_during_a_campaign_lose_no_number_and_dial_none_twice() {
         println!("kill {kill} after {result_count} results");
         assert!(
             result_count < to.len(),
-            "the campaign was over before kill {kill}: nothing is proven"
+            "inconclusive: the campaign finished before kill {kill}"
         );
         world.node.restart().await;
     }
@@ -64,19 +64,19 @@ async fn kills_during_a_campaign_lose_no_number_and_dial_none_twice() {
         })
         .await;
     let results = batch::by_number(&world.customer.callbacks(), &id);
-    assert_eq!(results.len(), to.len(), "one result each");
+    assert_eq!(results.len(), to.len(), "each number has one result");
     let reached = results.values().filter(|result| result["result"] == "0").count();
     let answered_counts =
         ["answered", "confirmed"].map(|name| done["counts"][name].as_u64().unwrap());
     assert_eq!(answered_counts.iter().sum::<u64>(), reached as u64, "{done}");
-    assert!(reached > numbers / 8, "only {reached} were reached: nothing is proven");
+    assert!(reached > numbers / 8, "inconclusive: only {reached} calls were answered");
 
     let calls = carrier_calls(&world.carrier().events());
     assert_no_number_called_twice(&calls);
     // A call may be stored as dialled just before the kill, with its INVITE never sent.
     let never_dialled = to.len() - calls.len();
     assert!(never_dialled < numbers / 10, "{never_dialled} numbers were never called");
-    assert_eq!(done["calls"], to.len(), "and each is one call: {done}");
+    assert_eq!(done["calls"], to.len(), "each number counts as one call: {done}");
     for call in &calls {
         let is_reached = results[&call.to]["result"] == "0";
         assert!(!is_reached || call.answered_us.is_some(), "{call:?}");

@@ -105,7 +105,7 @@ async fn a_killed_node_closes_its_conversations_when_it_is_back() {
     world.node.kill_9();
     let ended =
         world.carrier().events().into_iter().filter(|event| event["kind"] == "ended").count();
-    assert_eq!(ended, 0, "every telephone is still up");
+    assert_eq!(ended, 0, "no call has ended at the carrier");
 
     let started = Instant::now();
     world.node.restart().await;
@@ -165,7 +165,7 @@ async fn a_killed_node_closes_its_conversations_when_it_is_back() {
         assert_eq!(
             Conversation::from_sid(world, sid).cdr_count(),
             1,
-            "{}: its record is told once",
+            "{}: the CDR is delivered once",
             case.name
         );
     }

@@ -130,9 +130,9 @@ async fn killed_export_resumes_and_produces_the_same_file() {
         let export = world.wait_until_ready(killed).await;
         assert_eq!(records(&export), LEGS * 3 / 4, "{format}: {export}");
         let is_identical = world.file(killed, format) == world.file(baseline, format);
-        assert!(is_identical, "{format}: the file is another");
+        assert!(is_identical, "{format}: the file differs from the baseline");
     }
-    assert!(kills_during_export > 0, "no export was killed in its midst");
+    assert!(kills_during_export > 0, "no kill happened during an export");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -167,5 +167,5 @@ async fn a_killed_push_sends_each_record_in_exactly_one_callback() {
         })
         .await;
     assert_eq!(pushed.len(), expected.len(), "no record is in two callbacks");
-    assert!(pushed.into_iter().collect::<BTreeSet<_>>() == expected, "each is in one");
+    assert!(pushed.into_iter().collect::<BTreeSet<_>>() == expected, "every record is delivered");
 }

@@ -217,7 +217,7 @@ impl CrashTest {
         let requests: HashSet<&str> =
             posted.values().map(|accepted| accepted.request_id.as_str()).collect();
         let unknown: Vec<_> = results.keys().filter(|id| !requests.contains(id.as_str())).collect();
-        assert!(unknown.is_empty(), "results of requests that nobody made: {unknown:?}");
+        assert!(unknown.is_empty(), "results for unknown requests: {unknown:?}");
 
         let calls = self.calls_at_carrier();
         assert_no_number_called_twice(&calls);
@@ -238,10 +238,10 @@ impl CrashTest {
             "{} notices, {reached} reached, {interrupted} interrupted, {had_answered} of them in mid-call",
             posted.len()
         );
-        assert!(reached >= posted.len() / 10, "only {reached} were reached: nothing is proven");
+        assert!(reached >= posted.len() / 10, "inconclusive: only {reached} calls were answered");
         assert!(
             interrupted >= NOTICES / 10,
-            "only {interrupted} were interrupted: nothing is proven"
+            "inconclusive: only {interrupted} calls were interrupted"
         );
     }
 
@@ -253,7 +253,7 @@ impl CrashTest {
         let interrupted = self.interrupted.contains(to);
         let is_reached = result["result"] == "0";
         if is_reached {
-            assert!(answered, "{to} is told to have answered, and did not: {result} {call:?}");
+            assert!(answered, "{to} is wrongly reported as answered: {result} {call:?}");
             assert!(result["answertime"] != "" && result["reason"] == "", "{result}");
         } else {
             assert!(result["answertime"] == "" && result["duration"] == "0", "{result}");
@@ -262,7 +262,7 @@ impl CrashTest {
             assert!(is_reached, "{to} had answered before the kill: {result} {call:?}");
         }
         if ANSWERING.contains(&behaviour) && call.is_some() && !interrupted {
-            assert!(is_reached, "{to} was not up at any kill: {result} {call:?}");
+            assert!(is_reached, "{to} failed without being interrupted: {result} {call:?}");
         }
         match behaviour {
             "10" => assert_eq!(result["reason"], "2", "{result}"),
@@ -307,7 +307,7 @@ async fn a_phone_that_was_left_ringing_is_cancelled() {
     let accepted = world.api.notice(to, &json!({ "userdata": "ringing" })).await;
     world.carrier().wait_for(to, "ringing").await;
     world.node.kill_9();
-    assert_eq!(world.carrier().count(to, "cancel"), 0, "nobody is there to cancel it");
+    assert_eq!(world.carrier().count(to, "cancel"), 0, "no CANCEL before the restart");
 
     let cancel = restart_and_wait_for_event(&mut world, to, "cancel").await;
     assert_eq!(cancel["in_time"], true, "{cancel}");
@@ -328,7 +328,7 @@ async fn a_call_that_was_left_in_mid_prompt_is_hung_up() {
     let accepted = world.api.notice(to, &json!({ "times": 3 })).await;
     wait_for_state(&world.api, &accepted, "answered").await;
     world.node.kill_9();
-    assert_eq!(world.carrier().count(to, "ended"), 0, "the handset is still up");
+    assert_eq!(world.carrier().count(to, "ended"), 0, "the call is still connected");
 
     restart_and_wait_for_event(&mut world, to, "bye_received").await;
     let result = world.customer.wait_for_result(&accepted.request_id).await.json();
@@ -370,7 +370,7 @@ async fn queued_call_is_dialled_after_the_crash() {
     let waiting = world.api.notice(second, &json!({})).await;
     wait_for_state(&world.api, &waiting, "queued").await;
     world.node.kill_9();
-    assert_eq!(world.carrier().count(second, "invite"), 0, "the only line is taken");
+    assert_eq!(world.carrier().count(second, "invite"), 0, "the only channel is in use");
 
     restart_and_wait_for_event(&mut world, first, "bye_received").await;
     for (accepted, result) in [(&running, "0"), (&waiting, "0")] {
@@ -400,7 +400,7 @@ async fn assert_ended_once(world: &World, to: &str, by: &str) {
     let probe = format!("{}55", &to[..to.len() - 2].replacen("138", "139", 1));
     let accepted = world.api.notice(&probe, &json!({ "times": 1 })).await;
     let result = world.customer.wait_for_result(&accepted.request_id).await;
-    assert_eq!(result.field("result"), "0", "the node works: {}", result.json());
+    assert_eq!(result.field("result"), "0", "a new call succeeds: {}", result.json());
     let ended = world.carrier().wait_for(to, "ended").await;
     assert_eq!(ended["by"], by, "{ended}");
     assert_eq!(world.carrier().count(to, "invite"), 1, "{:?}", world.carrier().event_kinds(to));

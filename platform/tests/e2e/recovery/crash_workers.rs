@@ -30,11 +30,11 @@ async fn exporting_node(store: &Store, id: &str) -> String {
     let deadline = Instant::now() + TIMEOUT;
     loop {
         let export = cross_tenant::get(store.reader(), id).await.unwrap().unwrap();
-        assert_ne!(export.state, ExportState::Ready, "it was over at once: nothing is proven");
+        assert_ne!(export.state, ExportState::Ready, "inconclusive: the export ended too soon");
         if export.progress.records > 0 {
             return export.node.unwrap();
         }
-        assert!(Instant::now() < deadline, "nobody writes it: {export:?}");
+        assert!(Instant::now() < deadline, "no worker started the export: {export:?}");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
@@ -62,7 +62,7 @@ async fn other_worker_takes_over_from_a_killed_one() {
     };
     let push = create_export("/api/v1/cdrs/push", &json!({ "since": legs::start_time(0) })).await;
     let file = create_export("/api/v1/cdr-exports", &json!({ "format": "csv" })).await;
-    assert_eq!(operator.queue("exports").await["waiting"], 2, "nobody works yet");
+    assert_eq!(operator.queue("exports").await["waiting"], 2, "jobs wait until a worker starts");
 
     let mut workers =
         [Worker::start_beside(&node, "10001").await, Worker::start_beside(&node, "10002").await];
@@ -108,7 +108,7 @@ async fn other_worker_takes_over_from_a_killed_one() {
         })
         .await;
     assert_eq!(pushed.len(), expected.len(), "no record is in two callbacks");
-    assert!(pushed.into_iter().collect::<BTreeSet<_>>() == expected, "each is in one");
+    assert!(pushed.into_iter().collect::<BTreeSet<_>>() == expected, "every record is delivered");
 
     // The operator sees that a process died during the job.
     let deadline = Instant::now() + TAKEOVER_TIMEOUT;
@@ -118,11 +118,11 @@ async fn other_worker_takes_over_from_a_killed_one() {
             assert_eq!(exports["waiting"], 0, "{exports}");
             break;
         }
-        assert!(Instant::now() < deadline, "nobody says what happened: {exports}");
+        assert!(Instant::now() < deadline, "the worker's crash was not reported: {exports}");
         tokio::time::sleep(POLL_INTERVAL * 10).await;
     }
     let dead_letters = operator.request(Method::GET, "/api/v1/jobs/dead-letters").await;
-    assert_eq!(dead_letters, json!({ "deadLetters": [] }), "once is no reason to give anything up");
+    assert_eq!(dead_letters, json!({ "deadLetters": [] }), "one crash creates no dead letter");
 
     // The killed worker can start again.
     let killed = workers.iter_mut().find(|worker| worker.number() == exporter).unwrap();

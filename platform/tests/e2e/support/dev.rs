@@ -67,7 +67,7 @@ fn wait_for_url(process: &mut Process) -> String {
                 return format!("{URL_PREFIX}{port}");
             }
         }
-        assert!(Instant::now() < deadline, "`yunling dev` does not say where it is: {output}");
+        assert!(Instant::now() < deadline, "`yunling dev` did not print its URL: {output}");
         std::thread::sleep(POLL_INTERVAL);
     }
 }

@@ -132,7 +132,7 @@ impl Node {
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }
-        panic!("the node was not healthy within {TIMEOUT:?}; it last said {last_response:?}");
+        panic!("the node was not healthy within {TIMEOUT:?}; last response: {last_response:?}");
     }
 
     /// Returns the status and body of `/healthz`, or `None` if there is no response.

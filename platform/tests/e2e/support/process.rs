@@ -49,7 +49,7 @@ impl Process {
 
     pub(crate) fn assert_running(&mut self) {
         if let Some(status) = self.exited() {
-            panic!("{} ended by itself: {status}", self.name);
+            panic!("{} exited unexpectedly: {status}", self.name);
         }
     }
 
@@ -74,7 +74,7 @@ impl Process {
             if let Some(status) = self.exited() {
                 return status;
             }
-            assert!(Instant::now() < deadline, "{} does not end at SIGTERM", self.name);
+            assert!(Instant::now() < deadline, "{} did not exit on SIGTERM", self.name);
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }

@@ -49,7 +49,7 @@ const LEG_FIELDS: [&str; 10] = [
 
 /// Returns a field that must be a string.
 pub(crate) fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value[field].as_str().unwrap_or_else(|| panic!("{field} is no string in {value:#}"))
+    value[field].as_str().unwrap_or_else(|| panic!("{field} is not a string in {value:#}"))
 }
 
 /// Checks all callbacks of an ended conversation. `dialled` lists the parties in call order, and
@@ -72,7 +72,7 @@ pub(crate) fn check(
         "{name}"
     );
     let legs = record["cdrs"].as_array().unwrap_or_else(|| panic!("{name}: no cdrs"));
-    assert_eq!(legs.len(), dialled.len(), "{name}: a leg for each who was dialled: {record:#}");
+    assert_eq!(legs.len(), dialled.len(), "{name}: one leg per dialled party: {record:#}");
     for (seq, handset) in dialled.iter().enumerate() {
         // Newest first.
         let leg = &legs[legs.len() - 1 - seq];
@@ -91,7 +91,7 @@ fn check_statuses(name: &str, conversation: &Conversation<'_>, user_data: &str) 
         let seq: u32 = text(status, "seq").parse().unwrap();
         assert!(
             last_seq.is_none_or(|last_seq| seq > last_seq),
-            "{name}: seq does not rise: {statuses:#?}"
+            "{name}: seq does not increase: {statuses:#?}"
         );
         last_seq = Some(seq);
         for (field, expected) in [
@@ -151,12 +151,12 @@ fn check_leg(name: &str, conversation: &Conversation<'_>, leg: &Value, handset: 
 pub(crate) fn assert_sid(name: &str, prefix: &str, sid: &str) {
     let is_numeric =
         sid.strip_prefix(prefix).is_some_and(|rest| rest.bytes().all(|b| b.is_ascii_digit()));
-    assert!(is_numeric && sid.len() == 34, "{name}: {sid:?} is no {prefix}…");
+    assert!(is_numeric && sid.len() == 34, "{name}: {sid:?} is not a valid {prefix} SID");
 }
 
 fn assert_timestamp(name: &str, timestamp: &str) {
     let is_numeric = timestamp.bytes().all(|byte| byte.is_ascii_digit());
-    assert!(is_numeric && timestamp.len() == 14, "{name}: {timestamp:?} is no time");
+    assert!(is_numeric && timestamp.len() == 14, "{name}: {timestamp:?} is not a timestamp");
 }
 
 /// Converts a 14-digit timestamp to seconds since midnight.

@@ -19,7 +19,7 @@ pub(crate) async fn refused_start(config: &Path) -> (ExitStatus, String) {
         if let Some(status) = process.exited() {
             return (status, process.output());
         }
-        assert!(Instant::now() < deadline, "it started: it was expected to refuse");
+        assert!(Instant::now() < deadline, "the node should have refused to start");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

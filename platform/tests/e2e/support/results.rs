@@ -17,7 +17,7 @@ pub(crate) fn by_request(callbacks: &[Callback]) -> BTreeMap<String, Value> {
             panic!("the signature of {} is wrong: {error}", callback.id());
         }
         if let Some(first) = events.insert(callback.id(), callback) {
-            assert_eq!(first.body, callback.body, "the repeat of {} differs", callback.id());
+            assert_eq!(first.body, callback.body, "redelivery of {} differs", callback.id());
             continue;
         }
         let request = callback.field("requestid");

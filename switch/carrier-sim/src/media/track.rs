@@ -261,8 +261,8 @@ mod tests {
             written.len()
         };
         assert_eq!(put(0), 160);
-        assert_eq!(put(2), 160, "number 1 may yet come");
+        assert_eq!(put(2), 160, "packet 1 may still arrive");
         assert_eq!([put(3), put(4), put(5)], [160, 160, 160]);
-        assert_eq!(put(6), 7 * 160, "it is lost");
+        assert_eq!(put(6), 7 * 160, "packet 1 is treated as lost");
     }
 }

@@ -92,7 +92,7 @@ mod tests {
             assert_eq!(
                 messages,
                 [&Frame::Message(message("first")), &Frame::Message(message(""))],
-                "pieces of {chunk_size}"
+                "chunks of {chunk_size} bytes"
             );
         }
     }

@@ -46,7 +46,7 @@ fn recording_matches_sent_audio_exactly() {
             (&ended["rtp"]["packets"], &ended["rtp"]["lost"]),
             (&Value::from(39), &Value::from(1))
         );
-        assert!(Sim::recording(&ended) == expected, "{number}: another recording than was sent");
+        assert!(Sim::recording(&ended) == expected, "{number}: recorded and sent audio differ");
     }
 }
 
@@ -142,7 +142,7 @@ fn assert_telephone_event(caller: &Caller, event: u8) {
     assert_eq!(
         (payload_type, timestamp),
         (8, start.wrapping_add(7 * 160)),
-        "audio goes on where it would be"
+        "audio resumes at the expected RTP timestamp"
     );
 }
 
@@ -181,7 +181,7 @@ fn media_timeout_sends_bye_in_the_dialog() {
     caller.await_answer();
     let bye = caller.receive_until("BYE sip:caller@127.0.0.1:");
     assert!(bye.contains(";tag=caller\r\n") && bye.contains("CSeq: 1 BYE\r\n"), "{bye}");
-    assert_eq!(caller.receive_until("BYE "), bye, "it is repeated until it is answered");
+    assert_eq!(caller.receive_until("BYE "), bye, "BYE is retransmitted until answered");
     caller.reply(&bye, "200 OK");
     assert_eq!(sim.wait_for("13800138000", "bye_answered", 1)["code"], 200);
     assert_eq!(sim.wait_for("13800138000", "ended", 1)["by"], "media_timeout");
@@ -301,14 +301,14 @@ fn handset_executes_commands() {
     assert_eq!(
         send_command(&sim, number, r#""retrieve""#),
         "SIP/2.0 480 Already Up",
-        "it is changing"
+        "a command is rejected while a re-INVITE is pending"
     );
     caller.send("UPDATE", 6, "glare", "");
     caller.receive_until("SIP/2.0 491");
     caller.reply(&hold, "488 Not Acceptable Here");
     let ack = caller.receive_until("ACK ");
     let branch = |message: &str| message.split("branch=").nth(1).unwrap()[..20].to_owned();
-    assert_eq!(branch(&ack), branch(&hold), "the ACK of a failure");
+    assert_eq!(branch(&ack), branch(&hold), "a non-2xx ACK reuses the INVITE's branch");
     assert!(ack.contains("CSeq: 1 ACK\r\n"), "{ack}");
     let changed = sim.wait_for(number, "change_answered", 1);
     assert_eq!((&changed["code"], &changed["direction"]), (&488.into(), &"sendrecv".into()));
@@ -317,7 +317,7 @@ fn handset_executes_commands() {
     caller.receive_until("BYE ");
     let wav = sim.wait_for(number, "ended", 1)["wav"].as_str().unwrap().to_owned();
     let packet_log = std::fs::read_to_string(wav.replace(".wav", ".packets")).unwrap();
-    assert_eq!(packet_log.lines().count(), 10, "a line a packet");
+    assert_eq!(packet_log.lines().count(), 10, "the log has one line per packet");
     let payload: String = (0..160).map(|at| format!("{:02x}", loud_sample(at))).collect();
     assert!(packet_log.lines().all(|line| line.ends_with(&payload)), "{packet_log}");
 }

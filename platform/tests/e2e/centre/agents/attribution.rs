@@ -116,7 +116,7 @@ async fn a_command_never_reaches_the_next_call() {
     if agent.try_act("hangup", json!({})).await.status == 200 {
         return assert!(
             hangup_sent_at.elapsed() >= Duration::from_secs(1),
-            "the repeat ended a call"
+            "a repeated hangup ended the next call"
         );
     }
     agent.expect("ringing/2 answered/2").await;

@@ -162,7 +162,7 @@ async fn sign_in_and_pause_survive_a_restart() {
 async fn serve_one_at_a_time(world: &World, customers: &[Handset<'_>]) -> Vec<Value> {
     let dialled = || customers.iter().map(|customer| customer.count("invite")).sum::<usize>();
     let phone = A.answering_phone(world).await;
-    assert_eq!(dialled(), 0, "no agent is signed in");
+    assert_eq!(dialled(), 0, "no customer is dialled before an agent signs in");
     let mut agent = Agent::login(world, A).await;
     let mut events = Vec::new();
     for customer in customers {
@@ -174,7 +174,7 @@ async fn serve_one_at_a_time(world: &World, customers: &[Handset<'_>]) -> Vec<Va
         );
         events.push(event);
         connected((customer, CALLER_HZ), (&phone, A.hz)).await;
-        assert_eq!(dialled(), events.len(), "no other agent is free");
+        assert_eq!(dialled(), events.len(), "no customer is dialled while the agent is busy");
         customer.hang_up().await;
         agent.expect("completed/2").await;
     }

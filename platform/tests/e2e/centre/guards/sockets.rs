@@ -25,7 +25,7 @@ async fn unauthenticated_sockets_are_limited_per_address() {
         assert!(unauthenticated.len() < 300, "no socket was refused");
     };
     assert!(matches!(&refusal, Error::Http(reply) if reply.status() == 429), "{refusal}");
-    assert!(unauthenticated.len() >= 128, "an authenticated socket does not count");
+    assert!(unauthenticated.len() >= 128, "the limit excludes authenticated sockets");
     page.request("ping", json!({})).await.unwrap();
     assert_eq!(world.api.get("/api/v1/wallboard").await.status, 200);
 

@@ -20,7 +20,7 @@ use crate::support::records::text;
 /// Waits until the caller has heard the middle of this recording, sample for sample.
 async fn hears_speech(caller: &Handset<'_>, name: &str, alaw: &[u8]) {
     let excerpt = Law::Pcma.decode(&alaw[alaw.len() / 2..][..40]);
-    assert!(excerpt.iter().any(|sample| *sample != excerpt[0]), "{name} is silent there");
+    assert!(excerpt.iter().any(|sample| *sample != excerpt[0]), "the excerpt of {name} is silent");
     caller
         .wait_for_audio(name, |frames| {
             frames.concat().windows(excerpt.len()).any(|window| window == excerpt)

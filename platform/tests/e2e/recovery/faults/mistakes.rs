@@ -37,7 +37,7 @@ pub(super) fn write_configuration(folder: &Path, ports: &Ports, change: &Mistake
     for (file, text) in [("yunling.yaml", NODE_YAML), ("tenant.yaml", TENANT_YAML)] {
         let mut text = text.to_owned();
         if file == change.file {
-            assert!(text.contains(change.from), "{:?} stands in {file}", change.from);
+            assert!(text.contains(change.from), "{:?} is missing from {file}", change.from);
             text = text.replace(change.from, change.to);
         }
         std::fs::write(folder.join(file), fill(&text)).unwrap();

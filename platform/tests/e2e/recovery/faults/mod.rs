@@ -96,7 +96,7 @@ async fn batch_resumes_when_disk_space_is_freed() {
         let refused = world.api.send(Method::POST, &batch::path(), Some(&second_batch)).await;
         assert_eq!(refused.body["errorCode"], DATABASE_UNAVAILABLE, "{refused:?}");
         wait_until_unhealthy(&world.node, "database").await;
-        assert!(results::count_events(&world.customer.callbacks()) < to.len(), "nothing is proven");
+        assert!(results::count_events(&world.customer.callbacks()) < to.len(), "inconclusive: the batch finished before the outage");
         drop(full);
         world.node.wait_until_healthy().await;
     }
@@ -129,23 +129,23 @@ async fn check_outage<Guard>(mut world: World, start_outage: impl FnOnce() -> Gu
     let outage = start_outage();
     accepted.extend(post_until_refused(&world.api).await);
     wait_until_unhealthy(&world.node, "database").await;
-    assert_eq!(world.carrier().count(LISTENING_NUMBER, "ended"), 0, "the call goes on meanwhile");
+    assert_eq!(world.carrier().count(LISTENING_NUMBER, "ended"), 0, "the call survives the outage");
     for (to, name) in
         [(LISTENING_NUMBER, "the call that was up"), (LATE_ANSWER_NUMBER, "the call that rang")]
     {
         let ended = world.carrier().wait_for(to, "ended").await;
         assert_eq!(ended["by"], "caller", "{name} ended properly: {ended}");
-        assert!(ended["talked_ms"].as_u64() > Some(1_000), "{name} was spoken to: {ended}");
+        assert!(ended["talked_ms"].as_u64() > Some(1_000), "{name} lasted over 1 s: {ended}");
     }
     tokio::time::sleep(Duration::from_secs(15).saturating_sub(started.elapsed())).await;
     assert_eq!(
         world.carrier().count(QUEUED_NUMBER, "invite"),
         0,
-        "a line is free, but what cannot be written down must not be dialled"
+        "a call that cannot be stored is not dialled, even with a free channel"
     );
-    let (status, body) = world.node.healthz().await.expect("it answers");
+    let (status, body) = world.node.healthz().await.expect("healthz responds");
     assert_eq!(status, 503, "{body}");
-    assert!(world.customer.callbacks().is_empty(), "what is not stored is not told");
+    assert!(world.customer.callbacks().is_empty(), "no callback is sent for an unstored result");
 
     drop(outage);
     let recovered_at = Instant::now();
@@ -246,15 +246,15 @@ async fn shutdown_lets_calls_end_dials_nothing_more_and_loses_nothing() {
         if let Some(status) = world.node.exited() {
             break status;
         }
-        assert!(Instant::now() < deadline, "it does not end");
+        assert!(Instant::now() < deadline, "the node did not exit");
         tokio::time::sleep(POLL_INTERVAL).await;
     };
     assert_eq!(status.code(), Some(0), "{status}");
     let ended = world.carrier().wait_for(LISTENING_NUMBER, "ended").await;
     assert_eq!(ended["by"], "caller", "{ended}");
     // Two plays of four 1.9 s phrases, with their pauses.
-    assert!(ended["talked_ms"].as_u64() > Some(14_000), "it was let to its end: {ended}");
-    assert_eq!(world.carrier().count(QUEUED_NUMBER, "invite"), 0, "nothing new is dialled");
+    assert!(ended["talked_ms"].as_u64() > Some(14_000), "the notice plays to its end: {ended}");
+    assert_eq!(world.carrier().count(QUEUED_NUMBER, "invite"), 0, "no dialling during shutdown");
 
     world.node.restart().await;
     for call in [Some(connected_call), Some(queued), late].iter().flatten() {
@@ -290,7 +290,7 @@ async fn incomplete_sign_ins_time_out_and_block_no_others() {
     for mut stream in slow_clients {
         let mut response = vec![0; 4_096];
         let read = tokio::time::timeout(TIMEOUT, stream.read(&mut response)).await;
-        let length = read.expect("it is waited for without end").unwrap();
+        let length = read.expect("the server times out a slow client").unwrap();
         let response = String::from_utf8_lossy(&response[..length]);
         assert!(
             response.starts_with("HTTP/1.1 400") && response.contains("within 30 s"),
@@ -314,12 +314,12 @@ async fn a_second_process_with_the_same_node_number_refuses_to_start() {
     let (status, output) = refused_start(&second).await;
     assert!(!status.success(), "{output}");
     assert!(output.contains("node 10000 is in use"), "{output}");
-    assert!(output.contains("another `node`"), "it says what to do: {output}");
+    assert!(output.contains("another `node`"), "the error suggests a fix: {output}");
 
     world.node.wait_until_healthy().await;
     let accepted = world.api.notice("13800900155", &json!({ "times": 1 })).await;
     let result = world.customer.wait_for_result(&accepted.request_id).await;
-    assert_eq!(result.field("result"), "0", "the first one works on: {}", result.json());
+    assert_eq!(result.field("result"), "0", "the first node still places calls: {}", result.json());
 }
 
 /// A node that cannot bind its HTTP port dials nothing. The queued rows wait for a successful
@@ -353,7 +353,7 @@ async fn wait_until_serving(node: &Node, process: &mut Process) {
     let deadline = Instant::now() + TIMEOUT;
     while node.healthz().await.is_none_or(|(status, _)| status != 200) {
         process.assert_running();
-        assert!(Instant::now() < deadline, "it does not start");
+        assert!(Instant::now() < deadline, "the node did not become healthy");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
@@ -383,7 +383,7 @@ async fn configuration_error_gives_location_and_expected_value() {
         let (status, output) = refused_start(&folder.path().join("yunling.yaml")).await;
         let context = format!("{} -> {}: {status}, {output}", mistake.from, mistake.to);
         assert!(status.code().is_some_and(|code| code != 0), "{context}");
-        assert!(output.contains(mistake.location), "no place {:?} in {context}", mistake.location);
+        assert!(output.contains(mistake.location), "no location {:?} in {context}", mistake.location);
         for expected in mistake.fragments {
             assert!(output.contains(expected), "no {expected:?} in {context}");
         }
@@ -399,7 +399,7 @@ async fn configuration_error_gives_location_and_expected_value() {
     let deadline = Instant::now() + TIMEOUT;
     while reqwest::get(&health).await.ok().is_none_or(|response| response.status() != 200) {
         process.assert_running();
-        assert!(Instant::now() < deadline, "it does not start");
+        assert!(Instant::now() < deadline, "the node did not become healthy");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

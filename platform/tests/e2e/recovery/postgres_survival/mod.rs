@@ -101,7 +101,7 @@ impl Notices {
             })
             .await;
         let results = results::by_request(&world.customer.callbacks());
-        assert_eq!(results.len(), count, "no result of a request that was never accepted");
+        assert_eq!(results.len(), count, "only accepted requests have results");
         let mut answered = 0;
         for (to, accepted) in &self.accepted {
             let result = &results[&accepted.request_id];
@@ -195,7 +195,7 @@ async fn a_server_that_is_stopped_and_started_loses_nothing() {
         server.stop(*mode).await;
         wait_until_unhealthy(&world.node).await;
         assert_refused_clearly(&world).await;
-        assert_eq!(world.carrier().count(&long_call_number, "ended"), 0, "a running call goes on");
+        assert_eq!(world.carrier().count(&long_call_number, "ended"), 0, "an active call continues");
         server.restart().await;
         world.node.wait_until_healthy().await;
         notices.accepted.insert(long_call_number, long_call);
@@ -209,7 +209,7 @@ async fn a_server_that_is_stopped_and_started_loses_nothing() {
             })
             .await;
         assert_eq!(ended["by"], "caller", "{ended}");
-        assert!(ended["talked_ms"].as_u64() > Some(17_000), "it was heard to its end: {ended}");
+        assert!(ended["talked_ms"].as_u64() > Some(17_000), "the notice plays to its end: {ended}");
         notices.wait_until_accepted().await;
     }
     let half = notices.posted / 2;
@@ -234,7 +234,7 @@ async fn batch_resumes_when_the_server_is_back() {
         server.stop(mode).await;
         wait_until_unhealthy(&world.node).await;
         assert_refused_clearly(&world).await;
-        assert!(results::count_events(&world.customer.callbacks()) < to.len(), "nothing is proven");
+        assert!(results::count_events(&world.customer.callbacks()) < to.len(), "inconclusive: the batch finished before the outage");
         server.restart().await;
         world.node.wait_until_healthy().await;
     }

@@ -26,7 +26,7 @@ impl Law {
     /// Returns the code nearest to this sample.
     pub(crate) fn encode(self, sample: i16) -> u8 {
         let distance = |code: &u8| self.decode_one(*code).abs_diff(sample);
-        (0..=u8::MAX).min_by_key(distance).expect("there are codes")
+        (0..=u8::MAX).min_by_key(distance).expect("the range is not empty")
     }
 
     /// The decoded value of the silence code.
@@ -204,7 +204,7 @@ impl<'a> RecordingCursor<'a> {
     /// range.
     pub(crate) fn expect_cut(&mut self, name: &str, wanted: &[i16]) -> Range<usize> {
         let (start, length) = self.match_prefix(name, wanted);
-        assert!(length < wanted.len(), "{name}: not cut, but heard as a whole");
+        assert!(length < wanted.len(), "{name}: played in full instead of being cut off");
         // The following audio may match by chance for a few samples.
         self.position = (start + length) / PACKET_SAMPLES * PACKET_SAMPLES;
         assert!(self.position > start, "{name}: not heard at all");
@@ -218,7 +218,7 @@ impl<'a> RecordingCursor<'a> {
         assert_eq!(
             next_sound.map(|n| format_seconds(self.position + n)),
             None,
-            "something is heard after the end"
+            "unexpected audio after the end"
         );
     }
 
@@ -226,7 +226,7 @@ impl<'a> RecordingCursor<'a> {
     fn match_prefix(&self, name: &str, wanted: &[i16]) -> (usize, usize) {
         let is_sound = |sample: &i16| *sample != self.silence;
         let leading_silence =
-            wanted.iter().position(is_sound).expect("what is wanted is not silent");
+            wanted.iter().position(is_sound).expect("the expected audio is not silent");
         let silence_len = self.heard[self.position..].iter().position(is_sound);
         let silence_len = silence_len.unwrap_or_else(|| panic!("{name}: nothing more is heard"));
         assert!(

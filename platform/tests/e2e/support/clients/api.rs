@@ -116,7 +116,7 @@ impl Api {
         let request = self.client.request(method, format!("{}{path}", self.base));
         let request = request.basic_auth(&self.account, Some(&self.password));
         let response = request.body(file.as_ref().to_vec()).send().await.expect("the node answers");
-        Reply::from_response(response).await.expect("a whole answer")
+        Reply::from_response(response).await.expect("a complete response")
     }
 
     pub(crate) async fn get(&self, path: &str) -> Reply {
@@ -152,7 +152,7 @@ impl Api {
     /// Requests a notice that must be refused.
     pub(crate) async fn notice_refused(&self, to: &str, fields: &Value) -> Reply {
         let reply = self.post_notice(&notice_body(to, fields)).await;
-        assert_ne!(reply.body["statusCode"], "0", "the notice to {to} was taken: {reply:?}");
+        assert_ne!(reply.body["statusCode"], "0", "the notice to {to} was accepted: {reply:?}");
         reply
     }
 
@@ -168,7 +168,7 @@ impl Api {
         merge(&mut body, fields);
         let reply = self.post_click_to_call(&body).await;
         assert_eq!(reply.body["statusCode"], "00000", "{caller} to {callee}: {reply:?}");
-        reply.body["conversationSid"].as_str().expect("an accepted click has a name").to_owned()
+        reply.body["conversationSid"].as_str().expect("an accepted call has a SID").to_owned()
     }
 
     /// Sends a command to a conversation.

@@ -84,7 +84,7 @@ pub(crate) fn by_number(callbacks: &[Callback], request: &str) -> BTreeMap<Strin
             panic!("the signature of {} is wrong: {error}", callback.id());
         }
         if let Some(first) = events.insert(callback.id(), callback) {
-            assert_eq!(first.body, callback.body, "the repeat of {} differs", callback.id());
+            assert_eq!(first.body, callback.body, "redelivery of {} differs", callback.id());
             continue;
         }
         let to = callback.field("to");
@@ -112,7 +112,7 @@ pub(crate) async fn wait_and_verify(world: &World, id: &str, to: &[String]) -> V
     assert_eq!(results.len(), to.len());
     let reached = results.values().filter(|result| result["result"] == "0").count();
     assert_eq!(done["counts"]["answered"], reached, "{done}");
-    assert!(reached > to.len() / 8, "only {reached} were reached: nothing is proven");
+    assert!(reached > to.len() / 8, "inconclusive: only {reached} calls were answered");
 
     world
         .carrier()

@@ -187,7 +187,7 @@ impl<'a> Conversation<'a> {
             }
             assert!(
                 Instant::now() < deadline,
-                "no {name} for {} within {TIMEOUT:?}; it was told {:#?}",
+                "no {name} for {} within {TIMEOUT:?}; callbacks received: {:#?}",
                 self.sid,
                 self.world
                     .customer

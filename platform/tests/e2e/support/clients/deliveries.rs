@@ -65,5 +65,5 @@ pub(crate) async fn resend_all(api: &Api, state: &str) -> u64 {
     let range = json!({ "since": "2020-01-01T00:00:00Z", "state": state });
     let reply = api.send(Method::POST, &format!("{PATH}/resend"), Some(&range)).await;
     assert_eq!(reply.status, 200, "{reply:?}");
-    reply.body["resent"].as_u64().expect("it says how many")
+    reply.body["resent"].as_u64().expect("the response has a `resent` count")
 }

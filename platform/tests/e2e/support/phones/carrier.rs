@@ -70,7 +70,7 @@ impl Carrier {
 
     /// Restarts a killed simulator on the same address, appending to the same event log.
     pub(crate) async fn restart(&mut self) {
-        assert!(self.process.exited().is_some(), "the fake network still runs");
+        assert!(self.process.exited().is_some(), "the simulator is still running");
         let start_count = self.start_count();
         let arguments: Vec<&str> = self.arguments.iter().map(String::as_str).collect();
         let log = self.folder.path().join("carrier.log");
@@ -86,7 +86,7 @@ impl Carrier {
         let deadline = Instant::now() + TIMEOUT;
         while self.start_count() < start_count {
             self.process.assert_running();
-            assert!(Instant::now() < deadline, "the fake network was not ready in {TIMEOUT:?}");
+            assert!(Instant::now() < deadline, "the simulator was not ready in {TIMEOUT:?}");
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
@@ -119,7 +119,7 @@ impl Carrier {
             if let Ok(received) = received {
                 break received.unwrap().0;
             }
-            assert!(Instant::now() < deadline, "the fake network takes no orders");
+            assert!(Instant::now() < deadline, "the simulator did not answer the command");
         };
         let response = String::from_utf8_lossy(&response[..length]);
         let status = response.lines().next().unwrap_or_default();
@@ -148,7 +148,7 @@ impl Carrier {
             |event: &Value| event["kind"] == "options_received" && event["source"] == *source;
         let deadline = Instant::now() + TIMEOUT;
         while !self.events()[start_index..].iter().any(is_mark) {
-            assert!(Instant::now() < deadline, "the fake network does not catch up");
+            assert!(Instant::now() < deadline, "the simulator did not log the OPTIONS marker");
             socket.send_to(message.as_bytes(), simulator).await.unwrap();
             tokio::time::sleep(POLL_INTERVAL * 5).await;
         }

@@ -69,7 +69,7 @@ pub(crate) fn assert_all_hung_up(calls: &[CarrierCall]) {
         let by = record.ended_by.as_deref();
         assert!(
             matches!(by, Some("caller" | "cancel" | "refused" | "handset")),
-            "a handset was left up: {record:?}"
+            "a call was not hung up: {record:?}"
         );
     }
 }

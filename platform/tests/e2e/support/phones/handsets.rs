@@ -102,7 +102,7 @@ impl<'a> Handset<'a> {
             }
             assert!(
                 Instant::now() < deadline,
-                "{} does not hear {hz} Hz within {TIMEOUT:?}; it hears {:?}; its story is {:?}",
+                "{} did not hear {hz} Hz within {TIMEOUT:?}; heard: {:?}; events: {:?}",
                 self.number,
                 self.received_audio().summary(),
                 self.carrier.event_kinds(&self.number),

@@ -280,7 +280,7 @@ impl Sipp {
         let log = || std::fs::read_to_string(&self.log).unwrap_or_default();
         crate::support::until(&name, || log().matches("waits\n").count() >= cseq as usize).await;
         let log = log();
-        let call_id = log.lines().next().expect("it has been called before");
+        let call_id = log.lines().next().expect("SIPp has received a call");
         let message = format!(
             "MESSAGE sip:sipp@127.0.0.1 SIP/2.0\r\nVia: SIP/2.0/UDP 127.0.0.1:9;branch=z9hG4bKcue{cseq}\r\n\
              From: <sip:test@127.0.0.1>;tag=cue\r\nTo: <sip:sipp@127.0.0.1>\r\nCall-ID: {call_id}\r\n\
@@ -294,6 +294,6 @@ impl Sipp {
     pub(crate) async fn finish(self) {
         let output = self.child.wait_with_output().await.unwrap();
         let stderr = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.success(), "{}: sipp said {}\n{stderr}", self.name, output.status);
+        assert!(output.status.success(), "{}: sipp failed, {}\n{stderr}", self.name, output.status);
     }
 }

@@ -22,7 +22,7 @@ impl Disk {
             .args(["-t", "tmpfs", "-o", &options, "tmpfs"])
             .arg(folder.path())
             .output()
-            .expect("there is a mount command");
+            .expect("mount is installed");
         assert!(
             output.status.success(),
             "a tmpfs cannot be mounted (this test needs root): {}",

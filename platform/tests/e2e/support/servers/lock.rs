@@ -26,7 +26,7 @@ impl SqliteWriteLock {
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
-            .expect("there is a python3");
+            .expect("python3 is installed");
         let stdout = child.stdout.take().map(BufReader::new);
         let mut line = String::new();
         stdout.expect("its output is piped").read_line(&mut line).unwrap();

@@ -81,7 +81,7 @@ impl Server {
 
     /// Starts a stopped server and waits until it responds.
     pub(crate) async fn restart(&mut self) {
-        assert!(self.process.is_none(), "the server runs");
+        assert!(self.process.is_none(), "the server is already running");
         let mut serve = as_owner("postgres");
         serve.arg("-D").arg(self.data_dir()).args(["-p", &self.port.to_string()]);
         serve.arg("-k").arg(self.folder.path());
@@ -94,7 +94,7 @@ impl Server {
             .stdout(log.try_clone().unwrap())
             .stderr(log)
             .spawn()
-            .expect("there is a PostgreSQL server");
+            .expect("PostgreSQL is installed");
         self.process = Some(process);
         self.wait_until("true").await;
     }
