@@ -314,7 +314,7 @@ async fn recordings_are_recovered_after_a_crash() {
             .await
             .unwrap(),
         0,
-        "once"
+        "recovery is idempotent"
     );
 }
 
