@@ -131,7 +131,7 @@ mod tests {
         }
         assert!(supervisor.is_healthy());
         drop(sender);
-        assert_eq!(timeout(TIMEOUT, results.recv()).await.unwrap(), None, "it ended for good");
+        assert_eq!(timeout(TIMEOUT, results.recv()).await.unwrap(), None, "no restart after exit");
     }
 
     #[tokio::test]

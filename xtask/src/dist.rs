@@ -143,7 +143,7 @@ mod tests {
         let listing = Command::new("tar").arg("-tzf").arg(&archive).output().unwrap();
         std::fs::remove_dir_all(&out).unwrap();
 
-        assert!(first == second, "two archives of one content differ");
+        assert!(first == second, "the archive is not reproducible");
         let listing = String::from_utf8(listing.stdout).unwrap();
         for wanted in ["yunling", "LICENSE", "README.md", "deploy/yunling.yaml", "docs/"]
             .into_iter()

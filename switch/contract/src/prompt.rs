@@ -22,7 +22,7 @@ impl Prompt {
     /// # Panics
     /// If the two encodings differ in length.
     pub fn new(name: impl Into<Arc<str>>, alaw: Arc<[u8]>, ulaw: Arc<[u8]>) -> Self {
-        assert_eq!(alaw.len(), ulaw.len(), "both laws encode the same samples");
+        assert_eq!(alaw.len(), ulaw.len(), "A-law and mu-law audio must have equal lengths");
         Self { name: name.into(), range: 0..alaw.len(), alaw, ulaw }
     }
 

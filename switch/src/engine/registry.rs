@@ -452,7 +452,7 @@ mod tests {
         let address = "127.0.0.1:5060".parse().unwrap();
         let transport = yunling_switch_contract::Transport::Udp;
         registry.route(bye, Target { transport, address, listener: 0 });
-        assert!(queued.try_recv().is_err(), "the call itself has it");
+        assert!(queued.try_recv().is_err(), "the BYE is routed to the call, not queued");
         drop(inbox);
         assert!(matches!(queued.try_recv(), Ok(OutOfDialog::Respond(..))));
     }

@@ -193,7 +193,7 @@ mod tests {
     async fn expect(socket: &UdpSocket, text: &str) {
         let mut buffer = [0; 2_000];
         let received = timeout(TIMEOUT, socket.recv(&mut buffer)).await;
-        let length = received.unwrap_or_else(|_| panic!("{text} does not come")).unwrap();
+        let length = received.unwrap_or_else(|_| panic!("timed out waiting for {text}")).unwrap();
         assert!(buffer[..length].starts_with(text.as_bytes()));
     }
 
@@ -278,8 +278,8 @@ mod tests {
         sender.send(OutOfDialog::Resend("ACK".into(), uri_hop("sip:a@slow", trunk_addr)));
         sender.send(OutOfDialog::Respond(options, udp(outside_addr)));
         expect(&outside, "SIP/2.0 200 OK").await;
-        assert!(trunk.try_recv(&mut [0; 10]).is_err(), "the answer came before the lookup's end");
+        assert!(trunk.try_recv(&mut [0; 10]).is_err(), "a slow lookup does not delay responses");
         expect(&trunk, "ACK").await;
-        assert!(closed_peer.accept().now_or_never().is_none(), "a connection was made to answer");
+        assert!(closed_peer.accept().now_or_never().is_none(), "a response opens no new connection");
     }
 }

@@ -365,7 +365,7 @@ mod tests {
         let live_guard = tracer.follow("i", Owner(1), &leg, 0);
         drop(tracer.follow("j", Owner(1), &leg, 0));
         tracer.calls.write().remove_expired(Instant::now());
-        assert_eq!(tracer.calls.read().traced.len(), 1, "the one that is followed again");
+        assert_eq!(tracer.calls.read().traced.len(), 1, "only the re-followed call remains");
         drop(live_guard);
     }
 

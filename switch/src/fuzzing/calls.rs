@@ -131,7 +131,7 @@ impl FuzzedCall {
 
     /// Checks and clears the pending outputs.
     fn check_outputs(&mut self, max_bytes: usize) {
-        assert!(self.out.len() <= 64, "{} outputs of one event", self.out.len());
+        assert!(self.out.len() <= 64, "one event produced {} outputs", self.out.len());
         for output in self.out.drain(..) {
             match output {
                 Output::Send(outgoing) => {
@@ -146,7 +146,7 @@ impl FuzzedCall {
                 _ => {}
             }
         }
-        assert!(self.ended <= 1, "it ended twice");
+        assert!(self.ended <= 1, "the call ended twice");
     }
 
     fn fire_timer(&mut self) {
@@ -341,8 +341,8 @@ fn fuzz_call(name: &'static str, seeds: Vec<Vec<u8>>, start: fn(&[u8]) -> Option
             fuzzed.fire_timer();
             fuzzed.check_outputs(max_bytes);
         }
-        assert!(fuzzed.call.is_finished(), "it does not end");
-        assert_eq!(fuzzed.ended, 1, "it ends without saying so");
+        assert!(fuzzed.call.is_finished(), "the call never finished");
+        assert_eq!(fuzzed.ended, 1, "the call reports its end exactly once");
         let retransmit_cache = fuzzed.call.into_retransmit_cache();
         for piece in input.split(|byte| *byte == SEPARATOR) {
             if let Some(Ok(message)) = read(piece) {

@@ -80,7 +80,7 @@ fn any_challenge_yields_a_single_header_value() {
         assert_eq!(
             authorization,
             challenge.authorization(&credentials, digest_input),
-            "it is the same each time"
+            "the same input gives the same authorization"
         );
         (1, authorization.matches(", ").count())
     });

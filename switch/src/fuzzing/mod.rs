@@ -96,17 +96,17 @@ fn read(datagram: &[u8]) -> Option<Result<Message, Vec<u8>>> {
 /// by the peer. Returns its header lines.
 fn assert_well_formed(message: &[u8]) -> Vec<&str> {
     let end = message.windows(4).position(|window| window == b"\r\n\r\n");
-    let (head, body) = message.split_at(end.expect("a message of ours has a head") + 4);
-    let head = std::str::from_utf8(head).expect("a head of ours is text");
+    let (head, body) = message.split_at(end.expect("our headers end with a blank line") + 4);
+    let head = std::str::from_utf8(head).expect("our headers are valid UTF-8");
     let lines: Vec<&str> = head.trim_end_matches("\r\n").split("\r\n").collect();
     let mut content_length_count = 0;
     for line in &lines {
-        assert!(!line.contains(['\r', '\n', '\0']), "a line within a line: {head:?}");
+        assert!(!line.contains(['\r', '\n', '\0']), "CR, LF or NUL inside a line: {head:?}");
     }
     for line in &lines[1..] {
         let (name, value) = line.split_once(':').unwrap_or_else(|| panic!("no header: {line:?}"));
         let is_token = |c: char| c.is_ascii_alphanumeric() || c == '-';
-        assert!(!name.is_empty() && name.chars().all(is_token), "no name: {line:?}");
+        assert!(!name.is_empty() && name.chars().all(is_token), "invalid header name: {line:?}");
         if name == "Content-Length" {
             content_length_count += 1;
             assert_eq!(value.trim(), body.len().to_string(), "{head:?}");

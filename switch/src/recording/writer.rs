@@ -209,7 +209,7 @@ mod tests {
         let file = WavFile::for_test(std::path::Path::new("/dev/full"), &folder.path().join("a"));
         files.open.insert(id, OpenRecording { owner, file });
         files.append(id, |file| file.append(&[1; 16_000], 16_000));
-        assert_eq!(events.0.lock().len(), 1, "before it is ended");
+        assert_eq!(events.0.lock().len(), 1, "a write failure is reported immediately");
         files.append(id, |file| file.append(&[1; 16_000], 16_000));
         files.finish(id, 0, None);
         match events.0.lock().as_slice() {

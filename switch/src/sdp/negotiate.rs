@@ -239,7 +239,7 @@ mod tests {
              a=rtpmap:101 telephone-event/8000\r\na=fmtp:101 0-15\r\na=ptime:20\r\na=sendrecv\r\n"
         );
         let offer = session.offer();
-        assert!(offer.contains("o=- 7 1 IN"), "nothing has changed");
+        assert!(offer.contains("o=- 7 1 IN"), "an unchanged offer has the same version");
         let held = format!("{HEAD}m=audio 4000 RTP/AVP 8\r\na=sendonly\r\n");
         let (_, answer) = answer_offer(&held, &mut session).unwrap();
         assert!(answer.contains("o=- 7 2 IN"), "{answer}");

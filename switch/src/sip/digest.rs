@@ -342,7 +342,7 @@ mod tests {
             authorization.contains("response=\"6629fae49393a05397450978507c4ef1\""),
             "{authorization}"
         );
-        assert!(!authorization.contains("algorithm"), "none was named: {authorization}");
+        assert!(!authorization.contains("algorithm"), "unrequested algorithm: {authorization}");
 
         let without_qop = format!("Digest realm=\"testrealm@host.com\", nonce=\"{nonce}\"");
         let authorization =

@@ -101,11 +101,11 @@ mod tests {
                 event,
                 TrunkEventKind::ProbeFailed { sip_code, text: text.into(), failures: times }
             );
-            assert_eq!((probe.due() - now).as_millis(), 5_500, "sooner than usual");
+            assert_eq!((probe.due() - now).as_millis(), 5_500, "a failed probe is retried early");
         }
         probe.on_outcome(&responded(200), trip, now, 0);
         let event = probe.on_outcome(&Outcome::TimedOut, trip, now, 0);
-        assert!(matches!(event, TrunkEventKind::ProbeFailed { failures: 1, .. }), "counted anew");
+        assert!(matches!(event, TrunkEventKind::ProbeFailed { failures: 1, .. }), "count resets");
     }
 
     #[test]

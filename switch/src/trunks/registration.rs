@@ -288,7 +288,7 @@ mod tests {
         let delays = outcomes.map(|outcome| delay_s(&mut registration, &outcome, now));
         assert_eq!(delays, [30, 60, 120, 240, 480, 960, 1_800, 1_800]);
         registration.on_outcome(&Outcome::Responded(response(200)), now, 0);
-        assert_eq!(delay_s(&mut registration, &Outcome::TimedOut, now), 30, "counted anew");
+        assert_eq!(delay_s(&mut registration, &Outcome::TimedOut, now), 30, "the backoff resets");
     }
 
     #[test]
@@ -368,7 +368,7 @@ mod tests {
         assert_eq!((registration.requested_s(), registration.due()), (1_800, now));
         let more =
             Outcome::Responded(TrunkResponse { min_expires_s: Some(3_600), ..response(423) });
-        assert!(registration.on_outcome(&more, now, 0).is_some(), "a registrar that plays with us");
+        assert!(registration.on_outcome(&more, now, 0).is_some(), "a second 423 is a failure");
         registration.on_outcome(&Outcome::Responded(response(200)), now, 0);
         assert_eq!(registration.requested_s(), 1_800);
     }

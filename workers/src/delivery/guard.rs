@@ -172,10 +172,10 @@ mod tests {
         let allowed =
             ["127.0.0.1", "::ffff:127.0.0.1", "10.1.2.3", "fd00::1", "64:ff9b::808:808", "1.1.1.1"];
         for address in allowed {
-            assert!(is_allowed(&guard, address), "{address} was opened");
+            assert!(is_allowed(&guard, address), "{address} must be allowed");
         }
         for address in ["10.2.0.1", "::1", "fc00::1", "169.254.169.254", "::ffff:10.2.0.1"] {
-            assert!(!is_allowed(&guard, address), "{address} was not opened");
+            assert!(!is_allowed(&guard, address), "{address} is not on the allow list");
         }
     }
 

@@ -87,10 +87,10 @@ mod tests {
         for wait_ms in [5_000, 1_010, 1_020, 60_000, 60_001, 300_000] {
             wakes.add(1, now.plus_ms(wait_ms), now);
         }
-        assert_eq!(stored.try_recv().unwrap().second, 1_000_000_061, "rounded up");
-        assert_eq!(stored.try_recv().unwrap().second, 1_000_000_300, "whole already");
+        assert_eq!(stored.try_recv().unwrap().second, 1_000_000_061, "rounded up to a second");
+        assert_eq!(stored.try_recv().unwrap().second, 1_000_000_300, "a whole second is unchanged");
         assert!(stored.try_recv().is_err());
-        assert_eq!(wakes.wait_ms(now), Some(1_050), "never before one is due");
+        assert_eq!(wakes.wait_ms(now), Some(1_050), "never wakes before a delivery is due");
         assert_eq!(wakes.wait_ms(now.plus_ms(1_049)), Some(1));
         assert_eq!(wakes.wait_ms(now.plus_ms(1_050)), Some(3_950));
         assert_eq!(wakes.wait_ms(now.plus_ms(59_999)), Some(1));

@@ -27,7 +27,7 @@ async fn private_addresses_are_refused_as_literals_and_as_names() {
     for (n, (url, error)) in urls.iter().enumerate() {
         world.enqueue(vec![world.event(&n.to_string(), url)]).await;
         let (delivery, attempts) = world.wait_for_attempts(&n.to_string(), 1).await;
-        assert_eq!(delivery.state, DeliveryState::Pending, "{url}: it is tried again");
+        assert_eq!(delivery.state, DeliveryState::Pending, "{url}: the delivery is retried");
         assert_eq!(attempts[0].status, None, "{url}");
         let found = attempts[0].error.as_deref().unwrap_or_default();
         assert!(found.contains(error), "{url}: {found}");

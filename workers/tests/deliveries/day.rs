@@ -77,7 +77,7 @@ async fn a_dead_endpoint_delays_no_others_and_is_disabled_after_days() {
         for (id, _) in &events[1..] {
             let (delivery, attempts) = simulation.world.delivery(id).await;
             assert_eq!((delivery.state, attempts.len()), (DeliveryState::Delivered, 1), "{id}");
-            assert_eq!(attempts[0].at, delivery.event.created_at, "{id} waited for nobody");
+            assert_eq!(attempts[0].at, delivery.event.created_at, "{id} is sent without delay");
         }
     }
 
@@ -93,7 +93,7 @@ async fn a_dead_endpoint_delays_no_others_and_is_disabled_after_days() {
         let waited_ms = pair[1].at.ms_since(pair[0].at);
         assert!((wait_s * 1_000..=wait_s * 1_101).contains(&waited_ms), "{wait_s} s: {waited_ms}");
     }
-    assert_eq!(simulation.world.receiver(&down).await.disabled_at, None, "nobody has looked yet");
+    assert_eq!(simulation.world.receiver(&down).await.disabled_at, None, "not checked yet");
     deliveries.stop().await;
 
     let world = simulation.world;

@@ -24,7 +24,7 @@ async fn a_dead_receiver_with_many_urls_delays_no_other() {
     world.enqueue(healthy_ids.iter().map(|id| world.event(id, &healthy.cdr_url())).collect()).await;
     world.wait_delivered(&healthy_ids).await;
     assert_eq!(healthy.count(), 60);
-    assert_eq!(dead.count(), 3, "no more than its lane holds");
+    assert_eq!(dead.count(), 3, "the endpoint's in-flight limit applies");
     deliveries.stop().await;
 }
 
@@ -114,11 +114,11 @@ async fn a_fast_receiver_that_asks_for_a_pause_is_not_sent_its_backlog() {
     })
     .await;
     let endpoint_limit = settings.callbacks.max_in_flight_per_endpoint as usize;
-    assert!(receiver.count() <= 1 + endpoint_limit, "{} were sent", receiver.count());
+    assert!(receiver.count() <= 1 + endpoint_limit, "too many requests: {}", receiver.count());
 
     receiver.respond_with(OK);
     world.clock.set(world.app.clock().now().plus_ms(133_000));
     world.wait_delivered(&ids).await;
-    assert!(receiver.count() <= 1 + endpoint_limit + ids.len(), "{} were sent", receiver.count());
+    assert!(receiver.count() <= 1 + endpoint_limit + ids.len(), "too many requests: {}", receiver.count());
     deliveries.stop().await;
 }

@@ -55,8 +55,8 @@ async fn a_backlog_is_held_back_and_resent_in_batches() {
     let in_state =
         async |state: &str| -> i64 { world.count("delivery", &format!("state = {state}")).await };
     until("all is held back", async || in_state("3").await == BACKLOG as i64).await;
-    assert!(receiver.count() < BACKLOG / 2, "{} were sent", receiver.count());
-    assert_eq!(world.audit().await.len(), 1, "it was disabled once");
+    assert!(receiver.count() < BACKLOG / 2, "too many requests: {}", receiver.count());
+    assert_eq!(world.audit().await.len(), 1, "the endpoint is disabled once");
 
     receiver.respond_with(OK);
     let principal = Operator::authenticated("test").in_account(AccountId::new(ACCOUNT));

@@ -54,7 +54,7 @@ async fn workers_deliver_callbacks_and_run_jobs() {
     let endpoint = world.delivery("1").await.0.endpoint_id;
     assert!(world.query_strings(payloads).await.contains(&format!(r#"{{"endpoint":{endpoint}}}"#)));
     let key_state = idempotency::lookup(world.app.store().reader(), &key, "sha").await.unwrap();
-    assert_eq!(key_state, KeyState::New, "kept for 24 h and no longer");
+    assert_eq!(key_state, KeyState::New, "an idempotency key expires after 24 h");
 
     receiver.respond_with(OK);
     world.clock.set(world.delivery("1").await.0.next_at);
@@ -158,7 +158,7 @@ async fn jobs_with_the_same_key_are_deduplicated() {
     until("a sweep is done", async || count_done(&world, "sweep").await > 0).await;
     for queue in ["retention", "sweep", "dead_endpoints"] {
         let jobs = world.count(world.jobs_table(), &format!("job_type = '{queue}'")).await;
-        assert_eq!(jobs, 1, "{queue}: one for a slot of the standing clock");
+        assert_eq!(jobs, 1, "{queue}: one job per time slot of the fake clock");
     }
     one.stop().await;
     another.stop().await;

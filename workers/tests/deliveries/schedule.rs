@@ -21,7 +21,7 @@ async fn a_callback_fails_for_three_days_and_can_then_be_resent() {
         world.clock.set(delivery.next_at);
     }
     let (delivery, attempts) = world.wait_for_attempts("1", 10).await;
-    assert_eq!(delivery.state, DeliveryState::Failed, "given up and kept");
+    assert_eq!(delivery.state, DeliveryState::Failed, "stored as failed after the last attempt");
     let hours: Vec<i64> =
         attempts.iter().map(|attempt| attempt.at.ms_since(started_at) / 3_600_000).collect();
     // 0 s, 5 s, 5 m, 35 m, 2.6 h, 7.6 h, 17.6 h, 27.6 h, 51.6 h, 75.6 h, each wait up to a tenth longer.
@@ -37,7 +37,7 @@ async fn a_callback_fails_for_three_days_and_can_then_be_resent() {
     assert_eq!(resent.outcome, 1);
     world.wait_delivered(&["1".to_owned()]).await;
     let (_, attempts) = world.delivery("1").await;
-    assert_eq!(attempts.len(), 11, "every attempt is kept");
+    assert_eq!(attempts.len(), 11, "every attempt is stored");
 
     let received = receiver.callbacks();
     assert_eq!(received.len(), 11);
@@ -46,7 +46,7 @@ async fn a_callback_fails_for_three_days_and_can_then_be_resent() {
     let timestamps: HashSet<&str> =
         received.iter().map(|post| post.headers["webhook-timestamp"].as_str()).collect();
     assert_eq!((ids.len(), bodies.len()), (1, 1), "one id and the same bytes every time");
-    assert!(timestamps.len() >= 10, "signed anew: {timestamps:?}");
+    assert!(timestamps.len() >= 10, "each attempt is signed again: {timestamps:?}");
     deliveries.stop().await;
 }
 

@@ -74,7 +74,7 @@ mod tests {
         assert_eq!(hash_after_write("dist/PhoneKit.zip", "output"), first);
         assert_ne!(hash_after_write("src/lib.rs", "two"), first);
         assert_eq!(hash_after_write("src/lib.rs", "one"), first);
-        assert_ne!(hash_after_write("src/more.rs", ""), first, "an empty file has a name");
+        assert_ne!(hash_after_write("src/more.rs", ""), first, "an empty file changes the hash");
         fs::remove_dir_all(&folder).unwrap();
     }
 }

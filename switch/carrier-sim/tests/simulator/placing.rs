@@ -19,7 +19,7 @@ fn wait_for_event(sim: &Sim, handset: &str, kind: &str, count: usize) -> Value {
 pub(crate) async fn hears_sound(client: Client, number: &str) {
     let deadline = Instant::now() + TIMEOUT;
     while client.status(number).await.unwrap().speech_ms == 0 {
-        assert!(Instant::now() < deadline, "{number} hears nothing");
+        assert!(Instant::now() < deadline, "{number} received no speech");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }

@@ -15,7 +15,7 @@ fn read_message(stream: &TcpStream) -> String {
     let (mut head, mut length) = (String::new(), 0);
     loop {
         let start = head.len();
-        reader.read_line(&mut head).expect("the network says something");
+        reader.read_line(&mut head).expect("the simulator responds");
         match head[start..].trim_end() {
             "" => break,
             line => {

@@ -174,11 +174,11 @@ mod tests {
         };
         assert_eq!(extend(1, &event(5, 0)), None);
         assert_eq!(extend(1, &event(5, 160)), Some((0, 160)));
-        assert_eq!(extend(1, &event(5, 160)), None, "its end, sent again");
-        assert_eq!(extend(1, &event(16, 160)), None, "not a key");
-        assert_eq!(extend(1, &[5, 0]), None, "cut");
-        assert_eq!(extend(2, &event(5, 1_000)), Some((520, 480)), "the beginning was lost");
-        assert_eq!(extend(3, &event(5, u16::MAX)), Some((65_055, 480)), "the longest");
+        assert_eq!(extend(1, &event(5, 160)), None, "a retransmitted end adds no audio");
+        assert_eq!(extend(1, &event(16, 160)), None, "event 16 is not a DTMF key");
+        assert_eq!(extend(1, &[5, 0]), None, "a truncated event is ignored");
+        assert_eq!(extend(2, &event(5, 1_000)), Some((520, 480)), "first packets lost");
+        assert_eq!(extend(3, &event(5, u16::MAX)), Some((65_055, 480)), "maximum duration");
     }
 
     #[test]

@@ -250,7 +250,7 @@ mod tests {
         let mut routes = routes_with(&[("a", "b"), ("b", "a")]);
         routes.set_overlay(0, true);
         assert_eq!((routes.mix_sources(0), routes.relay_listeners(1)), (&[1][..], &[][..]));
-        assert_eq!(routes.relay_listeners(0), [1], "the other one hears as before");
+        assert_eq!(routes.relay_listeners(0), [1], "the other leg is still relayed to");
         routes.set_overlay(0, false);
         assert_eq!(routes.relay_listeners(1), [0]);
     }
@@ -259,13 +259,13 @@ mod tests {
     fn routes_follow_legs_as_they_end_and_open() {
         let mut routes = routes_with(&[("a", "b c"), ("b", "a"), ("d", "e")]);
         routes.remove_leg(&id("c"), 2);
-        assert_eq!(routes.relay_listeners(1), [0], "one is left of two");
+        assert_eq!(routes.relay_listeners(1), [0], "a single remaining source is relayed");
         routes.add_leg(id("e"), 2);
         assert_eq!(routes.relay_listeners(2), [3]);
         routes.remove_leg(&id("a"), 0);
         routes.add_leg(id("a"), 0);
-        assert_eq!(routes.relay_listeners(0), [1], "b still hears a, by its name");
-        assert!(routes.relay_listeners(1).is_empty(), "the new a was not told to hear b");
+        assert_eq!(routes.relay_listeners(0), [1], "b's route from a is restored by leg ID");
+        assert!(routes.relay_listeners(1).is_empty(), "the reopened a has no route from b");
         routes.set_sources(id("b"), Vec::new());
         assert!(routes.relay_listeners(0).is_empty());
     }

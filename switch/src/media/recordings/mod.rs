@@ -349,7 +349,7 @@ mod tests {
             for command in commands.try_iter() {
                 let (samples, settled) = match command {
                     RecorderCommand::Start(..) => {
-                        assert!(self.samples.is_empty(), "it begins once");
+                        assert!(self.samples.is_empty(), "no samples precede the start");
                         continue;
                     }
                     RecorderCommand::Samples(_, samples, settled) => (samples, settled),
@@ -370,7 +370,7 @@ mod tests {
 
         /// The code at the start of each second; 0 is silence.
         fn seconds(&self) -> Vec<u8> {
-            assert!(self.samples.chunks(2).all(|block| block[1] == -block[0]), "in step");
+            assert!(self.samples.chunks(2).all(|block| block[1] == -block[0]), "channels are aligned");
             let code = |sample| if sample == 0 { 0 } else { g711::encode(sample, Codec::Pcma) };
             self.samples.iter().step_by(16_000).map(|sample| code(*sample)).collect()
         }
@@ -397,7 +397,7 @@ mod tests {
             send_audio(&mut recordings, n..n + 1);
             let audible =
                 file.read(&commands).samples.iter().filter(|sample| **sample != 0).count();
-            assert!((n as usize + 1) * 160 - audible / 2 <= 8_800, "{audible} after packet {n}");
+            assert!((n as usize + 1) * 160 - audible / 2 <= 8_800, "{audible} samples after packet {n}");
         }
     }
 
@@ -422,7 +422,7 @@ mod tests {
         let (mut recordings, commands) = setup(100);
         start(&mut recordings, 1, ["a", "b"]);
         resolve_legs(&mut recordings, &[]);
-        assert!(!recordings.none_active(), "nobody was there yet");
+        assert!(!recordings.none_active(), "the recording waits for its first leg");
         resolve_legs(&mut recordings, &["a"]);
         resolve_legs(&mut recordings, &["x", "b"]);
         assert!(
@@ -469,7 +469,7 @@ mod tests {
         recordings.end_all(5 * 8_000);
         let reader = std::thread::spawn(move || {
             let mut count = 0;
-            while !matches!(commands.recv().expect("the end comes"), RecorderCommand::Finish(_, 0))
+            while !matches!(commands.recv().expect("Finish is sent"), RecorderCommand::Finish(_, 0))
             {
                 count += 1;
             }
@@ -478,9 +478,9 @@ mod tests {
         recordings.drain();
         assert!(recordings.is_empty());
         assert_eq!(
-            reader.join().expect("it got all"),
+            reader.join().expect("the reader receives every command"),
             1 + 5 + 1,
-            "the beginning, the seconds and the rest"
+            "one start, five one-second blocks and the remainder"
         );
     }
 }

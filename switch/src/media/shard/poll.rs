@@ -152,13 +152,13 @@ impl Poll {
         }
         let after = TimeSpec::from_duration(until.saturating_duration_since(now));
         let result = self.timer.set(Expiration::OneShot(after), TimerSetTimeFlags::empty());
-        debug_assert!(result.is_ok(), "a timer of ours takes any time");
+        debug_assert!(result.is_ok(), "failed to arm the timer");
         self.fires_at = Some(until);
     }
 
     fn disarm(&mut self) {
         let result = self.timer.unset();
-        debug_assert!(result.is_ok(), "a timer of ours can be stopped");
+        debug_assert!(result.is_ok(), "failed to disarm the timer");
         self.fires_at = None;
     }
 
@@ -277,9 +277,9 @@ mod tests {
         for _ in 0..6 {
             // Time out if the thread never wakes.
             let slept = is_done.recv_timeout(Duration::from_secs(30));
-            let (mode, ms, is_time, sleeps) = slept.expect("it wakes when it is time");
-            assert!(is_time, "{mode}, {ms} ms: too soon");
-            assert!(sleeps <= 2, "{mode}, {ms} ms: {sleeps} sleeps in place of one");
+            let (mode, ms, is_time, sleeps) = slept.expect("the thread wakes at its deadline");
+            assert!(is_time, "{mode}, {ms} ms: woke too early");
+            assert!(sleeps <= 2, "{mode}, {ms} ms: slept {sleeps} times instead of once");
         }
     }
 

@@ -43,7 +43,7 @@ fn send_until(
     let start = Instant::now();
     let mut next = start;
     loop {
-        assert!(start.elapsed() < super::rig::TIMEOUT, "it never comes");
+        assert!(start.elapsed() < super::rig::TIMEOUT, "timed out waiting for the expected packet");
         if Instant::now() >= next {
             next += Duration::from_millis(20);
             for (peer, code) in peers.iter_mut() {
@@ -103,7 +103,7 @@ fn two_legs_are_relayed_packet_by_packet() {
     assert_eq!(two.sequence.wrapping_sub(one.sequence), 3);
     assert_eq!(two.timestamp.wrapping_sub(one.timestamp), 480);
     assert_eq!(one.ssrc, two.ssrc);
-    assert_ne!(one.ssrc, peer_a.ssrc, "our stream is our own");
+    assert_ne!(one.ssrc, peer_a.ssrc, "the relayed stream uses our own SSRC");
 }
 
 #[test]
@@ -270,7 +270,7 @@ fn a_prompt_interrupts_the_bridge_which_then_resumes() {
         );
         received.payload == samples[1_440..]
     });
-    assert_eq!(last.header.sequence.wrapping_sub(first.header.sequence), 9, "nothing in between");
+    assert_eq!(last.header.sequence.wrapping_sub(first.header.sequence), 9, "no other packet interrupts the prompt");
     rig.expect_finished(PlayId(1), PlayEnd::Completed);
     send_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |received| {
         received.payload == [from_b; 160]

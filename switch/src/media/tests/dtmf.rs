@@ -70,7 +70,7 @@ fn in_band_dtmf_is_detected_only_while_awaited() {
     peer.receive();
     send_audio(&mut peer, &key_5);
     settle(&peer);
-    assert!(rig.has_no_events(), "not awaited yet");
+    assert!(rig.has_no_events(), "tones are ignored until DTMF is awaited");
     leg.await_dtmf(true);
     settle(&peer);
     send_audio(&mut peer, &key_9);
@@ -82,7 +82,7 @@ fn in_band_dtmf_is_detected_only_while_awaited() {
     settle(&peer);
     send_audio(&mut peer, &key_5);
     settle(&peer);
-    assert!(rig.has_no_events(), "no longer awaited");
+    assert!(rig.has_no_events(), "tones are ignored once DTMF is no longer awaited");
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn a_key_sent_both_ways_is_relayed_once() {
     let mut relay_and_collect = |peer_a: &mut Peer| {
         let start = Instant::now();
         loop {
-            assert!(start.elapsed() < TIMEOUT, "nothing is passed on behind {heard:?}");
+            assert!(start.elapsed() < TIMEOUT, "nothing was relayed after {heard:?}");
             peer_a.send(8, &[1; 160]);
             let received = peer_b.receive();
             if received.header.payload_type == EVENT_TYPE {
@@ -216,12 +216,12 @@ fn a_key_sent_both_ways_is_relayed_once() {
     // Earlier packets may still be in flight.
     let start = Instant::now();
     while !relay_and_collect(&mut peer_a).ends_with('6') {
-        assert!(start.elapsed() < TIMEOUT, "the key by INFO is not passed on");
+        assert!(start.elapsed() < TIMEOUT, "the INFO key was not relayed");
     }
     relay_and_collect(&mut peer_a);
     peer_a.press(EVENT_TYPE, 7);
     while !relay_and_collect(&mut peer_a).ends_with('7') {
-        assert!(start.elapsed() < TIMEOUT, "the last key is not passed on");
+        assert!(start.elapsed() < TIMEOUT, "the last key was not relayed");
     }
     assert_eq!(relay_and_collect(&mut peer_a), "567");
 }

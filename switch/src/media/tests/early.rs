@@ -21,7 +21,7 @@ fn drain_payloads(peer: &Peer) -> Vec<Vec<u8>> {
 fn speak_until_heard(speaker: &mut Peer, code: u8, listener: &Peer) {
     let start = Instant::now();
     while !drain_payloads(listener).contains(&vec![code; 160]) {
-        assert!(start.elapsed() < TIMEOUT, "{code} is never heard");
+        assert!(start.elapsed() < TIMEOUT, "audio {code} was never received");
         speaker.send(8, &[code; 160]);
         std::thread::sleep(Duration::from_millis(10));
     }
@@ -50,12 +50,12 @@ fn early_media_is_one_way_and_reported_once() {
     speak_until_heard(&mut ringback, 3, &peer_caller);
     assert!(
         rig.has_no_events(),
-        "neither is audio told twice nor a key of somebody who has not answered"
+        "early audio is reported once, and keys before the answer are not reported"
     );
     let sent_early = drain_payloads(&ringback);
     let silence = Codec::Pcma.silence();
-    assert!(sent_early.iter().all(|payload| payload == &[silence; 160]), "the caller was heard");
-    assert!((1..=5).contains(&sent_early.len()), "{} packets in some 500 ms", sent_early.len());
+    assert!(sent_early.iter().all(|payload| payload == &[silence; 160]), "the caller's audio was relayed before the answer");
+    assert!((1..=5).contains(&sent_early.len()), "{} packets in about 500 ms", sent_early.len());
 
     // Another fork answers from a different address, while the first continues for a while.
     let mut answering_fork = Peer::new(callee.local_addr());
@@ -71,7 +71,7 @@ fn early_media_is_one_way_and_reported_once() {
         assert!(start.elapsed() < TIMEOUT);
         heard.extend(drain_payloads(&peer_caller));
     }
-    assert!(!heard.contains(&vec![5; 160]), "the branch that lost is heard no more");
+    assert!(!heard.contains(&vec![5; 160]), "the losing branch's audio is dropped");
     assert!(drain_payloads(&ringback).iter().all(|payload| payload == &[silence; 160]));
     answering_fork.press(EVENT_TYPE, 9);
     assert!(matches!(
@@ -106,7 +106,7 @@ fn media_timeout_starts_at_the_answer() {
     callee.connect(early_params(&peer));
     let start = Instant::now();
     while start.elapsed() < Duration::from_millis(3_500) {
-        assert!(rig.has_no_events(), "silence before the answer is no loss");
+        assert!(rig.has_no_events(), "silence before the answer is not a media timeout");
         std::thread::sleep(Duration::from_millis(50));
     }
     let answered_at = Instant::now();

@@ -136,7 +136,7 @@ fn survives_arbitrary_packets_in_bounded_memory() {
                 rtcp_session.on_datagram(Datagram { bytes, from, arrived }, &sender, &mut meter);
                 if let Some(report) = rtcp::parse(bytes, OUR_SSRC) {
                     let lost = report.our_stream.map_or(0, |block| block.cumulative_lost);
-                    assert!((-(1 << 23)..1 << 23).contains(&lost), "24 bits are signed: {lost}");
+                    assert!((-(1 << 23)..1 << 23).contains(&lost), "loss exceeds signed 24 bits: {lost}");
                 }
             } else {
                 let from = params.remote;
@@ -158,7 +158,7 @@ fn survives_arbitrary_packets_in_bounded_memory() {
         }
         // Each packet ends at most one key press.
         let keys = keys.0.load(Ordering::Relaxed);
-        assert!(keys <= packet_count, "{keys} keys of {packet_count} packets");
+        assert!(keys <= packet_count, "{keys} keys from only {packet_count} packets");
         (received.min(15), lost.min(3), keys.min(3), report.is_some())
     });
 }

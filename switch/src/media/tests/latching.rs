@@ -59,7 +59,7 @@ async fn ignores_unknown_sources() {
     let mut other_port = Peer::new(leg.local_addr());
     other_port.press(EVENT_TYPE, 9);
     read_all(&rig, &mut peer);
-    assert!(rig.has_no_events(), "the stranger's key was not heard");
+    assert!(rig.has_no_events(), "a key from an unlatched source is ignored");
     unknown.set_nonblocking(true).unwrap();
     assert!(unknown.recv(&mut [0; 10]).is_err());
     assert_eq!(final_stats(leg).await.foreign_packets, 3 + 5);
@@ -95,7 +95,7 @@ async fn the_sdp_address_takes_over_from_early_media() {
     read_all(&rig, &mut peer);
     ringback.press(EVENT_TYPE, 9);
     read_all(&rig, &mut peer);
-    assert!(rig.has_no_events(), "the ringback server is not heard any more");
+    assert!(rig.has_no_events(), "the ringback server's packets are now ignored");
     // The leg sends to the peer.
     peer.rtp.set_nonblocking(true).unwrap();
     while peer.try_receive().is_some() {}
@@ -116,7 +116,7 @@ async fn discards_early_media_queued_in_the_socket() {
     let barrier = std::sync::Arc::clone(&rig.barrier);
     let barrier_guard = barrier.lock().unwrap();
     other.play(PlayId(1), vec![PlayItem::Mark(BARRIER_MARK)], PlayMode::Once);
-    assert!(matches!(rig.next_event_kind(), EventKind::PlayMark { .. }), "the shard stands still");
+    assert!(matches!(rig.next_event_kind(), EventKind::PlayMark { .. }), "the shard is paused");
     for _ in 0..30 {
         ringback.send(8, &SILENCE);
     }

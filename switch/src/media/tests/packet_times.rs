@@ -146,7 +146,7 @@ fn a_key_crosses_between_packet_lengths_as_one_event_or_one_tone() {
         let mut packets = stream(from);
         press(&mut packets[(480 / from) as usize..(600 / from) as usize]);
         let sent = relayed(packets.clone(), to, Some(101));
-        assert!((0..).zip(&sent).all(|(n, packet)| packet.0 == n), "no packet seems lost");
+        assert!((0..).zip(&sent).all(|(n, packet)| packet.0 == n), "no sequence gaps");
         assert!(sent.is_sorted_by_key(|packet| packet.1));
         let (events, audio): (Vec<_>, Vec<_>) = sent.iter().partition(|packet| packet.2.len() == 4);
         assert!(events.iter().all(|event| event.1 == events[0].1));
@@ -154,7 +154,7 @@ fn a_key_crosses_between_packet_lengths_as_one_event_or_one_tone() {
 
         let sent = relayed(packets, to, None);
         assert!(sent.iter().all(|packet| packet.2.len() == usize::from(to) * 8));
-        assert!((0..).zip(&sent).all(|(n, packet)| packet.0 == n), "no packet seems lost");
+        assert!((0..).zip(&sent).all(|(n, packet)| packet.0 == n), "no sequence gaps");
         assert_eq!(sent.len() * usize::from(to), 1_200);
     }
 }

@@ -87,9 +87,9 @@ fn frames_are_paced_for_every_ptime() {
         let clock = last.at - first.at;
         assert!(
             clock + Duration::from_millis(250) > media,
-            "{ptime_ms} ms: {clock:?} for {media:?}"
+            "{ptime_ms} ms: {media:?} took {clock:?}"
         );
-        assert!(clock < media + Duration::from_secs(5), "{ptime_ms} ms: {clock:?} for {media:?}");
+        assert!(clock < media + Duration::from_secs(5), "{ptime_ms} ms: {media:?} took {clock:?}");
     }
 }
 
@@ -175,7 +175,7 @@ fn a_play_pauses_on_hold_and_resumes() {
     while let Some(packet) = peer.try_receive() {
         heard.push(packet);
     }
-    assert!(rig.has_no_events(), "neither the mark nor the end was passed on hold");
+    assert!(rig.has_no_events(), "playback reports no mark or end while on hold");
     peer.rtp.set_read_timeout(Some(TIMEOUT)).unwrap();
     leg.connect(peer.params());
     let resumed = peer.receive();
@@ -185,7 +185,7 @@ fn a_play_pauses_on_hold_and_resumes() {
     let sent = u32::from(resumed.header.sequence.wrapping_sub(before.sequence));
     assert!(
         timestamp_delta > sent * 160 + 6_400,
-        "timestamps follow the time: {timestamp_delta} after {sent}"
+        "timestamps advance during hold: {timestamp_delta} over {sent} packets"
     );
     heard.push(resumed);
     while samples(&heard).len() < expected.len() {
@@ -218,7 +218,7 @@ fn the_codec_may_change_in_mid_play() {
     while packets.len() < 50 {
         packets.push(peer.receive());
     }
-    assert!(packets.iter().any(|packet| packet.header.payload_type == 0), "it changed");
+    assert!(packets.iter().any(|packet| packet.header.payload_type == 0), "the codec changed to PCMU");
     for (packet, expected) in packets.iter().zip(expected.chunks(160)) {
         let expected: Vec<u8> = match packet.header.payload_type {
             8 => expected.to_vec(),

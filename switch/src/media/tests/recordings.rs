@@ -45,7 +45,7 @@ fn read_channels(file: &Path) -> (Vec<i16>, Vec<i16>) {
     let bytes = std::fs::read(file).unwrap();
     assert_eq!(&bytes[..4], b"RIFF");
     let declared_len = u32::from_le_bytes(bytes[40..44].try_into().unwrap());
-    assert_eq!(declared_len as usize, bytes.len() - 44, "the header tells the length");
+    assert_eq!(declared_len as usize, bytes.len() - 44, "the WAV header has the data length");
     let all: Vec<i16> =
         bytes[44..].chunks_exact(2).map(|pair| i16::from_le_bytes([pair[0], pair[1]])).collect();
     (all.iter().step_by(2).copied().collect(), all.iter().skip(1).step_by(2).copied().collect())
@@ -81,8 +81,8 @@ fn channels_are_separate_in_sync_and_gapless() {
     assert_eq!(left.len() as u64, duration_ms * 8);
     let (first_left, last_left, left_whole) = find_level(&left, 6_000);
     let (first_right, _, right_whole) = find_level(&right, -9_000);
-    assert!(left_whole && right_whole, "a gap");
-    assert!(first_left.abs_diff(first_right) <= 160, "{first_left} {first_right}: out of step");
+    assert!(left_whole && right_whole, "a channel has a gap");
+    assert!(first_left.abs_diff(first_right) <= 160, "misaligned: {first_left}, {first_right}");
     assert!(last_left - first_left >= 11_000, "{first_left} to {last_left}");
 }
 
@@ -116,7 +116,7 @@ fn records_audio_that_arrives_during_a_shard_stall() {
             return;
         }
     }
-    panic!("no try ran without a pause");
+    panic!("every attempt was disturbed by a stall");
 }
 
 #[test]
@@ -219,7 +219,7 @@ fn a_recording_ends_with_its_legs_and_includes_their_last_audio() {
     send_levels(&mut [(&mut peer_a, 6_000)], Duration::from_millis(300));
     drop(b);
     send_levels(&mut [(&mut peer_a, 2_000)], Duration::from_millis(300));
-    assert!(rig.has_no_events(), "one of two has left");
+    assert!(rig.has_no_events(), "the recording continues while one leg remains");
     drop(a);
     assert!(matches!(rig.next_event_kind(), EventKind::Recorded { failure: None, lost_ms: 0, .. }));
     // A pause of the machine is recorded as silence.
@@ -284,7 +284,7 @@ fn concurrent_recordings_are_complete_and_in_sync() {
         let (first_right, last_right, whole_right) = find_level(&right, level(n * 2 + 1));
         assert!(whole_left && whole_right, "conversation {n} has a gap");
         for (one, other) in [(first_left, first_right), (last_left, last_right)] {
-            assert!(one.abs_diff(other) <= 160, "conversation {n}: {one} and {other}");
+            assert!(one.abs_diff(other) <= 160, "conversation {n} is misaligned: {one}, {other}");
         }
     }
 }

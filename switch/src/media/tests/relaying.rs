@@ -77,7 +77,7 @@ fn relayed_output_is_well_formed_for_any_input() {
             receiver.on_datagram(datagram, &speaker, &events, &mut batch, &mut meter);
             let send = &mut |datagram: &[u8]| {
                 relayed += 1;
-                let packet = header::parse(datagram).expect("it is RTP");
+                let packet = header::parse(datagram).expect("the packet is valid RTP");
                 assert_eq!(packet.ssrc, OUR_SSRC);
                 if Some(packet.payload_type) == telephone_event {
                     assert!(packet.payload.len() == 4 && packet.payload[0] < 16);
@@ -120,7 +120,7 @@ fn dtmf_becomes_a_tone_without_telephone_event() {
         b.set_audio_sources(vec![LegId::new("a")]);
         let start = Instant::now();
         loop {
-            assert!(start.elapsed() < TIMEOUT, "nothing is passed on");
+            assert!(start.elapsed() < TIMEOUT, "nothing was relayed");
             peer_a.send(8, &[1; 160]);
             if peer_b.receive().payload == [1; 160] {
                 break;
@@ -133,7 +133,7 @@ fn dtmf_becomes_a_tone_without_telephone_event() {
         let mut tone_packets = 0;
         let start = Instant::now();
         while tone_packets < 5 {
-            assert!(start.elapsed() < TIMEOUT, "{tone_packets} packets of tone");
+            assert!(start.elapsed() < TIMEOUT, "only {tone_packets} tone packets arrived");
             let received = peer_b.receive();
             assert_ne!(received.header.payload_type, 101);
             let silence = Codec::Pcma.silence();
@@ -158,7 +158,7 @@ fn a_listener_gets_its_own_packet_length_and_the_end_of_a_talk_spurt() {
     peer_a.send(8, &[2; 160]);
     let (start, mut audio) = (Instant::now(), Vec::new());
     while audio.len() < 320 {
-        assert!(start.elapsed() < TIMEOUT, "{} samples were passed on", audio.len());
+        assert!(start.elapsed() < TIMEOUT, "only {} samples were relayed", audio.len());
         let received = peer_b.receive();
         assert_eq!(received.payload.len(), 240);
         audio.extend(received.payload.into_iter().filter(|code| *code != Codec::Pcma.silence()));
@@ -193,7 +193,7 @@ fn no_silence_is_inserted_into_relayed_speech_that_stalls() {
             return;
         }
     }
-    panic!("no try ran without a pause");
+    panic!("every attempt was disturbed by a stall");
 }
 
 /// The answer had no telephone-event, and a relay has renumbered the end packets.
@@ -228,7 +228,7 @@ fn rtcp_alone_prevents_media_timeout() {
     // Twice the media timeout.
     while start.elapsed() < Duration::from_secs(4) {
         peer.send_report();
-        assert!(rig.has_no_events(), "it reports by RTCP");
+        assert!(rig.has_no_events(), "RTCP reports prevent the media timeout");
         std::thread::sleep(Duration::from_millis(200));
     }
     assert!(matches!(rig.next_event_kind(), EventKind::MediaLost { .. }));
@@ -251,7 +251,7 @@ fn info_dtmf_reaches_listeners() {
                 let start = Instant::now();
                 let mut packets = Vec::new();
                 while packets.last().is_none_or(|last| !is_speech(last)) {
-                    assert!(start.elapsed() < TIMEOUT, "nothing is passed on");
+                    assert!(start.elapsed() < TIMEOUT, "nothing was relayed");
                     peer_a.send(8, &[1; 160]);
                     packets.push(peer_b.receive());
                 }
@@ -264,7 +264,7 @@ fn info_dtmf_reaches_listeners() {
             let mut last: Option<u16> = None;
             let start = Instant::now();
             while ends < 3 && tone_packets < 8 {
-                assert!(start.elapsed() < TIMEOUT, "{pressed:?}, {tone_packets} packets of tone");
+                assert!(start.elapsed() < TIMEOUT, "timed out: {pressed:?}, {tone_packets} tone packets");
                 for received in
                     receive_until_speech().iter().filter(|received| !is_speech(received))
                 {

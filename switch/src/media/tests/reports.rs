@@ -14,7 +14,7 @@ const SILENCE: [u8; 160] = [0xD5; 160];
 /// Receives the peer's next RTCP packet.
 fn receive_report(peer: &Peer) -> Vec<u8> {
     let mut buffer = [0; 500];
-    let length = recv(&peer.rtcp, &mut buffer).expect("a report comes");
+    let length = recv(&peer.rtcp, &mut buffer).expect("an RTCP report arrives");
     buffer[..length].to_vec()
 }
 
@@ -81,6 +81,6 @@ async fn reports_go_both_ways() {
     assert!(stats.round_trip_ms.is_some_and(|ms| ms < 10_000.0), "{stats:?}");
     assert!(stats.sent_packets > 100, "{stats:?}");
     let bye = receive_report(&peer);
-    assert_eq!(bye[bye.len() - 8..bye.len() - 4], [0x81, 203, 0, 1], "it takes leave");
+    assert_eq!(bye[bye.len() - 8..bye.len() - 4], [0x81, 203, 0, 1], "RTCP BYE is sent on close");
     assert_eq!(rtcp::parse(&bye, 1).and_then(|parsed: PeerReport| parsed.our_stream), None);
 }

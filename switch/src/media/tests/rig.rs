@@ -103,7 +103,7 @@ impl Rig {
     }
 
     pub(super) fn next_event(&self) -> Event {
-        self.events.recv_timeout(TIMEOUT).expect("an event comes")
+        self.events.recv_timeout(TIMEOUT).expect("an event arrives")
     }
 
     pub(super) fn next_event_kind(&self) -> EventKind {
@@ -178,14 +178,14 @@ impl Peer {
     }
 
     pub(super) fn receive(&self) -> ReceivedPacket {
-        self.try_receive().expect("a packet comes")
+        self.try_receive().expect("a packet arrives")
     }
 
     /// Receives the next packet, or `None` if the socket times out.
     pub(super) fn try_receive(&self) -> Option<ReceivedPacket> {
         let mut buffer = [0; 2_000];
         let length = recv(&self.rtp, &mut buffer).ok()?;
-        let packet = header::parse(&buffer[..length]).expect("it is RTP");
+        let packet = header::parse(&buffer[..length]).expect("the packet is valid RTP");
         Some(ReceivedPacket {
             header: Header {
                 marker: packet.marker,
@@ -218,7 +218,7 @@ impl Peer {
         let port_suffix = format!(":{:04X}", self.leg.port());
         let start = Instant::now();
         loop {
-            let sockets = std::fs::read_to_string("/proc/net/udp").expect("the kernel tells");
+            let sockets = std::fs::read_to_string("/proc/net/udp").expect("/proc/net/udp is readable");
             // The list is read in pages, and skips rows while other sockets are being closed.
             let socket_row = sockets
                 .lines()
@@ -227,15 +227,15 @@ impl Peer {
             if socket_row.as_ref().is_some_and(|socket_row| socket_row[4].ends_with(":00000000")) {
                 return;
             }
-            assert!(start.elapsed() < TIMEOUT, "the leg does not read: {socket_row:?}");
+            assert!(start.elapsed() < TIMEOUT, "the leg's socket was not drained: {socket_row:?}");
             std::thread::yield_now();
         }
     }
 
     pub(super) fn discard_received(&self) {
-        self.rtp.set_nonblocking(true).expect("a socket can be");
+        self.rtp.set_nonblocking(true).expect("the blocking mode can be set");
         while self.rtp.recv(&mut [0; 1]).is_ok() {}
-        self.rtp.set_nonblocking(false).expect("a socket can be");
+        self.rtp.set_nonblocking(false).expect("the blocking mode can be set");
     }
 
     /// Sends one packet of 20 ms.

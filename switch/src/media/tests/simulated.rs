@@ -132,7 +132,7 @@ fn delays_ms(packets: &[Packet], output: &[i16], from: usize) -> Vec<i64> {
     let sent = audio(packets);
     let delay = |start: usize| {
         let delay = find(&output[start..], &sent[start..start + 4_720]);
-        delay.unwrap_or_else(|| panic!("the word at {start} is damaged")) / MS
+        delay.unwrap_or_else(|| panic!("the talk spurt at {start} is damaged")) / MS
     };
     (from * 8_000 + 80..sent.len()).step_by(8_000).map(delay).collect()
 }
@@ -143,7 +143,7 @@ fn the_mixer_adds_40_ms_on_a_clean_network() {
         let mut packets = stream(6, length, speech);
         packets.iter_mut().for_each(|packet| packet.at += phase);
         let delays = delays_ms(&packets, &mixed(&packets), 0);
-        assert_eq!(delays, [40 + phase / MS; 6], "packets of {length}");
+        assert_eq!(delays, [40 + phase / MS; 6], "packets of {length} samples");
     }
 }
 
@@ -228,7 +228,7 @@ fn a_lost_packet_is_concealed() {
     packets.remove(70);
     for output in [recorded(&packets), mixed(&packets).split_off(320)] {
         for (at, (output, sent)) in output.iter().zip(&sent).enumerate() {
-            assert!((output - sent).abs() <= sent.abs() / 4, "{output} for {sent} at {at}");
+            assert!((output - sent).abs() <= sent.abs() / 4, "{at}: got {output}, sent {sent}");
         }
     }
 }
@@ -343,7 +343,7 @@ proptest! {
         for packet in &packets {
             let at = packet.meta.timestamp.wrapping_add(9_000) as usize;
             let recorded_samples = recording[at..][..length as usize].iter().copied();
-            prop_assert!(packet.samples().eq(recorded_samples), "the packet at {at}");
+            prop_assert!(packet.samples().eq(recorded_samples), "the packet at {at} differs");
         }
     }
 

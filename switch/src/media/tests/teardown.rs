@@ -23,7 +23,7 @@ async fn close_finishes_the_play_and_nothing_comes_after() {
     while peer.rtp.recv(&mut [0; 500]).is_ok() {
         packets += 1;
     }
-    assert_eq!(packets + 1, stats.sent_packets, "the figures count what was sent");
+    assert_eq!(packets + 1, stats.sent_packets, "the stats count every sent packet");
 }
 
 #[tokio::test]
@@ -65,7 +65,7 @@ async fn exhausted_ports_return_after_quarantine() {
     let quarantined = rig.plane.open(LegId::new("three"), Owner(1)).err();
     assert!(
         matches!(quarantined, Some(MediaOpenError::AllTaken(_))),
-        "in quarantine: {quarantined:?}"
+        "quarantined ports are not reused: {quarantined:?}"
     );
     let three = loop {
         match rig.plane.open(LegId::new("three"), Owner(1)) {

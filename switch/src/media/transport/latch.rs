@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     fn addr(text: &str) -> SocketAddr {
-        text.parse().unwrap_or_else(|_| panic!("{text} is an address"))
+        text.parse().unwrap_or_else(|_| panic!("invalid address: {text}"))
     }
 
     fn latch() -> Latch {
@@ -191,7 +191,7 @@ mod tests {
             assert_eq!(latch.classify(addr("192.0.2.1:4000")), Source::Candidate, "{first}");
             latch.latch_to(addr("192.0.2.1:4000"));
             assert_eq!(latch.destination(), addr("192.0.2.1:4000"));
-            assert_eq!(latch.classify(addr(first)), Source::Foreign, "there and not back");
+            assert_eq!(latch.classify(addr(first)), Source::Foreign, "the latch never moves back");
         }
     }
 

@@ -154,12 +154,12 @@ mod tests {
         let (first, second) = (pool.take(start).unwrap(), pool.take(start).unwrap());
         pool.release(second, start);
         pool.release(first, start + Duration::from_secs(1));
-        assert_eq!(pool.take(start), Some(104), "an unused pair comes before those given back");
+        assert_eq!(pool.take(start), Some(104), "an unused pair is preferred to released ones");
         assert_eq!(pool.take(start + QUARANTINE - Duration::from_millis(1)), None);
         assert_eq!(pool.take(start + QUARANTINE), Some(second));
         assert_eq!(pool.take(start + QUARANTINE), None);
         assert_eq!(pool.take(start + QUARANTINE + Duration::from_secs(1)), Some(first));
-        assert_eq!(pool.take(start + QUARANTINE * 9), None, "all in use");
+        assert_eq!(pool.take(start + QUARANTINE * 9), None, "all pairs are in use");
     }
 
     #[test]
@@ -172,7 +172,7 @@ mod tests {
         assert!(PortLease::take(&pool, now).is_none() && reserve(&pool, 0, now).is_none());
         let used = PortLease::take_reserved(&pool, now).unwrap();
         drop((reserved.pop(), used));
-        assert!(reserve(&pool, 0, now).is_none(), "the used pair is resting");
+        assert!(reserve(&pool, 0, now).is_none(), "the used pair is in quarantine");
         assert!(reserve(&pool, 0, Instant::now() + QUARANTINE).is_some());
         reserved.pop();
         assert!(

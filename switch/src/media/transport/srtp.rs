@@ -96,10 +96,10 @@ mod tests {
             let sent = side(1, 2).encrypt(port, packet).unwrap();
             assert_eq!(side(2, 3).decrypt(port, &sent), None);
             let mut receiver = side(2, 1);
-            assert_eq!(receiver.decrypt(port, packet), None, "not encrypted");
+            assert_eq!(receiver.decrypt(port, packet), None, "an unencrypted packet is rejected");
             assert_eq!(receiver.decrypt(port, &sent).unwrap(), packet);
             let mut renewed = Srtp::new(receiver.keys, Some(receiver));
-            assert_eq!(renewed.decrypt(port, &sent), None, "replayed after a re-INVITE");
+            assert_eq!(renewed.decrypt(port, &sent), None, "replays fail after a re-INVITE too");
         }
     }
 

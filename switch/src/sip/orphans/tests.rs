@@ -147,7 +147,7 @@ fn a_late_answer_is_ended_even_after_the_report() {
     let mut orphan = Orphan::invited(false);
     let cancel = orphan.sent("CANCEL")[0].clone();
     orphan.respond(&cancel, "CANCEL", 481);
-    assert_eq!(orphan.outcome(), None, "an answer may still be on its way");
+    assert_eq!(orphan.outcome(), None, "a late answer is still possible");
     orphan.advance(6_000);
     assert!(matches!(orphan.outcome(), Some(OrphanOutcome::Unknown(t)) if t.sip_code == Some(481)));
     orphan.respond(&cancel, "INVITE", 200);
@@ -176,7 +176,7 @@ fn a_challenged_orphan_that_was_not_repeated_never_rang() {
         orphan.respond(cancel, "CANCEL", 481);
     }
     for cancel in &orphan.sent("CANCEL")[cancels.len()..] {
-        assert_eq!(orphan.outcome(), None, "one that asked for a longer session may ring");
+        assert_eq!(orphan.outcome(), None, "an INVITE retried after a 422 may ring");
         orphan.respond(cancel, "CANCEL", 481);
     }
     assert!(matches!(orphan.outcome(), Some(OrphanOutcome::NeverAnswered(_))));
@@ -197,7 +197,7 @@ fn every_invite_that_can_have_been_sent_is_cancelled() {
         orphan.respond(&cancels[pending], "INVITE", 487);
         assert!(matches!(orphan.outcome(), Some(OrphanOutcome::NeverAnswered(_))), "{pending}");
     }
-    assert_eq!(Orphan::invited(false).sent("CANCEL").len(), 1, "nothing was ever answered");
+    assert_eq!(Orphan::invited(false).sent("CANCEL").len(), 1, "one CANCEL without credentials");
 }
 
 /// After a 422, the earlier process retried its INVITE, and the retry is ringing. The peer may
@@ -213,7 +213,7 @@ fn an_invite_retried_after_422_is_cancelled_too() {
             orphan.respond(&cancel, "INVITE", 422);
         }
         let cancels = orphan.sent("CANCEL");
-        assert_eq!(cancels.len(), 3, "two raises at most");
+        assert_eq!(cancels.len(), 3, "the session interval is raised at most twice");
         assert!(cancels[1].contains("CSeq: 2 CANCEL"));
         assert_eq!(orphan.outcome(), None);
         orphan.respond(&cancels[1], "INVITE", 487);

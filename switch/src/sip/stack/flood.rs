@@ -55,7 +55,7 @@ impl From<IpAddr> for Source {
         match ip.to_canonical() {
             IpAddr::V4(ip) => Self::V4(ip.to_bits()),
             IpAddr::V6(ip) => {
-                Self::V6(u64::try_from(ip.to_bits() >> 64).expect("64 bits are left"))
+                Self::V6(u64::try_from(ip.to_bits() >> 64).expect("the prefix fits in 64 bits"))
             }
         }
     }
@@ -138,7 +138,7 @@ impl RateLimiter {
 
     fn bucket(&mut self, source: Source, now: Instant) -> &mut Bucket {
         let hash = self.hasher.hash_one(source);
-        let index = usize::try_from(hash % SETS as u64).expect("a set's number fits");
+        let index = usize::try_from(hash % SETS as u64).expect("the set index fits in usize");
         let set = &mut self.sets[index];
         let way = set
             .iter()
@@ -279,7 +279,7 @@ mod tests {
         assert_eq!(admitted(&mut limiter, source, 1_000, later(100)), 10);
         assert_eq!(admitted(&mut limiter, source, 1_000, later(105)), 0);
         assert_eq!(admitted(&mut limiter, source, 1_000, later(60_000)), 20);
-        assert_eq!(admitted(&mut limiter, ip("192.0.2.2"), 1, start), 1, "others have their own");
+        assert_eq!(admitted(&mut limiter, ip("192.0.2.2"), 1, start), 1, "limits are per source");
     }
 
     #[test]

@@ -223,7 +223,7 @@ mod tests {
         assert_eq!(result, Err("the peer stopped answering keep-alives".to_owned()));
         let mut rest = Vec::new();
         peer.far.read_to_end(&mut rest).await.unwrap();
-        assert_eq!(rest, b"", "two answers are not a keep-alive of the peer's");
+        assert_eq!(rest, b"", "two keep-alive pongs are not mistaken for a ping");
     }
 
     /// A ping gets a response, so it counts against the flood limit like a message.

@@ -362,7 +362,7 @@ mod tests {
             assert_eq!(located(&resolver, host, port).await, found, "{host}");
             let cached = resolver.locate_cached(host, port, Transport::Udp, 1).unwrap();
             assert_eq!(cached.is_ok(), found.is_some(), "{host}");
-            assert_eq!(queries.load(Ordering::Relaxed), query_count, "{host} is remembered");
+            assert_eq!(queries.load(Ordering::Relaxed), query_count, "{host} is cached");
         }
     }
 
@@ -401,7 +401,7 @@ mod tests {
         assert!(entry.stale_records(Instant::now()).is_some());
         assert!(
             entry.stale_records(Instant::now() + MAX_STALE_AGE).is_none(),
-            "it is too old by then"
+            "stale records expire after MAX_STALE_AGE"
         );
     }
 
@@ -411,7 +411,7 @@ mod tests {
         let started_at = Instant::now();
         assert!(located(&resolver, "slow", None).await.is_none());
         assert!(started_at.elapsed() < LOOKUP_TIMEOUT * 5, "{:?}", started_at.elapsed());
-        assert_eq!(queries.load(Ordering::Relaxed), 2, "the service and the host itself");
+        assert_eq!(queries.load(Ordering::Relaxed), 2, "one SRV query and one host query");
         assert!(located(&resolver, "slow", None).await.is_none());
         assert_eq!(queries.load(Ordering::Relaxed), 2);
     }

@@ -153,12 +153,12 @@ mod tests {
                 verifier.verify_server_cert(certificate.der(), &[], &name, &[], now).is_ok()
             };
             assert_eq!(trusts(certificate.der(), "carrier.example"), expected, "{uri}");
-            assert!(trusts(certificate.der(), "other.example"), "{uri}: by its DNS name");
+            assert!(trusts(certificate.der(), "other.example"), "{uri}: the DNS name is trusted");
             assert!(!trusts(certificate.der(), "10.0.0.1"), "{uri}");
             let key = KeyPair::generate().unwrap();
             let params = CertificateParams::new(vec!["carrier.example".to_owned()]).unwrap();
             let untrusted = params.self_signed(&key).unwrap();
-            assert!(!trusts(untrusted.der(), "carrier.example"), "{uri}: of nobody we believe");
+            assert!(!trusts(untrusted.der(), "carrier.example"), "{uri}: unknown issuer is rejected");
         }
     }
 }

@@ -48,13 +48,13 @@ async fn a_flood_is_dropped_while_calls_continue() {
     let (sent, answered, took) = flood.join().unwrap();
     eprintln!("{sent} sent in {took:?}, {answered} answered; slowest set-up {slowest:?}");
     assert!(slowest < MAX_SET_UP, "{slowest:?}");
-    assert!(f64::from(sent) > took.as_secs_f64() * f64::from(RATE_PER_S) * 0.5, "no flood: {sent}");
+    assert!(f64::from(sent) > took.as_secs_f64() * f64::from(RATE_PER_S) * 0.5, "only {sent} sent");
     let allowed = f64::from(limits.burst)
         + took.as_secs_f64() * f64::from(limits.per_source_per_s) * 1.1
         + 10.0;
-    assert!(f64::from(answered) <= allowed, "{answered} of {allowed} were answered");
-    assert!(answered > 0, "a stranger is answered within its allowance");
-    assert!(counters::dropped_for("flood") > before + u64::from(sent) / 4, "it was dropped here");
+    assert!(f64::from(answered) <= allowed, "{answered} answered, limit {allowed}");
+    assert!(answered > 0, "an unknown source is answered within its rate limit");
+    assert!(counters::dropped_for("flood") > before + u64::from(sent) / 4, "drops are counted");
     rig.until_idle().await;
     counters::assert_nothing_panicked();
 }

@@ -68,7 +68,7 @@ impl Phone {
         let since = Instant::now();
         let mut buffer = [0; 8_192];
         let (invite, engine) = loop {
-            assert!(since.elapsed() < TIMEOUT, "nobody calls");
+            assert!(since.elapsed() < TIMEOUT, "no INVITE arrived");
             let Ok((length, from)) = self.sip.recv_from(&mut buffer) else { continue };
             let text = String::from_utf8_lossy(&buffer[..length]).into_owned();
             if text.starts_with("INVITE ") {

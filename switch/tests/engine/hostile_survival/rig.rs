@@ -152,7 +152,7 @@ impl Rig {
     pub(crate) async fn until_idle(&self) {
         let since = Instant::now();
         while self.switch.live_legs() > 0 {
-            assert!(since.elapsed() < TIMEOUT, "{} legs live on", self.switch.live_legs());
+            assert!(since.elapsed() < TIMEOUT, "{} legs did not end", self.switch.live_legs());
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     }

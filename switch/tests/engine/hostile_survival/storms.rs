@@ -63,7 +63,7 @@ fn barrier(from: &UdpSocket, engine: SocketAddr, number: usize) {
                 return;
             }
         }
-        assert!(since.elapsed() < TIMEOUT, "the engine does not answer any more");
+        assert!(since.elapsed() < TIMEOUT, "the engine stopped responding");
     }
 }
 
@@ -235,14 +235,14 @@ async fn check_after(rig: &Rig, memory: &[usize; 3], phone_stats: &super::phone:
     assert!(late_growth <= MAX_LATE_GROWTH_BYTES, "{late_growth} bytes more in the second half");
     assert!(
         phone_stats.gaps.len() > 50,
-        "the other call hears nothing: {}",
+        "the other call received too few packets: {}",
         phone_stats.gaps.len()
     );
     // The storm's and the phone's threads share the machine with the engine, so this checks only
     // for starvation, not for the spacing of a quiet node.
     assert!(
         phone_stats.fraction_within(60) > 0.9,
-        "{:.3} within 60 ms",
+        "only {:.3} of packet gaps are within 60 ms",
         phone_stats.fraction_within(60)
     );
     assert!(phone_stats.max_gap() < Duration::from_secs(1), "{:?}", phone_stats.max_gap());

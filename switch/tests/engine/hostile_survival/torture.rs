@@ -186,7 +186,7 @@ fn the_table_in_the_docs_is_up_to_date() {
     if std::env::var_os("YUNLING_WRITE_DOCS").is_some() {
         return std::fs::write(&file, format!("{before}{begin}{expected}{end}{after}")).unwrap();
     }
-    assert_eq!(found, expected, "write it with YUNLING_WRITE_DOCS=1");
+    assert_eq!(found, expected, "regenerate the table with YUNLING_WRITE_DOCS=1");
 }
 
 fn markdown() -> String {

@@ -49,7 +49,7 @@ async fn media_from_an_unknown_peer_is_ignored() {
     for socket in [&rtp, &rtcp] {
         socket.set_nonblocking(true).unwrap();
         let got = socket.recv(&mut [0; 64]);
-        assert_eq!(got.unwrap_err().kind(), ErrorKind::WouldBlock, "the stranger was answered");
+        assert_eq!(got.unwrap_err().kind(), ErrorKind::WouldBlock, "an unknown peer got a reply");
     }
     rig.hang_up(&leg);
     let stats = rig.until_ended(&leg).await;

@@ -66,7 +66,7 @@ async fn audio_is_bridged_through_early_media_answer_codec_change_and_hold() {
     caller_phone.send_frame(PCMA, 2);
     callee_phone.assert_heard_by(&caller_phone, (PCMA, 3), (PCMA, 3));
     let early = callee_phone.take_received();
-    assert!(early.iter().all(|(_, payload)| payload == &[SILENCE; 160]), "nobody has answered");
+    assert!(early.iter().all(|(_, payload)| payload == &[SILENCE; 160]), "silent until answered");
 
     callee_phone.respond("200 OK");
     callee_phone.sip.recv("ACK");
@@ -88,7 +88,7 @@ async fn audio_is_bridged_through_early_media_answer_codec_change_and_hold() {
         caller_phone.send_frame(PCMA, 6);
     }
     callee_phone.assert_heard_by(&caller_phone, (PCMU, 0x80), (PCMA, 0xAA));
-    assert_eq!(callee_phone.take_received(), [], "it is on hold");
+    assert_eq!(callee_phone.take_received(), [], "a leg on hold receives no audio");
     callee_phone.reinvite(3, PCMU, "sendrecv");
     caller_phone.assert_heard_by(&callee_phone, (PCMA, 0xAA), (PCMU, 0x80));
     hang_up_both(&rig, [&mut caller_phone, &mut callee_phone]).await;
@@ -117,7 +117,7 @@ async fn only_the_fork_that_answers_is_heard() {
     winner.assert_heard_by(&caller_phone, (PCMA, 5), (PCMA, 5));
     loser.send_frame(PCMA, 6);
     let heard = winner.assert_heard_by(&caller_phone, (PCMA, 7), (PCMA, 7));
-    assert!(!heard.contains(&(PCMA, vec![6; 160])), "the branch that lost");
+    assert!(!heard.contains(&(PCMA, vec![6; 160])), "the losing branch's audio is dropped");
     hang_up_both(&rig, [&mut caller_phone, &mut winner]).await;
 }
 

@@ -64,7 +64,7 @@ async fn the_leg_ends_by_itself_after_the_last_device() {
     newer.respond_ok("OPTIONS");
     rig.until("Ended").await;
     rig.assert_ladder(&["Trying", "Ended NoReply"]);
-    assert_eq!(reachable(&rig), [false, true], "the newer one answered its keep-alive");
+    assert_eq!(reachable(&rig), [false, true], "only the newer device answered its keep-alive");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -105,9 +105,9 @@ async fn a_prack_is_retransmitted_and_its_provisional_is_reported_once() {
     carrier.headers = "Require: 100rel\r\nRSeq: 41\r\n";
     carrier.respond(&invite, "180 Ringing");
     let prack = carrier.recv("PRACK");
-    assert_eq!(carrier.recv("PRACK"), prack, "nobody has answered it");
+    assert_eq!(carrier.recv("PRACK"), prack, "an unanswered PRACK is retransmitted");
     carrier.respond(&invite, "180 Ringing");
-    assert_eq!(carrier.recv("PRACK"), prack, "the response came again");
+    assert_eq!(carrier.recv("PRACK"), prack, "a repeated 180 gets the same PRACK");
     carrier.headers = "Require: 100rel\r\nRSeq: 43\r\n";
     carrier.respond(&invite, "183 Session Progress");
     carrier.headers = "Require: 100rel\r\nRSeq: 42\r\n";

@@ -129,7 +129,7 @@ async fn the_platform_may_give_up_before_any_reply() {
     rig.hang_up(HangUpReason::NoReply);
     let hung_up_at = Instant::now();
     rig.until("Ended").await;
-    assert!(hung_up_at.elapsed() < timers().teardown, "it is reported at once");
+    assert!(hung_up_at.elapsed() < timers().teardown, "the end is reported immediately");
     rig.assert_ladder(&["Ended NoReply"]);
 }
 
@@ -262,7 +262,7 @@ async fn a_dropped_engine_releases_its_sockets() {
     drop(rig);
     let started_at = Instant::now();
     while UdpSocket::bind(address).is_err() {
-        assert!(started_at.elapsed() < Duration::from_secs(20), "its tasks live on");
+        assert!(started_at.elapsed() < Duration::from_secs(20), "the port was not released");
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }

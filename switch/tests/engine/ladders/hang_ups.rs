@@ -152,7 +152,7 @@ async fn the_leg_ends_even_if_the_cancel_gets_no_response() {
     carrier.respond(&invite, "180 Ringing");
     rig.until("Ringing").await;
     rig.hang_up(HangUpReason::Requested);
-    assert_eq!(carrier.recv("CANCEL"), carrier.recv("CANCEL"), "it is sent again as it was");
+    assert_eq!(carrier.recv("CANCEL"), carrier.recv("CANCEL"), "retransmitted unchanged");
     rig.until("Ended").await;
     // Retransmission continues after the leg has ended.
     carrier.recv("CANCEL");
@@ -168,7 +168,7 @@ async fn the_leg_ends_even_if_the_bye_gets_no_response() {
     carrier.respond(&invite, "200 OK");
     // The 200 has no SDP, so the engine hangs up.
     carrier.recv("ACK");
-    assert_eq!(carrier.recv("BYE"), carrier.recv("BYE"), "it is sent again as it was");
+    assert_eq!(carrier.recv("BYE"), carrier.recv("BYE"), "retransmitted unchanged");
     rig.until("Ended").await;
     carrier.recv("BYE");
     rig.assert_ladder(&["Ended NoCommonMedia 200 \"the peer sent no session description\""]);
@@ -281,7 +281,7 @@ async fn a_second_branch_that_answers_is_ended_and_the_first_goes_on() {
     assert!(bye.contains(";tag=hand"));
     let via =
         |request: &str| request.lines().find(|line| line.starts_with("Via")).unwrap().to_owned();
-    assert_ne!(via(&fork_bye), via(&bye), "a proxy would take it for a repetition");
+    assert_ne!(via(&fork_bye), via(&bye), "each BYE has its own Via branch");
     carrier.respond(&bye, "200 OK");
     rig.until("Ended").await;
     rig.assert_ladder(&["Answered PCMA 20", "Ended LocalBye"]);

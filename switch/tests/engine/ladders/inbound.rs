@@ -133,7 +133,7 @@ async fn a_cancel_ends_the_leg_before_or_after_accept() {
         carrier.send("INVITE", 1, "", SDP);
         carrier.send("CANCEL", 1, "", "");
         carrier.expect(200, "1 CANCEL");
-        assert!(rig.events.incoming.lock().is_empty(), "a late copy is not a new call");
+        assert!(rig.events.incoming.lock().is_empty(), "a late retransmission is not a new call");
         rig.assert_ladder(&["Ended RemoteCancel 487 Q.850 16"]);
     }
 }

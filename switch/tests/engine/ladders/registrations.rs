@@ -242,7 +242,7 @@ async fn a_trunk_monitor_is_restarted_after_a_panic() {
     let second_registrar =
         Carrier::at_port(&[register_steps, unregister_steps].concat(), port).await;
     rig.until_trunk("sipp", "Registered", 2).await;
-    assert!(rig.switch.is_healthy(), "no fault of a trunk's makes the engine unsound");
+    assert!(rig.switch.is_healthy(), "a trunk failure does not make the engine unhealthy");
     rig.switch.close().await;
     second_registrar.assert_passed().await;
 }

@@ -29,13 +29,13 @@ async fn only_the_trunks_own_challenge_is_answered() {
     send_forged(&carrier, &invite);
     carrier.headers = "Allow: UPDATE\r\nRequire: timer\r\nSession-Expires: 90;refresher=uac\r\n";
     carrier.respond_with_sdp(&invite, "200 OK");
-    assert!(carrier.recv("ACK").contains("CSeq: 1 ACK"), "the first INVITE was the only one");
+    assert!(carrier.recv("ACK").contains("CSeq: 1 ACK"), "forgeries trigger no new INVITE");
     rig.until("Answered").await;
 
     let update = carrier.recv("UPDATE");
     carrier.headers = CHALLENGE;
     send_forged(&carrier, &update);
-    assert_eq!(carrier.recv("UPDATE"), update, "it is repeated as if nothing had come");
+    assert_eq!(carrier.recv("UPDATE"), update, "forged responses do not stop retransmission");
     carrier.headers = "Proxy-Authenticate: Digest realm=\"r\", nonce=\"real\", qop=\"auth\"\r\n";
     carrier.respond(&update, "407 Proxy Authentication Required");
     let update = loop {

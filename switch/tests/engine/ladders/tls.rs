@@ -54,7 +54,7 @@ async fn a_whole_call_ended_by_the_peer_goes_over_one_connection() {
     .await;
     let rig = Rig::start().await;
     let trunk = trunk(&relay, TlsTrust::Authorities(identity.pem()));
-    assert_eq!(rig.switch.certificate_of(&trunk), None, "it has shown none yet");
+    assert_eq!(rig.switch.certificate_of(&trunk), None, "no certificate before a handshake");
     rig.dial(trunk.clone());
     rig.until("Ended").await;
     carrier.assert_passed().await;

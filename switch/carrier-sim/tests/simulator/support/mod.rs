@@ -55,7 +55,7 @@ impl Sim {
                 carrier.serve(async { drop(stopped.await) }).await;
             });
         });
-        let address = address.recv_timeout(TIMEOUT).expect("the network binds");
+        let address = address.recv_timeout(TIMEOUT).expect("the simulator binds its address");
         Self { address, folder, stop: Some(stop), thread: Some(thread) }
     }
 
@@ -122,7 +122,7 @@ impl Drop for Sim {
         drop(self.stop.take());
         let join_result = self.thread.take().map(JoinHandle::join);
         if !std::thread::panicking() {
-            join_result.unwrap().expect("the network does not panic");
+            join_result.unwrap().expect("the simulator does not panic");
         }
     }
 }

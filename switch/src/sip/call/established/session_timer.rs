@@ -453,6 +453,6 @@ mod tests {
         assert_eq!(clock.refresh_at(), Some(at + Duration::from_millis(22_500)));
         let late = now + seconds(88);
         clock.retry_after(Duration::MAX, seconds(5), late);
-        assert!(clock.refresh_at().unwrap() > clock.expires_at(), "the end comes first");
+        assert!(clock.refresh_at().unwrap() > clock.expires_at(), "expiry precedes the retry");
     }
 }

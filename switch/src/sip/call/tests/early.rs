@@ -46,7 +46,7 @@ fn reliable_responses_are_acknowledged_in_order_and_reported_once() {
     assert_eq!(rig.sent("PRACK "), [first.clone(), first.clone()]);
     rig.respond("PRACK", 200, "", "");
     rig.ring("b", 700, record_route, "");
-    assert_eq!(rig.count("PRACK "), 3, "its 200 crossed");
+    assert_eq!(rig.count("PRACK "), 3, "a repeated provisional response gets another PRACK");
     // RSeq 701 is missing.
     rig.ring("b", 702, record_route, "");
     assert_eq!((rig.count("PRACK "), rig.ringing_count()), (3, 1));
@@ -68,8 +68,8 @@ fn a_prack_is_repeated_until_it_is_answered_and_ends_nothing_when_it_is_not() {
     let mut rig = Rig::dial(Transport::Udp);
     rig.ring("b", 1, "", "");
     rig.advance(40_000);
-    assert_eq!(rig.count("PRACK "), 11, "timer E, until timer F");
-    assert_eq!(rig.terminations().len(), 0, "the peer ends its INVITE itself");
+    assert_eq!(rig.count("PRACK "), 11, "PRACK is retransmitted on timer E until timer F");
+    assert_eq!(rig.terminations().len(), 0, "a PRACK timeout does not end the call");
     rig.respond("INVITE", 500, "", "");
     assert_eq!(rig.terminations()[0].sip_code, Some(500));
     assert!(rig.call.is_finished());
@@ -104,7 +104,7 @@ fn a_prack_may_be_challenged() {
     assert!(pracks[1].contains("Proxy-Authorization: Digest"), "{}", pracks[1]);
     rig.respond("PRACK", 407, challenge, "");
     rig.advance(40_000);
-    assert_eq!(rig.count("PRACK "), 2, "the password was refused");
+    assert_eq!(rig.count("PRACK "), 2, "no retry after the credentials are rejected");
 }
 
 #[test]
@@ -130,7 +130,7 @@ fn each_branch_has_its_own_sequence_numbers() {
     for number in 0..100 {
         rig.ring(&format!("d{number}"), 1, "", "");
     }
-    assert_eq!(rig.count("PRACK "), 18, "16 branches and no more");
+    assert_eq!(rig.count("PRACK "), 18, "at most 16 branches get a PRACK");
 }
 
 #[test]
@@ -174,7 +174,7 @@ fn an_early_update_is_accepted_once_our_offer_is_answered() {
     rig.receive_request("UPDATE", 1, "", &other_sdp);
     assert_eq!(rig.count("SIP/2.0 491"), 1, "RFC 3311 §5.2");
     rig.receive_request("UPDATE", 2, "", "");
-    assert_eq!(rig.count("SIP/2.0 200"), 1, "it offers nothing");
+    assert_eq!(rig.count("SIP/2.0 200"), 1, "an UPDATE without an offer is accepted");
     rig.ring("b", 1, "", SDP);
     rig.receive_request("UPDATE", 3, "", &other_sdp);
     let answer = rig.sent("SIP/2.0 200").pop().unwrap();
@@ -189,7 +189,7 @@ fn an_early_update_is_accepted_once_our_offer_is_answered() {
         Output::Answered { negotiated, .. } => Some(negotiated.remote.port()),
         _ => None,
     });
-    assert_eq!(answered, Some(4_002), "what was agreed on last");
+    assert_eq!(answered, Some(4_002), "the answer uses the last negotiated SDP");
     // The peer's CSeq also continues.
     rig.receive_request("UPDATE", 2, "Y: z\r\n", "");
     assert_eq!(rig.count("SIP/2.0 500"), 1);
@@ -241,7 +241,7 @@ fn early_media_follows_the_latest_sdp_until_the_answer() {
     assert_eq!(rig.early_media_ports(), [0u16; 0]);
     rig.ring_from("b", None, 4000);
     rig.ring_from("b", None, 4000);
-    assert_eq!(rig.early_media_ports(), [4000], "said again");
+    assert_eq!(rig.early_media_ports(), [4000], "repeated SDP is reported once");
     rig.ring_from("c", None, 5000);
     rig.respond("INVITE", 180, "", "");
     assert_eq!(rig.early_media_ports(), [4000, 5000]);
@@ -252,7 +252,7 @@ fn early_media_follows_the_latest_sdp_until_the_answer() {
         Output::Answered { negotiated, .. } => Some(negotiated.remote.port()),
         _ => None,
     });
-    assert_eq!(answered, Some(4002), "the answering branch's own");
+    assert_eq!(answered, Some(4002), "the answering branch's SDP is used");
 }
 
 #[test]

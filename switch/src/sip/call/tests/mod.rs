@@ -196,7 +196,7 @@ fn a_held_cancel_is_sent_on_the_first_provisional_response() {
     assert_eq!(rig.terminations(), [&Termination::new(TerminationKind::Cancelled)]);
     assert_eq!(rig.sent("CANCEL").len(), 0, "RFC 3261 §9.1");
     rig.advance(10_000);
-    assert_eq!(rig.sent("INVITE").len(), 1, "nothing is repeated any more");
+    assert_eq!(rig.sent("INVITE").len(), 1, "the INVITE is no longer retransmitted");
     rig.respond("INVITE", 100, "", "");
     assert_eq!(rig.sent("CANCEL").len(), 1);
     rig.respond("CANCEL", 200, "", "");
@@ -235,7 +235,7 @@ fn ringing_after_our_cancel_is_reported_until_the_leg_ends() {
     assert_eq!(rig.terminations(), [&Termination::new(TerminationKind::Cancelled)]);
     rig.respond("INVITE", 180, "", "");
     let ringing = |output: &&Output| matches!(output, Output::Ringing { .. });
-    assert_eq!(rig.out.iter().filter(ringing).count(), 1, "nothing is told behind the report");
+    assert_eq!(rig.out.iter().filter(ringing).count(), 1, "no Ringing after the call ends");
 }
 
 #[test]
@@ -410,9 +410,9 @@ fn an_invite_without_a_response_is_resent_over_a_new_connection() {
         }
         assert!(rig.call.wants_reconnection());
         rig.reconnect();
-        assert!(!rig.call.wants_reconnection(), "once for each INVITE");
+        assert!(!rig.call.wants_reconnection(), "at most one reconnection per INVITE");
         let sent = rig.sent("INVITE ");
-        let [.., original, resent] = &sent[..] else { panic!("it is not sent again") };
+        let [.., original, resent] = &sent[..] else { panic!("the INVITE was not resent") };
         let original = Message::parse(&original.replace("10.0.0.9:5060", "10.0.0.9:6000"));
         for name in ["Via", "From", "Call-ID", "CSeq", "Contact"] {
             assert_eq!(Message::parse(resent).header(name), original.header(name), "{name}");
@@ -420,7 +420,7 @@ fn an_invite_without_a_response_is_resent_over_a_new_connection() {
         assert!(resent.contains(&format!("CSeq: {cseq} INVITE")), "{resent}");
         assert_eq!(resent.contains("Authorization: Digest"), reply.is_some(), "{resent}");
         rig.respond("INVITE", 100, "", "");
-        assert!(!rig.call.wants_reconnection(), "a phone may ring");
+        assert!(!rig.call.wants_reconnection(), "no reconnection after a provisional response");
         rig.respond("INVITE", 200, "", SDP);
         assert_eq!((rig.answer_count(), rig.terminations().len()), (1, 0));
     }
@@ -466,7 +466,7 @@ fn forged_forks_cause_bounded_acks_and_byes() {
     assert!(rig.count("BYE ") <= MAX_ACKS, "{}", rig.count("BYE "));
     assert!(rig.call.acks.len() <= MAX_ACKS);
     let is_our_dialog = |bye: &String| bye.contains(";tag=b\r\n");
-    assert!(!rig.sent("BYE ").iter().any(is_our_dialog), "ours goes on");
+    assert!(!rig.sent("BYE ").iter().any(is_our_dialog), "the established dialog gets no BYE");
     rig.hang_up();
     rig.respond("BYE", 200, "", "");
     rig.advance(40_000);

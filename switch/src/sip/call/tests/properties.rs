@@ -124,7 +124,7 @@ proptest! {
         }
         rig.hang_up();
         rig.advance(200_000);
-        prop_assert!(rig.call.is_finished(), "it lives for ever");
+        prop_assert!(rig.call.is_finished(), "the call never finished");
         prop_assert_eq!(rig.terminations().len(), 1);
         let position = |wanted: fn(&Output) -> bool| rig.out.iter().position(wanted);
         let ended = position(|output| matches!(output, Output::Ended(_))).unwrap();
@@ -137,7 +137,7 @@ proptest! {
                     | Output::ChallengeFromUnknownHost(_)
             )
         };
-        prop_assert!(!rig.out[ended..].iter().any(is_event), "something is told behind the end");
+        prop_assert!(!rig.out[ended..].iter().any(is_event), "an event followed the call's end");
         prop_assert!(rig.answer_count() <= 1);
         if let Some(answered) = position(|output| matches!(output, Output::Answered { .. })) {
             prop_assert!(answered < ended);
@@ -148,7 +148,7 @@ proptest! {
                 })
                 .collect();
             let is_acked_first = acks.iter().any(|ack| *ack < answered);
-            prop_assert!(ack_delay_ms > 0 || is_acked_first, "acknowledged before it is reported");
+            prop_assert!(ack_delay_ms > 0 || is_acked_first, "the ACK precedes the Answered event");
             let bye_index = position(|output| {
                 matches!(output, Output::Send(message) if message.bytes.starts_with(b"BYE "))
             });
@@ -156,7 +156,7 @@ proptest! {
             prop_assert!(acks.iter().any(|ack| *ack < before), "a BYE without an ACK before it");
             let peer_hung_up =
                 rig.terminations().iter().any(|ended| ended.kind == TerminationKind::RemoteBye);
-            prop_assert!(peer_hung_up || !rig.sent("BYE ").is_empty(), "somebody is left talking");
+            prop_assert!(peer_hung_up || !rig.sent("BYE ").is_empty(), "an answered call had no BYE");
         }
         if rig.sent("BYE ").is_empty() {
             prop_assert!(rig.terminations()[0].kind != TerminationKind::LocalBye);

@@ -60,7 +60,7 @@ fn a_422_raises_the_interval_and_preserves_credentials() {
     assert!(invite.contains("nonce=\"n\"") && invite.contains("nc=00000002"), "{invite}");
     rig.respond("INVITE", 422, "Min-SE: 400\r\n", "");
     rig.respond("INVITE", 422, "Min-SE: 500\r\n", "");
-    assert_eq!(rig.count("INVITE "), 4, "two raises, no more");
+    assert_eq!(rig.count("INVITE "), 4, "the interval is raised at most twice");
     assert_eq!(rig.count("ACK "), 4);
     let ended = rig.terminations()[0];
     assert_eq!((ended.kind, ended.sip_code), (TerminationKind::Rejected, Some(422)));
@@ -108,15 +108,15 @@ fn refreshes_by_unchanged_re_invite_without_update_support() {
     assert!(reinvite.ends_with(&offer), "{reinvite}");
     rig.respond("INVITE", 100, "", "");
     rig.advance(5_000);
-    assert_eq!(rig.count("INVITE "), 2, "it is proceeding");
+    assert_eq!(rig.count("INVITE "), 2, "100 Trying stops retransmission");
     let before = rig.out.len();
     rig.respond("INVITE", 200, "", SDP);
     let ack = rig.sent("ACK ").pop().unwrap();
     assert!(ack.contains("CSeq: 2 ACK"), "{ack}");
     let is_event = |output: &Output| !matches!(output, Output::Send(_));
-    assert!(!rig.out[before..].iter().any(is_event), "nothing has changed");
+    assert!(!rig.out[before..].iter().any(is_event), "an unchanged session produces no event");
     rig.respond("INVITE", 200, "", SDP);
-    assert_eq!(rig.sent("ACK ")[1..], [ack.clone(), ack.clone()], "our ACK was lost");
+    assert_eq!(rig.sent("ACK ")[1..], [ack.clone(), ack.clone()], "a repeated 200 gets the same ACK");
     rig.advance(900_000);
     assert!(rig.sent("INVITE ").pop().unwrap().contains("CSeq: 3 INVITE"));
     // An answer that changes the media address is applied.
@@ -194,7 +194,7 @@ fn a_refresh_that_never_succeeds_ends_with_the_session() {
             assert_eq!(
                 rig.count("UPDATE "),
                 sent_updates,
-                "no refresh follows on the heels of another"
+                "a refresh is not immediately followed by another"
             );
             rig.advance(500);
         }
@@ -270,9 +270,9 @@ fn only_crossing_offers_are_rejected() {
     assert_eq!(rig.count("INVITE "), 2);
     rig.receive_request("INVITE", 1, "", SDP);
     rig.receive_request("UPDATE", 2, "", SDP);
-    assert_eq!(rig.count("SIP/2.0 491"), 2, "ours is not answered yet (RFC 3261 §14.2)");
+    assert_eq!(rig.count("SIP/2.0 491"), 2, "our re-INVITE is pending (RFC 3261 §14.2)");
     rig.receive_request("UPDATE", 3, "", "");
-    assert_eq!(rig.count("SIP/2.0 200"), 1, "it offers nothing");
+    assert_eq!(rig.count("SIP/2.0 200"), 1, "an UPDATE without an offer is accepted");
     rig.respond("INVITE", 200, "", SDP);
     rig.receive_request("INVITE", 4, "", SDP);
     assert_eq!(rig.count("SIP/2.0 200"), 2);

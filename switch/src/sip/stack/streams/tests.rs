@@ -73,7 +73,7 @@ fn an_unknown_peers_limit_covers_its_whole_network() {
         assert!(streams.is_full_for(same.parse().unwrap()), "{same}");
         assert!(!streams.is_full_for(other.parse().unwrap()), "{other}");
         streams.flood.mark_known(same.parse().unwrap());
-        assert!(!streams.is_full_for(same.parse().unwrap()), "{same} is known");
+        assert!(!streams.is_full_for(same.parse().unwrap()), "known peer {same} is exempt");
     }
 }
 

@@ -79,14 +79,14 @@ impl Carrier {
             }
             // Another process took the port before sipp could bind it.
             let errors = carrier.errors();
-            assert!(errors.contains("Address already in use"), "sipp ended at once: {errors}");
+            assert!(errors.contains("Address already in use"), "sipp exited early: {errors}");
         }
     }
 
     /// Starts sipp on the port of an earlier carrier.
     pub(crate) async fn at_port(steps: &[Step], port: u16) -> Self {
         let mut carrier = Self::spawn(steps, "u1", 1, port);
-        assert!(carrier.wait_until_bound("u1").await, "sipp ended at once: {}", carrier.errors());
+        assert!(carrier.wait_until_bound("u1").await, "sipp exited early: {}", carrier.errors());
         carrier
     }
 

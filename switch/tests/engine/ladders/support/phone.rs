@@ -128,7 +128,7 @@ impl Phone {
     pub(crate) fn until_quiet(&self) {
         let start = Instant::now();
         while !self.take_received().is_empty() {
-            assert!(start.elapsed() < TIMEOUT, "it still hears something");
+            assert!(start.elapsed() < TIMEOUT, "the phone is still receiving packets");
             std::thread::sleep(Duration::from_millis(100));
         }
     }
@@ -144,7 +144,7 @@ impl Phone {
         let (start, mut received) = (Instant::now(), Vec::new());
         let wanted = (expected.0, vec![expected.1; 160]);
         while !received.contains(&wanted) {
-            assert!(start.elapsed() < TIMEOUT, "{sent:?} is never heard as {expected:?}");
+            assert!(start.elapsed() < TIMEOUT, "{sent:?} never arrived as {expected:?}");
             self.send_frame(sent.0, sent.1);
             std::thread::sleep(Duration::from_millis(10));
             received.extend(other.take_received());

@@ -66,7 +66,7 @@ impl EventSink for Events {
         let line = super::trunk_rig::format_trunk_event(&event.kind);
         let panics = self.panic_at.lock().is_some_and(|at| line == at);
         self.trunks.lock().push(event);
-        assert!(!panics, "a fault in the trunk's own task, as the test wants it");
+        assert!(!panics, "deliberate test panic in the trunk's task");
     }
 
     fn deliver(&self, event: Event) {
@@ -74,7 +74,7 @@ impl EventSink for Events {
         let panics = self.panic_at.lock().is_some_and(|at| line == at);
         self.lines.lock().push((line, event));
         self.event_added.notify_waiters();
-        assert!(!panics, "a fault in the leg's own task, as the test wants it");
+        assert!(!panics, "deliberate test panic in the leg's task");
     }
 }
 
@@ -244,7 +244,7 @@ impl Rig {
             }
         };
         let waited = tokio::time::timeout(TIMEOUT, waiting).await;
-        assert!(waited.is_ok(), "{wanted:?} did not come: {:#?}", self.lines());
+        assert!(waited.is_ok(), "timed out waiting for {wanted:?}: {:#?}", self.lines());
     }
 
     pub(crate) fn lines(&self) -> Vec<String> {
@@ -292,7 +292,7 @@ impl Rig {
         // The live count drops just after the last event is delivered.
         let started_at = Instant::now();
         while self.switch.live_legs() > 0 {
-            assert!(started_at.elapsed() < TIMEOUT, "a leg lives on behind its last event");
+            assert!(started_at.elapsed() < TIMEOUT, "a leg is still live after its last event");
             std::thread::yield_now();
         }
     }

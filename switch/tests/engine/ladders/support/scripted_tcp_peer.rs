@@ -35,7 +35,7 @@ impl ScriptedTcpPeer {
             }
         };
         let received = timeout(TIMEOUT, receiving).await;
-        received.unwrap_or_else(|_elapsed| panic!("{method} does not come"))
+        received.unwrap_or_else(|_elapsed| panic!("timed out waiting for {method}"))
     }
 
     async fn next_message(&mut self) -> String {

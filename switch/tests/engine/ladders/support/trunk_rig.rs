@@ -84,7 +84,7 @@ impl Rig {
             }
             assert!(
                 started_at.elapsed() < TIMEOUT,
-                "{wanted} of {prefix:?} did not come: {lines:#?}"
+                "timed out waiting for {wanted} {prefix:?} events: {lines:#?}"
             );
             tokio::time::sleep(Duration::from_millis(10)).await;
         }

@@ -115,7 +115,7 @@ impl UserAgent {
             }
             let mut buffer = [0; 8_000];
             let length = self.wire.read(&mut buffer).unwrap_or(0);
-            assert!(length > 0, "{start} did not come, only {skipped:#?}");
+            assert!(length > 0, "expected {start}, received only {skipped:#?}");
             self.unread += std::str::from_utf8(&buffer[..length]).unwrap();
         }
     }
