@@ -75,7 +75,8 @@ mod tests {
         let texts = between("texts = {\n", "},\n");
         let mut reasons = BTreeSet::new();
         for line in texts.lines() {
-            let (name, translations) = line.trim().split_once(": ").expect("a reason and its messages");
+            let (name, translations) =
+                line.trim().split_once(": ").expect("a reason and its messages");
             let translations = translations.trim_end_matches(',').replace('\'', "\"");
             let [en, zh]: [String; 2] =
                 serde_json::from_str(&translations).expect("English and Chinese");

@@ -419,7 +419,11 @@ mod tests {
         assert_eq!(actions_of(no_ringing), [(500, Action::Answer { machine: false })]);
         let mut handset = Handset::new(Scenario::Configured(manual_answer), None);
         handset.pick_up(200);
-        assert_eq!(handset.poll(300, VoiceActivity::default()), None, "ringing stops after pick-up");
+        assert_eq!(
+            handset.poll(300, VoiceActivity::default()),
+            None,
+            "ringing stops after pick-up"
+        );
     }
 
     #[test]

@@ -280,6 +280,9 @@ mod tests {
         expect(&outside, "SIP/2.0 200 OK").await;
         assert!(trunk.try_recv(&mut [0; 10]).is_err(), "a slow lookup does not delay responses");
         expect(&trunk, "ACK").await;
-        assert!(closed_peer.accept().now_or_never().is_none(), "a response opens no new connection");
+        assert!(
+            closed_peer.accept().now_or_never().is_none(),
+            "a response opens no new connection"
+        );
     }
 }

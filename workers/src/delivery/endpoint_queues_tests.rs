@@ -96,7 +96,11 @@ fn unresponsive_receivers_get_one_slot_each_and_half_in_total() {
     }
     let picked =
         queues.pick(first_attempts(&[("a1", 1), ("a2", 1), ("b1", 2), ("c1", 3), ("d1", 4)]));
-    assert_eq!(ids(&picked), ["a1", "b1", "d1"], "one per failing endpoint, two in total; d is healthy");
+    assert_eq!(
+        ids(&picked),
+        ["a1", "b1", "d1"],
+        "one per failing endpoint, two in total; d is healthy"
+    );
     assert!(picked.has_backlog);
     let mut full = queues.full_endpoints();
     full.sort_unstable();

@@ -119,6 +119,10 @@ async fn a_fast_receiver_that_asks_for_a_pause_is_not_sent_its_backlog() {
     receiver.respond_with(OK);
     world.clock.set(world.app.clock().now().plus_ms(133_000));
     world.wait_delivered(&ids).await;
-    assert!(receiver.count() <= 1 + endpoint_limit + ids.len(), "too many requests: {}", receiver.count());
+    assert!(
+        receiver.count() <= 1 + endpoint_limit + ids.len(),
+        "too many requests: {}",
+        receiver.count()
+    );
     deliveries.stop().await;
 }

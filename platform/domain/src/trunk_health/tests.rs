@@ -242,7 +242,11 @@ fn status_reports_the_end_of_the_down_period_if_known() {
 fn a_registering_trunk_takes_no_calls_until_registered() {
     let mut health = TrunkHealth::new(REGISTERS, at(0));
     assert!(!health.accepts_calls());
-    assert_eq!(health.status().state, TrunkState::Unknown, "an unregistered trunk starts as unknown");
+    assert_eq!(
+        health.status().state,
+        TrunkState::Unknown,
+        "an unregistered trunk starts as unknown"
+    );
     assert_eq!(health.registration().unwrap().state(at(0)), "pending");
     health.observe(at(1), registered(60).unwrap());
     assert!(health.accepts_calls());

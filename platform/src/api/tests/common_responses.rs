@@ -26,7 +26,11 @@ async fn panic_returns_500_without_internal_details() {
     assert_eq!(response.body["requestId"].as_str(), response.header("x-request-id"));
     assert_eq!((response.body.get("detail"), response.body.get("field")), (None, None));
     assert!(!response.text.contains("panic"), "{}", response.text);
-    assert_eq!(world.send_notice(&sample()).await.envelope()[0], "0", "a request after the panic succeeds");
+    assert_eq!(
+        world.send_notice(&sample()).await.envelope()[0],
+        "0",
+        "a request after the panic succeeds"
+    );
 }
 
 #[tokio::test]

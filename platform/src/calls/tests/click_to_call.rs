@@ -143,7 +143,11 @@ async fn last_minute_warning_plays_to_all_parties() {
     exchange.wait_for_end(&click).await;
     let events = event_log(&exchange, &click.conversation).await;
     let at = |wanted: fn(&EventBody) -> bool| {
-        events.iter().find(|event| wanted(&event.body)).map(|event| event.at).expect("the event was logged")
+        events
+            .iter()
+            .find(|event| wanted(&event.body))
+            .map(|event| event.at)
+            .expect("the event was logged")
     };
     let bridged = at(|body| matches!(body, EventBody::Connected { .. }));
     let warned = at(|body| matches!(body, EventBody::VoiceStarted { what: Segment::LastMinute }));

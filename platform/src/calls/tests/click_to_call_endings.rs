@@ -161,7 +161,8 @@ async fn run_case(exchange: &Exchange, case: &Case) {
             }
             other => {
                 let (party, action) = other.split_once(' ').expect("a party and an action");
-                let number = [CALLER, CALLEE, THIRD][party.parse::<usize>().expect("a party from 1 to 3") - 1];
+                let number = [CALLER, CALLEE, THIRD]
+                    [party.parse::<usize>().expect("a party from 1 to 3") - 1];
                 exchange.simulate(number, action).await;
             }
         }

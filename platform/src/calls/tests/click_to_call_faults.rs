@@ -269,7 +269,10 @@ async fn bridge_does_not_wait_for_the_recording_row() {
     exchange.wait_for_audio_sources(CALLER, &[CALLEE]).await;
     exchange.wait_for_audio_sources(CALLEE, &[CALLER]).await;
     let is_record = |command: &Command| matches!(command, Command::Record(_));
-    assert!(!exchange.rig.script.commands.lock().iter().any(is_record), "recording starts only after its rows are stored");
+    assert!(
+        !exchange.rig.script.commands.lock().iter().any(is_record),
+        "recording starts only after its rows are stored"
+    );
     drop(release);
     let recorded = |commands: &[Command]| commands.iter().any(is_record).then_some(());
     exchange.rig.script.wait_for("a recording", recorded).await;
@@ -309,7 +312,8 @@ async fn slow_recording_is_published_late() {
         row.expect("the recording is stored").state
     };
     assert_eq!(state().await, RecordingState::Writing);
-    let settled = yunling_app::recordings::recover_unpublished(app).await.expect("recovery succeeds");
+    let settled =
+        yunling_app::recordings::recover_unpublished(app).await.expect("recovery succeeds");
     assert_eq!(settled, 0, "a recording still being written is not recovered");
     let kind = EventKind::Recorded {
         recording: recording.id,

@@ -85,7 +85,10 @@ async fn an_extension_is_sent_before_the_contents() {
 async fn a_conversation_that_panics_is_ended_and_gets_a_cdr() {
     // The scripted engine panics on the play command, inside the conversation task.
     let rig = Rig::start(Script::new(|command| {
-        assert!(!matches!(command, engine::Command::Play(_)), "deliberate panic in the scripted engine");
+        assert!(
+            !matches!(command, engine::Command::Play(_)),
+            "deliberate panic in the scripted engine"
+        );
         always_answer(command)
     }))
     .await;
@@ -246,7 +249,10 @@ async fn permits_come_back_when_calls_end() {
     for call in &submitted {
         assert_eq!(rig.wait_for_cdr(call).await.result, 0);
     }
-    assert!(rig.script.peak_calls.load(Ordering::Relaxed) <= 2, "two trunks with one channel each allow at most two calls");
+    assert!(
+        rig.script.peak_calls.load(Ordering::Relaxed) <= 2,
+        "two trunks with one channel each allow at most two calls"
+    );
 }
 
 #[tokio::test]

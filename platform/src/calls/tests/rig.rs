@@ -95,7 +95,9 @@ impl Script {
                 notified.await;
             }
         };
-        tokio::time::timeout(TIMEOUT, reached).await.expect("the engine receives the trunk configuration")
+        tokio::time::timeout(TIMEOUT, reached)
+            .await
+            .expect("the engine receives the trunk configuration")
     }
 
     pub(super) fn emit_trunk_event(&self, trunk: &str, kind: TrunkEventKind) {

@@ -191,7 +191,11 @@ async fn dead_nodes_attempts_are_taken_over() {
     let (rig, ringing, waiting) = rig_after_crash(1).await;
     let record = rig.wait_for_cdr(&ringing).await;
     assert_eq!((record.result, record.fault.as_deref()), (1, Some("platform")));
-    assert_eq!(rig.wait_for_cdr(&waiting).await.result, 0, "the queued call is dialled after the takeover");
+    assert_eq!(
+        rig.wait_for_cdr(&waiting).await.result,
+        0,
+        "the queued call is dialled after the takeover"
+    );
     assert_eq!(rig.script.dials().len(), 1);
 }
 

@@ -71,7 +71,10 @@ async fn only_the_claiming_node_can_dial() {
     }
     write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &invite(10_000))).unwrap();
     let twice = write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &invite(10_000)));
-    assert!(matches!(&twice, Err(StoreError::Conflict(_))), "an attempt is dialled only once: {twice:?}");
+    assert!(
+        matches!(&twice, Err(StoreError::Conflict(_))),
+        "an attempt is dialled only once: {twice:?}"
+    );
     // Failover to the next trunk uses the same attempt.
     let second = Invite { try_no: 2, trunk: "carrier-b".to_owned(), ..invite(10_000) };
     write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &second)).unwrap();
@@ -217,12 +220,18 @@ async fn exactly_one_node_takes_over_expired_attempts() {
     };
     let lost_node =
         |held_until: i64| LostNode { node: "10000".to_owned(), lease_until: Micros(held_until) };
-    assert!(find_lost_nodes(10_001, early).await.is_empty(), "a node with unexpired leases is not lost");
+    assert!(
+        find_lost_nodes(10_001, early).await.is_empty(),
+        "a node with unexpired leases is not lost"
+    );
     assert!(find_lost_nodes(10_000, late).await.is_empty(), "a node never reports itself as lost");
     assert_eq!(find_lost_nodes(10_001, late).await, [lost_node(0)]);
     let insert_lease_sql = "INSERT INTO node_lease (node, holder, until) VALUES ('10000', 'h', ";
     execute(store, &format!("{insert_lease_sql}{})", late.0 + 1)).await.unwrap();
-    assert!(find_lost_nodes(10_001, late).await.is_empty(), "a node with a live node lease is not lost");
+    assert!(
+        find_lost_nodes(10_001, late).await.is_empty(),
+        "a node with a live node lease is not lost"
+    );
 
     let take_over_as = async |successor: u32, now: Micros| {
         let lost_node = lost_node(0);

@@ -234,7 +234,10 @@ async fn number_is_selected_when_due_and_queued_once() {
     write!(store, |tx| defer(tx, &id("1"), 0, later, Rule::CallingWindow)).unwrap();
     assert_eq!(due_numbers(9).await, [1, 2, 3]);
     queue_calls(store, "1", &[1, 2]).await;
-    assert!(!write!(store, |tx| mark_dispatched(tx, &id("1"), 1)).unwrap(), "an entry is dispatched only once");
+    assert!(
+        !write!(store, |tx| mark_dispatched(tx, &id("1"), 1)).unwrap(),
+        "an entry is dispatched only once"
+    );
     let refused = NumberResult::Refused;
     let close_number =
         async |n| write!(store, |tx| close(tx, &id("1"), n, refused, "do_not_call")).unwrap();
@@ -307,7 +310,11 @@ async fn result_is_taken_once_and_last_result_finishes_campaign() {
     taken.sort_by_key(|call| call.n);
     let results: Vec<CallResult> = taken.iter().map(|call| call.result).collect();
     assert_eq!(results, [CallResult::Confirmed, CallResult::Busy, CallResult::Requeued]);
-    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM campaign_call").await, 2, "a requeued call is not stored as a campaign call");
+    assert_eq!(
+        query_i64(store, "SELECT COUNT(*) FROM campaign_call").await,
+        2,
+        "a requeued call is not stored as a campaign call"
+    );
 
     let due_at = NOON.plus_ms(60_000);
     let mut busy = RetryCounts::default();
@@ -348,7 +355,10 @@ async fn result_is_taken_once_and_last_result_finishes_campaign() {
         .collect();
     assert_eq!(actual, [(1, 1, Some(CALLER_ID), Some(NumberResult::Busy)), (2, 0, None, None)]);
 
-    assert!(!write!(store, |tx| finish(tx, &id("1"), due_at)).unwrap(), "a campaign with two pending numbers cannot finish");
+    assert!(
+        !write!(store, |tx| finish(tx, &id("1"), due_at)).unwrap(),
+        "a campaign with two pending numbers cannot finish"
+    );
     let mut rest = CountDelta::default();
     rest.add_result(NumberResult::Busy);
     rest.add_result(NumberResult::Refused);
@@ -479,7 +489,11 @@ async fn do_not_call_list_is_per_account_and_stops_queued_calls() {
         let row = attempts::for_call(store.reader(), &account("a"), &CallId::new(call)).await;
         row.unwrap().unwrap().queued.deadline_at
     };
-    assert_eq!(deadline("CA10").await, NOON.plus_ms(30_000), "another account's do-not-call list has no effect");
+    assert_eq!(
+        deadline("CA10").await,
+        NOON.plus_ms(30_000),
+        "another account's do-not-call list has no effect"
+    );
     assert_eq!(add("a", vec![dnc_entry(0, "first"), dnc_entry(7, "")]).await, 2);
     assert_eq!(add("a", vec![dnc_entry(0, "second"), dnc_entry(8, "")]).await, 1);
     assert_eq!((deadline("CA10").await, deadline("CA11").await), (NOON, NOON.plus_ms(30_000)));

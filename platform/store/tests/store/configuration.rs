@@ -120,7 +120,11 @@ async fn credentials_are_created_and_revoked() {
         credentials::cross_tenant::deleted_accounts(store.reader(), before).await.unwrap()
     };
     assert!(deleted_accounts(1).await.is_empty(), "the account was not deleted before the cutoff");
-    assert_eq!(deleted_accounts(2).await, [account("a")], "a deleted account is found by its credentials");
+    assert_eq!(
+        deleted_accounts(2).await,
+        [account("a")],
+        "a deleted account is found by its credentials"
+    );
     let document = NewResource {
         kind: "account".to_owned(),
         account_sid: "a".to_owned(),

@@ -101,7 +101,11 @@ async fn added_leg_is_leased_and_found_after_a_crash() {
     assert_eq!((row.ring_at, row.answered_at), (rang_at, Some(answered_at)));
     assert_eq!(row.ended_at, Some(NOON.plus_ms(5_000)));
     assert_eq!(row.leg_result, Some(json!({ "cause": "no-answer" })));
-    assert_eq!(row.state, AttemptState::Answered, "the attempt stays answered until the conversation ends");
+    assert_eq!(
+        row.state,
+        AttemptState::Answered,
+        "the attempt stays answered until the conversation ends"
+    );
 }
 
 #[tokio::test]

@@ -185,7 +185,10 @@ async fn a_job_that_leaves_its_transaction_open_does_not_keep_the_lock() {
     let jobs = database.store.sqlite_pool().unwrap();
     let mut job = jobs.acquire().await.unwrap();
     sqlx::query("BEGIN IMMEDIATE").execute(&mut *job).await.unwrap();
-    assert!(database.store.ping_writable().await.is_err(), "the write check fails while a job holds the lock");
+    assert!(
+        database.store.ping_writable().await.is_err(),
+        "the write check fails while a job holds the lock"
+    );
     drop(job);
     // The pool checks a returned connection in the background.
     let unlocked = async {

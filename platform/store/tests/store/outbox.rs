@@ -368,7 +368,11 @@ async fn resends_one_delivery_or_a_range() {
     let mut filter = DeliveryFilter::default();
     filter.created.from = Some(NOON.plus_ms(1));
     filter.conversation_id = None;
-    assert_eq!(resend(store, filter, NOON).await, 2, "only abandoned deliveries in the range are resent");
+    assert_eq!(
+        resend(store, filter, NOON).await,
+        2,
+        "only abandoned deliveries in the range are resent"
+    );
     let page = PageRequest { after: None, limit: 10 };
     let list = async |filter: DeliveryFilter| {
         let found = deliveries::list(store.reader(), &account("a"), &filter, &page).await;

@@ -96,7 +96,11 @@ async fn index_is_analysed_until_it_is_large() {
     store.analyze().await.unwrap();
     let entry_count_sql =
         format!("SELECT CAST(stat AS INTEGER) FROM sqlite_stat1 WHERE idx = '{index}'");
-    assert_eq!(query_i64(store, &entry_count_sql).await, 1, "an index without statistics is analysed");
+    assert_eq!(
+        query_i64(store, &entry_count_sql).await,
+        1,
+        "an index without statistics is analysed"
+    );
     for (estimate, expected) in [(99_999, 1), (100_000, 100_000)] {
         let sql =
             format!("UPDATE sqlite_stat1 SET stat = '{estimate} 1 1 1' WHERE idx = '{index}'");

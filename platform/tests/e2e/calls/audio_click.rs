@@ -213,7 +213,11 @@ async fn custom_prompts_replace_network_audio(world: &World) {
     scenario.assert_follows("failVoice", scenario.time_of("callee", "refused").await, fail.start);
     scenario.assert_length("failVoice", &fail, i64::try_from(FAIL.ms).unwrap());
     let last = caller.tone_spans(RINGBACK.hz).last().unwrap().end;
-    assert!(last <= fail.start + TOLERANCE_US, "ringback overlaps failVoice: {:?}", caller.summary());
+    assert!(
+        last <= fail.start + TOLERANCE_US,
+        "ringback overlaps failVoice: {:?}",
+        caller.summary()
+    );
     caller.assert_absent(scenario.name, EARLY_HZ);
     caller.assert_absent(scenario.name, PROGRESS_TONE_HZ);
 }
@@ -423,7 +427,11 @@ async fn keys_and_codecs_cross_the_bridge(world: &World) {
     scenario.run("caller hang_up").await;
     scenario.conversation.wait_for_cdr().await;
     for party in ["caller", "callee"] {
-        assert_eq!(scenario.handsets[party].count("key_heard"), 1, "each key press is received once");
+        assert_eq!(
+            scenario.handsets[party].count("key_heard"),
+            1,
+            "each key press is received once"
+        );
     }
 }
 

@@ -84,10 +84,7 @@ fn check_sides(name: &str, recording: &StereoRecording) -> usize {
         [("caller", &recording.left, CALLEE_HZ), ("callee", &recording.right, CALLER_HZ)]
     {
         let crosstalk = tone_spans(channel, hz);
-        assert!(
-            crosstalk.is_empty(),
-            "{name}: crosstalk in the {side}'s channel: {crosstalk:?}"
-        );
+        assert!(crosstalk.is_empty(), "{name}: crosstalk in the {side}'s channel: {crosstalk:?}");
     }
     let mut max_offset = 0;
     for start in &left {
@@ -278,7 +275,10 @@ async fn record_three(world: &World, index: usize) -> bool {
     let record = conversation.wait_for_cdr().await;
     records::check("three", &conversation, &record, &[&caller, &callee, &third], "");
     let recording = download_recording("three", &record).await;
-    assert!(tone_spans(&recording.left, THIRD_HZ).is_empty(), "the left channel omits the third party");
+    assert!(
+        tone_spans(&recording.left, THIRD_HZ).is_empty(),
+        "the left channel omits the third party"
+    );
     let is_checked = sent_on_time("three", &[&caller, &callee, &third]).await;
     if is_checked {
         check_sides("three", &recording);
@@ -300,7 +300,8 @@ async fn the_link_is_signed_and_rejects_tampering() {
     let record = Conversation::start(world, &caller, &callee, &fields).await.wait_for_cdr().await;
     let url = text(&record, "recordingUrl");
     download_recording("link", &record).await;
-    let path = url.strip_prefix(&world.node.url()).unwrap_or_else(|| panic!("{url} is not on this node"));
+    let path =
+        url.strip_prefix(&world.node.url()).unwrap_or_else(|| panic!("{url} is not on this node"));
     let (path, _) = path.split_once('?').expect("a link is signed");
     let parts: Vec<&str> = path.trim_start_matches('/').split('/').collect();
     let ["record", node, day, file] = parts[..] else { panic!("{url} has an unexpected path") };

@@ -164,7 +164,12 @@ fn cases() -> Vec<Case> {
         },
         // 3: the caller hung up or cancelCall was used, after the callee answered.
         case("caller hangs up", "UP, caller hang_up", ("3", "caller"), [COMPLETED, COMPLETED]),
-        case("cancelled while connected", "UP, cancel, cancel", ("3", "api"), [COMPLETED, COMPLETED]),
+        case(
+            "cancelled while connected",
+            "UP, cancel, cancel",
+            ("3", "api"),
+            [COMPLETED, COMPLETED],
+        ),
         Case {
             fields: with_prompts(),
             ..case(

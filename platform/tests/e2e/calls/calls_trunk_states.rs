@@ -297,7 +297,11 @@ async fn a_burst_keeps_to_the_limits_of_both_trunks() {
         let too_fast =
             starts.windows(window).find(|calls| calls[window - 1] - calls[0] < 1_000_000);
         assert_eq!(too_fast, None, "more than {MAX_CPS} calls in a second");
-        assert!(starts.len() > CALLS / 6, "each trunk carries a share of the calls: {}", starts.len());
+        assert!(
+            starts.len() > CALLS / 6,
+            "each trunk carries a share of the calls: {}",
+            starts.len()
+        );
     }
     assert_eq!(total, CALLS, "each call was made once");
 }

@@ -286,7 +286,13 @@ fn ending_cases() -> Vec<Case> {
         },
         Case {
             steps: "caller hears 850, callee hears 650, cancel, cancel",
-            ..case("cancelled while connected", ANSWERS, ANSWERS, ("3", "api"), &[COMPLETED, COMPLETED])
+            ..case(
+                "cancelled while connected",
+                ANSWERS,
+                ANSWERS,
+                ("3", "api"),
+                &[COMPLETED, COMPLETED],
+            )
         },
         Case {
             fields: json!({ "maxDuration": 2 }),

@@ -238,10 +238,18 @@ async fn the_api_listens_to_a_click_to_call() {
     let conversation = Conversation::start(world, &caller, &callee, &json!({})).await;
     let streams = format!("conversations/{}/streams", conversation.sid);
     let listen = json!({ "url": bot.url(), "listenOnly": true });
-    assert_eq!(post(world, &streams, listen.clone()).await.status, 409, "a stream needs an answered call");
+    assert_eq!(
+        post(world, &streams, listen.clone()).await.status,
+        409,
+        "a stream needs an answered call"
+    );
     caller.answer().await;
     connected((&caller, CALLER_HZ), (&callee, A.hz)).await;
-    assert_eq!(post(world, &streams, json!({ "url": bot.url() })).await.status, 409, "a two-way stream is rejected");
+    assert_eq!(
+        post(world, &streams, json!({ "url": bot.url() })).await.status,
+        409,
+        "a two-way stream is rejected"
+    );
     for status in [201, 201, 201, 201, 409] {
         assert_eq!(post(world, &streams, listen.clone()).await.status, status);
     }

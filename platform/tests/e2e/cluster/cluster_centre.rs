@@ -115,7 +115,11 @@ async fn a_draining_home_keeps_its_calls_and_hands_its_agents_over() {
         later_caller.hears_only(&[MUSIC.hz]).await;
         waiting_caller.hang_up().await;
         later_caller.hears_only(&[A.hz]).await;
-        assert_eq!(page.until(|_| false).await, None, "the page's socket closes so that it reconnects");
+        assert_eq!(
+            page.until(|_| false).await,
+            None,
+            "the page's socket closes so that it reconnects"
+        );
         let (_, state) = Page::open(&second, A).await.unwrap();
         assert_eq!(state["workStatus"], "1");
         assert_eq!(a.count("invite"), 3);

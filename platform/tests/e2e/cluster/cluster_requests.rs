@@ -228,7 +228,10 @@ async fn a_draining_node_passes_new_calls_on_and_a_dead_one_is_taken_over() {
     phone(&world, 0, CALLER_HZ).await.wait_for("ended").await;
     Conversation::from_sid(&world, &sid).wait_for_cdr().await;
     let timeline = world.api.get(&format!("/api/v1/conversations/{sid}/timeline")).await.body;
-    assert_eq!(timeline["recordings"][0]["state"], "failed", "a recording on a dead node is failed");
+    assert_eq!(
+        timeline["recordings"][0]["state"], "failed",
+        "a recording on a dead node is failed"
+    );
     let (caller, callee) = (phone(&world, 2, CALLER_HZ).await, phone(&world, 3, CALLEE_HZ).await);
     assert_eq!((caller.count("ended"), callee.count("ended")), (0, 0), "the other call continues");
 }

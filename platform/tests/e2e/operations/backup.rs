@@ -159,7 +159,10 @@ async fn a_backup_goes_to_standard_output_without_secrets() {
     assert!(world.node.terminate().await.success());
     let restored = assert_success(restore(&config, &archive, &["--force"]).await);
     assert!(restored.text().contains("previous data"), "{restored:?}");
-    assert!(!restored.text().contains("was not in the archive"), "the key is restored: {restored:?}");
+    assert!(
+        !restored.text().contains("was not in the archive"),
+        "the key is restored: {restored:?}"
+    );
     world.node.restart().await;
 
     // A restore into another directory reports the missing key.

@@ -46,10 +46,7 @@ async fn kills_during_a_batch_lose_no_number_and_dial_none_twice() {
         let active_calls = active_calls.iter().filter(|call| call.ended_by.is_none()).count();
         let result_count = results::count_events(&world.customer.callbacks());
         println!("kill {kill} with {active_calls} calls up after {result_count} results");
-        assert!(
-            result_count < to.len(),
-            "inconclusive: the batch finished before kill {kill}"
-        );
+        assert!(result_count < to.len(), "inconclusive: the batch finished before kill {kill}");
         world.node.restart().await;
     }
     let done = batch::wait_and_verify(&world, &id, &to).await;

@@ -46,10 +46,7 @@ async fn kills_during_a_campaign_lose_no_number_and_dial_none_twice() {
         world.node.kill_9();
         let result_count = results::count_events(&world.customer.callbacks());
         println!("kill {kill} after {result_count} results");
-        assert!(
-            result_count < to.len(),
-            "inconclusive: the campaign finished before kill {kill}"
-        );
+        assert!(result_count < to.len(), "inconclusive: the campaign finished before kill {kill}");
         world.node.restart().await;
     }
     let done = campaign::wait_until(&world.api, &id, "finished", 10 * TIMEOUT, |progress| {

@@ -370,7 +370,10 @@ mod tests {
 
         /// The code at the start of each second; 0 is silence.
         fn seconds(&self) -> Vec<u8> {
-            assert!(self.samples.chunks(2).all(|block| block[1] == -block[0]), "channels are aligned");
+            assert!(
+                self.samples.chunks(2).all(|block| block[1] == -block[0]),
+                "channels are aligned"
+            );
             let code = |sample| if sample == 0 { 0 } else { g711::encode(sample, Codec::Pcma) };
             self.samples.iter().step_by(16_000).map(|sample| code(*sample)).collect()
         }
@@ -397,7 +400,10 @@ mod tests {
             send_audio(&mut recordings, n..n + 1);
             let audible =
                 file.read(&commands).samples.iter().filter(|sample| **sample != 0).count();
-            assert!((n as usize + 1) * 160 - audible / 2 <= 8_800, "{audible} samples after packet {n}");
+            assert!(
+                (n as usize + 1) * 160 - audible / 2 <= 8_800,
+                "{audible} samples after packet {n}"
+            );
         }
     }
 

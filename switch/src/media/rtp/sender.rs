@@ -363,7 +363,8 @@ mod tests {
     fn own_packet_after_a_relay_pause_follows_the_clock() {
         let mut sender = Sender::new(7, 100, 5_000);
         let start = Instant::now();
-        let relayed = sender.relay_header(&packet(1, 9, 9), 8, 160, start).expect("a new packet is relayed");
+        let relayed =
+            sender.relay_header(&packet(1, 9, 9), 8, 160, start).expect("a new packet is relayed");
         let own = sender.next_header(8, 160, start + Duration::from_millis(120));
         assert_eq!(own.sequence, relayed.sequence + 1);
         assert_eq!(own.timestamp, relayed.timestamp + 960);
@@ -374,11 +375,14 @@ mod tests {
     fn relayed_stream_resumes_without_a_gap_after_hold() {
         let mut sender = Sender::new(7, 100, 5_000);
         let start = Instant::now();
-        let before = sender.relay_header(&packet(1, 9, 1_440), 8, 160, start).expect("a new packet is relayed");
+        let before = sender
+            .relay_header(&packet(1, 9, 1_440), 8, 160, start)
+            .expect("a new packet is relayed");
         (0..500).for_each(|_| sender.skip_on_hold(160));
         let after_hold = start + Duration::from_secs(10);
-        let after =
-            sender.relay_header(&packet(1, 509, 81_440), 8, 160, after_hold).expect("a new packet is relayed");
+        let after = sender
+            .relay_header(&packet(1, 509, 81_440), 8, 160, after_hold)
+            .expect("a new packet is relayed");
         assert_eq!(after.sequence, before.sequence + 1);
         assert_eq!(after.timestamp, before.timestamp + 501 * 160);
         assert!(after.marker);
@@ -391,8 +395,9 @@ mod tests {
         sender.relay_header(&packet(1, 9, 1_440), 8, 160, start);
         sender.skip(2_400);
         let after_stall = start + Duration::from_millis(320);
-        let after =
-            sender.relay_header(&packet(1, 25, 4_000), 8, 160, after_stall).expect("a later packet is relayed");
+        let after = sender
+            .relay_header(&packet(1, 25, 4_000), 8, 160, after_stall)
+            .expect("a later packet is relayed");
         assert_eq!((after.sequence, after.timestamp), (116, 7_560));
     }
 
@@ -421,11 +426,21 @@ mod tests {
         let mut omitting = sender.clone();
         omitting.omit(&packet(1, 11, 1_760));
         omitting.omit(&packet(1, 13, 2_080));
-        let after = omitting.relay_header(&packet(1, 14, 2_240), 8, 160, now).expect("a later packet is relayed");
+        let after = omitting
+            .relay_header(&packet(1, 14, 2_240), 8, 160, now)
+            .expect("a later packet is relayed");
         assert_eq!((after.sequence, after.timestamp), (102, 5_640), "lost packet 12 leaves a gap");
-        assert_eq!(omitting.relay_header(&packet(1, 10, 1_600), 8, 160, now), None, "a used sequence number is not relayed again");
+        assert_eq!(
+            omitting.relay_header(&packet(1, 10, 1_600), 8, 160, now),
+            None,
+            "a used sequence number is not relayed again"
+        );
         sender.omit(&packet(2, 11, 0));
-        assert_eq!(sender.next_header(8, 160, now).sequence, 101, "other streams' omissions are ignored");
+        assert_eq!(
+            sender.next_header(8, 160, now).sequence,
+            101,
+            "other streams' omissions are ignored"
+        );
     }
 
     #[test]
@@ -459,7 +474,8 @@ mod tests {
         let start = Instant::now();
         for n in 0..200_000_u32 {
             let source = packet(1, (n & 0xFFFF) as u16, n.wrapping_mul(160));
-            let header = sender.relay_header(&source, 8, 160, start).expect("a later packet is relayed");
+            let header =
+                sender.relay_header(&source, 8, 160, start).expect("a later packet is relayed");
             assert_eq!(header.sequence, (100 + n) as u16);
             assert_eq!(header.timestamp, n.wrapping_mul(160));
         }

@@ -270,7 +270,11 @@ fn a_prompt_interrupts_the_bridge_which_then_resumes() {
         );
         received.payload == samples[1_440..]
     });
-    assert_eq!(last.header.sequence.wrapping_sub(first.header.sequence), 9, "no other packet interrupts the prompt");
+    assert_eq!(
+        last.header.sequence.wrapping_sub(first.header.sequence),
+        9,
+        "no other packet interrupts the prompt"
+    );
     rig.expect_finished(PlayId(1), PlayEnd::Completed);
     send_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |received| {
         received.payload == [from_b; 160]

@@ -54,7 +54,10 @@ fn early_media_is_one_way_and_reported_once() {
     );
     let sent_early = drain_payloads(&ringback);
     let silence = Codec::Pcma.silence();
-    assert!(sent_early.iter().all(|payload| payload == &[silence; 160]), "the caller's audio was relayed before the answer");
+    assert!(
+        sent_early.iter().all(|payload| payload == &[silence; 160]),
+        "the caller's audio was relayed before the answer"
+    );
     assert!((1..=5).contains(&sent_early.len()), "{} packets in about 500 ms", sent_early.len());
 
     // Another fork answers from a different address, while the first continues for a while.

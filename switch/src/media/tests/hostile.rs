@@ -136,7 +136,10 @@ fn survives_arbitrary_packets_in_bounded_memory() {
                 rtcp_session.on_datagram(Datagram { bytes, from, arrived }, &sender, &mut meter);
                 if let Some(report) = rtcp::parse(bytes, OUR_SSRC) {
                     let lost = report.our_stream.map_or(0, |block| block.cumulative_lost);
-                    assert!((-(1 << 23)..1 << 23).contains(&lost), "loss exceeds signed 24 bits: {lost}");
+                    assert!(
+                        (-(1 << 23)..1 << 23).contains(&lost),
+                        "loss exceeds signed 24 bits: {lost}"
+                    );
                 }
             } else {
                 let from = params.remote;

@@ -218,7 +218,10 @@ fn the_codec_may_change_in_mid_play() {
     while packets.len() < 50 {
         packets.push(peer.receive());
     }
-    assert!(packets.iter().any(|packet| packet.header.payload_type == 0), "the codec changed to PCMU");
+    assert!(
+        packets.iter().any(|packet| packet.header.payload_type == 0),
+        "the codec changed to PCMU"
+    );
     for (packet, expected) in packets.iter().zip(expected.chunks(160)) {
         let expected: Vec<u8> = match packet.header.payload_type {
             8 => expected.to_vec(),

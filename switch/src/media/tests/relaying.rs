@@ -264,7 +264,10 @@ fn info_dtmf_reaches_listeners() {
             let mut last: Option<u16> = None;
             let start = Instant::now();
             while ends < 3 && tone_packets < 8 {
-                assert!(start.elapsed() < TIMEOUT, "timed out: {pressed:?}, {tone_packets} tone packets");
+                assert!(
+                    start.elapsed() < TIMEOUT,
+                    "timed out: {pressed:?}, {tone_packets} tone packets"
+                );
                 for received in
                     receive_until_speech().iter().filter(|received| !is_speech(received))
                 {

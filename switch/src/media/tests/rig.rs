@@ -218,7 +218,8 @@ impl Peer {
         let port_suffix = format!(":{:04X}", self.leg.port());
         let start = Instant::now();
         loop {
-            let sockets = std::fs::read_to_string("/proc/net/udp").expect("/proc/net/udp is readable");
+            let sockets =
+                std::fs::read_to_string("/proc/net/udp").expect("/proc/net/udp is readable");
             // The list is read in pages, and skips rows while other sockets are being closed.
             let socket_row = sockets
                 .lines()

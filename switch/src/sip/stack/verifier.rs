@@ -158,7 +158,10 @@ mod tests {
             let key = KeyPair::generate().unwrap();
             let params = CertificateParams::new(vec!["carrier.example".to_owned()]).unwrap();
             let untrusted = params.self_signed(&key).unwrap();
-            assert!(!trusts(untrusted.der(), "carrier.example"), "{uri}: unknown issuer is rejected");
+            assert!(
+                !trusts(untrusted.der(), "carrier.example"),
+                "{uri}: unknown issuer is rejected"
+            );
         }
     }
 }

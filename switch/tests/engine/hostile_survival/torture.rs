@@ -193,10 +193,10 @@ fn markdown() -> String {
     let show = |outcome: Outcome| match outcome {
         Outcome::Status(status) => status.to_string(),
         Outcome::Dropped(reason) => format!("dropped, `{reason}`"),
-        Outcome::Incomplete => "the rest is awaited".to_owned(),
+        Outcome::Incomplete => "waits for more".to_owned(),
     };
     let mut text =
-        "| § | message | what is tortuous | UDP | TCP | why |\n|---|---|---|---|---|---|\n"
+        "| § | message | unusual feature | UDP | TCP | why |\n|---|---|---|---|---|---|\n"
             .to_owned();
     for row in &ROWS {
         let (udp, tcp) = (show(row.udp), show(row.tcp));

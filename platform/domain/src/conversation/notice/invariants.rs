@@ -144,7 +144,11 @@ impl Observer {
             Output::Event(..) | Output::Status { .. } => {}
             Output::Finished(outcome) => {
                 prop_assert!(!self.leg_up, "finished while a leg is up");
-                prop_assert!(self.armed_timers.is_empty(), "timers still armed at the finish: {:?}", self.armed_timers);
+                prop_assert!(
+                    self.armed_timers.is_empty(),
+                    "timers still armed at the finish: {:?}",
+                    self.armed_timers
+                );
                 self.check_outcome(&outcome)?;
                 self.outcome = Some(outcome);
             }

@@ -206,7 +206,11 @@ async fn provider_identifies_the_user() {
         signed_in_email(&world, &sign_in(&world, &provider, li_claims).await).await,
         "li@example.com"
     );
-    assert_eq!(world.sign_in("li@example.com", "").await.status.as_u16(), 401, "no password is set");
+    assert_eq!(
+        world.sign_in("li@example.com", "").await.status.as_u16(),
+        401,
+        "no password is set"
+    );
 }
 
 #[tokio::test]

@@ -85,11 +85,7 @@ async fn no_limit_of_a_sub_account_is_above_that_of_its_account() {
             sub_account.callee_caps.a_day,
         )
     };
-    assert_eq!(
-        effective_limits(),
-        (Some(3), Some(5), 20, Some(2)),
-        "unset limits are inherited"
-    );
+    assert_eq!(effective_limits(), (Some(3), Some(5), 20, Some(2)), "unset limits are inherited");
     set_as_operator(&world, ACCOUNT, "limits", json!({ "max_calls": 1 })).await;
     assert_eq!(effective_limits().0, Some(1));
 }

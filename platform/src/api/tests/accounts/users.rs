@@ -43,7 +43,11 @@ async fn user_is_invited_joins_and_is_removed() {
     let response = world.request(Method::PATCH, path, &admin, role_change).await;
     assert_eq!(response.status, StatusCode::NO_CONTENT, "{}", response.text);
     let me = world.request(Method::GET, "/api/v1/me", &li_bearer, Value::Null).await;
-    assert_eq!((&me.body["role"], &me.body["name"]), (&json!("analyst"), &json!("Li")), "the change applies immediately");
+    assert_eq!(
+        (&me.body["role"], &me.body["name"]),
+        (&json!("analyst"), &json!("Li")),
+        "the change applies immediately"
+    );
     let users = world.request(Method::GET, "/api/v1/users", &admin, Value::Null).await;
     let emails: Vec<_> =
         users.body["users"].as_array().unwrap().iter().map(|user| &user["email"]).collect();
@@ -72,7 +76,11 @@ async fn a_user_changes_their_own_secrets_only_with_the_password() {
     assert_eq!(send(Method::PUT, "/api/v1/me/password", valid_change).await.0, 204);
     let wrong_password = json!({ "password": PASSWORD });
     let (status, body) = send(Method::POST, "/api/v1/me/second-factor", wrong_password).await;
-    assert_eq!((status, &body["field"]), (401, &json!("password")), "the current password is required");
+    assert_eq!(
+        (status, &body["field"]),
+        (401, &json!("password")),
+        "the current password is required"
+    );
     assert_eq!(send(Method::POST, "/api/v1/me/second-factor", Value::Null).await.0, 400);
     let password = json!({ "password": "correct horse" });
     let (status, enrolment) =
@@ -141,7 +149,11 @@ async fn a_users_document_is_changed_by_the_rules_for_users() {
     let resource = &changed.body["resource"];
     assert_eq!((&resource["document"], &resource["owner"]), (&role_change, &json!("file:people")));
     let signed_in = world.sign_in(AGENT, PASSWORD).await;
-    assert_eq!(signed_in.body["me"]["role"], "analyst", "the password is unchanged: {}", signed_in.text);
+    assert_eq!(
+        signed_in.body["me"]["role"], "analyst",
+        "the password is unchanged: {}",
+        signed_in.text
+    );
 }
 
 #[tokio::test]
@@ -189,7 +201,11 @@ async fn operator_token_removes_an_operators_lost_second_factor() {
     };
     let owner = world.bearer(OWNER).await;
     assert_eq!(remove(OPERATOR, &owner).await, 403);
-    assert_eq!(remove(OWNER, &token).await, 404, "an account's user is not found at operator level");
+    assert_eq!(
+        remove(OWNER, &token).await,
+        404,
+        "an account's user is not found at operator level"
+    );
     assert_eq!(remove(OPERATOR, &token).await, 204);
     assert_eq!(world.sign_in(OPERATOR, PASSWORD).await.status, StatusCode::CREATED);
     let (reader, page) = (world.app.store().reader(), PageRequest { limit: 50, after: None });

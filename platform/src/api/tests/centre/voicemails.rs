@@ -28,7 +28,10 @@ pub(crate) async fn leave_voicemail(world: &World) -> RecordingTarget {
         .await
         .unwrap();
     std::fs::write(&target.file, vec![0; 32_044]).unwrap();
-    assert!(!world.get(INBOX).await.text.contains(target.recording.as_str()), "an unfinished voicemail is not listed");
+    assert!(
+        !world.get(INBOX).await.text.contains(target.recording.as_str()),
+        "an unfinished voicemail is not listed"
+    );
     recordings::recover_after_crash(&world.app, &world.app.settings().node.0.to_string(), &[])
         .await
         .unwrap();

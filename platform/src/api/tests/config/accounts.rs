@@ -97,8 +97,16 @@ async fn deleted_accounts_sid_cannot_be_reused() {
         response.body["detail"].as_str().unwrap().replace(sid, "")
     };
     let expected_detail = refusal_detail("other").await;
-    assert_eq!(refusal_detail("gone").await, expected_detail, "the error does not reveal whether the account exists");
-    assert_eq!(refusal_detail("branch").await, expected_detail, "a deleted sub-account gets the same error");
+    assert_eq!(
+        refusal_detail("gone").await,
+        expected_detail,
+        "the error does not reveal whether the account exists"
+    );
+    assert_eq!(
+        refusal_detail("branch").await,
+        expected_detail,
+        "a deleted sub-account gets the same error"
+    );
     let missing = world.get("/api/v1/sub-accounts/never").await;
     assert_eq!(missing.body["detail"].as_str().unwrap().replace("never", ""), expected_detail);
 }

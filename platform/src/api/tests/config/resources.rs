@@ -220,7 +220,12 @@ async fn errors_name_the_field_and_the_yaml_position() {
     let other_account_yaml = text.replace(ACCOUNT, "other").replace("ring_s: 1", "ring_s: 10");
     let response =
         send(&world, Method::PUT, queue, &[("content-type", YAML)], &other_account_yaml).await;
-    assert_eq!(response.status, StatusCode::BAD_REQUEST, "another account's document is rejected: {}", response.text);
+    assert_eq!(
+        response.status,
+        StatusCode::BAD_REQUEST,
+        "another account's document is rejected: {}",
+        response.text
+    );
 }
 
 #[tokio::test]
@@ -283,7 +288,10 @@ async fn next_apply_keeps_api_changes() {
     };
     assert!(plan_file(TENANTS).await.is_empty(), "the file has not changed");
     let moved = TENANTS.replace("9000/cdr", "9000/moved");
-    assert!(plan_file(&moved).await.has_open_conflicts(), "changes in both the file and the API conflict");
+    assert!(
+        plan_file(&moved).await.has_open_conflicts(),
+        "changes in both the file and the API conflict"
+    );
 
     let refused = send(&world, Method::DELETE, &path, &[], "").await;
     assert!(
@@ -296,7 +304,11 @@ async fn next_apply_keeps_api_changes() {
     assert_eq!(detached.body["document"]["notice_url"], "http://127.0.0.1:9000/changed");
     assert_eq!(send(&world, Method::DELETE, &path, &[], "").await.status, StatusCode::NO_CONTENT);
     let media = format!("{path}/media/prompt1.wav");
-    assert_eq!(world.get(&media).await.status, StatusCode::NOT_FOUND, "the application's media is deleted with it");
+    assert_eq!(
+        world.get(&media).await.status,
+        StatusCode::NOT_FOUND,
+        "the application's media is deleted with it"
+    );
 }
 
 #[tokio::test]
@@ -342,7 +354,11 @@ async fn media_document_must_refer_to_the_accounts_own_upload() {
     let (path, other_authorization) = (document_path("33", "taken.wav"), basic(OTHER, OTHER_TOKEN));
     let taken =
         world.request(Method::PUT, &path, &other_authorization, media_document("taken.wav")).await;
-    assert_eq!(taken.body["field"], "sha256", "another account's media cannot be referenced by hash: {}", taken.text);
+    assert_eq!(
+        taken.body["field"], "sha256",
+        "another account's media cannot be referenced by hash: {}",
+        taken.text
+    );
 }
 
 #[tokio::test]
@@ -364,14 +380,25 @@ async fn application_is_created_once_and_its_secret_returned_once() {
         (again.status, again.header("idempotent-replayed")),
         (StatusCode::CREATED, Some("true"))
     );
-    assert_eq!(again.body, json!({ "resource": created.body["resource"] }), "a replay omits the secret");
+    assert_eq!(
+        again.body,
+        json!({ "resource": created.body["resource"] }),
+        "a replay omits the secret"
+    );
     assert_eq!(create("k1", "{}").await.body["code"], "idempotency_conflict");
-    assert_ne!(create("k2", "").await.body["resource"]["key"], json!(sid), "an empty body is accepted");
+    assert_ne!(
+        create("k2", "").await.body["resource"]["key"],
+        json!(sid),
+        "an empty body is accepted"
+    );
     assert_eq!(create("k3", "{\"sid\":\"x\"}").await.body["field"], "sid");
 
     let (first, other) = tokio::join!(create("k4", "{}"), create("k4", "{}"));
     assert_eq!((first.status, other.status), (StatusCode::CREATED, StatusCode::CREATED));
-    assert_eq!(first.body["resource"], other.body["resource"], "concurrent duplicates create one resource");
+    assert_eq!(
+        first.body["resource"], other.body["resource"],
+        "concurrent duplicates create one resource"
+    );
 
     // In a file, `webhook_secret` is only an initial value. The API rejects it, or it would seem to
     // have been applied.
@@ -393,7 +420,11 @@ async fn agent_passwords_are_returned_as_placeholders_and_can_be_replaced() {
     assert!(!created.text.contains("first-one") && !created.text.contains("of-the-phone"));
 
     let returned_document = created.body["resource"]["document"].clone();
-    assert_eq!(secrets(&put(&world, path, &returned_document).await), first, "omitted secrets are unchanged");
+    assert_eq!(
+        secrets(&put(&world, path, &returned_document).await),
+        first,
+        "omitted secrets are unchanged"
+    );
     let mut with_placeholders = returned_document.clone();
     with_placeholders["password"] = first["password"].clone();
     assert_eq!(

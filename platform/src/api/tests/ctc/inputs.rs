@@ -52,7 +52,11 @@ async fn every_bad_field_is_refused_by_its_name() {
         assert!(!envelope(&response)[2].is_empty(), "{changes}: the error has a detail");
     }
     let response = post(&world, &path(), &sample_with(&json!({ "callee": "110" }))).await;
-    assert!(envelope(&response)[2].contains("callee"), "the error names the field: {}", response.text);
+    assert!(
+        envelope(&response)[2].contains("callee"),
+        "the error names the field: {}",
+        response.text
+    );
     assert!(conversations.reserved.lock().is_empty());
     assert_eq!(world.queued_calls().await, 0);
 }

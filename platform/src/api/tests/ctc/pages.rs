@@ -53,7 +53,12 @@ async fn browser_token_reaches_only_its_subjects_conversations() {
     assert_eq!(*conversations.cancelled.lock(), std::slice::from_ref(&sid));
     let add = json!({ "action": "addCall", "callee": "13800100003" });
     let response = world.request(Method::POST, &conversation_path, &agent_token, add).await;
-    assert_eq!(envelope(&response)[0], "10004", "an agent token cannot add a party: {}", response.text);
+    assert_eq!(
+        envelope(&response)[0],
+        "10004",
+        "an agent token cannot add a party: {}",
+        response.text
+    );
 
     for (path, code) in [
         (format!("/Accounts/{ACCOUNT}/VoiceNotices"), "-1"),
@@ -115,7 +120,12 @@ async fn page_cannot_override_fields_fixed_by_token() {
     let revoke = format!("/api/v1/api-keys/{id}");
     world.request(Method::DELETE, &revoke, &basic(ACCOUNT, TOKEN), Value::Null).await;
     let dialled = world.request(Method::POST, &super::path(), &token, sample()).await;
-    assert_eq!(envelope(&dialled)[0], "10001", "a revoked key's token is rejected: {}", dialled.text);
+    assert_eq!(
+        envelope(&dialled)[0],
+        "10001",
+        "a revoked key's token is rejected: {}",
+        dialled.text
+    );
 }
 
 #[tokio::test]

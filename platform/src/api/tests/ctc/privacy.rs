@@ -32,7 +32,12 @@ async fn masked_numbers_are_unmasked_only_with_the_scope() {
         }
         let response =
             world.request(Method::GET, &conversation_path, &basic_auth(key), Value::Null).await;
-        assert_eq!(shows_full_number(&response), can_see, "the timeline follows the same masking: {}", response.text);
+        assert_eq!(
+            shows_full_number(&response),
+            can_see,
+            "the timeline follows the same masking: {}",
+            response.text
+        );
         assert!(
             response.text.contains("13800100001"),
             "the caller is not hidden: {}",

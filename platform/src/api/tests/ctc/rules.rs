@@ -67,7 +67,10 @@ async fn click_gets_published_response_and_is_stored_in_full() {
     assert_eq!(attempt.queued.conversation_id.as_str(), sid);
     let reserved = conversations.reserved.lock().clone();
     assert_eq!((reserved.len(), &reserved[0].1), (1, &spec.caller));
-    assert!(conversations.released.lock().is_empty(), "the conversation holds the reserved channel");
+    assert!(
+        conversations.released.lock().is_empty(),
+        "the conversation holds the reserved channel"
+    );
 }
 
 #[tokio::test]
@@ -112,10 +115,7 @@ async fn at_a_limit_a_click_is_refused_at_once_and_nothing_is_stored() {
         let response = post(&world, &path(), &sample()).await;
         assert_eq!(envelope(&response)[0], code, "{}", response.text);
         assert_eq!(response.header("retry-after").is_some(), has_retry_after);
-        assert!(
-            !response.text.contains("carrier-a"),
-            "the response does not name the trunk"
-        );
+        assert!(!response.text.contains("carrier-a"), "the response does not name the trunk");
     }
     // A paced request waits instead of failing, unless the wait would take seconds.
     let now = world.app.clock().now();
@@ -392,7 +392,10 @@ async fn a_conversation_of_another_node_is_listed_and_cancelled_by_its_row() {
     let response = post(&world, &format!("{}/{}", path(), sids[0]), &cancel).await;
     assert_eq!(envelope(&response)[0], "00000", "{}", response.text);
     let dialled = invite(row(&sids[0]), 1).await;
-    assert!(matches!(dialled, Err(StoreError::Conflict(_))), "a cancelled call is not dialled: {dialled:?}");
+    assert!(
+        matches!(dialled, Err(StoreError::Conflict(_))),
+        "a cancelled call is not dialled: {dialled:?}"
+    );
     let reader = world.app.store().reader();
     assert_eq!(attempts::cross_tenant::hangup_requests(reader, node).await.unwrap(), []);
     for round in ["at first", "once more"] {

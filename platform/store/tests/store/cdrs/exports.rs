@@ -68,7 +68,11 @@ async fn one_export_per_account_is_claimed_oldest_first() {
     let (one, two, three) =
         (holder("10000", "x", until), holder("10001", "y", until), holder("10002", "z", until));
     assert_eq!(id_of(claim(store, &one, now).await), Some("2".to_owned()));
-    assert_eq!(id_of(claim(store, &two, now).await), Some("3".to_owned()), "account a already has a claimed export");
+    assert_eq!(
+        id_of(claim(store, &two, now).await),
+        Some("3".to_owned()),
+        "account a already has a claimed export"
+    );
     assert_eq!(claim(store, &three, now).await, None, "export 4 is not due");
     let id = "2".to_owned();
     write!(store, |tx| cross_tenant::release(tx, &id, &one, now)).unwrap();

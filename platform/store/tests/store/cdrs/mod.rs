@@ -222,7 +222,10 @@ async fn every_page_and_budget_gives_the_same_results() {
                 }
             }
             assert_eq!(after, None, "pagination terminates");
-            assert_eq!(all, expected, "{filter:?} with limit {limit} and scan budget {scanned_rows}");
+            assert_eq!(
+                all, expected,
+                "{filter:?} with limit {limit} and scan budget {scanned_rows}"
+            );
         }
     }
 }
@@ -355,14 +358,26 @@ async fn purge_deletes_old_conversations_and_related_rows() {
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM sip_trace").await, 1);
     let requests = old_ids.replace("CV", "RQ");
     let count_requests = format!("SELECT COUNT(*) FROM request WHERE id IN ({requests})");
-    assert_eq!(query_i64(store, &count_requests).await, 1, "an unfinished batch's request is retained");
+    assert_eq!(
+        query_i64(store, &count_requests).await,
+        1,
+        "an unfinished batch's request is retained"
+    );
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM batch WHERE finished_at IS NULL").await, 1);
-    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM batch").await, 1, "the finished batch is purged");
+    assert_eq!(
+        query_i64(store, "SELECT COUNT(*) FROM batch").await,
+        1,
+        "the finished batch is purged"
+    );
     let count_attempts =
         format!("SELECT COUNT(*) FROM attempt WHERE conversation_id IN ({old_ids})");
     assert_eq!(query_i64(store, &count_attempts).await, 0, "old attempts are purged");
     let others = i64::try_from(remaining_ids.len()).unwrap() + 1;
-    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM attempt").await, others, "other attempts of both accounts are retained");
+    assert_eq!(
+        query_i64(store, "SELECT COUNT(*) FROM attempt").await,
+        others,
+        "other attempts of both accounts are retained"
+    );
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM request WHERE account = 'b'").await, 1);
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM \"call\" WHERE account = 'b'").await, 1);
 }

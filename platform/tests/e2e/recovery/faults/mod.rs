@@ -96,7 +96,10 @@ async fn batch_resumes_when_disk_space_is_freed() {
         let refused = world.api.send(Method::POST, &batch::path(), Some(&second_batch)).await;
         assert_eq!(refused.body["errorCode"], DATABASE_UNAVAILABLE, "{refused:?}");
         wait_until_unhealthy(&world.node, "database").await;
-        assert!(results::count_events(&world.customer.callbacks()) < to.len(), "inconclusive: the batch finished before the outage");
+        assert!(
+            results::count_events(&world.customer.callbacks()) < to.len(),
+            "inconclusive: the batch finished before the outage"
+        );
         drop(full);
         world.node.wait_until_healthy().await;
     }
@@ -383,7 +386,11 @@ async fn configuration_error_gives_location_and_expected_value() {
         let (status, output) = refused_start(&folder.path().join("yunling.yaml")).await;
         let context = format!("{} -> {}: {status}, {output}", mistake.from, mistake.to);
         assert!(status.code().is_some_and(|code| code != 0), "{context}");
-        assert!(output.contains(mistake.location), "no location {:?} in {context}", mistake.location);
+        assert!(
+            output.contains(mistake.location),
+            "no location {:?} in {context}",
+            mistake.location
+        );
         for expected in mistake.fragments {
             assert!(output.contains(expected), "no {expected:?} in {context}");
         }

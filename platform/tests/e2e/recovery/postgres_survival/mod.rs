@@ -195,7 +195,11 @@ async fn a_server_that_is_stopped_and_started_loses_nothing() {
         server.stop(*mode).await;
         wait_until_unhealthy(&world.node).await;
         assert_refused_clearly(&world).await;
-        assert_eq!(world.carrier().count(&long_call_number, "ended"), 0, "an active call continues");
+        assert_eq!(
+            world.carrier().count(&long_call_number, "ended"),
+            0,
+            "an active call continues"
+        );
         server.restart().await;
         world.node.wait_until_healthy().await;
         notices.accepted.insert(long_call_number, long_call);
@@ -234,7 +238,10 @@ async fn batch_resumes_when_the_server_is_back() {
         server.stop(mode).await;
         wait_until_unhealthy(&world.node).await;
         assert_refused_clearly(&world).await;
-        assert!(results::count_events(&world.customer.callbacks()) < to.len(), "inconclusive: the batch finished before the outage");
+        assert!(
+            results::count_events(&world.customer.callbacks()) < to.len(),
+            "inconclusive: the batch finished before the outage"
+        );
         server.restart().await;
         world.node.wait_until_healthy().await;
     }

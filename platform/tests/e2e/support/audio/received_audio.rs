@@ -36,7 +36,9 @@ impl ReceivedAudio {
         let lines = text.split_inclusive('\n').filter(|line| line.ends_with('\n'));
         let packets = lines.map(|line| {
             let fields: Vec<&str> = line.trim_end_matches('\n').split(' ').collect();
-            let [at_us, _, _, payload] = fields[..] else { panic!("malformed packet log line {line:?}") };
+            let [at_us, _, _, payload] = fields[..] else {
+                panic!("malformed packet log line {line:?}")
+            };
             let codes: Vec<u8> = (0..payload.len() / 2)
                 .map(|at| u8::from_str_radix(&payload[2 * at..2 * at + 2], 16).unwrap())
                 .collect();

@@ -116,7 +116,11 @@ fn refreshes_by_unchanged_re_invite_without_update_support() {
     let is_event = |output: &Output| !matches!(output, Output::Send(_));
     assert!(!rig.out[before..].iter().any(is_event), "an unchanged session produces no event");
     rig.respond("INVITE", 200, "", SDP);
-    assert_eq!(rig.sent("ACK ")[1..], [ack.clone(), ack.clone()], "a repeated 200 gets the same ACK");
+    assert_eq!(
+        rig.sent("ACK ")[1..],
+        [ack.clone(), ack.clone()],
+        "a repeated 200 gets the same ACK"
+    );
     rig.advance(900_000);
     assert!(rig.sent("INVITE ").pop().unwrap().contains("CSeq: 3 INVITE"));
     // An answer that changes the media address is applied.
