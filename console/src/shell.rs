@@ -24,7 +24,9 @@ pub fn view() -> AnyView {
             return view! { {preferences(language_changes)}{pages::welcome()} }.into_any();
         }
         match auth_state.get() {
-            AuthState::Restoring => view! { <main class="door">{skeleton()}</main> }.into_any(),
+            AuthState::Restoring => {
+                view! { <main class="auth-page">{skeleton()}</main> }.into_any()
+            }
             AuthState::SignedOut if is_forgot_password.get() => {
                 view! { {preferences(language_changes)}{pages::forgot_password()} }.into_any()
             }
@@ -65,10 +67,10 @@ fn signed_in_layout(me: &Me, language_changes: RwSignal<u32>) -> AnyView {
         <aside class:open=move || is_menu_open.get()>
             <header>
                 <a class="mark" href=router::href("/")>{logo()}<strong>{t("云铃", "Yunling")}</strong></a>
-                <button type="button" class="quiet menu" aria-expanded=move || is_menu_open.get().to_string()
+                <button type="button" class="ghost menu" aria-expanded=move || is_menu_open.get().to_string()
                     aria-label=t("菜单", "Menu") on:click=move |_| is_menu_open.update(|open| *open = !*open)>{icon("menu")}</button>
             </header>
-            <div class="inside">
+            <div class="side-content">
                 {search_box}
                 <nav aria-label=t("主导航", "Main")>{groups.collect_view()}</nav>
                 <footer>
@@ -142,12 +144,12 @@ fn preferences(language_changes: RwSignal<u32>) -> AnyView {
         }
     };
     let sign_out = (session::auth_state() != AuthState::SignedOut).then(|| {
-        view! { <button type="button" class="quiet" on:click=|_| session::sign_out()>{icon("out")}{t("退出", "Sign out")}</button> }
+        view! { <button type="button" class="ghost" on:click=|_| session::sign_out()>{icon("out")}{t("退出", "Sign out")}</button> }
     });
     view! {
         <div class="corner">
-            <button type="button" class="quiet" lang=t("en", "zh-CN") on:click=toggle_language>{t("English", "中文")}</button>
-            <button type="button" class="quiet" title=move || theme().1 aria-label=move || theme().1 on:click=|_| theme::cycle()>{move || theme().0}</button>
+            <button type="button" class="ghost" lang=t("en", "zh-CN") on:click=toggle_language>{t("English", "中文")}</button>
+            <button type="button" class="ghost" title=move || theme().1 aria-label=move || theme().1 on:click=|_| theme::cycle()>{move || theme().0}</button>
             {sign_out}
         </div>
     }
@@ -186,7 +188,7 @@ fn search() -> AnyView {
         }
     };
     view! {
-        <form class="find" role="search" on:submit=on_submit>
+        <form class="search-box" role="search" on:submit=on_submit>
             {icon("search")}
             <input node_ref=field type="search" name="find" autocomplete="off" spellcheck="false"
                 placeholder=t("号码、尾号、用户数据或 ID", "Number, user data or ID")

@@ -31,7 +31,7 @@ pub fn copy(text: &str) -> AnyView {
             }
         });
     };
-    view! { <button type="button" class="quiet copy" title=t("复制", "Copy") aria-label=t("复制", "Copy") on:click=on_click>{icon("copy")}</button> }
+    view! { <button type="button" class="ghost copy" title=t("复制", "Copy") aria-label=t("复制", "Copy") on:click=on_click>{icon("copy")}</button> }
         .into_any()
 }
 
@@ -55,7 +55,7 @@ async fn write_clipboard(text: &str) -> bool {
 fn copy_by_selection(text: &str, button: &HtmlElement) -> bool {
     let Ok(field) = document().create_element("textarea") else { return false };
     let field: HtmlTextAreaElement = field.unchecked_into();
-    field.set_class_name("unseen");
+    field.set_class_name("sr-only");
     field.set_value(text);
     if button.after_with_node_1(&field).is_err() {
         return false;

@@ -23,7 +23,7 @@ pub fn dialog(
         <dialog node_ref=node aria-label=title on:close=move |_| open.set(false)>
             <header>
                 <h2>{title}</h2>
-                <button type="button" class="quiet" aria-label=t("关闭", "Close") on:click=move |_| open.set(false)>{icon("cross")}</button>
+                <button type="button" class="ghost" aria-label=t("关闭", "Close") on:click=move |_| open.set(false)>{icon("cross")}</button>
             </header>
             {body}
             {move || open.get().then(toast_list)}

@@ -160,7 +160,7 @@ impl<T: Clone + Send + Sync + 'static> Load<T> {
 
 /// Placeholder lines, shown while content loads.
 pub fn skeleton() -> AnyView {
-    view! { <div class="waiting" role="status"><span class="unseen">{t("加载中", "Loading")}</span><i></i><i></i><i></i></div> }
+    view! { <div class="waiting" role="status"><span class="sr-only">{t("加载中", "Loading")}</span><i></i><i></i><i></i></div> }
         .into_any()
 }
 
@@ -180,7 +180,7 @@ pub fn error_view(failure: &Failure, retry: Option<Box<dyn Fn() + Send + Sync>>)
     });
     let has_footer = code.is_some() || request.is_some();
     view! {
-        <div class="trouble" role="alert">
+        <div class="error-panel" role="alert">
             {icon("warn")}
             <div>
                 <strong>{problem.title}</strong>

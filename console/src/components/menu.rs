@@ -35,7 +35,7 @@ pub fn menu(icon_name: &'static str, title: &'static str, content: AnyView) -> A
         }
     };
     view! {
-        <details class="menu-of" node_ref=node on:keydown=on_keydown>
+        <details class="dropdown" node_ref=node on:keydown=on_keydown>
             <summary class="button">{icon(icon_name)}{title}</summary>
             <div>{content}</div>
         </details>

@@ -64,7 +64,7 @@ pub fn filters(fields: Vec<Field>) -> AnyView {
     let clear = move || {
         any_set().then(|| {
             view! {
-                <button type="button" class="quiet" on:click=move |_| change(&|_| String::new())>
+                <button type="button" class="ghost" on:click=move |_| change(&|_| String::new())>
                     {icon("cross")}{t("清除", "Clear")}
                 </button>
             }
@@ -80,7 +80,7 @@ pub fn filters(fields: Vec<Field>) -> AnyView {
         >
             {fields.into_iter().map(|field| field.bound_to_query().view(None)).collect_view()}
             {clear}
-            <button type="submit" class="unseen" tabindex="-1">{t("筛选", "Filter")}</button>
+            <button type="submit" class="sr-only" tabindex="-1">{t("筛选", "Filter")}</button>
         </form>
     };
     if !theme::is_narrow() {
@@ -88,6 +88,6 @@ pub fn filters(fields: Vec<Field>) -> AnyView {
     }
     // Untracked: otherwise setting a filter would re-render the whole page.
     let is_open = untrack(any_set);
-    view! { <details class="filters-of" open=is_open><summary class="button">{icon("search")}{t("筛选", "Filter")}</summary>{form}</details> }
+    view! { <details class="filter-panel" open=is_open><summary class="button">{icon("search")}{t("筛选", "Filter")}</summary>{form}</details> }
         .into_any()
 }

@@ -287,13 +287,13 @@ pub(super) fn key_input(
             unused_options.retain(|(name, _)| !taken_names.contains(name));
             select(String::new(), &json!(key), unused_options, true, "", rename)
         };
-        return view! { <label><span class="unseen">{label}</span>{dropdown}</label> }.into_any();
+        return view! { <label><span class="sr-only">{label}</span>{dropdown}</label> }.into_any();
     }
     let error =
         (!key.is_empty() && taken_names.contains(&key)).then(|| t("名称重复", "Duplicate name"));
     let message = error.map(|error| view! { <small class="wrong" role="alert">{error}</small> });
     // A pattern that never matches prevents the form from being submitted.
-    view! { <label><span class="unseen">{label}</span><input type="text" required prop:value=key pattern=error.map(|_| "(?!)") title=error placeholder=label autocomplete="off" spellcheck="false" on:change=move |event| rename(event_target_value(&event))/></label>{message} }
+    view! { <label><span class="sr-only">{label}</span><input type="text" required prop:value=key pattern=error.map(|_| "(?!)") title=error placeholder=label autocomplete="off" spellcheck="false" on:change=move |event| rename(event_target_value(&event))/></label>{message} }
         .into_any()
 }
 

@@ -199,7 +199,7 @@ fn unset_group(
 }
 
 fn add_button(add: impl Fn(web_sys::MouseEvent) + Send + Sync + 'static) -> AnyView {
-    view! { <button type="button" class="quiet" on:click=add>{icon("plus")}{t("添加", "Add")}</button> }
+    view! { <button type="button" class="ghost" on:click=add>{icon("plus")}{t("添加", "Add")}</button> }
         .into_any()
 }
 
@@ -348,7 +348,7 @@ fn one_of(form: SchemaForm, name: &str, properties: &Map<String, Value>, at: &st
 fn remove_button_for(form: SchemaForm, at: String) -> AnyView {
     let on_click = move |_| form.reshape(|document| pure::remove(document, &at));
     let label = t("移除", "Remove");
-    view! { <button type="button" class="quiet away" aria-label=label title=label on:click=on_click>{icon("cross")}</button> }
+    view! { <button type="button" class="ghost away" aria-label=label title=label on:click=on_click>{icon("cross")}</button> }
         .into_any()
 }
 

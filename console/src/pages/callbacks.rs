@@ -74,8 +74,8 @@ fn undelivered_section() -> AnyView {
         }
         let table = crate::components::table(&undelivered, &columns(), Some(|delivery| format!("/callbacks/{}", delivery.id)));
         view! {
-            <section class="part first"><header class="between"><h2>{t("未送达", "Not delivered")}</h2>{link("/callbacks?state=failing", "", t("查看全部未送达", "View all failing"))}</header>{table}</section>
-            <h2 class="above">{t("全部回调", "All callbacks")}</h2>
+            <section class="part first"><header class="spaced"><h2>{t("未送达", "Not delivered")}</h2>{link("/callbacks?state=failing", "", t("查看全部未送达", "View all failing"))}</header>{table}</section>
+            <h2 class="section-title">{t("全部回调", "All callbacks")}</h2>
         }
         .into_any()
     })

@@ -57,7 +57,7 @@ impl Import {
                     is_pasting.set(mode);
                 }
             };
-            view! { <button type="button" class="quiet" aria-pressed=move || (is_pasting.get() == mode).to_string() on:click=choose>{mode_label}</button> }
+            view! { <button type="button" class="ghost" aria-pressed=move || (is_pasting.get() == mode).to_string() on:click=choose>{mode_label}</button> }
         });
         let columns = [vec![t("号码", "number").to_owned()], columns].concat();
         let download_template = move |_| {
@@ -93,7 +93,7 @@ impl Import {
         view! {
             <div class="sources">
                 {modes.collect_view()}
-                <button type="button" class="quiet" on:click=download_template>{icon("export")}{t("下载模板", "Download template")}</button>
+                <button type="button" class="ghost" on:click=download_template>{icon("export")}{t("下载模板", "Download template")}</button>
             </div>
             {field}{preview}
         }
@@ -220,7 +220,7 @@ fn render(preview: &ListPreview, texts_title: &'static str) -> AnyView {
     });
     view! {
         <section class="import" aria-label=t("导入预览", "Import preview")>
-            {counts}<p class="taken">{column_badges}</p>{rows}{rejected_table(&preview.reasons)}{truncated}
+            {counts}<p class="list-summary">{column_badges}</p>{rows}{rejected_table(&preview.reasons)}{truncated}
         </section>
     }
     .into_any()

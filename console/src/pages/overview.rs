@@ -142,7 +142,7 @@ fn chart(hours: Vec<CallHour>) -> AnyView {
         format!("{calls}{}{answered}{}", t(" 通电话，", " calls, "), t(" 通接听", " answered"));
     let spans = SPANS.iter().map(|(hours, zh, en)| {
         let is_selected = move || (router::query_param("hours") == *hours).to_string();
-        view! { <button type="button" class="quiet" aria-pressed=is_selected on:click=move |_| router::set_query(&[("hours", hours)])>{t(zh, en)}</button> }.into_any()
+        view! { <button type="button" class="ghost" aria-pressed=is_selected on:click=move |_| router::set_query(&[("hours", hours)])>{t(zh, en)}</button> }.into_any()
     });
     let legend = view! { <span class="key"><i></i>{t("呼叫", "calls")}<i class="part"></i>{t("接听", "answered")}</span> };
     let content = view! {

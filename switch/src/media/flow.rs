@@ -27,7 +27,7 @@ const MIN_WEBRTC_SILENCE_TIMEOUT: Duration = Duration::from_secs(30);
 /// A shorter call is not flagged for missing media.
 const MEDIA_EXPECTED_AFTER: Duration = Duration::from_secs(1);
 /// Packets of early media that may still arrive after the answer.
-const EARLY_STRAGGLERS: u64 = 10;
+const EARLY_PACKETS_IN_FLIGHT: u64 = 10;
 
 /// A leg's media state, which exists from the first SDP exchange.
 pub(super) struct Flow {
@@ -202,7 +202,7 @@ impl Flow {
         let reception = self.receiver.reception();
         let peer = self.rtcp.peer_stats();
         let no_media = self.answered.is_some_and(|(answered_at, early_packets)| {
-            let in_flight = if early_packets > 0 { EARLY_STRAGGLERS } else { 0 };
+            let in_flight = if early_packets > 0 { EARLY_PACKETS_IN_FLIGHT } else { 0 };
             answered_at.elapsed() >= MEDIA_EXPECTED_AFTER
                 && reception.received() <= early_packets + in_flight
         });

@@ -121,14 +121,14 @@ fn request_columns(
                 selected_request.set(Some(request.clone()));
                 open.set(true);
             };
-            view! { <button type="button" class="quiet row" on:click=show><code class="clipped">{line}</code></button> }.into_any()
+            view! { <button type="button" class="ghost row" on:click=show><code class="clipped">{line}</code></button> }.into_any()
         }),
         column(t("响应", "Response"), "", response_badge),
         column(t("耗时", "Latency"), "num", |entry| {
             format!("{} ms", entry.latency_ms).into_any()
         }),
         column(t("来源", "Source"), "", |entry| {
-            view! { <span class="two"><span class="clipped short">{entry.credential.clone()}</span><small class="num soft">{entry.address.clone()}</small></span> }.into_any()
+            view! { <span class="two-lines"><span class="clipped short">{entry.credential.clone()}</span><small class="num soft">{entry.address.clone()}</small></span> }.into_any()
         }),
         column(t("请求 ID", "Request ID"), "mono", |entry| {
             let Some(request) = entry.request_id.as_ref() else { return nothing() };

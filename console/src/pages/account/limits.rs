@@ -35,7 +35,7 @@ fn edit_link() -> AnyView {
 fn columns() -> Vec<Column<PolicyRule>> {
     vec![
         column(t("规则", "Rule"), "", |rule: &PolicyRule| {
-            view! { <span class="two">{labels::policy_rule(&rule.name).to_owned()}<small class="mono faint">{rule.name.clone()}</small></span> }.into_any()
+            view! { <span class="two-lines">{labels::policy_rule(&rule.name).to_owned()}<small class="mono faint">{rule.name.clone()}</small></span> }.into_any()
         }),
         column(t("值", "Value"), "num", |rule| match &rule.value {
             Some(serde_json::Value::String(text)) => text.clone().into_any(),

@@ -102,7 +102,7 @@ fn render(month: MonthlyUsage) -> AnyView {
         <div class="panel summary">{description_list(entries)}{chart}</div>
         {section(t("按应用", "By application"), usage_table(t("应用", "Application"), applications.collect()))}
         {section(t("按通话类型", "By call type"), usage_table(t("类型", "Type"), kinds.collect()))}
-        <section class="part"><header class="between"><h2>{t("每日用量", "Daily usage")}</h2>{download_button}</header>
+        <section class="part"><header class="spaced"><h2>{t("每日用量", "Daily usage")}</h2>{download_button}</header>
         {usage_table(t("日期", "Date"), days.collect())}</section>
     }
     .into_any()

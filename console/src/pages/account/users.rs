@@ -220,7 +220,7 @@ fn edit_form(user: User, open: RwSignal<bool>, users: Load<UserList>) -> AnyView
     view! {
         {form(mutation, fields.into_any(), t("保存", "Save"), send)}
         {move || link.get().map(|url| shareable_link(&email, &url))}
-        <p class="further">{new_password}{disable_2fa}{remove}</p>
+        <p class="secondary-actions">{new_password}{disable_2fa}{remove}</p>
     }
     .into_any()
 }

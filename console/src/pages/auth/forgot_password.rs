@@ -36,10 +36,10 @@ pub fn forgot_password() -> AnyView {
         )
     };
     view! {
-        <main class="door" id="content">
+        <main class="auth-page" id="content">
             <h1>{title}</h1>
             {content}
-            <div class="ways"><a href=crate::router::href("/")>{t("返回登录", "Back to sign-in")}</a></div>
+            <div class="alternatives"><a href=crate::router::href("/")>{t("返回登录", "Back to sign-in")}</a></div>
         </main>
     }
     .into_any()

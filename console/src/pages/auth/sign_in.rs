@@ -63,7 +63,7 @@ pub fn sign_in() -> AnyView {
         });
     };
     view! {
-        <main class="door" id="content">
+        <main class="auth-page" id="content">
             <h1>{t("登录云铃", "Sign in to Yunling")}</h1>
             {sso_error()}
             {form(mutation, fields.into_any(), t("登录", "Sign in"), send)}
@@ -166,5 +166,6 @@ fn other_methods() -> AnyView {
             view! { <a href=router::href("/forgotten")>{t("忘记密码？", "Forgot your password?")}</a> }
         })
     };
-    view! { <div class="ways">{account_field}{links}{forgot_password_link}</div> }.into_any()
+    view! { <div class="alternatives">{account_field}{links}{forgot_password_link}</div> }
+        .into_any()
 }

@@ -67,7 +67,7 @@ pub fn welcome() -> AnyView {
     // A used or expired link offers only a return to sign-in.
     let back = move || {
         let is_invalid = link.failure().is_some();
-        is_invalid.then(|| view! { <div class="ways"><a href=router::href("/")>{t("返回登录", "Back to sign-in")}</a></div> })
+        is_invalid.then(|| view! { <div class="alternatives"><a href=router::href("/")>{t("返回登录", "Back to sign-in")}</a></div> })
     };
-    view! { <main class="door" id="content">{link.show(content)}{back}</main> }.into_any()
+    view! { <main class="auth-page" id="content">{link.show(content)}{back}</main> }.into_any()
 }

@@ -33,7 +33,7 @@ fn columns(schedules: Load<CdrExportSchedules>) -> Vec<Column<CdrExportSchedule>
             "mono",
             |schedule: &CdrExportSchedule| {
                 let zone = schedule.zone.clone();
-                view! { <span class="two">{schedule.cron.clone()}<small class="faint">{zone}</small></span> }
+                view! { <span class="two-lines">{schedule.cron.clone()}<small class="faint">{zone}</small></span> }
                 .into_any()
             },
         ),
@@ -44,7 +44,7 @@ fn columns(schedules: Load<CdrExportSchedules>) -> Vec<Column<CdrExportSchedule>
             let notified = schedule.notify_application.clone();
             let notified = notified
                 .map(|sid| view! { <small class="faint">{t("通知 ", "Notifies ")}{sid}</small> });
-            view! { <span class="two">{exports::format_label(schedule.format)}{notified}</span> }
+            view! { <span class="two-lines">{exports::format_label(schedule.format)}{notified}</span> }
                 .into_any()
         }),
         column(t("下次", "Next"), "num", |schedule| time::timestamp(&schedule.next_at)),

@@ -42,7 +42,7 @@ pub fn view() -> AnyView {
             let delete = move |_| change(&|all| all.retain(|saved| saved.name != name));
             view! {
                 <li><a href=router::href(&router::with_query("/calls", &search.query)) aria-current=aria_current>{icon("star")}{search.name}</a>
-                <button type="button" class="quiet" aria-label=t("删除", "Delete") on:click=delete>{icon("cross")}</button></li>
+                <button type="button" class="ghost" aria-label=t("删除", "Delete") on:click=delete>{icon("cross")}</button></li>
             }
             .into_any()
         });
@@ -53,7 +53,7 @@ pub fn view() -> AnyView {
             && searches.read().iter().all(|saved| saved.query != current_query())
     };
     let add = move || {
-        is_new().then(|| view! { <li><button type="button" class="quiet" on:click=move |_| is_naming.set(true)>{icon("plus")}{t("保存查询", "Save search")}</button></li> })
+        is_new().then(|| view! { <li><button type="button" class="ghost" on:click=move |_| is_naming.set(true)>{icon("plus")}{t("保存查询", "Save search")}</button></li> })
     };
     let name_form = move || {
         let name = text("name", t("名称", "Name")).required().view(Some(Mutation::new()));

@@ -26,7 +26,7 @@ pub fn view(id: String, campaign: Load<Campaign>, revision: RwSignal<u32>) -> An
                 download("rejected.csv", t("下载导入失败的行", "Download rejected rows"), "text/csv", move || download_campaign_rejected(&campaign_id))
             });
             view! {
-                <p class="taken">{badge(Tone::Good, &format!("{}{}", progress.total, t(" 个号码", " numbers")))}
+                <p class="list-summary">{badge(Tone::Good, &format!("{}{}", progress.total, t(" 个号码", " numbers")))}
                 {(progress.duplicates > 0).then(|| badge(Tone::Neutral, &format!("{}{}", progress.duplicates, t(" 个重复", " duplicates"))))}
                 {(progress.rejected > 0).then(|| badge(Tone::Warn, &format!("{}{}", progress.rejected, t(" 行导入失败", " rejected rows"))))}
                 {download_rejected}</p>

@@ -53,7 +53,7 @@ fn settings(id: String, campaign: Load<Campaign>, revision: RwSignal<u32>) -> An
         true => settings::view(id.clone(), campaign, on_save),
         false => settings::summary(campaign, "name contents queue flow"),
     };
-    view! { <section class="part"><header class="between"><h2>{t("设置", "Settings")}</h2>{toggle}</header>{content}</section> }
+    view! { <section class="part"><header class="spaced"><h2>{t("设置", "Settings")}</h2>{toggle}</header>{content}</section> }
         .into_any()
 }
 
@@ -77,7 +77,7 @@ fn start_button(id: String, campaign: Load<Campaign>) -> AnyView {
         })
     };
     view! {
-        <div class="begin"><button type="button" on:click=move |_| open.set(true)>{icon("try")}{title}</button></div>
+        <div class="call-to-action"><button type="button" on:click=move |_| open.set(true)>{icon("try")}{title}</button></div>
         {dialog(open, title, content)}
     }
     .into_any()

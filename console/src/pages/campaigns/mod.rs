@@ -89,7 +89,7 @@ fn done_count(campaign: &CampaignSummary) -> u32 {
 /// A progress bar with its percentage.
 pub fn progress(total: u32, done: u32) -> AnyView {
     let percent = u64::from(done) * 100 / u64::from(total.max(1));
-    view! { <span class="far"><progress max=total.max(1) value=done aria-label=t("进度", "Progress")></progress><span class="num">{percent}" %"</span></span> }
+    view! { <span class="progress-row"><progress max=total.max(1) value=done aria-label=t("进度", "Progress")></progress><span class="num">{percent}" %"</span></span> }
         .into_any()
 }
 

@@ -44,7 +44,7 @@ pub fn view(id: String) -> AnyView {
         None,
         empty_view,
     );
-    view! { <div class="between report-tools">{filters(fields)}{download_button}</div>{list} }
+    view! { <div class="spaced report-tools">{filters(fields)}{download_button}</div>{list} }
         .into_any()
 }
 

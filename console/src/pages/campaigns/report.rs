@@ -72,7 +72,7 @@ fn render(id: &str, report: CampaignReport) -> AnyView {
         });
     view! {
         <div class="panel">{description_list(entries)}</div>
-        <section class="part"><header class="between"><h2>{t("每小时通话", "Calls per hour")}</h2>{download_button}</header>
+        <section class="part"><header class="spaced"><h2>{t("每小时通话", "Calls per hour")}</h2>{download_button}</header>
         <div class="panel">{bar_chart(&caption, data.collect())}</div></section>
     }
     .into_any()

@@ -41,7 +41,7 @@ pub fn page() -> AnyView {
     let states = [("", t("全部", "All")), ("true", t("未听", "Unheard"))];
     view! {
         {page_header(t("语音留言", "Voicemail"), t("客户留言，按时间倒序排列。", "Messages from callers, newest first."), button("again", t("刷新", "Refresh"), move |_| voicemails.reload()))}
-        <div class="between">
+        <div class="spaced">
             {filters(vec![choice("unheard", t("状态", "Status"), &states)])}
             <span class="soft num">{unheard}{t(" 条未听", " unheard")}</span>
         </div>

@@ -67,7 +67,7 @@ fn render(current_delivery: RwSignal<CallbackDelivery>) -> AnyView {
         if attempts.is_empty() { nothing() } else { table(&attempts, &columns, None) };
     view! {
         <article class="panel callback">
-            <header><h3>{delivery.kind}</h3>{state(delivery.state, delivery.tries)}<span class="rest"></span>{resend_button}</header>
+            <header><h3>{delivery.kind}</h3>{state(delivery.state, delivery.tries)}<span class="spacer"></span>{resend_button}</header>
             {description_list(entries)}
             {attempts_table}
             <details><summary>{t("内容", "Body")}</summary>{json(&Value::String(delivery.body))}</details>

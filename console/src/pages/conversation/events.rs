@@ -18,8 +18,8 @@ pub fn view(events: Signal<Vec<Event>>, names: Vec<&'static str>) -> AnyView {
         let head = view! {
             <time class="num" datetime=event.at.clone() title=time::format_datetime(time::parse_ms(&event.at))>{offset(event.offset_ms)}</time>
             <span class="sign">{icon(icon_name)}</span>
-            <span class="who">{name}</span>
-            <span class="what">{localised(&event.title)}</span>
+            <span class="party-name">{name}</span>
+            <span class="event-title">{localised(&event.title)}</span>
         };
         if has_detail {
             view! { <li class=tone><details><summary>{head}</summary>{json(&event.detail)}</details></li> }.into_any()

@@ -95,7 +95,7 @@ fn library(applications: &[(String, String)], application: Signal<String>) -> An
     let application_filter =
         filters(vec![choice("application", t("应用", "Application"), &options)]);
     view! {
-        <div class="between">{application_filter}{add}</div>
+        <div class="spaced">{application_filter}{add}</div>
         {listing(files, |page| (page.media, page.next_cursor), move || columns(can_edit, files), None, empty_view)}
     }
     .into_any()

@@ -194,14 +194,14 @@ fn render(steps: Vec<Step>) -> AnyView {
     });
     let completion_note = next.is_none().then(|| {
         view! {
-            <p class="begin" role="status">
+            <p class="call-to-action" role="status">
                 {t("设置已完成。接下来可以邀请用户，或接入业务系统。", "Setup is complete. Next, invite users or integrate your system.")}
                 {link("/accounts", "account", t("账号管理", "Accounts"))}
             </p>
         }
     });
     view! {
-        <p class="far"><progress max=total value=done aria-label=t("进度", "Progress")></progress><span class="num">{done}" / "{total}</span></p>
+        <p class="progress-row"><progress max=total value=done aria-label=t("进度", "Progress")></progress><span class="num">{done}" / "{total}</span></p>
         <ol class="checklist">{items.collect_view()}</ol>
         {completion_note}
     }

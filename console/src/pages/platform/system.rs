@@ -51,7 +51,7 @@ fn render(system: SystemStatus) -> AnyView {
     let gb = |bytes: u64| format!("{:.1} GB", bytes as f64 / 1e9);
     let disk = system.disk.map(|disk| {
         let used = disk.total.saturating_sub(disk.free);
-        view! { <span class="far"><meter min="0" max=disk.total as f64 high=disk.total as f64 * 0.85 optimum="0" value=used as f64></meter>{gb(disk.free)}{t(" 可用", " free")}</span> }.into_any()
+        view! { <span class="progress-row"><meter min="0" max=disk.total as f64 high=disk.total as f64 * 0.85 optimum="0" value=used as f64></meter>{gb(disk.free)}{t(" 可用", " free")}</span> }.into_any()
     });
     let database = format!("{} · {}", system.database.kind, gb(system.database.bytes));
     let entries = vec![

@@ -49,7 +49,7 @@ fn columns(trunks: Load<TrunkList>) -> Vec<Column<Trunk>> {
 
 fn load_meter(current: u32, limit: Option<u32>) -> AnyView {
     let Some(limit) = limit else { return current.into_any() };
-    view! { <span class="far"><meter min="0" max=limit high=f64::from(limit) * 0.9 optimum="0" value=current></meter>{current}" / "{limit}</span> }
+    view! { <span class="progress-row"><meter min="0" max=limit high=f64::from(limit) * 0.9 optimum="0" value=current></meter>{current}" / "{limit}</span> }
         .into_any()
 }
 

@@ -110,7 +110,7 @@ fn history(agent: String, since: String, until: String) -> AnyView {
         ]
     };
     view! {
-        <div class="between"><h2>{title}</h2><button type="button" on:click=|_| router::set_query(&[("agent", ""), ("page", "")])>{t("全部坐席", "All agents")}</button></div>
+        <div class="spaced"><h2>{title}</h2><button type="button" on:click=|_| router::set_query(&[("agent", ""), ("page", "")])>{t("全部坐席", "All agents")}</button></div>
         {listing(periods, |page| (page.periods, page.next_cursor), columns, None, no_data)}
     }
     .into_any()

@@ -52,7 +52,7 @@ fn toolbar(extra_fields: Vec<Field>, file: &str, csv: fn() -> Request<Raw>) -> A
     let mut fields =
         vec![datetime("since", t("开始时间", "From")), datetime("until", t("结束时间", "To"))];
     fields.extend(extra_fields);
-    view! { <div class="between report-tools">{filters(fields)}{download(file, t("下载 CSV", "Download CSV"), "text/csv", csv)}</div> }.into_any()
+    view! { <div class="spaced report-tools">{filters(fields)}{download(file, t("下载 CSV", "Download CSV"), "text/csv", csv)}</div> }.into_any()
 }
 
 fn no_data() -> AnyView {

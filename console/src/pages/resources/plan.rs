@@ -87,7 +87,7 @@ pub fn dialog(pending_change: PendingSignal, resource: Load<Resource>) -> AnyVie
         let problems = changes
             .problems
             .iter()
-            .map(|problem| view! { <li class="trouble">{problem.clone()}</li> }.into_any());
+            .map(|problem| view! { <li class="error-panel">{problem.clone()}</li> }.into_any());
         let columns = vec![
             column(t("字段", "Field"), "", |change: &Change| {
                 view! { <code>{change.path.clone()}</code> }.into_any()
@@ -117,7 +117,7 @@ pub fn dialog(pending_change: PendingSignal, resource: Load<Resource>) -> AnyVie
 
 fn warnings(warnings: &[String]) -> AnyView {
     let items = warnings.iter().map(|text| {
-        view! { <li class="trouble warning">{icon("warn")}{text.clone()}</li> }.into_any()
+        view! { <li class="error-panel warning">{icon("warn")}{text.clone()}</li> }.into_any()
     });
     view! { <ul class="problems">{items.collect_view()}</ul> }.into_any()
 }
@@ -133,7 +133,7 @@ pub fn diff_view(old: &str, new: &str) -> AnyView {
             DiffLine::Elided => view! { <span class="faint">"…\n"</span> }.into_any(),
         }
     });
-    view! { <div class="code lines-of"><pre tabindex="0">{lines.collect_view()}</pre></div> }
+    view! { <div class="code code-lines"><pre tabindex="0">{lines.collect_view()}</pre></div> }
         .into_any()
 }
 
@@ -153,7 +153,7 @@ pub fn generated_secrets(result: &WriteResult, next_url: &str) -> AnyView {
     });
     view! {
         {warnings(&result.warnings)}
-        <section class="panel once" role="status">
+        <section class="panel one-time-secret" role="status">
             <p>{t("请立即复制并妥善保存以下内容，之后不再显示。", "Copy these values now. They will not be shown again.")}</p>
             <dl>{secrets.collect_view()}</dl>
             {link(next_url, "right", t("继续", "Continue"))}

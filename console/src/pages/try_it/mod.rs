@@ -110,7 +110,7 @@ fn layout(call_kind: Memo<CallKind>, options: FormOptions, last_call: LastCall) 
     view! {
         <div class="try">
             <div>{move || chooser(selected_kind, demo.read().is_some())}{form}</div>
-            <div class="shown" aria-live="polite">{move || outcome::view(last_call)}</div>
+            <div class="try-result" aria-live="polite">{move || outcome::view(last_call)}</div>
         </div>
     }
     .into_any()

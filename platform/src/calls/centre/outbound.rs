@@ -207,7 +207,7 @@ pub(super) fn dial(
                 .acd
                 .postpone_dial(&id, blocked.until.unwrap_or(now.plus_ms(CHANNEL_POLL_MS)));
         }
-        Verdict::Pass(clearance) => Some(clearance.permit),
+        Verdict::Pass(grant) => Some(grant.permit),
         // The call is refused again when it is dialled, and gets its CDR.
         Verdict::Refuse { .. } | Verdict::Defer { .. } => None,
     };

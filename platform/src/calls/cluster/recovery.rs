@@ -24,7 +24,7 @@ use crate::calls::context::CallContext;
 use crate::calls::dispatch::admission::Permit;
 use crate::calls::engine::map;
 use crate::calls::runtime::OrphanEnded;
-use crate::calls::runtime::anchor::ClockAnchor;
+use crate::calls::runtime::clock::ConversationClock;
 use crate::calls::trunks::trunk;
 use crate::calls::{runtime, sip_trace};
 
@@ -233,8 +233,8 @@ async fn end_orphans(
         legs.iter().map(|attempt| (attempt.queued.call_id.clone(), None)).collect();
     let Some(first) = legs.first() else { return outcomes };
     let mut route = context.event_router.open();
-    let anchor = ClockAnchor::new(context.app.clock().now());
-    sip_trace::open(context.app.sip_traces(), route.owner(), &first.queued, &anchor);
+    let clock = ConversationClock::new(context.app.clock().now());
+    sip_trace::open(context.app.sip_traces(), route.owner(), &first.queued, &clock);
     let mut awaited = 0;
     for (attempt, (_, ended)) in legs.iter().zip(&mut outcomes) {
         if attempt.ended_at.is_some() {

@@ -56,7 +56,7 @@ impl<'a> DialRequest<'a> {
 }
 
 /// Permission to dial a leg now, with its route and permit.
-pub(crate) struct Clearance {
+pub(crate) struct DialGrant {
     pub(crate) application: Arc<Application>,
     /// The trunks to try, in order; the permit is for the first.
     pub(crate) trunks: Vec<Arc<Trunk>>,
@@ -70,7 +70,7 @@ pub(crate) struct Clearance {
 
 /// The decision of the outbound policy and the limits.
 pub(crate) enum Verdict {
-    Pass(Box<Clearance>),
+    Pass(Box<DialGrant>),
     /// A limit has been reached, so the leg must wait.
     Wait(Blocked),
     /// The leg is rejected, because the configuration has changed since the request was accepted.
@@ -145,7 +145,7 @@ impl CallAdmission {
                         for trunk in &skipped_trunks {
                             self.monitor.record_skipped(trunk);
                         }
-                        Verdict::Pass(Box::new(Clearance {
+                        Verdict::Pass(Box::new(DialGrant {
                             application: Arc::clone(application),
                             trunks: trunks[first..].to_vec(),
                             permit,

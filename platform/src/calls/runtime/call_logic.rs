@@ -27,7 +27,7 @@ use yunling_store::requests::{NewRequest, Request, RequestState};
 
 use super::centre;
 use super::playback::Prompts;
-use crate::calls::dispatch::call_admission::Clearance;
+use crate::calls::dispatch::call_admission::DialGrant;
 use crate::calls::runtime::CentreCall;
 
 pub(crate) struct CallLogic {
@@ -55,7 +55,7 @@ pub(super) enum NotStarted {
 pub(super) async fn load(
     app: &App,
     row: &NewAttempt,
-    clearance: &Clearance,
+    grant: &DialGrant,
     speech: &SynthesisedTexts,
 ) -> Result<CallLogic, NotStarted> {
     // A queue campaign's call is left to the node that has the agents.
@@ -72,13 +72,13 @@ pub(super) async fn load(
             }
             RequestKind::Click => {
                 let request = Request { accepted: request, state: RequestState::Accepted };
-                click_to_call_logic(app, row, clearance, &request).map(Ok)
+                click_to_call_logic(app, row, grant, &request).map(Ok)
             }
-            RequestKind::Flow => flow_logic(app, row, clearance, request).await,
+            RequestKind::Flow => flow_logic(app, row, grant, request).await,
             RequestKind::Notice
             | RequestKind::Captcha
             | RequestKind::Batch
-            | RequestKind::Campaign => notice_logic(app, row, clearance, request, speech).await,
+            | RequestKind::Campaign => notice_logic(app, row, grant, request, speech).await,
         }
     };
     match loaded.await {
@@ -117,15 +117,15 @@ pub(super) fn parse_spec<T: DeserializeOwned>(request: &NewRequest) -> Result<T,
 async fn check_callee(
     app: &App,
     row: &NewAttempt,
-    clearance: &Clearance,
+    grant: &DialGrant,
     kind: RequestKind,
 ) -> Result<Result<Option<CapCheck>, &'static str>, AppError> {
     let directory = app.directory();
     let Some(account) = directory.account(&row.account) else { return Ok(Ok(None)) };
     let callee =
-        callee_caps::callee_details(app, account, kind, &clearance.to, app.clock().now()).await?;
+        callee_caps::callee_details(app, account, kind, &grant.to, app.clock().now()).await?;
     Ok(match policy::check_callee(callee) {
-        Ok(_) => Ok(CapCheck::new(account, kind, &clearance.to)),
+        Ok(_) => Ok(CapCheck::new(account, kind, &grant.to)),
         Err((_, rule)) => Err(rule.name()),
     })
 }
@@ -133,10 +133,10 @@ async fn check_callee(
 async fn flow_logic(
     app: &App,
     row: &NewAttempt,
-    clearance: &Clearance,
+    grant: &DialGrant,
     request: NewRequest,
 ) -> Result<Result<CallLogic, &'static str>, AppError> {
-    let cap = match check_callee(app, row, clearance, request.kind).await? {
+    let cap = match check_callee(app, row, grant, request.kind).await? {
         Ok(cap) => cap,
         Err(rule) => return Ok(Err(rule)),
     };
@@ -146,7 +146,7 @@ async fn flow_logic(
     }
     let request = Request { accepted: request, state: RequestState::Accepted };
     let status_target = StatusTarget::for_request(app, &request, &row.conversation_id, false);
-    let logic = centre::flow_logic(app, row, clearance, spec, user_data, status_target)?;
+    let logic = centre::flow_logic(app, row, grant, spec, user_data, status_target)?;
     Ok(Ok(CallLogic { cap, ..logic }))
 }
 
@@ -154,7 +154,7 @@ async fn flow_logic(
 async fn notice_logic(
     app: &App,
     row: &NewAttempt,
-    clearance: &Clearance,
+    grant: &DialGrant,
     request: NewRequest,
     speech: &SynthesisedTexts,
 ) -> Result<Result<CallLogic, &'static str>, AppError> {
@@ -167,23 +167,23 @@ async fn notice_logic(
             }
             PreparedCall::Queue { queue, greeting, variables, user_data } => {
                 return centre::campaign_logic(
-                    app, row, clearance, queue, greeting, variables, user_data,
+                    app, row, grant, queue, greeting, variables, user_data,
                 )
                 .map(Ok);
             }
             PreparedCall::Flow { spec, user_data } => {
-                return centre::flow_logic(app, row, clearance, spec, user_data, None).map(Ok);
+                return centre::flow_logic(app, row, grant, spec, user_data, None).map(Ok);
             }
             PreparedCall::Withhold(rule) => return Ok(Err(rule)),
         }
     } else {
-        match check_callee(app, row, clearance, kind).await? {
+        match check_callee(app, row, grant, kind).await? {
             Ok(check) => cap = check,
             Err(rule) => return Ok(Err(rule)),
         }
         parse_spec(&request)?
     };
-    let mut rendered = media::render(app, &clearance.application, &spec, speech).await?;
+    let mut rendered = media::render(app, &grant.application, &spec, speech).await?;
     if kind == RequestKind::Captcha {
         media::render::prepend_code_intro(app, &spec, &mut rendered);
     }
@@ -194,7 +194,7 @@ async fn notice_logic(
         max_duration_ms: calls.max_duration_ms,
         key_window_ms: calls.key_window_ms,
         max_plays: calls.max_plays,
-        ..notice::Plan::new(&spec, clearance.trunks.len())
+        ..notice::Plan::new(&spec, grant.trunks.len())
     });
     let prompts = Prompts::Rendered(rendered);
     Ok(Ok(CallLogic {
@@ -212,7 +212,7 @@ async fn notice_logic(
 fn click_to_call_logic(
     app: &App,
     row: &NewAttempt,
-    clearance: &Clearance,
+    grant: &DialGrant,
     request: &Request,
 ) -> Result<CallLogic, AppError> {
     let spec: ClickSpec = parse_spec(&request.accepted)?;
@@ -227,7 +227,7 @@ fn click_to_call_logic(
             max_duration_s: spec.max_duration_s,
         }),
         prompts: Prompts::Named {
-            application: Arc::clone(&clearance.application),
+            application: Arc::clone(&grant.application),
             names: spec.voices,
             last_minute: spec.last_minute_voice,
         },

@@ -21,7 +21,7 @@ use super::invitation::InviteError;
 use super::leg::{LegStage, TrunkRoute};
 use super::task::{Alarm, Task};
 use crate::calls::dispatch::admission::WaitsFor;
-use crate::calls::dispatch::call_admission::{Clearance, DialRequest, Verdict};
+use crate::calls::dispatch::call_admission::{DialGrant, DialRequest, Verdict};
 use crate::calls::trunks::trunk;
 
 /// How long a leg may wait for a channel while a person is on the phone.
@@ -78,8 +78,8 @@ impl Task<'_> {
 
     fn acquire_channel(&mut self, at: Micros, party: Party) -> ChannelResult {
         let leg = &mut self.legs[usize::from(party.0)];
-        let verdict = match leg.clearance.take() {
-            Some(clearance) => Verdict::Pass(clearance),
+        let verdict = match leg.grant.take() {
+            Some(grant) => Verdict::Pass(grant),
             None => self.context.call_admission.admit(
                 &self.context.app.directory(),
                 DialRequest { held: leg.permit.take(), ..DialRequest::from_attempt(&leg.row) },
@@ -89,7 +89,7 @@ impl Task<'_> {
         let is_within_deadline =
             |ms: &u32| Instant::now() + Duration::from_millis((*ms).into()) <= leg.deadline;
         let (rule, fault) = match verdict {
-            Verdict::Pass(clearance) => return self.apply_clearance(at, party, *clearance),
+            Verdict::Pass(grant) => return self.apply_grant(at, party, *grant),
             // Wait only for a rate limit (docs/spec/RESOLUTIONS.md, at its limit).
             Verdict::Wait(blocked) => {
                 match (ms_until(blocked.until, at).filter(is_within_deadline), &blocked.waits_for) {
@@ -109,8 +109,8 @@ impl Task<'_> {
         ChannelResult::Failed(EndKind::Refused, rule)
     }
 
-    fn apply_clearance(&mut self, at: Micros, party: Party, clearance: Clearance) -> ChannelResult {
-        let Clearance { application: _, trunks, permit, to, from, rule, route } = clearance;
+    fn apply_grant(&mut self, at: Micros, party: Party, grant: DialGrant) -> ChannelResult {
+        let DialGrant { application: _, trunks, permit, to, from, rule, route } = grant;
         let event = EventBody::PolicyDecided {
             rule: rule.name().to_owned(),
             allowed: true,
@@ -220,7 +220,7 @@ impl Task<'_> {
             port: leg.permit.as_mut().and_then(|permit| permit.port.take()),
         };
         // Read before sending, so that no response has an earlier timestamp.
-        let sent_at = self.anchor.now();
+        let sent_at = self.clock.now();
         if self.send_to_engine(at, party, Command::Dial(Box::new(dial))).await {
             self.context.trunk_monitor.record_dialled(&trunk.name, at);
             self.feed(sent_at, Input::Leg(party, LegInput::InviteSent));

@@ -40,7 +40,7 @@ impl Task<'_> {
         }
         while self.commands.try_recv().is_ok() {}
         for leg in &mut self.legs {
-            leg.clearance = None;
+            leg.grant = None;
             // The legs' pending writes must be stored before the end.
             self.context.closing.run_until_cancelled(leg.writer.flush()).await;
         }

@@ -17,7 +17,7 @@ use super::leg_writer::LegWriter;
 use super::music::Music;
 use crate::calls::centre::loops::Forward;
 use crate::calls::dispatch::admission::Permit;
-use crate::calls::dispatch::call_admission::Clearance;
+use crate::calls::dispatch::call_admission::DialGrant;
 
 pub(super) struct Leg {
     pub(super) role: Role,
@@ -27,7 +27,7 @@ pub(super) struct Leg {
     pub(super) writer: LegWriter,
     pub(super) stage: LegStage,
     /// The permission to dial, if it was given before the leg was due.
-    pub(super) clearance: Option<Box<Clearance>>,
+    pub(super) grant: Option<Box<DialGrant>>,
     pub(super) route: Option<TrunkRoute>,
     pub(super) permit: Option<Permit>,
     pub(super) attempt: u8,
@@ -85,7 +85,7 @@ impl Leg {
         party: Party,
         row: NewAttempt,
         writer: LegWriter,
-        clearance: Option<Box<Clearance>>,
+        grant: Option<Box<DialGrant>>,
     ) -> Self {
         Self {
             role: role_of(&row, party),
@@ -93,7 +93,7 @@ impl Leg {
             row,
             writer,
             stage: LegStage::Pending,
-            clearance,
+            grant,
             route: None,
             permit: None,
             attempt: 0,

@@ -1,9 +1,9 @@
 //! Runs a conversation: one task feeds the domain's state machine and executes its outputs.
 
-pub(super) mod anchor;
 pub(super) mod answer_spool;
 mod call_logic;
 mod centre;
+pub(super) mod clock;
 mod dial;
 pub(super) mod event_log;
 mod finish;

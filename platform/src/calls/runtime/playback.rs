@@ -52,7 +52,7 @@ impl Task<'_> {
     /// Plays a prompt that had to wait for its texts, unless its leg has ended since.
     pub(super) async fn play_pending(&mut self, party: Party, play: u32, loaded: LoadedPrompt) {
         if !matches!(self.leg(party).stage, LegStage::Ended) {
-            let at = self.anchor.now();
+            let at = self.clock.now();
             Box::pin(self.play_loaded(at, party, play, Segment::Prompt, loaded)).await;
         }
     }
@@ -82,7 +82,7 @@ impl Task<'_> {
 
     pub(super) async fn stop_play(&mut self, party: Party, play: u32) {
         self.pending_prompts.cancel(party);
-        let now = self.anchor.now();
+        let now = self.clock.now();
         self.leg_mut(party).music.pause(now);
         let leg = self.leg(party).id.clone();
         self.engine.send_or_hang_up(Command::StopPlay { leg, play: PlayId(play) }).await;

@@ -122,7 +122,7 @@ impl Task<'_> {
         &mut self,
         result: Result<RecordingTarget, String>,
     ) {
-        let at = self.anchor.now();
+        let at = self.clock.now();
         match result {
             Ok(target) => {
                 let recording = target.recording.to_string();
@@ -255,7 +255,7 @@ impl Task<'_> {
                 () = &mut deadline => break,
             };
             if matches!(event.kind, EventKind::Recorded { .. }) {
-                self.on_recorded(self.anchor.at(event.at), event.kind);
+                self.on_recorded(self.clock.at(event.at), event.kind);
             }
         }
         let unpublished = |id| RecordingSummary { id, url: None, duration_s: None };

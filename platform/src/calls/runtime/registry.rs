@@ -24,7 +24,7 @@ use yunling_store::centre::dispositions::Dispositions;
 use super::event_log::EventLog;
 use super::streams::StreamMessage;
 use crate::calls::dispatch::admission::{Blocked, Permit, WaitsFor};
-use crate::calls::dispatch::call_admission::{CallAdmission, Clearance, DialRequest, Verdict};
+use crate::calls::dispatch::call_admission::{CallAdmission, DialGrant, DialRequest, Verdict};
 
 /// How long a channel stays reserved. Even a busy database claims the row sooner.
 const RESERVATION_TTL: Duration = Duration::from_secs(10);
@@ -77,7 +77,7 @@ pub(super) struct LiveConversation {
 /// A third party that has passed the outbound policy and the limits.
 pub(super) struct AddParty {
     pub(super) spec: AddCallSpec,
-    pub(super) clearance: Box<Clearance>,
+    pub(super) grant: Box<DialGrant>,
     pub(super) reply: oneshot::Sender<Result<CallId, AddRefusal>>,
 }
 
@@ -225,11 +225,11 @@ impl ConversationRegistry {
         if let Some(refusal) = add_party_refusal(phase) {
             return Err(CommandError::Refused(refusal));
         }
-        let clearance =
+        let grant =
             self.admit(&live.account, &application, &spec.callee).map_err(CommandError::Busy)?;
         let (reply, replied) = oneshot::channel();
         let sent =
-            live.try_command(TaskMessage::AddParty(Box::new(AddParty { spec, clearance, reply })));
+            live.try_command(TaskMessage::AddParty(Box::new(AddParty { spec, grant, reply })));
         if !sent && !live.commands.is_closed() {
             return Err(CommandError::Refused(AddRefusal::AlreadyThree));
         }
@@ -255,7 +255,7 @@ impl ConversationRegistry {
         account: &AccountId,
         application: &ApplicationId,
         party: &PartySpec,
-    ) -> Result<Box<Clearance>, Busy> {
+    ) -> Result<Box<DialGrant>, Busy> {
         let directory = self.call_admission.app.directory();
         let request = DialRequest {
             account,
@@ -267,7 +267,7 @@ impl ConversationRegistry {
         };
         match self.call_admission.admit(&directory, request, self.call_admission.app.clock().now())
         {
-            Verdict::Pass(clearance) => Ok(clearance),
+            Verdict::Pass(grant) => Ok(grant),
             Verdict::Wait(blocked) => Err(to_busy(blocked)),
             Verdict::Refuse { code, .. } => Err(Busy::Refused { code }),
             Verdict::Defer { rule, .. } => Err(Busy::Limit(rule.name().to_owned())),

@@ -24,7 +24,7 @@ use super::registry::{LiveConversation, Registration};
 use super::task::Task;
 use super::{interrupted, recorder};
 use crate::calls::context::CallContext;
-use crate::calls::dispatch::call_admission::Clearance;
+use crate::calls::dispatch::call_admission::DialGrant;
 use crate::calls::dispatch::requeue::requeue;
 use crate::calls::engine::event_router::Route;
 
@@ -35,7 +35,7 @@ const HANG_UP_TIMEOUT: Duration = Duration::from_secs(10);
 pub(crate) enum Launch {
     /// Loaded from the stored request, once the first leg has passed the outbound policy and the
     /// limits.
-    Dispatched(Box<Clearance>, SynthesisedTexts),
+    Dispatched(Box<DialGrant>, SynthesisedTexts),
     Prepared(Box<call_logic::CallLogic>),
 }
 
@@ -97,16 +97,14 @@ async fn run(
     registration: Registration,
 ) -> Result<Option<RecordingId>, NotStarted> {
     // Boxed, so that a call in progress holds no memory for its start and end.
-    let (logic, clearance) = match launch {
-        Launch::Dispatched(clearance, speech) => (
-            Box::new(
-                Box::pin(call_logic::load(&context.app, &row.queued, &clearance, &speech)).await?,
-            ),
-            Some(clearance),
+    let (logic, grant) = match launch {
+        Launch::Dispatched(grant, speech) => (
+            Box::new(Box::pin(call_logic::load(&context.app, &row.queued, &grant, &speech)).await?),
+            Some(grant),
         ),
         Launch::Prepared(logic) => (logic, None),
     };
-    let mut task = Task::new(context, row, route, clearance, *logic, registration);
+    let mut task = Task::new(context, row, route, grant, *logic, registration);
     let outcome = task.run().await?;
     Ok(Box::pin(task.finish(outcome)).await)
 }

@@ -20,8 +20,8 @@ use yunling_domain::{CallId, EndKind, IdKind, Micros, RecordingId};
 use yunling_store::attempts::{Attempt, DialPriority, NewAttempt};
 use yunling_switch_contract::{Command, Event, EventKind, MAX_FORWARDS, PlayEnd};
 
-use super::anchor::ClockAnchor;
 use super::call_logic::{self, CallLogic, NotStarted};
+use super::clock::ConversationClock;
 use super::leg::{Leg, LegStage};
 use super::leg_writer::LegWriter;
 use super::pending_prompts::PendingPrompts;
@@ -33,7 +33,7 @@ use super::streams::Stream;
 use super::timers::Timers;
 use crate::calls::centre::stream::Customer;
 use crate::calls::context::CallContext;
-use crate::calls::dispatch::call_admission::Clearance;
+use crate::calls::dispatch::call_admission::DialGrant;
 use crate::calls::engine::client::EngineClient;
 use crate::calls::engine::event_router::Route;
 use crate::calls::engine::map;
@@ -62,7 +62,7 @@ pub(super) struct Task<'a> {
     pub(super) legs: Vec<Leg>,
     pub(super) engine: EngineClient,
     pub(super) timers: Timers<Alarm>,
-    pub(super) anchor: ClockAnchor,
+    pub(super) clock: ConversationClock,
     pub(super) outbox: StatusOutbox,
     pub(super) live: Arc<LiveConversation>,
     pub(super) recorder: Recorder,
@@ -92,7 +92,7 @@ impl<'a> Task<'a> {
         context: &'a CallContext,
         row: &'a Attempt,
         route: &'a mut Route,
-        clearance: Option<Box<Clearance>>,
+        grant: Option<Box<DialGrant>>,
         logic: CallLogic,
         registration: Registration,
     ) -> Self {
@@ -108,8 +108,8 @@ impl<'a> Task<'a> {
         } = logic;
         let Registration { live, commands, .. } = registration;
         let app = &context.app;
-        let anchor = ClockAnchor::new(app.clock().now());
-        sip_trace::open(app.sip_traces(), route.owner(), &row.queued, &anchor);
+        let clock = ConversationClock::new(app.clock().now());
+        sip_trace::open(app.sip_traces(), route.owner(), &row.queued, &clock);
         live.view.lock().masked = is_masked;
         let written = live.statuses_written.get_or_init(CancellationToken::new);
         let writer = LegWriter::new(context, &row.queued, Some(row.id), cap);
@@ -124,7 +124,7 @@ impl<'a> Task<'a> {
             route,
             prompts,
             pending_prompts: PendingPrompts::default(),
-            legs: vec![Leg::new(Party::FIRST, row.queued.clone(), writer, clearance)],
+            legs: vec![Leg::new(Party::FIRST, row.queued.clone(), writer, grant)],
             engine: context.engine_client(),
             timers: Timers::default(),
             outbox: StatusOutbox::start(
@@ -146,8 +146,8 @@ impl<'a> Task<'a> {
             streams: Vec::new(),
             max_forwards: MAX_FORWARDS,
             machine,
-            inputs: VecDeque::from([(anchor.now(), first_input)]),
-            anchor,
+            inputs: VecDeque::from([(clock.now(), first_input)]),
+            clock,
             is_stopping: false,
         };
         if let Some(callee) = callee {
@@ -197,10 +197,10 @@ impl<'a> Task<'a> {
         party: Party,
         spec: PartySpec,
         info: Option<LegInfo>,
-        clearance: Option<Box<Clearance>>,
+        grant: Option<Box<DialGrant>>,
     ) -> CallId {
         let (call, now) =
-            (CallId::new(self.context.app.ids().mint(IdKind::Call)), self.anchor.now());
+            (CallId::new(self.context.app.ids().mint(IdKind::Call)), self.clock.now());
         let row = NewAttempt {
             call_id: call.clone(),
             to_number: spec.number,
@@ -215,7 +215,7 @@ impl<'a> Task<'a> {
             ..self.row.queued.clone()
         };
         let writer = LegWriter::new(self.context, &row, None, None);
-        self.legs.push(Leg::new(party, row, writer, clearance));
+        self.legs.push(Leg::new(party, row, writer, grant));
         call
     }
 
@@ -226,10 +226,10 @@ impl<'a> Task<'a> {
             () = self.context.closing.cancelled(), if !self.is_stopping => self.stop(Input::Shutdown),
             event = self.route.next() => self.on_engine_event(event),
             alarm = self.timers.next() => match alarm {
-                Alarm::StateMachine(timer) => self.feed(self.anchor.now(), Input::Timer(timer)),
-                Alarm::Channel(party) => self.dial_trunk(self.anchor.now(), party).await?,
-                Alarm::Invite(party) => self.send_invite(self.anchor.now(), party).await,
-                Alarm::HangUp(party, reason) => self.hang_up(self.anchor.now(), party, reason).await,
+                Alarm::StateMachine(timer) => self.feed(self.clock.now(), Input::Timer(timer)),
+                Alarm::Channel(party) => self.dial_trunk(self.clock.now(), party).await?,
+                Alarm::Invite(party) => self.send_invite(self.clock.now(), party).await,
+                Alarm::HangUp(party, reason) => self.hang_up(self.clock.now(), party, reason).await,
             },
             (party, play, loaded) = self.pending_prompts.next() => self.play_pending(party, play, loaded).await,
             registration = self.recorder.wait_for_registration() => self.on_recording_registered(registration).await,
@@ -244,24 +244,24 @@ impl<'a> Task<'a> {
 
     fn stop(&mut self, input: Input) {
         self.is_stopping = true;
-        self.feed(self.anchor.now(), input);
+        self.feed(self.clock.now(), input);
     }
 
     fn propose_party(&mut self, command: Box<AddParty>) {
-        let AddParty { spec, clearance, .. } = &*command;
+        let AddParty { spec, grant, .. } = &*command;
         let options = DialOptions {
-            trunks: clearance.trunks.len(),
+            trunks: grant.trunks.len(),
             ring_ms: spec.timeout_s.saturating_mul(1_000),
             no_reply_ms: self.context.app.settings().calls.no_reply_ms,
         };
         let voices = call_logic::describe_voices(&spec.voices, spec.ringback);
-        self.feed(self.anchor.now(), Input::Add(Addition { options, voices, record: spec.record }));
+        self.feed(self.clock.now(), Input::Add(Addition { options, voices, record: spec.record }));
         self.pending_party = Some(command);
     }
 
     /// Stores the parts of an engine event that recovery needs, and feeds it to the state machine.
     fn on_engine_event(&mut self, event: Event) {
-        let at = self.anchor.at(event.at);
+        let at = self.clock.at(event.at);
         if matches!(event.kind, EventKind::Recorded { .. }) {
             return self.on_recorded(at, event.kind);
         }
@@ -365,13 +365,13 @@ impl<'a> Task<'a> {
                 self.emit(at, party, body);
             }
             Output::Added(party) => {
-                let AddParty { spec, clearance, reply } =
+                let AddParty { spec, grant, reply } =
                     *self.pending_party.take().expect("it was proposed");
                 if let Prompts::Named { names, .. } = &mut self.prompts {
                     *names = spec.voices;
                 }
                 // The client may have disconnected.
-                let _ = reply.send(Ok(self.add_leg(party, spec.callee, None, Some(clearance))));
+                let _ = reply.send(Ok(self.add_leg(party, spec.callee, None, Some(grant))));
             }
             Output::NotAdded(refusal) => {
                 let _ =
@@ -390,7 +390,7 @@ impl<'a> Task<'a> {
         let leg = &mut self.legs[usize::from(party.0)];
         let outcome = self.machine.leg_outcome(party).map(|outcome| leg.with_fault(outcome));
         if let Some(outcome) = &outcome {
-            (leg.stage, leg.clearance, leg.permit) = (LegStage::Ended, None, None);
+            (leg.stage, leg.grant, leg.permit) = (LegStage::Ended, None, None);
             // A single leg's result is written right away, with the conversation's.
             if has_others {
                 leg.writer.mark_left(&leg.row, outcome).await;

@@ -14,20 +14,20 @@ use yunling_domain::{CallId, Fault, Micros};
 use yunling_store::attempts::NewAttempt;
 use yunling_switch_contract as engine;
 
-use crate::calls::runtime::anchor::ClockAnchor;
+use crate::calls::runtime::clock::ConversationClock;
 
 /// Starts tracing this owner's legs for the conversation.
 pub(super) fn open(
     traces: &SipTraces,
     owner: engine::Owner,
     attempt: &NewAttempt,
-    anchor: &ClockAnchor,
+    clock: &ConversationClock,
 ) {
     traces.open(TraceStart {
         owner: owner.0,
         conversation: attempt.conversation_id.clone(),
         account: attempt.account.clone(),
-        clocks: anchor.clocks(),
+        clocks: clock.clocks(),
     });
 }
 

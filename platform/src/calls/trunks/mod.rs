@@ -127,7 +127,7 @@ impl TrunkMonitor {
     }
 
     fn publish(&self, TrunkStateChange { trunk, status }: &TrunkStateChange) {
-        set_up_gauge(trunk, status.state);
+        update_up_gauge(trunk, status.state);
         match (status.state, &status.reason) {
             (TrunkState::Down, Some(reason)) => {
                 tracing::error!(%trunk, why = reason.name(), detail = reason.detail(), "a trunk is down");
@@ -149,7 +149,7 @@ fn count(metric: &'static str, trunk: &str) {
 }
 
 /// Sets the gauge to 0 if the trunk is known to be down, and to 1 otherwise.
-fn set_up_gauge(trunk: &str, state: TrunkState) {
+fn update_up_gauge(trunk: &str, state: TrunkState) {
     let up = if state == TrunkState::Down { 0.0 } else { 1.0 };
     metrics::gauge!("yunling_trunk_up", "trunk" => trunk.to_owned()).set(up);
 }

@@ -7,7 +7,7 @@ use yunling_app::config::directory::Directory;
 use yunling_domain::trunk_health::TrunkState;
 use yunling_switch_contract::{Engine, TrunkConfig};
 
-use super::{set_up_gauge, trunk};
+use super::{trunk, update_up_gauge};
 
 /// Follows the configuration until the future is dropped.
 pub(in super::super) async fn sync_trunks(app: App, engine: Arc<dyn Engine>) {
@@ -46,7 +46,7 @@ fn update_gauges(app: &App, directory: &Directory) {
         let observed = app.trunks().snapshot(&trunk.name, now);
         // A disabled trunk is not monitored.
         let state = observed.map_or(TrunkState::Down, |observed| observed.status.state);
-        set_up_gauge(&trunk.name, state);
+        update_up_gauge(&trunk.name, state);
         let draining = directory.draining().contains_key(&trunk.name);
         metrics::gauge!("yunling_trunk_draining", "trunk" => trunk.name.to_string())
             .set(if draining { 1.0 } else { 0.0 });

@@ -141,7 +141,7 @@ async fn only_a_connect_resets_the_latch() {
     leg.connect(with_events(&new));
     new.receive();
     read_all(&rig, &mut new);
-    // More packets than the straggler limit.
+    // More packets than the limit on stale packets.
     for _ in 0..20 {
         old.press(EVENT_TYPE, 5);
     }

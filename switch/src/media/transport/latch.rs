@@ -11,7 +11,7 @@ use crate::media::Latching;
 
 /// Packets (one second's worth) from the peer's previous address that are ignored as still in
 /// flight. A peer that sends more from there has not moved, whatever its SDP says.
-const MAX_STRAGGLERS: u8 = 50;
+const MAX_STALE_PACKETS: u8 = 50;
 
 /// How long the latched source must be silent before another may take over: 200 ms.
 const RELATCH_SAMPLES: u32 = 1_600;
@@ -76,7 +76,7 @@ impl Latch {
         self.allowed = allowed;
         if sdp_address != self.sdp_address || !self.allows(self.destination.ip()) {
             if self.latched && self.destination != sdp_address {
-                self.previous = Some((self.destination, MAX_STRAGGLERS));
+                self.previous = Some((self.destination, MAX_STALE_PACKETS));
             }
             self.destination = sdp_address;
         }
@@ -107,10 +107,10 @@ impl Latch {
         if self.latched && from == self.destination {
             return Source::Peer;
         }
-        if let Some((previous, stragglers @ 1..)) = &mut self.previous
+        if let Some((previous, stale_packets @ 1..)) = &mut self.previous
             && from == *previous
         {
-            *stragglers -= 1;
+            *stale_packets -= 1;
             return Source::Previous;
         }
         // The exact SDP address overrides an earlier source, such as a ringback server behind the
@@ -228,12 +228,12 @@ mod tests {
     }
 
     #[test]
-    fn old_address_is_accepted_again_only_after_the_straggler_limit() {
+    fn old_address_is_accepted_again_only_after_the_stale_packet_limit() {
         let (old_address, new_address) = ("192.0.2.9:9999", "192.0.2.9:6000");
         let mut latch = latch();
         latch.latch_to(addr(old_address));
         latch.update(addr(new_address), vec![addr(new_address).ip()]);
-        for _ in 0..MAX_STRAGGLERS {
+        for _ in 0..MAX_STALE_PACKETS {
             assert_eq!(latch.classify(addr(old_address)), Source::Previous);
         }
         assert_eq!(latch.classify(addr(old_address)), Source::Candidate);

@@ -58,7 +58,7 @@ pub fn view(document: Signal<Value>, highlights: Highlights, select: OnSelect) -
     view! {
         <div class="diagram" class:fits=move || fits.get()>
             <div class="canvas">{drawing}</div>
-            <button type="button" class="quiet" on:click=move |_| fits.update(|fits| *fits = !*fits)>
+            <button type="button" class="ghost" on:click=move |_| fits.update(|fits| *fits = !*fits)>
                 {icon("search")}{move || if fits.get() { t("实际大小", "Actual size") } else { t("适应宽度", "Fit width") }}
             </button>
         </div>

@@ -116,7 +116,7 @@ fn editor(
         move || mutation.is_busy() || !draft.is_changed.get() || !draft.problems.read().is_empty();
     let save = view! { <button type="button" class="main" disabled=cannot_save on:click=move |_| save(draft.form.document())>{label}</button> };
     view! {
-        <div class="between flow-tools">
+        <div class="spaced flow-tools">
             <div class="stack">
                 {can_edit.then(|| add_menu(move |kind| edit(Some(draft.add(kind)))))}
                 <button type="button" aria-pressed=shows_settings on:click=move |_| edit(None)>{icon("settings")}{t("基本设置", "Settings")}</button>
@@ -142,7 +142,7 @@ fn add_menu(add: impl Fn(&str) + Copy + 'static) -> AnyView {
             }
             add(kind);
         };
-        view! { <button type="button" class="quiet" on:click=press>{icon(labels::icon_name(kind))}{label}</button> }
+        view! { <button type="button" class="ghost" on:click=press>{icon(labels::icon_name(kind))}{label}</button> }
     });
     menu("plus", t("添加步骤", "Add step"), items.collect_view().into_any())
 }

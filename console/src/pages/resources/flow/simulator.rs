@@ -50,8 +50,8 @@ pub fn view(draft: Draft, scenario: RwSignal<Scenario>, path: RwSignal<Vec<Strin
     view! {
         <header>
             <h2>{t("模拟器", "Simulator")}</h2>
-            <button type="button" class="quiet" disabled=is_at_start on:click=move |_| inputs.update(|inputs| drop(inputs.pop()))>{icon("left")}{t("后退", "Back")}</button>
-            <button type="button" class="quiet" disabled=is_at_start on:click=move |_| inputs.set(Vec::new())>{icon("again")}{t("重新开始", "Restart")}</button>
+            <button type="button" class="ghost" disabled=is_at_start on:click=move |_| inputs.update(|inputs| drop(inputs.pop()))>{icon("left")}{t("后退", "Back")}</button>
+            <button type="button" class="ghost" disabled=is_at_start on:click=move |_| inputs.set(Vec::new())>{icon("again")}{t("重新开始", "Restart")}</button>
         </header>
         <form class="scenario" on:change=change on:submit=|event| event.prevent_default()>{fields.map(|field| field.view(None))}</form>
         {call}

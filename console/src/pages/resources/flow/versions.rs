@@ -32,7 +32,7 @@ fn list(kind: ResourceKind, resource: Load<Resource>, versions: Vec<FlowVersion>
         };
         view! {
             <li>
-                <button type="button" class="quiet" aria-pressed=move || (selected_index.get() == index).to_string() on:click=move |_| selected_index.set(index)>
+                <button type="button" class="ghost" aria-pressed=move || (selected_index.get() == index).to_string() on:click=move |_| selected_index.set(index)>
                     <strong>{t("版本 ", "Version ")}{version.version}</strong>{time::timestamp(&version.created_at)}
                 </button>
                 {action}

@@ -192,7 +192,9 @@ impl Centre {
     pub(super) fn route_customer_instead(&mut self, core: &mut Core) {
         let Some(to) = self.second_line_call.as_ref().map(|call| call.to.clone()) else { return };
         let ticket = match &self.stage {
-            Stage::Waiting(_) | Stage::RingingDirect { .. } => return self.take_over_wait(core),
+            Stage::Waiting(_) | Stage::RingingDirect { .. } => {
+                return self.give_queue_position_to_customer(core);
+            }
             Stage::Welcome(ticket) => Some(ticket.clone()),
             _ => None,
         };
@@ -203,7 +205,7 @@ impl Centre {
         }
     }
 
-    fn take_over_wait(&mut self, core: &mut Core) {
+    fn give_queue_position_to_customer(&mut self, core: &mut Core) {
         self.merge_second_line(core);
         let is_kept =
             |member: &Member| matches!(member.role, MemberRole::Offered | MemberRole::CallingAgent);

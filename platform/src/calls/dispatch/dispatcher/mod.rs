@@ -25,7 +25,7 @@ use yunling_store::config::resources;
 use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use super::admission::Blocked;
-use super::call_admission::{Clearance, DialRequest, Verdict};
+use super::call_admission::{DialGrant, DialRequest, Verdict};
 use super::expiry::{CANCELLED, WAITED_TOO_LONG, expiry};
 use super::halted::Halt;
 use super::limit_group::LimitGroup;
@@ -332,9 +332,9 @@ impl Dispatcher {
                 ),
             };
             match verdict {
-                Verdict::Pass(clearance) => {
+                Verdict::Pass(grant) => {
                     self.waiting.mark_served(&call.attempt.queued.account);
-                    self.start(call, clearance);
+                    self.start(call, grant);
                 }
                 Verdict::Wait(limit) if limit.is_leasing => {
                     call.until = limit.until;
@@ -397,12 +397,12 @@ impl Dispatcher {
         EventLog::new(&attempt.queued, self.context.app.clone())
     }
 
-    fn start(&self, call: WaitingCall, clearance: Box<Clearance>) {
+    fn start(&self, call: WaitingCall, grant: Box<DialGrant>) {
         let registration = self.context.conversations.register(&call.attempt.queued, &call.log);
         self.running.spawn(runtime::supervise(
             Arc::clone(&self.context),
             call.attempt,
-            runtime::Launch::Dispatched(clearance, call.speech.into_speech()),
+            runtime::Launch::Dispatched(grant, call.speech.into_speech()),
             registration,
         ));
     }
@@ -418,12 +418,12 @@ impl Dispatcher {
         let held = registration.permit.take();
         let request = DialRequest { held, ..DialRequest::from_attempt(&attempt.queued) };
         let (rule, fault) = match self.context.call_admission.admit(directory, request, now) {
-            Verdict::Pass(clearance) => {
+            Verdict::Pass(grant) => {
                 let context = Arc::clone(&self.context);
                 let run = runtime::supervise(
                     context,
                     attempt,
-                    runtime::Launch::Dispatched(clearance, Default::default()),
+                    runtime::Launch::Dispatched(grant, Default::default()),
                     registration,
                 );
                 self.running.spawn(run);

@@ -225,7 +225,7 @@ impl Task<'_> {
         invite: Option<Box<Invite>>,
         reply: Option<oneshot::Sender<Result<(), Refused>>>,
     ) {
-        let now = self.anchor.now();
+        let now = self.clock.now();
         if let Some(centre) = &mut self.centre {
             (centre.pending.reply, centre.invite) = (reply, invite);
             return self.feed_next(now, message);

@@ -27,7 +27,7 @@ impl Task<'_> {
         let agent = info.agent.as_deref().unwrap_or_default().to_owned();
         let spec = match &target {
             // The dispatcher has chosen a campaign's caller ID.
-            _ if party == Party::FIRST && self.leg(party).clearance.is_some() => return,
+            _ if party == Party::FIRST && self.leg(party).grant.is_some() => return,
             Target::Number { to, caller_id_agent: dialling_agent } => PartySpec {
                 number: to.stored(),
                 number_as_entered: to.to_string(),

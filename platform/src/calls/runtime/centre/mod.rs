@@ -24,7 +24,7 @@ use yunling_store::centre::voicemails::VoicemailOrigin;
 use yunling_switch_contract::Incoming;
 
 use crate::calls::dispatch::admission::Permit;
-use crate::calls::dispatch::call_admission::Clearance;
+use crate::calls::dispatch::call_admission::DialGrant;
 use crate::calls::runtime::call_logic::CallLogic;
 use crate::calls::runtime::playback::Prompts;
 use crate::calls::runtime::task::Task;
@@ -135,12 +135,12 @@ impl CentreCall {
 fn dispatched_call(
     app: &App,
     row: &NewAttempt,
-    clearance: &Clearance,
+    grant: &DialGrant,
     user_data: Option<String>,
 ) -> Result<CentreCall, AppError> {
     Ok(CentreCall {
-        customer: clearance.to.to_string(),
-        caller_id: Some(clearance.from.clone()),
+        customer: grant.to.to_string(),
+        caller_id: Some(grant.from.clone()),
         user_data,
         ..CentreCall::new(app, &row.account, &row.application)?
     })
@@ -150,13 +150,13 @@ fn dispatched_call(
 pub(super) fn flow_logic(
     app: &App,
     row: &NewAttempt,
-    clearance: &Clearance,
+    grant: &DialGrant,
     FlowSpec { flow, variables }: FlowSpec,
     user_data: Option<String>,
     status_target: Option<StatusTarget>,
 ) -> Result<CallLogic, AppError> {
-    let origin = Origin::Flow { customer: clearance.to.clone(), flow };
-    Ok(dispatched_call(app, row, clearance, user_data)?.into_logic(
+    let origin = Origin::Flow { customer: grant.to.clone(), flow };
+    Ok(dispatched_call(app, row, grant, user_data)?.into_logic(
         app,
         origin,
         variables,
@@ -168,15 +168,15 @@ pub(super) fn flow_logic(
 pub(super) fn campaign_logic(
     app: &App,
     row: &NewAttempt,
-    clearance: &Clearance,
+    grant: &DialGrant,
     queue: Name,
     greeting: Vec<(Content, Lang)>,
     variables: Variables,
     user_data: Option<String>,
 ) -> Result<CallLogic, AppError> {
-    let call = dispatched_call(app, row, clearance, user_data)?;
+    let call = dispatched_call(app, row, grant, user_data)?;
     let origin = Origin::Outbound {
-        customer: clearance.to.clone(),
+        customer: grant.to.clone(),
         greeting: Prompt { contents: greeting, ..Prompt::default() },
         ticket: QueueTicket::new(queue, row.application.clone(), app.clock().now()),
     };

@@ -75,7 +75,7 @@ impl Task<'_> {
     }
 
     pub(super) async fn on_stream_message(&mut self, message: StreamMessage) {
-        let at = self.anchor.now();
+        let at = self.clock.now();
         match message {
             StreamMessage::Start(request, reply) => match self.stream_refusal(&request.spec) {
                 Some(refusal) => drop(reply.send(Err(refusal))),

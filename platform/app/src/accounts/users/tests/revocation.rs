@@ -182,11 +182,11 @@ async fn password_reset_revokes_access_gained_with_the_old_password() {
     let app = &world.app;
     let stolen = sign_in_as(&world, ADMIN, "change-me").await.unwrap();
     let user = session_user(&world, &stolen).await.unwrap().user;
-    let accomplice =
+    let invited_admin =
         invite_user(app, &grant_in(&world, &stolen, None).await, LI, Role::Admin).await;
     let link = reset_link(app, &world.principal(), ADMIN).await;
     accept(app, accept_request(&link.url, NEW_PASSWORD), &ClientInfo::default()).await.unwrap();
-    assert!(!is_valid(&world, &accomplice).await);
+    assert!(!is_valid(&world, &invited_admin).await);
 
     // A sign-in whose password was checked just before the reset.
     let late = sign_in::open_session(app, &user, &ClientInfo::default(), "password").await;

@@ -7,12 +7,12 @@ use yunling_domain::Micros;
 
 /// The start of a conversation on the wall clock and the monotonic clock.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct ClockAnchor {
+pub(crate) struct ConversationClock {
     wall: Micros,
     monotonic: Instant,
 }
 
-impl ClockAnchor {
+impl ConversationClock {
     /// Pairs the current wall time with the current monotonic time.
     pub(crate) fn new(wall: Micros) -> Self {
         Self { wall, monotonic: Instant::now() }
