@@ -63,7 +63,7 @@ pub async fn list_queues(app: &App, _operator: &Operator) -> Result<Vec<Queue>, 
 /// `NOT_FOUND` for an unknown queue, `NO_WORKERS`, or a database error.
 pub async fn run_now(app: &App, operator: &Operator, queue: &str) -> Result<(), AppError> {
     let not_found = || {
-        let names = JOB_KINDS.map(|kind| kind.queue.name).join(", ");
+        let names = JOB_KINDS.each_ref().map(|kind| kind.queue.name).join(", ");
         AppError::new(NOT_FOUND).with_detail(format!("queue not found: expected one of {names}"))
     };
     let kind = JobKind::find(queue).ok_or_else(not_found)?;

@@ -40,8 +40,8 @@ pub(crate) struct JobKind {
     pub(crate) push: PushFn,
 }
 
-/// Sorted by queue name.
-pub(crate) const JOB_KINDS: [JobKind; 10] = [
+/// Sorted by queue name. A `const` would compile every job again in each crate that reads it.
+pub(crate) static JOB_KINDS: [JobKind; 10] = [
     JobKind::new::<CallCounts>(),
     JobKind::new::<CallRecords>(),
     JobKind::new::<DeadEndpoints>(),
@@ -80,6 +80,6 @@ impl JobKind {
     }
 
     pub(crate) fn find(queue: &str) -> Option<&'static Self> {
-        const { &JOB_KINDS }.iter().find(|kind| kind.queue.name == queue)
+        JOB_KINDS.iter().find(|kind| kind.queue.name == queue)
     }
 }

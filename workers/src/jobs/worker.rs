@@ -74,8 +74,6 @@ impl Queue {
 
 /// Runs the queue's worker until `stopping` is cancelled.
 pub(crate) async fn run_worker(queue: Queue, context: JobContext, stopping: CancellationToken) {
-    let run =
-        move |payload: Value, context: Data<JobContext>| (queue.run)(payload, context.0.clone());
     while !stopping.is_cancelled() {
         let builder = WorkerBuilder::new(worker_name(&context, queue.name));
         let tick = PollTick::new(queue.poll_interval, Arc::clone(&context.pushed));
@@ -87,12 +85,14 @@ pub(crate) async fn run_worker(queue: Queue, context: JobContext, stopping: Canc
         let ended = match context.pool() {
             JobPool::Sqlite(pool) => {
                 let storage = sqlite::storage(pool, queue).poll_with_strategy(tick);
-                let worker = builder.backend(storage).data(context.clone()).build(run);
+                let worker =
+                    builder.backend(storage).data(context.clone()).data(queue).build(run_payload);
                 worker.run_until(stopped).await
             }
             JobPool::Postgres(pool) => {
                 let storage = postgres::storage(pool, queue).poll_with_strategy(tick);
-                let worker = builder.backend(storage).data(context.clone()).build(run);
+                let worker =
+                    builder.backend(storage).data(context.clone()).data(queue).build(run_payload);
                 worker.run_until(stopped).await
             }
         };
@@ -104,6 +104,10 @@ pub(crate) async fn run_worker(queue: Queue, context: JobContext, stopping: Canc
         // Shutdown cuts the delay short.
         let _ = stopping.run_until_cancelled(tokio::time::sleep(RESTART_DELAY)).await;
     }
+}
+
+async fn run_payload(payload: Value, queue: Data<Queue>, context: Data<JobContext>) -> JobResult {
+    (queue.run)(payload, context.0.clone()).await
 }
 
 /// Returns a unique name. With a reused name, apalis would mistake a restarted worker for the old
