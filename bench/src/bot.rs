@@ -66,7 +66,7 @@ impl Bot {
                 "report" => control::emit(&json!({
                     "at": "report", "streams": streams, "sent": frames_sent, "delays": delays.summary(),
                 })),
-                other => bail!("unknown order {other:?}"),
+                other => bail!("unknown command {other:?}"),
             }
         }
         Ok(())

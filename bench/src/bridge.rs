@@ -259,7 +259,7 @@ async fn wait_for_command(
 ) -> Result<bool> {
     match commands.recv().await {
         Some(command) if command == expected => Ok(true),
-        Some(other) => bail!("unknown order {other:?}; expected {expected:?}"),
+        Some(other) => bail!("unknown command {other:?}; expected {expected:?}"),
         None => Ok(false),
     }
 }

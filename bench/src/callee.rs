@@ -79,7 +79,7 @@ fn listen(socket: &UdpSocket) -> Result<()> {
                 "poll" => is_polling = true,
                 "echo on" => echo = true,
                 "echo off" => echo = false,
-                other => anyhow::bail!("unknown order {other:?}"),
+                other => anyhow::bail!("unknown command {other:?}"),
             },
             Err(TryRecvError::Empty) => {}
             Err(TryRecvError::Disconnected) => return Ok(()),

@@ -54,7 +54,7 @@ impl Callers {
                     stream::iter(queries).buffered(CONCURRENT_QUERIES).try_collect().await?;
                 control::emit(&json!({ "at": "report", "legs": legs }));
             } else {
-                bail!("unknown order {command:?}");
+                bail!("unknown command {command:?}");
             }
         }
         Ok(())

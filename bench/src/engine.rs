@@ -136,7 +136,7 @@ impl Engine {
         let (command, commands) = go.await.context("the reader of orders panicked")?;
         match command.as_deref() {
             Ok("go") => {}
-            Ok(other) => bail!("unknown order {other:?}"),
+            Ok(other) => bail!("unknown command {other:?}"),
             Err(_) => return Ok(()),
         }
         self.dial(&tracker).await;

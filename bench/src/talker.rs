@@ -111,7 +111,7 @@ fn handle_commands(shared: &Shared) -> Result<()> {
                     "worst_late_ms": shared.worst_late_us.load(Ordering::Relaxed) as f64 / 1_000.0,
                 }));
             }
-            other => bail!("unknown order {other:?}"),
+            other => bail!("unknown command {other:?}"),
         }
     }
     Ok(())

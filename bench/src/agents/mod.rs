@@ -73,7 +73,7 @@ impl Agents {
                     json!({ "at": "report", "legs": legs.collect::<Vec<_>>() })
                 }
                 ["events", count] => time_events(&agents, count.parse()?).await?,
-                _ => bail!("unknown order {command:?}"),
+                _ => bail!("unknown command {command:?}"),
             };
             control::emit(&reply);
         }

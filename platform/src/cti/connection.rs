@@ -31,7 +31,7 @@ use crate::http::Slot;
 
 const AUTH_TIMEOUT: Duration = Duration::from_secs(10);
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
-const REVOCATION_TIMEOUT: Duration = Duration::from_secs(1);
+const REVOCATION_CHECK_TIMEOUT: Duration = Duration::from_secs(1);
 const IDLE_TIMEOUT: Duration = Duration::from_secs(18);
 const MAX_REQUEST_BYTES: usize = 8 * 1024;
 const MAX_REQUESTS_PER_S: u32 = 20;
@@ -329,7 +329,7 @@ impl Connection {
     /// hangs.
     async fn is_revoked(&self) -> bool {
         let checking = self.session.is_revoked(&self.centres.app);
-        tokio::time::timeout(REVOCATION_TIMEOUT, checking).await.unwrap_or(false)
+        tokio::time::timeout(REVOCATION_CHECK_TIMEOUT, checking).await.unwrap_or(false)
     }
 
     async fn perform(

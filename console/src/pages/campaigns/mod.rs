@@ -81,7 +81,7 @@ fn list_columns(campaign: &Campaign) -> Vec<String> {
     yunling_console_pure::lists::columns(contents.map(|item| item.content.as_str()))
 }
 
-/// How many numbers need no further call.
+/// How many numbers need no further call. The API counts calls in progress as `out`.
 fn done_count(campaign: &CampaignSummary) -> u32 {
     campaign.total.saturating_sub(campaign.counts.waiting + campaign.counts.out)
 }

@@ -9,7 +9,7 @@ use yunling_fuzz::{Limits, Target};
 /// The duration limit for the fuzz targets. It, not the file size, bounds the decoded output.
 const MAX_DURATION_S: u64 = 10;
 
-/// Twelve seconds of 8 channels at 192 kHz would be 74 MB, so a recording must not be buffered
+/// Ten seconds of 8 channels at 192 kHz would be 61 MB, so a recording must not be buffered
 /// before it is downsampled to 8 kHz.
 const LIMITS: Limits = Limits { cpu_ms: 10_000, fixed_bytes: 24 << 20, bytes_per_byte: 64 };
 

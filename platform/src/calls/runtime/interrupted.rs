@@ -18,7 +18,7 @@ use yunling_store::{StoreError, deliveries, requests};
 
 use super::event_log::EventLog;
 use super::registry::LiveConversation;
-use super::{finish, logic};
+use super::{call_logic, finish};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 

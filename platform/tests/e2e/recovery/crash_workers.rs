@@ -66,11 +66,14 @@ async fn other_worker_takes_over_from_a_killed_one() {
 
     let mut workers =
         [Worker::start_beside(&node, "10001").await, Worker::start_beside(&node, "10002").await];
-    for (path, status, pushed) in
+    for (path, status, expected_text) in
         [("/healthz", 200, "\"ok\""), ("/metrics", 200, "# TYPE "), ("/api/v1/me", 404, "")]
     {
         let (actual_status, text) = workers[0].get(path).await;
-        assert!(actual_status == status && text.contains(pushed), "{path}: {actual_status} {text}");
+        assert!(
+            actual_status == status && text.contains(expected_text),
+            "{path}: {actual_status} {text}"
+        );
     }
     let exporter = exporting_node(&store, &file).await;
     let killed = workers.iter_mut().find(|worker| worker.number() == exporter).unwrap();

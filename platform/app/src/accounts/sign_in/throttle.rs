@@ -7,7 +7,7 @@ use yunling_domain::Micros;
 
 /// A key's count is reset after this long without an attempt.
 const EXPIRY_MS: i64 = 3_600_000;
-/// At this size, keys that still have free attempts are evicted. If that is not enough, all are.
+/// At this size, keys with few attempts are evicted. If that is not enough, all are.
 const MAX_ENTRIES: usize = 100_000;
 
 /// The number of free attempts and the maximum wait for one kind of key.
@@ -142,7 +142,7 @@ mod tests {
     #[test]
     fn success_resets_the_user_but_not_the_network() {
         let (mut throttle, now) = (Throttle::default(), Micros(0));
-        let network = ("place".to_owned(), RULE);
+        let network = ("network".to_owned(), RULE);
         let keys_of = |user: &str| [(user.to_owned(), RULE), network.clone()];
         for user in ["a", "b"] {
             assert_eq!(throttle.count_attempt(&keys_of(user), now), Ok(()));
