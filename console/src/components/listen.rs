@@ -1,7 +1,6 @@
 //! An audio player that fetches on demand.
 
 use leptos::prelude::*;
-use web_sys::Url;
 
 use super::button;
 use crate::api::{Raw, Request};
@@ -21,7 +20,7 @@ pub fn listen_then(
     let audio_url = RwSignal::new(None::<String>);
     on_cleanup(move || {
         if let Some(address) = audio_url.get_untracked() {
-            let _ = Url::revoke_object_url(&address);
+            super::revoke_object_url(address);
         }
     });
     (move || match audio_url.get() {

@@ -35,7 +35,9 @@ pub use listen::{listen, listen_then};
 pub use listing::listing;
 pub use load::{Load, error_view, load, skeleton};
 pub use menu::menu;
-pub use mutation::{FormValues, Mutation, button, download, form, object_url, save_file};
+pub use mutation::{
+    FormValues, Mutation, button, download, form, object_url, revoke_object_url, save_file,
+};
 pub use pager::{cursor, filters, pager};
 pub use qr::qr;
 pub use speak::Speech;

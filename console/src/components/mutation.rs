@@ -164,7 +164,12 @@ pub fn save_file(name: &str, bytes: &[u8], content_type: &str) {
         link.set_download(name);
         link.click();
     }
-    // The browser reads the URL asynchronously, so revoke it later.
+    revoke_object_url(url);
+}
+
+/// Revokes an object URL after a delay. The browser reads it asynchronously, even for a player that
+/// has just been removed.
+pub fn revoke_object_url(url: String) {
     let revoke = move || drop(web_sys::Url::revoke_object_url(&url));
     set_timeout(revoke, std::time::Duration::from_secs(60));
 }

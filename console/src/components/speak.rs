@@ -43,7 +43,7 @@ impl Speech {
         let (mutation, audio_url) = (Mutation::new(), RwSignal::new(None::<String>));
         let revoke_audio = move || {
             if let Some(Some(address)) = audio_url.try_update(Option::take) {
-                let _ = web_sys::Url::revoke_object_url(&address);
+                super::revoke_object_url(address);
             }
         };
         on_cleanup(revoke_audio);

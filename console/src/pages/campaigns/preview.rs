@@ -6,7 +6,9 @@ use yunling_console_pure::lists;
 
 use crate::api::types::{Campaign, Envelope};
 use crate::api::{Failure, Raw, Request};
-use crate::components::{FormValues, Load, Mutation, form, icon, nothing, object_url, text};
+use crate::components::{
+    FormValues, Load, Mutation, form, icon, nothing, object_url, revoke_object_url, text,
+};
 use crate::lang::t;
 use crate::pages::conversation::timeline_view;
 use crate::router::encode_component;
@@ -24,7 +26,7 @@ pub fn view(campaign: Load<Campaign>) -> AnyView {
         (Mutation::new(), RwSignal::new(None::<String>), RwSignal::new(None::<String>));
     let revoke_audio = move || {
         if let Some(Some(address)) = audio_url.try_update(Option::take) {
-            let _ = web_sys::Url::revoke_object_url(&address);
+            revoke_object_url(address);
         }
     };
     on_cleanup(revoke_audio);

@@ -8,7 +8,7 @@ use yunling_console_pure::waveform_peaks;
 
 use crate::api::operations::get_recording_audio;
 use crate::api::types::Recording;
-use crate::components::{Mutation, Tone, badge, icon, save_file};
+use crate::components::{Mutation, Tone, badge, icon, revoke_object_url, save_file};
 use crate::lang::t;
 use crate::time;
 
@@ -59,7 +59,7 @@ pub fn view(recording: Recording) -> AnyView {
     };
     on_cleanup(move || {
         if let Some(sound) = sound.get_untracked() {
-            let _ = Url::revoke_object_url(&sound.url);
+            revoke_object_url(sound.url);
         }
     });
     let length = time::format_duration(recording.duration_ms as f64 / 1_000.0);
