@@ -115,7 +115,7 @@ impl Node {
         start_resources::apply(&app).await?;
         let cluster =
             Cluster::join(&app, now, roles.calls).await.context("cannot join the cluster")?;
-        batches::submit::discard_unready(&app)
+        batches::submit::discard_partial_imports(&app)
             .await
             .context("cannot remove a partly imported batch")?;
         campaigns::reset_unfinished_lists(&app)

@@ -18,7 +18,7 @@ use crate::ports::Wakers;
 struct NoIds;
 
 impl Ids for NoIds {
-    fn mint(&self, _: IdKind) -> String {
+    fn generate(&self, _: IdKind) -> String {
         String::new()
     }
 }

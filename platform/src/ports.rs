@@ -77,7 +77,7 @@ impl Wake for Wakers {
 pub(crate) struct IdSource(pub(crate) Arc<IdMint>);
 
 impl Ids for IdSource {
-    fn mint(&self, kind: IdKind) -> String {
+    fn generate(&self, kind: IdKind) -> String {
         self.0.mint(kind, SystemClock.now())
     }
 }
@@ -126,10 +126,10 @@ pub(crate) async fn test_parts(
 
     let keyring = Keyring::open(&settings.data_dir, &SystemRandom).expect("a keyring");
     let store = shared_fakes::store(&settings).await;
-    let mint = IdMint::open(&store, settings.node.0, settings.zone.0, SystemClock.now()).await;
+    let generator = IdMint::open(&store, settings.node.0, settings.zone.0, SystemClock.now()).await;
     AppParts {
         clock: Arc::new(SystemClock),
-        ids: Arc::new(IdSource(Arc::new(mint.expect("an ID generator")))),
+        ids: Arc::new(IdSource(Arc::new(generator.expect("an ID generator")))),
         random: Arc::new(SystemRandom),
         wake: Arc::new(Wakers::default()),
         events: Arc::new(EventBroadcaster::default()),

@@ -36,7 +36,7 @@ pub enum ResponseMode {
     /// 200 after this delay.
     Slow(Duration),
     /// 200, but a byte at a time with this pause after each.
-    Drip(Duration),
+    Trickle(Duration),
     /// 200 at once, then a body that arrives a byte at a time, without end.
     EndlessBody,
     /// 200 with an 8 MiB body.
@@ -274,8 +274,8 @@ async fn serve_connection(mut stream: TcpStream, shared: &Shared) {
             }
             ResponseMode::Body(body) => respond(&mut stream, 200, "", &body).await,
             ResponseMode::HugeBody => respond(&mut stream, 200, "", &"x".repeat(8 << 20)).await,
-            ResponseMode::EndlessBody => drip_body(&mut stream).await,
-            ResponseMode::Drip(pause) => drip(&mut stream, pause).await,
+            ResponseMode::EndlessBody => send_endless_body(&mut stream).await,
+            ResponseMode::Trickle(pause) => send_slowly(&mut stream, pause).await,
             ResponseMode::Reply(status, headers, body) => {
                 let headers = format!("Connection: close\r\n{headers}");
                 let _ = respond(&mut stream, status, &headers, body).await;
@@ -305,7 +305,7 @@ async fn respond(stream: &mut TcpStream, status: u16, headers: &str, body: &str)
     stream.write_all(response.as_bytes()).await
 }
 
-async fn drip(stream: &mut TcpStream, pause: Duration) -> io::Result<()> {
+async fn send_slowly(stream: &mut TcpStream, pause: Duration) -> io::Result<()> {
     for byte in b"HTTP/1.1 200 Test\r\nContent-Length: 0\r\n\r\n" {
         stream.write_all(std::slice::from_ref(byte)).await?;
         tokio::time::sleep(pause).await;
@@ -313,7 +313,7 @@ async fn drip(stream: &mut TcpStream, pause: Duration) -> io::Result<()> {
     Ok(())
 }
 
-async fn drip_body(stream: &mut TcpStream) -> io::Result<()> {
+async fn send_endless_body(stream: &mut TcpStream) -> io::Result<()> {
     stream.write_all(b"HTTP/1.1 200 Test\r\nContent-Length: 100000\r\n\r\n").await?;
     loop {
         stream.write_all(b".").await?;

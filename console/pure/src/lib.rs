@@ -20,7 +20,7 @@ pub use diff::{DiffLine, diff_lines};
 pub use highlight::{TokenKind, tokenize};
 pub use national::national;
 pub use order::traversal_order;
-pub use pointer::{field_path, put, remove, rename, set_input, tidy};
+pub use pointer::{field_path, normalize, put, remove, rename, set_input};
 pub use resource_name::resource_name;
 pub use rows::{duplicate_rows, push_row, renamed_row, row_name, rows};
 pub use search::{is_phone_number, is_suffix};

@@ -5,7 +5,7 @@ use serde_json::Value;
 use crate::rows::{is_row, row_name};
 
 /// Sets the value at a pointer, whose parent must exist. `None` removes a key, or sets a list item
-/// to null so that later items keep their indexes until [`tidy`].
+/// to null so that later items keep their indexes until [`normalize`].
 pub fn put(document: &mut Value, at: &str, value: Option<Value>) {
     let Some((parent, last)) = at.rsplit_once('/') else {
         *document = value.unwrap_or_default();
@@ -59,14 +59,14 @@ pub fn rename(document: &mut Value, map: &str, from: &str, to: &str) {
 }
 
 /// Removes empty list items, and turns rows back into maps.
-pub fn tidy(document: &mut Value) {
+pub fn normalize(document: &mut Value) {
     match document {
         Value::Array(items) => {
             items.retain(|item| !item.is_null() && item != "");
-            items.iter_mut().for_each(tidy);
+            items.iter_mut().for_each(normalize);
         }
         Value::Object(fields) => {
-            fields.values_mut().for_each(tidy);
+            fields.values_mut().for_each(normalize);
             let named = |(key, value): (String, Value)| (row_name(&key).to_owned(), value);
             *fields = std::mem::take(fields).into_iter().map(named).collect();
         }
@@ -128,9 +128,9 @@ mod tests {
     }
 
     #[test]
-    fn tidy_removes_empty_items_but_not_empty_fields() {
+    fn normalize_removes_empty_items_but_not_empty_fields() {
         let mut document = json!({ "l": ["", null, { "m": [""] }], "s": "" });
-        tidy(&mut document);
+        normalize(&mut document);
         assert_eq!(document, json!({ "l": [{ "m": [] }], "s": "" }));
     }
 

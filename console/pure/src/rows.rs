@@ -28,7 +28,7 @@ pub fn push_row(rows: &mut Map<String, Value>, name: &str, value: Value) {
     rows.insert(format!("{:06}{SEPARATOR}{name}", last.unwrap_or(0) + 1), value);
 }
 
-/// A map as rows, starting with `first`. [`crate::tidy`] turns it back.
+/// A map as rows, starting with `first`. [`crate::normalize`] turns it back.
 pub fn rows(map: &Map<String, Value>, first: &str) -> Map<String, Value> {
     if map.keys().all(|key| is_row(key)) {
         return map.clone();
@@ -68,7 +68,7 @@ mod tests {
         }
         let edited = rows(document.as_object().expect("a map"), "a");
         assert_eq!(edited.keys().map(|key| row_name(key)).collect::<Vec<_>>(), ["z", "b", "a"]);
-        crate::tidy(&mut document);
+        crate::normalize(&mut document);
         assert_eq!(document, json!({ "z": 1, "b": 2, "a": 3 }));
     }
 }

@@ -153,7 +153,7 @@ impl SchemaForm {
     /// The current document, untracked.
     pub fn document(self) -> Value {
         let mut document = self.document.get_untracked();
-        pure::tidy(&mut document);
+        pure::normalize(&mut document);
         document
     }
 

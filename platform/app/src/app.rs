@@ -167,7 +167,9 @@ impl App {
     /// # Errors
     /// `SHUTTING_DOWN`, with the time after which the node is likely to be back.
     pub(crate) fn ensure_accepting_requests(&self) -> Result<(), AppError> {
-        if self.is_draining() && self.nodes().and_then(|nodes| nodes.dialler()).is_none() {
+        if self.is_draining()
+            && self.nodes().and_then(|nodes| nodes.available_call_node()).is_none()
+        {
             return Err(AppError::new(SHUTTING_DOWN).retry_after(DRAIN_RETRY_S));
         }
         Ok(())

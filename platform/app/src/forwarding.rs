@@ -34,11 +34,13 @@ impl App {
     }
 
     /// Forwards the request if this node takes no new calls and another does.
-    pub(crate) fn forward_to_dialler(&self) -> Result<(), AppError> {
+    pub(crate) fn forward_to_call_node(&self) -> Result<(), AppError> {
         if self.conversations().is_some() && !self.is_draining() {
             return Ok(());
         }
-        self.nodes().and_then(|nodes| nodes.dialler()).map_or(Ok(()), |node| self.forward_to(&node))
+        self.nodes()
+            .and_then(|nodes| nodes.available_call_node())
+            .map_or(Ok(()), |node| self.forward_to(&node))
     }
 
     /// Forwards the request unless this node runs the account's contact centre.

@@ -22,7 +22,7 @@ use yunling_store::StoreError;
 use yunling_store::centre::queue_calls::QueueCall;
 
 use crate::AppError;
-use crate::requests::click_spec::AddCallSpec;
+use crate::requests::click_to_call_spec::AddCallSpec;
 use crate::requests::policy_check::PartySpec;
 use crate::secrets::PlainSecret;
 
@@ -36,7 +36,7 @@ pub trait Clock: Send + Sync + 'static {
 /// high-water mark prevents reuse.
 pub trait Ids: Send + Sync + 'static {
     /// Generates a new ID of this kind.
-    fn mint(&self, kind: IdKind) -> String;
+    fn generate(&self, kind: IdKind) -> String;
 }
 
 /// A source of random bytes suitable for keys.
@@ -334,9 +334,9 @@ pub trait Nodes: Send + Sync + 'static {
     /// Forwards the current HTTP request to a node. Returns false if that is not possible.
     fn forward(&self, node: &str) -> bool;
     /// Returns another node that takes new calls.
-    fn dialler(&self) -> Option<String>;
+    fn available_call_node(&self) -> Option<String>;
     /// Whether another node's operator token has this SHA-256.
-    fn knows_operator_token(&self, digest: &[u8]) -> bool;
+    fn accepts_operator_token(&self, digest: &[u8]) -> bool;
     /// Returns the node that runs an account's contact centre, or holds one of its agents.
     fn centre_node<'a>(
         &'a self,

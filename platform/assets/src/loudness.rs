@@ -214,7 +214,7 @@ mod tests {
 
     #[test]
     fn target_is_met_and_peaks_are_limited() {
-        let knock = |mut samples: Vec<f32>| {
+        let add_transient = |mut samples: Vec<f32>| {
             samples[9000] = 0.9;
             samples
         };
@@ -224,7 +224,7 @@ mod tests {
             ("quiet", sine(997.0, 0.02, 3000, 0.0), 17.0, false),
             ("loud", sine(997.0, 0.9, 3000, 0.0), -16.1, false),
             ("beyond help", sine(997.0, 0.002, 3000, 0.0), 20.0, false),
-            ("a knock", knock(sine(997.0, 0.04, 3000, 0.0)), 11.0, true),
+            ("a loud transient", add_transient(sine(997.0, 0.04, 3000, 0.0)), 11.0, true),
         ] {
             let mut samples = samples;
             let found = Loudness::measure(&samples);

@@ -182,7 +182,11 @@ mod tests {
             assert!(power_share_at(450.0, second) < 0.5);
         }
         assert!(music.iter().all(|sample| sample.unsigned_abs() < 20_000));
-        let seam = (i32::from(music[0]) - i32::from(*music.last().unwrap_or(&0))).abs();
-        assert!(seam < 2_000, "the music loops without a click: {seam}");
+        let loop_discontinuity =
+            (i32::from(music[0]) - i32::from(*music.last().unwrap_or(&0))).abs();
+        assert!(
+            loop_discontinuity < 2_000,
+            "the music loops without a click: {loop_discontinuity}"
+        );
     }
 }

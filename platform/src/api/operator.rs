@@ -71,7 +71,7 @@ impl OperatorToken {
         presented.starts_with(PREFIX)
             && app
                 .nodes()
-                .is_some_and(|nodes| nodes.knows_operator_token(&Self::from_token(presented).0))
+                .is_some_and(|nodes| nodes.accepts_operator_token(&Self::from_token(presented).0))
     }
 
     /// Compares in constant time.

@@ -52,7 +52,7 @@ impl Restore {
                 restored.held_calls
             );
         }
-        for dir in &restored.aside_dirs {
+        for dir in &restored.replaced_data_dirs {
             println!("previous data: {}", dir.display());
         }
         if restored.key_is_missing {

@@ -152,16 +152,16 @@ impl Cluster {
 
     /// Returns the other nodes with the `calls` role, including dead ones until they are taken
     /// over.
-    pub(crate) fn diallers(&self) -> Vec<Dialler> {
+    pub(crate) fn call_nodes(&self) -> Vec<CallNode> {
         let other_nodes = self.other_nodes.read();
-        let diallers =
-            other_nodes.iter().filter(|other| other.has_calls_role()).map(|other| Dialler {
+        let call_nodes =
+            other_nodes.iter().filter(|other| other.has_calls_role()).map(|other| CallNode {
                 node: other.node.clone(),
                 process: other.process.clone(),
                 is_live: other.is_live(),
                 silent_for: other.silent_for,
             });
-        diallers.collect()
+        call_nodes.collect()
     }
 
     /// Whether a process had a lease and was not dead at the last refresh.
@@ -176,7 +176,7 @@ impl Cluster {
 }
 
 /// Another node that has the `calls` role.
-pub(crate) struct Dialler {
+pub(crate) struct CallNode {
     pub(crate) node: String,
     pub(crate) process: String,
     pub(crate) is_live: bool,
@@ -192,7 +192,7 @@ impl Nodes for Cluster {
         self.url(node).is_some() && forward::request_forward(node)
     }
 
-    fn dialler(&self) -> Option<String> {
+    fn available_call_node(&self) -> Option<String> {
         let other_nodes = self.other_nodes.read();
         let profile = other_nodes
             .iter()
@@ -200,7 +200,7 @@ impl Nodes for Cluster {
         profile.min_by_key(|other| other.silent_for).map(|other| other.node.clone())
     }
 
-    fn knows_operator_token(&self, digest: &[u8]) -> bool {
+    fn accepts_operator_token(&self, digest: &[u8]) -> bool {
         let (other_nodes, digest) = (self.other_nodes.read(), hex::encode(digest));
         let mut profiles = other_nodes.iter().filter_map(|other| other.profile.as_ref());
         profiles.any(|profile| profile.operator_token.as_ref() == Some(&digest))

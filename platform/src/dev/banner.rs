@@ -38,7 +38,7 @@ pub(crate) fn render(url: &str, lang: Lang) -> String {
         paste,
         notice_hint,
         busy_hint,
-        click_hint,
+        click_to_call_hint,
         calls_hint,
         numbers,
         stop,
@@ -96,7 +96,7 @@ pub(crate) fn render(url: &str, lang: Lang) -> String {
     .map(|(name, value)| format!("  {}{value}", padded(name)))
     .join("\n");
     format!(
-        "\n{ready}: {url}   ({stop})\n{details}\n\n{paste}\n\n{notice_hint}\n{confirmed}\n\n{busy_hint}\n{busy}\n\n{click_hint}\n{click}\n\n{hotline}\n{call_in}\n\n{calls_hint}\n{calls}\n\n{numbers}\n"
+        "\n{ready}: {url}   ({stop})\n{details}\n\n{paste}\n\n{notice_hint}\n{confirmed}\n\n{busy_hint}\n{busy}\n\n{click_to_call_hint}\n{click}\n\n{hotline}\n{call_in}\n\n{calls_hint}\n{calls}\n\n{numbers}\n"
     )
 }
 

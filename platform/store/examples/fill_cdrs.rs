@@ -150,7 +150,7 @@ fn statements(from: u64, to: u64, step_us: u64) -> [String; 3] {
          CASE WHEN n % 4 = 2 THEN CAST(1000 + (n / 4) % 200 AS TEXT) END, \
          CASE WHEN n % 4 = 2 THEN 'queue-' || ((n / 4) % 10) END \
          FROM (SELECT n, {begin_us} + n * {step_us} AS at, \
-               CASE WHEN (n / 4) % 5 = 0 THEN 0 ELSE 1 END AS answered FROM numbers) AS told",
+               CASE WHEN (n / 4) % 5 = 0 THEN 0 ELSE 1 END AS answered FROM numbers) AS seeded",
         series(from, to)
     );
     let conversation_ends = format!(

@@ -257,7 +257,7 @@ impl PendingInvite {
                 let reply_to = if is_phone { message.source(reply_to) } else { reply_to };
                 self.server.on_message(&message, reply_to, Instant::now(), out);
             }
-            () = sleep_until_deadline(self.server.deadline()) => self.server.on_time(Instant::now(), out),
+            () = sleep_until_deadline(self.server.deadline()) => self.server.on_timer(Instant::now(), out),
         }
     }
 }

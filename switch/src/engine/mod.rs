@@ -1,6 +1,6 @@
 //! Turns commands into legs, and reports their events.
 //!
-//! - `intake` dispatches commands to legs.
+//! - `command_dispatch` dispatches commands to legs.
 //! - `inbound` admits new requests from trunks and phones.
 //! - `leg` is a leg's task, and `orphans` an orphaned call's.
 //! - `registry` tracks live legs and routes messages to them.
@@ -8,8 +8,8 @@
 //! - `sip_sender` sends messages to their next hop.
 //! - `trace` reports messages for troubleshooting.
 
+mod command_dispatch;
 mod inbound;
-mod intake;
 mod leg;
 mod orphans;
 mod out_of_dialog;
@@ -183,7 +183,7 @@ impl Switch {
             }
         }));
         let (commands, queue) = mpsc::channel(config.command_queue.max(1));
-        intake::run(&core, queue);
+        command_dispatch::run(&core, queue);
         Ok(Self { core, commands })
     }
 

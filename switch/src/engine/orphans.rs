@@ -95,7 +95,7 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
             Some(envelope) = inbox.recv() => {
                 cleanup.on_message(&envelope.0, envelope.1, Instant::now(), &mut out);
             }
-            () = sleep_until(cleanup.deadline().into()) => cleanup.on_time(Instant::now(), &mut out),
+            () = sleep_until(cleanup.deadline().into()) => cleanup.on_timer(Instant::now(), &mut out),
         }
     }
 }

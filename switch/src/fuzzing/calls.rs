@@ -152,7 +152,7 @@ impl FuzzedCall {
     fn fire_timer(&mut self) {
         if let Some(deadline) = self.call.deadline() {
             self.now = self.now.max(deadline);
-            self.call.on_time(self.now, &mut self.out);
+            self.call.on_timer(self.now, &mut self.out);
         }
     }
 

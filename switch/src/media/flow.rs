@@ -8,7 +8,7 @@ use super::dtmf::queue::DtmfQueue;
 use super::leg::SAMPLES_PER_MS;
 use super::mixer::jitter_buffer::JitterBuffer;
 use super::mixer::packet_batch::{PacketBatch, PayloadKind};
-use super::mixer::relay::{DATAGRAM_LEN, Outlet, Relay};
+use super::mixer::relay::{DATAGRAM_LEN, Relay, RelayOutput};
 use super::rtp::receiver::RtpReceiver;
 use super::rtp::rtcp_session::RtcpSession;
 use super::rtp::sender::Sender;
@@ -173,8 +173,8 @@ impl Flow {
         let mut batch = PacketBatch::default();
         batch.reset(true);
         batch.push(&dtmf_packet.packet(), PayloadKind::Event, 0);
-        let forward = |relay: &mut Relay, outlet: &mut Outlet<'_>| {
-            batch.packets().any(|packet| relay.forward(packet, outlet, now))
+        let forward = |relay: &mut Relay, output: &mut RelayOutput<'_>| {
+            batch.packets().any(|packet| relay.forward(packet, output, now))
         };
         self.with_relay(sockets, buffer, |_| (), forward)
     }
@@ -186,7 +186,7 @@ impl Flow {
         sockets: &mut LegSockets,
         buffer: &mut [u8; DATAGRAM_LEN],
         mut on_sent: impl FnMut(bool),
-        work: impl FnOnce(&mut Relay, &mut Outlet<'_>) -> T,
+        work: impl FnOnce(&mut Relay, &mut RelayOutput<'_>) -> T,
     ) -> T {
         let send = &mut |datagram: &[u8]| {
             let was_sent = sockets.send_rtp(datagram, self.receiver.peer());
@@ -194,7 +194,7 @@ impl Flow {
             was_sent
         };
         let (params, sender) = (&self.params, &mut self.sender);
-        work(&mut self.relay, &mut Outlet { params, sender, buffer, send })
+        work(&mut self.relay, &mut RelayOutput { params, sender, buffer, send })
     }
 
     pub(super) fn stats(&mut self) -> MediaStats {

@@ -202,8 +202,8 @@ impl Leg {
         for packet in batch.packets().filter(|packet| is_forwarded(packet.0)) {
             if flow.relay.try_acquire(now) {
                 let on_sent = |was_sent| meter.count_relayed(was_sent);
-                flow.with_relay(&mut self.sockets, buffer, on_sent, |relay, outlet| {
-                    relay.forward(packet, outlet, now)
+                flow.with_relay(&mut self.sockets, buffer, on_sent, |relay, output| {
+                    relay.forward(packet, output, now)
                 });
             } else {
                 flow.sender.omit(packet.0);
@@ -281,8 +281,8 @@ impl Leg {
         let carries_dtmf = flow.has_dtmf() || flow.relay.is_sending_dtmf(due.at);
         if flow.params.send && (carries_dtmf || due.is_relayed && self.playout.is_none()) {
             let on_sent = |was_sent| meter.count_relayed(was_sent);
-            flow.with_relay(&mut self.sockets, buffer, on_sent, |relay, outlet| {
-                relay.flush_if_idle(outlet, due.at);
+            flow.with_relay(&mut self.sockets, buffer, on_sent, |relay, output| {
+                relay.flush_if_idle(output, due.at);
             });
         } else {
             flow.relay.discard();
@@ -346,7 +346,7 @@ impl Leg {
             taps.tick(usize::from(samples));
         }
         if let Some(webrtc) = &mut self.sockets.webrtc {
-            webrtc.on_time(&self.sockets.rtp, due.at);
+            webrtc.on_timer(&self.sockets.rtp, due.at);
         } else if flow.rtcp.is_due(due.at) {
             flow.send_report(&mut self.sockets, due.at, false);
         }

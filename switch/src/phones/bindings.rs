@@ -165,7 +165,7 @@ impl Bindings {
         let mut has_changed = false;
         for contact in self.contacts.iter_mut().filter(|contact| contact.page.is_none()) {
             let was_reachable = contact.is_reachable();
-            if contact.reachability.on_time(self.second, now) {
+            if contact.reachability.on_timer(self.second, now) {
                 due.push(contact.clone());
             }
             has_changed |= contact.is_reachable() != was_reachable;

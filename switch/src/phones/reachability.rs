@@ -57,7 +57,7 @@ impl Reachability {
     }
 
     /// Runs the timer. Returns whether a keep-alive must be sent now.
-    pub(super) fn on_time(&mut self, second: Duration, now: Instant) -> bool {
+    pub(super) fn on_timer(&mut self, second: Duration, now: Instant) -> bool {
         let is_overdue = self.replies_to_keep_alives && self.unanswered > 0;
         let wait_s = match (self.is_reachable, is_overdue) {
             (false, _) => UNREACHABLE_KEEP_ALIVE_S,
@@ -88,7 +88,7 @@ mod tests {
         let (mut state, mut sent, mut changes) = (Reachability::registered(start), vec![], vec![]);
         for second in 1..=120 {
             let (now, was_reachable) = (start + SECOND * second, state.is_reachable());
-            if state.on_time(SECOND, now) {
+            if state.on_timer(SECOND, now) {
                 sent.push(second);
                 if replies(second) {
                     state.on_keep_alive_reply(now);

@@ -16,7 +16,7 @@ pub(crate) enum TimerAction {
 }
 
 /// A pending request. The owner sends [`ClientTransaction::request`] at the start, and again
-/// whenever [`ClientTransaction::on_time`] requires it.
+/// whenever [`ClientTransaction::on_timer`] requires it.
 #[derive(Debug)]
 pub(crate) struct ClientTransaction {
     request: Bytes,
@@ -74,7 +74,7 @@ impl ClientTransaction {
         self.retransmission = None;
     }
 
-    /// Returns when [`ClientTransaction::on_time`] is next due.
+    /// Returns when [`ClientTransaction::on_timer`] is next due.
     pub(crate) fn deadline(&self) -> Option<Instant> {
         [self.retransmission.as_ref().map(|retransmission| retransmission.at), self.timeout_at]
             .into_iter()
@@ -83,7 +83,7 @@ impl ClientTransaction {
     }
 
     /// Runs the timers.
-    pub(crate) fn on_time(&mut self, timers: &Timers, now: Instant) -> TimerAction {
+    pub(crate) fn on_timer(&mut self, timers: &Timers, now: Instant) -> TimerAction {
         if self.timeout_at.is_some_and(|at| at <= now) {
             self.timeout_at = None;
             self.retransmission = None;
@@ -119,7 +119,7 @@ mod tests {
     ) -> Vec<u64> {
         let mut times = Vec::new();
         while let Some(at) = transaction.deadline() {
-            let action = transaction.on_time(timers, at);
+            let action = transaction.on_timer(timers, at);
             assert_ne!(action, TimerAction::Wait);
             times.push(u64::try_from((at - start).as_millis()).unwrap());
         }
@@ -150,6 +150,6 @@ mod tests {
         let mut invite = ClientTransaction::invite(Bytes::new(), false, &timers, now);
         invite.on_provisional(&timers);
         assert_eq!(invite.deadline(), None);
-        assert_eq!(invite.on_time(&timers, now + Duration::from_secs(99)), TimerAction::Wait);
+        assert_eq!(invite.on_timer(&timers, now + Duration::from_secs(99)), TimerAction::Wait);
     }
 }

@@ -165,7 +165,7 @@ impl RequestSeries {
                     }
                     () = sleep_until(wake_at.into()) => {
                         let now = Instant::now();
-                        match transaction.on_time(&context.timers, now) {
+                        match transaction.on_timer(&context.timers, now) {
                             TimerAction::Retransmit => {
                                 // A retransmission that fails is treated as a lost one.
                                 let bytes = transaction.request();

@@ -250,8 +250,8 @@ async fn read_head(response: &mut Response) -> Option<String> {
             && let Ok(Some(chunk)) = response.chunk().await
         {
             read += chunk.len();
-            let room = MAX_STORED_BYTES - head.len();
-            head.extend_from_slice(&chunk[..chunk.len().min(room)]);
+            let remaining_bytes = MAX_STORED_BYTES - head.len();
+            head.extend_from_slice(&chunk[..chunk.len().min(remaining_bytes)]);
         }
     };
     // On timeout, keep the bytes read so far.

@@ -19,7 +19,7 @@ async fn a_dead_receiver_with_many_urls_delays_no_other() {
     let dead_ids: Vec<String> = (0..400).map(|n| format!("dead{n}")).collect();
     let address = |id: &String| format!("{}&order={id}", dead.cdr_url());
     world.enqueue(dead_ids.iter().map(|id| world.event(id, &address(id))).collect()).await;
-    until("the dead one's lane is full", async || dead.count() == 3).await;
+    until("the dead endpoint is at its concurrency limit", async || dead.count() == 3).await;
     let healthy_ids: Vec<String> = (0..60).map(|n| format!("ok{n}")).collect();
     world.enqueue(healthy_ids.iter().map(|id| world.event(id, &healthy.cdr_url())).collect()).await;
     world.wait_delivered(&healthy_ids).await;

@@ -95,7 +95,7 @@ impl Agents {
         for number in &centre.agents {
             let response =
                 api_client::post(http, &path, &json!({ "agentNo": number, "ttlS": 3_600 }))?;
-            let token = response["token"].as_str().context("no token was minted")?;
+            let token = response["token"].as_str().context("no token was issued")?;
             logins.push(format!("login {number} {token}"));
         }
         let mut command = format!("agents --api {http} --appid {APPID} --address {CUSTOMER_IP}");

@@ -126,11 +126,11 @@ fn render(sound: LoadedAudio, name: String) -> AnyView {
 /// An SVG path with one vertical stroke per bin, centred on the axis.
 fn waveform_path(channel: &[f32]) -> String {
     // Speech is far below full scale; the square root makes it visible.
-    let strokes = channel.iter().enumerate().map(|(at, peak)| {
+    let path_segments = channel.iter().enumerate().map(|(at, peak)| {
         let extent = (peak.sqrt() * HALF_HEIGHT * 0.92).max(0.4);
         format!("M{at}.5 {:.1}V{:.1}", -extent, extent)
     });
-    strokes.collect()
+    path_segments.collect()
 }
 
 fn wav_url(bytes: &[u8]) -> String {

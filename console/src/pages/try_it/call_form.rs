@@ -57,7 +57,7 @@ pub fn view(
             application,
             from,
         ],
-        CallKind::Click => vec![
+        CallKind::ClickToCall => vec![
             number("caller", t("主叫号码（先呼叫）", "Caller (dialled first)")),
             number("callee", t("被叫号码", "Callee")),
             choice(
@@ -89,7 +89,7 @@ pub fn view(
                     extract_request_id,
                 );
             }
-            CallKind::Click => {
+            CallKind::ClickToCall => {
                 let request = create_conversation(&account, &appid, &click(&values));
                 last_call.place(mutation, appid, request, extract_conversation_id);
             }

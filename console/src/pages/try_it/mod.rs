@@ -18,7 +18,7 @@ use crate::{router, session};
 enum CallKind {
     Notice,
     Captcha,
-    Click,
+    ClickToCall,
 }
 
 impl CallKind {
@@ -28,7 +28,7 @@ impl CallKind {
             (Self::Notice, "", t("语音通知", "Voice notification")),
             (Self::Captcha, "captcha", t("语音验证码", "Voice verification code")),
         ];
-        let click = (Self::Click, "click", t("点击呼叫", "Click-to-call"));
+        let click = (Self::ClickToCall, "click", t("点击呼叫", "Click-to-call"));
         let notices = notices.into_iter().filter(|_| session::has_scope("notices:send"));
         notices.chain(std::iter::once(click)).collect()
     }
@@ -36,7 +36,7 @@ impl CallKind {
     fn from_query() -> Self {
         let (all, requested) = (Self::available(), router::query_param("call"));
         let selected = all.iter().find(|(_, param, _)| *param == requested).or(all.first());
-        selected.map_or(Self::Click, |(call_kind, ..)| *call_kind)
+        selected.map_or(Self::ClickToCall, |(call_kind, ..)| *call_kind)
     }
 }
 

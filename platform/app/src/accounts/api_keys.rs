@@ -1,4 +1,4 @@
-//! Mints and revokes API keys.
+//! Issues and revokes API keys.
 //!
 //! A key works as its account's Basic password, and its scopes never exceed its creator's.
 
@@ -27,28 +27,28 @@ const MAX_ACTIVE_KEYS: u64 = 100;
 
 /// A newly issued API key.
 #[derive(Debug)]
-pub struct MintedKey {
+pub struct IssuedKey {
     /// Identifies the key for revocation and in audit rows.
     pub id: String,
     /// The secret, which is shown only this once.
     pub key: PlainSecret,
 }
 
-/// Mints a key with these scopes, restricted to these addresses. An empty list allows any address.
+/// Issues a key with these scopes, restricted to these addresses. An empty list allows any address.
 ///
 /// # Errors
 /// `MISSING_PARAMETER` without a scope; `BAD_PARAMETER` for the label or an address;
 /// `SCOPE_MISSING` or `ADDRESS_NOT_ALLOWED` for a scope or address that the client lacks;
 /// `CONFLICT` if the account has 100 active keys; `Idempotency-Key` errors.
-pub async fn mint_api_key(
+pub async fn issue_api_key(
     app: &App,
     principal: &Granted<ManageKeys>,
     label: &str,
     scopes: &BTreeSet<Scope>,
     addresses: &[String],
     idempotency: Option<Idempotency>,
-) -> Result<IdempotentOutcome<MintedKey>, AppError> {
-    let to_key = |(id, key): (String, String)| MintedKey { id, key: PlainSecret::new(key) };
+) -> Result<IdempotentOutcome<IssuedKey>, AppError> {
+    let to_key = |(id, key): (String, String)| IssuedKey { id, key: PlainSecret::new(key) };
     let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
     if let Some(replay) = idempotent_request.find_replay().await? {
         return Ok(replay.map(to_key));
@@ -75,7 +75,7 @@ pub async fn mint_api_key(
         AllowedAddresses::for_new_key(&app.directory(), principal.credential(), addresses)?
             .to_strings();
     let now = app.clock().now();
-    let key = ApiKey::mint(app.random());
+    let key = ApiKey::generate(app.random());
     let mut id = [0; 8];
     app.random().fill(&mut id);
     let id = format!("key_{}", hex::encode(id));
@@ -99,7 +99,7 @@ pub async fn mint_api_key(
         object: format!("api_key/{id}"),
         detail: json!({ "label": label, "scopes": scopes, "allowedAddresses": addresses }),
     };
-    let minted = idempotent_request
+    let issued = idempotent_request
         .write((id, key.expose().to_owned()), move |tx| {
             Box::pin(async move {
                 let active_count = credentials::count_valid_keys(tx, &credential.account).await?;
@@ -114,7 +114,7 @@ pub async fn mint_api_key(
         .await
         .map_err(|error| if error.code == CONFLICT { too_many_keys() } else { error })?;
     app.reload_after_commit().await;
-    Ok(minted.map(to_key))
+    Ok(issued.map(to_key))
 }
 
 fn too_many_keys() -> AppError {
@@ -177,7 +177,7 @@ mod tests {
             scopes: Scopes::Only([Scope::ManageKeys, Scope::ReadCalls].into()),
         };
         let principal = key.grant::<ManageKeys>().unwrap();
-        let error = super::mint_api_key(
+        let error = super::issue_api_key(
             &world.app,
             &principal,
             "x",
@@ -190,9 +190,16 @@ mod tests {
         assert_eq!((error.code.name, error.field.as_deref()), ("scope_missing", Some("scopes")));
         assert!(error.detail.contains("notices:send"), "{error}");
         assert!(
-            super::mint_api_key(&world.app, &principal, "x", &[Scope::ReadCalls].into(), &[], None)
-                .await
-                .is_ok()
+            super::issue_api_key(
+                &world.app,
+                &principal,
+                "x",
+                &[Scope::ReadCalls].into(),
+                &[],
+                None
+            )
+            .await
+            .is_ok()
         );
     }
 
@@ -202,16 +209,16 @@ mod tests {
         let (app, principal) = (&world.app, world.principal());
         let scopes = [Scope::ReadCalls].into();
         let first =
-            super::mint_api_key(app, &principal, "x", &scopes, &[], None).await.unwrap().outcome;
+            super::issue_api_key(app, &principal, "x", &scopes, &[], None).await.unwrap().outcome;
         for _ in 1..MAX_ACTIVE_KEYS {
-            super::mint_api_key(app, &principal, "x", &scopes, &[], None).await.unwrap();
+            super::issue_api_key(app, &principal, "x", &scopes, &[], None).await.unwrap();
         }
         let error =
-            super::mint_api_key(app, &principal, "x", &scopes, &[], None).await.unwrap_err();
+            super::issue_api_key(app, &principal, "x", &scopes, &[], None).await.unwrap_err();
         assert_eq!(error.code, CONFLICT);
         assert!(error.detail.contains("revoke one first"), "{error}");
         accounts::revoke_api_key(app, &principal, &first.id).await.unwrap();
-        assert!(super::mint_api_key(app, &principal, "x", &scopes, &[], None).await.is_ok());
+        assert!(super::issue_api_key(app, &principal, "x", &scopes, &[], None).await.is_ok());
     }
 
     #[tokio::test]
@@ -223,12 +230,12 @@ mod tests {
                        VALUES ('s', 'other', 'robot', x'00', '', '[]', 0)";
         world.execute(insert_unreadable).await;
         assert!(app.reload().await.is_err());
-        let minted =
-            super::mint_api_key(app, &principal, "x", &[Scope::ReadCalls].into(), &[], None)
+        let issued =
+            super::issue_api_key(app, &principal, "x", &[Scope::ReadCalls].into(), &[], None)
                 .await
                 .unwrap()
                 .outcome;
-        let hash = app.keyring().hash_token(&minted.key);
+        let hash = app.keyring().hash_token(&issued.key);
         assert!(app.directory().credential(&hash).is_none());
         let report = world.apply("set: more\naccounts: [{ sid: fourth }]\n").await.unwrap();
         assert_eq!(report.generated.len(), 1, "generated secrets are still reported");

@@ -1,5 +1,5 @@
 //! Browser tokens let a web page dial without holding an AccountToken. The customer's back end
-//! mints them. They carry their own claims, are signed rather than stored, and become invalid when
+//! issues them. They carry their own claims, are signed rather than stored, and become invalid when
 //! the issuing API key is revoked or the account token is rotated.
 
 use aws_lc_rs::{digest, hmac};
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use yunling_domain::error_code::{
     ACCOUNT_MISMATCH, INTERNAL, SCOPE_MISSING, TOKEN_EXPIRED, UNAUTHORIZED, UNKNOWN_APPLICATION,
 };
-use yunling_domain::requests::click_parameter::validate_user_data;
+use yunling_domain::requests::click_to_call_parameter::validate_user_data;
 use yunling_domain::{AccountId, ApplicationId, Micros};
 
 use crate::auth::{AuthFailure, Dial, Granted, PageGrant, Principal, Scope, Scopes};
@@ -93,13 +93,13 @@ pub(crate) fn agent_stamp(directory: &Directory, account: &AccountId, number: &s
     hex::encode(&digest::digest(&digest::SHA256, inputs.to_string().as_bytes()).as_ref()[..8])
 }
 
-/// Mints a token for one application. Nothing is stored unless the request has an
+/// Issues a token for one application. Nothing is stored unless the request has an
 /// `Idempotency-Key`; then the response is stored, sealed, for the usual period.
 ///
 /// # Errors
 /// `UNKNOWN_APPLICATION`; `BAD_PARAMETER` or `BAD_NUMBER` for an invalid request; `SCOPE_MISSING`
 /// for the platform operator, whose tokens could not be revoked; `Idempotency-Key` errors.
-pub async fn mint(
+pub async fn issue(
     app: &App,
     principal: &Granted<Dial>,
     application: &ApplicationId,
@@ -282,7 +282,7 @@ mod tests {
         let world = World::open().await;
         let manager: Granted<ManageKeys> = world.principal();
         let scopes = [Scope::Dial].into();
-        let key = accounts::mint_api_key(&world.app, &manager, "crm", &scopes, &[], None).await;
+        let key = accounts::issue_api_key(&world.app, &manager, "crm", &scopes, &[], None).await;
         let key = key.unwrap().outcome;
         let issuer = principal_with_key(&world, key.key.expose());
         let application = ApplicationId::new(APPID);
@@ -293,31 +293,31 @@ mod tests {
             ttl_s: Some(60),
             agent_no: None,
         };
-        let minted = sign(&world.app, &issuer, &application, &request).unwrap();
-        assert!(minted.token.starts_with(PREFIX) && minted.token.len() < 500, "{minted:?}");
+        let issued = sign(&world.app, &issuer, &application, &request).unwrap();
+        assert!(issued.token.starts_with(PREFIX) && issued.token.len() < 500, "{issued:?}");
 
         let authenticate = |token: &str| authenticate(&world.app, token, ACCOUNT, APPID);
-        let (principal, page) = authenticate(&minted.token).unwrap();
+        let (principal, page) = authenticate(&issued.token).unwrap();
         assert_eq!(page.subject, "agent 7");
         assert_eq!(page.caller.as_deref(), Some("+8613800100001"));
         assert_eq!(page.user_data.as_deref(), Some("order 9"));
         assert!(principal.grant::<Dial>().is_ok());
         assert!(principal.grant::<ManageKeys>().is_err());
 
-        let mut tampered = minted.token.clone();
+        let mut tampered = issued.token.clone();
         tampered.replace_range(10..11, if &tampered[10..11] == "A" { "B" } else { "A" });
-        for token in [tampered.as_str(), "", PREFIX, "ylb_a.b", &minted.token[4..]] {
+        for token in [tampered.as_str(), "", PREFIX, "ylb_a.b", &issued.token[4..]] {
             assert_eq!(authenticate(token).unwrap_err().code, UNAUTHORIZED, "{token}");
         }
-        let mismatch = super::authenticate(&world.app, &minted.token, "other", APPID).unwrap_err();
+        let mismatch = super::authenticate(&world.app, &issued.token, "other", APPID).unwrap_err();
         assert_eq!(mismatch.code, ACCOUNT_MISMATCH);
-        let mismatch = super::authenticate(&world.app, &minted.token, ACCOUNT, "22").unwrap_err();
+        let mismatch = super::authenticate(&world.app, &issued.token, ACCOUNT, "22").unwrap_err();
         assert_eq!(mismatch.code, SCOPE_MISSING);
 
         world.clock.advance_ms(59_999);
-        assert!(authenticate(&minted.token).is_ok());
+        assert!(authenticate(&issued.token).is_ok());
         world.clock.advance_ms(1_000);
-        assert_eq!(authenticate(&minted.token).unwrap_err().code, TOKEN_EXPIRED);
+        assert_eq!(authenticate(&issued.token).unwrap_err().code, TOKEN_EXPIRED);
 
         let fresh =
             sign(&world.app, &issuer, &application, &BrowserTokenRequest::default()).unwrap();
@@ -333,7 +333,7 @@ mod tests {
         let world = World::open().await;
         let manager: Granted<ManageKeys> = world.principal();
         let scopes = [Scope::Dial].into();
-        let key = accounts::mint_api_key(&world.app, &manager, "crm", &scopes, &[], None).await;
+        let key = accounts::issue_api_key(&world.app, &manager, "crm", &scopes, &[], None).await;
         let key = key.unwrap().outcome;
         let issuer = principal_with_key(&world, key.key.expose());
         let application = ApplicationId::new(APPID);

@@ -18,7 +18,7 @@ use crate::config::stored::{StoredDoc, StoredSecret};
 use crate::secrets::{ApiKey, PlainSecret};
 use crate::{App, AppError};
 
-/// Mints a token and revokes all of the account's earlier tokens.
+/// Issues a token and revokes all of the account's earlier tokens.
 ///
 /// # Errors
 /// `SCOPE_MISSING` for an API key, which would gain privileges; `NOT_FOUND` if the account does not
@@ -46,7 +46,7 @@ pub async fn rotate_token(
         })?;
 
     let now = app.clock().now();
-    let token = ApiKey::mint_account_token(app.random());
+    let token = ApiKey::generate_account_token(app.random());
     let fingerprint = app.keyring().fingerprint(&token);
     let entry = AuditEntry {
         at: now,

@@ -19,7 +19,7 @@ use crate::{App, AppError};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RotationStep {
-    /// Mint a new secret and keep the current one active too.
+    /// Generate a new secret and keep the current one active too.
     Begin,
     /// Drop all but the newest.
     Finish,
@@ -101,7 +101,7 @@ fn begin(app: &App, doc: &mut StoredDoc) -> Result<PlainSecret, AppError> {
         let detail = "a rotation is already in progress: finish it first";
         return Err(AppError::new(CONFLICT).with_detail(detail));
     }
-    let new_secret = WebhookSecret::mint(app.random()).to_plain();
+    let new_secret = WebhookSecret::generate(app.random()).to_plain();
     let seal_context = seal_context(doc.kind, &doc.account, &doc.key, SecretName::WebhookSecret);
     let sealed = SealedSecret {
         sealed: app.keyring().seal(&seal_context, &new_secret, app.random()),

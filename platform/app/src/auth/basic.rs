@@ -216,22 +216,22 @@ mod tests {
     async fn an_api_key_has_its_scopes_until_revoked() {
         let world = World::open().await;
         let scopes = [Scope::SendNotices].into();
-        let minted =
-            accounts::mint_api_key(&world.app, &world.principal(), "ci", &scopes, &[], None).await;
-        let minted = minted.unwrap().outcome;
-        let login = header(ACCOUNT, minted.key.expose());
+        let issued =
+            accounts::issue_api_key(&world.app, &world.principal(), "ci", &scopes, &[], None).await;
+        let issued = issued.unwrap().outcome;
+        let login = header(ACCOUNT, issued.key.expose());
         let principal = authenticate(&world, &login, ACCOUNT).unwrap();
         assert!(principal.grant::<SendNotices>().is_ok());
         let error = principal.grant::<ReadCalls>().unwrap_err();
         assert_eq!(error.code.name, "scope_missing");
-        let foreign = header("other", minted.key.expose());
+        let foreign = header("other", issued.key.expose());
         assert_eq!(authenticate(&world, &foreign, "other"), Err(AuthFailure::Unknown));
 
-        accounts::revoke_api_key(&world.app, &world.principal(), &minted.id).await.unwrap();
+        accounts::revoke_api_key(&world.app, &world.principal(), &issued.id).await.unwrap();
         assert_eq!(authenticate(&world, &login, ACCOUNT), Err(AuthFailure::Unknown));
         let other =
             Operator::authenticated("test").in_account::<ManageKeys>(AccountId::new("other"));
-        let error = accounts::revoke_api_key(&world.app, &other, &minted.id).await.unwrap_err();
+        let error = accounts::revoke_api_key(&world.app, &other, &issued.id).await.unwrap_err();
         assert_eq!(error.code.name, "not_found");
     }
 
@@ -242,7 +242,7 @@ mod tests {
         let office = ["203.0.113.0/24".to_owned()];
         let principal = world.principal();
         let key =
-            accounts::mint_api_key(&world.app, &principal, "office", &scopes, &office, None).await;
+            accounts::issue_api_key(&world.app, &principal, "office", &scopes, &office, None).await;
         let login = header(ACCOUNT, key.unwrap().outcome.key.expose());
         let from = |address: Option<&str>| {
             let address = address.map(|address| address.parse().unwrap());
@@ -256,11 +256,11 @@ mod tests {
         let office_key = from(Some("203.0.113.9")).unwrap().grant::<ManageKeys>().unwrap();
         let desk = ["203.0.113.9".to_owned()];
         let cases: [(&[String], bool); 3] = [(&desk, true), (&office, true), (&[], false)];
-        for (addresses, is_minted) in cases {
-            let minted =
-                accounts::mint_api_key(&world.app, &office_key, "x", &scopes, addresses, None)
+        for (addresses, is_issued) in cases {
+            let issued =
+                accounts::issue_api_key(&world.app, &office_key, "x", &scopes, addresses, None)
                     .await;
-            assert_eq!(minted.is_ok(), is_minted, "{addresses:?}");
+            assert_eq!(issued.is_ok(), is_issued, "{addresses:?}");
         }
     }
 }

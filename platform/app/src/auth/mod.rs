@@ -189,7 +189,7 @@ pub struct PageGrant {
     pub application: ApplicationId,
     /// The token's subject. The page can see and end only this subject's conversations.
     pub subject: String,
-    /// The credential that minted the token. Revoking it invalidates the token.
+    /// The credential that issued the token. Revoking it invalidates the token.
     pub credential: String,
     pub expires_at: Micros,
     /// The calling party of every conversation, in stored form. `None` lets the page choose.
@@ -198,7 +198,7 @@ pub struct PageGrant {
     pub user_data: Option<String>,
     /// The agent that the page may sign in as.
     pub agent_no: Option<String>,
-    /// A digest of that agent's password and user when the token was minted. If it changes, the
+    /// A digest of that agent's password and user when the token was issued. If it changes, the
     /// token is revoked.
     pub agent_stamp: Option<String>,
 }

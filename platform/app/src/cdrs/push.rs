@@ -102,7 +102,7 @@ pub async fn push_many(
 fn original_webhook_id(row: &Cdr) -> String {
     match row.kind {
         RequestKind::Campaign if row.bye_type.is_some() => format!("msg_{}", row.conversation_id),
-        RequestKind::Click
+        RequestKind::ClickToCall
         | RequestKind::Inbound
         | RequestKind::Agent
         | RequestKind::Queue
@@ -126,7 +126,7 @@ async fn push_rows(
     let mut callbacks: Vec<NewDelivery> = Vec::new();
     for (application, records) in by_application(&records) {
         let url = require_push_url(app, &account, &application)?;
-        let id = format!("msg_{}", app.ids().mint(IdKind::Export));
+        let id = format!("msg_{}", app.ids().generate(IdKind::Export));
         callbacks.push(batch_callback(id, application, url, &records, now));
     }
     let ids: PushedIds = callbacks.iter().map(|callback| callback.id.clone()).collect();

@@ -25,8 +25,8 @@ pub(crate) struct Rotation(Mutex<HashMap<AccountId, HashMap<String, LastUsed>>>)
 type LastUsed = HashMap<String, u64>;
 
 /// Chooses the caller ID for a call to `to`. Returns `None` if the pool does not exist or has no
-/// number that the application may use. If every number is resting, rest is ignored: the call is
-/// never deferred.
+/// number that the application may use. If every number is in cooldown, that is ignored: the call
+/// is never deferred.
 ///
 /// # Errors
 /// The database read fails.
@@ -60,12 +60,12 @@ pub async fn choose(
             candidates = allowed_caller_ids(application, rules);
             break app.rotation().next(&call, &mut candidates);
         };
-        let Some(rest) = rules.rest else { break Some(index) };
+        let Some(cooldown) = rules.rest else { break Some(index) };
         let candidate = &mut candidates[index];
         let calls =
-            caller_ids::latest_calls(reader, &account.id, &candidate.number, rest.over_calls)
+            caller_ids::latest_calls(reader, &account.id, &candidate.number, cooldown.over_calls)
                 .await?;
-        candidate.cooldown_until = rest.cooldown_until(&calls).filter(|until| *until > now);
+        candidate.cooldown_until = cooldown.cooldown_until(&calls).filter(|until| *until > now);
         if candidate.cooldown_until.is_none() {
             break Some(index);
         }
@@ -148,7 +148,7 @@ impl Rotation {
         if last_used.len() > call.rules.numbers.len() {
             last_used.retain(|number, _| call.rules.numbers.contains(number));
         }
-        // Use positions, not call totals: a new or rested number must not take every call until it
+        // Use positions, not call totals: a new or resumed number must not take every call until it
         // catches up.
         for candidate in &mut *candidates {
             candidate.calls = last_used.get(&candidate.number).copied().unwrap_or_default();

@@ -39,7 +39,7 @@ pub(crate) async fn mask_cdrs(
 ) -> Result<(), StoreError> {
     let multi_leg = records
         .iter()
-        .filter(|record| record.kind == RequestKind::Click || record.bye_type.is_some());
+        .filter(|record| record.kind == RequestKind::ClickToCall || record.bye_type.is_some());
     let conversations = multi_leg.map(|record| record.conversation_id.clone()).collect();
     for start in masked_conversations(app, principal, conversations).await? {
         for record in records.iter_mut().filter(|leg| leg.conversation_id == start.conversation) {

@@ -22,7 +22,7 @@ pub(crate) async fn find_click_to_call(
 ) -> Result<ConversationStart, AppError> {
     let start = find_any(app, account, application, conversation, page).await?;
     match requests::get(app.store().reader(), account, &start.request).await? {
-        Some(request) if request.accepted.kind == RequestKind::Click => Ok(start),
+        Some(request) if request.accepted.kind == RequestKind::ClickToCall => Ok(start),
         _ => Err(not_found(conversation)),
     }
 }

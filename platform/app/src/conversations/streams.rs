@@ -52,7 +52,7 @@ pub async fn start(
     };
     let otherwise = params.nested_destination("otherwise")?;
     check_destination(app, principal, "otherwise", otherwise.as_ref())?;
-    let id = app.ids().mint(IdKind::Stream);
+    let id = app.ids().generate(IdKind::Stream);
     // The path and query may hold a token.
     let origin = url::Url::parse(&spec.url).map(|url| url.origin().ascii_serialization());
     let entry = AuditEntry {

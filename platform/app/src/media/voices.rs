@@ -8,7 +8,7 @@ use yunling_domain::conversation::Segment;
 use crate::App;
 use crate::config::directory::Application;
 use crate::media::render::{Piece, render_file};
-use crate::requests::click_spec::PromptNames;
+use crate::requests::click_to_call_spec::PromptNames;
 
 /// The language of the default spoken prompts, which is that of the API specification.
 const LANG: Lang = Lang::Zh;

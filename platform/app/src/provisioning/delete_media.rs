@@ -16,7 +16,7 @@ use crate::auth::{Granted, WriteMedia};
 use crate::config::documents::ResourceKind;
 use crate::config::stored::Owner;
 use crate::media::upload::sweep_unused_audio;
-use crate::requests::click_spec::ClickSpec;
+use crate::requests::click_to_call_spec::ClickToCallSpec;
 use crate::{App, AppError, media};
 
 /// The maximum number of request IDs in an error message.
@@ -137,8 +137,8 @@ fn uses_file(request: &Request, name: &str) -> bool {
         return false;
     }
     let spec = request.accepted.spec.clone();
-    if request.accepted.kind == RequestKind::Click {
-        let spec = serde_json::from_value::<ClickSpec>(spec);
+    if request.accepted.kind == RequestKind::ClickToCall {
+        let spec = serde_json::from_value::<ClickToCallSpec>(spec);
         return spec.map_or(true, |spec| spec.prompts().any(|prompt| prompt == name));
     }
     if request.accepted.kind == RequestKind::Campaign {

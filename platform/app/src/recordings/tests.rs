@@ -21,7 +21,7 @@ use crate::auth::Dial;
 use crate::conversations;
 use crate::conversations::finish::{ConversationDetails, LegRecord};
 use crate::outbound::click_to_call;
-use crate::outbound::click_to_call::submit::ClickRequest;
+use crate::outbound::click_to_call::submit::ClickToCallRequest;
 use crate::ports::{ByteStream, ObjectError, ObjectFuture, ObjectStorage};
 use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 
@@ -321,9 +321,9 @@ async fn recordings_are_recovered_after_a_crash() {
 /// Submits a click-to-call request, and returns the details needed to finish it.
 async fn submit_click_to_call(world: &World) -> ConversationDetails {
     let body = br#"{"action":"click2call","caller":"13800100001","callee":"13800100002"}"#;
-    let request = ClickRequest::from_body(None, body).unwrap();
+    let request = ClickToCallRequest::from_body(None, body).unwrap();
     let (principal, application) = (world.principal::<Dial>(), ApplicationId::new(APPID));
-    let metadata = click_to_call::submit::ClickMetadata::default();
+    let metadata = click_to_call::submit::ClickToCallMetadata::default();
     let submitted = click_to_call::submit(&world.app, &principal, &application, &request, metadata);
     let request = submitted.await.unwrap().request;
     let rows =

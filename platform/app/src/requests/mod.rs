@@ -2,7 +2,7 @@
 
 pub mod cache;
 pub(crate) mod capacity;
-pub mod click_spec;
+pub mod click_to_call_spec;
 pub mod condition;
 pub(crate) mod control;
 pub mod fields;

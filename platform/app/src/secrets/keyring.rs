@@ -227,7 +227,7 @@ mod tests {
     use crate::testing::fakes::CountingRandom;
 
     #[test]
-    fn a_key_is_minted_once_and_private() {
+    fn a_key_is_generated_once_and_private() {
         let folder = tempfile::tempdir().unwrap();
         let data = folder.path().join("data");
         let random = CountingRandom::default();

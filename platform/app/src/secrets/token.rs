@@ -42,7 +42,7 @@ impl fmt::Debug for TokenHash {
     }
 }
 
-/// Mints API keys.
+/// Generates API keys.
 pub struct ApiKey;
 
 impl ApiKey {
@@ -50,14 +50,14 @@ impl ApiKey {
     pub const PREFIX: &'static str = "ylk_";
 
     /// Generates a 256-bit key. It is shown once and stored as its hash.
-    pub fn mint(random: &dyn Random) -> PlainSecret {
+    pub fn generate(random: &dyn Random) -> PlainSecret {
         let mut bytes = [0; 32];
         random.fill(&mut bytes);
         PlainSecret::new(format!("{}{}", Self::PREFIX, BASE64URL.encode(bytes)))
     }
 
     /// Generates an account token in the public API's format: 32 hex digits, 128 bits.
-    pub fn mint_account_token(random: &dyn Random) -> PlainSecret {
+    pub fn generate_account_token(random: &dyn Random) -> PlainSecret {
         let mut bytes = [0; 16];
         random.fill(&mut bytes);
         PlainSecret::new(hex::encode(bytes))

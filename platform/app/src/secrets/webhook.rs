@@ -23,7 +23,7 @@ pub struct WebhookSecretError;
 
 impl WebhookSecret {
     /// Generates a 256-bit secret.
-    pub fn mint(random: &dyn Random) -> Self {
+    pub fn generate(random: &dyn Random) -> Self {
         let mut bytes = [0; 32];
         random.fill(&mut bytes);
         Self(bytes.to_vec())
@@ -62,11 +62,11 @@ mod tests {
     use crate::testing::fakes::CountingRandom;
 
     #[test]
-    fn secrets_are_read_and_minted_in_the_common_form() {
+    fn secrets_are_read_and_generated_in_the_common_form() {
         let sample: WebhookSecret = "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3".parse().unwrap();
         assert_eq!(sample.key(), b"0123456789abcdef01234567");
-        let minted = WebhookSecret::mint(&CountingRandom::default());
-        assert_eq!(minted.to_plain().expose().parse::<WebhookSecret>().unwrap(), minted);
+        let generated = WebhookSecret::generate(&CountingRandom::default());
+        assert_eq!(generated.to_plain().expose().parse::<WebhookSecret>().unwrap(), generated);
         for wrong in ["", "whsec_", "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3", "whsec_MDEy", "whsec_???"] {
             assert_eq!(wrong.parse::<WebhookSecret>(), Err(WebhookSecretError), "{wrong:?}");
         }

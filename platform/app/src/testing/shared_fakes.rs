@@ -116,7 +116,7 @@ struct CountingIds {
 }
 
 impl Ids for CountingIds {
-    fn mint(&self, kind: IdKind) -> String {
+    fn generate(&self, kind: IdKind) -> String {
         let sequence = self.next.fetch_add(1, Ordering::Relaxed) + 1;
         let node = "10000".parse().expect("five digits");
         format_id(kind, node, FakeClock::default().now(), chrono_tz::Asia::Shanghai, sequence)

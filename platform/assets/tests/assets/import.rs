@@ -115,7 +115,7 @@ fn loudness_is_normalised_or_warned_about() {
 
 #[test]
 fn a_loud_peak_does_not_prevent_normalisation() {
-    // Quiet speech with one loud knock: the knock is limited and the speech is still amplified.
+    // Quiet speech with one loud transient: it is limited and the speech is still amplified.
     let mut samples: Vec<f32> =
         (0..16_000).map(|n| 0.02 * (2.0 * PI * f64::from(n) / 16.0).sin() as f32).collect();
     samples[8000] = 0.8;

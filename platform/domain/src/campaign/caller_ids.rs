@@ -1,5 +1,5 @@
 //! Chooses a campaign call's caller ID: the one last used for the callee, a local one, or the least
-//! used. Resting (cooling down) caller IDs are skipped.
+//! used. Caller IDs in cooldown are skipped.
 
 use serde::{Deserialize, Serialize};
 
@@ -21,20 +21,20 @@ pub struct CallerIdRules {
     /// Prefer a caller ID from the callee's area.
     #[serde(default)]
     pub local_presence: bool,
-    /// When to rest a caller ID.
+    /// When a caller ID enters cooldown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub rest: Option<RestRule>,
+    pub rest: Option<CooldownRule>,
 }
 
-/// Rests a caller ID whose answer rate is low, a sign that callees or carriers treat it as spam.
+/// Pauses a caller ID whose answer rate is low, a sign that callees or carriers treat it as spam.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RestRule {
-    /// The answer rate below which the caller ID rests, 1 to 100.
+pub struct CooldownRule {
+    /// The answer rate below which the caller ID enters cooldown, 1 to 100.
     pub below_percent: u8,
     /// The number of recent calls to measure, at least 1. With fewer calls, the rule does not
     /// apply.
     pub over_calls: u32,
-    /// The rest period in minutes, at least 1. Measurement then restarts.
+    /// The cooldown in minutes, at least 1. Measurement then restarts.
     pub rest_min: u32,
 }
 
@@ -45,20 +45,20 @@ pub struct CallerIdCall {
     pub answered: bool,
 }
 
-impl RestRule {
-    /// Returns the end of the rest period if the recent calls trigger one. Calls before the last
-    /// rest do not count.
+impl CooldownRule {
+    /// Returns the end of the cooldown if the recent calls trigger one. Calls before the last
+    /// cooldown do not count.
     pub fn cooldown_until(&self, newest_first: &[CallerIdCall]) -> Option<Micros> {
-        let rest_ms = i64::from(self.rest_min) * 60_000;
+        let cooldown_ms = i64::from(self.rest_min) * 60_000;
         let newest = newest_first.first()?;
         let pause =
-            newest_first.windows(2).position(|pair| pair[0].at.ms_since(pair[1].at) >= rest_ms);
-        let since_rest = &newest_first[..pause.map_or(newest_first.len(), |index| index + 1)];
+            newest_first.windows(2).position(|pair| pair[0].at.ms_since(pair[1].at) >= cooldown_ms);
+        let since_cooldown = &newest_first[..pause.map_or(newest_first.len(), |index| index + 1)];
         let sample_size = usize::try_from(self.over_calls.max(1)).unwrap_or(usize::MAX);
-        let sample = since_rest.get(..sample_size)?;
+        let sample = since_cooldown.get(..sample_size)?;
         let answered = sample.iter().filter(|call| call.answered).count();
         (answered * 100 < usize::from(self.below_percent) * sample_size)
-            .then(|| newest.at.plus_ms(rest_ms))
+            .then(|| newest.at.plus_ms(cooldown_ms))
     }
 }
 
@@ -83,7 +83,7 @@ impl PoolCallerId {
 pub enum CallerIdChoice<'a> {
     /// `None` means the application's first caller ID.
     Use(Option<&'a str>),
-    /// All caller IDs are resting. Holds the time when the first becomes available.
+    /// All caller IDs are in cooldown. Holds the time when the first becomes available.
     AllCoolingDown(Micros),
 }
 
@@ -106,7 +106,7 @@ impl CallerIdRules {
             pool.iter().filter(|caller_id| caller_id.is_available(at)).collect();
         if available.is_empty() {
             let soonest = pool.iter().filter_map(|caller_id| caller_id.cooldown_until).min();
-            // Every caller ID is resting, so `soonest` is set.
+            // Every caller ID is in cooldown, so `soonest` is set.
             return CallerIdChoice::AllCoolingDown(soonest.unwrap_or(at));
         }
         let eligible = prefer(available, |caller_id| Some(caller_id.number.as_str()) != avoid);
@@ -283,28 +283,28 @@ mod tests {
     }
 
     #[test]
-    fn resting_caller_id_is_not_used() {
-        let rests = |number: &str, until| PoolCallerId {
+    fn caller_id_in_cooldown_is_not_used() {
+        let in_cooldown = |number: &str, until| PoolCallerId {
             cooldown_until: Some(minutes(until)),
             ..pool_entry(number, 0)
         };
-        let pool = [rests(BEIJING, 130), pool_entry(SHANGHAI, 9)];
+        let pool = [in_cooldown(BEIJING, 130), pool_entry(SHANGHAI, 9)];
         let found =
             choose_caller_id(&default_rules(), &pool, "13800100001", None, Some(BEIJING), None);
         assert_eq!(found, Ok(Some(SHANGHAI.to_owned())));
-        let pool = [rests(BEIJING, 130), rests(SHANGHAI, 120)];
+        let pool = [in_cooldown(BEIJING, 130), in_cooldown(SHANGHAI, 120)];
         assert_eq!(
             choose_caller_id(&default_rules(), &pool, "13800100001", None, None, None),
             Err(120)
         );
-        let pool = [rests(BEIJING, 100)];
+        let pool = [in_cooldown(BEIJING, 100)];
         let found = choose_caller_id(&default_rules(), &pool, "13800100001", None, None, None);
         assert_eq!(found, Ok(Some(BEIJING.to_owned())), "the caller ID's cooldown has ended");
     }
 
     #[test]
-    fn caller_id_rests_when_its_answer_rate_drops() {
-        let rule = RestRule { below_percent: 20, over_calls: 5, rest_min: 60 };
+    fn caller_id_enters_cooldown_when_its_answer_rate_drops() {
+        let rule = CooldownRule { below_percent: 20, over_calls: 5, rest_min: 60 };
         // Each call's minute and whether it was answered, newest first.
         let cases: [(&str, &[(i64, bool)], Option<i64>); 6] = [
             ("too few to judge", &[(4, false), (3, false), (2, false), (1, false)], None),

@@ -226,8 +226,8 @@ mod tests {
         ending.schedule.ends_at = Some(at("2026-11-24T19:00:00+08:00"));
 
         let available = [caller_id(None)];
-        let resting = [caller_id(Some("2026-11-24T14:00:00+08:00"))];
-        let resting_long = [caller_id(Some("2026-11-24T21:00:00+08:00"))];
+        let in_cooldown = [caller_id(Some("2026-11-24T14:00:00+08:00"))];
+        let in_long_cooldown = [caller_id(Some("2026-11-24T21:00:00+08:00"))];
         let none: [PastCall; 0] = [];
         let once = called(&today);
         let twice = called(&["2026-11-23T09:30:00+08:00", today[0]]);
@@ -281,21 +281,21 @@ mod tests {
                 later("2026-11-30T09:00:00+08:00", Rule::WeekCap),
             ),
             (
-                "a rest",
+                "a cooldown",
                 basic_rules(),
-                input(&to, &none, &resting),
+                input(&to, &none, &in_cooldown),
                 later("2026-11-24T14:00:00+08:00", Rule::CallerIdCooldown),
             ),
             (
-                "a rest into the night",
+                "a cooldown into the night",
                 basic_rules(),
-                input(&to, &none, &resting_long),
+                input(&to, &none, &in_long_cooldown),
                 later("2026-11-25T09:00:00+08:00", Rule::CallingWindow),
             ),
             (
-                "a rest beyond the end",
+                "a cooldown beyond the end",
                 ending.clone(),
-                input(&to, &none, &resting_long),
+                input(&to, &none, &in_long_cooldown),
                 Decision::Never { rule: Rule::ScheduleOver },
             ),
             (
@@ -339,7 +339,7 @@ mod tests {
         #[test]
         fn deferred_calls_happen_and_obey_the_rules(
             second in 1_700_000_000_i64..1_800_000_000,
-            (past, rest, not_before, a_day, a_week) in any_input(),
+            (past, cooldown, not_before, a_day, a_week) in any_input(),
         ) {
             let minutes = |n: i64| n * 60_000;
             let now = Micros(second * 1_000_000);
@@ -351,7 +351,7 @@ mod tests {
             let pool = [PoolCallerId {
                 number: "+861080001001".to_owned(),
                 calls: 0,
-                cooldown_until: rest.map(|in_min| now.plus_ms(minutes(in_min))),
+                cooldown_until: cooldown.map(|in_min| now.plus_ms(minutes(in_min))),
             }];
             let rules = Rules {
                 caps: Caps { a_day, a_week },

@@ -21,7 +21,7 @@ mod time_of_day;
 mod workdays;
 mod zones;
 
-pub use caller_ids::{CallerIdCall, CallerIdChoice, CallerIdRules, PoolCallerId, RestRule};
+pub use caller_ids::{CallerIdCall, CallerIdChoice, CallerIdRules, CooldownRule, PoolCallerId};
 pub use caps::{Caps, PastCall};
 pub use contents::{CampaignContents, ContentTemplate, FillError, Variables};
 pub use decide::{Decision, DecisionInput, Rule, decide};

@@ -1,6 +1,6 @@
 //! Simulates a month of a campaign with the production functions, and checks that every call obeys
 //! the rules. Covers thousands of callees in three zones, retries, caps, a growing do-not-call list
-//! and resting caller IDs.
+//! and caller ID cooldowns.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
@@ -85,7 +85,7 @@ fn rules() -> Rules {
             rotate: true,
             sticky: true,
             local_presence: true,
-            rest: Some(RestRule { below_percent: 15, over_calls: 30, rest_min: 180 }),
+            rest: Some(CooldownRule { below_percent: 15, over_calls: 30, rest_min: 180 }),
         },
         has_key: true,
         queue: None,
@@ -146,7 +146,7 @@ struct CallerIdHistory {
 }
 
 impl CallerIdHistory {
-    fn to_pool_entry(&self, number: &str, rule: RestRule) -> PoolCallerId {
+    fn to_pool_entry(&self, number: &str, rule: CooldownRule) -> PoolCallerId {
         PoolCallerId {
             number: number.to_owned(),
             calls: self.calls,
@@ -158,7 +158,7 @@ impl CallerIdHistory {
 #[test]
 fn a_month_of_calls_obeys_every_rule() {
     let rules = rules();
-    let rest = rules.caller_ids.rest.unwrap();
+    let cooldown = rules.caller_ids.rest.unwrap();
     let mut rng = Rng(20_261_124);
     let mut callees = callees(3_000, &mut rng);
     let mut histories: BTreeMap<&str, CallerIdHistory> =
@@ -169,13 +169,15 @@ fn a_month_of_calls_obeys_every_rule() {
     let mut added = || first.plus_ms(i64::try_from(rng.below(21 * 24 * 60)).unwrap() * MINUTE_MS);
     let mut due: BinaryHeap<Reverse<(Micros, usize)>> =
         (0..callees.len()).map(|index| Reverse((added(), index))).collect();
-    let (mut decisions, mut calls, mut calls_while_resting) = (0_u32, 0_u32, 0_u32);
+    let (mut decisions, mut calls, mut calls_during_cooldown) = (0_u32, 0_u32, 0_u32);
 
     while let Some(Reverse((now, index))) = due.pop() {
         decisions += 1;
         assert!(decisions < 200_000, "too many decisions: the simulation is looping");
-        let pool: Vec<PoolCallerId> =
-            CALLER_IDS.iter().map(|number| histories[number].to_pool_entry(number, rest)).collect();
+        let pool: Vec<PoolCallerId> = CALLER_IDS
+            .iter()
+            .map(|number| histories[number].to_pool_entry(number, cooldown))
+            .collect();
         let callee = &mut callees[index];
         let input = DecisionInput {
             to: &callee.number,
@@ -196,7 +198,7 @@ fn a_month_of_calls_obeys_every_rule() {
                 let from = from.unwrap();
                 assert_call_allowed(&rules, callee, &pool, &from, now, until);
                 calls += 1;
-                calls_while_resting +=
+                calls_during_cooldown +=
                     u32::from(pool[1].cooldown_until.is_some_and(|until| until > now));
                 let result = outcome(&from, now, &mut rng);
                 let ended_at = now.plus_ms(30_000);
@@ -239,8 +241,8 @@ fn a_month_of_calls_obeys_every_rule() {
     );
     assert!(calls > 3_000, "retries were made: {calls}");
     assert!(
-        calls_while_resting > 10,
-        "the unanswered caller ID went into cooldown: {calls_while_resting}"
+        calls_during_cooldown > 10,
+        "the unanswered caller ID went into cooldown: {calls_during_cooldown}"
     );
     assert!(
         CALLER_IDS.iter().all(|number| histories[number].calls > 500),

@@ -308,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn every_gate_rule_is_classified() {
+    fn every_policy_rule_is_classified() {
         for &rule in policy::Rule::ALL {
             // The campaign's own rules check the do-not-call list and caps again.
             let is_temporary = matches!(

@@ -132,10 +132,10 @@ impl Rules {
         {
             return Err(problem("callerIds.numbers", format!("{duplicate} is listed twice")));
         }
-        if let Some(rest) = caller_ids.rest {
-            let is_valid = (1..=100).contains(&rest.below_percent)
-                && (1..=500).contains(&rest.over_calls)
-                && (1..=MAX_PAUSE_MINUTES).contains(&rest.rest_min);
+        if let Some(cooldown) = caller_ids.rest {
+            let is_valid = (1..=100).contains(&cooldown.below_percent)
+                && (1..=500).contains(&cooldown.over_calls)
+                && (1..=MAX_PAUSE_MINUTES).contains(&cooldown.rest_min);
             if !is_valid {
                 let message = format!(
                     "expected belowPercent 1 to 100, overCalls 1 to 500, restMin 1 to {MAX_PAUSE_MINUTES}"
@@ -154,7 +154,7 @@ pub(super) mod tests {
 
     use super::*;
     use crate::Micros;
-    use crate::campaign::{RestRule, RetryOn, Window, Workdays};
+    use crate::campaign::{CooldownRule, RetryOn, Window, Workdays};
 
     /// Returns rules with only calling hours: 09:00 to 20:00 in Shanghai.
     pub(in crate::campaign) fn basic_rules() -> Rules {
@@ -225,8 +225,8 @@ pub(super) mod tests {
             ),
             (
                 change(|rules| {
-                    let rest = RestRule { below_percent: 0, over_calls: 1, rest_min: 1 };
-                    rules.caller_ids.rest = Some(rest);
+                    let cooldown = CooldownRule { below_percent: 0, over_calls: 1, rest_min: 1 };
+                    rules.caller_ids.rest = Some(cooldown);
                 }),
                 "callerIds.rest",
             ),

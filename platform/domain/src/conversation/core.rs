@@ -5,7 +5,7 @@ use super::centre::Effect;
 use super::effects::Effects;
 use super::leg::{Leg, LegEvent};
 use super::{
-    Addition, DialOptions, HangUpReason, Input, LegOutcome, Outcome, Output, Party, Segment,
+    AddCallPlan, DialOptions, HangUpReason, Input, LegOutcome, Outcome, Output, Party, Segment,
     Summary, Timer,
 };
 use crate::centre::Prompt;
@@ -19,7 +19,7 @@ pub(super) enum Event {
     Start,
     Leg(Party, LegEvent),
     Timer(Timer),
-    Add(Addition),
+    Add(AddCallPlan),
     /// A cancel or a shutdown. The call logic must call [`Core::end`].
     Stop(HangUpReason),
 }

@@ -1,4 +1,4 @@
-use super::{Addition, Party};
+use super::{AddCallPlan, Party};
 use crate::Termination;
 
 /// An input to the conversation state machine.
@@ -11,7 +11,7 @@ pub enum Input {
     /// A timer fired.
     Timer(Timer),
     /// addCall. The response is [`super::Output::Added`] or [`super::Output::NotAdded`].
-    Add(Addition),
+    Add(AddCallPlan),
     /// cancelCall, or an operator.
     Cancel,
     /// The node is shutting down and its grace period has passed, so end now.

@@ -23,7 +23,7 @@ mod party;
 
 pub use callback::{CdrCallback, StatusCallback, StatusCallbackInput};
 use click_to_call::ClickToCall;
-pub use click_to_call::{Addition, ClickPrompts, ConversationPhase, RecordMode, Ringback};
+pub use click_to_call::{AddCallPlan, ClickToCallPrompts, ConversationPhase, RecordMode, Ringback};
 pub use input::{Input, LegInput, PlayEnd, Timer};
 pub use leg::DialOptions;
 use notice::Notice;

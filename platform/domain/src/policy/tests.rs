@@ -96,7 +96,7 @@ fn the_first_failing_rule_decides() {
             Err((ALL_TRUNKS_DOWN, Rule::TrunksDown)),
         ),
         case(
-            "somebody else's caller ID",
+            "a caller ID that is not the account's",
             "13800100001",
             Some("01080009999"),
             &[],

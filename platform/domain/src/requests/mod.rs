@@ -1,5 +1,5 @@
 //! Parsing and redaction of API requests.
 
-pub mod click_parameter;
+pub mod click_to_call_parameter;
 pub mod parameter;
 pub mod redact;

@@ -19,7 +19,7 @@ use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::auth::{Dial, Granted, ReadCalls};
 use yunling_app::conversations::follow::FollowEvent;
 use yunling_app::outbound::click_to_call;
-use yunling_app::outbound::click_to_call::submit::{Action, ClickRequest};
+use yunling_app::outbound::click_to_call::submit::{Action, ClickToCallRequest};
 use yunling_app::requests::trace_context;
 use yunling_app::{App, AppError, conversations};
 use yunling_domain::{ApplicationId, ConversationId};
@@ -144,7 +144,7 @@ impl CtcApi {
                 credentials.authorize::<Dial>(&app, &account_sid.0, &application_sid.0)?;
             let (request, bytes) = body.read().await?;
             request.action(&[Action::Click2Call])?;
-            let envelope = click_to_call::submit::ClickMetadata {
+            let envelope = click_to_call::submit::ClickToCallMetadata {
                 api_version: version.0,
                 idempotency: idempotency_key.for_body(&idempotency_input(
                     &application_sid.0,
@@ -404,7 +404,7 @@ async fn act(
     (identity, principal): (&CtcIdentity, &Granted<Dial>),
     application: &ApplicationId,
     conversation: &ConversationId,
-    request: &ClickRequest,
+    request: &ClickToCallRequest,
 ) -> Result<Envelope, AppError> {
     let sid = Some(conversation.to_string());
     let success = Envelope { conversation_sid: sid, ..Envelope::success() };

@@ -9,7 +9,7 @@ use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::types::Type;
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions, Object, Union};
 use yunling_app::AppError;
-use yunling_app::outbound::click_to_call::submit::ClickRequest;
+use yunling_app::outbound::click_to_call::submit::ClickToCallRequest;
 
 use crate::api::body;
 use crate::api::scalar::{Flag, Mode, Record, Seconds, Text};
@@ -26,9 +26,9 @@ impl<D> ActionBody<D> {
     ///
     /// # Errors
     /// `MALFORMED_JSON`, `BODY_TOO_LARGE`, or `BAD_PARAMETER` for a NUL.
-    pub(super) async fn read(self) -> Result<(ClickRequest, Vec<u8>), AppError> {
+    pub(super) async fn read(self) -> Result<(ClickToCallRequest, Vec<u8>), AppError> {
         let bytes = body::read_json(self.body, body::MAX_REQUEST_BYTES).await?;
-        let request = ClickRequest::from_body(self.content_type.as_deref(), &bytes)?;
+        let request = ClickToCallRequest::from_body(self.content_type.as_deref(), &bytes)?;
         Ok((request, bytes))
     }
 }

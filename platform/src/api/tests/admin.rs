@@ -130,7 +130,7 @@ async fn deliveries_are_read_and_sent_again() {
 }
 
 #[tokio::test]
-async fn a_key_is_minted_listed_and_revoked() {
+async fn a_key_is_issued_listed_and_revoked() {
     let world = World::open().await;
     let (id, key) = world.create_key(&["calls:read", "keys:manage"]).await;
     let bearer = format!("Bearer {key}");

@@ -4,7 +4,7 @@ use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_app::cdrs::exports::{ExportPace, write_due};
 
-use super::ctc::{finish_click, open, start_click};
+use super::ctc::{finish_click_to_call, open, start_click_to_call};
 use super::support::world::{ACCOUNT, HttpResponse, TOKEN, World, basic};
 
 async fn send(world: &World, method: Method, path: &str, body: Value) -> HttpResponse {
@@ -20,8 +20,8 @@ fn conversation_ids(response: &HttpResponse) -> Vec<String> {
 /// first.
 async fn finish_three_conversations(world: &World) -> [String; 3] {
     let first = world.finished_notice().await.queued.conversation_id.to_string();
-    let click = start_click(world, &json!({ "userData": "order 7" })).await;
-    finish_click(world, &click).await;
+    let click = start_click_to_call(world, &json!({ "userData": "order 7" })).await;
+    finish_click_to_call(world, &click).await;
     let last = world.finished_notice().await.queued.conversation_id.to_string();
     [last, click, first]
 }
@@ -32,20 +32,20 @@ async fn records_are_searched_by_every_condition() {
     let [last, click, first] = finish_three_conversations(&world).await;
     let notices = vec![last.clone(), first.clone()];
     let everything = vec![last.clone(), click.clone(), first.clone()];
-    let only_click = vec![click.clone()];
+    let only_click_to_call = vec![click.clone()];
     let cases: [(&str, &[String]); 28] = [
         ("", &everything),
-        ("callType=click", &only_click),
+        ("callType=click", &only_click_to_call),
         ("callType=notice", &notices),
         ("to=13800100001", &everything),
-        ("to=%2B8613800100002", &only_click),
+        ("to=%2B8613800100002", &only_click_to_call),
         ("from=01080001001", &everything),
         ("from=01080001002", &[]),
-        ("toSuffix=0002", &only_click),
+        ("toSuffix=0002", &only_click_to_call),
         ("toSuffix=1380", &[]),
         ("fromSuffix=1001", &everything),
-        ("userData=order%207", &only_click),
-        ("userData=order%207&to=13800100002", &only_click),
+        ("userData=order%207", &only_click_to_call),
+        ("userData=order%207&to=13800100002", &only_click_to_call),
         ("userData=order%207&callType=notice", &[]),
         ("userData=order", &[]),
         ("outcome=answered", &everything),
@@ -53,7 +53,7 @@ async fn records_are_searched_by_every_condition() {
         ("quality=poor", &[]),
         ("result=0", &everything),
         ("result=1", &[]),
-        ("byeType=4", &only_click),
+        ("byeType=4", &only_click_to_call),
         ("byeType=3", &[]),
         ("cause=completed", &everything),
         ("cause=time-out", &[]),
@@ -120,7 +120,7 @@ async fn records_are_searched_by_every_condition() {
 
 /// Search by agent and queue (docs/spec/RESOLUTIONS.md, CDR push, re-push, batch push, query).
 #[tokio::test]
-async fn click_is_found_by_the_agents_whose_phones_it_called() {
+async fn click_to_call_is_found_by_the_agents_whose_phones_it_called() {
     let (world, _conversations) = open().await;
     // (agent to add, their phone, maskedCallee, agentNo of the next click's caller and callee)
     let cases = [
@@ -136,8 +136,8 @@ async fn click_is_found_by_the_agents_whose_phones_it_called() {
             send(&world, Method::PUT, &path, json!({ "number": agent, "pstn_number": phone }))
                 .await;
         assert!(response.status.is_success(), "{}", response.text);
-        let click = start_click(&world, &json!({ "maskedCallee": is_masked })).await;
-        finish_click(&world, &click).await;
+        let click = start_click_to_call(&world, &json!({ "maskedCallee": is_masked })).await;
+        finish_click_to_call(&world, &click).await;
         let legs = &world.get(&format!("/api/v1/cdrs/{click}")).await.body["cdrs"];
         assert_eq!([&legs[1]["agentNo"], &legs[0]["agentNo"]], expected, "with {agent}");
         clicks.push(click);

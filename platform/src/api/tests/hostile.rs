@@ -94,7 +94,7 @@ async fn last_duplicate_json_key_wins() {
 const NOTICE: u8 = b'N';
 const API_KEY: u8 = b'K';
 const QUERY: u8 = b'Q';
-const CLICK: u8 = b'C';
+const CLICK_TO_CALL: u8 = b'C';
 const FORM: u8 = b'F';
 
 fn seeds() -> Vec<Vec<u8>> {
@@ -106,7 +106,10 @@ fn seeds() -> Vec<Vec<u8>> {
             &sample_with(&json!({ "times": 3, "userdata": "\u{4e91}", "lang": "en" })).to_string(),
         ),
         seed(API_KEY, &json!({ "label": "x", "scopes": ["calls:read"] }).to_string()),
-        seed(CLICK, &ctc::sample_with(&json!({ "record": true, "maxDuration": 61 })).to_string()),
+        seed(
+            CLICK_TO_CALL,
+            &ctc::sample_with(&json!({ "record": true, "maxDuration": 61 })).to_string(),
+        ),
         seed(
             FORM,
             "action=click2call&caller=%2B8613800100001&callee=1&record=2&userData=%E4%BA%91",
@@ -170,7 +173,7 @@ fn mutated_requests_get_well_formed_responses() {
                 let read = world.request(Method::GET, &path, &authorization, Value::Null);
                 runtime.block_on(read)
             }
-            CLICK => runtime.block_on(post(&world, &ctc::path(), rest)),
+            CLICK_TO_CALL => runtime.block_on(post(&world, &ctc::path(), rest)),
             FORM => {
                 let headers = [
                     ("authorization", authorization.as_bytes()),

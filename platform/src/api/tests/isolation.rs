@@ -123,8 +123,8 @@ async fn every_operation_rejects_unauthorised_credentials() {
     let attempt = world.finished_notice().await;
     let delivery = format!("msg_{}", attempt.queued.call_id);
     world.trace_sip(&attempt);
-    let click = ctc::start_click(&world, &json!({})).await;
-    ctc::finish_click(&world, &click).await;
+    let click = ctc::start_click_to_call(&world, &json!({})).await;
+    ctc::finish_click_to_call(&world, &click).await;
     let recording_id = ctc_recordings::create_recording(&world).await.0;
     let voicemail = super::centre::voicemails::leave_voicemail(&world).await.recording.to_string();
     let (revoked_id, revoked_key) = world

@@ -105,7 +105,7 @@ async fn notice_events_are_streamed_from_queue_to_end() {
     };
     let response = tokio::select! {
         response = request => response,
-        () = runtime => unreachable!("it tells for ever"),
+        () = runtime => unreachable!("the event loop never ends"),
     };
     assert_eq!(response.header("content-type"), Some("text/event-stream"));
     let parsed = events(&response.text);
@@ -140,7 +140,7 @@ async fn a_stream_ends_with_its_session() {
 async fn masked_numbers_stay_masked_in_timelines_and_lists() {
     let world = World::open().await;
     let conversations = FakeConversations::install(&world.app);
-    let sid = ctc::start_click(&world, &json!({ "maskedCallee": true })).await;
+    let sid = ctc::start_click_to_call(&world, &json!({ "maskedCallee": true })).await;
     ctc::mark_connected(&world, &conversations, &sid).await;
     let now = world.app.clock().now();
     let claim = ClaimRequest {

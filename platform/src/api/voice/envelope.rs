@@ -76,7 +76,7 @@ pub(super) fn error_with_request_id<T: From<Envelope>>(
     app: &App,
     error: &AppError,
 ) -> PublishedResponse<T> {
-    let requestid = Some(app.ids().mint(IdKind::Request));
+    let requestid = Some(app.ids().generate(IdKind::Request));
     let envelope = Envelope { requestid, ..Envelope::failure(error) };
     PublishedResponse::with_error_body(envelope.into(), error)
 }

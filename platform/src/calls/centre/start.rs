@@ -31,7 +31,7 @@ pub(super) struct CallStart {
 }
 
 pub(super) fn new_conversation_id(app: &App) -> ConversationId {
-    ConversationId::new(app.ids().mint(IdKind::Conversation))
+    ConversationId::new(app.ids().generate(IdKind::Conversation))
 }
 
 impl CallStart {
@@ -158,12 +158,12 @@ impl CallStart {
             Number::parse_dialable(text).map_or_else(|_| text.to_owned(), |number| number.stored())
         };
         let (id, account, application) = (
-            RequestId::new(app.ids().mint(IdKind::Request)),
+            RequestId::new(app.ids().generate(IdKind::Request)),
             call.account.id.clone(),
             call.application.id.clone(),
         );
         let first = NewAttempt {
-            call_id: CallId::new(app.ids().mint(IdKind::Call)),
+            call_id: CallId::new(app.ids().generate(IdKind::Call)),
             conversation_id: self.id.clone(),
             request_id: id.clone(),
             account: account.clone(),

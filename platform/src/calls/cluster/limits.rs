@@ -15,7 +15,7 @@ use yunling_store::cluster::cluster_state::Versioned;
 use super::takeover::TAKEOVER_TIMEOUT;
 use crate::calls::context::CallContext;
 use crate::calls::dispatch::admission::LimitKey;
-use crate::cluster::{self, Cluster, Dialler};
+use crate::cluster::{self, CallNode, Cluster};
 
 /// How often spare and awaited channels are reviewed.
 const TICK: Duration = Duration::from_millis(100);
@@ -37,9 +37,9 @@ struct OtherNodesUsage {
 
 /// Updates whether the limits are shared, and returns the other nodes that share them. Call it
 /// before anything is dialled.
-pub(crate) fn refresh_other_nodes(context: &CallContext) -> Vec<Dialler> {
+pub(crate) fn refresh_other_nodes(context: &CallContext) -> Vec<CallNode> {
     let mut others =
-        context.centres.cluster().map(|cluster| cluster.diallers()).unwrap_or_default();
+        context.centres.cluster().map(|cluster| cluster.call_nodes()).unwrap_or_default();
     others.retain(|other| other.silent_for < DEAD_NODE_TIMEOUT);
     context.admission.set_shared(!others.is_empty());
     let live = others.iter().filter(|other| other.is_live).count();
@@ -87,7 +87,7 @@ async fn sync(
         cluster.refresh().await?;
         nodes = refresh_other_nodes(context);
     }
-    let is_listed = |node: &Dialler| {
+    let is_listed = |node: &CallNode| {
         let lists = |it: &Versioned<Ledger>| it.value.processes().any(|it| it == node.process);
         node.is_live && ledgers.iter().all(lists)
     };
@@ -105,15 +105,15 @@ async fn sync(
 async fn sync_one(
     context: &CallContext,
     cluster: &Cluster,
-    (nodes, others): (&[Dialler], &OtherNodesUsage),
+    (nodes, others): (&[CallNode], &OtherNodesUsage),
     key: &LimitKey,
     mut stored: Versioned<Ledger>,
 ) -> Result<(), StoreError> {
     let (before, ledger) = (stored.value.clone(), &mut stored.value);
     ledger.retain(|process| cluster.may_be_running(process));
-    let is_listed = |node: &&Dialler| ledger.processes().any(|process| process == node.process);
+    let is_listed = |node: &&CallNode| ledger.processes().any(|process| process == node.process);
     let unlisted = nodes.iter().filter(|node| !is_listed(node));
-    let calls = |node: &Dialler| others.calls.get(&(node.node.clone(), key.clone())).copied();
+    let calls = |node: &CallNode| others.calls.get(&(node.node.clone(), key.clone())).copied();
     let own = (cluster.process.as_str(), unlisted.filter_map(calls).sum::<u32>());
     let now = context.app.clock().now();
     let grant = context.admission.plan_lease(key, ledger, own, now, others.clock_offset_us);
@@ -129,7 +129,7 @@ async fn sync_one(
 async fn count_other_nodes_calls(
     context: &CallContext,
     cluster: &Cluster,
-    nodes: &[Dialler],
+    nodes: &[CallNode],
 ) -> Result<OtherNodesUsage, StoreError> {
     let (app, directory) = (&context.app, context.app.directory());
     let nodes: Vec<&str> = nodes.iter().map(|other| other.node.as_str()).collect();

@@ -44,7 +44,7 @@ pub(crate) async fn scan_orphans(context: &CallContext) -> Result<Vec<Interrupte
     let requeued = store
         .writer()
         .write(WritePriority::Live, move |tx| {
-            Box::pin(async move { release(tx, node, &ids, ORIGINAL_DUE_TIME).await })
+            Box::pin(async move { release(tx, node, &ids, NO_POSTPONEMENT).await })
         })
         .await?;
     let interrupted = group_interrupted(context, orphaned);
@@ -60,17 +60,17 @@ pub(crate) async fn scan_orphans(context: &CallContext) -> Result<Vec<Interrupte
 pub(crate) type InDoubtCalls = HashMap<i64, Attempt>;
 
 /// Takes over a dead node's attempts, as `scan_orphans` does for this node's. It uses one
-/// transaction, because a row that is inherited but neither requeued nor returned would be lost. On
-/// failure, the calls that may have been inherited are added to `in_doubt`.
-pub(crate) async fn inherit(
+/// transaction, because a row that is taken over but neither requeued nor returned would be lost.
+/// On failure, the calls that may have been taken over are added to `in_doubt`.
+pub(crate) async fn take_over(
     context: &CallContext,
     from: &LostNode,
     expired_by: Micros,
     in_doubt: &mut InDoubtCalls,
 ) -> Result<Vec<Interrupted>, StoreError> {
     let (dead, node) = (from.clone(), context.node);
-    let inherited = Arc::<Mutex<Vec<Attempt>>>::default();
-    let inherited_in_tx = Arc::clone(&inherited);
+    let taken_over = Arc::<Mutex<Vec<Attempt>>>::default();
+    let taken_over_in_tx = Arc::clone(&taken_over);
     let written = context
         .app
         .store()
@@ -79,13 +79,13 @@ pub(crate) async fn inherit(
             Box::pin(async move {
                 let orphaned =
                     attempts::cross_tenant::take_over(tx, &dead, node, expired_by).await?;
-                release(tx, node, &never_invited(&orphaned), ORIGINAL_DUE_TIME).await?;
-                *inherited_in_tx.lock() = orphaned;
+                release(tx, node, &never_invited(&orphaned), NO_POSTPONEMENT).await?;
+                *taken_over_in_tx.lock() = orphaned;
                 Ok::<_, StoreError>(())
             })
         })
         .await;
-    let orphaned = std::mem::take(&mut *inherited.lock());
+    let orphaned = std::mem::take(&mut *taken_over.lock());
     if let Err(error) = written {
         // Uninvited rows are either queued or still the dead node's, so the next takeover finds
         // them.
@@ -158,7 +158,7 @@ pub(crate) async fn recover_recordings(app: &App, node: &str) -> anyhow::Result<
 }
 
 /// A time far in the past, so that released rows retain their due time.
-const ORIGINAL_DUE_TIME: Micros = Micros(i64::MIN);
+const NO_POSTPONEMENT: Micros = Micros(i64::MIN);
 
 fn never_invited(orphaned: &[Attempt]) -> Vec<i64> {
     let claimed = orphaned.iter().filter(|attempt| attempt.invited_at.is_none());

@@ -32,7 +32,7 @@ pub(crate) async fn watch(context: Arc<CallContext>, draining: CancellationToken
     let (mut scanned_at, mut taken_over) = (Instant::now(), HashSet::new());
     while draining.run_until_cancelled(tokio::time::sleep(TICK)).await.is_some() {
         let mut silent_nodes =
-            context.centres.cluster().map(|cluster| cluster.diallers()).unwrap_or_default();
+            context.centres.cluster().map(|cluster| cluster.call_nodes()).unwrap_or_default();
         silent_nodes.retain(|other| other.silent_for >= TAKEOVER_TIMEOUT);
         taken_over.retain(|process| silent_nodes.iter().any(|other| other.process == *process));
         for dead in silent_nodes {
@@ -70,7 +70,7 @@ async fn take_over(
     let Some(cluster) = context.centres.cluster() else { return Ok(()) };
     cluster.refresh().await?;
     for dead in gone.iter().filter(|gone| gone.node == node && !cluster.is_live(node)) {
-        let interrupted = recovery::inherit(context, dead, expired_by, in_doubt).await?;
+        let interrupted = recovery::take_over(context, dead, expired_by, in_doubt).await?;
         recovery::end_all(context, interrupted).await;
     }
     Ok(())
@@ -90,7 +90,7 @@ async fn scan(
     let (reader, now) = (context.app.store().reader(), context.app.clock().now());
     let gone: HashSet<_> = lost_nodes(reader, context.node, now).await?.into_iter().collect();
     for node in gone.intersection(suspects) {
-        let interrupted = recovery::inherit(context, node, now, in_doubt).await?;
+        let interrupted = recovery::take_over(context, node, now, in_doubt).await?;
         recovery::end_all(context, interrupted).await;
     }
     Ok(gone)

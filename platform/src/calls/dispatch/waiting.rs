@@ -19,7 +19,7 @@ const ACCOUNT_QUOTA: usize = 8;
 /// The quota for calls whose trunks are all down. It is higher so that they do not block the
 /// account's other calls from free channels, but bounded because they take space from other
 /// accounts.
-const TRUNKS_DOWN_QUOTA: usize = 64;
+const STALLED_QUOTA: usize = 64;
 /// The quota for batch calls that wait for speech. Each batch or campaign is also limited to
 /// [`ACCOUNT_QUOTA`].
 const SPEECH_QUOTA: usize = 256;
@@ -94,7 +94,7 @@ impl WaitingCall {
             SPEECH_QUOTA
         } else if for_trunks || self.speech.is_pending() {
             // A notice that waits for speech holds no channel either.
-            TRUNKS_DOWN_QUOTA
+            STALLED_QUOTA
         } else {
             ACCOUNT_QUOTA
         }
@@ -239,8 +239,8 @@ mod tests {
         for (calls, quota, expected) in [
             (7, ACCOUNT_QUOTA, 0),
             (8, ACCOUNT_QUOTA, 1),
-            (63, TRUNKS_DOWN_QUOTA, 0),
-            (64, TRUNKS_DOWN_QUOTA, 1),
+            (63, STALLED_QUOTA, 0),
+            (64, STALLED_QUOTA, 1),
         ] {
             let waiters = (0..calls).map(|_| (DialPriority::Notice, &account, quota));
             assert_eq!(saturated(waiters).len(), expected, "{calls} {quota}");

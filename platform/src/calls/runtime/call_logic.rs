@@ -10,12 +10,12 @@ use yunling_app::media::speech::SynthesisedTexts;
 use yunling_app::outbound::campaigns::prepare_call;
 use yunling_app::outbound::campaigns::prepare_call::PreparedCall;
 use yunling_app::requests::cache::request_of;
-use yunling_app::requests::click_spec::{ClickSpec, PromptNames};
+use yunling_app::requests::click_to_call_spec::{ClickToCallSpec, PromptNames};
 use yunling_app::requests::policy_check::PartySpec;
 use yunling_app::{App, AppError, media};
 use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::conversation::{
-    ClickPrompts, Conversation, DialOptions, Ringback, click_to_call, notice,
+    ClickToCallPrompts, Conversation, DialOptions, Ringback, click_to_call, notice,
 };
 use yunling_domain::error_code::{
     DATABASE_UNAVAILABLE, INTERNAL, OVERLOADED, SHUTTING_DOWN, SPEECH_UNAVAILABLE,
@@ -70,7 +70,7 @@ pub(super) async fn load(
             RequestKind::Inbound | RequestKind::Agent | RequestKind::Queue => {
                 Err(AppError::new(INTERNAL))
             }
-            RequestKind::Click => {
+            RequestKind::ClickToCall => {
                 let request = Request { accepted: request, state: RequestState::Accepted };
                 click_to_call_logic(app, row, grant, &request).map(Ok)
             }
@@ -174,7 +174,7 @@ async fn notice_logic(
             PreparedCall::Flow { spec, user_data } => {
                 return centre::flow_logic(app, row, grant, spec, user_data, None).map(Ok);
             }
-            PreparedCall::Withhold(rule) => return Ok(Err(rule)),
+            PreparedCall::Skip(rule) => return Ok(Err(rule)),
         }
     } else {
         match check_callee(app, row, grant, kind).await? {
@@ -215,7 +215,7 @@ fn click_to_call_logic(
     grant: &DialGrant,
     request: &Request,
 ) -> Result<CallLogic, AppError> {
-    let spec: ClickSpec = parse_spec(&request.accepted)?;
+    let spec: ClickToCallSpec = parse_spec(&request.accepted)?;
     let calls = &app.settings().calls;
     let options = DialOptions { trunks: 1, ring_ms: calls.ring_ms, no_reply_ms: calls.no_reply_ms };
     Ok(CallLogic {
@@ -241,8 +241,8 @@ fn click_to_call_logic(
 }
 
 /// Describes to the state machine which prompts a call has.
-pub(super) fn describe_voices(names: &PromptNames, ringback: Ringback) -> ClickPrompts {
-    ClickPrompts {
+pub(super) fn describe_voices(names: &PromptNames, ringback: Ringback) -> ClickToCallPrompts {
+    ClickToCallPrompts {
         greets: names.greet.is_some(),
         ringback,
         caller_voice: names.caller.is_some(),

@@ -7,7 +7,7 @@ use yunling_app::conversations::finish::{ConversationDetails, LegRecord};
 use yunling_app::conversations::status_callbacks::{LegStatus, StatusTarget};
 use yunling_app::ports::LiveLeg;
 use yunling_app::recordings::{self, RecordingSummary};
-use yunling_app::requests::click_spec::ClickSpec;
+use yunling_app::requests::click_to_call_spec::ClickToCallSpec;
 use yunling_app::{App, conversations};
 use yunling_domain::conversation::{CallStatus, EndedBy, HangUpReason, LegOutcome, Party, Role};
 use yunling_domain::records::call_cause::CallCause;
@@ -153,7 +153,7 @@ impl StoredConversation {
                 .flatten();
         let spec = request
             .as_ref()
-            .and_then(|request| call_logic::parse_spec::<ClickSpec>(&request.accepted).ok());
+            .and_then(|request| call_logic::parse_spec::<ClickToCallSpec>(&request.accepted).ok());
         // Mask if the request cannot be read, because it may have required masking.
         let is_masked = match (&queued.info, &request) {
             (Some(_), Some(request)) => request.accepted.spec["masked"] == true,

@@ -8,7 +8,7 @@ use futures_util::future::BoxFuture;
 use yunling_app::config::directory::Application;
 use yunling_app::media::render::{Piece, RenderedNotice, render_prompt};
 use yunling_app::media::voices;
-use yunling_app::requests::click_spec::PromptNames;
+use yunling_app::requests::click_to_call_spec::PromptNames;
 use yunling_domain::Micros;
 use yunling_domain::centre::PhoneType;
 use yunling_domain::contents::Content;

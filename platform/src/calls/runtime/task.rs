@@ -12,7 +12,7 @@ use yunling_app::ports::LiveLeg;
 use yunling_app::requests::policy_check::PartySpec;
 use yunling_domain::conversation::centre::{LegInfo, Message};
 use yunling_domain::conversation::{
-    Addition, CallStatus, Conversation, DialOptions, HangUpReason, Input, LegOutcome, Outcome,
+    AddCallPlan, CallStatus, Conversation, DialOptions, HangUpReason, Input, LegOutcome, Outcome,
     Output, Party, Role, Timer,
 };
 use yunling_domain::event::{EventBody, KeyMeaning};
@@ -200,7 +200,7 @@ impl<'a> Task<'a> {
         grant: Option<Box<DialGrant>>,
     ) -> CallId {
         let (call, now) =
-            (CallId::new(self.context.app.ids().mint(IdKind::Call)), self.clock.now());
+            (CallId::new(self.context.app.ids().generate(IdKind::Call)), self.clock.now());
         let row = NewAttempt {
             call_id: call.clone(),
             to_number: spec.number,
@@ -255,7 +255,10 @@ impl<'a> Task<'a> {
             no_reply_ms: self.context.app.settings().calls.no_reply_ms,
         };
         let voices = call_logic::describe_voices(&spec.voices, spec.ringback);
-        self.feed(self.clock.now(), Input::Add(Addition { options, voices, record: spec.record }));
+        self.feed(
+            self.clock.now(),
+            Input::Add(AddCallPlan { options, voices, record: spec.record }),
+        );
         self.pending_party = Some(command);
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 use yunling_app::ports::{Busy, CommandError, ConversationPhase};
-use yunling_app::requests::click_spec::ClickSpec;
+use yunling_app::requests::click_to_call_spec::ClickToCallSpec;
 use yunling_domain::ApplicationId;
 use yunling_domain::conversation::{AddRefusal, RecordMode, Ringback, Segment};
 use yunling_domain::event::{ConversationEvent, EventBody};
@@ -61,7 +61,8 @@ async fn status_callbacks_are_in_order() {
 #[tokio::test]
 async fn masked_numbers_are_hidden_in_callbacks_but_stored() {
     let exchange = Exchange::open().await;
-    let click = exchange.start_click_to_call(&ClickSpec { masked: true, ..default_spec() }).await;
+    let click =
+        exchange.start_click_to_call(&ClickToCallSpec { masked: true, ..default_spec() }).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "rejects 486").await;
     exchange.simulate(CALLER, "heard").await;
@@ -83,7 +84,7 @@ async fn masked_numbers_are_hidden_in_callbacks_but_stored() {
 #[tokio::test]
 async fn ringback_plays_only_to_the_caller_until_the_answer() {
     let exchange = Exchange::open().await;
-    let spec = ClickSpec { ringback: Ringback::Custom, ..default_spec() };
+    let spec = ClickToCallSpec { ringback: Ringback::Custom, ..default_spec() };
     let click = exchange.start_click_to_call(&spec).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "rings").await;
@@ -131,7 +132,7 @@ async fn event_log(
 async fn last_minute_warning_plays_to_all_parties() {
     let exchange = Exchange::open().await;
     let click = exchange
-        .start_click_to_call(&ClickSpec { max_duration_s: Some(61), ..default_spec() })
+        .start_click_to_call(&ClickToCallSpec { max_duration_s: Some(61), ..default_spec() })
         .await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "answers").await;
@@ -174,7 +175,7 @@ async fn third_parties_are_added_one_at_a_time() {
     assert_eq!(foreign, Err(CommandError::Unknown));
     assert!(exchange.conversations().state(&other_account, &click.conversation).is_none());
     exchange.cancel(&other_account, &click.conversation).await;
-    let disallowed_number = yunling_app::requests::click_spec::AddCallSpec {
+    let disallowed_number = yunling_app::requests::click_to_call_spec::AddCallSpec {
         callee: party_spec("12306"),
         ..third_party_spec()
     };
@@ -349,7 +350,7 @@ async fn the_next_trunk_is_tried_for_each_party() {
 #[tokio::test]
 async fn cdr_callback_has_the_recording_url() {
     let exchange = Exchange::open().await;
-    let spec = ClickSpec { record: RecordMode::FromAnswer, ..default_spec() };
+    let spec = ClickToCallSpec { record: RecordMode::FromAnswer, ..default_spec() };
     let click = exchange.start_click_to_call(&spec).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "answers").await;

@@ -2,7 +2,7 @@
 //! a click-to-call can end.
 
 use yunling_app::ports::ConversationPhase;
-use yunling_app::requests::click_spec::ClickSpec;
+use yunling_app::requests::click_to_call_spec::ClickToCallSpec;
 use yunling_store::attempts;
 use yunling_store::attempts::AttemptState;
 
@@ -14,7 +14,7 @@ use super::rig::{self, Limits};
 /// A scenario and its expected result.
 struct Case {
     name: &'static str,
-    spec: ClickSpec,
+    spec: ClickToCallSpec,
     /// Each step is a command or `party action`, where 1 is the caller, 2 the callee and 3 the
     /// third party.
     steps: &'static [&'static str],
@@ -98,7 +98,7 @@ fn cases() -> Vec<Case> {
             &["completed", "completed"],
         ),
         Case {
-            spec: ClickSpec { max_duration_s: Some(1), ..default_spec() },
+            spec: ClickToCallSpec { max_duration_s: Some(1), ..default_spec() },
             ..case(
                 "the time limit is reached",
                 &["1 answers", "2 answers", "connected"],
@@ -208,6 +208,6 @@ async fn reports_bye_type_and_causes_for_each_ending() {
 async fn ring_timeout_is_reported_as_time_out() {
     let limits = Limits { ring_ms: 1_000, ..Limits::default() };
     let exchange = Exchange::open_with(rig::temp_dir(), limits, |_| None).await;
-    let case = case("nobody answers", &["1 rings"], ("0", "caller", "ring_timeout"), &["time-out"]);
+    let case = case("no answer", &["1 rings"], ("0", "caller", "ring_timeout"), &["time-out"]);
     run_case(&exchange, &case).await;
 }

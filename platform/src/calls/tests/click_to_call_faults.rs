@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::json;
 use tokio::sync::oneshot;
 use yunling_app::ports::Clock as _;
-use yunling_app::requests::click_spec::ClickSpec;
+use yunling_app::requests::click_to_call_spec::ClickToCallSpec;
 use yunling_domain::conversation::RecordMode;
 use yunling_domain::{ApplicationId, Micros};
 use yunling_store::attempts::AttemptState;
@@ -203,7 +203,7 @@ async fn initiated_callback_is_always_followed_by_completed() {
         Box::pin(async move { deliveries::insert(tx, &Exchange::account(), &initiated).await })
     });
     stored.await.expect("a callback is stored");
-    let spec = ClickSpec { caller: party_spec("12306"), ..default_spec() };
+    let spec = ClickToCallSpec { caller: party_spec("12306"), ..default_spec() };
     exchange.store(&click, &spec).await;
     exchange.wait_for_end(&click).await;
     let callbacks = exchange.callbacks(&click).await;
@@ -235,7 +235,7 @@ async fn hold_writer(exchange: &Exchange) -> oneshot::Sender<()> {
 async fn a_call_that_ends_before_its_recording_starts_leaves_no_failed_recording() {
     let exchange = Exchange::open().await;
     let click = exchange
-        .start_click_to_call(&ClickSpec { record: RecordMode::FromAnswer, ..default_spec() })
+        .start_click_to_call(&ClickToCallSpec { record: RecordMode::FromAnswer, ..default_spec() })
         .await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "rings").await;
@@ -260,7 +260,7 @@ async fn a_call_that_ends_before_its_recording_starts_leaves_no_failed_recording
 #[tokio::test]
 async fn bridge_does_not_wait_for_the_recording_row() {
     let exchange = Exchange::open().await;
-    let spec = ClickSpec { record: RecordMode::FromAnswer, ..default_spec() };
+    let spec = ClickToCallSpec { record: RecordMode::FromAnswer, ..default_spec() };
     let click = exchange.start_click_to_call(&spec).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "rings").await;
@@ -290,7 +290,7 @@ async fn slow_recording_is_published_late() {
         _ => None,
     };
     let exchange = Exchange::open_with(rig::temp_dir(), Limits::default(), slow).await;
-    let spec = ClickSpec { record: RecordMode::FromAnswer, ..default_spec() };
+    let spec = ClickToCallSpec { record: RecordMode::FromAnswer, ..default_spec() };
     let click = exchange.start_click_to_call(&spec).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "answers").await;

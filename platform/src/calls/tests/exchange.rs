@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use serde_json::{Value, json};
 use yunling_app::ports;
 use yunling_app::ports::{ConversationState, Conversations};
-use yunling_app::requests::click_spec::{AddCallSpec, ClickSpec, PromptNames};
+use yunling_app::requests::click_to_call_spec::{AddCallSpec, ClickToCallSpec, PromptNames};
 use yunling_app::requests::policy_check::PartySpec;
 use yunling_domain::conversation::{RecordMode, Ringback};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, IdKind, Number, RequestId};
@@ -43,8 +43,8 @@ pub(super) fn party_spec(number: &str) -> PartySpec {
 }
 
 /// A click-to-call with default options.
-pub(super) fn default_spec() -> ClickSpec {
-    ClickSpec {
+pub(super) fn default_spec() -> ClickToCallSpec {
+    ClickToCallSpec {
         caller: party_spec(CALLER),
         callee: party_spec(CALLEE),
         voices: PromptNames::default(),
@@ -179,7 +179,7 @@ impl Exchange {
     }
 
     /// Reserves a channel and stores a click-to-call, as the API does.
-    pub(super) async fn start_click_to_call(&self, spec: &ClickSpec) -> ClickToCallIds {
+    pub(super) async fn start_click_to_call(&self, spec: &ClickToCallSpec) -> ClickToCallIds {
         let click = self.new_ids();
         let application = ApplicationId::new(APPLICATION);
         self.conversations()
@@ -192,13 +192,13 @@ impl Exchange {
     pub(super) fn new_ids(&self) -> ClickToCallIds {
         let ids = self.rig.app.ids();
         ClickToCallIds {
-            conversation: ConversationId::new(ids.mint(IdKind::Conversation)),
-            request: RequestId::new(ids.mint(IdKind::Request)),
-            call: CallId::new(ids.mint(IdKind::Call)),
+            conversation: ConversationId::new(ids.generate(IdKind::Conversation)),
+            request: RequestId::new(ids.generate(IdKind::Request)),
+            call: CallId::new(ids.generate(IdKind::Call)),
         }
     }
 
-    pub(super) async fn store(&self, click: &ClickToCallIds, spec: &ClickSpec) {
+    pub(super) async fn store(&self, click: &ClickToCallIds, spec: &ClickToCallSpec) {
         self.store_with(click, spec, false).await;
     }
 
@@ -207,7 +207,7 @@ impl Exchange {
     pub(super) async fn store_with(
         &self,
         click: &ClickToCallIds,
-        spec: &ClickSpec,
+        spec: &ClickToCallSpec,
         cancelled: bool,
     ) {
         let now = self.rig.app.clock().now();
@@ -215,7 +215,7 @@ impl Exchange {
             id: click.request.clone(),
             account: Self::account(),
             application: ApplicationId::new(APPLICATION),
-            kind: RequestKind::Click,
+            kind: RequestKind::ClickToCall,
             spec: serde_json::to_value(spec).expect("texts and numbers"),
             to_raw: spec.callee.number_as_entered.clone(),
             userdata: Some("ud".to_owned()),

@@ -54,7 +54,7 @@ pub struct RollUpStatus {
 #[derive(FromQueryResult)]
 struct StatusRow {
     older: i64,
-    lacking: i64,
+    remaining: i64,
 }
 
 /// Checks whether a batch has results to roll up, or can be finished.
@@ -66,7 +66,7 @@ pub async fn roll_up_status(
     let sql = "SELECT CASE WHEN EXISTS (SELECT 1 FROM batch_result \
                WHERE request_id = ? AND at < ?) THEN 1 ELSE 0 END + CAST(0 AS BIGINT) AS older, \
                total - answered - unanswered - failed - refused - invalid - cancelled - \
-               (SELECT COUNT(*) FROM batch_result WHERE request_id = ?) AS lacking \
+               (SELECT COUNT(*) FROM batch_result WHERE request_id = ?) AS remaining \
                FROM batch WHERE request_id = ?";
     let id = id.as_str();
     let values = vec![id.into(), before.0.into(), id.into(), id.into()];
@@ -75,7 +75,7 @@ pub async fn roll_up_status(
     let found = with_read_timeout(async { Ok(found.one(connection).await?) }).await?;
     Ok(found.map_or(RollUpStatus { has_older: false, is_complete: false }, |found| RollUpStatus {
         has_older: found.older != 0,
-        is_complete: found.lacking <= 0,
+        is_complete: found.remaining <= 0,
     }))
 }
 

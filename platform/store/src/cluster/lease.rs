@@ -54,17 +54,17 @@ impl NodeLease {
         // Write both names, because a crash may happen before or after the row is updated.
         write_holders(&mut lock, &format!("{previous_holders}{holder}\n"))
             .map_err(to_store_error)?;
-        let arbiter = match store.sqlite_file() {
-            Some(_) => Arbiter::LockFile,
-            None => {
-                Arbiter::Row { dead_holders: previous_holders.lines().map(str::to_owned).collect() }
-            }
+        let authority = match store.sqlite_file() {
+            Some(_) => LeaseAuthority::LockFile,
+            None => LeaseAuthority::Row {
+                dead_holders: previous_holders.lines().map(str::to_owned).collect(),
+            },
         };
         let name = holder.clone();
         let result = store
             .writer()
             .write(WritePriority::Live, move |tx| {
-                Box::pin(async move { acquire_row(tx, node, &name, now, until, &arbiter).await })
+                Box::pin(async move { acquire_row(tx, node, &name, now, until, &authority).await })
             })
             .await;
         match result {
@@ -184,7 +184,7 @@ pub async fn list(connection: &impl ConnectionTrait) -> Result<Vec<NodeRow>, Sto
 
 /// The source that decides whether a node number is free.
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum Arbiter {
+enum LeaseAuthority {
     LockFile,
     /// The row decides, unless its holder is known to be dead.
     Row {
@@ -192,7 +192,7 @@ enum Arbiter {
     },
 }
 
-impl Arbiter {
+impl LeaseAuthority {
     fn is_held(&self, holder: &str, until: Micros, now: Micros) -> bool {
         match self {
             Self::LockFile => false,
@@ -209,11 +209,11 @@ async fn acquire_row(
     holder: &str,
     now: Micros,
     until: Micros,
-    arbiter: &Arbiter,
+    authority: &LeaseAuthority,
 ) -> Result<(), StoreError> {
     let row = Entity::find_by_id(node.to_string()).one(tx).await?;
     match row {
-        Some(row) if arbiter.is_held(&row.holder, Micros(row.until), now) => {
+        Some(row) if authority.is_held(&row.holder, Micros(row.until), now) => {
             let remaining_s = Micros(row.until).ms_since(now).div_euclid(1_000) + 1;
             Err(node_taken(
                 node,

@@ -26,7 +26,9 @@ pub enum RequestKind {
     /// A voice notice to many numbers.
     Batch,
     /// Click-to-call: two bridged phones, and any party added later.
-    Click,
+    #[serde(rename = "click")]
+    #[strum(serialize = "click")]
+    ClickToCall,
     /// A notice to a list of numbers, scheduled by rules.
     Campaign,
     /// A call to an inbound number.
@@ -47,7 +49,7 @@ impl RequestKind {
 
     /// Whether this is a click-to-call or a contact-centre call with its own request.
     pub const fn is_multi_leg(self) -> bool {
-        matches!(self, Self::Click) || self.is_contact_centre()
+        matches!(self, Self::ClickToCall) || self.is_contact_centre()
     }
 
     /// Whether the callee did not request the call, so that the account's do-not-call list and caps
@@ -56,7 +58,7 @@ impl RequestKind {
     pub const fn is_unsolicited(self) -> bool {
         match self {
             Self::Notice | Self::Batch | Self::Campaign | Self::Flow => true,
-            Self::Captcha | Self::Click | Self::Inbound | Self::Agent | Self::Queue => false,
+            Self::Captcha | Self::ClickToCall | Self::Inbound | Self::Agent | Self::Queue => false,
         }
     }
 

@@ -30,8 +30,8 @@ pub struct NewRequest {
     pub account: AccountId,
     pub application: ApplicationId,
     pub kind: RequestKind,
-    /// A serialised `NoticeSpec`, a `ClickSpec` for click-to-call, or a `CampaignContents` for a
-    /// campaign.
+    /// A serialised `NoticeSpec`, a `ClickToCallSpec` for click-to-call, or a `CampaignContents`
+    /// for a campaign.
     pub spec: Value,
     /// The callee as the customer wrote it; empty for a batch.
     pub to_raw: String,
@@ -120,7 +120,7 @@ pub async fn insert(tx: &impl ConnectionTrait, new: &NewRequest) -> Result<(), S
         RequestKind::Batch => RequestState::Expanding,
         RequestKind::Notice
         | RequestKind::Captcha
-        | RequestKind::Click
+        | RequestKind::ClickToCall
         | RequestKind::Inbound
         | RequestKind::Agent
         | RequestKind::Queue

@@ -6,12 +6,12 @@ use yunling_store::{OpenOptions, Store, StoreError, Unavailability, WritePriorit
 use crate::database::{TestDatabase, execute, query_i64};
 
 /// Writes a row of 8 KiB.
-async fn insert_ballast(store: &Store, n: i64) -> Result<u64, StoreError> {
-    execute(store, &format!("INSERT INTO ballast VALUES ({n}, zeroblob(8192))")).await
+async fn insert_filler(store: &Store, n: i64) -> Result<u64, StoreError> {
+    execute(store, &format!("INSERT INTO filler VALUES ({n}, zeroblob(8192))")).await
 }
 
-async fn create_ballast_table(store: &Store) {
-    execute(store, "CREATE TABLE ballast (n BIGINT PRIMARY KEY, bytes BLOB)").await.unwrap();
+async fn create_filler_table(store: &Store) {
+    execute(store, "CREATE TABLE filler (n BIGINT PRIMARY KEY, bytes BLOB)").await.unwrap();
 }
 
 /// Simulates a full disk. SQLite returns the same error code when it reaches its page limit.
@@ -32,13 +32,13 @@ async fn limit_pages(store: &Store, pages: i64) {
 async fn full_disk_is_reported_and_recovers() {
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
     let store = &database.store;
-    create_ballast_table(store).await;
+    create_filler_table(store).await;
     let pages = query_i64(store, "SELECT page_count FROM pragma_page_count").await;
     limit_pages(store, pages + 20).await;
     let mut acknowledged = Vec::new();
     let full = loop {
         let n = i64::try_from(acknowledged.len()).unwrap();
-        match insert_ballast(store, n).await {
+        match insert_filler(store, n).await {
             Ok(_) => acknowledged.push(n),
             Err(error) => break error,
         }
@@ -48,8 +48,8 @@ async fn full_disk_is_reported_and_recovers() {
     assert!(full.is_transient());
     assert!(!acknowledged.is_empty());
     limit_pages(store, 1_000_000).await;
-    insert_ballast(store, 1_000).await.unwrap();
-    let stored = query_i64(store, "SELECT COUNT(*) FROM ballast WHERE n < 1000").await;
+    insert_filler(store, 1_000).await.unwrap();
+    let stored = query_i64(store, "SELECT COUNT(*) FROM filler WHERE n < 1000").await;
     assert_eq!(stored, i64::try_from(acknowledged.len()).unwrap());
 }
 
@@ -57,7 +57,7 @@ async fn full_disk_is_reported_and_recovers() {
 async fn full_disk_never_acknowledges_a_lost_write() {
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
     let store = &database.store;
-    create_ballast_table(store).await;
+    create_filler_table(store).await;
     for round in 0..10 {
         let pages = query_i64(store, "SELECT page_count FROM pragma_page_count").await;
         limit_pages(store, pages + 8).await;
@@ -66,14 +66,14 @@ async fn full_disk_never_acknowledges_a_lost_write() {
         let tasks: Vec<_> = (0..32)
             .map(|n| {
                 let (store, n) = (store.clone(), round * 100 + n);
-                tokio::spawn(async move { (n, insert_ballast(&store, n).await) })
+                tokio::spawn(async move { (n, insert_filler(&store, n).await) })
             })
             .collect();
         let mut failures = 0;
         for task in tasks {
             let (n, result) = task.await.unwrap();
             let row_count =
-                query_i64(store, &format!("SELECT COUNT(*) FROM ballast WHERE n = {n}")).await;
+                query_i64(store, &format!("SELECT COUNT(*) FROM filler WHERE n = {n}")).await;
             match result {
                 Ok(_) => assert_eq!(row_count, 1, "acknowledged row {n} is stored"),
                 Err(StoreError::Full(_)) => {

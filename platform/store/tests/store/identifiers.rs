@@ -10,14 +10,14 @@ use crate::rows::{NOON, node};
 
 const ZONE: Tz = Tz::Asia__Shanghai;
 
-fn mint_many(
-    mint: &IdMint,
+fn generate_many(
+    generator: &IdMint,
     seen: &mut HashSet<String>,
     count: usize,
     now: impl Fn(usize) -> Micros,
 ) {
     for n in 0..count {
-        let id = mint.mint(IdKind::Call, now(n));
+        let id = generator.mint(IdKind::Call, now(n));
         assert_eq!(id.len(), 34);
         assert!(seen.insert(id.clone()), "duplicate ID {id}");
     }
@@ -28,15 +28,15 @@ async fn unique_after_crash_and_clock_step_back() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let mut seen = HashSet::new();
-    let mint = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
-    mint_many(&mint, &mut seen, 1_000, |_| NOON);
-    mint_many(&mint, &mut seen, 1_000, |n| Micros(NOON.0 + n as i64));
+    let generator = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
+    generate_many(&generator, &mut seen, 1_000, |_| NOON);
+    generate_many(&generator, &mut seen, 1_000, |n| Micros(NOON.0 + n as i64));
     // The clock steps back an hour while the process runs.
-    mint_many(&mint, &mut seen, 1_000, |n| Micros(NOON.0 - 3_600_000_000 + n as i64));
-    drop(mint);
+    generate_many(&generator, &mut seen, 1_000, |n| Micros(NOON.0 - 3_600_000_000 + n as i64));
+    drop(generator);
     // After a crash, the clock is back at noon.
-    let mint = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
-    mint_many(&mint, &mut seen, 1_000, |n| Micros(NOON.0 + n as i64));
+    let generator = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
+    generate_many(&generator, &mut seen, 1_000, |n| Micros(NOON.0 + n as i64));
 }
 
 #[tokio::test]
@@ -44,16 +44,16 @@ async fn unique_while_the_reservation_is_exhausted() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let mut seen = HashSet::new();
-    let mint = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
-    assert!(!mint.reserve_ahead(NOON.plus_ms(1_000)).await.unwrap());
+    let generator = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
+    assert!(!generator.reserve_ahead(NOON.plus_ms(1_000)).await.unwrap());
     // After a minute without the database, timestamps stay below the high-water mark.
-    mint_many(&mint, &mut seen, 1_000, |n| NOON.plus_ms(60_000 + n as i64));
-    drop(mint);
-    let mint = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
-    mint_many(&mint, &mut seen, 1_000, |n| NOON.plus_ms(n as i64));
-    assert!(mint.reserve_ahead(NOON.plus_ms(60_000)).await.unwrap());
+    generate_many(&generator, &mut seen, 1_000, |n| NOON.plus_ms(60_000 + n as i64));
+    drop(generator);
+    let generator = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
+    generate_many(&generator, &mut seen, 1_000, |n| NOON.plus_ms(n as i64));
+    assert!(generator.reserve_ahead(NOON.plus_ms(60_000)).await.unwrap());
     assert_eq!(query_i64(store, "SELECT micros FROM id_mark").await, NOON.plus_ms(70_000).0);
-    let id = mint.mint(IdKind::Request, NOON.plus_ms(60_000));
+    let id = generator.mint(IdKind::Request, NOON.plus_ms(60_000));
     assert!(id.starts_with("RQ10001"), "{id}");
     assert!(id.contains(&NOON.plus_ms(60_000).stamp14(ZONE)), "{id}");
 }
@@ -64,11 +64,11 @@ async fn unique_in_the_repeated_dst_hour() {
     let berlin = Tz::Europe__Berlin;
     // 2026-10-25T00:30:00Z is 02:30 summer time. An hour later it is 02:30 again.
     let first = Micros(1_792_888_200_000_000);
-    let mint = IdMint::open(&database.store, node(10_001), berlin, first).await.unwrap();
-    let early = mint.mint(IdKind::Call, first);
+    let generator = IdMint::open(&database.store, node(10_001), berlin, first).await.unwrap();
+    let early = generator.mint(IdKind::Call, first);
     let second = first.plus_ms(3_600_000);
-    mint.reserve_ahead(second).await.unwrap();
-    let late = mint.mint(IdKind::Call, second);
+    generator.reserve_ahead(second).await.unwrap();
+    let late = generator.mint(IdKind::Call, second);
     assert_eq!(early[..27], late[..27], "both IDs have the same local timestamp");
     assert_ne!(early, late);
 }
@@ -79,10 +79,10 @@ async fn unique_after_a_time_zone_change() {
     let store = &database.store;
     let mut seen = HashSet::new();
     let shanghai = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
-    mint_many(&shanghai, &mut seen, 100, |_| NOON);
+    generate_many(&shanghai, &mut seen, 100, |_| NOON);
     drop(shanghai);
     // Eight hours later, UTC gives the same local timestamp as Shanghai did.
     let later = NOON.plus_ms(8 * 3_600_000);
     let utc = IdMint::open(store, node(10_001), Tz::UTC, later).await.unwrap();
-    mint_many(&utc, &mut seen, 100, |_| later);
+    generate_many(&utc, &mut seen, 100, |_| later);
 }

@@ -86,13 +86,13 @@ async fn commit_with_lost_response_is_looked_up() {
     let relay = Relay::start(&database).await;
     let options = OpenOptions { operation_limit_ms: 1_000, ..OpenOptions::default() };
     let store = Store::open(&relay.url, options).await.unwrap();
-    execute(&store, "CREATE TABLE told (n BIGINT PRIMARY KEY)").await.unwrap();
+    execute(&store, "CREATE TABLE writes (n BIGINT PRIMARY KEY)").await.unwrap();
     // (relay mode, whether the write is committed)
     let cases = [(PASS, true), (CUT_AFTER, true), (CUT_BEFORE, false), (DROP_RESPONSES, true)];
     for (n, (mode, committed)) in cases.into_iter().enumerate() {
         relay.set_mode_for_next_commit(mode);
-        let result = execute(&store, &format!("INSERT INTO told VALUES ({n})")).await;
-        let count = query_i64(&store, &format!("SELECT COUNT(*) FROM told WHERE n = {n}")).await;
+        let result = execute(&store, &format!("INSERT INTO writes VALUES ({n})")).await;
+        let count = query_i64(&store, &format!("SELECT COUNT(*) FROM writes WHERE n = {n}")).await;
         assert_eq!(count, i64::from(committed), "case {n}");
         match result {
             Ok(_) => assert!(committed, "case {n}"),
@@ -112,21 +112,21 @@ async fn concurrent_writers_each_get_their_true_outcome() {
     let database = test_database::fresh_on(&server).await;
     let relay = Relay::start(&database).await;
     let store = Store::open(&relay.url, OpenOptions::default()).await.unwrap();
-    execute(&store, "CREATE TABLE told (n BIGINT PRIMARY KEY)").await.unwrap();
+    execute(&store, "CREATE TABLE writes (n BIGINT PRIMARY KEY)").await.unwrap();
     for round in 0..10 {
         relay.set_mode_for_next_commit(if round % 2 == 0 { CUT_AFTER } else { CUT_BEFORE });
         let tasks: Vec<_> = (0..64)
             .map(|n| {
                 let (store, n) = (store.clone(), round * 100 + n);
                 tokio::spawn(async move {
-                    (n, execute(&store, &format!("INSERT INTO told VALUES ({n})")).await)
+                    (n, execute(&store, &format!("INSERT INTO writes VALUES ({n})")).await)
                 })
             })
             .collect();
         for task in tasks {
             let (n, result) = task.await.unwrap();
             let count =
-                query_i64(&store, &format!("SELECT COUNT(*) FROM told WHERE n = {n}")).await;
+                query_i64(&store, &format!("SELECT COUNT(*) FROM writes WHERE n = {n}")).await;
             assert_eq!(count == 1, result.is_ok(), "row {n}: {result:?}");
         }
     }

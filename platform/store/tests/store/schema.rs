@@ -211,7 +211,7 @@ async fn a_copy_of_a_database_in_use_is_consistent() {
 }
 
 #[tokio::test]
-async fn a_restore_knows_every_table() {
+async fn a_restore_covers_every_table() {
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
     let sql = "SELECT name FROM sqlite_schema \
                WHERE type = 'table' AND name NOT LIKE 'sqlite%' ORDER BY name";

@@ -71,7 +71,7 @@ pub(crate) fn assert_unchanged() {
             (RequestKind::Notice, "notice"),
             (RequestKind::Captcha, "captcha"),
             (RequestKind::Batch, "batch"),
-            (RequestKind::Click, "click"),
+            (RequestKind::ClickToCall, "click"),
             (RequestKind::Inbound, "inbound"),
             (RequestKind::Agent, "agent"),
             (RequestKind::Queue, "queue"),

@@ -55,7 +55,9 @@ fn faults() -> Vec<Fault> {
         // The delay follows the timeout, which started shortly before the callback arrived.
         if matches!(
             behaviour,
-            Behaviour::Respond(ResponseMode::Hang | ResponseMode::Slow(_) | ResponseMode::Drip(_))
+            Behaviour::Respond(
+                ResponseMode::Hang | ResponseMode::Slow(_) | ResponseMode::Trickle(_)
+            )
         ) {
             not_before += Duration::from_millis(TIMEOUT_MS - 1_000);
         }
@@ -77,7 +79,7 @@ fn faults() -> Vec<Fault> {
         ),
         fault(
             "dripping",
-            respond(ResponseMode::Drip(Duration::from_millis(TIMEOUT_MS / 10))),
+            respond(ResponseMode::Trickle(Duration::from_millis(TIMEOUT_MS / 10))),
             1,
             None,
             "no response within 4000 ms",
@@ -255,8 +257,10 @@ async fn a_receiver_that_is_gone_is_disabled_and_a_resend_brings_it_back() {
     assert_eq!(deliveries::attempts(&refused).len(), 1, "{refused}");
     assert_eq!(deliveries::attempts(&refused)[0]["status"], 410, "{refused}");
     // The line is logged after the commit.
-    until("the log tells of it", || world.node.log().contains("disabled a callback endpoint"))
-        .await;
+    until("the disabled endpoint is logged", || {
+        world.node.log().contains("disabled a callback endpoint")
+    })
+    .await;
 
     // Later callbacks are visibly held back, but calls are still made.
     let second = api.notice("13800400210", &json!({})).await;

@@ -146,7 +146,7 @@ async fn ringback_tone_without_early_media(world: &World) {
 /// Mode 0: the ringback tone plays when early media is signalled but never arrives.
 async fn ringback_tone_when_early_media_never_arrives(world: &World) {
     let callee = json!({ "ring": "promise" });
-    let scenario = Scenario::start(world, "empty promise", 3, callee, json!({})).await;
+    let scenario = Scenario::start(world, "missing early media", 3, callee, json!({})).await;
     scenario.run("caller answer, callee rings, caller hears 450, callee answer").await;
     scenario.run("caller hears 850, callee hears 650, caller hang_up").await;
     let waited_ms = (scenario.audio("caller").tone_spans(PROGRESS_TONE_HZ)[0].start
@@ -323,7 +323,7 @@ async fn three_parties_hear_one_another(world: &World) {
             scenario.handsets[party].hears_after(hz, answered_us - TOLERANCE_US).await;
         }
     }
-    scenario.run("caller hang_up, caller told completed").await;
+    scenario.run("caller hang_up, caller status completed").await;
     let caller_left_us = scenario.time_of("caller", "ended").await;
     // Let the others talk for a second without the caller.
     let later = caller_left_us + MAX_DELAY_US + 1_000_000;
@@ -353,11 +353,11 @@ async fn three_parties_hear_one_another(world: &World) {
     let callee = heard("callee");
     assert!(callee.rms(&waiting) >= SILENCE_LEVEL, "{name}: the callee hears music while it waits");
     for hz in [CALLER_HZ, THIRD_HZ] {
-        let overheard = callee
+        let leaked_tone = callee
             .tone_spans(hz)
             .into_iter()
             .find(|heard| heard.start < waiting.end && heard.end > waiting.start);
-        assert_eq!(overheard, None, "{name}: the waiting callee must not hear {hz} Hz");
+        assert_eq!(leaked_tone, None, "{name}: the waiting callee must not hear {hz} Hz");
     }
     for (party, hz) in [("callee", THIRD_HZ), ("third", CALLEE_HZ)] {
         let voice = heard(party).expect_once(name, hz);

@@ -168,7 +168,7 @@ async fn record_concurrently(world: &World, indices: Range<usize>, duration_s: u
         join_all(started.iter().map(|(_, conversation)| conversation.wait_for_cdr())).await;
     let (mut max_offset, mut checked) = (0, 0);
     for (index, ((pair, _), record)) in started.iter().zip(&records).enumerate() {
-        let name = format!("talk {index}");
+        let name = format!("conversation {index}");
         let recording = download_recording(&name, record).await;
         // Counted from the bridge; a frame may be missing at either end.
         let expected_ms = duration_s * 1_000 - 100..duration_s * 1_000 + 1_500;
@@ -267,7 +267,7 @@ async fn record_three(world: &World, index: usize) -> bool {
     steps::run("three", &conversation, &handsets, &add_fields, steps).await;
     // Record a few beats of all three.
     let from = third.hears(CALLER_HZ).await;
-    crate::support::until("they talk", || {
+    crate::support::until("the parties are connected", || {
         third.received_audio().tone_spans(CALLER_HZ).last().unwrap().end >= from + 4_000_000
     })
     .await;

@@ -91,8 +91,10 @@ async fn pause_and_do_not_call_list_apply_to_queued_calls() {
     let id = start(api, &numbers, &json!({})).await;
     wait_until(api, &id, "begun", TIMEOUT, |progress| progress["calls"].as_u64() >= Some(2)).await;
     change(api, &id, "pause").await;
-    let paused =
-        wait_until(api, &id, "at rest", TIMEOUT, |progress| progress["counts"]["out"] == 0).await;
+    let paused = wait_until(api, &id, "no calls in progress", TIMEOUT, |progress| {
+        progress["counts"]["out"] == 0
+    })
+    .await;
     assert!(paused["counts"]["waiting"].as_u64() > Some(0), "{paused}");
     let called = carrier_calls(&world.carrier().events()).len();
     assert_eq!(paused["calls"], called, "only dialled numbers count as calls: {paused}");

@@ -80,7 +80,7 @@ fn cases() -> Vec<Case> {
         ),
         case(
             "caller cancelled while ringing, twice",
-            "caller told ringing, cancel, cancel",
+            "caller status ringing, cancel, cancel",
             ("0", "api"),
             [FAILED, ""],
         ),
@@ -88,7 +88,7 @@ fn cases() -> Vec<Case> {
         // callee did.
         case(
             "caller leaves while the callee rings",
-            "caller answer, callee told ringing, caller hang_up",
+            "caller answer, callee status ringing, caller hang_up",
             ("1", "caller"),
             [COMPLETED, FAILED],
         ),
@@ -103,7 +103,7 @@ fn cases() -> Vec<Case> {
         },
         case(
             "cancelled while the callee rings",
-            "caller answer, callee told ringing, cancel",
+            "caller answer, callee status ringing, cancel",
             ("1", "api"),
             [COMPLETED, FAILED],
         ),
@@ -322,7 +322,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
         ThreePartyCase {
             name: "the third party leaves, the other two continue",
             add_fields: empty(),
-            steps: "THREE, third hang_up, third told completed, caller hang_up",
+            steps: "THREE, third hang_up, third status completed, caller hang_up",
             bye_type: "3",
             ended_by: "caller",
             statuses: [COMPLETED, ""],
@@ -330,7 +330,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
         ThreePartyCase {
             name: "the caller leaves, then the third party",
             add_fields: empty(),
-            steps: "THREE, caller hang_up, caller told completed, third hang_up",
+            steps: "THREE, caller hang_up, caller status completed, third hang_up",
             bye_type: "3",
             ended_by: "third_party",
             statuses: [COMPLETED, ""],
@@ -338,7 +338,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
         ThreePartyCase {
             name: "addCall again when two are left",
             add_fields: empty(),
-            steps: "THREE, third hang_up, third told completed, \
+            steps: "THREE, third hang_up, third status completed, \
                     fourth joins, fourth answer, callee hears 1250, callee hang_up",
             bye_type: "4",
             ended_by: "callee",
@@ -347,7 +347,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
         ThreePartyCase {
             name: "the third party does not answer in time",
             add_fields: json!({ "timeout": 6 }),
-            steps: "third joins, third told completed, callee hang_up",
+            steps: "third joins, third status completed, callee hang_up",
             bye_type: "4",
             ended_by: "callee",
             statuses: [TIMED_OUT, ""],
@@ -355,7 +355,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
         ThreePartyCase {
             name: "another party can be added after a busy one",
             add_fields: empty(),
-            steps: "third joins, third rings, third refuse 486, third told completed, \
+            steps: "third joins, third rings, third refuse 486, third status completed, \
                     caller hears 450, callee hang_up",
             bye_type: "4",
             ended_by: "callee",
@@ -364,7 +364,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
         ThreePartyCase {
             name: "cancelled while the third rings",
             add_fields: empty(),
-            steps: "third joins, third told ringing, cancel",
+            steps: "third joins, third status ringing, cancel",
             bye_type: "3",
             ended_by: "api",
             statuses: [FAILED, ""],
@@ -372,7 +372,7 @@ fn three_party_cases() -> Vec<ThreePartyCase> {
         ThreePartyCase {
             name: "the callee leaves while the third rings",
             add_fields: empty(),
-            steps: "third joins, third told ringing, callee hang_up",
+            steps: "third joins, third status ringing, callee hang_up",
             bye_type: "4",
             ended_by: "callee",
             statuses: [FAILED, ""],
@@ -499,7 +499,7 @@ async fn click_to_call_at_a_limit_is_refused_at_once() {
 
 /// A trunk's rate limit causes no refusal: simultaneous requests are dialled one after another.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn simultaneous_clicks_are_paced() {
+async fn simultaneous_click_to_calls_are_paced() {
     let limit_cps = |document: &mut Value| document["trunks"][0]["max_cps"] = 4.into();
     let ConversationWorld { world, .. } = &ConversationWorld::start(json!({}), limit_cps).await;
     join_all((0..4).map(async |index| {

@@ -164,7 +164,7 @@ fn cases() -> Vec<Case> {
             &[(EARLY_KEYS_CARRIER, 1)],
         ),
         via(
-            case("a key that nobody asked for", "01", none(), ANSWERED, key_events),
+            case("an unsolicited key", "01", none(), ANSWERED, key_events),
             &carrier_caller_id(EARLY_KEYS_CARRIER),
             &[(EARLY_KEYS_CARRIER, 1)],
         ),
@@ -203,7 +203,7 @@ fn cases() -> Vec<Case> {
             &[(DEFAULT_CARRIER, 1)],
         ),
         via(
-            case("a trunk that nobody is on is failed over", "00", none(), ANSWERED, played_events),
+            case("an unreachable trunk is failed over", "00", none(), ANSWERED, played_events),
             CLOSED_FIRST,
             &[(DEFAULT_CARRIER, 1)],
         ),

@@ -86,7 +86,7 @@ async fn a_trunk_registers_dies_and_comes_back() {
         .await;
     assert_eq!(up["state"], "up");
     assert!(up["registration"]["expiresAt"].is_string(), "{up:#}");
-    let with_messages = operator.wait_for("carrier-a", "told of", |trunk| {
+    let with_messages = operator.wait_for("carrier-a", "reporting its last messages", |trunk| {
         let messages = trunk["lastMessages"].to_string();
         ["\"REGISTER ", "\"SIP/2.0 401 ", "Authorization: Digest …", "\"OPTIONS "]
             .iter()

@@ -46,9 +46,9 @@ struct Case {
     /// Extra click2call fields.
     fields: Value,
     /// The script to run, as in the `steps` support module. A step is `cancel`, or a party and one
-    /// of `cue` (its ladder continues), `joins`, `told STATUS` (a status callback arrives), `hears
-    /// HZ` (now), `heard HZ` (at any time, for short tones), `misses HZ` (not now), `press KEY` and
-    /// `gets KEY`.
+    /// of `cue` (its ladder continues), `joins`, `status STATUS` (a status callback arrives),
+    /// `hears HZ` (now), `heard HZ` (at any time, for short tones), `misses HZ` (not now), `press
+    /// KEY` and `gets KEY`.
     steps: &'static str,
     bye_type: &'static str,
     ended_by: &'static str,
@@ -78,7 +78,7 @@ const COMPLETED: (&str, bool) = ("completed", true);
 macro_rules! three {
     ($then:literal) => {
         concat!(
-            "caller hears 850, third joins, third told ringing, caller hears 450, third cue, ",
+            "caller hears 850, third joins, third status ringing, caller hears 450, third cue, ",
             "caller hears 1050, callee hears 1050, third hears 650, third hears 850, ",
             $then
         )
@@ -180,13 +180,7 @@ fn answer_cases() -> Vec<Case> {
             NOT_REACHED,
             &[COMPLETED, ("failed", true)],
         ),
-        case(
-            "nobody answers",
-            ANSWERS,
-            NEVER_ANSWERS,
-            NOT_REACHED,
-            &[COMPLETED, ("time-out", true)],
-        ),
+        case("no answer", ANSWERS, NEVER_ANSWERS, NOT_REACHED, &[COMPLETED, ("time-out", true)]),
         case(
             "the network reports no answer",
             ANSWERS,
@@ -239,7 +233,7 @@ fn ending_cases() -> Vec<Case> {
     let with_greeting = || json!({ "greetVoice": tone_prompts::LONG_GREET.name });
     vec![
         Case {
-            steps: "caller told ringing, cancel",
+            steps: "caller status ringing, cancel",
             ..case(
                 "cancelled while the caller rings",
                 NEVER_ANSWERS,
@@ -254,7 +248,7 @@ fn ending_cases() -> Vec<Case> {
             ..case("cancelled in the greeting", ANSWERS, &[], ("1", "api"), &[COMPLETED])
         },
         Case {
-            steps: "callee told ringing, caller hears 450, caller cue",
+            steps: "callee status ringing, caller hears 450, caller cue",
             ..case(
                 "the caller leaves while the callee rings",
                 HANGS_UP,
@@ -264,7 +258,7 @@ fn ending_cases() -> Vec<Case> {
             )
         },
         Case {
-            steps: "callee told ringing, cancel",
+            steps: "callee status ringing, cancel",
             ..case(
                 "cancelled while the callee rings",
                 ANSWERS,
@@ -322,7 +316,7 @@ fn ending_cases() -> Vec<Case> {
                 "callerVoice": tone_prompts::TO_CALLER.name,
                 "calleeVoice": tone_prompts::TO_CALLEE.name,
             }),
-            steps: "caller heard 1650, callee told ringing, caller hears 450, callee cue, \
+            steps: "caller heard 1650, callee status ringing, caller hears 450, callee cue, \
                     caller heard 2250, callee heard 2450, caller hears 850, callee hears 650, \
                     callee cue",
             heard: &[&[450, CALLEE_HZ, 1_650, 2_250], &[CALLER_HZ, 2_450]],
@@ -343,14 +337,14 @@ fn three_party_cases() -> Vec<Case> {
     vec![
         Case {
             ladders: [HANGS_UP, ANSWERS, ANSWERS_AND_HANGS_UP_ON_CUE, &[]],
-            steps: three!("third cue, third told completed, callee hears 650, caller cue"),
+            steps: three!("third cue, third status completed, callee hears 650, caller cue"),
             heard: &[&[450, CALLEE_HZ, THIRD_HZ], &[CALLER_HZ, THIRD_HZ], &[CALLER_HZ, CALLEE_HZ]],
             ..case("the third leaves, two remain", &[], &[], ("3", "caller"), THREE_COMPLETED)
         },
         Case {
             ladders: [HANGS_UP, ANSWERS, ANSWERS_AND_HANGS_UP_ON_CUE, &[]],
             steps: three!(
-                "caller cue, caller told completed, callee misses 650, third misses 650, \
+                "caller cue, caller status completed, callee misses 650, third misses 650, \
                  callee hears 1050, third hears 850, third cue"
             ),
             ..case(
@@ -375,7 +369,7 @@ fn three_party_cases() -> Vec<Case> {
         Case {
             ladders: [ANSWERS, HANGS_UP, ANSWERS_AND_HANGS_UP_ON_CUE, ANSWERS_ON_CUE],
             steps: three!(
-                "third cue, third told completed, fourth joins, fourth told ringing, fourth cue, \
+                "third cue, third status completed, fourth joins, fourth status ringing, fourth cue, \
                  caller hears 1250, callee hears 1250, fourth hears 650, fourth hears 850, \
                  callee cue"
             ),
@@ -394,8 +388,8 @@ fn three_party_cases() -> Vec<Case> {
                 &[ReceiveInvite, Respond(180), Cue, Respond(486), ReceiveAck],
                 &[],
             ],
-            steps: "caller hears 850, third joins, third told ringing, third cue, \
-                    third told completed, caller hears 850, callee hears 650, callee cue",
+            steps: "caller hears 850, third joins, third status ringing, third cue, \
+                    third status completed, caller hears 850, callee hears 650, callee cue",
             ..case(
                 "the third party is busy, the other two continue",
                 &[],
@@ -406,7 +400,7 @@ fn three_party_cases() -> Vec<Case> {
         },
         Case {
             ladders: [ANSWERS, ANSWERS, NEVER_ANSWERS, &[]],
-            steps: "caller hears 850, third joins, third told ringing, cancel",
+            steps: "caller hears 850, third joins, third status ringing, cancel",
             ..case(
                 "cancelled while the third rings",
                 &[],
@@ -674,7 +668,7 @@ impl<'a> Scenario<'a> {
                     json!({ "callee": number, "calleeCli": caller_id(self.index, party_index) });
                 self.command("addCall", &fields).await;
             }
-            ["told", status] => {
+            ["status", status] => {
                 let condition =
                     |body: &Value| body["to"] == *number && body["callStatus"] == status;
                 self.rig.wait_for_callback(name, &self.sid, "/status", condition).await;

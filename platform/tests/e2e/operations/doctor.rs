@@ -340,7 +340,7 @@ async fn each_fault_is_reported_with_advice() {
             "port and certificate",
         ),
         (
-            "a mail server that nobody named",
+            "an unset mail server variable",
             carrier.address(),
             json!({ "mail": { "server_env": "YL_NO_SUCH_MAIL", "from": "voice@example.com" } }),
             no_change,

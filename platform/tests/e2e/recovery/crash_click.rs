@@ -40,27 +40,27 @@ const CONNECT: &str = "caller answer, callee answer, caller hears 850, callee he
 const CASES: &[Case] = &[
     Case {
         name: "the caller rings",
-        steps: "caller rings, caller told ringing",
+        steps: "caller rings, caller status ringing",
         ends: &[("caller", "cancel")],
         bye_type: "0",
         has_recording: false,
     },
     Case {
         name: "the callee rings",
-        steps: "caller answer, callee rings, callee told ringing",
+        steps: "caller answer, callee rings, callee status ringing",
         ends: &[("caller", "caller"), ("callee", "cancel")],
         bye_type: "1",
         has_recording: false,
     },
     Case {
-        name: "two talk",
+        name: "two parties connected",
         steps: CONNECT,
         ends: &[("caller", "caller"), ("callee", "caller")],
         bye_type: "3",
         has_recording: true,
     },
     Case {
-        name: "three talk",
+        name: "three parties connected",
         steps: "caller answer, callee answer, caller hears 850, callee hears 650, third joins, \
                 third answer, third hears 650, caller hears 1050",
         ends: &[("caller", "caller"), ("callee", "caller"), ("third", "caller")],

@@ -203,7 +203,7 @@ impl Leg {
                 Wake::Command(LegCommand::Ring) => call.ring(now, &mut out),
                 Wake::Command(LegCommand::Answer) => call.answer(now, &mut out),
                 Wake::Command(command) => self.on_command(command),
-                Wake::Timer => call.on_time(now, &mut out),
+                Wake::Timer => call.on_timer(now, &mut out),
                 Wake::ConnectionLost => Box::pin(self.on_connection_lost(&mut out)).await,
                 Wake::MediaEnded => {
                     call.abandon(now, &mut out);

@@ -271,7 +271,7 @@ impl Leg {
                             call.on_message(&envelope.0, reply_to, Instant::now(), &mut out);
                         }
                     }
-                    () = sleep_until_deadline(call.deadline()) => call.on_time(Instant::now(), &mut out),
+                    () = sleep_until_deadline(call.deadline()) => call.on_timer(Instant::now(), &mut out),
                 }
                 phone.send(&mut out).await;
             }

@@ -333,17 +333,17 @@ mod tests {
             let names = ["a", "b", "c", "d"].map(id);
             let mut routes = AudioRoutes::default();
             // The leg at each of six indexes.
-            let mut occupants: [Option<usize>; 6] = [None; 6];
+            let mut leg_slots: [Option<usize>; 6] = [None; 6];
             for (change, leg, choice) in changes {
                 let sources: Vec<LegId> = (0..4).filter(|n| choice >> n & 1 == 1).map(|n| names[n].clone()).collect();
-                let leg_index = usize::from(choice) % occupants.len();
+                let leg_index = usize::from(choice) % leg_slots.len();
                 match change {
-                    0 | 1 if occupants[leg_index].is_none() => {
-                        occupants[leg_index] = Some(leg);
+                    0 | 1 if leg_slots[leg_index].is_none() => {
+                        leg_slots[leg_index] = Some(leg);
                         routes.add_leg(names[leg].clone(), leg_index as u32);
                     }
                     2 => {
-                        if let Some(leg) = occupants[leg_index].take() {
+                        if let Some(leg) = leg_slots[leg_index].take() {
                             routes.remove_leg(&names[leg], leg_index as u32);
                         }
                     }
@@ -352,7 +352,7 @@ mod tests {
                 }
                 check(&routes);
             }
-            for (leg_index, leg) in occupants.iter().enumerate() {
+            for (leg_index, leg) in leg_slots.iter().enumerate() {
                 if let Some(leg) = leg {
                     routes.remove_leg(&names[*leg], leg_index as u32);
                 }

@@ -79,7 +79,7 @@ struct DtmfEvent {
 }
 
 /// The stream to the listener.
-pub(crate) struct Outlet<'a> {
+pub(crate) struct RelayOutput<'a> {
     pub(crate) params: &'a MediaParams,
     pub(crate) sender: &'a mut Sender,
     /// Scratch space.
@@ -129,13 +129,13 @@ impl Relay {
     pub(crate) fn forward(
         &mut self,
         (meta, payload): (&PacketMeta, &[u8]),
-        outlet: &mut Outlet<'_>,
+        output: &mut RelayOutput<'_>,
         now: Instant,
     ) -> bool {
         let forwarded = match meta.kind {
-            PayloadKind::Audio(_) if self.overlaps_dtmf(payload, outlet.params, now) => None,
-            PayloadKind::Audio(_) => self.forward_audio(meta, payload, outlet, now),
-            PayloadKind::Event => self.forward_event(meta, payload, outlet, now),
+            PayloadKind::Audio(_) if self.overlaps_dtmf(payload, output.params, now) => None,
+            PayloadKind::Audio(_) => self.forward_audio(meta, payload, output, now),
+            PayloadKind::Event => self.forward_event(meta, payload, output, now),
             PayloadKind::Other => None,
         };
         self.is_speaking = matches!(meta.kind, PayloadKind::Audio(_));
@@ -143,18 +143,18 @@ impl Relay {
             self.forwarded_at = Some(now);
         } else {
             self.packetizer.pause();
-            outlet.sender.omit(meta);
+            output.sender.omit(meta);
         }
         forwarded.is_some()
     }
 
     /// Sends the audio that waits for a full packet, if the source has stopped.
-    pub(crate) fn flush_if_idle(&mut self, outlet: &mut Outlet<'_>, now: Instant) {
+    pub(crate) fn flush_if_idle(&mut self, output: &mut RelayOutput<'_>, now: Instant) {
         if let Some(forwarded_at) =
             self.forwarded_at.filter(|forwarded_at| now >= *forwarded_at + ACTIVE_TIMEOUT)
             && !self.awaits_audio(now)
         {
-            self.flush(outlet, forwarded_at);
+            self.flush(output, forwarded_at);
         }
     }
 
@@ -164,10 +164,10 @@ impl Relay {
         self.packetizer.flush(&mut |_, _| ());
     }
 
-    fn flush(&mut self, outlet: &mut Outlet<'_>, now: Instant) {
+    fn flush(&mut self, output: &mut RelayOutput<'_>, now: Instant) {
         self.packetizer.flush(&mut |meta, frame| {
             if self.budget.spend(now) {
-                outlet.send_audio(meta, frame, now);
+                output.send_audio(meta, frame, now);
             }
         });
     }
@@ -183,21 +183,21 @@ impl Relay {
         &mut self,
         meta: &PacketMeta,
         payload: &[u8],
-        outlet: &mut Outlet<'_>,
+        output: &mut RelayOutput<'_>,
         now: Instant,
     ) -> Option<()> {
-        let frame = outlet.params.frame_samples();
+        let frame = output.params.frame_samples();
         if payload.is_empty() {
             return None;
         }
         if payload.len() == frame && !self.packetizer.is_active() {
-            return outlet.send_audio(meta, payload, now);
+            return output.send_audio(meta, payload, now);
         }
         // The packet's own token covers one frame.
         let mut is_paid = true;
         self.packetizer.push(meta, payload, frame, &mut |meta, frame| {
             if std::mem::take(&mut is_paid) || self.budget.spend(now) {
-                outlet.send_audio(meta, frame, now);
+                output.send_audio(meta, frame, now);
             }
         });
         Some(())
@@ -207,31 +207,31 @@ impl Relay {
         &mut self,
         meta: &PacketMeta,
         payload: &[u8],
-        outlet: &mut Outlet<'_>,
+        output: &mut RelayOutput<'_>,
         now: Instant,
     ) -> Option<()> {
         let event = payload.first_chunk::<EVENT_LEN>().filter(|event| event[0] < DTMF_CODES)?;
         let source = (meta.ssrc, meta.timestamp);
         let mut dtmf = self.dtmf.filter(|dtmf| dtmf.source == source).unwrap_or_else(|| {
-            self.flush(outlet, now);
+            self.flush(output, now);
             DtmfEvent { source, timestamp: None, has_ended: false, at: now }
         });
         let ends = !dtmf.has_ended && event[1] & END_BIT != 0;
         (dtmf.at, dtmf.has_ended) = (now, dtmf.has_ended || ends);
         let dtmf = self.dtmf.insert(dtmf);
-        let Some(payload_type) = outlet.params.telephone_event else {
-            let forwarded = self.forward_as_tone(meta, event, outlet, now);
+        let Some(payload_type) = output.params.telephone_event else {
+            let forwarded = self.forward_as_tone(meta, event, output, now);
             if ends {
-                self.flush(outlet, now);
+                self.flush(output, now);
             }
             return forwarded;
         };
-        let mut header = outlet.sender.relay_header(meta, payload_type, 0, now)?;
+        let mut header = output.sender.relay_header(meta, payload_type, 0, now)?;
         // With another timestamp or a marker, the rest would be a second digit.
         header.marker &= dtmf.timestamp.is_none();
         header.timestamp = *dtmf.timestamp.get_or_insert(header.timestamp);
-        outlet.buffer[header::HEADER_LEN..][..EVENT_LEN].copy_from_slice(event);
-        outlet.send_buffer(header, EVENT_LEN);
+        output.buffer[header::HEADER_LEN..][..EVENT_LEN].copy_from_slice(event);
+        output.send_buffer(header, EVENT_LEN);
         Some(())
     }
 
@@ -239,15 +239,15 @@ impl Relay {
         &mut self,
         meta: &PacketMeta,
         event: &[u8],
-        outlet: &mut Outlet<'_>,
+        output: &mut RelayOutput<'_>,
         now: Instant,
     ) -> Option<()> {
-        let (codec, mut codes) = (outlet.params.codec, [0; dtmf_tone::MAX_SAMPLES as usize]);
+        let (codec, mut codes) = (output.params.codec, [0; dtmf_tone::MAX_SAMPLES as usize]);
         let segment = self.tone.extend(meta.timestamp, event, codec, &mut codes, now)?;
         let timestamp = meta.timestamp.wrapping_add(segment.offset.into());
         let mut tone = PacketMeta::audio(codec, meta.ssrc, meta.sequence, timestamp);
         tone.marker = meta.marker;
-        self.forward_audio(&tone, &codes[..segment.samples.into()], outlet, now)
+        self.forward_audio(&tone, &codes[..segment.samples.into()], output, now)
     }
 }
 
@@ -271,7 +271,7 @@ impl TokenBucket {
     }
 }
 
-impl Outlet<'_> {
+impl RelayOutput<'_> {
     /// Sends one frame of the listener's length.
     fn send_audio(&mut self, meta: &PacketMeta, frame: &[u8], now: Instant) -> Option<()> {
         let PayloadKind::Audio(codec) = meta.kind else { return None };
@@ -334,8 +334,8 @@ mod tests {
                 let (event, mut buffer) =
                     ([1, u8::from(step == 6) << 7, high, low], [0; DATAGRAM_LEN]);
                 let (sender, send) = (&mut sender, &mut |_: &[u8]| true);
-                let mut outlet = Outlet { params: &params, sender, buffer: &mut buffer, send };
-                relay.forward((&meta, &event), &mut outlet, now);
+                let mut output = RelayOutput { params: &params, sender, buffer: &mut buffer, send };
+                relay.forward((&meta, &event), &mut output, now);
                 sent.extend(header::parse(&buffer).map(|packet| (packet.marker, packet.timestamp)));
             }
             let expected: Vec<_> = (0..6).map(|index| (index == 0, 5_000)).collect();

@@ -101,7 +101,7 @@ mod tests {
             ("all padding", packet(0xA0, &[0, 0, 3]), Some(&[][..])),
             ("padding too long", packet(0xA0, &[0, 0, 4]), None),
             ("padding of none", packet(0xA0, &[1, 0]), None),
-            ("padding without room", packet(0xA0, &[]), None),
+            ("padding flag without padding bytes", packet(0xA0, &[]), None),
         ] {
             assert_eq!(parse(&datagram).map(|p| p.payload), payload, "{name}");
         }

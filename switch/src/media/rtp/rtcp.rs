@@ -277,7 +277,7 @@ mod tests {
                 bytes[0] = 0x41;
                 bytes
             }),
-            ("more blocks than there is room for", {
+            ("more blocks than fit in the packet", {
                 let mut bytes = whole.clone();
                 bytes[0] = 0x82;
                 bytes

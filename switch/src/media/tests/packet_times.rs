@@ -6,7 +6,7 @@ use yunling_switch_contract::Codec;
 
 use super::super::MediaParams;
 use crate::media::mixer::packet_batch::{PacketMeta, PayloadKind};
-use crate::media::mixer::relay::{DATAGRAM_LEN, Outlet, Relay};
+use crate::media::mixer::relay::{DATAGRAM_LEN, Relay, RelayOutput};
 use crate::media::rtp::header;
 use crate::media::rtp::sender::Sender;
 
@@ -52,14 +52,14 @@ fn relayed(mut packets: Vec<Arrival>, ptime_ms: u8, telephone_event: Option<u8>)
         true
     };
     let (sender, buffer) = (&mut Sender::new(1, 0, 0), &mut [0; DATAGRAM_LEN]);
-    let mut outlet = Outlet { params, sender, buffer, send };
+    let mut output = RelayOutput { params, sender, buffer, send };
     packets.sort_by_key(|packet| packet.0);
     for (ms, meta, payload) in &packets {
         let now = start + Duration::from_millis(*ms);
         assert!(relay.try_acquire(now));
-        relay.forward((meta, payload), &mut outlet, now);
+        relay.forward((meta, payload), &mut output, now);
     }
-    relay.flush_if_idle(&mut outlet, start + Duration::from_secs(60));
+    relay.flush_if_idle(&mut output, start + Duration::from_secs(60));
     sent.sort();
     sent
 }

@@ -12,7 +12,7 @@ use super::hostile::{self, EventCounter};
 use super::rig::{Peer, ReceivedPacket, Rig, TIMEOUT, retry_if_paused};
 use crate::media::dtmf::telephone_event;
 use crate::media::mixer::packet_batch::{PacketBatch, PayloadKind};
-use crate::media::mixer::relay::{DATAGRAM_LEN, Outlet, Relay};
+use crate::media::mixer::relay::{DATAGRAM_LEN, Relay, RelayOutput};
 use crate::media::rtp::header;
 use crate::media::rtp::receiver::RtpReceiver;
 use crate::media::rtp::sender::Sender;
@@ -91,11 +91,11 @@ fn relayed_output_is_well_formed_for_any_input() {
                 true
             };
             let (params, sender, buffer) = (&params, &mut sender, &mut buffer);
-            let mut outlet = Outlet { params, sender, buffer, send };
+            let mut output = RelayOutput { params, sender, buffer, send };
             for (meta, payload) in batch.packets() {
                 if relay.try_acquire(at) {
                     audio_in += if meta.kind == PayloadKind::Event { 0 } else { payload.len() };
-                    relay.forward((meta, payload), &mut outlet, at);
+                    relay.forward((meta, payload), &mut output, at);
                 }
             }
         }

@@ -183,7 +183,7 @@ impl WebRtc {
     }
 
     /// Runs the ICE, DTLS and RTCP timers. Called once for each frame, also on hold.
-    pub(crate) fn on_time(&mut self, socket: &UdpSocket, now: Instant) {
+    pub(crate) fn on_timer(&mut self, socket: &UdpSocket, now: Instant) {
         if now >= self.deadline {
             self.drive(Input::Timeout(now), socket, |_| ());
         }

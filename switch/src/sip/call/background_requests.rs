@@ -33,7 +33,7 @@ impl BackgroundRequests {
         self.0.is_empty()
     }
 
-    /// Returns when [`BackgroundRequests::on_time`] is next due.
+    /// Returns when [`BackgroundRequests::on_timer`] is next due.
     pub(super) fn deadline(&self) -> Option<Instant> {
         self.0.iter().filter_map(|request| request.transaction.deadline()).min()
     }
@@ -49,8 +49,8 @@ impl BackgroundRequests {
     }
 
     /// Retransmits due requests and removes those that timed out.
-    pub(super) fn on_time(&mut self, timers: &Timers, now: Instant, out: &mut Vec<Output>) {
-        self.0.retain_mut(|request| match request.transaction.on_time(timers, now) {
+    pub(super) fn on_timer(&mut self, timers: &Timers, now: Instant, out: &mut Vec<Output>) {
+        self.0.retain_mut(|request| match request.transaction.on_timer(timers, now) {
             TimerAction::TimedOut => false,
             TimerAction::Retransmit => {
                 let (bytes, hop) = (request.transaction.request().clone(), request.dialog.hop());

@@ -34,7 +34,7 @@ use established::probe::Probe;
 use established::refreshing::{Refresh, Reinvite};
 use established::requests::AwaitedAck;
 pub(crate) use established::session_timer::MAX_INTERVAL_RAISES;
-use established::session_timer::{SessionClock, SessionTimerParams};
+use established::session_timer::{RunningSessionTimer, SessionTimerParams};
 use established::terminating::Terminating;
 pub(crate) use output::{Hop, OutgoingMessage, Output, Purpose};
 pub(crate) use retransmit_cache::{LateAction, RetransmitCache};
@@ -110,7 +110,7 @@ struct Talking {
     peer: PeerSide,
     negotiated: NegotiatedMedia,
     /// `None` if the session timer is off.
-    clock: Option<SessionClock>,
+    clock: Option<RunningSessionTimer>,
     /// The refresh in progress.
     refresh: Option<Box<Refresh>>,
     /// An identity update that waits to be sent in its own refresh.
@@ -286,7 +286,7 @@ impl Call {
         }
     }
 
-    /// Returns when [`Call::on_time`] is next due.
+    /// Returns when [`Call::on_timer`] is next due.
     pub(crate) fn deadline(&self) -> Option<Instant> {
         let stage = match &self.stage {
             Stage::Inviting(inviting) => inviting.deadline(self.end_reported),
@@ -301,17 +301,17 @@ impl Call {
     }
 
     /// Runs the timers that are due.
-    pub(crate) fn on_time(&mut self, now: Instant, out: &mut Vec<Output>) {
-        self.background_requests.on_time(&self.timers, now, out);
+    pub(crate) fn on_timer(&mut self, now: Instant, out: &mut Vec<Output>) {
+        self.background_requests.on_timer(&self.timers, now, out);
         if self.held_ack.as_ref().is_some_and(|ack| ack.send_by <= now) {
             self.acknowledge(out);
         }
         match std::mem::replace(&mut self.stage, Stage::Terminated) {
-            Stage::Inviting(inviting) => self.inviting_on_time(inviting, now, out),
-            Stage::Ringing(ringing) => self.ringing_on_time(ringing, now, out),
-            Stage::Confirming(confirming) => self.confirming_on_time(confirming, now, out),
-            Stage::Terminating(terminating) => self.terminating_on_time(terminating, now, out),
-            Stage::Talking(talking) => self.talking_on_time(talking, now, out),
+            Stage::Inviting(inviting) => self.inviting_on_timer(inviting, now, out),
+            Stage::Ringing(ringing) => self.ringing_on_timer(ringing, now, out),
+            Stage::Confirming(confirming) => self.confirming_on_timer(confirming, now, out),
+            Stage::Terminating(terminating) => self.terminating_on_timer(terminating, now, out),
+            Stage::Talking(talking) => self.talking_on_timer(talking, now, out),
             Stage::Terminated => {}
         }
     }
@@ -387,7 +387,7 @@ impl Call {
         dialog: Dialog,
         peer: PeerSide,
         negotiated: NegotiatedMedia,
-        clock: Option<SessionClock>,
+        clock: Option<RunningSessionTimer>,
         now: Instant,
         out: &mut Vec<Output>,
     ) {

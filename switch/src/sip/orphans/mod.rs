@@ -165,7 +165,7 @@ impl OrphanCleanup {
         self.reported && now >= self.finish_at
     }
 
-    /// Returns when [`OrphanCleanup::on_time`] is next due.
+    /// Returns when [`OrphanCleanup::on_timer`] is next due.
     pub(crate) fn deadline(&self) -> Instant {
         let report = (!self.reported).then_some(self.report_at);
         self.transactions()
@@ -209,17 +209,17 @@ impl OrphanCleanup {
     }
 
     /// Runs the timers that are due.
-    pub(crate) fn on_time(&mut self, now: Instant, out: &mut Vec<Output>) {
+    pub(crate) fn on_timer(&mut self, now: Instant, out: &mut Vec<Output>) {
         for cancel in &mut self.cancels {
             if let Some(transaction) = &mut cancel.transaction
-                && transaction.on_time(&self.timers, now) == TimerAction::Retransmit
+                && transaction.on_timer(&self.timers, now) == TimerAction::Retransmit
             {
                 out.push(send_output(transaction.request().clone(), Hop::Known(self.trunk)));
             }
         }
         if let Some(bye) = &mut self.bye
             && let Some(transaction) = &mut bye.transaction
-            && transaction.on_time(&self.timers, now) == TimerAction::Retransmit
+            && transaction.on_timer(&self.timers, now) == TimerAction::Retransmit
         {
             let hop = bye.dialog.hop();
             out.push(send_output(transaction.request().clone(), hop));
@@ -228,7 +228,7 @@ impl OrphanCleanup {
             self.send_rejection(now, out);
         }
         if let Some(sent_rejection) = &mut self.sent_rejection
-            && sent_rejection.on_time(&self.timers, now) == TimerAction::Retransmit
+            && sent_rejection.on_timer(&self.timers, now) == TimerAction::Retransmit
         {
             out.push(send_output(sent_rejection.request().clone(), Hop::Known(self.trunk)));
         }

@@ -107,7 +107,7 @@ impl Orphan {
         let until = self.now + Duration::from_millis(ms);
         while self.cleanup.deadline() <= until && !self.cleanup.is_finished(self.now) {
             self.now = self.now.max(self.cleanup.deadline());
-            self.cleanup.on_time(self.now, &mut self.out);
+            self.cleanup.on_timer(self.now, &mut self.out);
         }
         self.now = until;
     }

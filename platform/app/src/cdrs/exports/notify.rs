@@ -83,7 +83,7 @@ pub(super) fn callback(
     });
     Some(NewDelivery {
         // Not the export's ID, because a failed export can be retried and end again.
-        id: format!("msg_{}", app.ids().mint(IdKind::Export)),
+        id: format!("msg_{}", app.ids().generate(IdKind::Export)),
         application,
         conversation_id: None,
         seq: 0,

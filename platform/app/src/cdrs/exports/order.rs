@@ -83,7 +83,7 @@ async fn store<S: ScopeKind>(
     let visibility = request.visibility(principal);
     let now = app.clock().now();
     let export = NewExport {
-        id: app.ids().mint(IdKind::Export),
+        id: app.ids().generate(IdKind::Export),
         account: account.clone(),
         actor: principal.actor().to_owned(),
         format: request.format,

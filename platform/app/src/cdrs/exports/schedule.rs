@@ -92,7 +92,7 @@ async fn store<S: ScopeKind>(
     }
     let visibility = export.visibility(principal);
     let schedule = ExportSchedule {
-        id: app.ids().mint(IdKind::Export),
+        id: app.ids().generate(IdKind::Export),
         account: account.clone(),
         actor: principal.actor().to_owned(),
         cron: cron.to_string(),
@@ -195,7 +195,7 @@ pub async fn fire_due(app: &App) -> Result<u64, StoreError> {
             continue;
         };
         let export = NewExport {
-            id: app.ids().mint(IdKind::Export),
+            id: app.ids().generate(IdKind::Export),
             account: schedule.account.clone(),
             actor: schedule.actor.clone(),
             format: schedule.format,

@@ -74,7 +74,7 @@ pub async fn submit(
         capacity::reserve(app, queue, (1, ReserveMode::OnCommit), now, (max_wait_s / 2).max(1))
             .await?;
     let request = NewRequest {
-        id: RequestId::new(app.ids().mint(IdKind::Request)),
+        id: RequestId::new(app.ids().generate(IdKind::Request)),
         account: account.id.clone(),
         application: application.id.clone(),
         kind: RequestKind::Flow,
@@ -87,8 +87,8 @@ pub async fn submit(
         created_at: now,
     };
     let attempt = NewAttempt {
-        call_id: CallId::new(app.ids().mint(IdKind::Call)),
-        conversation_id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
+        call_id: CallId::new(app.ids().generate(IdKind::Call)),
+        conversation_id: ConversationId::new(app.ids().generate(IdKind::Conversation)),
         request_id: request.id.clone(),
         account: account.id.clone(),
         application: application.id.clone(),

@@ -96,7 +96,7 @@ pub async fn submit(
         .retry_after(RETRY_AFTER_S));
     }
     let call = QueueCall {
-        id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
+        id: ConversationId::new(app.ids().generate(IdKind::Conversation)),
         to,
         from,
         caller_id_pool,

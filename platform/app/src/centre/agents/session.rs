@@ -26,9 +26,10 @@ pub struct AgentSession {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 enum Proof {
     Password(String),
-    /// The credential that minted a browser token. Only tokens of schema 32 and older have this form.
+    /// The credential that issued a browser token. Only tokens of schema 32 and older have this
+    /// form.
     Credential(String),
-    /// The credential that minted a browser token, and the agent's [`browser_token::agent_stamp`]
+    /// The credential that issued a browser token, and the agent's [`browser_token::agent_stamp`]
     /// at that time.
     Token {
         credential: String,

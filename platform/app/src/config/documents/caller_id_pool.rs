@@ -1,4 +1,4 @@
-use yunling_domain::campaign::{CallerIdRules, RestRule};
+use yunling_domain::campaign::{CallerIdRules, CooldownRule};
 
 use super::document::{Reference, field_problem, first_duplicate};
 use super::schema::document;
@@ -46,7 +46,7 @@ impl CallerIdPoolDoc {
             rotate: self.rotate.unwrap_or(false),
             sticky: self.sticky.unwrap_or(false),
             local_presence: self.local_presence.unwrap_or(false),
-            rest: self.rest.as_ref().map(|rest| RestRule {
+            rest: self.rest.as_ref().map(|rest| CooldownRule {
                 below_percent: u8::try_from(rest.below_percent.get()).unwrap_or(u8::MAX),
                 over_calls: rest.over_calls.get(),
                 rest_min: rest.rest_min.get(),

@@ -71,7 +71,7 @@ pub(super) fn records(
         zone: account.map_or(app.settings().zone.0, |account| account.zone),
     };
     let body = match request.kind {
-        yunling_store::RequestKind::Click => CdrCallback::new(&cdr).to_json(),
+        yunling_store::RequestKind::ClickToCall => CdrCallback::new(&cdr).to_json(),
         // Contact-centre calls send the full record.
         _ => CdrObject::new(&cdr).to_json(),
     };

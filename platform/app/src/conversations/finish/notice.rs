@@ -44,7 +44,7 @@ pub(super) async fn records(
         })),
         RequestKind::Notice
         | RequestKind::Captcha
-        | RequestKind::Click
+        | RequestKind::ClickToCall
         | RequestKind::Inbound
         | RequestKind::Agent
         | RequestKind::Flow

@@ -18,7 +18,7 @@ use super::post_call::PostCall;
 use crate::auth::{Granted, ReadCalls};
 use crate::cdrs::compose::callee_answered;
 use crate::compliance::number_privacy;
-use crate::requests::click_spec::ClickSpec;
+use crate::requests::click_to_call_spec::ClickToCallSpec;
 use crate::{App, AppError};
 
 #[derive(Debug, Clone)]
@@ -180,8 +180,8 @@ fn stored_parties(request: &NewRequest, legs: &[Leg]) -> (Option<String>, String
     if request.kind == RequestKind::Agent {
         return (request.from_number.clone(), request.to_raw.clone());
     }
-    if request.kind == RequestKind::Click
-        && let Ok(spec) = serde_json::from_value::<ClickSpec>(request.spec.clone())
+    if request.kind == RequestKind::ClickToCall
+        && let Ok(spec) = serde_json::from_value::<ClickToCallSpec>(request.spec.clone())
     {
         return (Some(spec.caller.number), spec.callee.number);
     }

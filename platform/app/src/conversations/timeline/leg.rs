@@ -150,8 +150,8 @@ pub(crate) fn state(attempt: &Attempt) -> &'static str {
 /// Returns the leg's party. The recipient of a notice is a callee.
 fn party(kind: RequestKind, seq: u16, role: Option<&str>) -> &'static str {
     match (kind, seq) {
-        (RequestKind::Click | RequestKind::Inbound | RequestKind::Agent, 0) => "caller",
-        (RequestKind::Click | RequestKind::Agent, 2..) => "third_party",
+        (RequestKind::ClickToCall | RequestKind::Inbound | RequestKind::Agent, 0) => "caller",
+        (RequestKind::ClickToCall | RequestKind::Agent, 2..) => "third_party",
         _ if role == Some("supervisor") => "third_party",
         _ => "callee",
     }

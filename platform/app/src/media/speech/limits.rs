@@ -83,38 +83,38 @@ impl Limits {
     /// `SPEECH_AT_LIMIT` with the time to wait; nothing was counted.
     pub(super) fn charge(
         &self,
-        payers: &[&Account],
+        charged_accounts: &[&Account],
         chars: i64,
         urgency: Urgency,
         now: Micros,
     ) -> Result<(), AppError> {
         let burst_us = if urgency.is_background() { MINUTE_US / 2 } else { MINUTE_US };
         let mut paid_at = self.paid_at.lock();
-        for payer in payers {
-            let owed_us = paid_at.get(&payer.id).map_or(0, |at| at - now.0);
+        for account in charged_accounts {
+            let deficit_us = paid_at.get(&account.id).map_or(0, |at| at - now.0);
             // A text longer than the burst passes once nothing is owed.
-            let wait_us = owed_us.min(owed_us + cost_us(payer, chars) - burst_us);
+            let wait_us = deficit_us.min(deficit_us + cost_us(account, chars) - burst_us);
             if wait_us > 0 {
                 let wait_s = u32::try_from(wait_us / 1_000_000 + 1).unwrap_or(u32::MAX);
                 return Err(AppError::new(SPEECH_AT_LIMIT).retry_after(wait_s));
             }
         }
-        for payer in payers {
-            let at = paid_at.entry(payer.id.clone()).or_default();
-            *at = now.0.max(*at) + cost_us(payer, chars);
+        for account in charged_accounts {
+            let at = paid_at.entry(account.id.clone()).or_default();
+            *at = now.0.max(*at) + cost_us(account, chars);
         }
         Ok(())
     }
 
     /// Refunds the charge for a text that the provider failed on.
-    pub(super) fn refund(&self, payers: &[&Account], chars: i64) {
+    pub(super) fn refund(&self, charged_accounts: &[&Account], chars: i64) {
         let mut paid_at = self.paid_at.lock();
-        for payer in payers {
-            paid_at.entry(payer.id.clone()).and_modify(|at| *at -= cost_us(payer, chars));
+        for account in charged_accounts {
+            paid_at.entry(account.id.clone()).and_modify(|at| *at -= cost_us(account, chars));
         }
     }
 }
 
-fn cost_us(payer: &Account, chars: i64) -> i64 {
-    chars * MINUTE_US / i64::from(payer.speech_chars_per_min)
+fn cost_us(account: &Account, chars: i64) -> i64 {
+    chars * MINUTE_US / i64::from(account.speech_chars_per_min)
 }

@@ -224,9 +224,11 @@ impl Job {
     async fn synthesise(&self) -> Result<Audio, AppError> {
         let (synthesis, directory) = (self.app.synthesis(), self.app.directory());
         let parent = directory.parent_of(&self.account.id).map(|parent| &**parent);
-        let payers: Vec<&Account> = std::iter::once(&*self.account).chain(parent).collect();
+        let charged_accounts: Vec<&Account> =
+            std::iter::once(&*self.account).chain(parent).collect();
         let chars = self.script.chars().count() as i64;
-        let charged = synthesis.limits.charge(&payers, chars, self.urgency, self.app.clock().now());
+        let charged =
+            synthesis.limits.charge(&charged_accounts, chars, self.urgency, self.app.clock().now());
         charged.inspect_err(|_| count_request("limited"))?;
         let result = async {
             match synthesis.request(&self.script, self.lang).await {
@@ -239,7 +241,7 @@ impl Job {
         let span = tracing::info_span!("speech", account = %self.account.id);
         let result = result.instrument(span).await;
         if result.as_ref().is_err_and(|error| error.code != TEXT_REJECTED) {
-            synthesis.limits.refund(&payers, chars);
+            synthesis.limits.refund(&charged_accounts, chars);
         }
         result
     }

@@ -181,8 +181,8 @@ fn new_attempt(
     let from_number =
         caller_ids.for_callee(&number.to_number).or_else(|| batch.from_number.clone());
     NewAttempt {
-        call_id: CallId::new(app.ids().mint(IdKind::Call)),
-        conversation_id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
+        call_id: CallId::new(app.ids().generate(IdKind::Call)),
+        conversation_id: ConversationId::new(app.ids().generate(IdKind::Conversation)),
         request_id: batch.request_id.clone(),
         account: batch.account.clone(),
         application: batch.application.clone(),

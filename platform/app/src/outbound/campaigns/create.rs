@@ -66,7 +66,7 @@ async fn validate_and_store(
         return Err(AppError::new(QUEUE_FULL).with_detail(detail));
     }
     let now = app.clock().now();
-    let id = RequestId::new(app.ids().mint(IdKind::Request));
+    let id = RequestId::new(app.ids().generate(IdKind::Request));
     let stored_urls = callback_urls(&validated, application);
     let request = NewRequest {
         id: id.clone(),

@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use chrono::{NaiveDate, Weekday};
 use yunling_domain::campaign::{
-    CallerIdRules, CampaignContents, Caps, ContentTemplate, FillError, RestRule, RetryOn,
+    CallerIdRules, CampaignContents, Caps, ContentTemplate, CooldownRule, FillError, RetryOn,
     RetryRule, Rules, Schedule, TimeOfDay, Window, Workdays, Zones,
 };
 use yunling_domain::centre::Name;
@@ -87,8 +87,8 @@ pub struct CampaignDefinition {
     pub sticky: bool,
     /// Shows a callee a caller ID from their own area.
     pub local_presence: bool,
-    /// When a caller ID is rested.
-    pub rest: Option<RestRule>,
+    /// When a caller ID enters cooldown.
+    pub rest: Option<CooldownRule>,
     /// The schedule of a recurring campaign.
     pub cron: Option<String>,
 }

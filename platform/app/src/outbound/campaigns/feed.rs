@@ -299,10 +299,10 @@ pub(super) async fn load_pool(
     let mut pool = Vec::with_capacity(numbers.len());
     for number in numbers {
         let cooldown_until = match rules.rest {
-            Some(rest) => {
+            Some(cooldown) => {
                 let calls =
-                    caller_id_calls(reader, &campaign.account, number, rest.over_calls).await?;
-                rest.cooldown_until(&calls)
+                    caller_id_calls(reader, &campaign.account, number, cooldown.over_calls).await?;
+                cooldown.cooldown_until(&calls)
             }
             None => None,
         };
@@ -379,8 +379,8 @@ fn new_attempt(
     now: Micros,
 ) -> NewAttempt {
     NewAttempt {
-        call_id: CallId::new(app.ids().mint(IdKind::Call)),
-        conversation_id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
+        call_id: CallId::new(app.ids().generate(IdKind::Call)),
+        conversation_id: ConversationId::new(app.ids().generate(IdKind::Conversation)),
         request_id: campaign.id.clone(),
         account: campaign.account.clone(),
         application: campaign.application.clone(),

@@ -1,6 +1,6 @@
 //! Decides a campaign call's content, and whether it may still be dialled. This runs just before
-//! dialling, so that a pause, a do-not-call entry, narrower hours or a resting caller ID also apply
-//! to calls that are waiting for a channel.
+//! dialling, so that a pause, a do-not-call entry, narrower hours or a caller ID cooldown also
+//! apply to calls that are waiting for a channel.
 
 use serde_json::Value;
 use yunling_domain::campaign::{
@@ -42,7 +42,7 @@ pub enum PreparedCall {
         user_data: Option<String>,
     },
     /// The call is not dialled, and its number returns to the list.
-    Withhold(&'static str),
+    Skip(&'static str),
 }
 
 /// Prepares a call. `spec` is the spec of its request.
@@ -66,24 +66,24 @@ pub async fn prepare_call(
     match details.state {
         CampaignState::Running => {}
         CampaignState::Paused | CampaignState::Draft | CampaignState::Loading => {
-            return Ok(PreparedCall::Withhold(PAUSED_RULE));
+            return Ok(PreparedCall::Skip(PAUSED_RULE));
         }
         CampaignState::Cancelled | CampaignState::Finished => {
-            return Ok(PreparedCall::Withhold(CANCELLED_RULE));
+            return Ok(PreparedCall::Skip(CANCELLED_RULE));
         }
     }
     if details.is_do_not_call {
-        return Ok(PreparedCall::Withhold(Rule::DoNotCall.name()));
+        return Ok(PreparedCall::Skip(Rule::DoNotCall.name()));
     }
-    if is_caller_id_resting(app, attempt, &details.rules.caller_ids).await? {
-        return Ok(PreparedCall::Withhold(Rule::CallerIdCooldown.name()));
+    if is_caller_id_in_cooldown(app, attempt, &details.rules.caller_ids).await? {
+        return Ok(PreparedCall::Skip(Rule::CallerIdCooldown.name()));
     }
     let (queue, flow) = (details.rules.queue.clone(), details.rules.flow.clone());
     if !is_in_hours(app, attempt, details.rules)
         || queue.as_ref().is_some_and(|queue| !is_queue_open(app, attempt, queue))
         || flow.as_ref().is_some_and(|flow| !has_flow(app, &attempt.account, flow))
     {
-        return Ok(PreparedCall::Withhold(Rule::CallingWindow.name()));
+        return Ok(PreparedCall::Skip(Rule::CallingWindow.name()));
     }
     let contents: CampaignContents =
         serde_json::from_value(spec).map_err(|error| unreadable(error.to_string()))?;
@@ -129,17 +129,17 @@ fn is_in_hours(app: &App, attempt: &NewAttempt, mut rules: Rules) -> bool {
     })
 }
 
-/// Whether the call's caller ID has started resting while the call, and perhaps hundreds of others,
+/// Whether the call's caller ID entered cooldown while the call, and perhaps hundreds of others,
 /// waited for a channel.
-async fn is_caller_id_resting(
+async fn is_caller_id_in_cooldown(
     app: &App,
     attempt: &NewAttempt,
     caller_id_rules: &CallerIdRules,
 ) -> Result<bool, AppError> {
-    let (Some(rest), Some(from)) = (caller_id_rules.rest, &attempt.from_number) else {
+    let (Some(cooldown), Some(from)) = (caller_id_rules.rest, &attempt.from_number) else {
         return Ok(false);
     };
     let reader = app.store().reader();
-    let calls = caller_id_calls(reader, &attempt.account, from, rest.over_calls).await?;
-    Ok(rest.cooldown_until(&calls).is_some_and(|until| until > app.clock().now()))
+    let calls = caller_id_calls(reader, &attempt.account, from, cooldown.over_calls).await?;
+    Ok(cooldown.cooldown_until(&calls).is_some_and(|until| until > app.clock().now()))
 }

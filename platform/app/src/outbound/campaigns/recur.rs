@@ -42,7 +42,7 @@ async fn fire_if_due(app: &App, campaign: &Campaign, cron: &str) -> Result<(), S
         return skipped.await;
     }
     let run = NewRun {
-        id: RequestId::new(app.ids().mint(IdKind::Request)),
+        id: RequestId::new(app.ids().generate(IdKind::Request)),
         fires_at: due,
         next_fire_at: next,
         created_at: now,

@@ -1,8 +1,8 @@
 //! Tests running campaigns: retries in a long list, added numbers, the end time, narrowed hours,
-//! and removed or resting caller IDs.
+//! and caller IDs that are removed or in cooldown.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
-use yunling_domain::campaign::{CallResult, NumberResult, RestRule};
+use yunling_domain::campaign::{CallResult, CooldownRule, NumberResult};
 use yunling_domain::error_code::CONFLICT;
 use yunling_store::campaigns::{CampaignState, ListMode};
 
@@ -205,7 +205,7 @@ async fn narrowed_hours_apply_to_queued_calls() {
     let attempt = open_attempts(&world, &id).await.pop().unwrap();
     let spec = serde_json::to_value(view_of(&world, &id).await.contents).unwrap();
     let prepared = prepare_call::prepare_call(&world.app, &attempt.queued, spec).await.unwrap();
-    assert_eq!(prepared, PreparedCall::Withhold("calling_window"));
+    assert_eq!(prepared, PreparedCall::Skip("calling_window"));
     end_call(&world, attempt, CallResult::Requeued, Some("calling_window")).await;
     world.clock.advance_ms(MINUTE_MS);
     assert_eq!(run_feed(&world).await.queued, 0);
@@ -280,11 +280,11 @@ async fn a_call_that_lost_its_caller_id_gets_another_one() {
 }
 
 #[tokio::test]
-async fn queued_calls_do_not_use_a_resting_caller_id() {
+async fn queued_calls_do_not_use_a_caller_id_in_cooldown() {
     let world = World::open().await;
     let rules = CampaignDefinition {
         caller_ids: vec!["01080001001".to_owned()],
-        rest: Some(RestRule { below_percent: 50, over_calls: 2, rest_min: 60 }),
+        rest: Some(CooldownRule { below_percent: 50, over_calls: 2, rest_min: 60 }),
         ..definition()
     };
     let id = start_campaign(&world, &rules, &list_of(3)).await;
@@ -296,5 +296,5 @@ async fn queued_calls_do_not_use_a_resting_caller_id() {
         async || prepare_call::prepare_call(&world.app, &last.queued, spec.clone()).await.unwrap();
     assert!(matches!(prepared().await, PreparedCall::Notice(_)));
     end_calls(&world, attempts, CallResult::NoAnswer, None).await;
-    assert_eq!(prepared().await, PreparedCall::Withhold("caller_ids_rest"));
+    assert_eq!(prepared().await, PreparedCall::Skip("caller_ids_rest"));
 }

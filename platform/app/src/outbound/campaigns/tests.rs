@@ -418,7 +418,7 @@ async fn a_campaign_is_paused_resumed_and_cancelled() {
     );
     let spec = serde_json::to_value(view_of(&world, &id).await.contents).unwrap();
     let prepared = prepare_call::prepare_call(&world.app, &attempts[0].queued, spec).await.unwrap();
-    assert_eq!(prepared, prepare_call::PreparedCall::Withhold("campaign_paused"));
+    assert_eq!(prepared, prepare_call::PreparedCall::Skip("campaign_paused"));
     end_calls(&world, attempts, CallResult::Requeued, Some("campaign_paused")).await;
     world.clock.advance_ms(60_000);
     let rule = feed::halt_rule(&view_of(&world, &id).await.progress.campaign);

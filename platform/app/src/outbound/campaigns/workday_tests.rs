@@ -30,7 +30,7 @@ async fn a_campaign_follows_its_schedule_as_it_is_edited() {
     let attempt = open_attempts(&world, &id).await.pop().unwrap();
     let spec = serde_json::to_value(view_of(&world, &id).await.contents).unwrap();
     let prepared = prepare_call::prepare_call(&world.app, &attempt.queued, spec).await.unwrap();
-    assert_eq!(prepared, PreparedCall::Withhold("calling_window"));
+    assert_eq!(prepared, PreparedCall::Skip("calling_window"));
 }
 
 #[tokio::test]

@@ -7,12 +7,12 @@ use yunling_domain::error_code::{
 use yunling_domain::{ApplicationId, CallId, ConversationId};
 use yunling_store::conversations::conversation_ends;
 
-use super::submit::{ClickRequest, validate};
+use super::submit::{ClickToCallRequest, validate};
 use crate::auth::{Dial, Granted};
 use crate::compliance::caller_id_pools;
 use crate::conversations::{find, ownership};
 use crate::ports::{Command, CommandError};
-use crate::requests::click_spec::AddCallSpec;
+use crate::requests::click_to_call_spec::AddCallSpec;
 use crate::requests::policy_check;
 use crate::{App, AppError};
 
@@ -27,7 +27,7 @@ pub async fn add_party(
     principal: &Granted<Dial>,
     application: &ApplicationId,
     conversation: &ConversationId,
-    request: &ClickRequest,
+    request: &ClickToCallRequest,
 ) -> Result<CallId, AppError> {
     let account = principal.account();
     let start = find::find_click_to_call(app, account, application, conversation, None).await?;
@@ -37,7 +37,7 @@ pub async fn add_party(
     let application = directory
         .application(account, application)
         .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
-    let checked = validate::validate_addition(request, application)?;
+    let checked = validate::validate_add_call(request, application)?;
     let tenant = directory.account(account).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let pool = ("calleeCliPool", checked.callee_pool.as_deref());
     let pool_caller_id =

@@ -14,7 +14,7 @@ use yunling_store::{Page, PageRequest, attempts, requests};
 use super::get::{ENDED, UNDER_WAY, WAITING};
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
-use crate::requests::click_spec::ClickSpec;
+use crate::requests::click_to_call_spec::ClickToCallSpec;
 use crate::{App, AppError, auth};
 
 #[derive(Debug, Clone)]
@@ -100,8 +100,8 @@ pub async fn list(
         };
         let accepted = request.map(|request| request.accepted);
         let user_data = accepted.as_ref().and_then(|request| request.userdata.clone());
-        let spec =
-            accepted.and_then(|request| serde_json::from_value::<ClickSpec>(request.spec).ok());
+        let spec = accepted
+            .and_then(|request| serde_json::from_value::<ClickToCallSpec>(request.spec).ok());
         let (caller, callee) =
             spec.map(|spec| (spec.caller.number_as_entered, spec.callee)).unzip();
         let callee = callee.map(|party| match start.masked && !sees_numbers {

@@ -257,7 +257,7 @@ fn merge_secrets(
                 None
             }
             SecretAction::Set => Some(SecretEffect::Set),
-            SecretAction::Generate => Some(SecretEffect::Mint),
+            SecretAction::Generate => Some(SecretEffect::Generate),
             SecretAction::Remove => Some(SecretEffect::Remove),
             SecretAction::Conflict => Some(SecretEffect::Conflict),
         };

@@ -238,9 +238,9 @@ fn seal_secrets(app: &App, put: Put, now: Micros, generated: &mut Vec<GeneratedS
     for (name, given) in put.new_secrets {
         let is_generated = given.is_none();
         let secret = given.unwrap_or_else(|| match name {
-            SecretName::Token => ApiKey::mint_account_token(app.random()),
+            SecretName::Token => ApiKey::generate_account_token(app.random()),
             SecretName::WebhookSecret | SecretName::Password | SecretName::SipPassword => {
-                WebhookSecret::mint(app.random()).to_plain()
+                WebhookSecret::generate(app.random()).to_plain()
             }
         });
         let fingerprint = app.keyring().fingerprint(&secret);

@@ -20,8 +20,8 @@ async fn apply_fills_the_directory_and_audit_log_and_is_idempotent() {
     assert_eq!(application.caller_ids[0].trunks, ["carrier-a", "carrier-b"]);
     let login = directory.trunk("carrier-b").unwrap().login.clone().unwrap();
     assert_eq!((login.username.as_str(), login.password.expose()), ("u", "trunk-pass"));
-    let minted = directory.application(&account, &ApplicationId::new("22")).unwrap();
-    assert_eq!(minted.webhook_secrets.len(), 1, "a missing secret is generated");
+    let generated = directory.application(&account, &ApplicationId::new("22")).unwrap();
+    assert_eq!(generated.webhook_secrets.len(), 1, "a missing secret is generated");
 
     let page = PageRequest { after: None, limit: 100 };
     let entries = audit::list(world.app.store().reader(), &account, TimeRange::default(), &page)
@@ -130,7 +130,7 @@ async fn generated_secrets_are_shown_once_and_never_in_a_report() {
     let token = report
         .generated
         .iter()
-        .find(|minted| minted.name == SecretName::Token)
+        .find(|generated| generated.name == SecretName::Token)
         .unwrap()
         .secret
         .clone();

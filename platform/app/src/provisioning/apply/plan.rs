@@ -77,7 +77,8 @@ pub enum SecretEffect {
     /// The file's secret is stored.
     Set,
     /// A secret is generated and shown once.
-    Mint,
+    #[serde(rename = "mint")]
+    Generate,
     Remove,
     /// Changed on both sides; the stored secret stays.
     Conflict,

@@ -77,7 +77,7 @@ impl fmt::Display for Step {
                 .unwrap_or_default();
             match secret.effect {
                 SecretEffect::Set => writeln!(f, "      {name}: set{fingerprint}")?,
-                SecretEffect::Mint => writeln!(f, "      {name}: generated, shown once")?,
+                SecretEffect::Generate => writeln!(f, "      {name}: generated, shown once")?,
                 SecretEffect::Remove => writeln!(f, "      {name}: removed")?,
                 SecretEffect::Conflict => {
                     writeln!(

@@ -12,19 +12,19 @@ pub(super) struct Mover {
     /// Distinguishes this restore from others.
     stamp: i64,
     /// Directories that hold the replaced files.
-    aside_dirs: Vec<PathBuf>,
+    replaced_data_dirs: Vec<PathBuf>,
     /// Each move so far: from, to.
     moves: Vec<(PathBuf, PathBuf)>,
 }
 
 impl Mover {
     pub(super) fn new(stamp: i64) -> Self {
-        Self { stamp, aside_dirs: Vec::new(), moves: Vec::new() }
+        Self { stamp, replaced_data_dirs: Vec::new(), moves: Vec::new() }
     }
 
     /// Moves `from` to `to`, first setting aside anything at `to`.
     pub(super) fn put(&mut self, from: &Path, to: &Path) -> Result<(), BackupError> {
-        self.set_aside(to)?;
+        self.preserve_existing(to)?;
         if let Some(folder) = to.parent() {
             fs::create_dir_all(folder).map_err(BackupError::io("cannot create", folder))?;
         }
@@ -39,7 +39,7 @@ impl Mover {
     }
 
     /// Moves `path`, if it exists, into a directory beside it.
-    pub(super) fn set_aside(&mut self, path: &Path) -> Result<(), BackupError> {
+    pub(super) fn preserve_existing(&mut self, path: &Path) -> Result<(), BackupError> {
         if path.symlink_metadata().is_err() {
             return Ok(());
         }
@@ -49,15 +49,15 @@ impl Mover {
         let to = folder.join(path.file_name().unwrap_or_default());
         fs::rename(path, &to).map_err(BackupError::io("cannot move aside", path))?;
         self.moves.push((path.to_owned(), to));
-        if !self.aside_dirs.contains(&folder) {
-            self.aside_dirs.push(folder);
+        if !self.replaced_data_dirs.contains(&folder) {
+            self.replaced_data_dirs.push(folder);
         }
         Ok(())
     }
 
     pub(super) fn finish(mut self) -> Vec<PathBuf> {
         self.moves.clear();
-        std::mem::take(&mut self.aside_dirs)
+        std::mem::take(&mut self.replaced_data_dirs)
     }
 }
 
@@ -68,7 +68,7 @@ impl Drop for Mover {
         for (from, to) in self.moves.iter().rev() {
             let _ = fs::rename(to, from);
         }
-        for folder in &self.aside_dirs {
+        for folder in &self.replaced_data_dirs {
             let _ = fs::remove_dir(folder);
         }
     }

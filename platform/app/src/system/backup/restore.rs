@@ -41,7 +41,7 @@ pub struct RestoreReport {
     /// The number of queued calls that will not be dialled.
     pub held_calls: u64,
     /// Directories that hold the replaced data.
-    pub aside_dirs: Vec<PathBuf>,
+    pub replaced_data_dirs: Vec<PathBuf>,
     /// The key file is in neither the archive nor the data directory, so the operator must supply
     /// it.
     pub key_is_missing: bool,
@@ -116,7 +116,7 @@ pub async fn restore(
     }
     if let Some(target) = &target {
         for suffix in ["-wal", "-shm"] {
-            mover.set_aside(&with_suffix(target, suffix))?;
+            mover.preserve_existing(&with_suffix(target, suffix))?;
         }
         mover.put(&copy, target)?;
     }
@@ -130,7 +130,7 @@ pub async fn restore(
     // The other secrets are regenerated if missing.
     let key = settings.data_dir.join(Keyring::FILE_NAME);
     let key_is_missing = !key.exists();
-    Ok(RestoreReport { held_calls, aside_dirs: mover.finish(), key_is_missing, manifest })
+    Ok(RestoreReport { held_calls, replaced_data_dirs: mover.finish(), key_is_missing, manifest })
 }
 
 /// Migrates the restored database and clears its leases. With `hold`, also prevents queued calls

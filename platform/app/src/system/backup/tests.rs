@@ -109,7 +109,7 @@ async fn backup_round_trips() {
     assert_eq!(verify(&rig.archive()).unwrap(), manifest);
     assert_eq!(rig.files("."), ["data/recordings/1.wav", "data/secret.key", "data/y.db", "y.tar"]);
     let restored = rig.restore("new", false).await.unwrap();
-    assert!(restored.aside_dirs.is_empty() && !restored.key_is_missing, "{restored:?}");
+    assert!(restored.replaced_data_dirs.is_empty() && !restored.key_is_missing, "{restored:?}");
     assert_eq!(rig.files("new"), ["recordings/1.wav", "secret.key", "y.db"]);
     assert!(consume_marker(&rig.settings("new")).await, "the database rows are restored");
 }
@@ -173,10 +173,11 @@ async fn existing_data_is_replaced_only_by_force_and_set_aside() {
     assert!(matches!(error, BackupError::Exists(..)), "{error}");
     assert!(!consume_marker(&rig.settings("data")).await, "nothing was replaced");
     let restored = rig.restore("data", true).await.unwrap();
-    let aside = format!("before-restore-{}", NOW.0);
-    assert_eq!(restored.aside_dirs, [rig.folder.path().join("./data").join(&aside)]);
+    let replaced_dir = format!("before-restore-{}", NOW.0);
+    assert_eq!(restored.replaced_data_dirs, [rig.folder.path().join("./data").join(&replaced_dir)]);
     assert!(consume_marker(&rig.settings("data")).await, "the backed-up rows are restored");
-    let replaced = fs::read(rig.folder.path().join("data").join(aside).join("recordings/1.wav"));
+    let replaced =
+        fs::read(rig.folder.path().join("data").join(replaced_dir).join("recordings/1.wav"));
     assert_eq!(replaced.unwrap(), b"later");
     assert!(!restored.key_is_missing, "the existing key file is left in place: {restored:?}");
     assert!(rig.restore("new", false).await.unwrap().key_is_missing);

@@ -1,7 +1,7 @@
 //! Calls one party on behalf of another, the *host*: greeting, ringback, a prompt for each side
 //! after the answer, and failure. Used for both the callee and a third party.
 
-use super::{ClickPrompts, RecordMode, Ringback};
+use super::{ClickToCallPrompts, RecordMode, Ringback};
 use crate::conversation::core::Core;
 use crate::conversation::leg::LegEvent;
 use crate::conversation::{DialOptions, Party, Segment, Timer};
@@ -18,7 +18,7 @@ pub(super) struct CallSetup {
     /// The party being called.
     pub(super) party: Party,
     options: DialOptions,
-    voices: ClickPrompts,
+    voices: ClickToCallPrompts,
     record: RecordMode,
     stage: Stage,
 }
@@ -50,7 +50,7 @@ impl CallSetup {
     pub(super) fn start(
         (host, party): (Party, Party),
         options: DialOptions,
-        voices: ClickPrompts,
+        voices: ClickToCallPrompts,
         record: RecordMode,
         core: &mut Core,
     ) -> Self {

@@ -274,11 +274,11 @@ fn options() -> impl Strategy<Value = DialOptions> {
     (1..=3_usize).prop_map(|trunks| DialOptions { trunks, ring_ms: 60_000, no_reply_ms: 4_000 })
 }
 
-fn voices() -> impl Strategy<Value = ClickPrompts> {
+fn voices() -> impl Strategy<Value = ClickToCallPrompts> {
     (any::<bool>(), any::<bool>(), any::<bool>(), any::<bool>()).prop_map(
         |(greets, custom, caller_voice, callee_voice)| {
             let ringback = if custom { Ringback::Custom } else { Ringback::PassThrough };
-            ClickPrompts { greets, ringback, caller_voice, callee_voice }
+            ClickToCallPrompts { greets, ringback, caller_voice, callee_voice }
         },
     )
 }
@@ -343,12 +343,12 @@ fn timers() -> impl Strategy<Value = Timer> {
 }
 
 fn inputs() -> impl Strategy<Value = Input> {
-    let additions = (options(), voices(), record())
-        .prop_map(|(options, voices, record)| Input::Add(Addition { options, voices, record }));
+    let add_calls = (options(), voices(), record())
+        .prop_map(|(options, voices, record)| Input::Add(AddCallPlan { options, voices, record }));
     prop_oneof![
         40 => (0..5_u16, leg_inputs()).prop_map(|(party, input)| Input::Leg(Party(party), input)),
         10 => timers().prop_map(Input::Timer),
-        4 => additions,
+        4 => add_calls,
         1 => prop::sample::select(vec![Input::Cancel, Input::Shutdown, Input::Start]),
     ]
 }

@@ -6,7 +6,7 @@ mod call_setup;
 mod plan;
 
 use call_setup::{CallSetup, SetupProgress};
-pub use plan::{Addition, ClickPrompts, Plan, RecordMode, Ringback};
+pub use plan::{AddCallPlan, ClickToCallPrompts, Plan, RecordMode, Ringback};
 
 use super::core::{Core, Event};
 use super::leg::LegEvent;
@@ -124,8 +124,8 @@ impl ClickToCall {
                 self.end(ByeType::TimeLimit, EndedBy::TimeLimit, HangUpReason::MaxDuration, core);
             }
             Event::Timer(_) => {}
-            Event::Add(addition) => {
-                if let Err(refusal) = self.add(addition, core) {
+            Event::Add(add_call) => {
+                if let Err(refusal) = self.add(add_call, core) {
                     core.effects.push(Output::NotAdded(refusal));
                 }
             }
@@ -194,7 +194,7 @@ impl ClickToCall {
         }
     }
 
-    fn add(&mut self, addition: Addition, core: &mut Core) -> Result<(), AddRefusal> {
+    fn add(&mut self, add_call: AddCallPlan, core: &mut Core) -> Result<(), AddRefusal> {
         let answered_parties = core.up_parties();
         let third = match self.stage {
             _ if core.is_ending() => return Err(AddRefusal::Ended),
@@ -212,7 +212,7 @@ impl ClickToCall {
         for party in answered_parties.into_iter().filter(|party| *party != host) {
             core.play(party, Segment::HoldMusic);
         }
-        let Addition { options, voices, record } = addition;
+        let AddCallPlan { options, voices, record } = add_call;
         self.stage = Stage::Adding(CallSetup::start((host, third), options, voices, record, core));
         Ok(())
     }

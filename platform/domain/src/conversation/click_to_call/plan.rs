@@ -9,7 +9,7 @@ pub struct Plan {
     pub caller: DialOptions,
     pub callee: DialOptions,
     /// The prompts for the call to the callee.
-    pub voices: ClickPrompts,
+    pub voices: ClickToCallPrompts,
     /// When recording starts.
     pub record: RecordMode,
     /// The maximum talk time, counted from the first bridge.
@@ -18,7 +18,7 @@ pub struct Plan {
 
 /// The prompts for the call to one party.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct ClickPrompts {
+pub struct ClickToCallPrompts {
     /// `greetVoice`: played to the calling party before dialling.
     pub greets: bool,
     /// `ringbackMode`.
@@ -55,10 +55,10 @@ pub enum RecordMode {
 
 /// An addCall request: how to dial the third party, and the prompts for that call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Addition {
+pub struct AddCallPlan {
     /// Dial options for the third party. The request's `timeout` is the ring time.
     pub options: DialOptions,
-    pub voices: ClickPrompts,
+    pub voices: ClickToCallPrompts,
     /// Starts a recording if none is running.
     pub record: RecordMode,
 }

@@ -9,7 +9,7 @@ use crate::{EndKind, Micros, Termination};
 struct Script {
     name: &'static str,
     plan: Plan,
-    addition: Addition,
+    add_call: AddCallPlan,
     lines: &'static str,
 }
 
@@ -19,38 +19,38 @@ fn default_plan() -> Plan {
     Plan {
         caller: DIAL_OPTIONS,
         callee: DIAL_OPTIONS,
-        voices: ClickPrompts::default(),
+        voices: ClickToCallPrompts::default(),
         record: RecordMode::Off,
         max_duration_s: None,
     }
 }
 
-fn default_addition() -> Addition {
-    Addition {
+fn default_add_call() -> AddCallPlan {
+    AddCallPlan {
         options: DialOptions { ring_ms: 120_000, ..DIAL_OPTIONS },
-        voices: ClickPrompts::default(),
+        voices: ClickToCallPrompts::default(),
         record: RecordMode::Off,
     }
 }
 
 fn script(name: &'static str, plan: Plan, lines: &'static str) -> Script {
-    Script { name, plan, addition: default_addition(), lines }
+    Script { name, plan, add_call: default_add_call(), lines }
 }
 
-fn custom(voices: ClickPrompts) -> ClickPrompts {
-    ClickPrompts { ringback: Ringback::Custom, ..voices }
+fn custom(voices: ClickToCallPrompts) -> ClickToCallPrompts {
+    ClickToCallPrompts { ringback: Ringback::Custom, ..voices }
 }
 
 fn scripts() -> Vec<Script> {
-    let all_voices = ClickPrompts {
+    let all_voices = ClickToCallPrompts {
         greets: true,
         caller_voice: true,
         callee_voice: true,
-        ..ClickPrompts::default()
+        ..ClickToCallPrompts::default()
     };
     vec![
         script(
-            "the whole way, ringback passed through",
+            "a complete call, ringback passed through",
             default_plan(),
             "0 start -> caller initiated, dial caller 0, arm no_reply caller 4000, arm ring caller 60000
              100 caller trying -> disarm no_reply caller
@@ -64,7 +64,7 @@ fn scripts() -> Vec<Script> {
              9100 caller ended local_bye -> caller completed completed, finished 4 callee",
         ),
         script(
-            "a tone where no audio comes",
+            "a ringback tone plays without early media",
             default_plan(),
             "0 talk-to-callee
              1000 callee ringing 183 media -> disarm no_reply callee, callee ringing, arm early_audio callee 1000
@@ -75,7 +75,7 @@ fn scripts() -> Vec<Script> {
              4000 callee answered -> disarm ring callee, callee answered, together caller callee",
         ),
         script(
-            "the callee is busy: the tone says so",
+            "the callee is busy: the busy tone plays",
             default_plan(),
             "0 talk-to-callee
              1000 callee ended rejected 486 -> disarm no_reply callee, disarm ring callee, callee completed failed, play caller 1 busy_tone
@@ -93,7 +93,7 @@ fn scripts() -> Vec<Script> {
              9000 callee audio -> stop caller 1, callee heard by caller",
         ),
         script(
-            "the network has said why: no tone on top",
+            "no tone follows the network's announcement",
             default_plan(),
             "0 talk-to-callee
              1000 callee ringing 183 media -> disarm no_reply callee, callee ringing, arm early_audio callee 1000
@@ -101,8 +101,8 @@ fn scripts() -> Vec<Script> {
              6000 callee ended rejected 404 -> disarm ring callee, callee completed failed, apart, hang_up caller other_party_left",
         ),
         script(
-            "custom voices; the caller leaves while it is told",
-            Plan { voices: custom(ClickPrompts::default()), record: RecordMode::FromRinging, ..default_plan() },
+            "custom voices; the caller leaves during a prompt",
+            Plan { voices: custom(ClickToCallPrompts::default()), record: RecordMode::FromRinging, ..default_plan() },
             "0 talk-to-callee
              1000 callee ringing 180 -> disarm no_reply callee, callee ringing, record, play caller 1 ringback_voice
              1100 callee ringing 183 media ->
@@ -112,7 +112,7 @@ fn scripts() -> Vec<Script> {
              61000 caller ended remote_bye -> caller completed completed, record off, finished 2 callee",
         ),
         script(
-            "greeting, private prompts, who is done hears silence",
+            "greeting, private prompts, the party that finishes first hears silence",
             Plan { voices: all_voices, record: RecordMode::FromAnswer, ..default_plan() },
             "0 start -> caller initiated, dial caller 0, arm no_reply caller 4000, arm ring caller 60000
              10 caller answered -> disarm no_reply caller, disarm ring caller, caller answered, play caller 1 greeting
@@ -134,7 +134,7 @@ fn scripts() -> Vec<Script> {
              60001 caller ended cancelled 487 -> caller completed time-out, finished 0 caller",
         ),
         script(
-            "whoever waits for a line rings for as long as everybody, from its INVITE on",
+            "a leg that waits for a channel gets the full ring timeout from its INVITE",
             default_plan(),
             "0 talk-to-callee
              100 callee waits -> disarm no_reply callee, disarm ring callee
@@ -163,7 +163,7 @@ fn scripts() -> Vec<Script> {
              2100 callee ended cancelled 487 -> callee completed failed, finished 1 caller",
         ),
         script(
-            "cancelled while it is being rung, and in the talk",
+            "cancelled while ringing, and while connected",
             default_plan(),
             "0 talk-to-callee
              1000 cancel -> hang_up caller requested, disarm no_reply callee, disarm ring callee, hang_up callee requested
@@ -171,7 +171,7 @@ fn scripts() -> Vec<Script> {
              1200 callee ended cancelled 487 -> callee completed failed, finished 1 api",
         ),
         script(
-            "a silent trunk of the callee is left for the next",
+            "the callee's leg fails over from an unresponsive trunk",
             Plan { callee: DialOptions { trunks: 2, ..DIAL_OPTIONS }, ..default_plan() },
             "0 talk-to-callee
              4000 timer no_reply callee -> disarm ring callee, hang_up callee no_reply
@@ -179,7 +179,7 @@ fn scripts() -> Vec<Script> {
              4200 callee ended rejected 503 -> disarm no_reply callee, disarm ring callee, callee completed failed, play caller 1 busy_tone",
         ),
         script(
-            "the talk has an end, and is told so a minute before",
+            "a warning plays one minute before the duration limit",
             Plan { max_duration_s: Some(90), ..default_plan() },
             "0 talk-to-callee
              1000 callee answered -> disarm no_reply callee, disarm ring callee, callee answered, together caller callee, arm max_duration 90000, arm last_minute 30000
@@ -189,7 +189,7 @@ fn scripts() -> Vec<Script> {
              91200 caller ended local_bye -> caller completed completed, finished 5 time_limit",
         ),
         script(
-            "a talk of a minute is told nothing",
+            "a one-minute duration limit plays no warning",
             Plan { max_duration_s: Some(60), ..default_plan() },
             "0 talk-to-callee
              1000 callee answered -> disarm no_reply callee, disarm ring callee, callee answered, together caller callee, arm max_duration 60000",
@@ -197,7 +197,7 @@ fn scripts() -> Vec<Script> {
         Script {
             name: "a third party: greeting, music for the others, voices, three, two, a fourth",
             plan: default_plan(),
-            addition: Addition { voices: all_voices, record: RecordMode::FromAnswer, ..default_addition() },
+            add_call: AddCallPlan { voices: all_voices, record: RecordMode::FromAnswer, ..default_add_call() },
             lines: "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, play caller 1 greeting
              1001 add -> not-added already_three
@@ -216,7 +216,7 @@ fn scripts() -> Vec<Script> {
         Script {
             name: "a third party that is not reached: the two go on",
             plan: default_plan(),
-            addition: Addition { voices: custom(ClickPrompts::default()), ..default_addition() },
+            add_call: AddCallPlan { voices: custom(ClickToCallPrompts::default()), ..default_add_call() },
             lines: "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, third-2 initiated, dial third-2 0, arm no_reply third-2 4000, arm ring third-2 120000
              1100 third-2 ringing 180 -> disarm no_reply third-2, third-2 ringing, play caller 1 ringback_voice
@@ -238,7 +238,7 @@ fn scripts() -> Vec<Script> {
              4100 callee ended local_bye -> callee completed completed, finished 3 third_party",
         ),
         script(
-            "the caller leaves, and then the third party is not reached: nobody is left to talk to",
+            "the caller leaves, and then the third party is not reached: only the callee is left",
             default_plan(),
             "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, third-2 initiated, dial third-2 0, arm no_reply third-2 4000, arm ring third-2 120000
@@ -268,7 +268,7 @@ fn scripts() -> Vec<Script> {
              50 callee ended local_bye -> callee completed completed, finished 3 platform",
         ),
         script(
-            "whoever is not heard any more has left; nobody waits for its last word",
+            "a lost party counts as gone, without waiting for its leg to end",
             default_plan(),
             "0 talk
              1000 callee lost -> hang_up callee media_lost, hang_up caller other_party_left
@@ -277,7 +277,7 @@ fn scripts() -> Vec<Script> {
              33000 callee ended local_bye -> callee completed completed, finished 4 callee",
         ),
         script(
-            "of three, one that is lost leaves two talking",
+            "losing one of three parties leaves two connected",
             default_plan(),
             "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, third-2 initiated, dial third-2 0, arm no_reply third-2 4000, arm ring third-2 120000
@@ -288,7 +288,7 @@ fn scripts() -> Vec<Script> {
              5100 callee ended local_bye -> callee completed completed, finished 3 third_party",
         ),
         script(
-            "the gate says over how many trunks; a refusal tries none",
+            "the policy check sets the number of trunks; a refusal tries none",
             default_plan(),
             "0 talk-to-callee
              1 callee routed 2 ->
@@ -321,17 +321,17 @@ fn run(script: &Script) {
         let (step, expected) = line.split_once("->").unwrap();
         let (ms, input) = step.trim().split_once(' ').unwrap();
         let now = Micros(0).plus_ms(ms.parse().unwrap());
-        let outputs = machine.handle(now, parse_input(input.trim(), script.addition));
+        let outputs = machine.handle(now, parse_input(input.trim(), script.add_call));
         let actual: Vec<_> = outputs.iter().filter_map(format_output).collect();
         assert_eq!(actual.join(", "), expected.trim(), "{}: {line}", script.name);
     }
 }
 
-fn parse_input(text: &str, addition: Addition) -> Input {
+fn parse_input(text: &str, add_call: AddCallPlan) -> Input {
     let tokens: Vec<&str> = text.split(' ').collect();
     match tokens.as_slice() {
         ["start"] => Input::Start,
-        ["add"] => Input::Add(addition),
+        ["add"] => Input::Add(add_call),
         ["cancel"] => Input::Cancel,
         ["shutdown"] => Input::Shutdown,
         ["timer", "no_reply", party] => Input::Timer(Timer::NoReply(parse_party(party))),

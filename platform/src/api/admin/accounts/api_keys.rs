@@ -197,12 +197,12 @@ impl ApiKeysApi {
         let key = request_key(&idempotency_key, "", &body.0)?;
         let scopes: BTreeSet<Scope> = body.0.scopes.iter().copied().map(Scope::from).collect();
         let addresses = body.0.allowed_addresses.as_deref().unwrap_or_default();
-        let minted =
-            accounts::mint_api_key(&app, &principal.0, &body.0.label, &scopes, addresses, key)
+        let issued =
+            accounts::issue_api_key(&app, &principal.0, &body.0.label, &scopes, addresses, key)
                 .await?;
-        Ok(IdempotentResponse::new(minted, |minted| {
-            let key = minted.key.expose().to_owned();
-            CreateKeyResponse::Created(Json(MintedApiKey { id: minted.id, key }))
+        Ok(IdempotentResponse::new(issued, |issued| {
+            let key = issued.key.expose().to_owned();
+            CreateKeyResponse::Created(Json(MintedApiKey { id: issued.id, key }))
         }))
     }
 

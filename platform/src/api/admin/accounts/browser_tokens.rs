@@ -95,12 +95,12 @@ impl BrowserTokensApi {
             ttl_s,
         };
         let application = ApplicationId::new(application_sid.0);
-        let minted = browser_token::mint(&app, &principal.0, &application, &request, key).await?;
-        Ok(IdempotentResponse::new(minted, |minted| {
+        let issued = browser_token::issue(&app, &principal.0, &application, &request, key).await?;
+        Ok(IdempotentResponse::new(issued, |issued| {
             CreateTokenResponse::Created(Json(Token {
-                token: minted.token,
-                subject: minted.subject,
-                expires_at: format_time(minted.expires_at),
+                token: issued.token,
+                subject: issued.subject,
+                expires_at: format_time(issued.expires_at),
             }))
         }))
     }

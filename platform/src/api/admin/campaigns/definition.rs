@@ -4,7 +4,7 @@ use poem_openapi::{Enum, Object};
 use yunling_app::AppError;
 use yunling_app::outbound::campaigns::query::CampaignView;
 use yunling_app::outbound::campaigns::{CampaignDefinition, ContentInput, RetryInput, WindowInput};
-use yunling_domain::campaign::{Caps, RestRule, RetryOn, Rules, Window};
+use yunling_domain::campaign::{Caps, CooldownRule, RetryOn, Rules, Window};
 use yunling_domain::{Micros, Number};
 
 use crate::api::admin::conventions::query::{format_time, parse_time_range};
@@ -174,7 +174,7 @@ pub(super) struct CampaignCallerIds {
 
 /// Suspends a caller ID when fewer than `belowPercent` of its last `overCalls` calls were answered.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase", remote = "RestRule")]
+#[oai(rename_all = "camelCase", remote = "CooldownRule")]
 pub(super) struct CallerIdRest {
     below_percent: u8,
     over_calls: u32,

@@ -96,7 +96,8 @@ pub(crate) enum CallType {
     /// A batch voice notification.
     Batch,
     /// A click-to-call conversation.
-    Click,
+    #[oai(rename = "click")]
+    ClickToCall,
     /// A campaign.
     Campaign,
     /// A call to an inbound number.
@@ -229,7 +230,7 @@ mod tests {
             to: Some("138 0013 8000".to_owned()),
             result: Some(1),
             bye_type: Some(4),
-            call_type: Some(CallType::Click),
+            call_type: Some(CallType::ClickToCall),
             cause: Some(Cause::TimeOut),
             since: Some("2026-11-24T14:00:00+08:00".to_owned()),
             ..Conditions::default()

@@ -26,13 +26,13 @@ pub(super) fn resource_json(view: ResourceView) -> Value {
 
 /// Returns the response body of a PUT or POST.
 pub(super) fn written_json(put: PutOutcome) -> Value {
-    let minted = put.generated.iter();
-    let minted: Vec<_> = minted
+    let generated = put.generated.iter();
+    let generated: Vec<_> = generated
         .map(|(name, secret)| json!({ "name": name.as_str(), "secret": secret.expose() }))
         .collect();
     let mut body = json!({ "resource": resource_json(put.resource) });
-    if !minted.is_empty() {
-        body["minted"] = Value::Array(minted);
+    if !generated.is_empty() {
+        body["minted"] = Value::Array(generated);
     }
     body
 }

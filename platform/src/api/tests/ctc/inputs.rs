@@ -1,12 +1,12 @@
 //! Valid and invalid values for every field of click2call and addCall.
 
 use serde_json::json;
-use yunling_app::requests::click_spec::ClickSpec;
+use yunling_app::requests::click_to_call_spec::ClickToCallSpec;
 use yunling_domain::AccountId;
 use yunling_domain::conversation::{RecordMode, Ringback};
 use yunling_store::requests;
 
-use super::{envelope, open, path, post, sample_with, start_click, stored_click};
+use super::{envelope, open, path, post, sample_with, start_click_to_call, stored_click_to_call};
 use crate::api::tests::support::world::ACCOUNT;
 
 #[tokio::test]
@@ -111,11 +111,12 @@ async fn fields_are_parsed_as_leniently_as_resolutions_require() {
         (json!({ "action": " CLICK2call " }), Ringback::PassThrough, RecordMode::Off, None),
     ];
     for (changes, ringback, record, max_duration_s) in cases {
-        let sid = start_click(&world, &changes).await;
-        let (account, id) = (AccountId::new(ACCOUNT), stored_click(&world, &sid).await.request);
+        let sid = start_click_to_call(&world, &changes).await;
+        let (account, id) =
+            (AccountId::new(ACCOUNT), stored_click_to_call(&world, &sid).await.request);
         let request =
             requests::get(world.app.store().reader(), &account, &id).await.unwrap().unwrap();
-        let spec: ClickSpec = serde_json::from_value(request.accepted.spec).unwrap();
+        let spec: ClickToCallSpec = serde_json::from_value(request.accepted.spec).unwrap();
         assert_eq!(
             (spec.ringback, spec.record, spec.max_duration_s),
             (ringback, record, max_duration_s),
@@ -129,7 +130,7 @@ async fn fields_are_parsed_as_leniently_as_resolutions_require() {
 #[tokio::test]
 async fn every_bad_field_of_add_call_is_refused_by_its_name() {
     let (world, conversations) = open().await;
-    let sid = start_click(&world, &json!({})).await;
+    let sid = start_click_to_call(&world, &json!({})).await;
     let cases = [
         (json!({ "callee": null }), "12001", "missing callee"),
         (json!({ "callee": "119" }), "20005", "emergency number"),

@@ -68,7 +68,7 @@ pub(super) async fn post(world: &World, path: &str, body: &Value) -> HttpRespons
 }
 
 /// Sends a click2call that must be accepted, and returns its `conversationSid`.
-pub(super) async fn start_click(world: &World, changes: &Value) -> String {
+pub(super) async fn start_click_to_call(world: &World, changes: &Value) -> String {
     let response = post(world, &path(), &sample_with(changes)).await;
     assert_eq!(response.body["statusCode"], "00000", "{}", response.text);
     response.body["conversationSid"].as_str().unwrap().to_owned()
@@ -81,7 +81,7 @@ pub(super) fn envelope(response: &HttpResponse) -> [&str; 3] {
 }
 
 /// Reads a click-to-call's stored row.
-pub(super) async fn stored_click(world: &World, sid: &str) -> ConversationStart {
+pub(super) async fn stored_click_to_call(world: &World, sid: &str) -> ConversationStart {
     let (account, id) = (AccountId::new(ACCOUNT), ConversationId::new(sid));
     conversation_starts::get(world.app.store().reader(), &account, &id).await.unwrap().unwrap()
 }
@@ -92,7 +92,7 @@ pub(super) async fn mark_connected(
     conversations: &FakeConversations,
     sid: &str,
 ) -> ConversationState {
-    let click = stored_click(world, sid).await;
+    let click = stored_click_to_call(world, sid).await;
     let at = click.created_at;
     let leg = |party, call: &str, number: &str| LiveLeg {
         party,
@@ -134,8 +134,8 @@ pub(super) async fn mark_connected(
 }
 
 /// Ends the conversation, with both parties having answered.
-pub(super) async fn finish_click(world: &World, sid: &str) {
-    let click = stored_click(world, sid).await;
+pub(super) async fn finish_click_to_call(world: &World, sid: &str) {
+    let click = stored_click_to_call(world, sid).await;
     let at = click.created_at;
     let attempt = yunling_store::attempts::for_call(
         world.app.store().reader(),

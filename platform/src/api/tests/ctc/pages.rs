@@ -6,7 +6,9 @@ use yunling_domain::ConversationId;
 use yunling_domain::conversation::{ByeType, EndedBy};
 use yunling_domain::event::{ConversationEvent, EventBody};
 
-use super::{ORIGIN, envelope, mark_connected, open, path, sample, sample_with, stored_click};
+use super::{
+    ORIGIN, envelope, mark_connected, open, path, sample, sample_with, stored_click_to_call,
+};
 use crate::api::tests::support::world::{
     ACCOUNT, APPID, HttpResponse, SEMANTIC_APPID, TOKEN, World, basic,
 };
@@ -30,7 +32,7 @@ async fn browser_token_reaches_only_its_subjects_conversations() {
     let other_agent_token = token(&world, json!({ "subject": "agent 8" })).await;
     let response = world.request(Method::POST, &path(), &agent_token, sample()).await;
     let sid = response.body["conversationSid"].as_str().unwrap().to_owned();
-    let row = stored_click(&world, &sid).await;
+    let row = stored_click_to_call(&world, &sid).await;
     assert_eq!(row.subject.as_deref(), Some("agent 7"));
 
     let conversation_path = format!("{}/{sid}", path());
@@ -261,7 +263,7 @@ async fn event_stream_runs_until_conversation_ends() {
 #[tokio::test]
 async fn a_stream_ends_with_its_token_and_with_its_credential() {
     let (world, conversations) = open().await;
-    let sid = super::start_click(&world, &json!({})).await;
+    let sid = super::start_click_to_call(&world, &json!({})).await;
     mark_connected(&world, &conversations, &sid).await;
     let events_path = format!("{}/{sid}/events", path());
     let last_event = |response: &HttpResponse| -> Value {

@@ -3,14 +3,16 @@
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 
-use super::{finish_click, mark_connected, open, path, start_click, stored_click};
+use super::{
+    finish_click_to_call, mark_connected, open, path, start_click_to_call, stored_click_to_call,
+};
 use crate::api::tests::support::world::ACCOUNT;
 
 #[tokio::test]
 async fn masked_numbers_are_unmasked_only_with_the_scope() {
     let (world, conversations) = open().await;
-    let masked_sid = start_click(&world, &json!({ "maskedCallee": true })).await;
-    let unmasked_sid = start_click(&world, &json!({})).await;
+    let masked_sid = start_click_to_call(&world, &json!({ "maskedCallee": true })).await;
+    let unmasked_sid = start_click_to_call(&world, &json!({})).await;
     let (_, reader_key) = world.create_key(&["calls:read"]).await;
     let (_, unmasking_key) = world.create_key(&["calls:read", "numbers:read"]).await;
     let basic_auth = |key: &str| crate::api::tests::support::world::basic(ACCOUNT, key);
@@ -46,8 +48,8 @@ async fn masked_numbers_are_unmasked_only_with_the_scope() {
     }
 
     conversations.states.lock().clear();
-    finish_click(&world, &masked_sid).await;
-    finish_click(&world, &unmasked_sid).await;
+    finish_click_to_call(&world, &masked_sid).await;
+    finish_click_to_call(&world, &unmasked_sid).await;
     for (key, can_see) in [(&reader_key, false), (&unmasking_key, true)] {
         let response =
             world.request(Method::GET, &conversation_path, &basic_auth(key), Value::Null).await;
@@ -76,7 +78,7 @@ async fn masked_numbers_are_unmasked_only_with_the_scope() {
         let path = format!("/Accounts/{ACCOUNT}/Calls/CA-{masked_sid}");
         let response = world.request(Method::GET, &path, &basic_auth(key), Value::Null).await;
         assert_eq!(shows_full_number(&response), can_see, "{}", response.text);
-        let request = stored_click(&world, &masked_sid).await.request;
+        let request = stored_click_to_call(&world, &masked_sid).await.request;
         let path = format!("/Accounts/{ACCOUNT}/VoiceNotices/{request}");
         let response = world.request(Method::GET, &path, &basic_auth(key), Value::Null).await;
         assert_eq!(shows_full_number(&response), can_see, "{}", response.text);

@@ -3,7 +3,7 @@
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_app::ports::{Busy, CommandError};
-use yunling_app::requests::click_spec::ClickSpec;
+use yunling_app::requests::click_to_call_spec::ClickToCallSpec;
 use yunling_domain::conversation::{AddRefusal, RecordMode, Ringback};
 use yunling_domain::error_code::NO_TRUNK;
 use yunling_domain::{AccountId, ConversationId, NodeNumber, RequestId};
@@ -13,15 +13,15 @@ use yunling_store::requests::{self, Request};
 use yunling_store::{StoreError, WritePriority};
 
 use super::{
-    application_path, envelope, mark_connected, open, path, post, sample, sample_with, start_click,
-    stored_click,
+    application_path, envelope, mark_connected, open, path, post, sample, sample_with,
+    start_click_to_call, stored_click_to_call,
 };
 use crate::api::tests::support::world::{
     ACCOUNT, APPID, OTHER, OTHER_TOKEN, SEMANTIC_APPID, SUSPENDED, SUSPENDED_TOKEN, TOKEN, World,
     basic,
 };
 
-async fn stored_request(world: &World, id: &RequestId) -> (Request, ClickSpec) {
+async fn stored_request(world: &World, id: &RequestId) -> (Request, ClickToCallSpec) {
     let account = AccountId::new(ACCOUNT);
     let request = requests::get(world.app.store().reader(), &account, id).await.unwrap().unwrap();
     let spec = serde_json::from_value(request.accepted.spec.clone()).unwrap();
@@ -29,7 +29,7 @@ async fn stored_request(world: &World, id: &RequestId) -> (Request, ClickSpec) {
 }
 
 #[tokio::test]
-async fn click_gets_published_response_and_is_stored_in_full() {
+async fn click_to_call_gets_published_response_and_is_stored_in_full() {
     let (world, conversations) = open().await;
     let body = sample_with(&json!({
         "calleeCli": "010-80001001", "ringback_mode": 1, "record": true, "maxDuration": "300",
@@ -44,7 +44,7 @@ async fn click_gets_published_response_and_is_stored_in_full() {
     let sid = response.body["conversationSid"].as_str().unwrap();
     assert!(sid.len() == 34 && sid.starts_with("CV10000"), "{sid}");
 
-    let click = stored_click(&world, sid).await;
+    let click = stored_click_to_call(&world, sid).await;
     assert!(click.masked && click.subject.is_none());
     let (request, spec) = stored_request(&world, &click.request).await;
     assert_eq!(request.accepted.api_version, "2013-12-26");
@@ -102,7 +102,7 @@ async fn accepts_json_forms_and_published_path_variants() {
 }
 
 #[tokio::test]
-async fn at_a_limit_a_click_is_refused_at_once_and_nothing_is_stored() {
+async fn at_a_limit_a_click_to_call_is_refused_at_once_and_nothing_is_stored() {
     let (world, conversations) = open().await;
     let cases = [
         (Busy::Limit("account".into()), "21001", true),
@@ -133,7 +133,7 @@ async fn at_a_limit_a_click_is_refused_at_once_and_nothing_is_stored() {
 }
 
 #[tokio::test]
-async fn replayed_click_reserves_no_second_channel() {
+async fn replayed_click_to_call_reserves_no_second_channel() {
     let (world, conversations) = open().await;
     let authorization = basic(ACCOUNT, TOKEN);
     let body = sample().to_string().into_bytes();
@@ -159,7 +159,7 @@ async fn replayed_click_reserves_no_second_channel() {
 #[tokio::test]
 async fn cancel_call_is_idempotent_and_add_call_has_a_code_for_each_refusal() {
     let (world, conversations) = open().await;
-    let sid = start_click(&world, &json!({})).await;
+    let sid = start_click_to_call(&world, &json!({})).await;
     let conversation_path = format!("{}/{sid}", path());
     for action in ["cancelCall", "CANCELCALL"] {
         let response = post(&world, &conversation_path, &json!({ "action": action })).await;
@@ -207,7 +207,7 @@ async fn cancel_call_is_idempotent_and_add_call_has_a_code_for_each_refusal() {
 async fn every_error_has_a_five_digit_code_in_the_ctc_envelope() {
     let (world, _) = open().await;
     let authorization = basic(ACCOUNT, TOKEN);
-    let sid = start_click(&world, &json!({})).await;
+    let sid = start_click_to_call(&world, &json!({})).await;
     let conversation_path = format!("{}/{sid}", path());
     let unknown_path = format!("{}/CV0", path());
     let other_app = format!("{}/{sid}", application_path(SEMANTIC_APPID));
@@ -258,7 +258,7 @@ async fn every_error_has_a_five_digit_code_in_the_ctc_envelope() {
 #[tokio::test]
 async fn missing_wrong_and_foreign_credentials_are_rejected() {
     let (world, conversations) = open().await;
-    let sid = start_click(&world, &json!({})).await;
+    let sid = start_click_to_call(&world, &json!({})).await;
     let (_, read_key) = world.create_key(&["calls:read"]).await;
     let (_, dial_key) = world.create_key(&["calls:dial"]).await;
     let conversation_path = format!("{}/{sid}", path());
@@ -302,7 +302,7 @@ async fn missing_wrong_and_foreign_credentials_are_rejected() {
 #[tokio::test]
 async fn conversations_are_read_while_they_wait_and_while_they_run() {
     let (world, conversations) = open().await;
-    let sid = start_click(&world, &json!({ "userData": "order 9" })).await;
+    let sid = start_click_to_call(&world, &json!({ "userData": "order 9" })).await;
     let conversation_path = format!("{}/{sid}", path());
     let response = world.get(&conversation_path).await;
     let record = &response.body["conversation"];
@@ -325,7 +325,7 @@ async fn conversations_are_read_while_they_wait_and_while_they_run() {
         record["timeline"].as_array().unwrap().iter().map(|event| &event["event"]).collect();
     assert_eq!(events, ["accepted", "answered", "connected"]);
 
-    let second = start_click(&world, &json!({ "callee": "13800100009" })).await;
+    let second = start_click_to_call(&world, &json!({ "callee": "13800100009" })).await;
     let first_page = world.get(&format!("{}?limit=1", path())).await;
     let rows = first_page.body["conversations"].as_array().unwrap();
     assert_eq!((rows.len(), rows[0]["conversationSid"].as_str()), (1, Some(second.as_str())));
@@ -344,7 +344,10 @@ async fn a_conversation_of_another_node_is_listed_and_cancelled_by_its_row() {
     let (world, conversations) = open().await;
     let account = AccountId::new(ACCOUNT);
     let node = "10001".parse::<NodeNumber>().unwrap();
-    let sids = [start_click(&world, &json!({})).await, start_click(&world, &json!({})).await];
+    let sids = [
+        start_click_to_call(&world, &json!({})).await,
+        start_click_to_call(&world, &json!({})).await,
+    ];
     let now = world.app.clock().now();
     let claim = ClaimRequest {
         node,
@@ -410,14 +413,14 @@ async fn a_conversation_of_another_node_is_listed_and_cancelled_by_its_row() {
 }
 
 #[tokio::test]
-async fn prompt_of_queued_click_cannot_be_deleted() {
+async fn prompt_of_queued_click_to_call_cannot_be_deleted() {
     let (world, _) = open().await;
     let authorization = basic(ACCOUNT, TOKEN);
     let media_path = |name: &str| format!("/api/v1/applications/{APPID}/media/{name}");
     for name in ["greet.wav", "unused.wav"] {
         assert!(world.upload(&media_path(name), &authorization).await.status.is_success());
     }
-    start_click(&world, &json!({ "greetVoice": "greet.wav" })).await;
+    start_click_to_call(&world, &json!({ "greetVoice": "greet.wav" })).await;
     for (name, status) in
         [("greet.wav", StatusCode::CONFLICT), ("unused.wav", StatusCode::NO_CONTENT)]
     {

@@ -8,7 +8,7 @@ use yunling_app::ports::{
     Busy, Command, CommandError, ConversationPhase, ConversationState, Conversations, Reply,
     ReplyFuture,
 };
-use yunling_app::requests::click_spec::AddCallSpec;
+use yunling_app::requests::click_to_call_spec::AddCallSpec;
 use yunling_app::requests::policy_check::PartySpec;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 

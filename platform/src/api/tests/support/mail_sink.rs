@@ -39,7 +39,7 @@ impl MailSink {
     /// Waits for the next email.
     pub(crate) async fn next(&mut self) -> ReceivedEmail {
         let email = tokio::time::timeout(TIMEOUT, self.emails.recv()).await;
-        let email = email.expect("no letter came").unwrap();
+        let email = email.expect("no email arrived").unwrap();
         let (head, body) = email.split_once("\n\n").unwrap();
         let text = if head.contains("Transfer-Encoding: base64") {
             BASE64.decode(body.replace('\n', "")).unwrap()

@@ -112,8 +112,8 @@ async fn batches_and_click_to_call_choose_a_caller_id_per_number() {
 
     let fake_conversations = FakeConversations::install(&world.app);
     let pools = json!({ "callerCliPool": "rotate", "calleeCliPool": "rotate" });
-    let sid = ctc::start_click(&world, &pools).await;
-    let id = ctc::stored_click(&world, &sid).await.request;
+    let sid = ctc::start_click_to_call(&world, &pools).await;
+    let id = ctc::stored_click_to_call(&world, &sid).await.request;
     let spec = requests::get(reader, &account, &id).await.unwrap().unwrap().accepted.spec;
     assert_eq!([&spec["caller"]["line"], &spec["callee"]["line"]], [BEIJING, HANGZHOU]);
     let add = json!({ "action": "addCall", "callee": "13805710001", "calleeCliPool": "local" });

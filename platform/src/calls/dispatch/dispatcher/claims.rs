@@ -13,8 +13,7 @@ impl Dispatcher {
     /// claimed are requeued later.
     pub(super) fn drop_lapsed_claims(&mut self, now: Micros) {
         if now > self.renewed_at.plus_ms(LEASE_MS) {
-            self.withheld
-                .extend(self.waiting.take_sorted().into_iter().map(|call| call.attempt.id));
+            self.skipped.extend(self.waiting.take_sorted().into_iter().map(|call| call.attempt.id));
             self.renewed_at = now;
         }
     }
@@ -44,7 +43,7 @@ impl Dispatcher {
         let mut ids: Vec<i64> =
             self.waiting.take_sorted().iter().map(|call| call.attempt.id).collect();
         ids.append(&mut self.paused);
-        ids.append(&mut self.withheld);
+        ids.append(&mut self.skipped);
         let node = self.context.node;
         let now = self.context.app.clock().now();
         let writer = self.context.app.store().writer();

@@ -52,7 +52,7 @@ const FAILURE_BACKOFF: Duration = Duration::from_millis(500);
 const RESUMED_RETRY_MS: i64 = 250;
 /// The retry delay of a batch call whose account is suspended, or that is outside the calling
 /// hours.
-const WITHHELD_RETRY_MS: i64 = 15_000;
+const SKIPPED_RETRY_MS: i64 = 15_000;
 
 pub(crate) struct Dispatcher {
     context: Arc<CallContext>,
@@ -65,7 +65,7 @@ pub(crate) struct Dispatcher {
     paused: Vec<i64>,
     /// Calls to be requeued because their account is suspended, calling hours are closed, or their
     /// lease has lapsed.
-    withheld: Vec<i64>,
+    skipped: Vec<i64>,
     /// When the leases of claimed calls were last renewed.
     renewed_at: Micros,
     /// The configuration version at the last claim. No claimed call was accepted under a later one,
@@ -84,7 +84,7 @@ impl Dispatcher {
         draining: CancellationToken,
         running: TaskTracker,
     ) -> Self {
-        let (waiting, paused, withheld) = (WaitQueue::default(), Vec::new(), Vec::new());
+        let (waiting, paused, skipped) = (WaitQueue::default(), Vec::new(), Vec::new());
         let renewed_at = context.app.clock().now();
         Self {
             context,
@@ -93,7 +93,7 @@ impl Dispatcher {
             running,
             waiting,
             paused,
-            withheld,
+            skipped,
             renewed_at,
             config_version: 0,
             backlog: Backlog::default(),
@@ -138,7 +138,7 @@ impl Dispatcher {
             self.start_waiting();
             // When calling hours end, this is every batch's calls, which is too many for one
             // statement.
-            if self.paused.len().max(self.withheld.len()) >= BULK_ROWS {
+            if self.paused.len().max(self.skipped.len()) >= BULK_ROWS {
                 self.requeue_paused().await?;
             }
             let capacity = self.waiting.claim_capacity(self.context.app.clock().now());
@@ -289,7 +289,7 @@ impl Dispatcher {
                     continue;
                 }
                 Some(Halt::OutsideHours) => {
-                    self.withheld.push(call.attempt.id);
+                    self.skipped.push(call.attempt.id);
                     continue;
                 }
                 Some(Halt::Cancelled) => {
@@ -308,7 +308,7 @@ impl Dispatcher {
             if queued.priority == DialPriority::Batch
                 && account.is_some_and(|account| account.suspended)
             {
-                self.withheld.push(call.attempt.id);
+                self.skipped.push(call.attempt.id);
                 continue;
             }
             match call.speech.poll_ready(&self.context, queued) {
@@ -369,27 +369,27 @@ impl Dispatcher {
         }
     }
 
-    /// Requeues the calls of paused batches, due on resume, and the withheld calls. On failure,
+    /// Requeues the calls of paused batches, due on resume, and the skipped calls. On failure,
     /// the next round tries again. Returns whether there were any.
     async fn requeue_paused(&mut self) -> Result<bool, StoreError> {
-        if self.paused.is_empty() && self.withheld.is_empty() {
+        if self.paused.is_empty() && self.skipped.is_empty() {
             return Ok(false);
         }
-        let (paused, withheld) = (self.paused.clone(), self.withheld.clone());
+        let (paused, skipped) = (self.paused.clone(), self.skipped.clone());
         let (node, now) = (self.context.node, self.context.app.clock().now());
         let writer = self.context.app.store().writer();
         writer
             .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     requeue_paused(tx, node, &paused, now.plus_ms(RESUMED_RETRY_MS)).await?;
-                    release(tx, node, &withheld, now.plus_ms(WITHHELD_RETRY_MS)).await?;
+                    release(tx, node, &skipped, now.plus_ms(SKIPPED_RETRY_MS)).await?;
                     Ok::<_, StoreError>(())
                 })
             })
             .await?;
         self.next_poll_at = Instant::now();
         self.paused.clear();
-        self.withheld.clear();
+        self.skipped.clear();
         Ok(true)
     }
 

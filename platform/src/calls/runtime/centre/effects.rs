@@ -137,7 +137,7 @@ impl Task<'_> {
             (self.context, &self.row.queued, self.collected_variables());
         let centre = self.centre();
         let call = QueueCall {
-            id: ConversationId::new(context.app.ids().mint(IdKind::Conversation)),
+            id: ConversationId::new(context.app.ids().generate(IdKind::Conversation)),
             to: Number::parse_dialable(&centre.customer).ok()?,
             from: centre.caller_id.clone(),
             caller_id_pool: centre.caller_id_pool.clone(),

@@ -60,7 +60,7 @@ struct PendingRequest {
 
 impl Task<'_> {
     pub(super) fn start_flow_stream(&mut self, at: Micros, spec: StreamSpec) {
-        let id = self.context.app.ids().mint(IdKind::Stream);
+        let id = self.context.app.ids().generate(IdKind::Stream);
         if self.streams.len() < MAX_STREAMS {
             return self.open_stream(id, spec, None);
         }

@@ -61,7 +61,7 @@ async fn insert_conversations(store: &Store) {
             let bye_type = ByeType::try_from(n % 6).unwrap();
             (0..=(n / 2) % 3)
                 .map(|seq| Cdr {
-                    kind: RequestKind::Click,
+                    kind: RequestKind::ClickToCall,
                     bye_type: Some(bye_type),
                     agent: ((n + seq) % 4 != 0).then(|| format!("100{}", (n + seq) % 2)),
                     queue: (seq > 0).then(|| if n < 20 { "sales" } else { "help" }.to_owned()),
@@ -170,7 +170,7 @@ fn filters() -> Vec<CdrFilter> {
         CdrFilter { poor_quality: true, cause: some("failed"), ..any() },
         CdrFilter { trunk: some("rare"), ..any() },
         CdrFilter { cause: some("failed"), ..any() },
-        CdrFilter { kind: Some(RequestKind::Click), ..any() },
+        CdrFilter { kind: Some(RequestKind::ClickToCall), ..any() },
         CdrFilter { result: Some(0), ..any() },
         CdrFilter { result: Some(1), ..any() },
         CdrFilter { bye_type: Some(ByeType::CallerHungUp), ..any() },
@@ -407,9 +407,9 @@ async fn callbacks_without_a_conversation_are_purged_by_age() {
         write!(store, |tx| deliveries::insert(tx, &tenant, &new_delivery)).unwrap();
     }
     execute(store, "UPDATE delivery SET state = 1 WHERE id <> 'msg_waits'").await.unwrap();
-    let insert_click_sql = "INSERT INTO click (conversation_id, account, application, request_id, \
+    let insert_click_to_call_sql = "INSERT INTO click (conversation_id, account, application, request_id, \
                  caller_call_id, masked, created_at) VALUES ('CVbegun', 'a', 'app', 'RQ', 'CA', 0, 0)";
-    execute(store, insert_click_sql).await.unwrap();
+    execute(store, insert_click_to_call_sql).await.unwrap();
     let purge = async || {
         let (tenant, before) = (account("a"), NOON.plus_ms(1));
         write!(store, |tx| cross_tenant::purge_callbacks(tx, &tenant, before, 1)).unwrap()

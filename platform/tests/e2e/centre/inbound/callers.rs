@@ -42,7 +42,7 @@ async fn reach_agent<'a>(
     caller.hears_only(&[MUSIC.hz]).await;
     agent.answer().await;
     connected((caller, CALLER_HZ), (&agent, A.hz)).await;
-    agent.wait_for_audio("a second of talk", |frames| frames.len() >= 50).await;
+    agent.wait_for_audio("a second of audio", |frames| frames.len() >= 50).await;
     assert_eq!(caller.tones(), [MENUS[0].hz, MENUS[1].hz, MENUS[2].hz, MUSIC.hz, A.hz]);
     assert_eq!(agent.tones(), [CALLER_HZ]);
     agent

@@ -6,7 +6,7 @@
 //! - `press KEY`: sends a DTMF key;
 //! - `invited`, `rings`, `gone`: waits for that carrier event;
 //! - `hears HZ`: waits for a tone;
-//! - `told STATUS`: waits for the party's status callback;
+//! - `status STATUS`: waits for the party's status callback;
 //! - `joins`: adds the party with addCall.
 
 use serde_json::{Value, json};
@@ -36,7 +36,7 @@ pub(crate) async fn run(
             ["invited"] => drop(handset.wait_for("invite").await),
             ["rings"] => drop(handset.wait_for("ringing").await),
             ["gone"] => drop(handset.wait_for("ended").await),
-            ["told", status] => conversation.wait_for_status(handset, status).await,
+            ["status", status] => conversation.wait_for_status(handset, status).await,
             ["hears", hz] => drop(handset.hears(hz.parse().unwrap()).await),
             ["press", key] => handset.command(json!({ "press": key })).await,
             ["refuse", code] => refuse(handset, code, None).await,

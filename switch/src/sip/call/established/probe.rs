@@ -54,11 +54,16 @@ impl Call {
         }
     }
 
-    pub(super) fn probe_on_time(&self, talking: &mut Talking, now: Instant, out: &mut Vec<Output>) {
+    pub(super) fn probe_on_timer(
+        &self,
+        talking: &mut Talking,
+        now: Instant,
+        out: &mut Vec<Output>,
+    ) {
         if let Some(probe) = talking.probe.take_if(|probe| now >= probe.timeout_at) {
             out.push(Output::PeerGone { probed_at: probe.sent_at });
         } else if let Some(Probe { transaction, .. }) = talking.probe.as_deref_mut()
-            && transaction.on_time(&self.timers, now) == TimerAction::Retransmit
+            && transaction.on_timer(&self.timers, now) == TimerAction::Retransmit
         {
             self.send(
                 transaction.request().clone(),

@@ -10,7 +10,7 @@ use yunling_switch_contract::{Refresher, Termination, TerminationKind};
 use super::identity::IdentityUpdate;
 use super::probe::Probe;
 use super::requests::AwaitedAck;
-use super::session_timer::SessionClock;
+use super::session_timer::RunningSessionTimer;
 use crate::sdp::accept_answer;
 use crate::sip::authorizer::AuthTries;
 use crate::sip::call::{
@@ -54,14 +54,14 @@ impl Reinvite {
 }
 
 impl Talking {
-    /// Returns when [`Call::talking_on_time`] is next due.
+    /// Returns when [`Call::talking_on_timer`] is next due.
     pub(in crate::sip::call) fn deadline(&self) -> Option<Instant> {
         let ack = self.peer.awaited_ack.as_ref().map(AwaitedAck::deadline);
         let refresh = match &self.refresh {
             Some(refresh) => refresh.transaction.deadline(),
             None => self.refresh_due(),
         };
-        let expiry = self.clock.as_ref().map(SessionClock::expires_at);
+        let expiry = self.clock.as_ref().map(RunningSessionTimer::expires_at);
         let probe = self.probe.as_deref().map(Probe::deadline);
         [ack, refresh, expiry, probe].into_iter().flatten().min()
     }
@@ -73,7 +73,7 @@ impl Talking {
         let due = self
             .clock
             .as_ref()
-            .and_then(SessionClock::refresh_at)
+            .and_then(RunningSessionTimer::refresh_at)
             .into_iter()
             .chain(identity)
             .min()?;
@@ -111,7 +111,7 @@ impl Talking {
 impl Call {
     /// Runs the session timer and the pending refresh. Returns the stage, or `None` if the call has
     /// left it.
-    pub(in crate::sip::call) fn session_on_time(
+    pub(in crate::sip::call) fn session_on_timer(
         &mut self,
         mut talking: Talking,
         now: Instant,
@@ -127,7 +127,7 @@ impl Call {
         }
         let due = talking.refresh_due().is_some_and(|due| due <= now);
         match &mut talking.refresh {
-            Some(refresh) => match refresh.transaction.on_time(&self.timers, now) {
+            Some(refresh) => match refresh.transaction.on_timer(&self.timers, now) {
                 TimerAction::TimedOut if refresh.identity.is_some() => talking.refresh = None,
                 TimerAction::TimedOut => {
                     self.expire(talking, None, "the session refresh got no response", now, out);

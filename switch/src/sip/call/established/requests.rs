@@ -66,14 +66,14 @@ impl AwaitedAck {
 impl Call {
     /// Runs the session timer and retransmits an unacknowledged 2xx. Ends the call if the ACK times
     /// out.
-    pub(in crate::sip::call) fn talking_on_time(
+    pub(in crate::sip::call) fn talking_on_timer(
         &mut self,
         talking: Talking,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let Some(mut talking) = self.session_on_time(talking, now, out) else { return };
-        self.probe_on_time(&mut talking, now, out);
+        let Some(mut talking) = self.session_on_timer(talking, now, out) else { return };
+        self.probe_on_timer(&mut talking, now, out);
         if self.resend_2xx(&mut talking.peer, now, out) {
             self.stage = Stage::Talking(talking);
         } else {

@@ -54,7 +54,7 @@ impl SessionTimerParams {
     /// Returns the headers for our refresh. We remain the refresher.
     pub(in crate::sip::call) fn refresh_headers(
         &self,
-        clock: &SessionClock,
+        clock: &RunningSessionTimer,
     ) -> [(&'static str, String); 2] {
         self.format_headers(clock.interval_s, ";refresher=uac")
     }
@@ -85,7 +85,7 @@ impl SessionTimerParams {
     pub(in crate::sip::call) fn raise_for_refresh(
         &mut self,
         response: &Message,
-        clock: &mut SessionClock,
+        clock: &mut RunningSessionTimer,
     ) -> bool {
         let raised = self.raise(response, clock.interval_s);
         clock.interval_s = clock.interval_s.max(self.min_s);
@@ -99,7 +99,7 @@ impl SessionTimerParams {
         response: &Message,
         timers: &Timers,
         now: Instant,
-    ) -> SessionClock {
+    ) -> RunningSessionTimer {
         self.clock_from_response(response, (self.interval_s, self.refresher), timers, now)
     }
 
@@ -107,10 +107,10 @@ impl SessionTimerParams {
     pub(in crate::sip::call) fn clock_after_refresh(
         &self,
         response: &Message,
-        clock: &SessionClock,
+        clock: &RunningSessionTimer,
         timers: &Timers,
         now: Instant,
-    ) -> SessionClock {
+    ) -> RunningSessionTimer {
         self.clock_from_response(response, (clock.interval_s, Some(Refresher::Us)), timers, now)
     }
 
@@ -120,7 +120,7 @@ impl SessionTimerParams {
         (requested_s, requested_refresher): (u32, Option<Refresher>),
         timers: &Timers,
         now: Instant,
-    ) -> SessionClock {
+    ) -> RunningSessionTimer {
         let session_expires = response.header("Session-Expires").and_then(SessionExpires::parse);
         let refresher = match session_expires.map(|session_expires| session_expires.refresher) {
             Some(Some(RefresherRole::Uac)) | None => Refresher::Us,
@@ -131,13 +131,13 @@ impl SessionTimerParams {
         // constantly.
         let interval_s = session_expires
             .map_or(requested_s, |session_expires| session_expires.interval_s.max(self.min_s));
-        SessionClock::start(interval_s, refresher, timers, now)
+        RunningSessionTimer::start(interval_s, refresher, timers, now)
     }
 }
 
 /// A running session timer.
 #[derive(Debug, Clone)]
-pub(in crate::sip::call) struct SessionClock {
+pub(in crate::sip::call) struct RunningSessionTimer {
     interval_s: u32,
     refresher: Refresher,
     /// When we refresh. `None` if the peer is the refresher.
@@ -146,7 +146,7 @@ pub(in crate::sip::call) struct SessionClock {
     expires_at: Instant,
 }
 
-impl SessionClock {
+impl RunningSessionTimer {
     fn start(interval_s: u32, refresher: Refresher, timers: &Timers, now: Instant) -> Self {
         let interval = timers.second * interval_s;
         let (refresh_at, expires_at) = match refresher {
@@ -205,7 +205,7 @@ pub(in crate::sip::call) enum TimerDecision {
 /// accept only if the peer supports timers and refreshes itself, and the timer never ends the call.
 pub(in crate::sip::call) fn negotiate(
     params: Option<&SessionTimerParams>,
-    clock: Option<&SessionClock>,
+    clock: Option<&RunningSessionTimer>,
     request: &Message,
 ) -> TimerDecision {
     let session_expires = request.header("Session-Expires").and_then(SessionExpires::parse);
@@ -292,8 +292,8 @@ pub(in crate::sip::call) fn start_clock(
     (interval_s, refresher): (u32, Refresher),
     timers: &Timers,
     now: Instant,
-) -> SessionClock {
-    SessionClock::start(interval_s, refresher, timers, now)
+) -> RunningSessionTimer {
+    RunningSessionTimer::start(interval_s, refresher, timers, now)
 }
 
 #[cfg(test)]
@@ -361,7 +361,7 @@ mod tests {
             (90, Refresher::Peer, None, 60),
         ];
         for (interval_s, refresher, refresh, expiry) in rows {
-            let clock = SessionClock::start(interval_s, refresher, &timers, now);
+            let clock = RunningSessionTimer::start(interval_s, refresher, &timers, now);
             assert_eq!(clock.refresh_at().map(seconds), refresh);
             assert_eq!(seconds(clock.expires_at()), expiry);
         }
@@ -406,7 +406,8 @@ mod tests {
             ("", TimerDecision::Accept { headers: Vec::new(), clock: Some((600, Refresher::Us)) }),
         ];
         let params = offered(1_800, 100, None);
-        let clock = SessionClock::start(600, Refresher::Us, &Timers::default(), Instant::now());
+        let clock =
+            RunningSessionTimer::start(600, Refresher::Us, &Timers::default(), Instant::now());
         for (headers, expected) in rows {
             let request = message("UPDATE sip:a SIP/2.0", headers);
             assert_eq!(negotiate(Some(&params), Some(&clock), &request), expected, "{headers}");
@@ -442,7 +443,7 @@ mod tests {
     #[test]
     fn a_failed_refresh_is_retried_before_expiry() {
         let (timers, now) = (Timers::default(), Instant::now());
-        let mut clock = SessionClock::start(90, Refresher::Us, &timers, now);
+        let mut clock = RunningSessionTimer::start(90, Refresher::Us, &timers, now);
         let at = now + Duration::from_secs(45);
         let seconds = Duration::from_secs;
         clock.retry_after(seconds(3), seconds(1), at);

@@ -131,13 +131,13 @@ impl Call {
         }
     }
 
-    pub(in crate::sip::call) fn terminating_on_time(
+    pub(in crate::sip::call) fn terminating_on_timer(
         &mut self,
         mut terminating: Terminating,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        match terminating.bye.on_time(&self.timers, now) {
+        match terminating.bye.on_timer(&self.timers, now) {
             TimerAction::TimedOut => {
                 self.report_end(terminating.termination, out);
                 return;

@@ -17,7 +17,7 @@ fn answered() -> Rig {
 fn the_ack_is_sent_once_on_the_first_trigger() {
     let cases: [(&str, fn(&mut Rig)); 6] = [
         ("the answer is stored", |rig| rig.call.acknowledge(&mut rig.out)),
-        ("nobody says so", |rig| rig.advance(200)),
+        ("the ACK timer expires", |rig| rig.advance(200)),
         ("the peer repeats its answer", |rig| rig.respond("INVITE", 200, "", SDP)),
         ("we hang up", Rig::hang_up),
         ("the peer hangs up", |rig| rig.receive_request("BYE", 1, "", "")),

@@ -162,7 +162,7 @@ impl Rig {
         let until = self.now + Duration::from_millis(ms);
         while let Some(at) = self.call.deadline().filter(|at| *at <= until) {
             self.now = self.now.max(at);
-            self.call.on_time(self.now, &mut self.out);
+            self.call.on_timer(self.now, &mut self.out);
         }
         self.now = until;
     }

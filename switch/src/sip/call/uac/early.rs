@@ -238,7 +238,7 @@ impl Call {
         }
     }
 
-    pub(in crate::sip::call) fn branches_on_time(
+    pub(in crate::sip::call) fn branches_on_timer(
         &self,
         branches: &mut Branches,
         now: Instant,
@@ -248,7 +248,7 @@ impl Call {
             let Some(prack) = early.prack.as_mut().filter(|prack| !prack.is_finished) else {
                 continue;
             };
-            match prack.transaction.on_time(&self.timers, now) {
+            match prack.transaction.on_timer(&self.timers, now) {
                 TimerAction::TimedOut => prack.is_finished = true,
                 TimerAction::Retransmit => early.resend_prack(out),
                 TimerAction::Wait => {}

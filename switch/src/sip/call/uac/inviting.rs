@@ -440,13 +440,13 @@ impl Call {
         }
     }
 
-    pub(in crate::sip::call) fn inviting_on_time(
+    pub(in crate::sip::call) fn inviting_on_timer(
         &mut self,
         mut inviting: Inviting,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        match inviting.invite.on_time(&self.timers, now) {
+        match inviting.invite.on_timer(&self.timers, now) {
             TimerAction::TimedOut => {
                 self.report_end(Termination::new(TerminationKind::NoReply), out);
                 return;
@@ -458,10 +458,10 @@ impl Call {
             }
             TimerAction::Wait => {}
         }
-        self.branches_on_time(&mut inviting.branches, now, out);
+        self.branches_on_timer(&mut inviting.branches, now, out);
         if let CancelState::Sent { transaction, report_at, timeout_at } = &mut inviting.cancel {
             if let Some(cancel) = transaction
-                && cancel.on_time(&self.timers, now) == TimerAction::Retransmit
+                && cancel.on_timer(&self.timers, now) == TimerAction::Retransmit
             {
                 let bytes = cancel.request().clone();
                 let hop = Hop::Known(self.trunk);

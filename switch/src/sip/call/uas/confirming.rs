@@ -6,7 +6,7 @@ use std::time::Instant;
 use yunling_switch_contract::{Termination, TerminationKind};
 
 use crate::sdp::{SdpError, accept_answer};
-use crate::sip::call::{AwaitedAck, Call, Output, PeerSide, SessionClock, Stage};
+use crate::sip::call::{AwaitedAck, Call, Output, PeerSide, RunningSessionTimer, Stage};
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::reason::INCOMPATIBLE;
 use crate::sip::stack::Message;
@@ -15,7 +15,7 @@ use crate::sip::stack::Message;
 pub(in crate::sip::call) struct Confirming {
     pub dialog: Dialog,
     pub peer: PeerSide,
-    pub clock: Option<SessionClock>,
+    pub clock: Option<RunningSessionTimer>,
     pub bye: Option<DeferredBye>,
 }
 
@@ -68,7 +68,7 @@ impl Call {
         }
     }
 
-    pub(in crate::sip::call) fn confirming_on_time(
+    pub(in crate::sip::call) fn confirming_on_timer(
         &mut self,
         mut confirming: Confirming,
         now: Instant,

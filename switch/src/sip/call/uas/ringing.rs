@@ -171,14 +171,14 @@ impl Call {
         }
     }
 
-    pub(in crate::sip::call) fn ringing_on_time(
+    pub(in crate::sip::call) fn ringing_on_timer(
         &mut self,
         mut ringing: Box<Ringing>,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        ringing.server.on_time(now, out);
-        match ringing.unacknowledged.as_mut().map(|sent| sent.on_time(&self.timers, now)) {
+        ringing.server.on_timer(now, out);
+        match ringing.unacknowledged.as_mut().map(|sent| sent.on_timer(&self.timers, now)) {
             Some(TimerAction::Retransmit) => ringing.server.resend(out),
             Some(TimerAction::TimedOut) => {
                 let status = Status::new(504).with_warning("no PRACK was received");

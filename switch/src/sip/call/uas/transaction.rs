@@ -176,8 +176,8 @@ impl InviteServer {
         self.unacknowledged.as_ref()?.deadline()
     }
 
-    pub(crate) fn on_time(&mut self, now: Instant, out: &mut Vec<Output>) {
-        match self.unacknowledged.as_mut().map(|sent| sent.on_time(&self.timers, now)) {
+    pub(crate) fn on_timer(&mut self, now: Instant, out: &mut Vec<Output>) {
+        match self.unacknowledged.as_mut().map(|sent| sent.on_timer(&self.timers, now)) {
             Some(TimerAction::Retransmit) => self.resend(out),
             Some(TimerAction::TimedOut) => self.unacknowledged = None,
             Some(TimerAction::Wait) | None => {}

@@ -111,8 +111,8 @@ async fn revoking_a_key_revokes_its_invitations() {
     let world = World::open().await;
     let (app, principal) = (&world.app, world.principal::<ManageKeys>());
     let scopes = [Scope::ManageUsers].into();
-    let minted = accounts::mint_api_key(app, &principal, "x", &scopes, &[], None).await;
-    let id = minted.unwrap().outcome.id;
+    let issued = accounts::issue_api_key(app, &principal, "x", &scopes, &[], None).await;
+    let id = issued.unwrap().outcome.id;
     let account = AccountId::new(ACCOUNT);
     let key = Principal { account, credential: id.as_str().into(), scopes: Scopes::All };
     let link = invite_user(app, &key.grant().unwrap(), LI, Role::Agent).await;

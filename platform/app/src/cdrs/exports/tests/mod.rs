@@ -421,7 +421,7 @@ async fn schedules_cover_every_call_once() {
         zone: zone.map(str::to_owned),
         export: ExportRequest::new(
             ExportFormat::Csv,
-            CdrFilter { kind: Some(RequestKind::Click), ..CdrFilter::default() },
+            CdrFilter { kind: Some(RequestKind::ClickToCall), ..CdrFilter::default() },
         ),
     };
     for (cron, zone, field) in [

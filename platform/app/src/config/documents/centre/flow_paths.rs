@@ -129,12 +129,12 @@ mod tests {
                 "steps.a.play.next: step \"c\" not found\n",
             ),
             (
-                "a step that nobody comes to",
+                "an unreachable step",
                 "a: { hang_up: {} }, b: { hang_up: {} }".to_owned(),
                 "steps.b: this step is unreachable\n",
             ),
             (
-                "a menu for ever",
+                "an endless menu loop",
                 format!("a: {{ {} }}, b: {{ hang_up: {{}} }}", menu("\"1\": b", "a")),
                 "steps.a: endless loop if the caller presses no key: a → a\n",
             ),

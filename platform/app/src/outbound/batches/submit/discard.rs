@@ -14,7 +14,7 @@ const LOAD_TIMEOUT_MS: i64 = 10 * 60 * 1_000;
 ///
 /// # Errors
 /// Database errors.
-pub async fn discard_unready(app: &App) -> Result<usize, StoreError> {
+pub async fn discard_partial_imports(app: &App) -> Result<usize, StoreError> {
     let partial = loading_on_node(app.store().reader(), app.settings().node.0).await?;
     for (account, id) in &partial {
         drop_all(app, account, id).await?;

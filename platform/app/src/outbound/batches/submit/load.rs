@@ -46,7 +46,7 @@ pub(super) async fn store_batch(
     SubmitContext { metadata, permit }: SubmitContext,
 ) -> Result<AcceptedBatch, AppError> {
     let now = app.clock().now();
-    let id = RequestId::new(app.ids().mint(IdKind::Request));
+    let id = RequestId::new(app.ids().generate(IdKind::Request));
     let accepted = AcceptedBatch { request_id: id.clone(), replayed: false };
     let request = NewRequest {
         id: id.clone(),

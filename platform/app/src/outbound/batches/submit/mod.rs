@@ -10,7 +10,7 @@ mod numbers;
 use std::sync::Arc;
 
 pub use capacity::{BatchCapacity, BatchPermit};
-pub use discard::{discard_orphaned, discard_unready};
+pub use discard::{discard_orphaned, discard_partial_imports};
 use numbers::Numbers;
 use serde::{Deserialize, Serialize};
 use yunling_domain::error_code::{

@@ -223,7 +223,7 @@ async fn insert_partial_batch(world: &World, id: &RequestId) {
 #[tokio::test]
 async fn discards_a_dead_nodes_partial_batch() {
     let world = World::open().await;
-    let id = RequestId::new(world.app.ids().mint(IdKind::Request));
+    let id = RequestId::new(world.app.ids().generate(IdKind::Request));
     insert_partial_batch(&world, &id).await;
     assert_eq!(
         discard_orphaned(&world.app).await.unwrap(),
@@ -243,7 +243,7 @@ async fn discards_a_dead_nodes_partial_batch() {
 #[tokio::test]
 async fn discards_a_partial_batch_at_the_next_start() {
     let world = World::open().await;
-    let id = RequestId::new(world.app.ids().mint(IdKind::Request));
+    let id = RequestId::new(world.app.ids().generate(IdKind::Request));
     let account = AccountId::new(ACCOUNT);
     insert_partial_batch(&world, &id).await;
     assert!(
@@ -252,8 +252,8 @@ async fn discards_a_partial_batch_at_the_next_start() {
     );
     assert!(batches::get(&world.app, &world.principal::<ReadCalls>(), &id).await.is_err());
     let complete_batch = send(&world, &batch("13800100001"), None).await.unwrap();
-    assert_eq!(discard_unready(&world.app).await.unwrap(), 1);
-    assert_eq!(discard_unready(&world.app).await.unwrap(), 0);
+    assert_eq!(discard_partial_imports(&world.app).await.unwrap(), 1);
+    assert_eq!(discard_partial_imports(&world.app).await.unwrap(), 0);
     let reader = world.app.store().reader();
     assert!(requests::get(reader, &account, &id).await.unwrap().is_none());
     assert_eq!(yunling_store::batches::count_unqueued(reader, &account).await.unwrap(), 1);

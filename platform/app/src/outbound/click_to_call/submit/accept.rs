@@ -8,10 +8,10 @@ use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::deliveries::UrlSource;
 use yunling_store::requests::NewRequest;
 
-use super::validate::CheckedClick;
-use super::{Accepted, ClickMetadata, ROUTE};
+use super::validate::CheckedClickToCall;
+use super::{Accepted, ClickToCallMetadata, ROUTE};
 use crate::config::directory::{Account, Application};
-use crate::requests::click_spec::ClickSpec;
+use crate::requests::click_to_call_spec::ClickToCallSpec;
 use crate::requests::policy_check::{self, PartySpec};
 use crate::{App, AppError, callbacks, requests};
 
@@ -46,14 +46,14 @@ pub(super) async fn store(
     app: &App,
     account: &Account,
     application: &Application,
-    checked: CheckedClick,
+    checked: CheckedClickToCall,
     allowed: AllowedParties,
-    metadata: ClickMetadata,
+    metadata: ClickToCallMetadata,
     now: Micros,
 ) -> Result<Accepted, AppError> {
     let accepted = Accepted {
-        conversation: ConversationId::new(app.ids().mint(IdKind::Conversation)),
-        request: RequestId::new(app.ids().mint(IdKind::Request)),
+        conversation: ConversationId::new(app.ids().generate(IdKind::Conversation)),
+        request: RequestId::new(app.ids().generate(IdKind::Request)),
         replayed: false,
     };
     // If this process makes no calls, the process that claims the row checks the limit.
@@ -70,7 +70,7 @@ pub(super) async fn store(
     }
     let mut channel = ChannelGuard { app, conversation: &accepted.conversation, is_stored: false };
     let subject = metadata.page.as_ref().map(|page| page.subject.clone());
-    let caller_call = CallId::new(app.ids().mint(IdKind::Call));
+    let caller_call = CallId::new(app.ids().generate(IdKind::Call));
     let start = ConversationStart {
         conversation: accepted.conversation.clone(),
         account: account.id.clone(),
@@ -97,7 +97,7 @@ pub(super) async fn store(
         created_at: now,
         info: None,
     };
-    let spec = ClickSpec {
+    let spec = ClickToCallSpec {
         caller: allowed.caller,
         callee: allowed.callee,
         voices: checked.voices,
@@ -116,7 +116,7 @@ pub(super) async fn store(
         id: accepted.request.clone(),
         account: account.id.clone(),
         application: application.id.clone(),
-        kind: RequestKind::Click,
+        kind: RequestKind::ClickToCall,
         spec: serde_json::to_value(&spec).expect("a spec is texts and numbers, which become JSON"),
         to_raw: checked.callee_raw,
         userdata: checked.user_data,

@@ -5,7 +5,7 @@ mod accept;
 mod request;
 pub(crate) mod validate;
 
-pub use request::{Action, ClickRequest};
+pub use request::{Action, ClickToCallRequest};
 use serde::{Deserialize, Serialize};
 use yunling_domain::error_code::UNKNOWN_APPLICATION;
 use yunling_domain::{ApplicationId, ConversationId, RequestId};
@@ -21,7 +21,7 @@ const ROUTE: &str = "ctc/Conversations";
 
 /// Request metadata from outside the body.
 #[derive(Debug, Clone, Default)]
-pub struct ClickMetadata {
+pub struct ClickToCallMetadata {
     /// The path's SoftVersion; empty if absent.
     pub api_version: String,
     /// The `Idempotency-Key` with its request.
@@ -52,8 +52,8 @@ pub async fn submit(
     app: &App,
     principal: &Granted<Dial>,
     application: &ApplicationId,
-    request: &ClickRequest,
-    metadata: ClickMetadata,
+    request: &ClickToCallRequest,
+    metadata: ClickToCallMetadata,
 ) -> Result<Accepted, AppError> {
     let outcome = decide_and_store(app, principal, application, request, metadata).await;
     match &outcome {
@@ -73,8 +73,8 @@ async fn decide_and_store(
     app: &App,
     principal: &Granted<Dial>,
     application: &ApplicationId,
-    request: &ClickRequest,
-    metadata: ClickMetadata,
+    request: &ClickToCallRequest,
+    metadata: ClickToCallMetadata,
 ) -> Result<Accepted, AppError> {
     if let Some(idempotency) = &metadata.idempotency
         && let Some(earlier) =
@@ -89,7 +89,7 @@ async fn decide_and_store(
         Some((account, application))
     });
     let (account, application) = found.ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
-    let checked = validate::validate_click(
+    let checked = validate::validate_click_to_call(
         request,
         (account, application),
         principal,
@@ -99,7 +99,7 @@ async fn decide_and_store(
     let parties = [&checked.caller, &checked.callee];
     match parties.iter().find_map(|number| account.agent_phones.agent_at(&number.stored())) {
         Some(agent) => app.forward_to_centre(&account.id, Some(agent.as_str())).await?,
-        None => app.forward_to_dialler()?,
+        None => app.forward_to_call_node()?,
     }
 
     let now = app.clock().now();

@@ -32,7 +32,7 @@ impl Action {
 
 /// The raw fields of click2call and addCall. Fields that an action does not have stay absent.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct ClickRequest {
+pub struct ClickToCallRequest {
     action: FieldText,
     /// `caller`
     pub caller: FieldText,
@@ -76,7 +76,7 @@ pub struct ClickRequest {
     pub masked_callee: FieldText,
 }
 
-impl ClickRequest {
+impl ClickToCallRequest {
     /// Parses a form, or JSON regardless of the Content-Type.
     ///
     /// # Errors
@@ -179,7 +179,7 @@ mod tests {
         for (kind, body) in
             [(None, &json[..]), (Some("text/plain"), json), (FORM, json), (FORM, form)]
         {
-            let request = ClickRequest::from_body(kind, body).unwrap();
+            let request = ClickToCallRequest::from_body(kind, body).unwrap();
             assert_eq!(request.action(&[Action::Click2Call]), Ok(Action::Click2Call));
             assert_eq!(request.caller, FieldText::Text("13800100001".into()), "{kind:?}");
             assert_eq!(request.callee, FieldText::Text("010-80001001".into()));
@@ -187,7 +187,7 @@ mod tests {
             assert_eq!(request.record, FieldText::Text("true".into()));
             assert_eq!(request.user_data, FieldText::Absent);
         }
-        let spaced = ClickRequest::from_body(FORM, b"callee=%2B86+138+0010+0001").unwrap();
+        let spaced = ClickToCallRequest::from_body(FORM, b"callee=%2B86+138+0010+0001").unwrap();
         assert_eq!(spaced.callee, FieldText::Text("+86 138 0010 0001".into()));
     }
 
@@ -199,11 +199,11 @@ mod tests {
             (FORM, b"a=%ff", "UTF-8"),
             (None, b"", "EOF"),
         ] {
-            let error = ClickRequest::from_body(kind, body).unwrap_err();
+            let error = ClickToCallRequest::from_body(kind, body).unwrap_err();
             assert_eq!(error.code, MALFORMED_JSON, "{body:?}");
             assert!(error.detail.contains(expected), "{body:?}: {error}");
         }
-        let error = ClickRequest::from_body(FORM, b"a=%00").unwrap_err();
+        let error = ClickToCallRequest::from_body(FORM, b"a=%00").unwrap_err();
         assert_eq!(error.code, BAD_PARAMETER);
     }
 
@@ -211,7 +211,7 @@ mod tests {
     fn action_must_be_allowed_on_the_path() {
         let request_with = |action: &str| {
             let body = format!("{{\"action\":{action}}}");
-            ClickRequest::from_body(None, body.as_bytes()).unwrap()
+            ClickToCallRequest::from_body(None, body.as_bytes()).unwrap()
         };
         let allowed = [Action::CancelCall, Action::AddCall];
         assert_eq!(request_with("\"cancelcall\"").action(&allowed), Ok(Action::CancelCall));

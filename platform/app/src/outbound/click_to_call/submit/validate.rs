@@ -3,17 +3,17 @@
 
 use yunling_domain::Number;
 use yunling_domain::conversation::{RecordMode, Ringback};
-use yunling_domain::requests::click_parameter::{
+use yunling_domain::requests::click_to_call_parameter::{
     parse_masked_callee, parse_max_duration_s, parse_record, parse_ringback, parse_timeout_s,
     validate_user_data,
 };
 
-use super::request::ClickRequest;
+use super::request::ClickToCallRequest;
 use crate::AppError;
 use crate::auth::{Dial, Granted, PageGrant};
 use crate::compliance::caller_id_pools::read_name;
 use crate::config::directory::{Account, Application};
-use crate::requests::click_spec::PromptNames;
+use crate::requests::click_to_call_spec::PromptNames;
 use crate::requests::fields::{
     FieldText, bad_field, optional, parameter_error, parse_callback_url, parse_dialable_number,
     require_media, required,
@@ -21,7 +21,7 @@ use crate::requests::fields::{
 
 /// A validated click2call.
 #[derive(Debug)]
-pub(super) struct CheckedClick {
+pub(super) struct CheckedClickToCall {
     pub(super) caller: Number,
     pub(super) callee: Number,
     pub(super) callee_raw: String,
@@ -43,7 +43,7 @@ pub(super) struct CheckedClick {
 
 /// A validated addCall.
 #[derive(Debug)]
-pub(crate) struct CheckedAddition {
+pub(crate) struct CheckedAddCall {
     pub(crate) callee: Number,
     pub(crate) callee_cli: Option<Number>,
     pub(crate) callee_pool: Option<String>,
@@ -53,19 +53,19 @@ pub(crate) struct CheckedAddition {
     pub(crate) timeout_s: u32,
 }
 
-pub(super) fn validate_click(
-    request: &ClickRequest,
+pub(super) fn validate_click_to_call(
+    request: &ClickToCallRequest,
     (account, application): (&Account, &Application),
     principal: &Granted<Dial>,
     page: Option<&PageGrant>,
-) -> Result<CheckedClick, AppError> {
+) -> Result<CheckedClickToCall, AppError> {
     let request = &match page {
         Some(page) => apply_token_restrictions(request, page)?,
         None => request.clone(),
     };
     let caller = required("caller", &request.caller)?;
     let callee_raw = required("callee", &request.callee)?;
-    let checked = CheckedClick {
+    let checked = CheckedClickToCall {
         caller: parse_dialable_number("caller", caller)?,
         callee: parse_dialable_number("callee", callee_raw)?,
         callee_raw: callee_raw.to_owned(),
@@ -101,12 +101,12 @@ pub(super) fn validate_click(
     Ok(checked)
 }
 
-pub(crate) fn validate_addition(
-    request: &ClickRequest,
+pub(crate) fn validate_add_call(
+    request: &ClickToCallRequest,
     application: &Application,
-) -> Result<CheckedAddition, AppError> {
+) -> Result<CheckedAddCall, AppError> {
     let callee = required("callee", &request.callee)?;
-    let checked = CheckedAddition {
+    let checked = CheckedAddCall {
         callee: parse_dialable_number("callee", callee)?,
         callee_cli: caller_id("calleeCli", &request.callee_cli)?,
         callee_pool: read_name("calleeCli", &request.callee_cli, &request.callee_cli_pool)?,
@@ -123,7 +123,7 @@ pub(crate) fn validate_addition(
 
 /// An agent may not call from a colleague's phone, or redirect the CDR and its recording.
 fn check_agent_restrictions(
-    checked: &CheckedClick,
+    checked: &CheckedClickToCall,
     account: &Account,
     email: &str,
 ) -> Result<(), AppError> {
@@ -146,9 +146,9 @@ fn check_agent_restrictions(
 /// A page may not override values fixed by its browser token. It may not set callback URLs either,
 /// which would let it redirect the CDR.
 fn apply_token_restrictions(
-    request: &ClickRequest,
+    request: &ClickToCallRequest,
     page: &PageGrant,
-) -> Result<ClickRequest, AppError> {
+) -> Result<ClickToCallRequest, AppError> {
     let mut request = request.clone();
     for (field, given) in [("statusUrl", &request.status_url), ("cdrUrl", &request.cdr_url)] {
         if *given != FieldText::Absent {
@@ -186,7 +186,7 @@ fn voice_name(field: &str, text: &FieldText) -> Result<Option<String>, AppError>
     Ok(optional(field, text)?.map(|name| name.trim().to_owned()))
 }
 
-fn voices(request: &ClickRequest) -> Result<PromptNames, AppError> {
+fn voices(request: &ClickToCallRequest) -> Result<PromptNames, AppError> {
     Ok(PromptNames {
         greet: voice_name("greetVoice", &request.greet_voice)?,
         ringback: voice_name("ringbackVoice", &request.ringback_voice)?,

@@ -21,8 +21,8 @@ pub(super) async fn store(
 ) -> Result<AcceptedCall, AppError> {
     let now = approval.checked_at;
     let accepted = AcceptedCall {
-        request_id: RequestId::new(app.ids().mint(IdKind::Request)),
-        call_id: CallId::new(app.ids().mint(IdKind::Call)),
+        request_id: RequestId::new(app.ids().generate(IdKind::Request)),
+        call_id: CallId::new(app.ids().generate(IdKind::Call)),
         replayed: false,
     };
     let spec = serde_json::to_value(&validated.spec)
@@ -44,7 +44,7 @@ pub(super) async fn store(
     let wait_ms = i64::from(call_kind.max_wait_s(app)) * 1_000;
     let attempt = NewAttempt {
         call_id: accepted.call_id.clone(),
-        conversation_id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
+        conversation_id: ConversationId::new(app.ids().generate(IdKind::Conversation)),
         request_id: accepted.request_id.clone(),
         account: account.id.clone(),
         application: application.id.clone(),

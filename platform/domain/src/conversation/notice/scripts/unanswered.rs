@@ -67,7 +67,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "the network says that nobody answered",
+            name: "the network reports no answer",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -128,7 +128,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "silence broken by a 180 after we gave up: somebody was rung, no next trunk",
+            name: "silence broken by a 180 after we gave up: the phone rang, no next trunk",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -183,7 +183,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "no failover after useless media: somebody has picked up",
+            name: "no failover after useless media: the callee has answered",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000

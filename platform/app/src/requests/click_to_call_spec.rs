@@ -7,7 +7,7 @@ use super::policy_check::PartySpec;
 
 /// A click2call request as stored, with all defaults resolved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ClickSpec {
+pub struct ClickToCallSpec {
     /// `caller`: dialled first.
     pub caller: PartySpec,
     /// `callee`: dialled on the caller's behalf.
@@ -35,7 +35,7 @@ pub struct ClickSpec {
     pub created_by: Option<String>,
 }
 
-impl ClickSpec {
+impl ClickToCallSpec {
     /// Returns the names of the audio files that the request uses.
     pub(crate) fn prompts(&self) -> impl Iterator<Item = &str> {
         let PromptNames { greet, ringback, fail, caller, callee } = &self.voices;
