@@ -16,7 +16,7 @@ use yunling_app::{App, AppParts, mail, recordings};
 use yunling_assets::PromptPacks;
 use yunling_domain::Lang;
 use yunling_store::cluster::lease::NodeLease;
-use yunling_store::db::ids::IdMint;
+use yunling_store::db::ids::IdGenerator;
 use yunling_store::{Store, StoreError};
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
 use yunling_switch_contract::Transport;
@@ -95,7 +95,7 @@ impl Node {
         let lease = NodeLease::claim(&store, node_number, &settings.data_dir, now, until).await?;
         lease.set_info(&roles.to_string(), env!("CARGO_PKG_VERSION"), now).await?;
         let lease = Arc::new(lease);
-        let id_generator = Arc::new(IdMint::open(&store, node_number, settings.zone.0, now).await?);
+        let id_generator = Arc::new(IdGenerator::open(&store, node_number, settings.zone.0, now).await?);
         let draining = CancellationToken::new();
         let wakers = Wakers::new(&store, roles, draining.clone());
         let broadcaster = EventBroadcaster::default();
@@ -228,7 +228,7 @@ impl Node {
 
     /// Starts the tasks that renew the lease, reserve IDs ahead and reload the stored
     /// configuration.
-    fn spawn_maintenance(&self, id_generator: Arc<IdMint>) {
+    fn spawn_maintenance(&self, id_generator: Arc<IdGenerator>) {
         let (lease, stopping) = (Arc::clone(&self.lease), self.stopping.clone());
         let lease_lost = self.lease_lost.clone();
         let (switch, draining) = (self.switch.clone(), self.draining.clone());

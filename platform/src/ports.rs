@@ -7,7 +7,7 @@ use tokio_util::sync::CancellationToken;
 use yunling_app::ports::{Clock, Events, Ids, Wake};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ConversationId, IdKind};
-use yunling_store::db::ids::IdMint;
+use yunling_store::db::ids::IdGenerator;
 use yunling_store::{NodeNotifier, Store, WakeTarget};
 
 use crate::clock::SystemClock;
@@ -74,11 +74,11 @@ impl Wake for Wakers {
 }
 
 /// Generates IDs that stay unique across restarts, using a stored high-water mark.
-pub(crate) struct IdSource(pub(crate) Arc<IdMint>);
+pub(crate) struct IdSource(pub(crate) Arc<IdGenerator>);
 
 impl Ids for IdSource {
     fn generate(&self, kind: IdKind) -> String {
-        self.0.mint(kind, SystemClock.now())
+        self.0.generate(kind, SystemClock.now())
     }
 }
 
@@ -126,7 +126,7 @@ pub(crate) async fn test_parts(
 
     let keyring = Keyring::open(&settings.data_dir, &SystemRandom).expect("a keyring");
     let store = shared_fakes::store(&settings).await;
-    let generator = IdMint::open(&store, settings.node.0, settings.zone.0, SystemClock.now()).await;
+    let generator = IdGenerator::open(&store, settings.node.0, settings.zone.0, SystemClock.now()).await;
     AppParts {
         clock: Arc::new(SystemClock),
         ids: Arc::new(IdSource(Arc::new(generator.expect("an ID generator")))),

@@ -19,7 +19,7 @@ pub(crate) fn run(workspace: &Workspace) -> Result<()> {
     let files = sources::read(workspace.root())?;
     violations.extend(sources::violations(&files));
     violations.extend(files.iter().flat_map(layers::violations));
-    violations.extend(sources::crowded_folders(&files));
+    violations.extend(sources::oversized_folders(&files));
     if violations.is_empty() {
         println!(
             "{} crates and {} source files follow the rules",

@@ -78,7 +78,7 @@ pub(crate) fn violations(sources: &[Source]) -> Vec<String> {
 }
 
 /// Returns a message for each folder with too many entries.
-pub(crate) fn crowded_folders(sources: &[Source]) -> Vec<String> {
+pub(crate) fn oversized_folders(sources: &[Source]) -> Vec<String> {
     let mut folders = BTreeMap::<&str, BTreeSet<&str>>::new();
     for source in sources {
         let mut path = source.path.as_str();
@@ -168,9 +168,9 @@ mod tests {
         let source = |path: String| Source { path, text: String::new() };
         let mut sources: Vec<_> = (0..25).map(|n| source(format!("a/b/{n}.rs"))).collect();
         sources.push(source("a/c.rs".into()));
-        assert_eq!(crowded_folders(&sources), [""; 0]);
+        assert_eq!(oversized_folders(&sources), [""; 0]);
         sources.push(source("a/b/d/e.rs".into()));
-        assert_eq!(crowded_folders(&sources), ["a/b: over 25 entries; group by feature"]);
+        assert_eq!(oversized_folders(&sources), ["a/b: over 25 entries; group by feature"]);
     }
 
     #[test]

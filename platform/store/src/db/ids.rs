@@ -30,7 +30,7 @@ const ERAS: u32 = 5;
 
 /// The ID generator of one node. The node number must be [leased](crate::cluster::lease).
 #[derive(Debug)]
-pub struct IdMint {
+pub struct IdGenerator {
     store: Store,
     node: NodeNumber,
     zone: Tz,
@@ -62,7 +62,7 @@ impl Position {
     }
 }
 
-impl IdMint {
+impl IdGenerator {
     /// Starts at `now` or at the stored mark, whichever is later, and reserves the first block. A
     /// change of time zone is recorded and uses up one of the five eras.
     pub async fn open(
@@ -102,7 +102,7 @@ impl IdMint {
     }
 
     /// Generates a 34-character ID (docs/spec/RESOLUTIONS.md, identifiers). Never waits.
-    pub fn mint(&self, kind: IdKind, now: Micros) -> String {
+    pub fn generate(&self, kind: IdKind, now: Micros) -> String {
         let reserved_until = Micros(self.reserved_until.load(Ordering::Acquire));
         let position = {
             let mut last = self.last.lock();

@@ -8,7 +8,7 @@ use super::Dispatcher;
 use crate::calls::LEASE_MS;
 
 impl Dispatcher {
-    /// Withholds all waiting calls if their leases may have lapsed while the node or the database
+    /// Skips all waiting calls if their leases may have lapsed while the node or the database
     /// was unavailable, because another node may have claimed them. Those that no other node has
     /// claimed are requeued later.
     pub(super) fn drop_lapsed_claims(&mut self, now: Micros) {
