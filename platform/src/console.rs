@@ -1,11 +1,11 @@
-//! Access to the console files built by `cargo xtask console`. `main.rs` embeds them, so that a
-//! console change recompiles only that file. A binary that does not call [`embed`] has no console.
+//! Access to the console and PhoneKit files, which `main.rs` embeds and registers with [`embed`].
+//! Unit tests register their own.
 
 use std::borrow::Cow;
 use std::sync::OnceLock;
 
 /// Finds an embedded file by its name.
-pub type AssetLookup = fn(&str) -> Option<Cow<'static, [u8]>>;
+pub(crate) type AssetLookup = fn(&str) -> Option<Cow<'static, [u8]>>;
 
 static EMBEDDED: OnceLock<AssetLookup> = OnceLock::new();
 
@@ -18,7 +18,7 @@ pub(crate) struct ConsoleFile {
 }
 
 /// Registers the lookup function for embedded files. Only the first call has an effect.
-pub fn embed(find: AssetLookup) {
+pub(crate) fn embed(find: AssetLookup) {
     let _ = EMBEDDED.set(find);
 }
 

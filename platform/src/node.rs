@@ -95,7 +95,8 @@ impl Node {
         let lease = NodeLease::claim(&store, node_number, &settings.data_dir, now, until).await?;
         lease.set_info(&roles.to_string(), env!("CARGO_PKG_VERSION"), now).await?;
         let lease = Arc::new(lease);
-        let id_generator = Arc::new(IdGenerator::open(&store, node_number, settings.zone.0, now).await?);
+        let id_generator =
+            Arc::new(IdGenerator::open(&store, node_number, settings.zone.0, now).await?);
         let draining = CancellationToken::new();
         let wakers = Wakers::new(&store, roles, draining.clone());
         let broadcaster = EventBroadcaster::default();
@@ -183,10 +184,9 @@ impl Node {
 
     /// Runs a background task until the node stops.
     pub(crate) fn spawn_task(&self, task: impl Future<Output = ()> + Send + 'static) {
-        let stopping = self.stopping.clone();
-        self.tasks.spawn(async move {
-            stopping.run_until_cancelled(task).await;
-        });
+        // Boxed, so that tokio's task code is compiled once for all of them.
+        let task = futures_util::FutureExt::boxed(task);
+        self.tasks.spawn(self.stopping.clone().run_until_cancelled_owned(task));
     }
 
     async fn start_switch(&mut self, sip_key: [u8; 32]) -> anyhow::Result<()> {

@@ -126,7 +126,8 @@ pub(crate) async fn test_parts(
 
     let keyring = Keyring::open(&settings.data_dir, &SystemRandom).expect("a keyring");
     let store = shared_fakes::store(&settings).await;
-    let generator = IdGenerator::open(&store, settings.node.0, settings.zone.0, SystemClock.now()).await;
+    let generator =
+        IdGenerator::open(&store, settings.node.0, settings.zone.0, SystemClock.now()).await;
     AppParts {
         clock: Arc::new(SystemClock),
         ids: Arc::new(IdSource(Arc::new(generator.expect("an ID generator")))),

@@ -20,18 +20,21 @@ pub(crate) async fn run<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, BackgroundError> {
     let (reply, done) = oneshot::channel();
+    // The receiver may have been dropped.
+    spawn(Box::new(move || drop(reply.send(work()))))?;
+    done.await.map_err(|_| BackgroundError)
+}
+
+fn spawn(work: Box<dyn FnOnce() + Send>) -> Result<(), BackgroundError> {
     let span = tracing::Span::current();
-    let thread = move || {
+    let spawned = std::thread::Builder::new().name("background".to_owned()).spawn(move || {
         lower_priority();
-        // The receiver may have been dropped.
-        let _ = reply.send(span.in_scope(work));
-    };
-    let spawned = std::thread::Builder::new().name("background".to_owned()).spawn(thread);
-    spawned.map_err(|error| {
+        span.in_scope(work);
+    });
+    spawned.map(drop).map_err(|error| {
         tracing::error!(%error, "failed to start a background thread");
         BackgroundError
-    })?;
-    done.await.map_err(|_| BackgroundError)
+    })
 }
 
 /// Linux only: elsewhere, niceness applies to the whole process.

@@ -21,7 +21,7 @@ use yunling_app::config::settings::Settings;
 /// 云铃 Yunling: a cloud-calling platform in one binary.
 #[derive(Debug, Parser)]
 #[command(name = "yunling", version, about, propagate_version = true)]
-pub struct Cli {
+pub(crate) struct Cli {
     #[command(subcommand)]
     command: Command,
 }
@@ -67,7 +67,7 @@ impl Cli {
     ///
     /// # Errors
     /// Returns the failure with its context, which `main` prints.
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(crate) fn run(self) -> anyhow::Result<()> {
         match self.command {
             Command::Dev(command) => command.run(),
             Command::Init(command) => command.run(),

@@ -383,7 +383,7 @@ mod tests {
     fn any_frame_is_parsed_or_refused() {
         let target = Target {
             name: "cti_frames",
-            cargo_args: "test -p yunling --lib cti",
+            cargo_args: "test -p yunling --bins cti",
             seeds: vec![br#"{"id":1,"op":"login","params":{"phoneType":3}}"#.to_vec()],
             dictionary: &["null", "[[", "{}", "1e400", "\\ud800"],
             max_len: 2 * MAX_REQUEST_BYTES,

@@ -78,7 +78,7 @@ mod tests {
         assert_eq!(hops, [Some(1), Some(2), None]);
         let target = Target {
             name: "node_header",
-            cargo_args: "test -p yunling --lib http::forwarded",
+            cargo_args: "test -p yunling --bins http::forwarded",
             seeds: seeds.map(String::into_bytes).to_vec(),
             dictionary: &[" ", "255", "256", "-1", "::1", "\t"],
             max_len: 8 * 1024,

@@ -98,7 +98,7 @@ mod tests {
         );
         let target = Target {
             name: "internal_bodies",
-            cargo_args: "test -p yunling --lib server::internal",
+            cargo_args: "test -p yunling --bins server::internal",
             seeds: seeds.to_vec(),
             dictionary: &["null", "[[", "\"\",", "==", "[::1]:0", ":65536", "\\ud800"],
             max_len: MAX_BODY_BYTES,

@@ -127,7 +127,7 @@ fn mutated_requests_get_well_formed_responses() {
     let authorization = basic(ACCOUNT, TOKEN);
     let target = Target {
         name: "http_bodies",
-        cargo_args: "test -p yunling --lib api::tests::hostile",
+        cargo_args: "test -p yunling --bins api::tests::hostile",
         seeds: seeds(),
         dictionary: &[
             "\\u0000",

@@ -17,13 +17,12 @@ pub use bulk::{BULK_ROWS, BulkStopped};
 pub(crate) use connector::Connector;
 use futures_util::future::BoxFuture;
 pub use merge::{Merge, Urgency};
-use operation::TypedOperation;
+use operation::ClosureOperation;
 pub(crate) use queue::Queue;
 pub(crate) use receipt::purge as purge_receipts;
 use sea_orm::DatabaseTransaction;
 use strum::{Display, IntoStaticStr};
 pub(crate) use task::WriterTasks;
-use tokio::sync::oneshot;
 
 use crate::StoreError;
 
@@ -80,12 +79,9 @@ impl Writer {
             + Send
             + 'static,
     {
-        let (reply, response) = oneshot::channel();
-        self.queue.push(
-            priority,
-            Box::new(TypedOperation::new(operation, reply, self.operation_limit_ms)),
-        )?;
-        response.await.unwrap_or(Err(StoreError::Closed))
+        let (operation, response) = ClosureOperation::new(operation, self.operation_limit_ms);
+        self.queue.push(priority, operation)?;
+        response.receive().await
     }
 
     /// Like [`write`](Self::write), but waits if the queue is full. For writes that must not be
@@ -104,14 +100,9 @@ impl Writer {
             + Send
             + 'static,
     {
-        let (reply, response) = oneshot::channel();
-        self.queue
-            .push_with_backpressure(
-                priority,
-                Box::new(TypedOperation::new(operation, reply, self.operation_limit_ms)),
-            )
-            .await?;
-        response.await.unwrap_or(Err(StoreError::Closed))
+        let (operation, response) = ClosureOperation::new(operation, self.operation_limit_ms);
+        self.queue.push_with_backpressure(priority, operation).await?;
+        response.receive().await
     }
 
     /// Counts the writes queued at a priority, excluding those held for the next tick (see

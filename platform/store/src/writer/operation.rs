@@ -1,4 +1,5 @@
-use std::any::Any;
+use std::any::{Any, type_name};
+use std::marker::PhantomData;
 use std::panic::AssertUnwindSafe;
 use std::time::Duration;
 
@@ -50,38 +51,46 @@ impl Executed {
     }
 }
 
-/// An operation with its result type and reply channel.
-pub(super) struct TypedOperation<T, F> {
-    operation: F,
-    reply: oneshot::Sender<Result<T, StoreError>>,
+type AnyResult = Result<Box<dyn Any + Send>, StoreError>;
+type AnyClosure = Box<dyn FnOnce(&DatabaseTransaction) -> BoxFuture<'_, AnyResult> + Send>;
+
+/// A caller's closure and its reply channel. Their types are erased, so that the code that runs
+/// them is compiled once instead of once per call site.
+pub(super) struct ClosureOperation {
+    name: &'static str,
+    closure: AnyClosure,
+    reply: oneshot::Sender<AnyResult>,
     limit_ms: u64,
 }
 
-impl<T, F> TypedOperation<T, F> {
-    pub(super) fn new(
-        operation: F,
-        reply: oneshot::Sender<Result<T, StoreError>>,
-        limit_ms: u64,
-    ) -> Self {
-        Self { operation, reply, limit_ms }
+impl ClosureOperation {
+    pub(super) fn new<T, F>(closure: F, limit_ms: u64) -> (Box<Self>, Response<T>)
+    where
+        T: Send + 'static,
+        F: for<'t> FnOnce(&'t DatabaseTransaction) -> BoxFuture<'t, Result<T, StoreError>>
+            + Send
+            + 'static,
+    {
+        let (reply, receiver) = oneshot::channel();
+        let closure: AnyClosure = Box::new(move |tx| Box::pin(erase_output(closure(tx))));
+        let operation = Self { name: type_name::<F>(), closure, reply, limit_ms };
+        (Box::new(operation), Response { receiver, output: PhantomData })
     }
 }
 
-impl<T, F> Operation for TypedOperation<T, F>
-where
-    T: Send + 'static,
-    F: for<'t> FnOnce(&'t DatabaseTransaction) -> BoxFuture<'t, Result<T, StoreError>>
-        + Send
-        + 'static,
-{
+async fn erase_output<T: Send + 'static>(work: BoxFuture<'_, Result<T, StoreError>>) -> AnyResult {
+    Ok(Box::new(work.await?))
+}
+
+impl Operation for ClosureOperation {
     fn name(&self) -> &'static str {
-        enclosing_function(std::any::type_name::<F>())
+        enclosing_function(self.name)
     }
 
     fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Executed> {
         Box::pin(async move {
-            let Self { operation, reply, limit_ms } = *self;
-            let outcome = run_guarded(limit_ms, async move { operation(tx).await }).await;
+            let Self { closure, reply, limit_ms, .. } = *self;
+            let outcome = run_guarded(limit_ms, async move { closure(tx).await }).await;
             Executed::new(outcome.as_ref().err().cloned(), move |committed| {
                 // The caller may have stopped waiting.
                 let _ = reply.send(committed.and(outcome));
@@ -91,6 +100,19 @@ where
 
     fn refuse(self: Box<Self>, error: StoreError) {
         let _ = self.reply.send(Err(error));
+    }
+}
+
+/// Receives the result of a [`ClosureOperation`], and restores its type.
+pub(super) struct Response<T> {
+    receiver: oneshot::Receiver<AnyResult>,
+    output: PhantomData<T>,
+}
+
+impl<T: 'static> Response<T> {
+    pub(super) async fn receive(self) -> Result<T, StoreError> {
+        let output = self.receiver.await.unwrap_or(Err(StoreError::Closed))?;
+        Ok(*output.downcast().expect("the closure returns a T"))
     }
 }
 
