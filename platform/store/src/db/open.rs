@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use futures_util::future::BoxFuture;
 use sea_orm::{DatabaseConnection, SqlxPostgresConnector, SqlxSqliteConnector};
 use sqlx::postgres::{PgConnectOptions, PgListener, PgPoolOptions};
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqlitePoolOptions, SqliteSynchronous};
@@ -278,12 +279,16 @@ fn with_application_name(server: &PgConnectOptions) -> PgConnectOptions {
     server.clone().application_name(APPLICATION_NAME)
 }
 
-async fn connect(
+/// Boxed, so that the driver's handshake is compiled here and not in each calling crate.
+fn connect(
     pool: PgPoolOptions,
     server: PgConnectOptions,
-) -> Result<DatabaseConnection, StoreError> {
-    let pool = pool.connect_with(server).await.map_err(|error| StoreError::from_sqlx(&error))?;
-    Ok(SqlxPostgresConnector::from_sqlx_postgres_pool(pool))
+) -> BoxFuture<'static, Result<DatabaseConnection, StoreError>> {
+    Box::pin(async {
+        let pool =
+            pool.connect_with(server).await.map_err(|error| StoreError::from_sqlx(&error))?;
+        Ok(SqlxPostgresConnector::from_sqlx_postgres_pool(pool))
+    })
 }
 
 /// Opens one connection without timeouts, to inspect or migrate the schema.

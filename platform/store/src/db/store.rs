@@ -3,6 +3,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::BoxFuture;
 use sea_orm::{ConnectionTrait, DatabaseConnection, DbBackend, Statement};
 use sqlx::{PgPool, SqlitePool};
 use tokio::sync::Mutex;
@@ -49,7 +50,12 @@ impl Store {
     /// # Errors
     /// [`StoreError::Configuration`] or [`StoreError::Unavailable`]. [`StoreError::Schema`] if the
     /// schema is from a newer release, or is outdated under [`Migrate::Manual`].
-    pub async fn open(url: &str, options: OpenOptions) -> Result<Self, StoreError> {
+    pub fn open(url: &str, options: OpenOptions) -> BoxFuture<'_, Result<Self, StoreError>> {
+        // An `async fn` is compiled in each crate that awaits it, here with both database drivers.
+        Box::pin(Self::connect(url, options))
+    }
+
+    async fn connect(url: &str, options: OpenOptions) -> Result<Self, StoreError> {
         let queue = Arc::new(Queue::new(options.live_queue, options.bulk_queue));
         let limit_ms = options.operation_limit_ms;
         let location = DatabaseLocation::from_url(url, &options)?;

@@ -3,15 +3,18 @@
 //! `YUNLING_TEST_DATABASE` holds the URL of a PostgreSQL server on which tests may create
 //! databases. Without it, tests use SQLite, so the same test runs on both.
 use std::path::Path;
+use std::{fs, io};
 
 use aws_lc_rs::rand;
 use sqlx::postgres::PgConnectOptions;
 use sqlx::{ConnectOptions, Connection, Executor, PgConnection};
 
+use super::backup;
 use crate::{OpenOptions, Store};
 
 pub const SERVER_ENV_VAR: &str = "YUNLING_TEST_DATABASE";
 
+const SQLITE_FILE: &str = "yunling.db";
 const SERVER_RESPONDS: &str = "the tests' database server accepts statements";
 
 /// Returns the URL of a new database: a file in `dir`, or a database on the server. It is discarded
@@ -22,20 +25,20 @@ const SERVER_RESPONDS: &str = "the tests' database server accepts statements";
 pub async fn fresh(dir: &Path) -> String {
     match std::env::var(SERVER_ENV_VAR) {
         Ok(server) => fresh_on(&server).await,
-        Err(_) => format!("sqlite://{}", dir.join("yunling.db").display()),
+        Err(_) => format!("sqlite://{}", dir.join(SQLITE_FILE).display()),
     }
 }
 
-/// Like [`fresh`], for tests that do not need an empty schema. On PostgreSQL, where migrating takes
-/// a second, it copies a template that is migrated once per test run.
+/// Like [`fresh`], for tests that do not need an empty schema. It copies a migrated template,
+/// because migrating takes longer than most tests.
 ///
 /// # Panics
 /// Panics if the server is unusable.
 pub async fn migrated(dir: &Path) -> String {
-    let (Ok(server), Ok(run)) = (std::env::var(SERVER_ENV_VAR), std::env::var("NEXTEST_RUN_ID"))
-    else {
-        return fresh(dir).await;
+    let Ok(server) = std::env::var(SERVER_ENV_VAR) else {
+        return Box::pin(migrated_sqlite(dir)).await.expect("the test's folders are writable");
     };
+    let Ok(run) = std::env::var("NEXTEST_RUN_ID") else { return fresh_on(&server).await };
     let template = format!("template_{}", run.replace('-', ""));
     let mut connection = connect(&server).await;
     // Each test is a process, so the server decides which one creates the template.
@@ -51,6 +54,25 @@ pub async fn migrated(dir: &Path) -> String {
     copy(connection, &server, &template).await
 }
 
+/// The template is stored beside the test binary, and replaced after each build of it.
+async fn migrated_sqlite(dir: &Path) -> io::Result<String> {
+    let (url, file) = (fresh(dir).await, dir.join(SQLITE_FILE));
+    let binary = std::env::current_exe()?;
+    let template = binary.with_extension("db");
+    let modified = |path: &Path| path.metadata().and_then(|metadata| metadata.modified()).ok();
+    if modified(&template) > modified(&binary) {
+        fs::create_dir_all(dir)?;
+        fs::copy(template, file)?;
+    } else {
+        Store::migrate(&url, None).await.expect("an empty database can be migrated");
+        // Other tests must never see a partial template.
+        let partial = binary.with_extension(unique_name());
+        backup::copy_sqlite(&url, &partial).await.expect("the database can be copied");
+        fs::rename(partial, template)?;
+    }
+    Ok(url)
+}
+
 /// Creates a database on `server` (`postgres://user@host:port/…`) and returns its URL.
 ///
 /// # Panics
@@ -59,10 +81,14 @@ pub async fn fresh_on(server: &str) -> String {
     copy(connect(server).await, server, "template1").await
 }
 
-async fn copy(mut connection: PgConnection, server: &str, template: &str) -> String {
+fn unique_name() -> String {
     let mut bytes = [0; 8];
     rand::fill(&mut bytes).expect("the operating system gives random bytes");
-    let name = format!("test_{}", hex::encode(bytes));
+    format!("test_{}", hex::encode(bytes))
+}
+
+async fn copy(mut connection: PgConnection, server: &str, template: &str) -> String {
+    let name = unique_name();
     execute(&mut connection, format!("CREATE DATABASE {name} TEMPLATE {template}")).await;
     connection.close().await.expect(SERVER_RESPONDS);
     database_url(server, &name)
