@@ -23,7 +23,8 @@ pub(super) fn picker(form: SchemaForm, at: &str, required: bool, default: &'stat
     let application = Memo::new(move |_| application.get().or(appid.get()));
     let kind = at.strip_suffix("/content").map(|item| text_at(format!("{item}/type")));
     let name = text_at(at.to_owned());
-    let is_typed = RwSignal::new(name.get_untracked().is_some_and(|name| name.contains('{')));
+    let is_manual_entry =
+        RwSignal::new(name.get_untracked().is_some_and(|name| name.contains('{')));
     let at = StoredValue::new(at.to_owned());
     let value = move || json!(name.get_untracked());
     let text_field = move |example| {
@@ -39,7 +40,7 @@ pub(super) fn picker(form: SchemaForm, at: &str, required: bool, default: &'stat
         )
     };
     let choose = move |chosen: String| match chosen.as_str() {
-        TYPE_A_NAME => is_typed.set(true),
+        TYPE_A_NAME => is_manual_entry.set(true),
         _ => form.put(&at.get_value(), (!chosen.is_empty()).then(|| json!(chosen))),
     };
     (move || {
@@ -50,7 +51,7 @@ pub(super) fn picker(form: SchemaForm, at: &str, required: bool, default: &'stat
             Some("time") => return text_field("2026-01-05 09:30:00"),
             Some(_) => return text_field("123"),
         }
-        let Some(application) = application.get().filter(|_| !is_typed.get()) else {
+        let Some(application) = application.get().filter(|_| !is_manual_entry.get()) else {
             return text_field("prompt1.wav");
         };
         let application_id = application.clone();

@@ -68,7 +68,7 @@ impl App {
         let own_node = self.settings().node.0.to_string();
         let remote_node = nodes.centre_node(account, agent).await?.filter(|node| *node != own_node);
         if let (None, Some(centre)) = (&remote_node, self.centre()) {
-            centre.adopt(account).await?;
+            centre.take_acd_ownership(account).await?;
         }
         Ok(remote_node)
     }

@@ -361,7 +361,10 @@ pub trait Nodes: Send + Sync + 'static {
 /// The live agents and queues of this node.
 pub trait Centre: Send + Sync + 'static {
     /// Loads an account's state, if the cluster has just assigned the account to this node.
-    fn adopt<'a>(&'a self, account: &'a AccountId) -> PortFuture<'a, Result<(), StoreError>>;
+    fn take_acd_ownership<'a>(
+        &'a self,
+        account: &'a AccountId,
+    ) -> PortFuture<'a, Result<(), StoreError>>;
     /// Performs an authorised operation. `page` is the requesting browser page.
     fn operate<'a>(
         &'a self,

@@ -152,7 +152,8 @@ impl Calls {
     pub(crate) async fn hand_over(&self) {
         if self.context.app.nodes().is_some_and(|nodes| nodes.has_other_nodes()) {
             let _ =
-                tokio::time::timeout(HANGUP_TIMEOUT, self.centres.sync_homes(&self.context)).await;
+                tokio::time::timeout(HANGUP_TIMEOUT, self.centres.sync_acd_owners(&self.context))
+                    .await;
         }
     }
 

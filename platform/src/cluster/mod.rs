@@ -4,9 +4,9 @@
 //! There is no membership protocol. Each node renews its lease, publishes a profile, and reads
 //! those of the other nodes twice a second.
 
+mod acd_owners;
 mod address;
 pub(crate) mod forward;
-mod homes;
 pub(crate) mod internal;
 mod other_nodes;
 pub(crate) mod relay;
@@ -24,8 +24,8 @@ use yunling_store::StoreError;
 use yunling_store::cluster::cluster_state::ClusterState;
 use yunling_store::cluster::lease;
 
+pub(crate) use self::acd_owners::AcdOwner;
 pub(crate) use self::address::node_url;
-pub(crate) use self::homes::Home;
 use self::other_nodes::OtherNodes;
 pub(crate) use self::other_nodes::Profile;
 use crate::clock::SystemClock;
@@ -41,8 +41,8 @@ pub(crate) struct Cluster {
     pub(crate) process: String,
     profile: Mutex<Profile>,
     other_nodes: RwLock<OtherNodes>,
-    homes: RwLock<HashMap<String, Home>>,
-    /// Keeps a slow read from replacing a later change in `homes`.
+    acd_owners: RwLock<HashMap<String, AcdOwner>>,
+    /// Keeps a slow read from replacing a later change in `acd_owners`.
     refreshing: tokio::sync::Mutex<()>,
     client: forward::Client,
     joined_at: Instant,
@@ -67,7 +67,7 @@ impl Cluster {
             node,
             process,
             profile: Mutex::new(profile),
-            homes: RwLock::default(),
+            acd_owners: RwLock::default(),
             refreshing: tokio::sync::Mutex::default(),
             client: forward::Client::new(app)?,
             joined_at: Instant::now(),
@@ -106,11 +106,11 @@ impl Cluster {
     }
 
     /// Publishes this node's profile if it has changed, and reads the other nodes' profiles and the
-    /// accounts' home nodes (which run their ACDs).
+    /// accounts' ACD owners.
     pub(crate) async fn refresh(&self) -> Result<(), StoreError> {
         let _guard = self.refreshing.lock().await;
-        // Read homes first, so that every node they name is in the leases read below.
-        let homes = self.state.all::<Home>().await?;
+        // Read owners first, so that every node they name is in the leases read below.
+        let owners = self.state.all::<AcdOwner>().await?;
         let profiles: HashMap<String, Profile> = self.state.all().await?.into_iter().collect();
         let own_profile = self.profile.lock().clone();
         if profiles.get(&self.node) != Some(&own_profile) {
@@ -123,7 +123,7 @@ impl Cluster {
                 .await;
         let rows = rows.map_err(|_| StoreError::Statement("timed out".to_owned()))??;
         self.other_nodes.write().observe(rows, profiles, SystemClock.now(), Instant::now());
-        *self.homes.write() = homes.into_iter().collect();
+        *self.acd_owners.write() = owners.into_iter().collect();
         Ok(())
     }
 
@@ -212,11 +212,13 @@ impl Nodes for Cluster {
         agent: Option<&'a str>,
     ) -> PortFuture<'a, Result<Option<String>, StoreError>> {
         Box::pin(async move {
-            // A node that forwards to us may have seen a newer home than we have.
+            // A node that forwards to us may have seen a newer owner than we have.
             let is_current = |node: &String| self.is_own(node) || forward::hops() == 0;
             match self.serving_node(account, agent).filter(is_current) {
                 Some(node) if !self.is_cut_off() => Ok(Some(node)),
-                _ => self.assign_home(account).await.map(|()| self.serving_node(account, agent)),
+                _ => {
+                    self.assign_acd_owner(account).await.map(|()| self.serving_node(account, agent))
+                }
             }
         })
     }

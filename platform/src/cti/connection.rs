@@ -321,7 +321,8 @@ impl Connection {
     /// Returns `None` once the agent's credential is revoked.
     async fn heartbeat(&self) -> Option<Message> {
         let app = &self.centres.app;
-        self.centres.with_stream(&self.session.agent, |stream| stream.trim(app.clock().now()));
+        self.centres
+            .with_agent_stream(&self.session.agent, |stream| stream.trim(app.clock().now()));
         (!self.is_revoked().await).then(|| Message::text(r#"{"type":"ping"}"#))
     }
 

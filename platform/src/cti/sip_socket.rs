@@ -63,11 +63,12 @@ pub(super) async fn open(
         page.clone(),
     );
     let context = centres.ready().await.or(Err(StatusCode::SERVICE_UNAVAILABLE))?;
-    let closed = centres.with_stream(&agent, |stream| {
+    let closed = centres.with_agent_stream(&agent, |stream| {
         stream.has_page(&page_id).then(|| stream.replace_sip_socket(&page_id))
     });
     let closed = closed.ok_or(StatusCode::FORBIDDEN)?;
-    let is_connected = move || centres.with_stream(&agent, |stream| stream.has_page(&page_id));
+    let is_connected =
+        move || centres.with_agent_stream(&agent, |stream| stream.has_page(&page_id));
     let remote = crate::http::client_address(request).zip(request.remote_addr().as_socket_addr());
     let remote =
         remote.map(|(ip, peer)| SocketAddr::new(ip, peer.port())).ok_or(StatusCode::FORBIDDEN)?;

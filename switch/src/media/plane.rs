@@ -25,7 +25,7 @@ use super::transport::ports;
 use super::transport::ports::{PortLease, PortPool};
 use super::transport::socket::LegSockets;
 use super::{MediaConfig, MediaLeg};
-use crate::recording::{Recorder, RecorderLink};
+use crate::recording::{Recorder, RecorderSender};
 
 /// Commands queued per shard. A shard empties its queue on each wake-up.
 pub(super) const COMMAND_QUEUE_CAPACITY: usize = 8_192;
@@ -94,7 +94,7 @@ impl MediaPlane {
         Ok(plane)
     }
 
-    fn start_shard(&mut self, index: usize, recorder: RecorderLink) -> io::Result<()> {
+    fn start_shard(&mut self, index: usize, recorder: RecorderSender) -> io::Result<()> {
         let (commands, queue) = mpsc::channel(COMMAND_QUEUE_CAPACITY);
         let wake = EventFd::from_flags(EfdFlags::EFD_NONBLOCK | EfdFlags::EFD_CLOEXEC)?;
         let link =

@@ -5,4 +5,4 @@ mod wav_file;
 mod writer;
 
 pub use repair::{Repaired, repair};
-pub(crate) use writer::{Recorder, RecorderCommand, RecorderLink, RecordingOwner};
+pub(crate) use writer::{Recorder, RecorderCommand, RecorderSender, RecordingOwner};

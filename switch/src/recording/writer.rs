@@ -41,9 +41,9 @@ pub(crate) enum RecorderCommand {
 
 /// A sender of commands to the recorder thread.
 #[derive(Clone)]
-pub(crate) struct RecorderLink(SyncSender<RecorderCommand>);
+pub(crate) struct RecorderSender(SyncSender<RecorderCommand>);
 
-impl RecorderLink {
+impl RecorderSender {
     /// Queues a command, or returns it if the queue is full. If the thread has ended, the engine
     /// has closed and the command is dropped.
     pub(crate) fn send(&self, command: RecorderCommand) -> Result<(), RecorderCommand> {
@@ -63,7 +63,7 @@ impl RecorderLink {
 
 /// The handle of the recorder thread.
 pub(crate) struct Recorder {
-    link: RecorderLink,
+    link: RecorderSender,
     thread: Mutex<Option<JoinHandle<()>>>,
 }
 
@@ -73,10 +73,10 @@ impl Recorder {
         let thread = std::thread::Builder::new()
             .name("recorder".to_owned())
             .spawn(move || Files { sink, open: HashMap::new() }.serve(&commands))?;
-        Ok(Self { link: RecorderLink(sender), thread: Mutex::new(Some(thread)) })
+        Ok(Self { link: RecorderSender(sender), thread: Mutex::new(Some(thread)) })
     }
 
-    pub(crate) fn link(&self) -> RecorderLink {
+    pub(crate) fn link(&self) -> RecorderSender {
         self.link.clone()
     }
 

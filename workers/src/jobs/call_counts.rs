@@ -18,7 +18,7 @@ impl Job for CallCounts {
     const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
-        let counted = cdrs::count(context.app()).await?;
+        let counted = cdrs::roll_up_counts(context.app()).await?;
         tracing::debug!(counted, "call statistics updated");
         Ok(())
     }

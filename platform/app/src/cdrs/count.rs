@@ -11,7 +11,7 @@ const RETENTION_DAYS: i64 = 400;
 ///
 /// # Errors
 /// The database cannot be written.
-pub async fn count(app: &App) -> Result<u64, StoreError> {
+pub async fn roll_up_counts(app: &App) -> Result<u64, StoreError> {
     let max_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
     let writer = app.store().writer();
     let mut counted = 0;

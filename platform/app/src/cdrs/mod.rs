@@ -9,7 +9,7 @@ pub mod retention;
 pub mod search;
 
 pub(crate) use compose::compose;
-pub use count::count;
+pub use count::roll_up_counts;
 pub use query::{CallView, get, get_call, get_event_log, list_calls};
 pub use retention::expire;
 pub use search::search;

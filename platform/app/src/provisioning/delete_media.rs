@@ -8,7 +8,7 @@ use yunling_domain::{ApplicationId, RequestId};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::config::resources;
-use yunling_store::requests::{self, LiveWindow, Request};
+use yunling_store::requests::{self, ActiveRequestFilter, Request};
 use yunling_store::{RequestKind, WritePriority};
 
 use super::apply;
@@ -63,7 +63,7 @@ pub async fn delete_media(
     };
     let (account, application, name) =
         (principal.account().clone(), application.clone(), name.to_owned());
-    let window = LiveWindow { after: None, accepted_since: Some(now) };
+    let window = ActiveRequestFilter { after: None, accepted_since: Some(now) };
     let outcome = app
         .store()
         .writer()
@@ -116,7 +116,7 @@ async fn requests_using(
     application: &ApplicationId,
     name: &str,
 ) -> Result<Vec<RequestId>, AppError> {
-    let (mut window, mut request_ids) = (LiveWindow::default(), Vec::new());
+    let (mut window, mut request_ids) = (ActiveRequestFilter::default(), Vec::new());
     while request_ids.len() <= MAX_LISTED_REQUESTS {
         let reader = app.store().reader();
         let page =

@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn recordings_that_may_be_played_are_known() {
+    fn may_play_matches_fixed_and_templated_names() {
         let contents = template(&[("voice", "a.wav"), ("digits", "{code}")]);
         assert!(contents.may_play("a.wav") && contents.may_play("bye.wav"));
         assert!(!contents.may_play("b.wav"));

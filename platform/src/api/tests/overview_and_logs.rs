@@ -28,7 +28,7 @@ async fn the_overview_counts_calls_before_and_after_they_are_added_up() {
         assert_eq!(overview["live"], json!({ "conversations": 0, "calls": 0, "queued": 1 }));
         assert_eq!(overview["callbacks"], json!({ "pending": 1, "failing": [] }));
         assert_eq!(overview["lately"], json!([]));
-        cdrs::count(&world.app).await.unwrap();
+        cdrs::roll_up_counts(&world.app).await.unwrap();
     }
     assert!(attempt.queued.created_at <= world.app.clock().now());
     let other_authorization = basic(OTHER, OTHER_TOKEN);

@@ -13,7 +13,7 @@ async fn months_follow_the_accounts_zone_and_each_call_is_rounded_up() {
     let target = Micros(1_835_454_600_000_000);
     world.clock.shift_ms(target.ms_since(world.app.clock().now()));
     world.finished_notice().await;
-    cdrs::count(&world.app).await.unwrap();
+    cdrs::roll_up_counts(&world.app).await.unwrap();
     world.finished_notice().await;
 
     let two_calls = json!({ "calls": 2, "answered": 2, "talkS": 30, "billableMinutes": 2 });

@@ -1,7 +1,7 @@
 //! Moves an account's contact centre between the nodes of a cluster.
 //!
-//! The node that owns an account's ACD is its *home*. A draining home names its successor, which
-//! takes all new calls at once. The old home retains the agents until its own callers are served,
+//! One node owns each account's ACD. A draining owner names its successor, which
+//! takes all new calls at once. The old owner retains the agents until its own callers are served,
 //! then releases each idle agent. Until then the successor's ACD treats that agent as busy, like an
 //! agent in a call on a dead node.
 
@@ -17,13 +17,13 @@ use yunling_store::centre::agents::in_calls_elsewhere;
 
 use super::{AccountState, ContactCentres};
 use crate::calls::context::CallContext;
-use crate::cluster::{Cluster, Home};
+use crate::cluster::{AcdOwner, Cluster};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// The time for calls accepted just before the handover to register.
 const HANDOVER_SETTLE_TIME: Duration = Duration::from_millis(500);
 /// A phone that answered a dead node's call holds it for 32 s, waiting for the ACK (RFC 3261
-/// §13.3.1.4). Counted from the takeover of the home, 6 s after the node died.
+/// §13.3.1.4). Counted from the takeover of the ACD, 6 s after the node died.
 const STRANDED_TIMEOUT: Duration = Duration::from_secs(32);
 const STORE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The ID prefix of placeholder calls, which represent calls on other nodes.
@@ -34,13 +34,13 @@ type Agents = BTreeSet<String>;
 /// This node's ownership of one account's ACD. Unused without a cluster.
 #[derive(Default)]
 pub(super) struct AcdOwnership {
-    is_home: bool,
-    /// On the home: agents that a former home still serves.
+    owns_acd: bool,
+    /// On the owner: agents that a former owner still serves.
     remote: Agents,
-    /// On a former home: agents that it still serves.
+    /// On a former owner: agents that it still serves.
     retained: Agents,
     left_at: Option<Instant>,
-    /// On the home: agents that were in calls on a dead node, and when that was detected.
+    /// On the owner: agents that were in calls on a dead node, and when that was detected.
     stranded: Option<(Agents, Instant)>,
     /// Agents that are offered no calls on this node.
     blocked: Agents,
@@ -65,10 +65,10 @@ impl AccountState {
         self.routing.agents.keys().map(ToString::to_string).collect()
     }
 
-    fn give_up_home(&mut self, now: Micros) {
+    fn give_up_acd(&mut self, now: Micros) {
         self.ownership.retained = &self.all_agents() - &std::mem::take(&mut self.ownership.remote);
-        (self.ownership.is_home, self.ownership.left_at) = (false, Some(Instant::now()));
-        // Outbound calls are stored, and the new home loads them.
+        (self.ownership.owns_acd, self.ownership.left_at) = (false, Some(Instant::now()));
+        // Outbound calls are stored, and the new owner loads them.
         self.withdraw_outbound(now, |_| true);
     }
 
@@ -88,9 +88,9 @@ pub(super) fn without_placeholder_call(mut view: AgentView) -> AgentView {
 impl ContactCentres {
     /// Whether this node publishes and stores the agent's state.
     pub(super) fn serves(&self, state: &AccountState, agent: &str) -> bool {
-        let AcdOwnership { is_home, remote, retained, .. } = &state.ownership;
+        let AcdOwnership { owns_acd, remote, retained, .. } = &state.ownership;
         self.cluster().is_none()
-            || (*is_home && !remote.contains(agent))
+            || (*owns_acd && !remote.contains(agent))
             || retained.contains(agent)
     }
 
@@ -99,52 +99,52 @@ impl ContactCentres {
     }
 
     /// Whether this node takes an account's new queue calls.
-    pub(crate) fn is_home(&self, account: &AccountId) -> bool {
+    pub(crate) fn owns_acd(&self, account: &AccountId) -> bool {
         self.is_enabled()
-            && (self.cluster().is_none() || self.state(account).lock().ownership.is_home)
+            && (self.cluster().is_none() || self.state(account).lock().ownership.owns_acd)
     }
 
-    /// Returns the account's home, if it is another node.
-    pub(crate) fn remote_home(&self, account: &AccountId) -> Option<String> {
+    /// Returns the account's ACD owner, if it is another node.
+    pub(crate) fn remote_acd_owner(&self, account: &AccountId) -> Option<String> {
         let cluster = self.cluster()?;
         cluster.serving_node(account, None).filter(|node| !cluster.is_own(node))
     }
 
     pub(super) async fn adopt_now(&self, account: &AccountId) -> Result<(), StoreError> {
         let is_complete =
-            |ownership: &AcdOwnership| ownership.is_home && ownership.remote.is_empty();
+            |ownership: &AcdOwnership| ownership.owns_acd && ownership.remote.is_empty();
         let Some(cluster) = self.cluster() else { return Ok(()) };
         if is_complete(&self.state(account).lock().ownership) {
             return Ok(());
         }
         match self.ready().await {
-            Ok(context) => self.sync_home(&context, cluster, account).await,
+            Ok(context) => self.sync_acd_owner(&context, cluster, account).await,
             Err(_) => Ok(()),
         }
     }
 
-    /// Follows the cluster's home assignments. Returns immediately without a cluster.
-    pub(super) async fn watch_homes(&self, context: &CallContext) {
+    /// Follows the cluster's owner assignments. Returns immediately without a cluster.
+    pub(super) async fn watch_acd_owners(&self, context: &CallContext) {
         let mut changes = self.app.watch_directory();
         while self.cluster().is_some() {
             let _ = tokio::time::timeout(POLL_INTERVAL, changes.changed()).await;
-            self.sync_homes(context).await;
+            self.sync_acd_owners(context).await;
         }
     }
 
-    pub(crate) async fn sync_homes(&self, context: &CallContext) {
+    pub(crate) async fn sync_acd_owners(&self, context: &CallContext) {
         let Some(cluster) = self.cluster().filter(|_| self.started.is_cancelled()) else { return };
         let mut accounts: BTreeSet<AccountId> = self.accounts.lock().keys().cloned().collect();
         accounts.retain(|account| {
             let state = self.state(account);
             let ownership = &state.lock().ownership;
-            ownership.is_home || ownership.left_at.is_some()
+            ownership.owns_acd || ownership.left_at.is_some()
         });
         accounts.extend(self.centre_accounts().iter().map(|account| account.id.clone()));
         for account in accounts {
             if cluster.is_cut_off() {
                 self.disconnect_idle_agents(&account);
-            } else if let Err(error) = self.sync_home(context, cluster, &account).await {
+            } else if let Err(error) = self.sync_acd_owner(context, cluster, &account).await {
                 tracing::warn!(%error, %account, "failed to move a contact centre");
             }
         }
@@ -159,54 +159,60 @@ impl ContactCentres {
         });
     }
 
-    pub(super) async fn sync_home(
+    pub(super) async fn sync_acd_owner(
         &self,
         context: &CallContext,
         cluster: &Cluster,
         account: &AccountId,
     ) -> Result<(), StoreError> {
         let _guard = self.handover_lock.lock().await;
-        if cluster.home(account).is_none() && cluster.home_candidate(account).is_some() {
-            cluster.assign_home(account).await?;
+        if cluster.acd_owner(account).is_none() && cluster.acd_owner_candidate(account).is_some() {
+            cluster.assign_acd_owner(account).await?;
         }
-        let home = cluster.home(account).unwrap_or_default();
-        if !cluster.is_own(&home.node) {
-            return self.release_agents(context, cluster, account, &home).await;
+        let owner = cluster.acd_owner(account).unwrap_or_default();
+        if !cluster.is_own(&owner.node) {
+            return self.release_agents(context, cluster, account, &owner).await;
         }
-        self.take_agents(context, cluster, account, &home).await?;
-        if let Some(successor) = cluster.home_candidate(account).filter(|_| cluster.is_draining()) {
+        self.take_agents(context, cluster, account, &owner).await?;
+        if let Some(successor) =
+            cluster.acd_owner_candidate(account).filter(|_| cluster.is_draining())
+        {
             let served =
                 self.with_state(account, |state, _| &state.all_agents() - &state.ownership.remote);
             cluster.hand_over(account, &successor, served).await?;
-            self.with_state(account, AccountState::give_up_home);
+            self.with_state(account, AccountState::give_up_acd);
             tracing::info!(%account, node = successor, "handed a contact centre over");
         }
         Ok(())
     }
 
-    /// On the home: loads the account, and then each agent that another node has released.
+    /// On the owner: loads the account, and then each agent that another node has released.
     async fn take_agents(
         &self,
         context: &CallContext,
         cluster: &Cluster,
         account: &AccountId,
-        home: &Home,
+        owner: &AcdOwner,
     ) -> Result<(), StoreError> {
         let (is_new, missing, none_blocked) = {
             let state = self.state(account);
-            let AcdOwnership { is_home, remote, retained, blocked, .. } = &state.lock().ownership;
-            (!is_home, if *is_home { remote.clone() } else { retained.clone() }, blocked.is_empty())
+            let AcdOwnership { owns_acd, remote, retained, blocked, .. } = &state.lock().ownership;
+            (
+                !owns_acd,
+                if *owns_acd { remote.clone() } else { retained.clone() },
+                blocked.is_empty(),
+            )
         };
         if !is_new && none_blocked {
             return Ok(());
         }
         let others =
-            home.retained_agents.iter().filter(|(process, _)| **process != cluster.process);
+            owner.retained_agents.iter().filter(|(process, _)| **process != cluster.process);
         let remote: Agents = others.flat_map(|(_, agents)| agents.clone()).collect();
         let in_calls = in_calls_elsewhere(self.app.store().reader(), account, context.node).await?;
         let released = &missing - &remote;
-        // A new home loads every agent except those that it retained from an earlier period as
-        // home.
+        // A new owner loads every agent except those that it retained from an earlier period as
+        // owner.
         let is_loaded =
             |agent: &str| if is_new { !missing.contains(agent) } else { released.contains(agent) };
         if is_new || !released.is_empty() {
@@ -218,7 +224,7 @@ impl ContactCentres {
             }
             self.load(context, account, is_loaded).await?;
         }
-        if home.retained_agents.contains_key(&cluster.process) {
+        if owner.retained_agents.contains_key(&cluster.process) {
             cluster.retain_agents(account, &Agents::new()).await?;
         }
         self.with_state(account, |state, now| {
@@ -239,7 +245,7 @@ impl ContactCentres {
             state.set_blocked(busy, now);
             let blocked = std::mem::take(&mut state.ownership.blocked);
             state.ownership = AcdOwnership {
-                is_home: true,
+                owns_acd: true,
                 remote,
                 stranded,
                 blocked,
@@ -249,31 +255,31 @@ impl ContactCentres {
         Ok(())
     }
 
-    /// On a former home: releases the agents that its remaining calls do not need.
+    /// On a former owner: releases the agents that its remaining calls do not need.
     async fn release_agents(
         &self,
         context: &CallContext,
         cluster: &Cluster,
         account: &AccountId,
-        home: &Home,
+        owner: &AcdOwner,
     ) -> Result<(), StoreError> {
-        let recorded_agents = home.retained_agents.get(&cluster.process);
+        let recorded_agents = owner.retained_agents.get(&cluster.process);
         let is_involved =
-            |ownership: &AcdOwnership| ownership.is_home || !ownership.retained.is_empty();
+            |ownership: &AcdOwnership| ownership.owns_acd || !ownership.retained.is_empty();
         if recorded_agents.is_none() && !is_involved(&self.state(account).lock().ownership) {
             return Ok(());
         }
         let unanswered = context.conversations.unbridged_count(account);
         let is_drained = context.running.is_closed() && context.running.is_empty();
         let retained = self.with_state(account, |state, now| {
-            if state.ownership.is_home {
-                tracing::warn!(%account, node = home.node, "another node has taken over a contact centre");
-                state.give_up_home(now);
+            if state.ownership.owns_acd {
+                tracing::warn!(%account, node = owner.node, "another node has taken over a contact centre");
+                state.give_up_acd(now);
             }
             let is_settled = state.ownership.left_at.is_some_and(|at| at.elapsed() >= HANDOVER_SETTLE_TIME);
             let has_callers =
                 unanswered > 0 || state.acd.queues(now).iter().any(|queue| queue.waiting > 0);
-            // If this node is not listed, the new home already treats every idle agent as
+            // If this node is not listed, the new owner already treats every idle agent as
             // available.
             if is_drained || recorded_agents.is_none() || (is_settled && !has_callers) {
                 let is_busy = |view: AgentView| {

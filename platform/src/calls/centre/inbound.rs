@@ -61,7 +61,7 @@ pub(super) fn receive(context: &Arc<CallContext>, incoming: Incoming) {
 
 fn is_retained_agent(context: &CallContext, phone: &PhoneId) -> bool {
     let account = AccountId::new(Arc::clone(&phone.account));
-    !context.centres.is_home(&account) && context.centres.serves_agent(&account, &phone.user)
+    !context.centres.owns_acd(&account) && context.centres.serves_agent(&account, &phone.user)
 }
 
 /// Finds the inbound number that an INVITE from one of these trunks is addressed to.
@@ -110,8 +110,12 @@ fn accept_from_trunk(
         metrics::counter!("yunling_forwarding_loops_total").increment(1);
         return Err(482);
     }
-    if super::has_contact_centre(account) && !context.centres.is_home(&account.id) {
-        return Err(if context.centres.remote_home(&account.id).is_some() { 503 } else { TRYING });
+    if super::has_contact_centre(account) && !context.centres.owns_acd(&account.id) {
+        return Err(if context.centres.remote_acd_owner(&account.id).is_some() {
+            503
+        } else {
+            TRYING
+        });
     }
     let call = CentreCall::new(&context.app, &account.id, &did.application).or(Err(404_u16))?;
     let accounts: Vec<_> =
@@ -210,7 +214,7 @@ fn accept_from_phone(
         let origin = Origin::Agent {
             assignment: Assignment { agent: view.agent, phone: PhoneType::Sip },
             to,
-            is_keypad: true,
+            is_dialled_from_phone: true,
         };
         drop(CallStart::new(id, origin, CentreCall { invite, ..call }).spawn(context));
     }

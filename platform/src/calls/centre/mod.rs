@@ -114,7 +114,7 @@ impl ContactCentres {
         }
         for account in self.centre_accounts() {
             match self.cluster() {
-                Some(cluster) => self.sync_home(context, cluster, &account.id).await?,
+                Some(cluster) => self.sync_acd_owner(context, cluster, &account.id).await?,
                 None => self.load(context, &account.id, |_| true).await?,
             }
         }
@@ -196,7 +196,7 @@ impl ContactCentres {
         };
         tokio::join!(
             serve,
-            centres.watch_homes(&context),
+            centres.watch_acd_owners(&context),
             centres.watch_credentials(&context),
             centres.export_gauges()
         );
@@ -301,7 +301,11 @@ impl ContactCentres {
     }
 
     /// Runs `f` on an agent's stream without running the ACD.
-    pub(crate) fn with_stream<T>(&self, agent: &AgentRef, f: impl FnOnce(&mut Stream) -> T) -> T {
+    pub(crate) fn with_agent_stream<T>(
+        &self,
+        agent: &AgentRef,
+        f: impl FnOnce(&mut Stream) -> T,
+    ) -> T {
         f(self.stream(&mut self.state(&agent.account).lock(), &agent.number))
     }
 

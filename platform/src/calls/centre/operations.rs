@@ -28,7 +28,10 @@ const STORE_TIMEOUT: Duration = Duration::from_millis(20);
 const DISPOSITION_TIMEOUT: Duration = Duration::from_millis(500);
 
 impl Centre for ContactCentres {
-    fn adopt<'a>(&'a self, account: &'a AccountId) -> PortFuture<'a, Result<(), StoreError>> {
+    fn take_acd_ownership<'a>(
+        &'a self,
+        account: &'a AccountId,
+    ) -> PortFuture<'a, Result<(), StoreError>> {
         Box::pin(self.adopt_now(account))
     }
 
@@ -47,7 +50,7 @@ impl Centre for ContactCentres {
             if let (Some(page), Operation::CallOut { .. } | Operation::Supervise { .. }) =
                 (page, &operation)
             {
-                self.with_stream(agent, |stream| stream.prefer_page(page));
+                self.with_agent_stream(agent, |stream| stream.prefer_page(page));
             }
             match operation {
                 Operation::Status(change) => {
@@ -75,7 +78,7 @@ impl Centre for ContactCentres {
                     let current = self.current_call(account, number);
                     if control == CallControl::HangUp {
                         let now = self.app.clock().now();
-                        self.with_stream(agent, |stream| {
+                        self.with_agent_stream(agent, |stream| {
                             stream.recent.record_hang_up(
                                 requested_id.as_ref(),
                                 current.as_ref(),
@@ -134,12 +137,12 @@ impl Centre for ContactCentres {
     }
 
     fn accepts_calls(&self, account: &AccountId) -> bool {
-        let is_stateless = self
+        let has_no_contact_centre = self
             .app
             .directory()
             .account(account)
             .is_some_and(|config| !super::has_contact_centre(config));
-        self.is_home(account) || (is_stateless && self.is_enabled())
+        self.owns_acd(account) || (has_no_contact_centre && self.is_enabled())
     }
 
     fn agent(&self, account: &AccountId, number: &str) -> Option<AgentView> {
@@ -182,8 +185,8 @@ impl ContactCentres {
         disposition: String,
     ) -> Result<(), AppError> {
         let AgentRef { account, number, .. } = agent;
-        let mut call =
-            self.with_stream(agent, |stream| stream.recent.last_answered(requested_id).cloned());
+        let mut call = self
+            .with_agent_stream(agent, |stream| stream.recent.last_answered(requested_id).cloned());
         if let (None, Some(id)) = (&call, requested_id) {
             let reader = self.app.store().reader();
             call = dispositions::answered_call(reader, account, number, id).await?;
@@ -202,7 +205,7 @@ impl ContactCentres {
         }
         // Under one lock, so that concurrent pages leave the same value in the journal, the CDR and
         // the stream.
-        self.with_stream(agent, |stream| {
+        self.with_agent_stream(agent, |stream| {
             let (id, value) = (&call.conversation, &disposition);
             self.journal
                 .add(account, Entry::Disposition(Arc::clone(number), call.clone(), value.clone()));
@@ -262,8 +265,11 @@ async fn call_out(
     let assignment = context
         .centres
         .with_state(&agent.account, |state, now| state.acd.originate(&agent.number, &id, now))?;
-    let on_stored =
-        CallStart::new(id.clone(), Origin::Agent { assignment, to, is_keypad: false }, call)
-            .spawn(context);
+    let on_stored = CallStart::new(
+        id.clone(),
+        Origin::Agent { assignment, to, is_dialled_from_phone: false },
+        call,
+    )
+    .spawn(context);
     on_stored.await.unwrap_or_else(|_| Err(AppError::new(error_code::INTERNAL))).map(|()| id)
 }

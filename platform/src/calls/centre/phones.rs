@@ -128,7 +128,7 @@ impl ContactCentres {
 
     /// Answers the ringing WebPhone on `page`, or else on the page where it is ringing.
     pub(super) fn answer(&self, agent: &AgentRef, page: Option<&str>) -> Result<(), Refused> {
-        self.with_stream(agent, |stream| {
+        self.with_agent_stream(agent, |stream| {
             let page =
                 stream.attached_pages().find(|attached| Some(*attached) == page).map(str::to_owned);
             let leg =

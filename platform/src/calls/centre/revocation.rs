@@ -35,7 +35,7 @@ impl ContactCentres {
     /// Returns a session's `sipPwd`, which the registrar accepts from now on.
     pub(crate) fn issue_sip_pwd(&self, session: &AgentSession) -> String {
         let now = self.app.clock().now();
-        self.with_stream(&session.agent, |stream| {
+        self.with_agent_stream(&session.agent, |stream| {
             let sessions = &mut stream.access.sessions;
             sessions.retain(|(other, _)| other != session);
             if sessions.len() == MAX_SESSIONS {
@@ -107,7 +107,7 @@ impl ContactCentres {
             if app.clock().now().ms_since(*issued_at) > SIP_PWD_TTL_MS
                 || session.is_revoked(app).await
             {
-                self.with_stream(agent, |stream| {
+                self.with_agent_stream(agent, |stream| {
                     stream.access.sessions.retain(|other| other != entry)
                 });
             }

@@ -135,11 +135,15 @@ impl CallStart {
                 our_number,
                 customer,
             ),
-            Origin::Agent { assignment: Assignment { agent, phone }, is_keypad, .. } => {
+            Origin::Agent {
+                assignment: Assignment { agent, phone },
+                is_dialled_from_phone,
+                ..
+            } => {
                 let info = LegInfo {
                     role: LegRole::Handler,
                     endpoint: *phone,
-                    is_inbound: *is_keypad,
+                    is_inbound: *is_dialled_from_phone,
                     agent: Some(Arc::clone(&agent.number)),
                     queue: None,
                 };
@@ -147,7 +151,7 @@ impl CallStart {
             }
         };
         let (leg_from, leg_to) = match &self.origin {
-            Origin::Agent { is_keypad: true, .. } => (from.as_str(), from.as_str()),
+            Origin::Agent { is_dialled_from_phone: true, .. } => (from.as_str(), from.as_str()),
             Origin::Agent { assignment: Assignment { agent, phone: PhoneType::Pstn }, .. } => {
                 ("", agent.pstn_number.as_ref().map_or("", Number::national))
             }

@@ -19,14 +19,15 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
         let due_at = context.app.clock().now().plus_ms(RETRY_DELAY_MS);
         let (node, id, call) = (context.node, attempt.id, attempt.queued.clone());
         // A queue campaign's call belongs on the node that has the agents.
-        let home = call.info.as_ref().and_then(|_| context.centres.remote_home(&call.account));
+        let owner =
+            call.info.as_ref().and_then(|_| context.centres.remote_acd_owner(&call.account));
         let writer = context.app.store().writer();
         let released = writer
             .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {
                     let released = attempts::cross_tenant::release(tx, node, &[id], due_at).await?;
-                    if let Some(home) = &home {
-                        attempts::pin(tx, &call.account, &call.call_id, home).await?;
+                    if let Some(owner) = &owner {
+                        attempts::pin(tx, &call.account, &call.call_id, owner).await?;
                     }
                     Ok::<_, StoreError>(released)
                 })

@@ -247,7 +247,7 @@ impl Task<'_> {
         let page = is_browser.then(|| {
             self.context
                 .centres
-                .with_stream(&agent, |stream| stream.assign_web_leg(&leg.id, leg.auto_answer))
+                .with_agent_stream(&agent, |stream| stream.assign_web_leg(&leg.id, leg.auto_answer))
         });
         let dial = DialPhone {
             leg: leg.id.clone(),

@@ -81,7 +81,7 @@ pub struct RequestFilter {
 
 /// Selects a range of the live requests: those with calls that have not ended.
 #[derive(Debug, Clone, Default)]
-pub struct LiveWindow {
+pub struct ActiveRequestFilter {
     /// Only requests with a greater ID.
     pub after: Option<RequestId>,
     /// Only requests accepted at or after this time.
@@ -266,7 +266,7 @@ pub async fn list_live(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     application: &ApplicationId,
-    window: &LiveWindow,
+    window: &ActiveRequestFilter,
     limit: u64,
 ) -> Result<Vec<Request>, StoreError> {
     let live_call_requests = attempt::Entity::find()

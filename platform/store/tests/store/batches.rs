@@ -296,7 +296,7 @@ async fn batch_with_numbers_left_counts_as_live_request() {
     let store = &database.store;
     insert_ready(store, "a", "1", 2).await;
     let app = ApplicationId::new("app");
-    let window = requests::LiveWindow::default();
+    let window = requests::ActiveRequestFilter::default();
     let found = requests::list_live(store.reader(), &account("a"), &app, &window, 9).await.unwrap();
     assert_eq!(found.len(), 1);
 }

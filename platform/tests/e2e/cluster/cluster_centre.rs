@@ -17,7 +17,7 @@ use crate::support::servers::bot::{BOT_HZ, Bot};
 use crate::support::servers::postgres::Server;
 use crate::support::{POLL_INTERVAL, TIMEOUT};
 
-/// Starts two nodes. The first is the account's home node (which runs its ACD), and `world.api`
+/// Starts two nodes. The first is the account's ACD owner, and `world.api`
 /// points at the second.
 async fn two_nodes(server: &Server) -> (ConversationWorld, Node) {
     let settings = json!({ "database": { "url": server.create_database().await }, "calls": { "drain_s": 120 } });
@@ -87,7 +87,7 @@ async fn callers_and_agents_on_different_nodes_share_one_queue() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_draining_home_keeps_its_calls_and_hands_its_agents_over() {
+async fn a_draining_acd_owner_keeps_its_calls_and_hands_its_agents_over() {
     let server = Server::start().await;
     let (ConversationWorld { mut world, _library }, second) = two_nodes(&server).await;
     {
@@ -132,7 +132,7 @@ async fn a_draining_home_keeps_its_calls_and_hands_its_agents_over() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn agents_survive_their_home_node_and_get_no_second_call() {
+async fn agents_survive_their_acd_owner_and_get_no_second_call() {
     let server = Server::start().await;
     let (ConversationWorld { mut world, _library }, second) = two_nodes(&server).await;
     {

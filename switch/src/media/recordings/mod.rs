@@ -14,7 +14,7 @@ use yunling_switch_contract::{LegId, Recording, RecordingId, SAMPLE_RATE_HZ};
 
 use super::mixer::packet_batch::{ClockPair, PacketBatch};
 use super::shard::affinity::ShardLease;
-use crate::recording::{RecorderCommand, RecorderLink, RecordingOwner};
+use crate::recording::{RecorderCommand, RecorderSender, RecordingOwner};
 
 /// After a stall, the shard gets this many samples (50 ms) to read the packets that waited.
 const CATCH_UP_SAMPLES: i64 = 400;
@@ -33,7 +33,7 @@ const DRAIN_TIMEOUT: Duration = Duration::from_secs(3);
 const DRAIN_INTERVAL: Duration = Duration::from_millis(2);
 
 pub(super) struct Recordings {
-    link: RecorderLink,
+    link: RecorderSender,
     active: Vec<ActiveRecording>,
     /// Ended recordings that wait for space in the recorder's queue.
     ended: VecDeque<ActiveRecording>,
@@ -61,7 +61,7 @@ struct ActiveRecording {
 }
 
 impl Recordings {
-    pub(super) fn new(link: RecorderLink) -> Self {
+    pub(super) fn new(link: RecorderSender) -> Self {
         Self {
             link,
             active: Vec::new(),
@@ -233,7 +233,7 @@ impl Recordings {
 }
 
 impl ActiveRecording {
-    fn advance(&mut self, now: i64, is_backlogged: bool, link: &RecorderLink) {
+    fn advance(&mut self, now: i64, is_backlogged: bool, link: &RecorderSender) {
         while let Some(chunk) = self.stereo.next_chunk(now) {
             self.queue(chunk, is_backlogged);
             self.flush(link);
@@ -256,7 +256,7 @@ impl ActiveRecording {
     }
 
     /// Sends everything pending to the recorder. Returns false if its queue fills first.
-    fn flush(&mut self, link: &RecorderLink) -> bool {
+    fn flush(&mut self, link: &RecorderSender) -> bool {
         if let Some(begin) = self.begin_command.take()
             && let Err(begin) = link.send(begin)
         {
@@ -295,7 +295,7 @@ mod tests {
     use crate::media::shard::affinity::ShardAffinity;
 
     fn setup(capacity: usize) -> (Recordings, Receiver<RecorderCommand>) {
-        let (link, commands) = RecorderLink::for_test(capacity);
+        let (link, commands) = RecorderSender::for_test(capacity);
         (Recordings::new(link), commands)
     }
 

@@ -27,7 +27,7 @@ use super::mixer::packet_batch::{ClockPair, PacketBatch, PayloadKind};
 use super::mixer::relay::DATAGRAM_LEN;
 use super::recordings::Recordings;
 use super::transport::socket::{Port, RecvBuffers, now_in_samples};
-use crate::recording::RecorderLink;
+use crate::recording::RecorderSender;
 
 /// The most slots that a shard with legs sleeps through, which bounds the time between socket
 /// reads.
@@ -127,7 +127,7 @@ impl Shard {
         poll: Poll,
         legs: Arc<AtomicUsize>,
         stop: Arc<AtomicBool>,
-        recorder: RecorderLink,
+        recorder: RecorderSender,
         silence_timeout: Duration,
     ) -> Self {
         let now = Instant::now();

@@ -84,13 +84,13 @@ pub(super) async fn write_slice(
             let reading =
                 page.next.clone().map_or(ReadPosition::Done, |next| ReadPosition::From(Some(next)));
             let is_done = reading == ReadPosition::Done;
-            let is_last_page = count >= pace.pages_per_slice || app.is_draining();
+            let ends_slice = count >= pace.pages_per_slice || app.is_draining();
             let (thread_app, account) = (app.clone(), export.request.account.clone());
             let write = move |open_file: &mut OpenFile| {
                 open_file.writer.write(&mut open_file.out, &page.records(&thread_app, &account))
             };
             open_file = open_file.run_blocking(write).await?.0;
-            if is_last_page || is_done || saved_at.elapsed() >= pace.checkpoint_interval {
+            if ends_slice || is_done || saved_at.elapsed() >= pace.checkpoint_interval {
                 open_file = open_file.sync().await?;
                 saved_at = Instant::now();
                 progress.bytes = open_file.out.size();
@@ -104,7 +104,7 @@ pub(super) async fn write_slice(
             if is_done {
                 break;
             }
-            if is_last_page {
+            if ends_slice {
                 return Ok(SliceOutcome::Continue(app.clock().now()));
             }
         }

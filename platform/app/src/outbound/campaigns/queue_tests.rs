@@ -28,7 +28,7 @@ use crate::{callbacks, cdrs, conversations};
 struct OneQueue(Mutex<QueueView>);
 
 impl Centre for OneQueue {
-    fn adopt<'a>(
+    fn take_acd_ownership<'a>(
         &'a self,
         _: &'a AccountId,
     ) -> crate::ports::PortFuture<'a, Result<(), yunling_store::StoreError>> {

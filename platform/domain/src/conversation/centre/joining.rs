@@ -125,11 +125,11 @@ impl Centre {
     pub(super) fn add_originating_agent(
         &mut self,
         assignment: Assignment,
-        is_keypad: bool,
+        is_dialled_from_phone: bool,
         core: &mut Core,
     ) {
         let is_browser = assignment.phone == PhoneType::Browser;
-        let target = if is_keypad {
+        let target = if is_dialled_from_phone {
             Target::Incoming
         } else {
             phone_target(&assignment, is_browser || assignment.agent.auto_answer, None)
@@ -137,15 +137,18 @@ impl Centre {
         let info = LegInfo {
             role: LegRole::Handler,
             endpoint: assignment.phone,
-            is_inbound: is_keypad,
+            is_inbound: is_dialled_from_phone,
             agent: Some(Arc::clone(&assignment.agent.number)),
             queue: None,
         };
         let party = self.add_leg(target, info, None, core);
-        let subtype =
-            if is_keypad || is_browser { AgentCallKind::Customer } else { AgentCallKind::Agent };
+        let subtype = if is_dialled_from_phone || is_browser {
+            AgentCallKind::Customer
+        } else {
+            AgentCallKind::Agent
+        };
         let reported_call = Some(ReportedCall {
-            has_rung: is_keypad || is_browser,
+            has_rung: is_dialled_from_phone || is_browser,
             ..ReportedCall::new(party, subtype, None)
         });
         self.members.push(Member {
@@ -153,7 +156,7 @@ impl Centre {
             ..Member::new(party, MemberRole::Owner, Some(assignment))
         });
         // Answering first lets the agent hear the carrier's announcements.
-        if is_keypad {
+        if is_dialled_from_phone {
             core.push_effect(Effect::Answer(party));
         }
         if subtype == AgentCallKind::Agent {

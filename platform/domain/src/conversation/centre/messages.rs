@@ -35,7 +35,7 @@ pub enum Origin {
     /// A customer calls. Without a destination, the back end chooses one.
     Inbound(Option<Destination>),
     /// An agent calls, from PhoneKit or from a phone's keypad.
-    Agent { assignment: Assignment, to: Destination, is_keypad: bool },
+    Agent { assignment: Assignment, to: Destination, is_dialled_from_phone: bool },
     /// The platform dials a customer, plays the greeting, and queues them.
     Outbound { customer: Number, greeting: Prompt, ticket: QueueTicket },
     /// The platform dials a customer and starts a flow.

@@ -331,8 +331,8 @@ impl Centre {
                 let target = Target::Number { to: customer, caller_id_agent: None };
                 self.customer = Some(self.add_leg(target, LegInfo::customer(false), None, core));
             }
-            Origin::Agent { assignment, is_keypad, .. } => {
-                self.add_originating_agent(assignment, is_keypad, core)
+            Origin::Agent { assignment, is_dialled_from_phone, .. } => {
+                self.add_originating_agent(assignment, is_dialled_from_phone, core)
             }
         }
     }

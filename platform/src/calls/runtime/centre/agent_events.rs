@@ -68,7 +68,7 @@ impl Task<'_> {
             }
             _ => json!({}),
         };
-        centres.with_stream(&agent, |stream| {
+        centres.with_agent_stream(&agent, |stream| {
             stream.publish_call(
                 centres,
                 &agent,
@@ -151,7 +151,7 @@ impl Task<'_> {
             leg.row.info.as_ref().filter(|info| info.is_inbound || info.agent.is_some())
         {
             if let (PhoneType::Browser, Some(agent)) = (info.endpoint, info.agent.clone()) {
-                centres.with_stream(&self.agent_ref(agent), |stream| {
+                centres.with_agent_stream(&self.agent_ref(agent), |stream| {
                     match (stream.web_leg.as_mut().filter(|web_leg| web_leg.leg == leg.id), status)
                     {
                         (Some(web_leg), CallStatus::Answered) => web_leg.auto_answer = true,

@@ -183,7 +183,7 @@ impl Rig {
             Origin::Agent {
                 assignment,
                 to: self.routing.resolve_dialled(dialled).unwrap(),
-                is_keypad: true,
+                is_dialled_from_phone: true,
             },
         )
     }
@@ -218,7 +218,11 @@ impl Rig {
                 let assignment = self.acd.originate(agent, &id, self.now)?;
                 self.start(
                     id,
-                    Origin::Agent { assignment, to: destination_named(&number), is_keypad: false },
+                    Origin::Agent {
+                        assignment,
+                        to: destination_named(&number),
+                        is_dialled_from_phone: false,
+                    },
                 );
             }
             Operation::Call(control) => self.command(agent, agent, Command::Control(control))?,
