@@ -36,7 +36,7 @@ journeys! {
     an_owner_works_in_a_sub_account
     an_operator_takes_in_a_customer
     a_campaign_goes_from_its_list_to_its_report
-    settings_are_changed_after_a_preview
+    settings_are_changed_after_a_look_at_the_changes
     forms_save_what_they_show
     a_batch_is_created_and_a_call_hung_up
     callbacks_are_recovered_from_the_overview
