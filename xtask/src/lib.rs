@@ -68,7 +68,7 @@ enum Command {
     Bench,
     /// Build a release and pack it as a tar.gz
     Dist(dist::Dist),
-    /// Print the target directory that all commands share, after claiming it for this clone
+    /// Print the target directory that all commands share, after removing another tree's output
     TargetDir,
 }
 

@@ -7,7 +7,7 @@ use anyhow::{Context, Result, bail};
 pub use yunling_web_build::command::{format_command, run};
 use yunling_web_build::{command, install};
 
-/// The file that names the clone that last used the target directory.
+/// The file that names the source tree that last used the target directory.
 const CLONE_STAMP: &str = ".yunling-clone";
 
 /// This clone of the repository, and the target directory that it shares with other clones.
@@ -26,7 +26,9 @@ impl Workspace {
         let root = Path::new(&manifest_dir)
             .ancestors()
             .find(|dir| dir.join("xtask/Cargo.toml").exists())
-            .context("cannot find the root of the clone: start this program as `cargo xtask …`")?
+            .context(
+                "cannot find the root of the source tree: start this program as `cargo xtask …`",
+            )?
             .to_path_buf();
         let target_dir = match std::env::var_os("CARGO_TARGET_DIR").filter(|dir| !dir.is_empty()) {
             Some(dir) => std::path::absolute(dir)?,
@@ -71,10 +73,10 @@ impl Workspace {
         command
     }
 
-    /// Makes the target directory safe for this clone.
+    /// Makes the target directory safe for this source tree.
     ///
     /// Cargo identifies workspace crates by their relative paths and checks freshness by file
-    /// times, so in a shared directory it could reuse another clone's output. When the clone
+    /// times, so in a shared directory it could reuse another tree's output. When the tree
     /// changes, this cleans the workspace's crates. The dependencies, which are most of the build,
     /// remain.
     pub fn claim_target_dir(&self) -> Result<()> {

@@ -6,7 +6,7 @@ const CONTEXT_LINES: usize = 3;
 const MAX_PAIRS: usize = 1_000_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum DiffLine {
+pub enum DiffLineKind {
     Unchanged,
     Removed,
     Added,
@@ -15,38 +15,38 @@ pub enum DiffLine {
 }
 
 /// Returns the changed lines with their context.
-pub fn diff_lines<'a>(old: &'a str, new: &'a str) -> Vec<(DiffLine, &'a str)> {
+pub fn diff_lines<'a>(old: &'a str, new: &'a str) -> Vec<(DiffLineKind, &'a str)> {
     let lines = full_diff(&old.lines().collect::<Vec<_>>(), &new.lines().collect::<Vec<_>>());
     let is_near = |at: usize| {
         let context = at.saturating_sub(CONTEXT_LINES)..(at + CONTEXT_LINES + 1).min(lines.len());
-        lines[context].iter().any(|(line, _)| *line != DiffLine::Unchanged)
+        lines[context].iter().any(|(line, _)| *line != DiffLineKind::Unchanged)
     };
-    let mut visible_lines: Vec<(DiffLine, &str)> = Vec::new();
+    let mut visible_lines: Vec<(DiffLineKind, &str)> = Vec::new();
     for (at, line) in lines.iter().enumerate() {
         if is_near(at) {
             visible_lines.push(*line);
-        } else if visible_lines.last().is_none_or(|(last, _)| *last != DiffLine::Elided) {
-            visible_lines.push((DiffLine::Elided, ""));
+        } else if visible_lines.last().is_none_or(|(last, _)| *last != DiffLineKind::Elided) {
+            visible_lines.push((DiffLineKind::Elided, ""));
         }
     }
     visible_lines
 }
 
-fn full_diff<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<(DiffLine, &'a str)> {
+fn full_diff<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<(DiffLineKind, &'a str)> {
     // Skip the common prefix and suffix, which are most of a long text.
     let is_same = |(old, new): &(&&str, &&str)| old == new;
     let head = old.iter().zip(new).take_while(is_same).count();
     let (old_rest, new_rest) = (&old[head..], &new[head..]);
     let tail = old_rest.iter().rev().zip(new_rest.iter().rev()).take_while(is_same).count();
     let (changed, suffix) = old_rest.split_at(old_rest.len() - tail);
-    let unchanged = |line: &&'a str| (DiffLine::Unchanged, *line);
-    let mut lines: Vec<(DiffLine, &str)> = old[..head].iter().map(unchanged).collect();
+    let unchanged = |line: &&'a str| (DiffLineKind::Unchanged, *line);
+    let mut lines: Vec<(DiffLineKind, &str)> = old[..head].iter().map(unchanged).collect();
     lines.extend(lcs_diff(changed, &new_rest[..new_rest.len() - tail]));
     lines.extend(suffix.iter().map(unchanged));
     lines
 }
 
-fn lcs_diff<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<(DiffLine, &'a str)> {
+fn lcs_diff<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<(DiffLineKind, &'a str)> {
     let width = new.len() + 1;
     // The length of the longest common subsequence from each pair of positions onwards.
     let mut lcs_lengths = Vec::new();
@@ -73,7 +73,7 @@ fn lcs_diff<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<(DiffLine, &'a str)> {
     loop {
         match (old.get(old_index), new.get(new_index)) {
             (Some(old_line), Some(new_line)) if old_line == new_line => {
-                lines.push((DiffLine::Unchanged, *old_line));
+                lines.push((DiffLineKind::Unchanged, *old_line));
                 (old_index, new_index) = (old_index + 1, new_index + 1);
             }
             (Some(old_line), new_line)
@@ -81,11 +81,11 @@ fn lcs_diff<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<(DiffLine, &'a str)> {
                     || lcs_length(old_index + 1, new_index)
                         >= lcs_length(old_index, new_index + 1) =>
             {
-                lines.push((DiffLine::Removed, *old_line));
+                lines.push((DiffLineKind::Removed, *old_line));
                 old_index += 1;
             }
             (_, Some(new_line)) => {
-                lines.push((DiffLine::Added, *new_line));
+                lines.push((DiffLineKind::Added, *new_line));
                 new_index += 1;
             }
             _ => return lines,
@@ -95,7 +95,7 @@ fn lcs_diff<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<(DiffLine, &'a str)> {
 
 #[cfg(test)]
 mod tests {
-    use super::DiffLine::{Added, Elided, Removed, Unchanged};
+    use super::DiffLineKind::{Added, Elided, Removed, Unchanged};
     use super::diff_lines;
 
     #[test]

@@ -16,7 +16,7 @@ mod sse;
 mod wav;
 mod waveform;
 
-pub use diff::{DiffLine, diff_lines};
+pub use diff::{DiffLineKind, diff_lines};
 pub use highlight::{TokenKind, tokenize};
 pub use national::national;
 pub use order::traversal_order;

@@ -9,11 +9,11 @@ use crate::{AccountId, Micros};
 /// The rule stored with numbers that were not called because their batch was cancelled.
 pub const CANCELLED_RULE: &str = "batch_cancelled";
 /// The maximum numbers queued for the dispatcher per account. Few rows keep its indexes small.
-pub const WINDOW: u32 = 256;
-/// The minimum window of a batch, however many batches the account has.
-const MIN_WINDOW: u32 = 16;
+pub const MAX_QUEUED_PER_ACCOUNT: u32 = 256;
+/// The numbers that a batch may queue, however many batches the account has.
+const MIN_QUEUED_PER_BATCH: u32 = 16;
 /// How many numbers of a cancelled batch are given a result at a time.
-const CANCELLED_WINDOW: u32 = 500;
+const CANCEL_CHUNK_SIZE: u32 = 500;
 /// The period over which a batch's rate is measured.
 pub const RATE_WINDOW_MS: i64 = 60_000;
 
@@ -84,7 +84,7 @@ pub struct Backlog {
 }
 
 /// Returns how many numbers of each batch to queue now, at most `budget` in total. An account's
-/// running batches share its [`WINDOW`] equally, so that they progress together.
+/// running batches share its [`MAX_QUEUED_PER_ACCOUNT`] equally, so that they progress together.
 pub fn feed_counts(backlogs: &[Backlog], budget: u32) -> Vec<u32> {
     let mut running: HashMap<&AccountId, u32> = HashMap::new();
     for backlog in backlogs.iter().filter(|backlog| !backlog.is_cancelled) {
@@ -94,12 +94,12 @@ pub fn feed_counts(backlogs: &[Backlog], budget: u32) -> Vec<u32> {
         .iter()
         .map(|backlog| {
             let batch_count = running.get(&backlog.account).copied().unwrap_or(1).max(1);
-            let window = if backlog.is_cancelled {
-                CANCELLED_WINDOW
+            let queue_limit = if backlog.is_cancelled {
+                CANCEL_CHUNK_SIZE
             } else {
-                (WINDOW / batch_count).max(MIN_WINDOW)
+                (MAX_QUEUED_PER_ACCOUNT / batch_count).max(MIN_QUEUED_PER_BATCH)
             };
-            window.saturating_sub(backlog.queued).min(backlog.remaining)
+            queue_limit.saturating_sub(backlog.queued).min(backlog.remaining)
         })
         .collect();
     fair_shares(&demands, budget)
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn the_batches_of_an_account_share_its_window() {
+    fn the_batches_of_an_account_share_its_queue_limit() {
         let cancelled = Backlog { is_cancelled: true, ..backlog("a", 100, 9_000) };
         let many: Vec<_> = (0..64).map(|_| backlog("a", 0, 9_000)).collect();
         let cases: [(&str, Vec<Backlog>, u32, Vec<u32>); 7] = [

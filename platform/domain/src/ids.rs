@@ -52,7 +52,7 @@ pub fn format_id(kind: IdKind, node: NodeNumber, at: Micros, zone: Tz, sequence:
         "{}{}{}{:06}{:07}",
         kind.prefix(),
         node,
-        at.stamp14(zone),
+        at.compact_timestamp(zone),
         at.micros_of_second(),
         sequence % SEQUENCE_MODULUS
     )

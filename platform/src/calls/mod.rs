@@ -29,7 +29,7 @@ use yunling_app::App;
 use yunling_domain::NodeNumber;
 use yunling_switch_contract::Engine;
 
-/// How long a claim lasts without renewal. A node that is silent for this long is dead.
+/// How long a claim lasts without renewal. After this long, its node counts as dead.
 const LEASE_MS: i64 = 60_000;
 /// The delay before retrying a failed recovery step.
 const RECOVERY_RETRY_INTERVAL: Duration = Duration::from_secs(1);

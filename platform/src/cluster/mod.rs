@@ -89,7 +89,7 @@ impl Cluster {
         }
     }
 
-    /// Ends stalled transactions. A node that is cut off in mid-transaction holds its locks, which
+    /// Ends stalled transactions. A node that is isolated in mid-transaction holds its locks, which
     /// blocks the other nodes' writers and heartbeats, so healthy nodes would declare each other
     /// dead.
     async fn release_locks(&self) {
@@ -146,8 +146,8 @@ impl Cluster {
     }
 
     /// Whether the other nodes are about to treat this one as dead.
-    pub(crate) fn is_cut_off(&self) -> bool {
-        self.other_nodes.read().is_cut_off(Instant::now())
+    pub(crate) fn is_isolated(&self) -> bool {
+        self.other_nodes.read().is_isolated(Instant::now())
     }
 
     /// Returns the other nodes with the `calls` role, including dead ones until they are taken
@@ -159,7 +159,7 @@ impl Cluster {
                 node: other.node.clone(),
                 process: other.process.clone(),
                 is_live: other.is_live(),
-                silent_for: other.silent_for,
+                unrenewed_for: other.unrenewed_for,
             });
         call_nodes.collect()
     }
@@ -180,7 +180,7 @@ pub(crate) struct CallNode {
     pub(crate) node: String,
     pub(crate) process: String,
     pub(crate) is_live: bool,
-    pub(crate) silent_for: Duration,
+    pub(crate) unrenewed_for: Duration,
 }
 
 impl Nodes for Cluster {
@@ -197,7 +197,7 @@ impl Nodes for Cluster {
         let profile = other_nodes
             .iter()
             .filter(|other| other.available_profile().is_some_and(|profile| profile.has_calls));
-        profile.min_by_key(|other| other.silent_for).map(|other| other.node.clone())
+        profile.min_by_key(|other| other.unrenewed_for).map(|other| other.node.clone())
     }
 
     fn accepts_operator_token(&self, digest: &[u8]) -> bool {
@@ -215,7 +215,7 @@ impl Nodes for Cluster {
             // A node that forwards to us may have seen a newer owner than we have.
             let is_current = |node: &String| self.is_own(node) || forward::hops() == 0;
             match self.serving_node(account, agent).filter(is_current) {
-                Some(node) if !self.is_cut_off() => Ok(Some(node)),
+                Some(node) if !self.is_isolated() => Ok(Some(node)),
                 _ => {
                     self.assign_acd_owner(account).await.map(|()| self.serving_node(account, agent))
                 }

@@ -14,13 +14,13 @@ use yunling_store::cluster::lease::NodeRow;
 
 /// A node renews its lease every second, and is treated as dead after this long without a renewal.
 pub(super) const DEAD_AFTER: Duration = Duration::from_secs(6);
-/// Shorter than [`DEAD_AFTER`], so that a node notices that it is cut off before the other nodes
+/// Shorter than [`DEAD_AFTER`], so that a node notices that it is isolated before the other nodes
 /// do.
 const CUT_OFF_AFTER: Duration = Duration::from_secs(5);
-/// While a node's silence is in this range, it may hold locks in an open transaction. PostgreSQL
+/// While `unrenewed_for` is in this range, a node may hold locks in an open transaction. PostgreSQL
 /// ends that transaction itself after 20 s.
 const MAY_HOLD_LOCKS: Range<Duration> = Duration::from_millis(1_500)..Duration::from_secs(25);
-/// The most that one poll adds to another node's silence.
+/// The most that one poll adds to another node's `unrenewed_for`.
 const MAX_STEP: Duration = Duration::from_secs(1);
 
 /// The state that a node publishes about itself.
@@ -51,7 +51,7 @@ pub(super) struct OtherNode {
     pub(super) process: String,
     /// `None` while the node starts, and for a release that publishes no profile.
     pub(super) profile: Option<Profile>,
-    pub(super) silent_for: Duration,
+    pub(super) unrenewed_for: Duration,
     roles: Option<String>,
     lease_until: Micros,
     /// Whether its lease was valid at the first poll, or has been renewed since.
@@ -64,11 +64,11 @@ impl OtherNode {
     }
 
     pub(super) fn is_dead(&self) -> bool {
-        self.silent_for >= DEAD_AFTER
+        self.unrenewed_for >= DEAD_AFTER
     }
 
     pub(super) fn may_hold_locks(&self) -> bool {
-        MAY_HOLD_LOCKS.contains(&self.silent_for)
+        MAY_HOLD_LOCKS.contains(&self.unrenewed_for)
     }
 
     pub(super) fn has_calls_role(&self) -> bool {
@@ -112,9 +112,9 @@ impl OtherNodes {
                 }
                 continue;
             }
-            let (silent_for, was_alive) = match before.get(&node) {
+            let (unrenewed_for, was_alive) = match before.get(&node) {
                 Some(previous) if previous.lease_until == lease_until => {
-                    (previous.silent_for + step, previous.was_alive)
+                    (previous.unrenewed_for + step, previous.was_alive)
                 }
                 Some(_) => (Duration::ZERO, true),
                 None => (Duration::ZERO, lease_until > now),
@@ -122,7 +122,7 @@ impl OtherNodes {
             let process = process_name(&node, started_at.unwrap_or_default());
             let profile = profiles.remove(&node).filter(|profile| profile.process == process);
             let other =
-                OtherNode { node, process, profile, silent_for, roles, lease_until, was_alive };
+                OtherNode { node, process, profile, unrenewed_for, roles, lease_until, was_alive };
             self.nodes.insert(other.node.clone(), other);
         }
     }
@@ -135,7 +135,7 @@ impl OtherNodes {
         self.nodes.values()
     }
 
-    pub(super) fn is_cut_off(&self, at: Instant) -> bool {
+    pub(super) fn is_isolated(&self, at: Instant) -> bool {
         at - self.heartbeat.1 >= CUT_OFF_AFTER && self.iter().any(OtherNode::is_live)
     }
 
@@ -172,7 +172,7 @@ mod tests {
                 _ => vec!["2", "3"],
             };
             assert_eq!(live(&others), expected, "after {second} s");
-            assert!(!others.is_cut_off(at));
+            assert!(!others.is_isolated(at));
         }
     }
 
@@ -183,7 +183,7 @@ mod tests {
         let rows = || vec![row("1", 900), row("2", 900)];
         others.observe(rows(), HashMap::new(), Micros(0), start);
         let later = start + Duration::from_secs(60);
-        assert!(others.is_cut_off(later));
+        assert!(others.is_isolated(later));
         others.observe(rows(), HashMap::new(), Micros(0), later);
         assert_eq!(live(&others), ["2"]);
     }

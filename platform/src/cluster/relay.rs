@@ -70,7 +70,7 @@ impl Relay {
                     };
                     tokio::time::timeout(SEND_TIMEOUT, client.send(message)).await.ok()?.ok()?;
                 }
-                _ = check.tick() => (cluster.is_live(&self.node) && !cluster.is_cut_off()).then_some(())?,
+                _ = check.tick() => (cluster.is_live(&self.node) && !cluster.is_isolated()).then_some(())?,
             }
         }
     }

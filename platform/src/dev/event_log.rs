@@ -61,7 +61,7 @@ fn party_label(party: Option<conversation::Party>, lang: Lang) -> String {
 
 /// Formats a time as `HH:MM:SS.mmm`.
 pub(crate) fn format_time(at: Micros, zone: chrono_tz::Tz) -> String {
-    let stamp = at.stamp14(zone);
+    let stamp = at.compact_timestamp(zone);
     let (hours, minutes, seconds) = (&stamp[8..10], &stamp[10..12], &stamp[12..14]);
     format!("{hours}:{minutes}:{seconds}.{:03}", at.micros_of_second() / 1_000)
 }

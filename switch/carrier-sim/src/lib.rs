@@ -36,7 +36,7 @@
 //! a [`CallStatus`] in JSON. [`Client`] sends commands from Rust.
 //!
 //! The simulator deliberately shares no SIP, RTP or G.711 code with the call engine, because it
-//! would then share the engine's bugs and find none of them. It must also misbehave (stay silent,
+//! would then share the engine's bugs and find none of them. It must also misbehave (not respond,
 //! lose packets, hang up at bad moments) in ways that a correct stack forbids. Its parser accepts
 //! nearly anything, while its output follows the RFCs.
 //!

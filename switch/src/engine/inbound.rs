@@ -18,7 +18,7 @@ use super::reporter::LegReporter;
 use super::sip_sender::SipSender;
 use super::{Core, Inbox, Registry, TraceGuard};
 use crate::phones::Identity;
-use crate::sip::call::{Hop, InviteServer, Output, Status, screen};
+use crate::sip::call::{Hop, InviteServer, Output, Status, validate_invite};
 use crate::sip::compose::Composer;
 use crate::sip::fields::uri::user_of;
 use crate::sip::stack::{Message, Method, Target};
@@ -134,14 +134,19 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, reply_to: Target) -
     if let Some(identity) = identity.filter(is_phone) {
         let request = route(core, request, source, RequestKind::PhoneCall(identity.phone.clone()))?;
         let authenticated = core.registrar.authenticate(&request, &identity, source);
-        match authenticated.and_then(|_| screen(&request, SessionTimer::default(), SrtpMode::Off)) {
+        match authenticated
+            .and_then(|_| validate_invite(&request, SessionTimer::default(), SrtpMode::Off))
+        {
             Ok(()) => offer_to_platform(core, request, source, Source::Phone(identity.phone)),
             Err(status) => respond(core, &request, source, &status),
         }
         return None;
     }
     // The platform chooses the trunk, so it is enough that one of them could take the call.
-    match policies.into_iter().map(|(timer, srtp)| screen(&request, timer, srtp)).reduce(Result::or)
+    match policies
+        .into_iter()
+        .map(|(timer, srtp)| validate_invite(&request, timer, srtp))
+        .reduce(Result::or)
     {
         Some(Ok(())) => {
             let to_user = request.uri_of("To").map(user_of).unwrap_or_default();
@@ -218,7 +223,7 @@ impl PendingInvite {
         if !core.sink.incoming(self.server.to_incoming(id, self.source.clone(), arrived)) {
             core.inbound.refuse(id, 503);
         }
-        let mut deadline = Some(arrived + core.timers.second * DECISION_TIMEOUT_S);
+        let mut deadline = Some(arrived + core.timers.one_second * DECISION_TIMEOUT_S);
         let decision = loop {
             tokio::select! {
                 decision = &mut decision_rx => break decision.unwrap_or(Decision::Refuse(503)),

@@ -28,7 +28,7 @@ use std::time::Duration;
 pub(crate) use out_of_dialog::{PeerTrust, stateless_response};
 pub(crate) use registry::{Envelope, Inbox, Registry};
 use sip_sender::SipSender;
-pub(crate) use stats::challenge_from_unknown_host;
+pub(crate) use stats::report_foreign_challenge;
 use tokio::sync::mpsc;
 pub(crate) use trace::{TraceGuard, Tracer};
 use yunling_switch_contract::{
@@ -146,7 +146,7 @@ impl Switch {
                 Arc::clone(&stack),
                 Arc::clone(&sink),
                 config.phones.digest_sha256,
-                config.timers.second,
+                config.timers.one_second,
                 &supervisor,
             ),
             phone_dialogs: leg::PhoneDialogs::default(),

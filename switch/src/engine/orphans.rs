@@ -27,7 +27,7 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
         return;
     }
     let is_phone = matches!(orphan, Orphan::Phone { .. });
-    let ConnectedServer { target, party, servers, .. } =
+    let ConnectedServer { target, local_endpoint, servers, .. } =
         match connect_peer(&core, &leg, &orphan).await {
             Ok(server) => server,
             Err(error) => {
@@ -44,7 +44,8 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
     };
     let (mut inbox, mut cleanup, _trace) = match orphan {
         Orphan::Invited { peer, attempt, to, from } => {
-            let mut invite = Invite::new(&core.ids, &leg, attempt, &peer, (&to, &from), party);
+            let mut invite =
+                Invite::new(&core.ids, &leg, attempt, &peer, (&to, &from), local_endpoint);
             invite.routes = core.trunks.service_route(&peer.name);
             let inbox = Registry::open_inbox(&core.registry, &invite.ids.call_id);
             let trace = core.tracer.follow(&invite.ids.call_id, owner, &leg, attempt);
@@ -66,7 +67,7 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
             let trace = core.tracer.follow(&dialog.call_id, owner, &leg, 0);
             let ids = core.ids.restored(&leg, &dialog);
             let authorizer = Authorizer::new(credentials, servers, ids.cnonce.clone());
-            let dialog = Dialog::restored(dialog, ids, party, target);
+            let dialog = Dialog::restored(dialog, ids, local_endpoint, target);
             let cleanup =
                 OrphanCleanup::end_dialog(dialog, target, authorizer, timers, now, &mut out);
             (inbox, cleanup, trace)
@@ -82,9 +83,7 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
                         tracing::debug!(%leg, %error, "the peer of an orphaned call is unreachable");
                     }
                 }
-                Output::ChallengeFromUnknownHost(source) => {
-                    stats::challenge_from_unknown_host(source)
-                }
+                Output::ChallengeFromUnknownHost(source) => stats::report_foreign_challenge(source),
                 Output::OrphanEnded(outcome) => reporter.report_outcome(outcome),
             }
         }

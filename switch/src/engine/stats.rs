@@ -38,7 +38,7 @@ pub(super) fn leg_panicked() {
 /// Counts a digest challenge dropped because it did not come from the trunk's address. Either an
 /// attacker is after the password, or the trunk responds from a different address than the one we
 /// call.
-pub(crate) fn challenge_from_unknown_host(source: SocketAddr) {
+pub(crate) fn report_foreign_challenge(source: SocketAddr) {
     tracing::debug!(%source, "dropped a challenge from an address other than the trunk's");
     metrics::counter!("switch_sip_dropped_total", "why" => "foreign_challenge").increment(1);
 }

@@ -12,7 +12,7 @@ use crate::sdp::Session;
 use crate::sip::authorizer::Authorizer;
 use crate::sip::call::{Call, InviteServer, Output, Purpose};
 use crate::sip::ids::IdSource;
-use crate::sip::invite::{Invite, LocalParty};
+use crate::sip::invite::{Invite, LocalEndpoint};
 use crate::sip::stack::Target as Address;
 use crate::sip::timers::Timers;
 
@@ -70,7 +70,7 @@ impl FuzzedCall {
         let (now, timers, mut out) = (Instant::now(), Timers::default(), Vec::new());
         let server = InviteServer::start(invite, trunk, "t".into(), timers, &mut out);
         let dialog = server.to_incoming(IncomingId(1), Source::Trunks(Vec::new()), now).dialog;
-        let local = LocalParty {
+        let local = LocalEndpoint {
             advertised: trunk.address,
             transport: trunk.transport,
             user_agent: "x".into(),
@@ -102,7 +102,7 @@ impl FuzzedCall {
             credentials: Some(Credentials { username: "u".into(), password: "p".into() }),
             ..Peer::new("t", "10.0.0.1", transport)
         };
-        let local = LocalParty {
+        let local = LocalEndpoint {
             advertised: "10.0.0.9:5060".parse().unwrap(),
             transport,
             user_agent: "x".into(),

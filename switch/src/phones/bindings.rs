@@ -45,12 +45,13 @@ impl Contact {
 #[derive(Debug)]
 pub(crate) struct Bindings {
     contacts: Vec<Contact>,
-    second: Duration,
+    /// The length of a second, which only tests shorten.
+    one_second: Duration,
 }
 
 impl Bindings {
-    pub(crate) fn new(second: Duration) -> Self {
-        Self { contacts: Vec::new(), second }
+    pub(crate) fn new(one_second: Duration) -> Self {
+        Self { contacts: Vec::new(), one_second }
     }
 
     pub(super) fn contacts(&self) -> &[Contact] {
@@ -86,7 +87,7 @@ impl Bindings {
                 user_agent: user_agent.chars().filter(|c| !c.is_control()).take(128).collect(),
                 credential: credential.to_owned(),
                 registration: (request.call_id().to_owned(), request.cseq()),
-                expires_at: now + self.second * expires_s,
+                expires_at: now + self.one_second * expires_s,
                 flow_since: now,
                 reachability: Reachability::registered(now),
             };
@@ -122,7 +123,7 @@ impl Bindings {
                 user_agent: binding.user_agent,
                 credential: binding.credential,
                 registration: (String::new(), 0),
-                expires_at: now + self.second * binding.expires_s.min(MAX_EXPIRES_S),
+                expires_at: now + self.one_second * binding.expires_s.min(MAX_EXPIRES_S),
                 flow_since: now,
                 reachability: Reachability::restored(binding.is_reachable, now),
             },
@@ -165,7 +166,7 @@ impl Bindings {
         let mut has_changed = false;
         for contact in self.contacts.iter_mut().filter(|contact| contact.page.is_none()) {
             let was_reachable = contact.is_reachable();
-            if contact.reachability.on_timer(self.second, now) {
+            if contact.reachability.on_timer(self.one_second, now) {
                 due.push(contact.clone());
             }
             has_changed |= contact.is_reachable() != was_reachable;
@@ -198,7 +199,7 @@ impl Bindings {
                 expires_s: contact
                     .expires_at
                     .duration_since(now)
-                    .div_duration_f64(self.second)
+                    .div_duration_f64(self.one_second)
                     .ceil() as u32,
             }
         };

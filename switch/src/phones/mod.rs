@@ -33,7 +33,8 @@ pub(crate) const KEEP_ALIVE: &str = "keep-alive-";
 pub(crate) struct Registrar {
     stack: Arc<Stack>,
     sink: Arc<dyn EventSink>,
-    second: Duration,
+    /// The length of a second, which only tests shorten.
+    one_second: Duration,
     authenticator: Mutex<Authenticator>,
     /// Changes are reported under this lock, which keeps them in order.
     phones: Mutex<HashMap<PhoneId, Bindings>>,
@@ -45,18 +46,18 @@ impl Registrar {
         stack: Arc<Stack>,
         sink: Arc<dyn EventSink>,
         sha256: bool,
-        second: Duration,
+        one_second: Duration,
         supervisor: &TaskSupervisor,
     ) -> Arc<Self> {
         let authenticator =
             Mutex::new(Authenticator::new(&random::bytes(), sha256, Instant::now()));
         let registrar =
-            Arc::new(Self { stack, sink, second, authenticator, phones: Mutex::default() });
+            Arc::new(Self { stack, sink, one_second, authenticator, phones: Mutex::default() });
         let shared = Arc::clone(&registrar);
         supervisor.spawn("expiry of phone registrations", move || {
             let registrar = Arc::clone(&shared);
             async move {
-                while registrar.stack.while_open(tokio::time::sleep(second)).await.is_some() {
+                while registrar.stack.while_open(tokio::time::sleep(one_second)).await.is_some() {
                     registrar.sweep(Instant::now());
                 }
                 Ok(())
@@ -110,7 +111,8 @@ impl Registrar {
         }
         let page = socket.as_ref().map(|socket| socket.page.as_str());
         let (mut phones, now) = (self.phones.lock(), Instant::now());
-        let bindings = phones.entry(phone.clone()).or_insert_with(|| Bindings::new(self.second));
+        let bindings =
+            phones.entry(phone.clone()).or_insert_with(|| Bindings::new(self.one_second));
         let response = bindings.register(request, source, page, &credential, now)?;
         self.sink.bindings(phone, bindings.report(now));
         Ok(response)
@@ -118,7 +120,8 @@ impl Registrar {
 
     pub(crate) fn restore(&self, phone: &PhoneId, stored: Vec<Binding>) {
         let (mut phones, now) = (self.phones.lock(), Instant::now());
-        let bindings = phones.entry(phone.clone()).or_insert_with(|| Bindings::new(self.second));
+        let bindings =
+            phones.entry(phone.clone()).or_insert_with(|| Bindings::new(self.one_second));
         for binding in stored.into_iter().rev().filter(|binding| binding.page.is_none()) {
             // Also for TCP and TLS phones, because a whole office reconnects at once after a
             // restart.

@@ -14,7 +14,7 @@ const UNREACHABLE_KEEP_ALIVE_S: u32 = 10;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Reachability {
     is_reachable: bool,
-    /// Some phones ignore OPTIONS, so their silence alone proves nothing.
+    /// Some phones ignore OPTIONS, so a missing response alone proves nothing.
     replies_to_keep_alives: bool,
     unanswered: u8,
     sent_at: Option<Instant>,
@@ -57,14 +57,14 @@ impl Reachability {
     }
 
     /// Runs the timer. Returns whether a keep-alive must be sent now.
-    pub(super) fn on_timer(&mut self, second: Duration, now: Instant) -> bool {
+    pub(super) fn on_timer(&mut self, one_second: Duration, now: Instant) -> bool {
         let is_overdue = self.replies_to_keep_alives && self.unanswered > 0;
         let wait_s = match (self.is_reachable, is_overdue) {
             (false, _) => UNREACHABLE_KEEP_ALIVE_S,
             (true, true) => RETRY_S,
             (true, false) => KEEP_ALIVE_S,
         };
-        if self.sent_at.is_some_and(|at| now < at + second * wait_s) {
+        if self.sent_at.is_some_and(|at| now < at + one_second * wait_s) {
             return false;
         }
         // Counting attempts instead of seconds means that a stall of this process marks no phone

@@ -7,7 +7,7 @@ use super::call::Hop;
 use super::compose::Composer;
 use super::fields::{self, NameAddr, UriParts, param};
 use super::ids::CallIds;
-use super::invite::{Invite, LocalParty};
+use super::invite::{Invite, LocalEndpoint};
 use super::stack::{Message, Method, Target};
 
 /// The amount added to a restored dialog's CSeq. The stored value dates from the answer, and the
@@ -19,7 +19,7 @@ const RESTORED_CSEQ_GAP: u32 = 20_000;
 pub(crate) struct Dialog {
     state: DialogState,
     ids: CallIds,
-    local: LocalParty,
+    local: LocalEndpoint,
     trunk: Target,
     /// The trunk's SIP domain, which must not be resolved.
     domain: Option<String>,
@@ -72,7 +72,7 @@ impl Dialog {
     pub(crate) fn restored(
         mut state: DialogState,
         ids: CallIds,
-        local: LocalParty,
+        local: LocalEndpoint,
         trunk: Target,
     ) -> Self {
         state.local_cseq = state.local_cseq.saturating_add(RESTORED_CSEQ_GAP);

@@ -17,7 +17,7 @@ use super::stack::{Message, Method};
 
 /// Our address and User-Agent on one transport.
 #[derive(Debug, Clone)]
-pub(crate) struct LocalParty {
+pub(crate) struct LocalEndpoint {
     /// Via's `sent-by` and the host of Contact.
     pub advertised: SocketAddr,
     pub transport: Transport,
@@ -25,7 +25,7 @@ pub(crate) struct LocalParty {
     pub is_websocket: bool,
 }
 
-impl LocalParty {
+impl LocalEndpoint {
     /// Returns a Via entry.
     pub(crate) fn via(&self, branch: &str) -> String {
         let transport = match self.transport {
@@ -71,7 +71,7 @@ pub(crate) fn host_port(peer: &Peer) -> String {
 #[derive(Debug, Clone)]
 pub(crate) struct Invite {
     pub ids: CallIds,
-    pub local: LocalParty,
+    pub local: LocalEndpoint,
     /// Request-URI.
     pub uri: String,
     /// URI of From.
@@ -104,7 +104,7 @@ impl Invite {
         attempt: u8,
         peer: &Peer,
         (to, from): (&str, &str),
-        local: LocalParty,
+        local: LocalEndpoint,
     ) -> Self {
         let (to, from) = (escape_user(to), escape_user(from));
         let user = peer.from_user.as_deref().map_or_else(|| from.clone(), escape_user);
@@ -147,7 +147,7 @@ impl Invite {
         ids: CallIds,
         dialog: &DialogState,
         peer: Option<&Peer>,
-        local: LocalParty,
+        local: LocalEndpoint,
     ) -> Self {
         Self {
             ids,
@@ -171,7 +171,7 @@ impl Invite {
         ids: CallIds,
         dial: &DialPhone,
         contact: String,
-        local: LocalParty,
+        local: LocalEndpoint,
     ) -> Self {
         let host = bracketed(&local.advertised.ip().to_string());
         let from_uri = local.party_uri(&dial.from);
@@ -292,7 +292,7 @@ mod tests {
 
     fn invite(identity: IdentityHeader, transport: Transport) -> Invite {
         let peer = Peer { port: Some(5070), identity, ..Peer::new("t", "10.0.0.1", transport) };
-        let local = LocalParty {
+        let local = LocalEndpoint {
             advertised: "192.0.2.1:5060".parse().unwrap(),
             transport,
             user_agent: "Yunling".into(),
@@ -354,7 +354,7 @@ mod tests {
                 from_domain: Some(from_domain.into()),
                 ..Peer::new("t", "10.0.0.1", Transport::Udp)
             };
-            let local = LocalParty {
+            let local = LocalEndpoint {
                 advertised: "192.0.2.1:5060".parse().unwrap(),
                 transport: Transport::Udp,
                 user_agent: "Yunling".into(),

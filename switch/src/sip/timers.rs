@@ -25,7 +25,7 @@ pub struct Timers {
     /// The length of one second, for headers that count seconds (Session-Expires, Retry-After) and
     /// for the waits between session refreshes. Tests shorten it, so that RFC 4028's minimum
     /// interval of 90 s passes quickly.
-    pub second: Duration,
+    pub one_second: Duration,
 }
 
 impl Timers {
@@ -34,7 +34,7 @@ impl Timers {
         self.t1 * 64
     }
 
-    /// The timeout of an in-dialog probe of a silent phone: 8 s.
+    /// The timeout of an in-dialog probe of a phone that sends no media: 8 s.
     pub(crate) fn probe_timeout(&self) -> Duration {
         self.t1 * 16
     }
@@ -49,7 +49,7 @@ impl Default for Timers {
             connect: Duration::from_secs(4),
             ack_delay: Duration::ZERO,
             orphan_timeout: Duration::from_secs(5),
-            second: Duration::from_secs(1),
+            one_second: Duration::from_secs(1),
         }
     }
 }

@@ -11,7 +11,7 @@ use yunling_switch_contract::{Credentials, Peer};
 use super::TrunkContext;
 use super::outcome::{Outcome, TrunkResponse};
 use super::requests::{Request, RequestIds};
-use crate::engine::{Envelope, Inbox, Registry, TraceGuard, challenge_from_unknown_host};
+use crate::engine::{Envelope, Inbox, Registry, TraceGuard, report_foreign_challenge};
 use crate::random;
 use crate::sip::authorizer::{AuthTries, Authorizer};
 use crate::sip::stack::{ConnectedServer, StartLine};
@@ -41,7 +41,7 @@ pub(super) struct ExchangeResult {
     /// The time from the last new request to its response.
     pub round_trip: Duration,
     /// Cancelled when the request's connection is lost. `None` if it used none.
-    pub lost: Option<CancellationToken>,
+    pub lost_token: Option<CancellationToken>,
 }
 
 impl RequestSeries {
@@ -68,10 +68,10 @@ impl RequestSeries {
         }
     }
 
-    /// Sends a request and awaits its final response, for up to `max_wait` per server. A silent or
-    /// unavailable server is marked as failed, and the next one is tried at once (RFC 3263 §4.3).
-    /// If a server only closes the connection, as many do after a challenge, the request is retried
-    /// once over a new one, with credentials.
+    /// Sends a request and awaits its final response, for up to `max_wait` per server. An
+    /// unresponsive or unavailable server is marked as failed, and the next one is tried at once
+    /// (RFC 3263 §4.3). If a server only closes the connection, as many do after a challenge, the
+    /// request is retried once over a new one, with credentials.
     pub(super) async fn send(
         &mut self,
         context: &TrunkContext,
@@ -85,7 +85,11 @@ impl RequestSeries {
                 Ok(server) => server,
                 Err(error) => {
                     let outcome = Outcome::Unreachable(error.to_string());
-                    return ExchangeResult { outcome, round_trip: Duration::ZERO, lost: None };
+                    return ExchangeResult {
+                        outcome,
+                        round_trip: Duration::ZERO,
+                        lost_token: None,
+                    };
                 }
             };
             self.authorizer.set_servers(Arc::clone(&server.servers));
@@ -105,7 +109,7 @@ impl RequestSeries {
                     continue;
                 }
             }
-            return ExchangeResult { outcome, round_trip, lost: server.lost };
+            return ExchangeResult { outcome, round_trip, lost_token: server.lost_token };
         }
     }
 
@@ -118,8 +122,8 @@ impl RequestSeries {
         tries: &mut AuthTries,
         max_wait: Duration,
     ) -> (Outcome, Duration) {
-        let ConnectedServer { target, party, lost, servers: _ } = server;
-        let is_lost = || lost.as_ref().is_some_and(CancellationToken::is_cancelled);
+        let ConnectedServer { target, local_endpoint, lost_token, servers: _ } = server;
+        let is_lost = || lost_token.as_ref().is_some_and(CancellationToken::is_cancelled);
         loop {
             if is_lost() {
                 return (Outcome::ConnectionLost, Duration::ZERO);
@@ -133,7 +137,7 @@ impl RequestSeries {
                 cseq: self.cseq,
             };
             let authorization = self.authorizer.headers(request.method.as_str(), &request.uri);
-            let bytes = request.to_bytes(party, ids, &authorization);
+            let bytes = request.to_bytes(local_endpoint, ids, &authorization);
             let sent_at = Instant::now();
             if let Err(error) = context.stack.send(&bytes, *target).await {
                 let outcome = match is_lost() {
@@ -160,7 +164,7 @@ impl RequestSeries {
                             ResponseKind::Ignored => {}
                         }
                     }
-                    () = connection_lost(lost.as_ref()) => {
+                    () = connection_lost(lost_token.as_ref()) => {
                         return (Outcome::ConnectionLost, sent_at.elapsed());
                     }
                     () = sleep_until(wake_at.into()) => {
@@ -180,7 +184,7 @@ impl RequestSeries {
                 }
             };
             let round_trip = sent_at.elapsed();
-            let response = TrunkResponse::parse(&received.0, &request.contact(party));
+            let response = TrunkResponse::parse(&received.0, &request.contact(local_endpoint));
             if !matches!(response.code, 401 | 407) || !self.authorizer.has_password() {
                 return (Outcome::Responded(response), round_trip);
             }
@@ -203,7 +207,7 @@ impl RequestSeries {
         match *status {
             ..200 => ResponseKind::Provisional,
             status if self.authorizer.is_foreign_challenge(status, *from) => {
-                challenge_from_unknown_host(from.address);
+                report_foreign_challenge(from.address);
                 ResponseKind::Ignored
             }
             _ => ResponseKind::Final,
@@ -218,9 +222,9 @@ enum ResponseKind {
 }
 
 /// Completes when a connection is lost.
-pub(super) async fn connection_lost(lost: Option<&CancellationToken>) {
-    match lost {
-        Some(lost) => lost.cancelled().await,
+pub(super) async fn connection_lost(lost_token: Option<&CancellationToken>) {
+    match lost_token {
+        Some(lost_token) => lost_token.cancelled().await,
         None => std::future::pending().await,
     }
 }

@@ -72,18 +72,18 @@ async fn run_registration(
 ) {
     let RegistrationPlan { user, expires_s } = registration_plan;
     let peer = &config.peer;
-    let second = context.timers.second;
+    let one_second = context.timers.one_second;
     let mut series = RequestSeries::new(context, &config.name, peer.credentials.clone());
-    let mut registration = Registration::new(user, *expires_s, second, Instant::now());
-    let mut lost: Option<CancellationToken> = None;
+    let mut registration = Registration::new(user, *expires_s, one_second, Instant::now());
+    let mut lost_token: Option<CancellationToken> = None;
     stats::set_registered(&config.name, false);
     // Whether a REGISTER was interrupted, so that the registrar may hold a binding unknown to us.
     let in_doubt = loop {
         tokio::select! {
             biased;
             () = stop.requested() => break false,
-            () = connection_lost(lost.as_ref()), if registration.is_registered(Instant::now()) => {
-                lost = None;
+            () = connection_lost(lost_token.as_ref()), if registration.is_registered(Instant::now()) => {
+                lost_token = None;
                 registration.on_connection_lost(Instant::now(), random_u64());
                 continue;
             }
@@ -96,7 +96,7 @@ async fn run_registration(
             () = stop.requested() => break true,
             result = exchange => result,
         };
-        lost = result.lost;
+        lost_token = result.lost_token;
         let event = registration.on_outcome(&result.outcome, Instant::now(), random_u64());
         let is_registered = registration.is_registered(Instant::now());
         match result.outcome {
@@ -146,9 +146,9 @@ fn log_registration(config: &TrunkConfig, event: &TrunkEventKind) {
 
 async fn run_probes(context: &TrunkContext, config: &TrunkConfig, stop: &StopSignal) {
     let Some(interval) = config.probe_interval else { return stop.requested().await };
-    let second = context.timers.second;
+    let one_second = context.timers.one_second;
     let mut series = RequestSeries::new(context, &config.name, None);
-    let mut probe = Probe::new(interval, second, Instant::now(), random_u64());
+    let mut probe = Probe::new(interval, one_second, Instant::now(), random_u64());
     loop {
         tokio::select! {
             biased;

@@ -17,20 +17,21 @@ const INITIAL_SPREAD_S: u32 = 1;
 #[derive(Debug)]
 pub(super) struct Probe {
     interval: Duration,
-    second: Duration,
+    /// The length of a second, which only tests shorten.
+    one_second: Duration,
     /// The number of consecutive failed probes.
     failures: u32,
     due: Instant,
 }
 
 impl Probe {
-    /// The first probe is due almost at once. `second` is the length of a second, which only tests
+    /// The first probe is due almost at once. `one_second` is the length of a second, which only tests
     /// shorten.
-    pub(super) fn new(interval: Duration, second: Duration, now: Instant, random: u64) -> Self {
+    pub(super) fn new(interval: Duration, one_second: Duration, now: Instant, random: u64) -> Self {
         // A zero interval would flood the trunk.
-        let interval = interval.max(second);
-        let first = jitter((second * INITIAL_SPREAD_S).min(interval), random, 0, 100);
-        Self { interval, second, failures: 0, due: now + first }
+        let interval = interval.max(one_second);
+        let first = jitter((one_second * INITIAL_SPREAD_S).min(interval), random, 0, 100);
+        Self { interval, one_second, failures: 0, due: now + first }
     }
 
     /// Returns when the next probe is due.
@@ -54,7 +55,7 @@ impl Probe {
             }
             None => {
                 self.failures = self.failures.saturating_add(1);
-                let retry_interval = (self.second * RETRY_INTERVAL_S).min(self.interval);
+                let retry_interval = (self.one_second * RETRY_INTERVAL_S).min(self.interval);
                 self.due = now + jitter(retry_interval, random, 90, 110);
                 TrunkEventKind::ProbeFailed {
                     sip_code: outcome.sip_code(),

@@ -28,7 +28,7 @@ pub(super) struct Registration {
     user: String,
     requested_s: u32,
     /// The length of a second, which only tests shorten.
-    second: Duration,
+    one_second: Duration,
     failures: u32,
     /// The expiry was raised after a 423. This happens once per registration attempt.
     raised: bool,
@@ -39,11 +39,11 @@ pub(super) struct Registration {
 
 impl Registration {
     /// The first REGISTER is due at once.
-    pub(super) fn new(user: &str, expires_s: u32, second: Duration, now: Instant) -> Self {
+    pub(super) fn new(user: &str, expires_s: u32, one_second: Duration, now: Instant) -> Self {
         Self {
             user: user.to_owned(),
             requested_s: expires_s,
-            second,
+            one_second,
             failures: 0,
             raised: false,
             registered_at: None,
@@ -122,11 +122,11 @@ impl Registration {
     /// Handles the loss of the connection over which the registrar reaches us (RFC 5626 §4.4).
     /// Registers again almost at once, or after a delay if the last registration was recent.
     pub(super) fn on_connection_lost(&mut self, now: Instant, random: u64) {
-        let spread = jitter(self.second * 2, random, 0, 100);
+        let spread = jitter(self.one_second * 2, random, 0, 100);
         let is_flapping = self
             .registered_at
-            .is_some_and(|at| now.saturating_duration_since(at) < self.second * MIN_RETRY_S);
-        let delay = if is_flapping { self.second * MIN_RETRY_S } else { Duration::ZERO };
+            .is_some_and(|at| now.saturating_duration_since(at) < self.one_second * MIN_RETRY_S);
+        let delay = if is_flapping { self.one_second * MIN_RETRY_S } else { Duration::ZERO };
         self.due = now + spread + delay;
     }
 
@@ -147,12 +147,12 @@ impl Registration {
             return self.on_rejection(Some(response.code), text, now, random);
         }
         (self.failures, self.raised) = (0, false);
-        let lifetime = self.second * expires_s;
+        let lifetime = self.one_second * expires_s;
         self.registered_at = Some(now);
         self.registered_until = Some(now + lifetime);
         // Refresh at about half the lifetime, so that a failed refresh can be retried before
         // expiry.
-        self.due = now + jitter(lifetime, random, 45, 55).max(self.second);
+        self.due = now + jitter(lifetime, random, 45, 55).max(self.one_second);
         TrunkEventKind::Registered { expires_s }
     }
 
@@ -168,8 +168,8 @@ impl Registration {
         let backoff_s = MIN_RETRY_S.saturating_mul(1 << self.failures.min(10)).min(MAX_RETRY_S);
         self.failures += 1;
         let min_delay_s = retry_after_s.unwrap_or(0).min(MAX_RETRY_AFTER_S);
-        let delay = jitter(self.second * backoff_s, random, 75, 125).max(jitter(
-            self.second * min_delay_s,
+        let delay = jitter(self.one_second * backoff_s, random, 75, 125).max(jitter(
+            self.one_second * min_delay_s,
             random,
             100,
             110,
@@ -185,7 +185,7 @@ impl Registration {
         now: Instant,
         random: u64,
     ) -> TrunkEventKind {
-        let delay = jitter(self.second * REJECTED_RETRY_S, random, 75, 125);
+        let delay = jitter(self.one_second * REJECTED_RETRY_S, random, 75, 125);
         self.schedule_retry(sip_code, text, delay, now)
     }
 

@@ -5,7 +5,7 @@ use yunling_switch_contract::Peer;
 
 use crate::sip::compose::{ALLOW, Composer};
 use crate::sip::fields::uri::{bracketed, clean_host, escape_user};
-use crate::sip::invite::{LocalParty, host_port};
+use crate::sip::invite::{LocalEndpoint, host_port};
 use crate::sip::stack::Method;
 
 /// The identifiers of one request.
@@ -56,38 +56,38 @@ impl Request {
     }
 
     /// Returns our Contact URI, without brackets.
-    pub(super) fn contact(&self, party: &LocalParty) -> String {
-        let contact = party.contact(&self.user);
+    pub(super) fn contact(&self, local_endpoint: &LocalEndpoint) -> String {
+        let contact = local_endpoint.contact(&self.user);
         contact.trim_start_matches('<').trim_end_matches('>').to_owned()
     }
 
     /// Serialises the request with these authorization headers.
     pub(super) fn to_bytes(
         &self,
-        party: &LocalParty,
+        local_endpoint: &LocalEndpoint,
         ids: RequestIds<'_>,
         authorization: &[(&'static str, String)],
     ) -> Bytes {
         let RequestIds { call_id, tag, branch, cseq } = ids;
         let from = match self.expires_s {
             Some(_) => self.address_of_record.clone(),
-            None => format!("sip:{}", bracketed(&party.advertised.ip().to_string())),
+            None => format!("sip:{}", bracketed(&local_endpoint.advertised.ip().to_string())),
         };
         let mut request = Composer::request(self.method, &self.uri)
-            .header("Via", party.via(branch))
+            .header("Via", local_endpoint.via(branch))
             .header("Max-Forwards", 70)
             .header("From", format_args!("<{from}>;tag={tag}"))
             .header("To", format_args!("<{}>", self.address_of_record))
             .header("Call-ID", call_id)
             .header("CSeq", format_args!("{cseq} {}", self.method.as_str()));
-        let contact = party.contact(&self.user);
+        let contact = local_endpoint.contact(&self.user);
         request = match self.expires_s {
             Some(expires_s) => request
                 .header("Contact", format_args!("{contact};expires={expires_s}"))
                 .header("Expires", expires_s),
             None => request.header("Contact", contact).header("Accept", "application/sdp"),
         };
-        request = request.header("Allow", ALLOW).header("User-Agent", &party.user_agent);
+        request = request.header("Allow", ALLOW).header("User-Agent", &local_endpoint.user_agent);
         for (name, value) in authorization {
             request = request.header(name, value);
         }
@@ -120,9 +120,9 @@ mod tests {
 
     use super::*;
 
-    fn party(transport: Transport) -> LocalParty {
+    fn local_endpoint(transport: Transport) -> LocalEndpoint {
         let advertised = "192.0.2.1:5060".parse().unwrap();
-        LocalParty { advertised, transport, user_agent: "Yunling".into(), is_websocket: false }
+        LocalEndpoint { advertised, transport, user_agent: "Yunling".into(), is_websocket: false }
     }
 
     const IDS: RequestIds<'static> =
@@ -132,7 +132,11 @@ mod tests {
     fn a_register_names_the_user_and_expiry() {
         let peer = Peer { port: Some(5070), ..Peer::new("t", "10.0.0.1", Transport::Udp) };
         let request = Request::register(&peer, "u 1", 600);
-        let text = request.to_bytes(&party(Transport::Udp), IDS, &[("Authorization", "x".into())]);
+        let text = request.to_bytes(
+            &local_endpoint(Transport::Udp),
+            IDS,
+            &[("Authorization", "x".into())],
+        );
         assert_eq!(
             std::str::from_utf8(&text).unwrap(),
             format!(
@@ -145,14 +149,15 @@ mod tests {
                  Content-Length: 0\r\n\r\n"
             )
         );
-        assert_eq!(request.contact(&party(Transport::Udp)), "sip:u%201@192.0.2.1:5060");
+        assert_eq!(request.contact(&local_endpoint(Transport::Udp)), "sip:u%201@192.0.2.1:5060");
     }
 
     #[test]
     fn registers_in_the_from_domain() {
         let mut peer = Peer::new("t", "gw.example", Transport::Tls);
         peer.from_domain = Some("ims.example".into());
-        let text = Request::register(&peer, "u", 0).to_bytes(&party(Transport::Tls), IDS, &[]);
+        let text =
+            Request::register(&peer, "u", 0).to_bytes(&local_endpoint(Transport::Tls), IDS, &[]);
         let text = std::str::from_utf8(&text).unwrap();
         assert!(text.starts_with("REGISTER sip:ims.example;transport=tls SIP/2.0\r\n"), "{text}");
         assert!(text.contains("\r\nTo: <sip:u@ims.example>\r\n"), "{text}");
@@ -162,7 +167,7 @@ mod tests {
     #[test]
     fn options_addresses_the_trunk_itself() {
         let peer = Peer::new("t", "2001:db8::1", Transport::Tcp);
-        let text = Request::options(&peer).to_bytes(&party(Transport::Tcp), IDS, &[]);
+        let text = Request::options(&peer).to_bytes(&local_endpoint(Transport::Tcp), IDS, &[]);
         let text = std::str::from_utf8(&text).unwrap();
         assert!(text.starts_with("OPTIONS sip:[2001:db8::1];transport=tcp SIP/2.0\r\n"), "{text}");
         assert!(text.contains("\r\nFrom: <sip:192.0.2.1>;tag=t\r\n"), "{text}");

@@ -44,8 +44,9 @@ impl Entry {
     /// because a registrar keeps sending calls until it expires, even if DNS has moved on.
     fn update_servers(&mut self, servers: Vec<(IpAddr, u16)>, timers: Timers, now: Instant) {
         let retain_s = self.config.register.as_ref().map_or(0, |register| register.expires_s);
-        self.servers
-            .retain(|(old, seen)| now < *seen + timers.second * retain_s && !servers.contains(old));
+        self.servers.retain(|(old, seen)| {
+            now < *seen + timers.one_second * retain_s && !servers.contains(old)
+        });
         self.servers.splice(..0, servers.into_iter().map(|server| (server, now)));
         self.servers.truncate(MAX_SERVERS);
     }
@@ -115,7 +116,7 @@ impl TrunkSources {
 
     async fn refresh(&self, timers: Timers) {
         let _elapsed =
-            tokio::time::timeout(timers.second * REFRESH_S, self.changed.notified()).await;
+            tokio::time::timeout(timers.one_second * REFRESH_S, self.changed.notified()).await;
         let peers: Vec<_> =
             self.entries.read().iter().map(|entry| entry.config.peer.clone()).collect();
         join_all(peers.iter().enumerate().map(|(index, peer)| async move {

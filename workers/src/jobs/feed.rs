@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use yunling_app::outbound::{batches, campaigns};
 use yunling_app::{App, jobs};
 use yunling_domain::AccountId;
-use yunling_domain::batch::WINDOW;
+use yunling_domain::batch::MAX_QUEUED_PER_ACCOUNT;
 use yunling_store::StoreError;
 
 use super::context::{JobContext, KeyedJob};
@@ -20,7 +20,7 @@ use super::worker::Job;
 const SLOT_US: i64 = 5_000_000;
 const SWEEP_INTERVAL: Duration = Duration::from_millis(500);
 /// After a round that queued this many numbers, the dispatcher may run dry during a full pause.
-const SPEED_UP_THRESHOLD: usize = WINDOW as usize / 2;
+const SPEED_UP_THRESHOLD: usize = MAX_QUEUED_PER_ACCOUNT as usize / 2;
 /// Batch results are added up once in this many rounds.
 const ROUNDS_PER_TALLY: u32 = 5;
 
@@ -29,7 +29,8 @@ pub(crate) trait Feed:
     Clone + Default + Serialize + serde::de::DeserializeOwned + Send + Sync + Unpin + 'static
 {
     const NAME: &'static str;
-    /// The time from the start of one round to the next. Each round refills [`WINDOW`].
+    /// The time from the start of one round to the next. Each round refills the queue to
+    /// [`MAX_QUEUED_PER_ACCOUNT`].
     const ROUND_INTERVAL: Duration;
 
     fn new(account: AccountId) -> Self;

@@ -28,9 +28,9 @@ impl Job for Sweep {
         if next.is_some_and(|at| at <= now) {
             context.wake_deliveries();
         }
-        jobs::recover_lost_runs(context.app()).await?;
+        jobs::recover_orphaned_runs(context.app()).await?;
         batches::submit::discard_orphaned(context.app()).await?;
-        campaigns::reset_lost_lists(context.app()).await?;
+        campaigns::reset_orphaned_lists(context.app()).await?;
         Ok(())
     }
 }

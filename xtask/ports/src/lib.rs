@@ -7,12 +7,12 @@ use std::net::{Ipv4Addr, UdpSocket};
 use std::ops::RangeInclusive;
 use std::sync::{Mutex, PoisonError};
 
-/// Keeps the named ports away from 20000, where the RTP ports of `yunling dev` start.
+/// Keeps the listener ports away from 20000, where the RTP ports of `yunling dev` start.
 const FIRST_PORT: u16 = 10_500;
 const BLOCK_SIZE: u16 = 1_000;
 const BLOCK_COUNT: u16 = 22;
-/// The number of named ports at the start of a block.
-const NAMED_PORTS: u16 = 10;
+/// The number of listener ports at the start of a block.
+const LISTENER_PORTS: u16 = 10;
 
 /// A block of 1,000 ports, reserved until it is dropped.
 pub struct Ports {
@@ -38,20 +38,20 @@ impl Ports {
     }
 
     /// Returns one of the ten ports for listeners.
-    pub fn named(&self, index: u16) -> u16 {
-        assert!(index < NAMED_PORTS, "a block has {NAMED_PORTS} named ports");
+    pub fn nth(&self, index: u16) -> u16 {
+        assert!(index < LISTENER_PORTS, "a block has {LISTENER_PORTS} listener ports");
         self.first + index
     }
 
     /// Returns a port of the media range, for a listener in a test that runs no node on this block.
     pub fn other(&self, index: u16) -> u16 {
-        assert!(index < BLOCK_SIZE - NAMED_PORTS - 1, "a block has {BLOCK_SIZE} ports");
-        self.first + NAMED_PORTS + index
+        assert!(index < BLOCK_SIZE - LISTENER_PORTS - 1, "a block has {BLOCK_SIZE} ports");
+        self.first + LISTENER_PORTS + index
     }
 
     /// Returns the media range as `FIRST-LAST`: enough pairs for 494 calls.
     pub fn rtp(&self) -> String {
-        format!("{}-{}", self.first + NAMED_PORTS, self.first + BLOCK_SIZE - 3)
+        format!("{}-{}", self.first + LISTENER_PORTS, self.first + BLOCK_SIZE - 3)
     }
 }
 

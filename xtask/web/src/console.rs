@@ -9,9 +9,9 @@ use anyhow::Result;
 use crate::command::{self, run};
 use crate::sources;
 
-/// The console's sources, relative to the root of the clone.
+/// The console's sources, relative to the root of the source tree.
 pub const SOURCES: &str = "console";
-/// Where `cargo xtask` puts the built console, relative to the root of the clone.
+/// Where `cargo xtask` puts the built console, relative to the root of the source tree.
 pub const EMBEDDED: &str = "platform/assets/console";
 /// The linker of [`Toolchain::Debian`].
 pub const DEBIAN_LINKER: &str = "wasm-ld-16";
@@ -45,7 +45,7 @@ impl Toolchain {
     }
 }
 
-/// The console's build inputs in the clone at `root`.
+/// The console's build inputs in the source tree at `root`.
 pub fn inputs(root: &Path) -> Result<Vec<PathBuf>> {
     let mut files = sources::files(&root.join(SOURCES))?;
     files.push(root.join(API_DESCRIPTION));

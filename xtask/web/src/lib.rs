@@ -1,6 +1,6 @@
 //! Builds the web assets that the binary embeds: the console and PhoneKit.
 //!
-//! `cargo xtask` builds them in the clone. `platform/build.rs` builds them in Cargo's output
+//! `cargo xtask` builds them in the source tree. `platform/build.rs` builds them in Cargo's output
 //! directory, so that `cargo install` gives a complete binary.
 
 pub mod command;

@@ -8,9 +8,9 @@ use anyhow::Result;
 use crate::command::run;
 use crate::npm;
 
-/// PhoneKit's sources, relative to the root of the clone.
+/// PhoneKit's sources, relative to the root of the source tree.
 pub const SOURCES: &str = "phonekit";
-/// Where PhoneKit is built, relative to the root of the clone.
+/// Where PhoneKit is built, relative to the root of the source tree.
 pub const EMBEDDED: &str = "phonekit/dist";
 
 /// Builds [`EMBEDDED`] under `root`, which holds [`SOURCES`] and `LICENSE`.

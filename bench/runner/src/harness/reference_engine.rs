@@ -38,11 +38,11 @@ impl ReferenceEngine {
             .args(["asterisk.sh", "start"])
             .stderr(Stdio::inherit())
             .output()
-            .context("cannot start the peer")?;
+            .context("cannot start the reference engine")?;
         let text = String::from_utf8_lossy(&output.stdout);
         let pid = text.lines().next_back().unwrap_or_default().trim().to_owned();
         if !output.status.success() || pid.parse::<u32>().is_err() {
-            bail!("the peer did not start; is it installed (`asterisk.sh install`)?");
+            bail!("the reference engine did not start; is it installed (`asterisk.sh install`)?");
         }
         Ok(Self { folder, pid })
     }
@@ -50,8 +50,9 @@ impl ReferenceEngine {
     /// Measures CPU seconds per 1,000 notices.
     pub(crate) fn cost(&self, load: Load) -> Result<(f64, Value)> {
         let result = self.run_notices("cost", load)?;
-        let cost =
-            result["cpu_s_per_1000_calls"].as_f64().context("the peer's report names no CPU")?;
+        let cost = result["cpu_s_per_1000_calls"]
+            .as_f64()
+            .context("the reference engine's report names no CPU")?;
         Ok((cost, result))
     }
 
@@ -86,10 +87,11 @@ impl ReferenceEngine {
             .env("EXT", extension)
             .stderr(Stdio::null())
             .output()
-            .context("cannot start the peer's script")?;
+            .context("cannot start the reference engine's script")?;
         let result = parse_report(&output.stdout)?;
-        eprintln!("  the peer: {result}");
-        let number = |value: &Value| value.as_f64().context("the peer's report lacks a figure");
+        eprintln!("  the reference engine: {result}");
+        let number =
+            |value: &Value| value.as_f64().context("the reference engine's report lacks a figure");
         Ok(ReferenceBridgeStats {
             percent_per_100: number(&result["cpu_pct_per_100_calls"])?,
             round_trip_p99_ms: number(&result["gen"]["p99"])?,
@@ -120,7 +122,7 @@ impl ReferenceEngine {
         let cli = |command: &str| {
             let mut bash = Command::new("bash");
             let output = bash.current_dir(&self.folder).args(["asterisk.sh", "cli", command]);
-            output.output().context("cannot start the peer's script")
+            output.output().context("cannot start the reference engine's script")
         };
         cli("channel request hangup all")?;
         for _ in 0..50 {
@@ -129,7 +131,7 @@ impl ReferenceEngine {
                 return Ok(());
             }
         }
-        bail!("the peer's calls did not end")
+        bail!("the reference engine's calls did not end")
     }
 
     fn run_notices(&self, name: &str, load: Load) -> Result<Value> {
@@ -144,7 +146,7 @@ impl ReferenceEngine {
             .env("HOLD", &prompt)
             .stderr(Stdio::null())
             .output()
-            .context("cannot start the peer's script")?;
+            .context("cannot start the reference engine's script")?;
         parse_report(&output.stdout)
     }
 }
@@ -154,7 +156,7 @@ fn parse_report(output: &[u8]) -> Result<Value> {
     let text = String::from_utf8_lossy(output);
     let line = text.lines().rev().find(|line| line.starts_with('{'));
     serde_json::from_str(line.unwrap_or_default())
-        .with_context(|| format!("the peer's script printed no report, but {text:?}"))
+        .with_context(|| format!("the reference engine's script printed no report, but {text:?}"))
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -186,7 +188,7 @@ impl Drop for ReferenceEngine {
             std::thread::sleep(Duration::from_millis(100));
         }
         if stopped.is_err() || is_running() {
-            eprintln!("xtask: the peer has not stopped: process {}", self.pid);
+            eprintln!("xtask: the reference engine has not stopped: process {}", self.pid);
         }
     }
 }

@@ -126,7 +126,7 @@ pub(crate) fn document(rows: &[Row], machine: &Value) -> Value {
 
 /// Formats the rows as a text table.
 pub(crate) fn render(rows: &[Row]) -> String {
-    let header = ["", "what", "ours", "peer", "better", "aim", "load"].map(str::to_owned);
+    let header = ["", "what", "ours", "reference", "better", "aim", "load"].map(str::to_owned);
     let lines: Vec<[String; 7]> =
         std::iter::once(header).chain(rows.iter().map(Row::cells)).collect();
     let width = |column: usize| lines.iter().map(|line| line[column].chars().count()).max();
@@ -168,7 +168,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn row_compares_result_with_peer_and_target() {
+    fn row_compares_result_with_reference_and_target() {
         let cost = Row::new('a', "CPU", 2.5, Value::Null)
             .target(Target::AtMost(2.7))
             .reference(Some(25.0));

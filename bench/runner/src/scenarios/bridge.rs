@@ -33,7 +33,7 @@ pub(super) struct Bridges {
     /// A folder with another engine's scripts, measured in the same run
     #[arg(long, value_name = "DIR")]
     peer: Option<PathBuf>,
-    /// Skip the peer's run with 300 conversations
+    /// Skip the reference engine's run with 300 conversations
     #[arg(long)]
     quick: bool,
     /// Only these parts: a, b, c, d, e, f
@@ -178,7 +178,7 @@ impl Measurement {
     ) -> Option<Row> {
         let ratio = reference?.percent_per_100 / self.percent_per_100;
         Some(
-            Row::new(part, "the peer's CPU ÷ ours", ratio, Value::Null)
+            Row::new(part, "the reference engine's CPU ÷ ours", ratio, Value::Null)
                 .target(Target::AtLeast(min_ratio)),
         )
     }

@@ -251,7 +251,7 @@ impl CdrBench<'_> {
             details.push(json!({ "conditions": name, "first_ms": first, "deep_ms": deep }));
         }
         let label =
-            format!("{}: a page behind 99 % of the records (peer: the first), ms", self.name);
+            format!("{}: a page behind 99 % of the records (reference: the first), ms", self.name);
         Ok(Row::new('c', label, slowest_deep_ms, json!(details)).reference(Some(first_page_ms)))
     }
 
@@ -313,7 +313,8 @@ impl CdrBench<'_> {
             "took_s": took_s, "cpu_s": cpu.cpu_s(), "records": export["records"],
             "octets": export["octets"], "rss_kb_before": before.rss_kb, "rss_kb_peak": peak_kb,
         });
-        let label = format!("{}: export as {format} (peer: the table's dump), rows/s", self.name);
+        let label =
+            format!("{}: export as {format} (reference: the table's dump), rows/s", self.name);
         let per_s = self.rows as f64 / took_s;
         // This target only sets the direction of the comparison: more is better.
         Ok(Row::new(part, label, per_s, detail)

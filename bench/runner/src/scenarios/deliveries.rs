@@ -83,7 +83,7 @@ impl Callbacks {
             "callbacks": received, "took_s": took_s, "cpu_s": cpu.cpu_s(),
             "repeats": last["callbacks"].as_u64().unwrap_or_default().saturating_sub(wanted),
         });
-        let label = "signed callbacks delivered (peer: a bare client's posts), per s";
+        let label = "signed callbacks delivered (reference: a bare client's posts), per s";
         Ok(Row::new('a', label, received / took_s, detail)
             .target(Target::AtLeast(TARGET_PER_S))
             .reference(bare_client_per_s))

@@ -122,9 +122,9 @@ impl Notices {
             |series: Series, part, label, target| Some(series.row(part, label)?.target(target));
         let rows = [
             engine.row('a', "engine: CPU-s per 1,000 notices of 8 s"),
-            reference_costs.row('a', "peer: CPU-s per 1,000 notices"),
+            reference_costs.row('a', "reference: CPU-s per 1,000 notices"),
             ratio(engine.divided_by(&bare), 'a', "engine ÷ bare loop", Target::AtMost(1.35)),
-            reference_costs.divided_by(&engine).row('a', "peer ÷ engine"),
+            reference_costs.divided_by(&engine).row('a', "reference ÷ engine"),
             end_to_end.row('b', "request to callback: CPU-s per 1,000 notices"),
             ratio(
                 end_to_end.divided_by(&engine),
@@ -135,7 +135,7 @@ impl Notices {
             ratio(
                 reference_costs.divided_by(&end_to_end),
                 'b',
-                "peer ÷ request to callback",
+                "reference ÷ request to callback",
                 Target::AtLeast(4.0),
             ),
             bare.row('g', "bare loop: CPU-s for the packets of 1,000 notices"),
@@ -159,7 +159,7 @@ impl Notices {
         let steps =
             length.full_or_quick(&[150.0, 200.0, 250.0, 300.0, 350.0, 425.0, 500.0][..], &[150.0]);
         let mut reference_search =
-            RateSearch::new("peer", if reference.is_some() { steps } else { &[] });
+            RateSearch::new("reference", if reference.is_some() { steps } else { &[] });
         let mut session = EndToEndBench { tools, callees }.start_for_rates(None)?;
         while !(engine.is_finished() && end_to_end.is_finished() && reference_search.is_finished())
         {
@@ -185,10 +185,19 @@ impl Notices {
             rows.push(ratio(label, end_to_end.0 / engine.0, Target::AtLeast(0.4)));
         }
         if reference.is_some() {
-            rows.push(Row::new('c', "peer: per second", reference_search.0, reference_search.1));
+            rows.push(Row::new(
+                'c',
+                "reference: per second",
+                reference_search.0,
+                reference_search.1,
+            ));
         }
         if reference_search.0 > 0.0 {
-            rows.push(ratio("engine ÷ peer", engine.0 / reference_search.0, Target::AtLeast(3.0)));
+            rows.push(ratio(
+                "engine ÷ reference",
+                engine.0 / reference_search.0,
+                Target::AtLeast(3.0),
+            ));
         }
         Ok(rows)
     }

@@ -159,7 +159,7 @@ fn run_on_reference(
     mut parties: Parties,
     calls: u32,
 ) -> Result<Scores> {
-    log_progress(&format!("{calls} calls on the peer"));
+    log_progress(&format!("{calls} calls on the reference engine"));
     let folder = reference.start_conferences((&parties.speakers, &parties.listeners), calls)?;
     let lateness_ms = parties.send_speech()?;
     reference.hang_up()?;

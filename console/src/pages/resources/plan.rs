@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use serde::Deserialize;
 use serde_json::Value;
-use yunling_console_pure::{DiffLine, diff_lines};
+use yunling_console_pure::{DiffLineKind, diff_lines};
 
 use super::{Resource, WriteResult};
 use crate::api::Request;
@@ -127,10 +127,10 @@ pub fn diff_view(old: &str, new: &str) -> AnyView {
     let lines = diff_lines(old, new).into_iter().map(|(line, text)| {
         let text = text.to_owned();
         match line {
-            DiffLine::Unchanged => view! { <span>"  "{text}"\n"</span> }.into_any(),
-            DiffLine::Removed => view! { <del>"- "{text}"\n"</del> }.into_any(),
-            DiffLine::Added => view! { <ins>"+ "{text}"\n"</ins> }.into_any(),
-            DiffLine::Elided => view! { <span class="faint">"…\n"</span> }.into_any(),
+            DiffLineKind::Unchanged => view! { <span>"  "{text}"\n"</span> }.into_any(),
+            DiffLineKind::Removed => view! { <del>"- "{text}"\n"</del> }.into_any(),
+            DiffLineKind::Added => view! { <ins>"+ "{text}"\n"</ins> }.into_any(),
+            DiffLineKind::Elided => view! { <span class="faint">"…\n"</span> }.into_any(),
         }
     });
     view! { <div class="code code-lines"><pre tabindex="0">{lines.collect_view()}</pre></div> }

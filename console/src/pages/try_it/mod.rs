@@ -96,8 +96,8 @@ pub fn test_call_link(text: &'static str) -> AnyView {
 fn layout(call_kind: Memo<CallKind>, options: FormOptions, last_call: LastCall) -> AnyView {
     let demo = inbound::demo();
     let is_inbound_tab = Memo::new(|_| router::query_param("call") == inbound::TAB);
-    let hotline = Memo::new(move |_| demo.get().filter(|_| is_inbound_tab.get()));
-    let form = move || match hotline.get() {
+    let inbound_demo = Memo::new(move |_| demo.get().filter(|_| is_inbound_tab.get()));
+    let form = move || match inbound_demo.get() {
         Some(demo) => inbound::view(&demo, last_call),
         None => {
             let (call_kind, options) = (call_kind.get(), options.clone());
@@ -106,7 +106,8 @@ fn layout(call_kind: Memo<CallKind>, options: FormOptions, last_call: LastCall) 
             })
         }
     };
-    let selected_kind = Signal::derive(move || hotline.read().is_none().then(|| call_kind.get()));
+    let selected_kind =
+        Signal::derive(move || inbound_demo.read().is_none().then(|| call_kind.get()));
     view! {
         <div class="try">
             <div>{move || chooser(selected_kind, demo.read().is_some())}{form}</div>

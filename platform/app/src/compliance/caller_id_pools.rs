@@ -60,10 +60,10 @@ pub async fn choose(
             candidates = allowed_caller_ids(application, rules);
             break app.rotation().next(&call, &mut candidates);
         };
-        let Some(cooldown) = rules.rest else { break Some(index) };
+        let Some(cooldown) = rules.cooldown else { break Some(index) };
         let candidate = &mut candidates[index];
         let calls =
-            caller_ids::latest_calls(reader, &account.id, &candidate.number, cooldown.over_calls)
+            caller_ids::latest_calls(reader, &account.id, &candidate.number, cooldown.sample_size)
                 .await?;
         candidate.cooldown_until = cooldown.cooldown_until(&calls).filter(|until| *until > now);
         if candidate.cooldown_until.is_none() {

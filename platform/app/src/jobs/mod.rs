@@ -14,7 +14,7 @@ use std::collections::HashSet;
 pub use attempt::{AttemptError, JobError, attempt};
 pub use failure_policy::is_held;
 use parking_lot::Mutex;
-pub use recovery::{recover_lost_runs, recover_previous_runs, release_runs};
+pub use recovery::{recover_orphaned_runs, recover_previous_runs, release_runs};
 use yunling_store::jobs::{CronSchedule, cron_schedules};
 use yunling_store::{Cursor, Page, PageRequest};
 

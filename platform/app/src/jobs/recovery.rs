@@ -26,7 +26,7 @@ pub async fn recover_previous_runs(app: &App) -> Result<usize, StoreError> {
 ///
 /// # Errors
 /// The database cannot be read or written.
-pub async fn recover_lost_runs(app: &App) -> Result<usize, StoreError> {
+pub async fn recover_orphaned_runs(app: &App) -> Result<usize, StoreError> {
     let (reader, now) = (app.store().reader(), app.clock().now());
     let node = app.settings().node.0.to_string();
     let mut stale = jobs::for_node(reader, &node).await?;

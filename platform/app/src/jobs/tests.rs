@@ -175,7 +175,7 @@ async fn failed_export_is_written_when_its_dead_letter_is_retried() {
         notify_application: Some(ApplicationId::new("1".repeat(32))),
         ..exports::ExportRequest::new(ExportFormat::Csv, CdrFilter::default())
     };
-    let export = exports::order(&world.app, &principal, request, None);
+    let export = exports::create(&world.app, &principal, request, None);
     let id = export.await.unwrap().outcome.request.id;
     // A file blocks the export directory's path.
     let folder = world.app.settings().exports.folder().to_owned();

@@ -105,7 +105,7 @@ pub async fn discard(app: &App, account: &AccountId, id: &RecordingId) -> Result
 /// `{node}/{day}/{RE…}_D_2_{stamp}.wav`, as in the API specification's sample: two channels, one
 /// per side.
 fn storage_key(node: &str, recording: &RecordingId, at: Micros, zone: chrono_tz::Tz) -> String {
-    let stamp = at.stamp14(zone);
+    let stamp = at.compact_timestamp(zone);
     format!("{node}/{}/{recording}_D_2_{stamp}.wav", &stamp[..8])
 }
 

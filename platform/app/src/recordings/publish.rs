@@ -149,7 +149,7 @@ fn build_callbacks(
         "appSid": info.application.as_str(),
         "recordingUrl": summary.url?,
         "recordingDuration": summary.duration_s?.to_string(),
-        "startTime": info.created_at.stamp14(zone),
+        "startTime": info.created_at.compact_timestamp(zone),
         "octets": recording.bytes.to_string(),
         "lostMs": recording.lost_ms.to_string(),
     });

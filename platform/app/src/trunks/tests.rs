@@ -9,14 +9,20 @@ async fn trunk_health_reaches_the_outbound_policy_and_survives_unrelated_changes
     let (trunks, now) = (world.app.trunks(), world.app.clock().now());
     assert!(trunks.known_down().is_empty() && trunks.unavailable().is_empty());
     for _ in 0..4 {
-        assert_eq!(trunks.record_observation("carrier-a", TrunkObservation::CallSilent, now), None);
+        assert_eq!(
+            trunks.record_observation("carrier-a", TrunkObservation::CallNoResponse, now),
+            None
+        );
     }
     let state_change =
-        trunks.record_observation("carrier-a", TrunkObservation::CallSilent, now).unwrap();
+        trunks.record_observation("carrier-a", TrunkObservation::CallNoResponse, now).unwrap();
     assert_eq!((&*state_change.trunk, state_change.status.state), ("carrier-a", TrunkState::Down));
     trunks.record_dialled("carrier-a", now);
     trunks.record_failed("carrier-a", "no_reply");
-    assert_eq!(trunks.record_observation("no such trunk", TrunkObservation::CallSilent, now), None);
+    assert_eq!(
+        trunks.record_observation("no such trunk", TrunkObservation::CallNoResponse, now),
+        None
+    );
     assert!(trunks.snapshot("no such trunk", now).is_none());
 
     // Another account's change rebuilds the directory.

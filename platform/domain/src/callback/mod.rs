@@ -69,7 +69,8 @@ pub struct ResultCallback {
 impl ResultCallback {
     /// Builds the body (docs/spec/RESOLUTIONS.md, result callback).
     pub fn new(input: &ResultCallbackInput<'_>) -> Self {
-        let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(input.zone)).unwrap_or_default();
+        let stamp =
+            |at: Option<Micros>| at.map(|at| at.compact_timestamp(input.zone)).unwrap_or_default();
         let text = |text: Option<&str>| text.unwrap_or_default().to_owned();
         let answertime = stamp(input.answered_at);
         let reason = input.reason.filter(|_| input.answered_at.is_none());

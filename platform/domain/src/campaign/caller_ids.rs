@@ -22,20 +22,22 @@ pub struct CallerIdRules {
     #[serde(default)]
     pub local_presence: bool,
     /// When a caller ID enters cooldown.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub rest: Option<CooldownRule>,
+    #[serde(rename = "rest", default, skip_serializing_if = "Option::is_none")]
+    pub cooldown: Option<CooldownRule>,
 }
 
-/// Pauses a caller ID whose answer rate is low, a sign that callees or carriers treat it as spam.
+/// Suspends a caller ID whose answer rate is low, a sign that callees or carriers treat it as spam.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CooldownRule {
     /// The answer rate below which the caller ID enters cooldown, 1 to 100.
     pub below_percent: u8,
     /// The number of recent calls to measure, at least 1. With fewer calls, the rule does not
     /// apply.
-    pub over_calls: u32,
-    /// The cooldown in minutes, at least 1. Measurement then restarts.
-    pub rest_min: u32,
+    #[serde(rename = "over_calls")]
+    pub sample_size: u32,
+    /// At least 1. Measurement then restarts.
+    #[serde(rename = "rest_min")]
+    pub cooldown_minutes: u32,
 }
 
 /// A finished call, counted in its caller ID's answer rate.
@@ -49,12 +51,12 @@ impl CooldownRule {
     /// Returns the end of the cooldown if the recent calls trigger one. Calls before the last
     /// cooldown do not count.
     pub fn cooldown_until(&self, newest_first: &[CallerIdCall]) -> Option<Micros> {
-        let cooldown_ms = i64::from(self.rest_min) * 60_000;
+        let cooldown_ms = i64::from(self.cooldown_minutes) * 60_000;
         let newest = newest_first.first()?;
-        let pause =
+        let gap =
             newest_first.windows(2).position(|pair| pair[0].at.ms_since(pair[1].at) >= cooldown_ms);
-        let since_cooldown = &newest_first[..pause.map_or(newest_first.len(), |index| index + 1)];
-        let sample_size = usize::try_from(self.over_calls.max(1)).unwrap_or(usize::MAX);
+        let since_cooldown = &newest_first[..gap.map_or(newest_first.len(), |index| index + 1)];
+        let sample_size = usize::try_from(self.sample_size.max(1)).unwrap_or(usize::MAX);
         let sample = since_cooldown.get(..sample_size)?;
         let answered = sample.iter().filter(|call| call.answered).count();
         (answered * 100 < usize::from(self.below_percent) * sample_size)
@@ -181,7 +183,7 @@ mod tests {
             rotate: true,
             sticky: true,
             local_presence: true,
-            rest: None,
+            cooldown: None,
         }
     }
 
@@ -304,7 +306,7 @@ mod tests {
 
     #[test]
     fn caller_id_enters_cooldown_when_its_answer_rate_drops() {
-        let rule = CooldownRule { below_percent: 20, over_calls: 5, rest_min: 60 };
+        let rule = CooldownRule { below_percent: 20, sample_size: 5, cooldown_minutes: 60 };
         // Each call's minute and whether it was answered, newest first.
         let cases: [(&str, &[(i64, bool)], Option<i64>); 6] = [
             ("too few to judge", &[(4, false), (3, false), (2, false), (1, false)], None),

@@ -67,8 +67,10 @@ pub enum Rule {
     ScheduleOver,
     /// The campaign's start.
     NotStarted,
-    /// The pause before a retry.
-    RetryPause,
+    /// The delay before a retry.
+    #[serde(rename = "retry_pause")]
+    #[strum(serialize = "retry_pause")]
+    RetryDelay,
     /// The daily call cap.
     DayCap,
     /// The weekly call cap.
@@ -97,7 +99,7 @@ impl Rule {
             Self::DoNotCall => "号码在该账号的免打扰名单中",
             Self::ScheduleOver => "任务已到结束时间",
             Self::NotStarted => "任务尚未到开始时间",
-            Self::RetryPause => "等待重呼间隔",
+            Self::RetryDelay => "等待重呼间隔",
             Self::DayCap => "该号码当日呼叫次数已达上限",
             Self::WeekCap => "该号码本周呼叫次数已达上限",
             Self::CallingWindow => "不在被叫所在时区的允许呼叫时段内，或为节假日",
@@ -111,7 +113,7 @@ impl Rule {
             Self::DoNotCall => "The number is on the account's do-not-call list",
             Self::ScheduleOver => "The campaign's end time has passed",
             Self::NotStarted => "The campaign's start time has not been reached",
-            Self::RetryPause => "The retry interval has not elapsed",
+            Self::RetryDelay => "The retry interval has not elapsed",
             Self::DayCap => "The number's daily call limit has been reached",
             Self::WeekCap => "The number's weekly call limit has been reached",
             Self::CallingWindow => {
@@ -130,7 +132,7 @@ pub fn decide(rules: &Rules, input: &DecisionInput<'_>, now: Micros) -> Decision
     }
     let zone = rules.zones.zone_for(input.to);
     let mut at = now;
-    let mut rule = Rule::RetryPause;
+    let mut rule = Rule::RetryDelay;
     if input.not_before > at {
         at = input.not_before;
     }
@@ -257,7 +259,7 @@ mod tests {
                 "a retry later today",
                 basic_rules(),
                 DecisionInput { not_before: noon.plus_ms(60_000), ..input(&to, &none, &available) },
-                later("2026-11-24T12:01:00+08:00", Rule::RetryPause),
+                later("2026-11-24T12:01:00+08:00", Rule::RetryDelay),
             ),
             (
                 "a retry in the night",

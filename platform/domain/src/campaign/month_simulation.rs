@@ -85,9 +85,13 @@ fn rules() -> Rules {
             rotate: true,
             sticky: true,
             local_presence: true,
-            rest: Some(CooldownRule { below_percent: 15, over_calls: 30, rest_min: 180 }),
+            cooldown: Some(CooldownRule {
+                below_percent: 15,
+                sample_size: 30,
+                cooldown_minutes: 180,
+            }),
         },
-        has_key: true,
+        has_confirmation_key: true,
         queue: None,
         flow: None,
     }
@@ -158,7 +162,7 @@ impl CallerIdHistory {
 #[test]
 fn a_month_of_calls_obeys_every_rule() {
     let rules = rules();
-    let cooldown = rules.caller_ids.rest.unwrap();
+    let cooldown = rules.caller_ids.cooldown.unwrap();
     let mut rng = Rng(20_261_124);
     let mut callees = callees(3_000, &mut rng);
     let mut histories: BTreeMap<&str, CallerIdHistory> =

@@ -33,8 +33,10 @@ pub enum CallResult {
     #[serde(rename = "broken_off")]
     #[strum(serialize = "broken_off")]
     Interrupted = 9,
-    /// The platform lost track of the call. Whether the callee answered is unknown.
-    Lost = 10,
+    /// The platform failed during the call. Whether the callee answered is unknown.
+    #[serde(rename = "lost")]
+    #[strum(serialize = "lost")]
+    OutcomeUnknown = 10,
 }
 
 /// The final state of a call.
@@ -86,7 +88,7 @@ impl CallResult {
         Self::Refused,
         Self::Requeued,
         Self::Interrupted,
-        Self::Lost,
+        Self::OutcomeUnknown,
     ];
 
     pub fn from_details(details: &CallDetails<'_>) -> Self {
@@ -107,7 +109,7 @@ impl CallResult {
         // answered.
         let unanswered = [EndKind::Rejected, EndKind::Cancelled, EndKind::NoCapacity];
         if is_platform_fault && !details.end.is_some_and(|end| unanswered.contains(&end)) {
-            return Self::Lost;
+            return Self::OutcomeUnknown;
         }
         match (details.reason, details.q850, details.sip_code, details.fault) {
             (Some(1), ..) => Self::NoAnswer,
@@ -129,11 +131,11 @@ impl CallResult {
         self.into_str()
     }
 
-    /// Returns the result used in reports. How a call was lost matters only for retries.
+    /// Returns the result used in reports. A platform failure matters only for retries.
     pub const fn counted_as(self) -> Self {
         match self {
             Self::Interrupted => Self::Answered,
-            Self::Lost => Self::Failed,
+            Self::OutcomeUnknown => Self::Failed,
             Self::Confirmed
             | Self::Answered
             | Self::Busy
@@ -158,14 +160,14 @@ impl CallResult {
         matches!(self, Self::Confirmed | Self::Answered | Self::Interrupted)
     }
 
-    /// Returns the retry condition that this result meets. A lost call is never retried, because
-    /// the callee may have answered.
-    pub(super) const fn retried_on(self, has_finish_key: bool) -> Option<RetryOn> {
+    /// Returns the retry condition that this result meets. An unknown outcome is never retried,
+    /// because the callee may have answered.
+    pub(super) const fn retried_on(self, has_confirmation_key: bool) -> Option<RetryOn> {
         match self {
             Self::Busy => Some(RetryOn::Busy),
             Self::NoAnswer => Some(RetryOn::NoAnswer),
             Self::Failed => Some(RetryOn::Failed),
-            Self::Answered if has_finish_key => Some(RetryOn::Unconfirmed),
+            Self::Answered if has_confirmation_key => Some(RetryOn::Unconfirmed),
             Self::Confirmed
             | Self::Answered
             | Self::Declined
@@ -173,7 +175,7 @@ impl CallResult {
             | Self::Refused
             | Self::Requeued
             | Self::Interrupted
-            | Self::Lost => None,
+            | Self::OutcomeUnknown => None,
         }
     }
 }
@@ -226,7 +228,7 @@ impl NumberResult {
             CallResult::NoAnswer => Some(Self::NoAnswer),
             CallResult::Declined => Some(Self::Declined),
             CallResult::NoSuchNumber => Some(Self::NoSuchNumber),
-            CallResult::Failed | CallResult::Lost => Some(Self::Failed),
+            CallResult::Failed | CallResult::OutcomeUnknown => Some(Self::Failed),
             CallResult::Refused => Some(Self::Refused),
             CallResult::Requeued => None,
         }
@@ -289,9 +291,9 @@ mod tests {
             (platform_fault(Some(EndKind::Rejected)), CallResult::Failed),
             (platform_fault(Some(EndKind::Cancelled)), CallResult::Failed),
             (platform_fault(Some(EndKind::NoCapacity)), CallResult::Failed),
-            (platform_fault(Some(EndKind::CancelledAfterAnswer)), CallResult::Lost),
-            (platform_fault(Some(EndKind::NoReply)), CallResult::Lost),
-            (platform_fault(None), CallResult::Lost),
+            (platform_fault(Some(EndKind::CancelledAfterAnswer)), CallResult::OutcomeUnknown),
+            (platform_fault(Some(EndKind::NoReply)), CallResult::OutcomeUnknown),
+            (platform_fault(None), CallResult::OutcomeUnknown),
             (CallDetails { answered: true, ..platform_fault(None) }, CallResult::Interrupted),
             (
                 CallDetails { answered: true, confirmed: true, ..platform_fault(None) },

@@ -60,8 +60,8 @@ pub struct Retry {
 }
 
 impl RetryCounts {
-    pub fn record(&mut self, result: CallResult, has_finish_key: bool) {
-        if let Some(on) = result.retried_on(has_finish_key) {
+    pub fn record(&mut self, result: CallResult, has_confirmation_key: bool) {
+        if let Some(on) = result.retried_on(has_confirmation_key) {
             let count = &mut self.by_kind[on as usize];
             *count = count.saturating_add(1);
         }
@@ -72,10 +72,10 @@ impl RetryCounts {
         &self,
         rules: &[RetryRule],
         result: CallResult,
-        has_finish_key: bool,
+        has_confirmation_key: bool,
         ended_at: Micros,
     ) -> Option<Retry> {
-        let on = result.retried_on(has_finish_key)?;
+        let on = result.retried_on(has_confirmation_key)?;
         let rule = rules.iter().find(|rule| rule.on == on)?;
         let count = usize::from(self.by_kind[on as usize]);
         let wait_min = rule.after_min.get(count.checked_sub(1)?)?;
@@ -111,9 +111,9 @@ mod tests {
             (CallResult::Answered, true, None),
             (CallResult::Confirmed, true, None),
         ];
-        for (index, (result, has_finish_key, expected)) in script.into_iter().enumerate() {
-            counts.record(result, has_finish_key);
-            let next = counts.next_retry(&rules, result, has_finish_key, minutes(100));
+        for (index, (result, has_confirmation_key, expected)) in script.into_iter().enumerate() {
+            counts.record(result, has_confirmation_key);
+            let next = counts.next_retry(&rules, result, has_confirmation_key, minutes(100));
             let expected = expected.map(|(after, other_caller_id)| Retry {
                 at: minutes(100 + after),
                 other_caller_id,
@@ -124,10 +124,10 @@ mod tests {
     }
 
     #[test]
-    fn lost_calls_are_not_retried() {
+    fn calls_ended_by_a_platform_failure_are_not_retried() {
         let rule = |on| RetryRule { on, after_min: vec![1, 1], other_caller_id: false };
         let rules = RetryOn::ALL.map(rule);
-        for result in [CallResult::Lost, CallResult::Interrupted] {
+        for result in [CallResult::OutcomeUnknown, CallResult::Interrupted] {
             let mut counts = RetryCounts::default();
             counts.record(result, true);
             assert_eq!(counts.next_retry(&rules, result, true, Micros(0)), None, "{result:?}");
@@ -138,10 +138,11 @@ mod tests {
     fn answered_call_is_retried_only_if_confirmation_was_required() {
         let rules =
             [RetryRule { on: RetryOn::Unconfirmed, after_min: vec![30], other_caller_id: false }];
-        for (has_finish_key, is_retried) in [(true, true), (false, false)] {
+        for (has_confirmation_key, is_retried) in [(true, true), (false, false)] {
             let mut counts = RetryCounts::default();
-            counts.record(CallResult::Answered, has_finish_key);
-            let next = counts.next_retry(&rules, CallResult::Answered, has_finish_key, Micros(0));
+            counts.record(CallResult::Answered, has_confirmation_key);
+            let next =
+                counts.next_retry(&rules, CallResult::Answered, has_confirmation_key, Micros(0));
             assert_eq!(next.is_some(), is_retried);
         }
     }

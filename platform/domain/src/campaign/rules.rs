@@ -11,8 +11,8 @@ const MAX_WINDOWS: usize = 50;
 const MAX_RETRIES: usize = 10;
 const MAX_CALLER_IDS: usize = 200;
 const MAX_HOLIDAYS: usize = 366;
-/// One week.
-const MAX_PAUSE_MINUTES: u32 = 7 * 24 * 60;
+/// The longest retry delay or caller ID cooldown: one week.
+const MAX_DELAY_MINUTES: u32 = 7 * 24 * 60;
 
 /// A campaign's rules, as stored with it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,7 +29,8 @@ pub struct Rules {
     #[serde(rename = "lines")]
     pub caller_ids: CallerIdRules,
     /// The campaign waits for a DTMF confirmation key.
-    pub has_key: bool,
+    #[serde(rename = "has_key")]
+    pub has_confirmation_key: bool,
     /// The queue that customers join after they answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub queue: Option<Name>,
@@ -104,12 +105,12 @@ impl Rules {
             if !(1..=MAX_RETRIES).contains(&rule.after_min.len()) {
                 return Err(problem(field, format!("expected 1 to {MAX_RETRIES} retry intervals")));
             }
-            if rule.after_min.iter().any(|pause| !(1..=MAX_PAUSE_MINUTES).contains(pause)) {
+            if rule.after_min.iter().any(|delay| !(1..=MAX_DELAY_MINUTES).contains(delay)) {
                 let message =
-                    format!("expected retry intervals of 1 to {MAX_PAUSE_MINUTES} minutes");
+                    format!("expected retry intervals of 1 to {MAX_DELAY_MINUTES} minutes");
                 return Err(problem(field, message));
             }
-            if rule.on == super::RetryOn::Unconfirmed && !self.has_key {
+            if rule.on == super::RetryOn::Unconfirmed && !self.has_confirmation_key {
                 let message = "unconfirmed requires a finishkey";
                 return Err(problem(format!("retries[{index}].on"), message));
             }
@@ -132,13 +133,13 @@ impl Rules {
         {
             return Err(problem("callerIds.numbers", format!("{duplicate} is listed twice")));
         }
-        if let Some(cooldown) = caller_ids.rest {
+        if let Some(cooldown) = caller_ids.cooldown {
             let is_valid = (1..=100).contains(&cooldown.below_percent)
-                && (1..=500).contains(&cooldown.over_calls)
-                && (1..=MAX_PAUSE_MINUTES).contains(&cooldown.rest_min);
+                && (1..=500).contains(&cooldown.sample_size)
+                && (1..=MAX_DELAY_MINUTES).contains(&cooldown.cooldown_minutes);
             if !is_valid {
                 let message = format!(
-                    "expected belowPercent 1 to 100, overCalls 1 to 500, restMin 1 to {MAX_PAUSE_MINUTES}"
+                    "expected belowPercent 1 to 100, overCalls 1 to 500, restMin 1 to {MAX_DELAY_MINUTES}"
                 );
                 return Err(problem("callerIds.rest", message));
             }
@@ -174,9 +175,9 @@ pub(super) mod tests {
                 rotate: false,
                 sticky: false,
                 local_presence: false,
-                rest: None,
+                cooldown: None,
             },
-            has_key: false,
+            has_confirmation_key: false,
             queue: None,
             flow: None,
         }
@@ -225,8 +226,9 @@ pub(super) mod tests {
             ),
             (
                 change(|rules| {
-                    let cooldown = CooldownRule { below_percent: 0, over_calls: 1, rest_min: 1 };
-                    rules.caller_ids.rest = Some(cooldown);
+                    let cooldown =
+                        CooldownRule { below_percent: 0, sample_size: 1, cooldown_minutes: 1 };
+                    rules.caller_ids.cooldown = Some(cooldown);
                 }),
                 "callerIds.rest",
             ),

@@ -102,7 +102,7 @@ impl Schedule {
 
     /// Whether the campaign has not ended but has no windows left, as after [`Self::clamp_hours`].
     /// Its numbers then wait for new hours.
-    pub fn waits_for_hours(&self, now: Micros) -> bool {
+    pub fn is_waiting_for_calling_hours(&self, now: Micros) -> bool {
         self.windows.is_empty() && self.ends_at.is_none_or(|end| now < end)
     }
 

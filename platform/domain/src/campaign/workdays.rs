@@ -154,7 +154,10 @@ mod tests {
     #[test]
     fn numbers_wait_for_a_schedule_that_is_missing_or_never_opens() {
         for name in ["deleted", "never"] {
-            assert!(campaign(&[], Some(name), false).waits_for_hours(at("09-30T20:00")), "{name}");
+            assert!(
+                campaign(&[], Some(name), false).is_waiting_for_calling_hours(at("09-30T20:00")),
+                "{name}"
+            );
         }
     }
 

@@ -74,7 +74,7 @@ impl StatusCallback {
             to: input.to.to_owned(),
             direction: if input.is_inbound { "inbound" } else { "outbound" },
             call_status: input.status,
-            timestamp: input.at.stamp14(input.zone),
+            timestamp: input.at.compact_timestamp(input.zone),
             call_cause: input.cause.map_or("", CallCause::as_str),
             user_data: input.user_data.unwrap_or_default().to_owned(),
             seq: input.seq.to_string(),

@@ -200,7 +200,8 @@ impl CdrObject {
 
 impl CdrLegObject {
     fn new(leg: &CdrLegInput<'_>, zone: Tz) -> Self {
-        let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
+        let stamp =
+            |at: Option<Micros>| at.map(|at| at.compact_timestamp(zone)).unwrap_or_default();
         Self {
             call_seq: leg.seq.to_string(),
             call_sid: leg.call.to_owned(),

@@ -50,8 +50,8 @@ pub(super) fn time(time: &Time) -> Vec<Token> {
     if let Some(day) = &time.date {
         push_date(&mut tokens, day);
     }
-    if let Some(clock) = &time.clock {
-        push_time_of_day(&mut tokens, clock);
+    if let Some(time_of_day) = &time.time_of_day {
+        push_time_of_day(&mut tokens, time_of_day);
     }
     tokens
 }
@@ -88,32 +88,32 @@ fn push_year(tokens: &mut Vec<Token>, year: u32) {
 
 /// Appends a 12-hour time: noon, two p.m., two thirty p.m., twelve oh five a.m., two o'clock and
 /// nine seconds p.m.
-fn push_time_of_day(tokens: &mut Vec<Token>, clock: &TimeOfDay) {
-    match (clock.hour, clock.minute, clock.second) {
+fn push_time_of_day(tokens: &mut Vec<Token>, time_of_day: &TimeOfDay) {
+    match (time_of_day.hour, time_of_day.minute, time_of_day.second) {
         (0, 0, 0) => return tokens.push(Token::join("midnight")),
         (12, 0, 0) => return tokens.push(Token::join("noon")),
         _ => {}
     }
-    let hour = match clock.hour % 12 {
+    let hour = match time_of_day.hour % 12 {
         0 => 12,
         hour => hour,
     };
     tokens.push(Token::join(NUMBERS[hour as usize]));
-    match (clock.minute, clock.second) {
+    match (time_of_day.minute, time_of_day.second) {
         (0, 0) => {}
         (0, _) => tokens.push(Token::part("oclock")),
         (minute, _) => push_two_digits(tokens, minute),
     }
-    if clock.second > 0 {
+    if time_of_day.second > 0 {
         end_part(tokens);
         tokens.push(Token::join("and"));
-        tokens.push(Token::join(NUMBERS[clock.second as usize]));
-        tokens.push(Token::join(match clock.second {
+        tokens.push(Token::join(NUMBERS[time_of_day.second as usize]));
+        tokens.push(Token::join(match time_of_day.second {
             1 => "second",
             _ => "seconds",
         }));
     }
-    tokens.push(Token::join(if clock.hour < 12 { "am" } else { "pm" }));
+    tokens.push(Token::join(if time_of_day.hour < 12 { "am" } else { "pm" }));
 }
 
 /// Appends minutes or the second half of a year. 5 is read "oh five".

@@ -148,8 +148,10 @@ impl Reader<'_> {
         if is_ordinal || self.output.ends_with(['$', '€', '£']) {
             return None;
         }
-        let reading =
-            self.read_date(text).or_else(|| self.read_clock(text)).or_else(|| self.read_code(text));
+        let reading = self
+            .read_date(text)
+            .or_else(|| self.read_time_of_day(text))
+            .or_else(|| self.read_code(text));
         reading.or_else(|| self.read_quantity(text))
     }
 
@@ -162,7 +164,7 @@ impl Reader<'_> {
         })
     }
 
-    fn read_clock(&self, text: &str) -> Reading {
+    fn read_time_of_day(&self, text: &str) -> Reading {
         let (parts, mut length) = digit_groups(text, ':');
         let (hour, minute, second) = match parts[..] {
             [hour, minute] => (hour, minute, "00"),
@@ -184,9 +186,9 @@ impl Reader<'_> {
                     (hour % 12 + hour_offset, text.len() - after.len() + meridiem.len());
             }
         }
-        let clock =
+        let time_of_day =
             TimeOfDay { hour, minute: parse_under_60(minute)?, second: parse_under_60(second)? };
-        let time = Time { date: None, clock: Some(clock) };
+        let time = Time { date: None, time_of_day: Some(time_of_day) };
         let tokens = if self.lang == Lang::Zh { zh::time(&time) } else { en::time(&time) };
         Some((tokens_to_text(&tokens, self.lang), length))
     }

@@ -269,8 +269,8 @@ fn every_lexicon_word_is_used_by_some_value() {
             collect_tokens(Kind::Time, &format!("2005-{:02}-01", (day - 1) % 12 + 1), &PLAIN);
             collect_tokens(Kind::Time, &format!("1905-01-{day:02}"), &PLAIN);
         }
-        for clock in ["02:00:00", "12:00:00", "00:00:00", "13:05:01", "14:00:09"] {
-            collect_tokens(Kind::Time, &format!("2000-01-01 {clock}"), &PLAIN);
+        for time_of_day in ["02:00:00", "12:00:00", "00:00:00", "13:05:01", "14:00:09"] {
+            collect_tokens(Kind::Time, &format!("2000-01-01 {time_of_day}"), &PLAIN);
         }
         let alphabet: String = ('a'..='z').chain(['1']).collect();
         collect_tokens(Kind::Digits, &alphabet, &YAO);

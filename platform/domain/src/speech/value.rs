@@ -113,14 +113,14 @@ pub(super) struct TimeOfDay {
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Time {
     pub(super) date: Option<Date>,
-    pub(super) clock: Option<TimeOfDay>,
+    pub(super) time_of_day: Option<TimeOfDay>,
 }
 
 impl Time {
     pub(super) fn parse(value: &str) -> Result<Self, SpeechError> {
         let value = value.trim();
-        let (day, clock) = match value.split_once([' ', 'T']) {
-            Some((day, clock)) => (Some(day), Some(clock)),
+        let (day, time_of_day) = match value.split_once([' ', 'T']) {
+            Some((day, time_of_day)) => (Some(day), Some(time_of_day)),
             None if value.contains(':') => (None, Some(value)),
             None => (Some(value), None),
         };
@@ -128,7 +128,9 @@ impl Time {
         let seconds_allowed = day.is_some();
         Ok(Time {
             date: day.map(parse_date).transpose()?,
-            clock: clock.map(|clock| parse_clock(clock, seconds_allowed)).transpose()?,
+            time_of_day: time_of_day
+                .map(|time_of_day| parse_time_of_day(time_of_day, seconds_allowed))
+                .transpose()?,
         })
     }
 }
@@ -142,7 +144,7 @@ fn parse_date(text: &str) -> Result<Date, SpeechError> {
     if exists { Ok(Date { year, month, day }) } else { Err(SpeechError::NoSuchDate) }
 }
 
-fn parse_clock(text: &str, seconds_allowed: bool) -> Result<TimeOfDay, SpeechError> {
+fn parse_time_of_day(text: &str, seconds_allowed: bool) -> Result<TimeOfDay, SpeechError> {
     let with_seconds = || {
         let [hour, minute, second] =
             parse_fields(text, ':', [2, 2, 2]).filter(|_| seconds_allowed)?;

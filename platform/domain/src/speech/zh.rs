@@ -50,8 +50,8 @@ pub(super) fn time(time: &Time) -> Vec<Token> {
     if let Some(day) = &time.date {
         push_date(&mut tokens, day);
     }
-    if let Some(clock) = &time.clock {
-        push_time_of_day(&mut tokens, clock);
+    if let Some(time_of_day) = &time.time_of_day {
+        push_time_of_day(&mut tokens, time_of_day);
     }
     tokens
 }
@@ -82,21 +82,21 @@ fn push_date(tokens: &mut Vec<Token>, day: &Date) {
 }
 
 /// Appends a time of day: 两点整, 八点零五分, 十四点三十分零九秒.
-fn push_time_of_day(tokens: &mut Vec<Token>, clock: &TimeOfDay) {
-    tokens.push(Token::join(match clock.hour {
+fn push_time_of_day(tokens: &mut Vec<Token>, time_of_day: &TimeOfDay) {
+    tokens.push(Token::join(match time_of_day.hour {
         2 => "liang",
         hour => NUMBERS[hour as usize],
     }));
-    if clock.minute == 0 && clock.second == 0 {
+    if time_of_day.minute == 0 && time_of_day.second == 0 {
         tokens.push(Token::join("hour"));
         tokens.push(Token::join("sharp"));
         return;
     }
     tokens.push(Token::part("hour"));
-    push_two_digits(tokens, clock.minute);
+    push_two_digits(tokens, time_of_day.minute);
     tokens.push(Token::part("minute"));
-    if clock.second > 0 {
-        push_two_digits(tokens, clock.second);
+    if time_of_day.second > 0 {
+        push_two_digits(tokens, time_of_day.second);
         tokens.push(Token::join("second"));
     }
 }

@@ -5,7 +5,7 @@ mod protocol;
 
 use serde::{Deserialize, Serialize};
 
-pub use self::playback::{Cue, Playback};
+pub use self::playback::{Marker, Playback};
 pub use self::protocol::{Encoder, ServerMessage, StartInfo, Track};
 use crate::campaign::Variables;
 

@@ -3,23 +3,23 @@
 use std::collections::VecDeque;
 
 const MAX_QUEUED_S: usize = 120;
-const MAX_CUES: usize = 1_024;
+const MAX_MARKERS: usize = 1_024;
 
-/// A position in the audio.
+/// An action that is due when playback reaches its position in the audio.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Cue {
+pub enum Marker {
     /// A name to send back to the server.
     Mark(String),
     /// The stream ends here.
     End,
 }
 
-/// A bounded queue of µ-law samples and cues.
+/// A bounded queue of µ-law samples and markers.
 #[derive(Debug, Default)]
 pub struct Playback {
     samples: VecDeque<u8>,
-    /// Each cue with its position, in samples from the start of the stream.
-    cues: VecDeque<(u64, Cue)>,
+    /// Each marker with its position, in samples from the start of the stream.
+    markers: VecDeque<(u64, Marker)>,
     played: u64,
     /// The last `fill` held back a partial frame.
     is_partial_deferred: bool,
@@ -38,19 +38,19 @@ impl Playback {
         Ok(())
     }
 
-    /// Queues a cue after the audio queued so far.
+    /// Queues a marker after the audio queued so far.
     ///
     /// # Errors
     /// Too many marks are pending.
-    pub fn push_cue(&mut self, cue: Cue) -> Result<(), String> {
-        if self.cues.len() >= MAX_CUES && cue != Cue::End {
-            return Err(format!("mark: more than {MAX_CUES} marks are pending"));
+    pub fn push_marker(&mut self, marker: Marker) -> Result<(), String> {
+        if self.markers.len() >= MAX_MARKERS && marker != Marker::End {
+            return Err(format!("mark: more than {MAX_MARKERS} marks are pending"));
         }
-        self.cues.push_back((self.played + self.samples.len() as u64, cue));
+        self.markers.push_back((self.played + self.samples.len() as u64, marker));
         Ok(())
     }
 
-    /// Drops the audio, which makes every cue due.
+    /// Drops the audio, which makes every marker due.
     pub fn clear(&mut self) {
         self.played += self.samples.len() as u64;
         self.samples.clear();
@@ -70,13 +70,13 @@ impl Playback {
         count
     }
 
-    /// Whether [`Self::pop_due_cue`] has a cue to return.
-    pub fn has_due_cue(&self) -> bool {
-        self.cues.front().is_some_and(|(position, _)| *position <= self.played)
+    /// Whether [`Self::pop_due_marker`] has a marker to return.
+    pub fn has_due_marker(&self) -> bool {
+        self.markers.front().is_some_and(|(position, _)| *position <= self.played)
     }
 
-    /// Removes and returns the next cue whose preceding audio has been played.
-    pub fn pop_due_cue(&mut self) -> Option<Cue> {
-        self.has_due_cue().then(|| self.cues.pop_front())?.map(|(_, cue)| cue)
+    /// Removes and returns the next marker whose preceding audio has been played.
+    pub fn pop_due_marker(&mut self) -> Option<Marker> {
+        self.has_due_marker().then(|| self.markers.pop_front())?.map(|(_, marker)| marker)
     }
 }

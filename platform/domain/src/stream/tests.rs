@@ -10,12 +10,12 @@ fn parse(message: &Value) -> Result<ServerMessage, String> {
     ServerMessage::parse(message.to_string().as_bytes())
 }
 
-fn due_cues(playback: &mut Playback) -> Vec<Cue> {
-    std::iter::from_fn(|| playback.pop_due_cue()).collect()
+fn due_markers(playback: &mut Playback) -> Vec<Marker> {
+    std::iter::from_fn(|| playback.pop_due_marker()).collect()
 }
 
-fn mark(name: &str) -> Cue {
-    Cue::Mark(name.to_owned())
+fn mark(name: &str) -> Marker {
+    Marker::Mark(name.to_owned())
 }
 
 #[test]
@@ -96,16 +96,16 @@ fn bad_messages_name_the_field_and_unknown_ones_are_ignored() {
 #[test]
 fn a_mark_is_due_after_its_audio_or_a_clear() {
     let (mut playback, mut frame) = (Playback::default(), [0; 160]);
-    playback.push_cue(mark("at once")).unwrap();
+    playback.push_marker(mark("at once")).unwrap();
     for name in ["first", "second"] {
         playback.push(&[1; 320]).unwrap();
-        playback.push_cue(mark(name)).unwrap();
+        playback.push_marker(mark(name)).unwrap();
     }
-    assert_eq!(due_cues(&mut playback), [mark("at once")]);
-    assert_eq!((playback.fill(&mut frame), due_cues(&mut playback)), (160, vec![]));
-    assert_eq!((playback.fill(&mut frame), due_cues(&mut playback)), (160, vec![mark("first")]));
+    assert_eq!(due_markers(&mut playback), [mark("at once")]);
+    assert_eq!((playback.fill(&mut frame), due_markers(&mut playback)), (160, vec![]));
+    assert_eq!((playback.fill(&mut frame), due_markers(&mut playback)), (160, vec![mark("first")]));
     playback.clear();
-    assert_eq!((playback.fill(&mut frame), due_cues(&mut playback)), (0, vec![mark("second")]));
+    assert_eq!((playback.fill(&mut frame), due_markers(&mut playback)), (0, vec![mark("second")]));
 }
 
 #[test]
@@ -122,8 +122,8 @@ fn audio_and_marks_are_bounded() {
     let mut playback = Playback::default();
     playback.push(&vec![1; 120 * 8_000]).unwrap();
     assert_eq!(playback.push(&[1]).unwrap_err(), "media: more than 120 s of audio are queued");
-    assert_eq!((0..2_000).take_while(|_| playback.push_cue(mark("m")).is_ok()).count(), 1_024);
-    playback.push_cue(Cue::End).unwrap();
+    assert_eq!((0..2_000).take_while(|_| playback.push_marker(mark("m")).is_ok()).count(), 1_024);
+    playback.push_marker(Marker::End).unwrap();
 }
 
 #[test]

@@ -51,7 +51,7 @@ impl Micros {
 
     /// Formats as `YYYYMMDDHHmmss` in a zone, the only time format of the original public API
     /// (docs/spec/RESOLUTIONS.md, time zone: 14 digits always).
-    pub fn stamp14(&self, zone: Tz) -> String {
+    pub fn compact_timestamp(&self, zone: Tz) -> String {
         // An export prints millions of these, and `format` parses its pattern each time.
         let local = self.local(zone).naive_local();
         let date = local.year().unsigned_abs() * 10_000 + local.month() * 100 + local.day();
@@ -133,7 +133,7 @@ mod tests {
         ];
         for (micros, zone, stamp, rfc) in cases {
             let zone = parse_zone(zone).expect("a known zone");
-            assert_eq!(Micros(micros).stamp14(zone), stamp);
+            assert_eq!(Micros(micros).compact_timestamp(zone), stamp);
             assert_eq!(Micros(micros).rfc3339(zone), rfc);
         }
     }
@@ -174,7 +174,7 @@ mod tests {
     fn extreme_instants_still_print_14_digits() {
         for micros in [i64::MIN, i64::MAX] {
             for zone in [Tz::UTC, Tz::Asia__Shanghai, Tz::Pacific__Honolulu] {
-                assert_eq!(Micros(micros).stamp14(zone).len(), 14);
+                assert_eq!(Micros(micros).compact_timestamp(zone).len(), 14);
             }
         }
     }

@@ -13,9 +13,9 @@ use crate::{EndKind, Micros, Termination};
 
 /// Consecutive calls without a response that mark a trunk down. Fewer could be individual numbers
 /// that the carrier fails to route.
-const SILENT_CALLS_THRESHOLD: u32 = 5;
+const NO_RESPONSE_CALLS_THRESHOLD: u32 = 5;
 /// Consecutive unanswered OPTIONS that mark a trunk down. A single one may be lost.
-const SILENT_PROBES_THRESHOLD: u32 = 2;
+const UNANSWERED_PROBES_THRESHOLD: u32 = 2;
 /// How long inconclusive silence excludes a trunk before another call is tried.
 const EXCLUSION_MS: i64 = 30_000;
 /// The cap on a trunk's Retry-After, because some carriers forward the value from a single callee's
@@ -37,7 +37,7 @@ pub enum TrunkObservation {
     /// An OPTIONS request got a response.
     ProbeAnswered { round_trip_ms: f32 },
     /// An OPTIONS request got no response, or 408 or 503.
-    ProbeSilent {
+    ProbeUnanswered {
         /// The status, if any.
         sip_code: Option<u16>,
         /// A description of the failure.
@@ -54,7 +54,7 @@ pub enum TrunkObservation {
         text: String,
     },
     /// A call ended without any response.
-    CallSilent,
+    CallNoResponse,
 }
 
 impl TrunkObservation {
@@ -62,7 +62,7 @@ impl TrunkObservation {
     /// ourselves.
     pub fn from_call_end(termination: &Termination) -> Option<Self> {
         match termination.kind {
-            EndKind::NoReply | EndKind::Unreachable => Some(Self::CallSilent),
+            EndKind::NoReply | EndKind::Unreachable => Some(Self::CallNoResponse),
             _ if termination.sip_code.is_some() => Some(Self::CallResponded),
             _ => None,
         }
@@ -113,11 +113,11 @@ pub enum DownReason {
     /// A required registration is missing. Holds the registrar's reason.
     NotRegistered(String),
     /// OPTIONS requests fail. Holds the error.
-    ProbesSilent(String),
+    ProbesUnanswered(String),
     /// The trunk refused a call with Retry-After. Holds its reason phrase.
     CallsRefused(String),
     /// Calls get no response.
-    CallsSilent,
+    CallsNoResponse,
 }
 
 impl DownReason {
@@ -125,17 +125,19 @@ impl DownReason {
     pub const fn name(&self) -> &'static str {
         match self {
             Self::NotRegistered(_) => "not_registered",
-            Self::ProbesSilent(_) => "options_silent",
+            Self::ProbesUnanswered(_) => "options_silent",
             Self::CallsRefused(_) => "calls_refused",
-            Self::CallsSilent => "calls_silent",
+            Self::CallsNoResponse => "calls_silent",
         }
     }
 
     /// Returns the reason phrase or error, which may be empty.
     pub fn detail(&self) -> &str {
         match self {
-            Self::NotRegistered(text) | Self::ProbesSilent(text) | Self::CallsRefused(text) => text,
-            Self::CallsSilent => "",
+            Self::NotRegistered(text) | Self::ProbesUnanswered(text) | Self::CallsRefused(text) => {
+                text
+            }
+            Self::CallsNoResponse => "",
         }
     }
 }
@@ -196,7 +198,7 @@ pub struct ProbeState {
     /// When the last probe completed or failed.
     pub last_at: Option<Micros>,
     /// Consecutive failed probes.
-    pub silent_count: u32,
+    pub no_response_count: u32,
     /// The last failure's description.
     text: String,
     /// At least one probe has succeeded.
@@ -209,7 +211,7 @@ pub struct ProbeState {
 /// Recent call results on the trunk.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 struct CallStats {
-    silent_count: u32,
+    no_response_count: u32,
     responded: bool,
     exclusion: Exclusion,
 }
@@ -292,17 +294,17 @@ impl TrunkHealth {
                     supports_options: true,
                     ..ProbeState::default()
                 };
-                self.calls.exclusion.end_early(&mut self.calls.silent_count);
+                self.calls.exclusion.end_early(&mut self.calls.no_response_count);
             }
-            TrunkObservation::ProbeSilent { sip_code, text, count } => {
-                self.on_probe_silent(now, sip_code, text, count);
+            TrunkObservation::ProbeUnanswered { sip_code, text, count } => {
+                self.on_probe_unanswered(now, sip_code, text, count);
             }
             TrunkObservation::CallResponded => self.on_call_responded(),
             TrunkObservation::CallRefused { retry_after_s, text } => {
                 self.on_call_responded();
                 self.on_call_refused(now, retry_after_s, text);
             }
-            TrunkObservation::CallSilent => self.on_call_silent(now),
+            TrunkObservation::CallNoResponse => self.on_call_no_response(now),
         }
         self.tick(now)
     }
@@ -344,16 +346,16 @@ impl TrunkHealth {
         }
         if self.probes.exclusion.is_active(now) {
             let until = self.probes.exclusion.until();
-            return down(DownReason::ProbesSilent(self.probes.text.clone()), until);
+            return down(DownReason::ProbesUnanswered(self.probes.text.clone()), until);
         }
         if let Some(backoff) = self.backoff.as_ref().filter(|backoff| backoff.until > now) {
             return down(DownReason::CallsRefused(backoff.text.clone()), Some(backoff.until));
         }
         if self.calls.exclusion.is_active(now) {
-            return down(DownReason::CallsSilent, self.calls.exclusion.until());
+            return down(DownReason::CallsNoResponse, self.calls.exclusion.until());
         }
         let answers_probes =
-            self.probes.answered && self.probes.silent_count < SILENT_PROBES_THRESHOLD;
+            self.probes.answered && self.probes.no_response_count < UNANSWERED_PROBES_THRESHOLD;
         if registered || answers_probes || self.calls.responded {
             (TrunkState::Up, None, None)
         } else {
@@ -361,16 +363,22 @@ impl TrunkHealth {
         }
     }
 
-    fn on_probe_silent(&mut self, now: Micros, sip_code: Option<u16>, text: String, count: u32) {
+    fn on_probe_unanswered(
+        &mut self,
+        now: Micros,
+        sip_code: Option<u16>,
+        text: String,
+        count: u32,
+    ) {
         let probes = &mut self.probes;
         // A 503 shows that the trunk supports OPTIONS but accepts no calls.
         probes.supports_options |= sip_code.is_some();
         probes.last_at = Some(now);
         probes.round_trip_ms = None;
         probes.text = text;
-        let crossed_threshold =
-            probes.silent_count < SILENT_PROBES_THRESHOLD && count >= SILENT_PROBES_THRESHOLD;
-        probes.silent_count = count;
+        let crossed_threshold = probes.no_response_count < UNANSWERED_PROBES_THRESHOLD
+            && count >= UNANSWERED_PROBES_THRESHOLD;
+        probes.no_response_count = count;
         if crossed_threshold {
             probes.exclude(now);
         }
@@ -389,8 +397,8 @@ impl TrunkHealth {
         }
     }
 
-    fn on_call_silent(&mut self, now: Micros) {
-        if self.probes.silent_count >= SILENT_PROBES_THRESHOLD
+    fn on_call_no_response(&mut self, now: Micros) {
+        if self.probes.no_response_count >= UNANSWERED_PROBES_THRESHOLD
             && !self.probes.exclusion.is_active(now)
         {
             self.probes.exclude(now);
@@ -400,10 +408,10 @@ impl TrunkHealth {
             if at > now {
                 return;
             }
-            calls.exclusion.end_early(&mut calls.silent_count);
+            calls.exclusion.end_early(&mut calls.no_response_count);
         }
-        calls.silent_count += 1;
-        if calls.silent_count >= SILENT_CALLS_THRESHOLD {
+        calls.no_response_count += 1;
+        if calls.no_response_count >= NO_RESPONSE_CALLS_THRESHOLD {
             calls.responded = false;
             calls.exclusion = Exclusion::Until(now.plus_ms(EXCLUSION_MS));
         }
@@ -421,11 +429,11 @@ impl ProbeState {
 }
 
 impl Exclusion {
-    /// Lifts the exclusion for a trial call. One more silent call restores it.
-    fn end_early(&mut self, silent_count: &mut u32) {
+    /// Lifts the exclusion for a trial call. One more call without a response restores it.
+    fn end_early(&mut self, no_response_count: &mut u32) {
         if *self != Self::No {
             *self = Self::No;
-            *silent_count = SILENT_CALLS_THRESHOLD - 1;
+            *no_response_count = NO_RESPONSE_CALLS_THRESHOLD - 1;
         }
     }
 }

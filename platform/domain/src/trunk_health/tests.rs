@@ -24,8 +24,8 @@ fn probe_answered() -> Option<TrunkObservation> {
     Some(TrunkObservation::ProbeAnswered { round_trip_ms: 3.0 })
 }
 
-fn probe_silent(count: u32, sip_code: Option<u16>) -> Option<TrunkObservation> {
-    Some(TrunkObservation::ProbeSilent { sip_code, text: "no answer".to_owned(), count })
+fn probe_unanswered(count: u32, sip_code: Option<u16>) -> Option<TrunkObservation> {
+    Some(TrunkObservation::ProbeUnanswered { sip_code, text: "no answer".to_owned(), count })
 }
 
 fn run_steps(name: &str, expectations: TrunkExpectations, steps: &[Step]) {
@@ -62,7 +62,7 @@ fn health_follows_registration() {
         ],
     );
     run_steps(
-        "a trunk with a silent registrar stays up until the registration expires",
+        "a trunk with an unresponsive registrar stays up until the registration expires",
         REGISTERS,
         &[
             (0, registered(60), Up, None),
@@ -98,9 +98,9 @@ fn health_follows_options_probes() {
         NO_REGISTRATION,
         &[
             (0, probe_answered(), Up, None),
-            (30, probe_silent(1, None), Up, None),
-            (35, probe_silent(2, None), Down, down_reason),
-            (1_000, probe_silent(9, None), Down, down_reason),
+            (30, probe_unanswered(1, None), Up, None),
+            (35, probe_unanswered(2, None), Down, down_reason),
+            (1_000, probe_unanswered(9, None), Down, down_reason),
             (1_001, probe_answered(), Up, None),
         ],
     );
@@ -108,45 +108,45 @@ fn health_follows_options_probes() {
         "calls decide the state of a trunk that has never answered OPTIONS",
         NO_REGISTRATION,
         &[
-            (0, probe_silent(1, None), Unknown, None),
-            (5, probe_silent(2, None), Down, down_reason),
-            (30, probe_silent(3, None), Down, down_reason),
+            (0, probe_unanswered(1, None), Unknown, None),
+            (5, probe_unanswered(2, None), Down, down_reason),
+            (30, probe_unanswered(3, None), Down, down_reason),
             (35, None, Unknown, None),
-            (36, probe_silent(4, None), Unknown, None),
-            (40, Some(TrunkObservation::CallSilent), Down, down_reason),
+            (36, probe_unanswered(4, None), Unknown, None),
+            (40, Some(TrunkObservation::CallNoResponse), Down, down_reason),
             (70, None, Unknown, None),
             (71, Some(TrunkObservation::CallResponded), Up, None),
-            (75, probe_silent(12, None), Up, None),
+            (75, probe_unanswered(12, None), Up, None),
         ],
     );
     run_steps(
         "503 is spoken, and meant",
         NO_REGISTRATION,
         &[
-            (0, probe_silent(1, Some(503)), Unknown, None),
-            (5, probe_silent(2, Some(503)), Down, down_reason),
+            (0, probe_unanswered(1, Some(503)), Unknown, None),
+            (5, probe_unanswered(2, Some(503)), Down, down_reason),
             (500, None, Down, down_reason),
             (501, probe_answered(), Up, None),
         ],
     );
     run_steps(
-        "a call response overrides unanswered probes until the next silent call",
+        "a call response overrides unanswered probes until a call gets no response",
         NO_REGISTRATION,
         &[
             (0, probe_answered(), Up, None),
-            (30, probe_silent(2, None), Down, down_reason),
+            (30, probe_unanswered(2, None), Down, down_reason),
             (31, Some(TrunkObservation::CallResponded), Up, None),
-            (40, probe_silent(3, None), Up, None),
-            (41, Some(TrunkObservation::CallSilent), Down, down_reason),
+            (40, probe_unanswered(3, None), Up, None),
+            (41, Some(TrunkObservation::CallNoResponse), Down, down_reason),
         ],
     );
     run_steps(
-        "registered and silent",
+        "registered, with unanswered probes",
         REGISTERS,
         &[
             (0, registered(600), Up, None),
             (1, probe_answered(), Up, None),
-            (9, probe_silent(2, None), Down, down_reason),
+            (9, probe_unanswered(2, None), Down, down_reason),
         ],
     );
 }
@@ -154,36 +154,37 @@ fn health_follows_options_probes() {
 #[test]
 fn health_follows_call_results() {
     use TrunkState::{Down, Unknown, Up};
-    let (down_reason, silent_call) = (Some("calls_silent"), || Some(TrunkObservation::CallSilent));
+    let (down_reason, no_response) =
+        (Some("calls_silent"), || Some(TrunkObservation::CallNoResponse));
     run_steps(
-        "down after five silent calls, then one trial call is allowed",
+        "down after five calls without a response, then one trial call is allowed",
         NO_REGISTRATION,
         &[
-            (0, silent_call(), Unknown, None),
-            (1, silent_call(), Unknown, None),
-            (2, silent_call(), Unknown, None),
-            (3, silent_call(), Unknown, None),
-            (4, silent_call(), Down, down_reason),
-            (5, silent_call(), Down, down_reason),
+            (0, no_response(), Unknown, None),
+            (1, no_response(), Unknown, None),
+            (2, no_response(), Unknown, None),
+            (3, no_response(), Unknown, None),
+            (4, no_response(), Down, down_reason),
+            (5, no_response(), Down, down_reason),
             (33, None, Down, down_reason),
             (34, None, Unknown, None),
-            (35, silent_call(), Down, down_reason),
+            (35, no_response(), Down, down_reason),
             (65, None, Unknown, None),
             (66, Some(TrunkObservation::CallResponded), Up, None),
-            (67, silent_call(), Up, None),
+            (67, no_response(), Up, None),
         ],
     );
     let mut health = TrunkHealth::new(NO_REGISTRATION, at(0));
-    for _ in 0..SILENT_CALLS_THRESHOLD {
-        health.observe(at(1), TrunkObservation::CallSilent);
+    for _ in 0..NO_RESPONSE_CALLS_THRESHOLD {
+        health.observe(at(1), TrunkObservation::CallNoResponse);
     }
     assert!(
         health.observe(at(2), probe_answered().unwrap()),
         "an answered OPTIONS brings the trunk up immediately"
     );
     assert!(
-        health.observe(at(3), TrunkObservation::CallSilent),
-        "one more silent call marks the trunk down again"
+        health.observe(at(3), TrunkObservation::CallNoResponse),
+        "one more call without a response marks the trunk down again"
     );
 }
 
@@ -220,12 +221,12 @@ fn a_refusing_trunk_is_down_until_retry_after() {
 
 #[test]
 fn status_reports_the_end_of_the_down_period_if_known() {
-    let calls = std::iter::repeat_n(TrunkObservation::CallSilent, 5).collect::<Vec<_>>();
+    let calls = std::iter::repeat_n(TrunkObservation::CallNoResponse, 5).collect::<Vec<_>>();
     let refused = TrunkObservation::CallRefused { retry_after_s: 9, text: String::new() };
     let rows = [
         (calls, Some(at(30))),
-        (vec![probe_silent(2, None).unwrap()], Some(at(30))),
-        (vec![probe_answered().unwrap(), probe_silent(2, None).unwrap()], None),
+        (vec![probe_unanswered(2, None).unwrap()], Some(at(30))),
+        (vec![probe_answered().unwrap(), probe_unanswered(2, None).unwrap()], None),
         (vec![refused], Some(at(9))),
         (vec![probe_answered().unwrap()], None),
     ];
@@ -265,7 +266,7 @@ fn call_endings_map_to_trunk_observations() {
     for kind in [EndKind::NoReply, EndKind::Unreachable] {
         assert_eq!(
             observation_for(Termination::new(kind)),
-            Some(TrunkObservation::CallSilent),
+            Some(TrunkObservation::CallNoResponse),
             "{kind:?}"
         );
     }

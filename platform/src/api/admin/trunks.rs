@@ -191,7 +191,7 @@ impl Trunk {
                 every_s,
                 round_trip_ms: snapshot.probing.round_trip_ms.map(round_to_microseconds),
                 last_at: snapshot.probing.last_at.map(format_time),
-                silent_times: snapshot.probing.silent_count,
+                silent_times: snapshot.probing.no_response_count,
             }),
             load: TrunkLoad {
                 calls: snapshot.as_ref().map_or(0, |snapshot| snapshot.calls),

@@ -51,7 +51,7 @@ fn idempotency_input(
     [application.as_bytes(), b"\0", subject.as_bytes(), b"\0", body].concat()
 }
 
-/// The keep-alive interval of an idle stream. Proxies close connections that are silent for a
+/// The keep-alive interval of an idle stream. Proxies close connections that are idle for a
 /// minute.
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
 

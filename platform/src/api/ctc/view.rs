@@ -120,7 +120,7 @@ struct EndFields {
 
 impl EndFields {
     fn new(ending: Option<ConversationEnd>, zone: Tz) -> Self {
-        let at = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
+        let at = |at: Option<Micros>| at.map(|at| at.compact_timestamp(zone)).unwrap_or_default();
         let text =
             |field: fn(&ConversationEnd) -> String| ending.as_ref().map(field).unwrap_or_default();
         Self {
@@ -139,7 +139,7 @@ impl ConversationRecord {
         let is_connected =
             |event: &&ConversationEvent| matches!(event.body, EventBody::Connected { .. });
         if let Some(first) = view.events.iter().find(is_connected) {
-            end_fields.bridge_time = first.at.stamp14(zone);
+            end_fields.bridge_time = first.at.compact_timestamp(zone);
         }
         let recording = view.recording;
         let duration = recording.as_ref().and_then(|recording| recording.duration_s);
@@ -149,7 +149,7 @@ impl ConversationRecord {
             app_sid: view.start.application.to_string(),
             state: view.state.to_owned(),
             user_data: view.request.accepted.userdata.unwrap_or_default(),
-            create_time: view.start.created_at.stamp14(zone),
+            create_time: view.start.created_at.compact_timestamp(zone),
             bridge_time: end_fields.bridge_time,
             end_time: end_fields.end_time,
             bye_type: end_fields.bye_type,
@@ -170,7 +170,8 @@ impl ConversationRecord {
 
 impl LegRecord {
     fn new(leg: LegView, zone: Tz) -> Self {
-        let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
+        let stamp =
+            |at: Option<Micros>| at.map(|at| at.compact_timestamp(zone)).unwrap_or_default();
         let duration = leg.ended_at.map(|ended_at| duration_s(leg.answered_at, ended_at));
         Self {
             call_seq: leg.seq.to_string(),
@@ -198,7 +199,7 @@ impl TimelineEntry {
         }
         Self {
             seq: event.seq.to_string(),
-            timestamp: event.at.stamp14(zone),
+            timestamp: event.at.compact_timestamp(zone),
             event: event.kind().to_owned(),
             call_seq: event.party.map(|party| party.0.to_string()).unwrap_or_default(),
             detail: Any(detail),
@@ -212,7 +213,7 @@ impl TimelineEntry {
     pub(super) fn stopped(reason: StopReason, at: Micros, zone: Tz) -> Self {
         Self {
             seq: String::new(),
-            timestamp: at.stamp14(zone),
+            timestamp: at.compact_timestamp(zone),
             event: "stream_ended".to_owned(),
             call_seq: String::new(),
             detail: Any(serde_json::json!({ "reason": reason.name() })),
@@ -229,7 +230,7 @@ impl SummaryRecord {
             caller: summary.caller,
             callee: summary.callee,
             user_data: summary.user_data.unwrap_or_default(),
-            create_time: summary.start.created_at.stamp14(zone),
+            create_time: summary.start.created_at.compact_timestamp(zone),
             bridge_time: end_fields.bridge_time,
             end_time: end_fields.end_time,
             bye_type: end_fields.bye_type,

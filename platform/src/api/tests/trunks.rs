@@ -57,15 +57,18 @@ async fn a_trunk_is_reported_as_this_node_sees_it() {
     assert_eq!(up["counts"]["failedByCode"], json!({ "503": 2, "no_reply": 1 }));
     assert_eq!((&up["counts"]["dialled"], &up["counts"]["asr"]), (&json!(4), &json!(0.25)));
 
-    let silent =
-        TrunkObservation::ProbeSilent { sip_code: None, text: "no answer".to_owned(), count: 2 };
-    trunks.record_observation("carrier-a", silent, SystemClock.now());
+    let unanswered = TrunkObservation::ProbeUnanswered {
+        sip_code: None,
+        text: "no answer".to_owned(),
+        count: 2,
+    };
+    trunks.record_observation("carrier-a", unanswered, SystemClock.now());
     let down = read().await;
     assert_eq!(
         [&down["state"], &down["why"], &down["detail"]],
         ["down", "options_silent", "no answer"]
     );
-    assert_eq!(down.get("until"), None, "a silent trunk has no recovery time");
+    assert_eq!(down.get("until"), None, "an unresponsive trunk has no recovery time");
     assert_eq!(down["lastMessages"], json!([]));
     trunks.record_message(
         "carrier-a",

@@ -107,7 +107,10 @@ mod tests {
         let shanghai = chrono_tz::Asia::Shanghai;
         let read = |text: &str| parse_timestamp("starttime", Some(text.to_owned()), shanghai);
         assert_eq!(read(""), Ok(None));
-        assert_eq!(read("20261124140000").unwrap().unwrap().stamp14(shanghai), "20261124140000");
+        assert_eq!(
+            read("20261124140000").unwrap().unwrap().compact_timestamp(shanghai),
+            "20261124140000"
+        );
         for invalid in [
             "2026112414000",
             "20261324140000",

@@ -71,7 +71,7 @@ impl NoticeRecord {
             to: accepted.to_raw,
             from: accepted.from_number.unwrap_or_default(),
             userdata: accepted.userdata.unwrap_or_default(),
-            createtime: accepted.created_at.stamp14(zone),
+            createtime: accepted.created_at.compact_timestamp(zone),
             api_version: accepted.api_version,
         }
     }
@@ -86,7 +86,8 @@ impl CallRecord {
     }
 
     fn from_attempt(attempt: Attempt, zone: Tz) -> Self {
-        let timestamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
+        let timestamp =
+            |at: Option<Micros>| at.map(|at| at.compact_timestamp(zone)).unwrap_or_default();
         let state = live_state(&attempt);
         let queued = attempt.queued;
         Self {
@@ -111,7 +112,8 @@ impl CallRecord {
     }
 
     pub(super) fn from_cdr(record: Cdr, zone: Tz) -> Self {
-        let timestamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
+        let timestamp =
+            |at: Option<Micros>| at.map(|at| at.compact_timestamp(zone)).unwrap_or_default();
         Self {
             callid: record.call_id.to_string(),
             requestid: record.request_id.to_string(),

@@ -142,7 +142,7 @@ impl ContactCentres {
         });
         accounts.extend(self.centre_accounts().iter().map(|account| account.id.clone()));
         for account in accounts {
-            if cluster.is_cut_off() {
+            if cluster.is_isolated() {
                 self.disconnect_idle_agents(&account);
             } else if let Err(error) = self.sync_acd_owner(context, cluster, &account).await {
                 tracing::warn!(%error, %account, "failed to move a contact centre");

@@ -7,8 +7,7 @@ use yunling_domain::Number;
 
 /// An outbound leg that is ringing on behalf of an inbound call.
 pub(crate) struct Forward {
-    /// The inbound number that was called.
-    pub(crate) hotline: Number,
+    pub(crate) inbound_number: Number,
     /// The inbound call's caller.
     pub(crate) caller: Option<Number>,
     /// The leg's caller ID.
@@ -29,13 +28,13 @@ impl Forwards {
         forward
     }
 
-    /// Whether a call from `caller` to `hotline` is one of our own forwards, diverted back.
-    pub(super) fn is_loop(&self, hotline: &Number, caller: &Number) -> bool {
+    /// Whether a call from `caller` to `inbound_number` is one of our own forwards, diverted back.
+    pub(super) fn is_loop(&self, inbound_number: &Number, caller: &Number) -> bool {
         let all: Vec<_> = self.0.lock().iter().filter_map(Weak::upgrade).collect();
         // If the carrier presents the diverting phone as the caller, or the loop passes through
         // another inbound number, the loop is detected on its second round.
         let is_ours = all.iter().any(|forward| forward.from == *caller || forward.to == *caller);
-        all.iter().filter(|forward| forward.hotline == *hotline).any(|forward| {
+        all.iter().filter(|forward| forward.inbound_number == *inbound_number).any(|forward| {
             forward.from == *caller || (is_ours && forward.caller.as_ref() == Some(caller))
         })
     }
@@ -53,21 +52,21 @@ mod tests {
 
     #[test]
     fn only_our_own_forwards_are_loops() {
-        // Forwards as [hotline, caller, from, to]; then a call to hotline 1.
+        // Forwards as [inbound number, caller, from, to]; then a call to inbound number 1.
         let cases: [(&str, &[[u8; 4]], u8, bool); 7] = [
             ("our caller ID", &[[1, 9, 1, 5]], 1, true),
             ("another customer", &[[1, 9, 1, 5]], 8, false),
             ("a second call of a switchboard", &[[1, 9, 1, 5]], 9, false),
             ("the diverting phone, first round", &[[1, 9, 1, 5]], 5, false),
             ("the diverting phone, second round", &[[1, 9, 1, 5], [1, 5, 1, 5]], 5, true),
-            ("another hotline's forward", &[[2, 9, 2, 6]], 2, false),
-            ("two hotlines, second round", &[[2, 9, 2, 6], [1, 2, 1, 5]], 2, true),
+            ("another inbound number's forward", &[[2, 9, 2, 6]], 2, false),
+            ("two inbound numbers, second round", &[[2, 9, 2, 6], [1, 2, 1, 5]], 2, true),
         ];
         for (name, ringing, caller, expected) in cases {
             let forwards = Forwards::default();
             let add = |numbers: &[u8; 4]| {
-                let [hotline, caller, from, to] = numbers.map(number);
-                forwards.add(Forward { hotline, caller: Some(caller), from, to })
+                let [inbound_number, caller, from, to] = numbers.map(number);
+                forwards.add(Forward { inbound_number, caller: Some(caller), from, to })
             };
             let legs: Vec<_> = ringing.iter().map(add).collect();
             assert_eq!(forwards.is_loop(&number(1), &number(caller)), expected, "{name}");

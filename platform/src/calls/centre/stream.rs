@@ -359,7 +359,7 @@ impl Stream {
             .account(&agent.account)
             .map_or(centres.app.settings().zone.0, |account| account.zone);
         (data["appSid"], data["agentNo"], data["timestamp"]) =
-            (json!(agent.application), json!(agent.number), json!(at.stamp14(zone)));
+            (json!(agent.application), json!(agent.number), json!(at.compact_timestamp(zone)));
         self.seq += 1;
         let event =
             Arc::new(Event { seq: self.seq, name, at, data: data.to_string().into(), customer });

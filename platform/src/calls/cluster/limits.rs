@@ -17,13 +17,13 @@ use crate::calls::context::CallContext;
 use crate::calls::dispatch::admission::LimitKey;
 use crate::cluster::{self, CallNode, Cluster};
 
-/// How often spare and awaited channels are reviewed.
+/// How often unused leased channels are returned, and more are requested for waiting calls.
 const TICK: Duration = Duration::from_millis(100);
 /// How often the calls of nodes without a lease are counted.
 const COUNT_INTERVAL: Duration = Duration::from_secs(2);
 /// How often the database's clock is read when no calls need counting.
 const CLOCK_SYNC_INTERVAL: Duration = Duration::from_secs(60);
-/// A node that is silent for this long is ignored, because its calls have been taken over.
+/// A node that has not renewed its lease for this long is ignored: its calls have been taken over.
 const DEAD_NODE_TIMEOUT: Duration = TAKEOVER_TIMEOUT.saturating_add(Duration::from_secs(10));
 
 /// Information about the other nodes that is not in the ledgers.
@@ -40,7 +40,7 @@ struct OtherNodesUsage {
 pub(crate) fn refresh_other_nodes(context: &CallContext) -> Vec<CallNode> {
     let mut others =
         context.centres.cluster().map(|cluster| cluster.call_nodes()).unwrap_or_default();
-    others.retain(|other| other.silent_for < DEAD_NODE_TIMEOUT);
+    others.retain(|other| other.unrenewed_for < DEAD_NODE_TIMEOUT);
     context.admission.set_shared(!others.is_empty());
     let live = others.iter().filter(|other| other.is_live).count();
     context.admission.set_other_nodes(live);
@@ -72,7 +72,7 @@ async fn sync(
     others: &mut OtherNodesUsage,
 ) -> Result<(), StoreError> {
     let mut nodes = refresh_other_nodes(context);
-    if cluster.is_cut_off() {
+    if cluster.is_isolated() {
         context.admission.drop_spare_leases();
         return Ok(());
     }
@@ -82,14 +82,20 @@ async fn sync(
     }
     let names: Vec<String> = keys.iter().map(LimitKey::ledger_name).collect();
     let ledgers: Vec<Versioned<Ledger>> = cluster.state.read(&names).await?;
-    if ledgers.iter().flat_map(|it| it.value.processes()).any(|it| !cluster.may_be_running(it)) {
+    if ledgers
+        .iter()
+        .flat_map(|ledger| ledger.value.processes())
+        .any(|process| !cluster.may_be_running(process))
+    {
         // A node that has only just started must not lose its lease.
         cluster.refresh().await?;
         nodes = refresh_other_nodes(context);
     }
     let is_listed = |node: &CallNode| {
-        let lists = |it: &Versioned<Ledger>| it.value.processes().any(|it| it == node.process);
-        node.is_live && ledgers.iter().all(lists)
+        let lists_node = |ledger: &Versioned<Ledger>| {
+            ledger.value.processes().any(|process| process == node.process)
+        };
+        node.is_live && ledgers.iter().all(lists_node)
     };
     let max_age = if nodes.iter().all(is_listed) { CLOCK_SYNC_INTERVAL } else { COUNT_INTERVAL };
     if others.counted_at.is_none_or(|at| at.elapsed() >= max_age) {
@@ -114,9 +120,15 @@ async fn sync_one(
     let is_listed = |node: &&CallNode| ledger.processes().any(|process| process == node.process);
     let unlisted = nodes.iter().filter(|node| !is_listed(node));
     let calls = |node: &CallNode| others.calls.get(&(node.node.clone(), key.clone())).copied();
-    let own = (cluster.process.as_str(), unlisted.filter_map(calls).sum::<u32>());
+    let unlisted_calls = unlisted.filter_map(calls).sum::<u32>();
     let now = context.app.clock().now();
-    let grant = context.admission.plan_lease(key, ledger, own, now, others.clock_offset_us);
+    let grant = context.admission.plan_lease(
+        key,
+        ledger,
+        (cluster.process.as_str(), unlisted_calls),
+        now,
+        others.clock_offset_us,
+    );
     if stored.value == before || cluster.state.compare_and_swap(&key.ledger_name(), &stored).await?
     {
         context.admission.commit_lease(key, grant, context.app.clock().now());

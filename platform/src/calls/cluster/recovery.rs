@@ -13,7 +13,7 @@ use tracing::Instrument;
 use yunling_app::App;
 use yunling_app::recordings::{self, RepairedFile};
 use yunling_domain::{CallId, ConversationId, EndKind, Micros, Number, Termination};
-use yunling_store::attempts::cross_tenant::{LostNode, OrphanScope, orphans, release};
+use yunling_store::attempts::cross_tenant::{DeadNode, OrphanScope, orphans, release};
 use yunling_store::attempts::{self, Attempt, AttemptState};
 use yunling_store::{StoreError, WritePriority};
 use yunling_switch_contract::{
@@ -64,7 +64,7 @@ pub(crate) type InDoubtCalls = HashMap<i64, Attempt>;
 /// On failure, the calls that may have been taken over are added to `in_doubt`.
 pub(crate) async fn take_over(
     context: &CallContext,
-    from: &LostNode,
+    from: &DeadNode,
     expired_by: Micros,
     in_doubt: &mut InDoubtCalls,
 ) -> Result<Vec<Interrupted>, StoreError> {
@@ -262,11 +262,11 @@ async fn end_orphans(
     if tokio::time::timeout(END_ORPHAN_TIMEOUT, all_reported).await.is_err() {
         tracing::warn!("the engine did not report the outcome of an interrupted call");
         let was_requested = legs.iter().map(|attempt| attempt.ended_at.is_none());
-        let silent = outcomes
+        let unreported = outcomes
             .iter_mut()
             .zip(was_requested)
             .filter(|((_, ended), was_requested)| *was_requested && ended.is_none());
-        for ((_, ended), _) in silent {
+        for ((_, ended), _) in unreported {
             let termination = Termination::new(EndKind::NoReply);
             *ended = Some(OrphanEnded { was_up: false, termination });
         }

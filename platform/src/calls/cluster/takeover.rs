@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 use yunling_store::StoreError;
-use yunling_store::attempts::cross_tenant::{LostNode, lost_nodes};
+use yunling_store::attempts::cross_tenant::{DeadNode, dead_nodes};
 
 use super::recovery::{self, InDoubtCalls};
 use crate::calls::LEASE_MS;
@@ -31,11 +31,11 @@ pub(crate) async fn watch(context: Arc<CallContext>, draining: CancellationToken
     let (mut suspects, mut in_doubt) = (HashSet::new(), InDoubtCalls::new());
     let (mut scanned_at, mut taken_over) = (Instant::now(), HashSet::new());
     while draining.run_until_cancelled(tokio::time::sleep(TICK)).await.is_some() {
-        let mut silent_nodes =
+        let mut expired_nodes =
             context.centres.cluster().map(|cluster| cluster.call_nodes()).unwrap_or_default();
-        silent_nodes.retain(|other| other.silent_for >= TAKEOVER_TIMEOUT);
-        taken_over.retain(|process| silent_nodes.iter().any(|other| other.process == *process));
-        for dead in silent_nodes {
+        expired_nodes.retain(|other| other.unrenewed_for >= TAKEOVER_TIMEOUT);
+        taken_over.retain(|process| expired_nodes.iter().any(|other| other.process == *process));
+        for dead in expired_nodes {
             if taken_over.contains(&dead.process) {
                 continue;
             }
@@ -65,7 +65,7 @@ async fn take_over(
     in_doubt: &mut InDoubtCalls,
 ) -> Result<(), StoreError> {
     let expired_by = context.app.clock().now().plus_ms(LEASE_MS);
-    let gone = lost_nodes(context.app.store().reader(), context.node, expired_by).await?;
+    let gone = dead_nodes(context.app.store().reader(), context.node, expired_by).await?;
     // The write compares the lease again, so it must be the one that was observed unchanged.
     let Some(cluster) = context.centres.cluster() else { return Ok(()) };
     cluster.refresh().await?;
@@ -82,13 +82,13 @@ async fn take_over(
 /// other node would ever take them. Each scan therefore resolves those first.
 async fn scan(
     context: &CallContext,
-    suspects: &HashSet<LostNode>,
+    suspects: &HashSet<DeadNode>,
     in_doubt: &mut InDoubtCalls,
-) -> Result<HashSet<LostNode>, StoreError> {
+) -> Result<HashSet<DeadNode>, StoreError> {
     let resolved = recovery::resolve_in_doubt(context, in_doubt).await?;
     recovery::end_all(context, resolved).await;
     let (reader, now) = (context.app.store().reader(), context.app.clock().now());
-    let gone: HashSet<_> = lost_nodes(reader, context.node, now).await?.into_iter().collect();
+    let gone: HashSet<_> = dead_nodes(reader, context.node, now).await?.into_iter().collect();
     for node in gone.intersection(suspects) {
         let interrupted = recovery::take_over(context, node, now, in_doubt).await?;
         recovery::end_all(context, interrupted).await;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use parking_lot::RwLock;
 use yunling_app::App;
 use yunling_app::outbound::batches::hours::closed_until;
-use yunling_app::outbound::campaigns::feed::halt_rule;
+use yunling_app::outbound::campaigns::feed::withdrawal_rule;
 use yunling_domain::RequestId;
 use yunling_store::batches::BatchState;
 use yunling_store::{StoreError, batches, campaigns};
@@ -58,7 +58,7 @@ impl HaltedBatches {
             Some((live.batch.request_id, halt))
         });
         let campaigns = campaigns.into_iter().filter_map(|campaign| {
-            halt_rule(&campaign).map(|rule| (campaign.id, Halt::Withdrawn(rule)))
+            withdrawal_rule(&campaign).map(|rule| (campaign.id, Halt::Withdrawn(rule)))
         });
         *self.0.write() = batches.chain(campaigns).collect();
         Ok(any_live)

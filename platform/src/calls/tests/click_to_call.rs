@@ -328,7 +328,7 @@ async fn the_next_trunk_is_tried_for_each_party() {
     exchange.rig.script.wait_for_dials(2).await;
     exchange.simulate(CALLER, "answers").await;
     exchange.rig.script.wait_for_dials(3).await;
-    exchange.simulate(CALLEE, "silent").await;
+    exchange.simulate(CALLEE, "no_reply").await;
     exchange.rig.script.wait_for_dials(4).await;
     exchange.simulate(CALLEE, "answers").await;
     exchange.wait_for_audio_sources(CALLEE, &[CALLER]).await;

@@ -281,7 +281,7 @@ impl Exchange {
             }
             ["leaves"] => rig::ended(TerminationKind::RemoteBye),
             ["lost"] => EventKind::MediaLost { silent_ms: 30_000 },
-            ["silent"] => ended(TerminationKind::NoReply, None),
+            ["no_reply"] => ended(TerminationKind::NoReply, None),
             ["rejects", code] => ended(TerminationKind::Rejected, code.parse().ok()),
             ["heard"] => {
                 let play = self.last_play(&leg).await;

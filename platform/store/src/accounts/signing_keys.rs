@@ -26,13 +26,13 @@ pub async fn load(connection: &impl ConnectionTrait) -> Result<Vec<SigningKey>, 
     Ok(keys.collect())
 }
 
-/// Stores a key, and deletes those created before `oldest`, whose tokens have all expired.
+/// Stores a key, and deletes those created before the cutoff, whose tokens have all expired.
 pub async fn insert(
     tx: &impl ConnectionTrait,
     key: &SigningKey,
-    oldest: Micros,
+    delete_before: Micros,
 ) -> Result<(), StoreError> {
-    Entity::delete_many().filter(Column::CreatedAt.lt(oldest.0)).exec(tx).await?;
+    Entity::delete_many().filter(Column::CreatedAt.lt(delete_before.0)).exec(tx).await?;
     let row = ActiveModel {
         id: Set(key.id.clone()),
         sealed: Set(key.sealed.clone()),

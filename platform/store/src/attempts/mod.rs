@@ -47,7 +47,7 @@ pub mod cross_tenant {
     };
     pub use super::live::{ChannelUsage, channel_usage};
     pub use super::recover::{
-        LostNode, OrphanScope, ended_ids, hangup_requests, is_any_dialled_before, lost_nodes,
+        DeadNode, OrphanScope, dead_nodes, ended_ids, hangup_requests, is_any_dialled_before,
         orphans, purge_ended, release, renew_leases, take_over, unfinished,
     };
 }

@@ -58,24 +58,24 @@ const NODE_LEASE_UNTIL: &str = "COALESCE((SELECT node_lease.until FROM node_leas
 /// A node whose row leases and node lease have expired by the observer's clock. If it is alive,
 /// `lease_until` will differ at the next poll, whatever its own clock shows.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub struct LostNode {
+pub struct DeadNode {
     pub node: String,
     /// When the node's lease expired.
     pub lease_until: Micros,
 }
 
 #[derive(FromQueryResult)]
-struct LostNodeRow {
+struct DeadNodeRow {
     node: String,
     held_until: i64,
 }
 
 /// Returns the nodes, other than `this_node`, that appear to be dead or cut off from the database.
-pub async fn lost_nodes(
+pub async fn dead_nodes(
     connection: &impl ConnectionTrait,
     this_node: NodeNumber,
     now: Micros,
-) -> Result<Vec<LostNode>, StoreError> {
+) -> Result<Vec<DeadNode>, StoreError> {
     // Must match the partial index's condition exactly.
     let sql = format!(
         "SELECT DISTINCT node, {NODE_LEASE_UNTIL} AS held_until FROM attempt \
@@ -83,18 +83,18 @@ pub async fn lost_nodes(
     );
     let values = vec![this_node.to_string().into(), now.0.into(), now.0.into()];
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
-    let find = LostNodeRow::find_by_statement(statement);
+    let find = DeadNodeRow::find_by_statement(statement);
     let rows = backend::with_read_timeout(async { Ok(find.all(connection).await?) }).await?;
-    let to_lost_node =
-        |LostNodeRow { node, held_until }| LostNode { node, lease_until: Micros(held_until) };
-    Ok(rows.into_iter().map(to_lost_node).collect())
+    let to_dead_node =
+        |DeadNodeRow { node, held_until }| DeadNode { node, lease_until: Micros(held_until) };
+    Ok(rows.into_iter().map(to_dead_node).collect())
 }
 
-/// Transfers a lost node's rows to `new_owner`. Concurrent nodes get disjoint rows. The rows'
-/// leases are unchanged, so they still show when the lost node was last alive.
+/// Transfers a dead node's rows to `new_owner`. Concurrent nodes get disjoint rows. The rows'
+/// leases are unchanged, so they still show when the dead node was last alive.
 pub async fn take_over(
     tx: &impl ConnectionTrait,
-    from: &LostNode,
+    from: &DeadNode,
     new_owner: NodeNumber,
     now: Micros,
 ) -> Result<Vec<Attempt>, StoreError> {

@@ -86,7 +86,7 @@ pub async fn reset_deferred(
     let values = vec![
         id.as_str().into(),
         id.as_str().into(),
-        Rule::RetryPause.name().into(),
+        Rule::RetryDelay.name().into(),
         i64::from(limit).into(),
     ];
     let statement = backend::statement(tx.get_database_backend(), sql, values);

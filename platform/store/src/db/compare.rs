@@ -17,8 +17,8 @@ pub(crate) fn after<C: ColumnTrait>(
         .lt(Expr::tuple([Expr::val(at.0), Expr::val(id)]))
 }
 
-/// Matches the rows down to and including this time and key, in descending (time, key) order.
-pub(crate) fn down_to<C: ColumnTrait>(
+/// The complement of [`after`]: matches the cursor's row and the newer ones, which are listed first.
+pub(crate) fn at_or_before<C: ColumnTrait>(
     time_column: C,
     at: Micros,
     key_column: C,

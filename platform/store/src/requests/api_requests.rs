@@ -139,7 +139,8 @@ pub async fn list(
         last_scanned = last.map(|(at, id)| Cursor { at: Micros(at), id });
     }
     if let Some(last) = &last_scanned {
-        find = find.filter(compare::down_to(Column::At, last.at, Column::Id, last.id.as_str()));
+        find =
+            find.filter(compare::at_or_before(Column::At, last.at, Column::Id, last.id.as_str()));
     }
     let rows = find
         .filter(filter.conditions(connection.get_database_backend()))

@@ -31,7 +31,7 @@ pub(super) enum ConnectionState {
     /// The state is unknown, so the connection must be discarded.
     Suspect,
     /// No transaction could be started, or the database has become read-only.
-    Refused(StoreError),
+    CannotWrite(StoreError),
     /// The connection was lost during the commit.
     InDoubt(CommitInDoubt),
 }
@@ -104,7 +104,7 @@ impl<'q> BatchRunner<'q> {
         let begin = connection.begin_with_options(backend::write_transaction());
         let tx = match with_timeout(step_timeout, begin).await {
             Ok(tx) => tx,
-            Err(error) => return ConnectionState::Refused(error),
+            Err(error) => return ConnectionState::CannotWrite(error),
         };
         let round_trip = started.elapsed();
         let window = (round_trip * WINDOW_ROUND_TRIPS).clamp(MIN_WINDOW, MAX_WINDOW);
@@ -266,7 +266,7 @@ async fn execute_with_savepoint(
     if !savepoint_sql.is_empty()
         && let Err(error) = with_timeout(step_timeout, tx.execute_unprepared(savepoint_sql)).await
     {
-        operation.refuse(error.clone());
+        operation.fail(error.clone());
         return Step::TransactionLost(error);
     }
     let done = run(operation, &ticket, tx).await;
@@ -318,7 +318,7 @@ fn fail_all(applied: Vec<Applied>, error: &StoreError) -> ConnectionState {
         operation.done.respond(Err(error.clone()));
     }
     if is_read_only(error) {
-        ConnectionState::Refused(error.clone())
+        ConnectionState::CannotWrite(error.clone())
     } else {
         ConnectionState::Suspect
     }

@@ -134,7 +134,7 @@ impl<W: Merge> Operation for Group<W> {
         })
     }
 
-    fn refuse(self: Box<Self>, error: StoreError) {
+    fn fail(self: Box<Self>, error: StoreError) {
         self.respond(Err(error));
     }
 }

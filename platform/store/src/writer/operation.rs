@@ -19,7 +19,7 @@ pub(super) trait Operation: Any + Send {
     fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Executed>;
 
     /// Fails the operation without running it.
-    fn refuse(self: Box<Self>, error: StoreError);
+    fn fail(self: Box<Self>, error: StoreError);
 }
 
 /// An operation that has run and awaits the commit.
@@ -98,7 +98,7 @@ impl Operation for ClosureOperation {
         })
     }
 
-    fn refuse(self: Box<Self>, error: StoreError) {
+    fn fail(self: Box<Self>, error: StoreError) {
         let _ = self.reply.send(Err(error));
     }
 }

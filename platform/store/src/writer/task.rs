@@ -11,8 +11,8 @@ use super::queue::Queue;
 use super::receipt::Receipt;
 use crate::{StoreError, Unavailability};
 
-/// The pause after a refusal: long enough not to spin, and short enough for a quick recovery.
-/// Doubles with each consecutive refusal, up to [`MAX_BACKOFF`].
+/// The delay after a failure to connect or to begin a transaction: long enough not to spin, and
+/// short enough for a quick recovery. Doubles with each consecutive failure, up to [`MAX_BACKOFF`].
 const MIN_BACKOFF: Duration = Duration::from_millis(50);
 const MAX_BACKOFF: Duration = Duration::from_millis(800);
 /// How long to retry checking a commit's outcome, and so the longest that its callers wait.
@@ -64,7 +64,7 @@ impl Drop for WriterTasks {
 /// A connection, and whether a transaction has completed on it.
 struct OpenConnection {
     connection: DatabaseConnection,
-    is_proven: bool,
+    has_worked: bool,
 }
 
 /// Serves the queue until it is closed and empty. After a database failure it discards the
@@ -74,12 +74,12 @@ async fn serve(queue: Arc<Queue>, connector: Connector, step_timeout: Option<Dur
     let mut open: Option<OpenConnection> = None;
     let mut backoff = MIN_BACKOFF;
     while queue.ready().await {
-        let OpenConnection { connection, is_proven } = match open.take() {
+        let OpenConnection { connection, has_worked } = match open.take() {
             Some(open) => open,
             None => match connector.connect().await {
-                Ok(connection) => OpenConnection { connection, is_proven: false },
+                Ok(connection) => OpenConnection { connection, has_worked: false },
                 Err(error) => {
-                    refuse_all(&queue, &error);
+                    fail_queued(&queue, &error);
                     back_off(&mut backoff).await;
                     continue;
                 }
@@ -88,19 +88,19 @@ async fn serve(queue: Arc<Queue>, connector: Connector, step_timeout: Option<Dur
         match runner.run_one(&connection).await {
             ConnectionState::Reusable => {
                 backoff = MIN_BACKOFF;
-                open = Some(OpenConnection { connection, is_proven: true });
+                open = Some(OpenConnection { connection, has_worked: true });
             }
             ConnectionState::Suspect => discard(connection).await,
             ConnectionState::InDoubt(commit) => {
                 discard(connection).await;
                 resolve(&queue, &connector, commit).await;
             }
-            ConnectionState::Refused(error) => {
+            ConnectionState::CannotWrite(error) => {
                 discard(connection).await;
                 // A connection that worked before may have been lost while idle. Reconnect without
                 // failing any caller.
-                if !(is_proven && is_connection_lost(&error)) {
-                    refuse_all(&queue, &error);
+                if !(has_worked && is_connection_lost(&error)) {
+                    fail_queued(&queue, &error);
                     back_off(&mut backoff).await;
                 }
             }
@@ -120,8 +120,8 @@ async fn back_off(backoff: &mut Duration) {
     *backoff = (*backoff * 2).min(MAX_BACKOFF);
 }
 
-/// Determines the outcome of a commit whose response was lost, and reports it. Other writes are
-/// refused while the server is unreachable.
+/// Determines the outcome of a commit whose response was lost, and reports it. Other writes fail
+/// while the server is unreachable.
 async fn resolve(queue: &Queue, connector: &Connector, commit: CommitInDoubt) {
     let (receipt, commit_error) = (commit.receipt.clone(), commit.error.clone());
     tracing::warn!(error = %commit_error, "a commit got no response; checking its outcome");
@@ -130,7 +130,7 @@ async fn resolve(queue: &Queue, connector: &Connector, commit: CommitInDoubt) {
         match is_committed(connector, &receipt).await {
             Ok(true) => return commit.resolve(&Ok(())),
             Ok(false) => return commit.resolve(&Err(commit_error)),
-            Err(error) => refuse_all(queue, &error),
+            Err(error) => fail_queued(queue, &error),
         }
         back_off(&mut backoff).await;
     }
@@ -140,6 +140,7 @@ async fn resolve(queue: &Queue, connector: &Connector, commit: CommitInDoubt) {
     commit.resolve(&Err(error));
 }
 
+/// Looks for the receipt: a row with a random key, which exists only if the transaction committed.
 async fn is_committed(connector: &Connector, receipt: &Receipt) -> Result<bool, StoreError> {
     let connection = connector.connect().await?;
     let result = timeout(CHECK_TIMEOUT, receipt.is_committed(&connection)).await;
@@ -149,12 +150,12 @@ async fn is_committed(connector: &Connector, receipt: &Receipt) -> Result<bool, 
     })
 }
 
-fn refuse_all(queue: &Queue, error: &StoreError) {
+fn fail_queued(queue: &Queue, error: &StoreError) {
     let jobs = queue.drain();
     tracing::error!(%error, operations = jobs.len(), "failed to begin a transaction");
     metrics::counter!("yunling_store_refused_transactions_total").increment(1);
     for job in jobs {
-        job.operation.refuse(error.clone());
+        job.operation.fail(error.clone());
     }
 }
 

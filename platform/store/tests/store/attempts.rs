@@ -2,7 +2,7 @@
 use serde_json::json;
 use yunling_domain::{Micros, RequestId};
 use yunling_store::attempts::cross_tenant::{
-    LostNode, OrphanScope, lost_nodes, orphans, purge_ended, release, renew_leases, take_over,
+    DeadNode, OrphanScope, dead_nodes, orphans, purge_ended, release, renew_leases, take_over,
     unfinished,
 };
 use yunling_store::attempts::{AttemptState, Invite};
@@ -215,41 +215,41 @@ async fn exactly_one_node_takes_over_expired_attempts() {
     write!(store, |tx| attempts::mark_invited(tx, &account("a"), invited, &invite(10_000)))
         .unwrap();
     let (early, late) = (NOON.plus_ms(14_999), NOON.plus_ms(15_000));
-    let find_lost_nodes = async |observer: u32, now: Micros| -> Vec<LostNode> {
-        lost_nodes(store.reader(), node(observer), now).await.unwrap()
+    let find_dead_nodes = async |observer: u32, now: Micros| -> Vec<DeadNode> {
+        dead_nodes(store.reader(), node(observer), now).await.unwrap()
     };
-    let lost_node =
-        |held_until: i64| LostNode { node: "10000".to_owned(), lease_until: Micros(held_until) };
+    let dead_node =
+        |held_until: i64| DeadNode { node: "10000".to_owned(), lease_until: Micros(held_until) };
     assert!(
-        find_lost_nodes(10_001, early).await.is_empty(),
+        find_dead_nodes(10_001, early).await.is_empty(),
         "a node with unexpired leases is not lost"
     );
-    assert!(find_lost_nodes(10_000, late).await.is_empty(), "a node never reports itself as lost");
-    assert_eq!(find_lost_nodes(10_001, late).await, [lost_node(0)]);
+    assert!(find_dead_nodes(10_000, late).await.is_empty(), "a node never reports itself as dead");
+    assert_eq!(find_dead_nodes(10_001, late).await, [dead_node(0)]);
     let insert_lease_sql = "INSERT INTO node_lease (node, holder, until) VALUES ('10000', 'h', ";
     execute(store, &format!("{insert_lease_sql}{})", late.0 + 1)).await.unwrap();
     assert!(
-        find_lost_nodes(10_001, late).await.is_empty(),
+        find_dead_nodes(10_001, late).await.is_empty(),
         "a node with a live node lease is not lost"
     );
 
     let take_over_as = async |successor: u32, now: Micros| {
-        let lost_node = lost_node(0);
-        write!(store, |tx| take_over(tx, &lost_node, node(successor), now)).unwrap()
+        let dead_node = dead_node(0);
+        write!(store, |tx| take_over(tx, &dead_node, node(successor), now)).unwrap()
     };
     assert!(take_over_as(10_001, late).await.is_empty(), "a live node is not taken over");
     // To a clock that is far ahead the lease has expired, but the node is still renewing it.
     let ahead = late.plus_ms(3_600_000);
-    assert_eq!(find_lost_nodes(10_001, ahead).await, [lost_node(late.0 + 1)]);
+    assert_eq!(find_dead_nodes(10_001, ahead).await, [dead_node(late.0 + 1)]);
     execute(store, "UPDATE node_lease SET until = until + 1").await.unwrap();
-    assert_eq!(find_lost_nodes(10_001, ahead).await, [lost_node(late.0 + 2)]);
-    let stale_view = lost_node(late.0 + 1);
+    assert_eq!(find_dead_nodes(10_001, ahead).await, [dead_node(late.0 + 2)]);
+    let stale_view = dead_node(late.0 + 1);
     let none = write!(store, |tx| take_over(tx, &stale_view, node(10_001), ahead)).unwrap();
     assert!(none.is_empty(), "a renewed lease prevents the takeover");
     execute(store, "UPDATE node_lease SET roles = 'api,workers'").await.unwrap();
     assert_eq!(
-        find_lost_nodes(10_001, late).await,
-        [lost_node(0)],
+        find_dead_nodes(10_001, late).await,
+        [dead_node(0)],
         "a lease without the calls role does not prevent a takeover"
     );
     execute(store, "DELETE FROM node_lease").await.unwrap();

@@ -55,7 +55,7 @@ async fn unique_while_the_reservation_is_exhausted() {
     assert_eq!(query_i64(store, "SELECT micros FROM id_mark").await, NOON.plus_ms(70_000).0);
     let id = generator.generate(IdKind::Request, NOON.plus_ms(60_000));
     assert!(id.starts_with("RQ10001"), "{id}");
-    assert!(id.contains(&NOON.plus_ms(60_000).stamp14(ZONE)), "{id}");
+    assert!(id.contains(&NOON.plus_ms(60_000).compact_timestamp(ZONE)), "{id}");
 }
 
 #[tokio::test]

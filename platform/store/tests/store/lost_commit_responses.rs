@@ -69,7 +69,7 @@ async fn relay(client: TcpStream, server: TcpStream, mode: Arc<AtomicU8>) {
         match mode {
             CUT_AFTER => break,
             DROP_RESPONSES => {
-                // Stay open and silent for longer than any timeout.
+                // Stay open without responding for longer than any timeout.
                 tokio::time::sleep(std::time::Duration::from_secs(600)).await;
             }
             _ => {}

@@ -248,7 +248,7 @@ async fn per_party_prompts_play_privately_and_in_parallel(world: &World) {
         "callerVoice": TO_CALLER.name,
         "calleeVoice": TO_CALLEE.name,
     });
-    let scenario = Scenario::start(world, "private prompts", 8, json!({}), fields).await;
+    let scenario = Scenario::start(world, "whisper prompts", 8, json!({}), fields).await;
     scenario.run("caller answer, callee rings, caller hears 450, callee answer").await;
     scenario.run("caller hears 850, callee hears 650, callee hang_up").await;
     scenario.conversation.wait_for_cdr().await;

@@ -61,13 +61,13 @@ const NO_ANSWER: &str = "initiated ringing completed/no-answer";
 const UP: &str = "caller answer, callee answer, caller hears 850, callee hears 650";
 
 fn cases() -> Vec<Case> {
-    let silent = || json!({ "ring": "nothing" });
+    let never_rings = || json!({ "ring": "nothing" });
     let with_greeting = || json!({ "greetVoice": tone_prompts::LONG_GREET.name });
     let with_prompts = || json!({ "callerVoice": tone_prompts::LONG_TO_CALLER.name, "calleeVoice": tone_prompts::LONG_TO_CALLEE.name });
     vec![
         // `byeType` 0: the caller's leg failed or was not answered.
         Case {
-            caller: silent(),
+            caller: never_rings(),
             ..case("busy caller", "caller refuse 486", ("0", "caller"), [FAILED_AT_ONCE, ""])
         },
         case("caller does not answer", "caller rings", ("0", "caller"), [TIMED_OUT, ""]),
@@ -118,7 +118,7 @@ fn cases() -> Vec<Case> {
         },
         // 2: the callee's leg failed or was not answered.
         Case {
-            callee: silent(),
+            callee: never_rings(),
             ..case(
                 "busy callee: the tone is played to its end",
                 "caller answer, callee refuse 486, caller hears 450",
@@ -145,7 +145,7 @@ fn cases() -> Vec<Case> {
             [COMPLETED, FAILED],
         ),
         Case {
-            callee: silent(),
+            callee: never_rings(),
             ..case(
                 "480 without any ringing",
                 "caller answer, callee refuse 480",
@@ -173,7 +173,7 @@ fn cases() -> Vec<Case> {
         Case {
             fields: with_prompts(),
             ..case(
-                "caller leaves in its private prompt",
+                "caller leaves in its whisper prompt",
                 "caller answer, callee answer, caller hears 2250, caller hang_up",
                 ("3", "caller"),
                 [COMPLETED, COMPLETED],
@@ -184,7 +184,7 @@ fn cases() -> Vec<Case> {
         Case {
             fields: with_prompts(),
             ..case(
-                "callee leaves in its private prompt",
+                "callee leaves in its whisper prompt",
                 "caller answer, callee answer, callee hears 2450, callee hang_up",
                 ("4", "callee"),
                 [COMPLETED, COMPLETED],
@@ -211,7 +211,7 @@ fn cases() -> Vec<Case> {
         // Responses that count as ringing.
         Case {
             caller: json!({ "ring": "progress" }),
-            callee: silent(),
+            callee: never_rings(),
             ..case(
                 "183 counts as ringing, a bare 200 does not",
                 "UP, callee hang_up",

@@ -52,7 +52,7 @@ const IN_BAND_CARRIER: usize = 3;
 const EARLY_KEYS_CARRIER: usize = 4;
 
 /// Caller IDs with more than one trunk, or with an unusual one.
-const SILENT_FIRST: &str = "01080001201";
+const UNRESPONSIVE_FIRST: &str = "01080001201";
 const CLOSED_FIRST: &str = "01080001202";
 const OVER_TCP: &str = "01080001203";
 const TWO_CARRIERS: &str = "01080001204";
@@ -198,8 +198,8 @@ fn cases() -> Vec<Case> {
         case("19 never replies", "19", none(), failed("", false), &["invite"]),
         case("20 loses packets", "20", json!({ "times": 1 }), ANSWERED, played_events),
         via(
-            case("a trunk that is silent is failed over", "00", none(), ANSWERED, played_events),
-            SILENT_FIRST,
+            case("an unresponsive trunk is failed over", "00", none(), ANSWERED, played_events),
+            UNRESPONSIVE_FIRST,
             &[(DEFAULT_CARRIER, 1)],
         ),
         via(
@@ -230,9 +230,9 @@ fn cases() -> Vec<Case> {
     ]
 }
 
-/// Adds the unusual trunks and their caller IDs to the tenant's document. `silent_port` is the port
+/// Adds the unusual trunks and their caller IDs to the tenant's document. `unresponsive_port` is the port
 /// of a socket that is never read, and `closed_port` is a port with no listener.
-fn add_special_trunks(document: &mut Value, silent_port: u16, closed_port: u16) {
+fn add_special_trunks(document: &mut Value, unresponsive_port: u16, closed_port: u16) {
     let default_uri = document["trunks"][DEFAULT_CARRIER]["uri"].as_str().unwrap().to_owned();
     let trunks = document["trunks"].as_array_mut().unwrap();
     for trunk in trunks.iter_mut() {
@@ -240,7 +240,7 @@ fn add_special_trunks(document: &mut Value, silent_port: u16, closed_port: u16) 
         trunk.as_object_mut().unwrap().remove("max_cps");
     }
     for (name, uri) in [
-        ("silent", format!("sip:127.0.0.1:{silent_port};transport=udp")),
+        ("unresponsive", format!("sip:127.0.0.1:{unresponsive_port};transport=udp")),
         ("closed", format!("sip:127.0.0.1:{closed_port};transport=tcp")),
         ("over-tcp", default_uri.replace("=udp", "=tcp")),
     ] {
@@ -248,7 +248,7 @@ fn add_special_trunks(document: &mut Value, silent_port: u16, closed_port: u16) 
     }
     let caller_ids = document["accounts"][0]["caller_ids"].as_array_mut().unwrap();
     for (number, trunks) in [
-        (SILENT_FIRST, ["silent", "carrier-a"].as_slice()),
+        (UNRESPONSIVE_FIRST, ["unresponsive", "carrier-a"].as_slice()),
         (CLOSED_FIRST, &["closed", "carrier-a"]),
         (OVER_TCP, &["over-tcp"]),
         (TWO_CARRIERS, &["carrier-a", "carrier-b"]),
@@ -259,9 +259,11 @@ fn add_special_trunks(document: &mut Value, silent_port: u16, closed_port: u16) 
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_kind_of_callee_has_its_result() {
-    let (silent, ports) = (UdpSocket::bind("127.0.0.1:0").unwrap(), Ports::claim());
-    let (silent_port, closed_port) = (silent.local_addr().unwrap().port(), ports.named(0));
-    let tenant = |document: &mut Value| add_special_trunks(document, silent_port, closed_port);
+    let (unresponsive, ports) = (UdpSocket::bind("127.0.0.1:0").unwrap(), Ports::claim());
+    let (unresponsive_port, closed_port) =
+        (unresponsive.local_addr().unwrap().port(), ports.nth(0));
+    let tenant =
+        |document: &mut Value| add_special_trunks(document, unresponsive_port, closed_port);
     // Longer than the 8 s that suffix 18 takes to answer.
     let settings = json!({ "calls": { "ring_ms": 12_000 } });
     let mut world =
@@ -442,8 +444,8 @@ async fn check_network(
     }
     let started = parse_stamp(body["starttime"].as_str().unwrap());
     let invited = event_time(invite);
-    // A silent trunk times out after 4 s.
-    let wait_s = if case.from == SILENT_FIRST { 4..=7 } else { 0..=2 };
+    // An unresponsive trunk times out after 4 s.
+    let wait_s = if case.from == UNRESPONSIVE_FIRST { 4..=7 } else { 0..=2 };
     failures.check(wait_s.contains(&(invited - started).num_seconds()), || {
         format!("starttime is {started}, the INVITE came at {invited}")
     });

@@ -1,4 +1,4 @@
-//! Calls while trunks register, go silent, reject calls, are drained and recover.
+//! Calls while trunks register, stop responding, reject calls, are drained and recover.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 

@@ -91,7 +91,7 @@ async fn failover_respects_the_next_trunks_rate_limit() {
     let ports = Ports::claim();
     let tenant = |document: &mut Value| {
         document["trunks"][0]["max_cps"] = 1.into();
-        let uri = format!("sip:127.0.0.1:{};transport=tcp", ports.named(0));
+        let uri = format!("sip:127.0.0.1:{};transport=tcp", ports.nth(0));
         let trunks = document["trunks"].as_array_mut().unwrap();
         trunks.push(json!({ "name": "closed", "uri": uri }));
         let caller_ids = document["accounts"][0]["caller_ids"].as_array_mut().unwrap();

@@ -77,7 +77,7 @@ async fn confirm_notice(
 ) {
     endpoint.has_heard(NOTICE.hz).await;
     endpoint.press('1');
-    gateway.confirm("BYE").await;
+    gateway.respond_ok_to("BYE").await;
     assert_has(&wait_for_result(world, notice).await, json!({ "result": "0", "inputkey": "1" }));
     assert_eq!(world.customer.callbacks_with("requestid", &notice.request_id).len(), 1);
 }
@@ -130,7 +130,7 @@ async fn bridge(gateway: &Gateway, invite: &Received, caller: &RtpEndpoint) -> R
 async fn hang_up(gateway: &Gateway, invite: &Received, conversation: &Conversation<'_>) -> Value {
     // The CSeq is above that of any re-INVITE in these tests.
     gateway.request(invite, "BYE", 10, "").await;
-    gateway.confirm("BYE").await;
+    gateway.respond_ok_to("BYE").await;
     let record = conversation.wait_for_cdr().await;
     assert_has(&record, json!({ "byeType": "4", "hangupReason": "remote_bye" }));
     record
@@ -227,7 +227,7 @@ async fn an_ims_trunk_registers_calls_and_is_called_in_its_domain() {
     let answer = gateway.receive("SIP/2.0 200").await;
     gateway.send(request("ACK", answer.header("To"), ""), world.node.sip()).await;
     endpoint.has_heard(NOTICE.hz).await;
-    gateway.confirm("BYE").await;
+    gateway.respond_ok_to("BYE").await;
     let record = centre::wait_for_conversation(world, "from", CALLEE).await.wait_for_cdr().await;
     assert_has(&record, json!({ "callType": "inbound", "byeType": "2" }));
 }
@@ -241,7 +241,7 @@ async fn newest_sdp_wins_even_in_a_multipart_body() {
     gateway
         .respond(&invite, 183, &format!("Require: 100rel\r\nRSeq: 1\r\n{SDP_CONTENT_TYPE}"), early)
         .await;
-    gateway.confirm("PRACK").await;
+    gateway.respond_ok_to("PRACK").await;
     let isup = b"--b\r\nContent-Type: application/isup\r\n\r\n\x09\x01\xff\x00\r\n";
     let media = format!("--b\r\n{SDP_CONTENT_TYPE}\r\n{}\r\n--b--\r\n", sdp(endpoint.port(), 2));
     let body = [isup, media.as_bytes()].concat();
@@ -284,7 +284,7 @@ async fn prompt_is_padded_with_silence() {
     let notice = notice(world, CALLEE, json!({ "finishkey": "" })).await;
     let (invite, answered_us) = (gateway.receive("INVITE").await, now_us());
     gateway.respond(&invite, 200, SDP_CONTENT_TYPE, sdp(endpoint.port(), 1)).await;
-    gateway.confirm("BYE").await;
+    gateway.respond_ok_to("BYE").await;
     let (heard, bye_us) =
         (endpoint.received_audio().expect_once("the notice", NOTICE.hz), now_us());
     assert!(heard.start - answered_us >= 400_000, "{heard:?} after {answered_us}");
@@ -300,7 +300,7 @@ async fn an_answered_call_without_media_is_flagged() {
     let notice = notice(world, CALLEE, json!({ "finishkey": "" })).await;
     let (invite, (_silent, media)) = (gateway.receive("INVITE").await, media_socket().await);
     gateway.respond(&invite, 200, SDP_CONTENT_TYPE, media).await;
-    gateway.confirm("BYE").await;
+    gateway.respond_ok_to("BYE").await;
     wait_for_result(world, &notice).await;
     let record = world.api.get(&format!("/api/v1/cdrs/{}", notice.call_id)).await.body;
     assert_has(&record, json!({ "result": "0", "cdrs": [{ "noMedia": "1", "mos": "1.00" }] }));
@@ -325,7 +325,7 @@ async fn inband_dtmf_is_detected_although_telephone_event_was_negotiated() {
         .is_ok_and(|end| packet[12..end].iter().all(|code| *code == 0xD5))
     {}
     send_tones(&socket, &invite, &[697.0, 1209.0], 25).await;
-    gateway.confirm("BYE").await;
+    gateway.respond_ok_to("BYE").await;
     assert_has(&wait_for_result(world, &notice).await, json!({ "result": "0", "inputkey": "1" }));
 }
 

@@ -231,7 +231,8 @@ async fn passwords_are_not_in_a_trace() {
 async fn live_trace_is_shown_but_not_stored_after_success() {
     let world = start_world().await;
     // This number never responds, so the INVITE is retransmitted.
-    let silent = world.api.notice("13800660019", &json!({ "from": carrier_caller_id(1) })).await;
+    let no_response =
+        world.api.notice("13800660019", &json!({ "from": carrier_caller_id(1) })).await;
     // Rings for 8 s.
     let ringing =
         world.api.notice("13800660018", &json!({ "from": carrier_caller_id(0), "times": 1 })).await;
@@ -248,12 +249,12 @@ async fn live_trace_is_shown_but_not_stored_after_success() {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 
-    let silent_id = conversation_of(&world, &silent.call_id).await;
-    let trace = wait_for_trace(&world, &silent_id).await;
+    let no_response_id = conversation_of(&world, &no_response.call_id).await;
+    let trace = wait_for_trace(&world, &no_response_id).await;
     let repeated = trace["messages"].as_array().unwrap().iter();
     let repeated = repeated.filter(|message| message["repeated"] == true).count();
     assert!(repeated >= 2, "{:?}", start_lines(&trace));
-    let ladder = read_as_operator(&world, &silent_id, "ladder").await;
+    let ladder = read_as_operator(&world, &no_response_id, "ladder").await;
     assert!(String::from_utf8(ladder).unwrap().contains("|  again\n"));
 
     world.customer.wait_for_result(&ringing.request_id).await;

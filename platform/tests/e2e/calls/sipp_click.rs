@@ -271,7 +271,7 @@ fn ending_cases() -> Vec<Case> {
             fields: json!({ "calleeVoice": tone_prompts::LONG_TO_CALLEE.name }),
             steps: "callee hears 2450, cancel",
             ..case(
-                "cancelled in a private prompt",
+                "cancelled in a whisper prompt",
                 ANSWERS,
                 ANSWERS,
                 ("3", "api"),

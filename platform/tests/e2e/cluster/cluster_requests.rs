@@ -163,7 +163,7 @@ async fn keys_tokens_and_resources_are_the_same_on_every_node() {
     let trunks = async || {
         let headers = [("authorization", bearer.as_str())];
         let reply = apis[1]
-            .try_send_unauthenticated(Method::GET, "/api/v1/trunks", &headers)
+            .try_send_without_account_credentials(Method::GET, "/api/v1/trunks", &headers)
             .await
             .unwrap();
         assert_eq!(reply.status, 200, "the first node's token on the second: {reply:?}");
@@ -172,7 +172,7 @@ async fn keys_tokens_and_resources_are_the_same_on_every_node() {
     for header in ["", "00 1"] {
         let headers = [("yunling-node", header)];
         let reply = apis[1]
-            .try_send_unauthenticated(Method::POST, "/internal/sip", &headers)
+            .try_send_without_account_credentials(Method::POST, "/internal/sip", &headers)
             .await
             .unwrap();
         assert_eq!(reply.status, 404);
@@ -190,8 +190,9 @@ async fn keys_tokens_and_resources_are_the_same_on_every_node() {
     // The second node reads the first one's profile within a second.
     tokio::time::timeout(TIMEOUT, async {
         let headers = [("authorization", bearer.as_str())];
-        let list_trunks =
-            || apis[1].try_send_unauthenticated(Method::GET, "/api/v1/trunks", &headers);
+        let list_trunks = || {
+            apis[1].try_send_without_account_credentials(Method::GET, "/api/v1/trunks", &headers)
+        };
         while list_trunks().await.unwrap().status != 200 {
             tokio::time::sleep(POLL_INTERVAL).await;
         }

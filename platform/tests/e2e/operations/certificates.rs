@@ -55,7 +55,7 @@ async fn a_call_goes_on_while_certificates_are_reloaded() {
     let (mut setup, ports) = (centre::start(json!({})).await, Ports::claim());
     let node = &mut setup.world.node;
     assert!(node.terminate().await.success());
-    let addresses = [node.url().replace("http://", ""), format!("127.0.0.1:{}", ports.named(0))];
+    let addresses = [node.url().replace("http://", ""), format!("127.0.0.1:{}", ports.nth(0))];
     let tls = json!({ "certificate": "own.pem", "key": "own.key" });
     let listen = [format!("udp:{}", node.sip()), format!("tls:{}", addresses[1])];
     node.change_settings(

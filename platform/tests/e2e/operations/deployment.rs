@@ -53,7 +53,7 @@ async fn systemd_is_notified_of_readiness_and_shutdown() {
 #[tokio::test]
 async fn metrics_have_their_own_listener_and_alarm_counters_start_at_zero() {
     let ports = Ports::claim();
-    let address = format!("127.0.0.1:{}", ports.named(0));
+    let address = format!("127.0.0.1:{}", ports.nth(0));
     let node = minimal_node(json!({ "http": { "metrics_listen": address } })).await;
     assert_eq!(node.api().get("/metrics").await.status, 404);
     // A refused request must have its route label too.
@@ -118,7 +118,7 @@ async fn the_nginx_sample_works_under_a_path_prefix() {
 
 async fn check_through_nginx(prefix: &str) {
     let ports = Ports::claim();
-    let origin = format!("https://127.0.0.1:{}", ports.named(0));
+    let origin = format!("https://127.0.0.1:{}", ports.nth(0));
     let base = format!("{origin}{prefix}");
     let settings = json!({ "http": { "public_url": base, "trusted_proxies": ["127.0.0.1/32"] } });
     let setup = Box::pin(ConversationWorld::start(settings, |document| {
@@ -128,7 +128,7 @@ async fn check_through_nginx(prefix: &str) {
         account["agents"] = json!([{ "number": "1001", "password": PASSWORD }]);
     }))
     .await;
-    let nginx = Nginx::start(ports.named(0), prefix, &setup.world.node).await;
+    let nginx = Nginx::start(ports.nth(0), prefix, &setup.world.node).await;
     let client = &nginx.client;
 
     for url in [format!("{origin}/metrics"), format!("{base}/metrics")] {
@@ -167,7 +167,7 @@ async fn https_and_wss_are_served_from_certificate_files() {
     until("the node listens", || std::net::TcpStream::connect(&address).is_ok()).await;
 
     // A client that never starts its handshake blocks no other.
-    let _silent = std::net::TcpStream::connect(&address).unwrap();
+    let _idle = std::net::TcpStream::connect(&address).unwrap();
     let client = Client::builder()
         .no_proxy()
         .tls_certs_only([Certificate::from_pem(self_signed.cert.pem().as_bytes()).unwrap()])

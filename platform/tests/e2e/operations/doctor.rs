@@ -26,7 +26,7 @@ struct Installation {
 impl Installation {
     fn new(carrier: SocketAddr, overrides: &Value, change: impl FnOnce(&mut Value)) -> Self {
         let (folder, ports) = (tempfile::tempdir().unwrap(), Ports::claim());
-        let (http, sip) = (ports.named(0), ports.named(2));
+        let (http, sip) = (ports.nth(0), ports.nth(2));
         let mut settings = json!({
             "node": "10000",
             "data_dir": "./data",
@@ -162,7 +162,7 @@ async fn running_node_is_checked_without_disruption() {
 #[tokio::test]
 async fn each_fault_is_reported_with_advice() {
     let carrier = Carrier::start(&[]).await;
-    let silent = Carrier::start(&["--options", "silent"]).await;
+    let unresponsive = Carrier::start(&["--options", "silent"]).await;
     let refusing = Carrier::start(&["--options", "refuse"]).await;
     type Damage = fn(&Installation);
     let no_damage: Damage = |_| {};
@@ -291,7 +291,7 @@ async fn each_fault_is_reported_with_advice() {
         ),
         (
             "a deaf carrier",
-            silent.address(),
+            unresponsive.address(),
             json!({}),
             no_change,
             no_damage,

@@ -34,7 +34,7 @@ impl Installation {
     }
 
     pub(crate) fn http(&self) -> String {
-        format!("127.0.0.1:{}", self.ports.named(0))
+        format!("127.0.0.1:{}", self.ports.nth(0))
     }
 
     fn command(&self, line: &str) -> Command {
@@ -47,7 +47,7 @@ impl Installation {
     }
 
     pub(crate) fn init(&self) -> Command {
-        let (http, sip, rtp) = (self.http(), self.ports.named(2), self.ports.rtp());
+        let (http, sip, rtp) = (self.http(), self.ports.nth(2), self.ports.rtp());
         self.command(&format!(
             "init --email {EMAIL} --http {http} --sip-port {sip} --rtp-ports {rtp}"
         ))
@@ -167,7 +167,7 @@ async fn the_sample_configuration_starts_and_asks_for_an_operator() {
     let sample = include_str!("../../../../deploy/yunling.yaml")
         .replace("/var/lib/yunling", "./data")
         .replace("127.0.0.1:8080", &installation.http())
-        .replace(":5060", &format!(":{}", installation.ports.named(2)))
+        .replace(":5060", &format!(":{}", installation.ports.nth(2)))
         .replace("20000-29999", &installation.ports.rtp());
     std::fs::write(installation.file("yunling.yaml"), sample).unwrap();
     let server = installation.serve().await;

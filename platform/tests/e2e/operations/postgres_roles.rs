@@ -23,8 +23,8 @@ async fn run_with_database(url: &str, arguments: &[&str]) -> CommandOutput {
         "node": "10000",
         "data_dir": "./data",
         "database": { "url": url },
-        "http": { "listen": format!("127.0.0.1:{}", ports.named(0)) },
-        "sip": { "listen": [format!("udp:127.0.0.1:{}", ports.named(2))] },
+        "http": { "listen": format!("127.0.0.1:{}", ports.nth(0)) },
+        "sip": { "listen": [format!("udp:127.0.0.1:{}", ports.nth(2))] },
         "rtp": { "address": "127.0.0.1", "ports": ports.rtp() },
     });
     let config = folder.path().join("yunling.yaml");

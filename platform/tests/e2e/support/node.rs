@@ -167,12 +167,12 @@ impl Node {
 
     /// The base HTTP URL.
     pub(crate) fn url(&self) -> String {
-        format!("http://127.0.0.1:{}", self.ports.named(HTTP_PORT_INDEX))
+        format!("http://127.0.0.1:{}", self.ports.nth(HTTP_PORT_INDEX))
     }
 
     /// The SIP address, for UDP and TCP.
     pub(crate) fn sip(&self) -> std::net::SocketAddr {
-        ([127, 0, 0, 1], self.ports.named(SIP_PORT_INDEX)).into()
+        ([127, 0, 0, 1], self.ports.nth(SIP_PORT_INDEX)).into()
     }
 
     /// An API client with the sample account's credentials.
@@ -211,7 +211,7 @@ fn spawn(folder: &Path, roles: &str) -> Process {
 }
 
 fn generated_settings(ports: &Ports, database: &str) -> Value {
-    let (http, sip) = (ports.named(HTTP_PORT_INDEX), ports.named(SIP_PORT_INDEX));
+    let (http, sip) = (ports.nth(HTTP_PORT_INDEX), ports.nth(SIP_PORT_INDEX));
     json!({
         "node": "10000",
         "data_dir": "./data",

@@ -1,4 +1,4 @@
-//! Seeded randomness, and the switch for long test runs.
+//! Seeded randomness, and the `YUNLING_SOAK` flag for long test runs.
 
 use std::hash::{BuildHasher as _, Hasher as _, RandomState};
 

@@ -36,7 +36,7 @@ impl Worker {
         std::fs::copy(node.data_dir().join("secret.key"), data.join("secret.key")).unwrap();
         let mut settings = node.settings();
         let ports = Ports::claim();
-        let listen = format!("127.0.0.1:{}", ports.named(0));
+        let listen = format!("127.0.0.1:{}", ports.nth(0));
         merge(
             &mut settings,
             &json!({ "node": number, "resources": [], "http": { "listen": listen } }),
@@ -56,7 +56,7 @@ impl Worker {
     /// Sends a GET to the worker's HTTP port, which serves only monitoring.
     pub(crate) async fn get(&self, path: &str) -> (u16, String) {
         let client = reqwest::Client::builder().no_proxy().build().unwrap();
-        let url = format!("http://127.0.0.1:{}{path}", self.ports.named(0));
+        let url = format!("http://127.0.0.1:{}{path}", self.ports.nth(0));
         let response = client.get(url).send().await.unwrap();
         (response.status().as_u16(), response.text().await.unwrap())
     }

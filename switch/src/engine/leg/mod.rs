@@ -225,9 +225,9 @@ impl Leg {
         let (Some(call), Some(peer_target)) = (&mut self.call, self.peer_target) else { return };
         if call.wants_reconnection() && self.phone.is_none() {
             match self.core.stack.reconnect(peer_target).await {
-                Ok(ConnectedServer { party, lost: lost_token, .. }) => {
+                Ok(ConnectedServer { local_endpoint, lost_token, .. }) => {
                     self.connection_lost = lost_token;
-                    return call.on_reconnected(party, Instant::now(), out);
+                    return call.on_reconnected(local_endpoint, Instant::now(), out);
                 }
                 Err(error) => tracing::debug!(%error, "failed to reconnect"),
             }
@@ -329,9 +329,7 @@ impl Leg {
                         self.reporter.deliver(EventKind::Dtmf { key, source: DtmfSource::Info });
                     }
                 },
-                Output::ChallengeFromUnknownHost(source) => {
-                    stats::challenge_from_unknown_host(source)
-                }
+                Output::ChallengeFromUnknownHost(source) => stats::report_foreign_challenge(source),
                 Output::StopMedia => {
                     if let Some(connecting) = &mut self.connecting {
                         connecting.clear_answer();

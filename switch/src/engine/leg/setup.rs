@@ -97,30 +97,31 @@ impl Leg {
                 }
             }
         };
-        let ConnectedServer { target: trunk, party, lost, servers } = match connect_result {
-            Ok(Ok(reached)) => reached,
-            Ok(Err(error)) => {
-                return self.end_with(TerminationKind::Unreachable, &error.to_string()).await;
-            }
-            Err(HangUpReason::NoReply | HangUpReason::RingTimeout) => {
-                return self.end_with(TerminationKind::NoReply, "").await;
-            }
-            Err(_) => return self.end_with(TerminationKind::Cancelled, "").await,
-        };
+        let ConnectedServer { target: trunk, local_endpoint, lost_token, servers } =
+            match connect_result {
+                Ok(Ok(reached)) => reached,
+                Ok(Err(error)) => {
+                    return self.end_with(TerminationKind::Unreachable, &error.to_string()).await;
+                }
+                Err(HangUpReason::NoReply | HangUpReason::RingTimeout) => {
+                    return self.end_with(TerminationKind::NoReply, "").await;
+                }
+                Err(_) => return self.end_with(TerminationKind::Cancelled, "").await,
+            };
         let mut invite = Invite::new(
             &core.ids,
             &dial.leg,
             dial.attempt,
             &dial.peer,
             (&dial.to, &dial.from),
-            party,
+            local_endpoint,
         );
         invite.max_forwards = dial.max_forwards;
         invite.routes = core.trunks.service_route(&dial.peer.name);
         self.inbox = Some(Registry::open_inbox(&core.registry, &invite.ids.call_id));
         let call_id = &invite.ids.call_id;
         self.trace = core.tracer.follow(call_id, dial.owner, &dial.leg, dial.attempt);
-        (self.peer_target, self.connection_lost) = (Some(trunk), lost);
+        (self.peer_target, self.connection_lost) = (Some(trunk), lost_token);
         self.dialled_at = Instant::now();
         let credentials = dial.peer.credentials.clone();
         let authorizer = Authorizer::new(credentials, servers, invite.ids.cnonce.clone());
@@ -149,14 +150,14 @@ impl Leg {
         let (Some(trunk), Some(peer)) = (&self.peer_target, &self.peer) else { return };
         let stack = &self.core.stack;
         if let Some(seconds) = termination.retry_after_s {
-            stack.mark_failed_for(self.core.timers.second * seconds, trunk);
+            stack.mark_failed_for(self.core.timers.one_second * seconds, trunk);
             if stack.has_healthy_server(peer, 0).await {
                 termination.retry_after_s = None;
             }
             return;
         }
-        let is_silent = termination.kind == TerminationKind::NoReply;
-        if !self.replied && (is_silent || termination.sip_code == Some(503)) {
+        let has_timed_out = termination.kind == TerminationKind::NoReply;
+        if !self.replied && (has_timed_out || termination.sip_code == Some(503)) {
             stack.mark_failed(trunk);
         }
     }

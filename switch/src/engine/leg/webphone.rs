@@ -33,16 +33,19 @@ struct ConnectDeadline {
 }
 
 impl ConnectDeadline {
-    fn start(second: Duration, now: Instant) -> Self {
-        Self { until: now + second * CONNECT_TIMEOUT_S, limit: now + second * TOTAL_TIMEOUT_S }
+    fn start(one_second: Duration, now: Instant) -> Self {
+        Self {
+            until: now + one_second * CONNECT_TIMEOUT_S,
+            limit: now + one_second * TOTAL_TIMEOUT_S,
+        }
     }
 
     fn on_reconnect(&mut self) {
         self.until = self.limit;
     }
 
-    fn on_answer(&mut self, second: Duration, now: Instant) {
-        self.until = self.limit.min(now + second * CONNECT_TIMEOUT_S);
+    fn on_answer(&mut self, one_second: Duration, now: Instant) {
+        self.until = self.limit.min(now + one_second * CONNECT_TIMEOUT_S);
     }
 }
 
@@ -88,11 +91,11 @@ impl Leg {
         connected: CancellationToken,
     ) {
         self.report_trying();
-        let (second, now) = (self.core.timers.second, Instant::now());
+        let (one_second, now) = (self.core.timers.one_second, Instant::now());
         let connecting = self.connecting.get_or_insert_with(|| {
-            Box::new(Connecting { answer: None, wait: ConnectDeadline::start(second, now) })
+            Box::new(Connecting { answer: None, wait: ConnectDeadline::start(one_second, now) })
         });
-        connecting.wait.on_answer(second, now);
+        connecting.wait.on_answer(one_second, now);
         connecting.answer = Some(Answer { dialog, negotiated, connected });
     }
 
@@ -113,14 +116,14 @@ mod tests {
 
     #[test]
     fn reconnections_extend_the_wait_up_to_a_limit() {
-        let (second, start) = (Duration::from_secs(1), Instant::now());
-        let mut wait = ConnectDeadline::start(second, start);
-        assert_eq!(wait.until, start + second * 5);
+        let (one_second, start) = (Duration::from_secs(1), Instant::now());
+        let mut wait = ConnectDeadline::start(one_second, start);
+        assert_eq!(wait.until, start + one_second * 5);
         for (answered_s, until_s) in [(2, 7), (6, 10), (9, 10)] {
             wait.on_reconnect();
-            assert_eq!(wait.until, start + second * 10);
-            wait.on_answer(second, start + second * answered_s);
-            assert_eq!(wait.until, start + second * until_s);
+            assert_eq!(wait.until, start + one_second * 10);
+            wait.on_answer(one_second, start + one_second * answered_s);
+            assert_eq!(wait.until, start + one_second * until_s);
         }
     }
 }

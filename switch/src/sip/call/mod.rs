@@ -42,9 +42,9 @@ use retransmit_cache::{SentAck, SentReply};
 use uac::inviting::{Attempts, Inviting};
 use uas::confirming::{Confirming, DeferredBye};
 use uas::ringing::Ringing;
-pub(crate) use uas::screening::{Status, screen};
 use uas::transaction::FinishedInvite;
 pub(crate) use uas::transaction::InviteServer;
+pub(crate) use uas::validation::{Status, validate_invite};
 use yunling_switch_contract::{HangUpReason, Termination, TerminationKind};
 
 use super::authorizer::Authorizer;
@@ -82,7 +82,7 @@ pub(crate) struct Call {
     stage: Stage,
     end_reported: bool,
     /// The peer's Contact or route may be unreachable, so requests are also sent to the trunk.
-    route_is_suspect: bool,
+    route_may_be_unreachable: bool,
 }
 
 /// The ACK for a 2xx, held while the platform stores the answer.
@@ -110,7 +110,7 @@ struct Talking {
     peer: PeerSide,
     negotiated: NegotiatedMedia,
     /// `None` if the session timer is off.
-    clock: Option<RunningSessionTimer>,
+    timer: Option<RunningSessionTimer>,
     /// The refresh in progress.
     refresh: Option<Box<Refresh>>,
     /// An identity update that waits to be sent in its own refresh.
@@ -181,7 +181,7 @@ impl Call {
             background_requests: BackgroundRequests::default(),
             stage: Stage::Terminated,
             end_reported: false,
-            route_is_suspect: false,
+            route_may_be_unreachable: false,
             inbound_invite: None,
             transfer: None,
             next_identity: None,
@@ -213,7 +213,8 @@ impl Call {
             uri.host.parse().is_ok_and(is_private) && !is_private(fallback.address.ip());
         let is_trunk = uri.host.parse() == Ok(fallback.address.ip())
             && uri.port.unwrap_or(default_transport.default_port()) == fallback.address.port();
-        ((self.route_is_suspect || is_behind_nat) && !is_trunk).then_some(Hop::Known(*fallback))
+        ((self.route_may_be_unreachable || is_behind_nat) && !is_trunk)
+            .then_some(Hop::Known(*fallback))
     }
 
     /// Whether a pending INVITE or BYE expects its response on the connection that carried it.
@@ -387,7 +388,7 @@ impl Call {
         dialog: Dialog,
         peer: PeerSide,
         negotiated: NegotiatedMedia,
-        clock: Option<RunningSessionTimer>,
+        timer: Option<RunningSessionTimer>,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
@@ -396,7 +397,7 @@ impl Call {
             dialog,
             peer,
             negotiated,
-            clock,
+            timer,
             refresh: None,
             identity: None,
             probe: None,

@@ -8,7 +8,7 @@ use yunling_switch_contract::{Credentials, DialogState, IdentityHeader, LegId, P
 
 use super::*;
 use crate::sip::ids::IdSource;
-use crate::sip::invite::LocalParty;
+use crate::sip::invite::LocalEndpoint;
 
 struct Orphan {
     cleanup: OrphanCleanup,
@@ -17,8 +17,8 @@ struct Orphan {
     trunk: Target,
 }
 
-fn local() -> LocalParty {
-    LocalParty {
+fn local() -> LocalEndpoint {
+    LocalEndpoint {
         advertised: "10.0.0.9:5060".parse().unwrap(),
         transport: Transport::Udp,
         user_agent: "x".into(),

@@ -326,7 +326,7 @@ impl Stack {
         self.streams
             .connection(target)
             .filter(|_| !target.is_websocket())
-            .map(|connection| connection.lost)
+            .map(|connection| connection.lost_token)
     }
 
     async fn transmit(
@@ -337,7 +337,7 @@ impl Stack {
     ) -> Result<ConnectionLostToken, Unreachable> {
         tracing::trace!(to = %target.address, message = %String::from_utf8_lossy(bytes), "sent");
         let at = Instant::now();
-        let (local, lost) = match self.datagrams(&target) {
+        let (local, lost_token) = match self.datagrams(&target) {
             Some((datagrams, local)) => {
                 let sent = datagrams.send(bytes, target.address).await;
                 sent.map_err(|error| Unreachable::Network(target.address, error.to_string()))?;
@@ -348,16 +348,16 @@ impl Stack {
                 (self.listeners[0].local, None)
             }
             None => {
-                let Connection { local, lost, .. } = match mode {
+                let Connection { local, lost_token, .. } = match mode {
                     ConnectMode::ConnectIfNeeded => self.streams.send(bytes, target).await?,
                     ConnectMode::ExistingOnly => self.streams.send_existing(bytes, target).await?,
                 };
-                (local, Some(lost))
+                (local, Some(lost_token))
             }
         };
         let path = MessagePath { transport: target.transport, local, remote: target.address };
         self.observer.sent(bytes, path, at);
-        Ok(lost)
+        Ok(lost_token)
     }
 
     fn datagrams(&self, target: &Target) -> Option<(&Datagrams, SocketAddr)> {

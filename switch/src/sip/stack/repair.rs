@@ -219,8 +219,8 @@ mod tests {
             panic!("it is answered")
         };
         assert!(reply.starts_with(b"SIP/2.0 505 Version Not Supported\r\nCall-ID: 1\r\n"));
-        for silent in ["OPTIONS sip:a SIP/x\r\n\r\n", "GET / HTTP/1.1\r\n\r\n", "A\r\n\r\n"] {
-            assert!(!matches!(inspect(silent.as_bytes()), Inspection::Reject(_)), "{silent}");
+        for ignored in ["OPTIONS sip:a SIP/x\r\n\r\n", "GET / HTTP/1.1\r\n\r\n", "A\r\n\r\n"] {
+            assert!(!matches!(inspect(ignored.as_bytes()), Inspection::Reject(_)), "{ignored}");
         }
         let known = b"OPTIONS sip:a@b SIP/2.0\r\nl: 0\r\n\r\n";
         assert_eq!(inspect(known), Inspection::Intact);

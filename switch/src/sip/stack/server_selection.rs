@@ -9,7 +9,7 @@ use yunling_switch_contract::{Peer, Transport};
 
 use super::failed_targets::FailedTargets;
 use super::{ConnectionLostToken, Stack, Target, Unreachable};
-use crate::sip::invite::LocalParty;
+use crate::sip::invite::LocalEndpoint;
 
 /// The number of servers to try for one request. Each dead one costs several seconds.
 const MAX_SERVER_TRIES: usize = 4;
@@ -22,8 +22,8 @@ const SLOW_CONNECT: Duration = Duration::from_millis(1_000);
 pub(crate) struct ConnectedServer {
     pub target: Target,
     /// Our address as presented to this server.
-    pub party: LocalParty,
-    pub lost: ConnectionLostToken,
+    pub local_endpoint: LocalEndpoint,
+    pub lost_token: ConnectionLostToken,
     /// The addresses of all servers that the trunk's name resolves to.
     pub servers: Arc<[IpAddr]>,
 }
@@ -87,12 +87,13 @@ impl Stack {
     }
 
     /// Returns our address for a peer that contacted us, based on the socket that it used.
-    pub(crate) fn party_for(&self, source: &Target) -> LocalParty {
+    pub(crate) fn party_for(&self, source: &Target) -> LocalEndpoint {
         let connection = self.streams.connection(*source).map(|connection| connection.local);
-        let party = self.party(source, connection.or(Some(self.listeners[0].advertised)));
+        let local_endpoint =
+            self.local_endpoint(source, connection.or(Some(self.listeners[0].advertised)));
         match self.listeners.get(source.listener) {
-            Some(listener) => LocalParty { advertised: listener.advertised, ..party },
-            None => party,
+            Some(listener) => LocalEndpoint { advertised: listener.advertised, ..local_endpoint },
+            None => local_endpoint,
         }
     }
 
@@ -110,8 +111,8 @@ impl Stack {
         if target.transport == Transport::Udp {
             return Ok(ConnectedServer {
                 target,
-                party: self.party(&target, None),
-                lost: None,
+                local_endpoint: self.local_endpoint(&target, None),
+                lost_token: None,
                 servers,
             });
         }
@@ -123,8 +124,13 @@ impl Stack {
         match self.streams.connect(target, max_wait).await {
             Ok(connection) => {
                 std::mem::forget(attempt);
-                let party = self.party(&target, Some(connection.local));
-                Ok(ConnectedServer { target, party, lost: Some(connection.lost), servers })
+                let local_endpoint = self.local_endpoint(&target, Some(connection.local));
+                Ok(ConnectedServer {
+                    target,
+                    local_endpoint,
+                    lost_token: Some(connection.lost_token),
+                    servers,
+                })
             }
             Err(error) => {
                 self.mark_failed(&target);
@@ -237,7 +243,7 @@ impl Stack {
 
     /// Returns our address as presented to a target. Without a matching listener, this is the
     /// connection's own address, which the peer must then reuse.
-    fn party(&self, target: &Target, connection: Option<SocketAddr>) -> LocalParty {
+    fn local_endpoint(&self, target: &Target, connection: Option<SocketAddr>) -> LocalEndpoint {
         let ip = target.address.ip();
         let advertised = match (self.listener(target.transport, ip), connection) {
             (Some(listener), _) => self.listeners[listener].advertised,
@@ -246,7 +252,7 @@ impl Stack {
             }
             (None, None) => self.listeners[target.listener].advertised,
         };
-        LocalParty {
+        LocalEndpoint {
             advertised,
             transport: target.transport,
             user_agent: Arc::clone(&self.user_agent),

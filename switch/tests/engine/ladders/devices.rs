@@ -102,7 +102,7 @@ async fn the_next_device_is_called_when_a_ringing_devices_connection_closes() {
 #[tokio::test(flavor = "multi_thread")]
 async fn keep_alives_find_an_idle_phone_that_has_gone_and_come_back() {
     let mut config = config();
-    config.timers.second = Duration::from_millis(10);
+    config.timers.one_second = Duration::from_millis(10);
     let rig = Rig::with(config).await;
     let mut phone = registered_udp_phone(&rig);
     phone.respond_ok("OPTIONS");

@@ -102,28 +102,28 @@ async fn an_answer_without_a_common_codec_is_ended_with_bye() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_reply_at_all_ends_with_timer_b() {
-    let silent_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
+    let unresponsive_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
     let mut fast_config = config();
     // The sixth INVITE is due after 3.9 s, and timer B after 8 s.
     fast_config.timers.t1 = Duration::from_millis(125);
     let rig = Rig::with(fast_config).await;
-    rig.dial(peer(silent_peer.local_addr().unwrap().port()));
+    rig.dial(peer(unresponsive_peer.local_addr().unwrap().port()));
     rig.until("Ended").await;
     rig.assert_ladder(&["Ended NoReply"]);
-    silent_peer.set_nonblocking(true).unwrap();
+    unresponsive_peer.set_nonblocking(true).unwrap();
     let mut buffer = [0; 2_000];
-    let sent = std::iter::from_fn(|| silent_peer.recv(&mut buffer).ok()).count();
+    let sent = std::iter::from_fn(|| unresponsive_peer.recv(&mut buffer).ok()).count();
     assert!(sent >= 6, "the INVITE was sent only {sent} times");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_platform_may_give_up_before_any_reply() {
-    let silent_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
-    silent_peer.set_read_timeout(Some(Duration::from_secs(20))).unwrap();
+    let unresponsive_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
+    unresponsive_peer.set_read_timeout(Some(Duration::from_secs(20))).unwrap();
     let rig = Rig::start().await;
-    rig.dial(peer(silent_peer.local_addr().unwrap().port()));
+    rig.dial(peer(unresponsive_peer.local_addr().unwrap().port()));
     let mut buffer = [0; 2_000];
-    let length = silent_peer.recv(&mut buffer).unwrap();
+    let length = unresponsive_peer.recv(&mut buffer).unwrap();
     assert!(buffer[..length].starts_with(b"INVITE "));
     rig.hang_up(HangUpReason::NoReply);
     rig.hang_up(HangUpReason::NoReply);
@@ -225,10 +225,10 @@ async fn a_panic_ends_its_leg_and_cancels_the_invite() {
 /// The command loop panics while delivering an event, and continues with the next command.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_command_loop_survives_a_panic() {
-    let silent_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
+    let unresponsive_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
     let rig = Rig::start().await;
     rig.panic_at("Ended EngineFault \"the leg is already active\"");
-    let peer = peer(silent_peer.local_addr().unwrap().port());
+    let peer = peer(unresponsive_peer.local_addr().unwrap().port());
     rig.dial(peer.clone());
     rig.dial(peer);
     rig.until("Ended EngineFault").await;
@@ -239,9 +239,9 @@ async fn the_command_loop_survives_a_panic() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_active_leg_is_not_dialled_again() {
-    let silent_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
+    let unresponsive_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
     let rig = Rig::start().await;
-    let peer = peer(silent_peer.local_addr().unwrap().port());
+    let peer = peer(unresponsive_peer.local_addr().unwrap().port());
     rig.dial(peer.clone());
     rig.dial(peer.clone());
     rig.until("Ended EngineFault").await;

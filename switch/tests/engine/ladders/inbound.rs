@@ -189,7 +189,7 @@ async fn an_unanswered_leg_ends_with_a_final_response() {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_undecided_invite_gets_503() {
     let mut config = config();
-    config.timers.second = Duration::from_millis(10);
+    config.timers.one_second = Duration::from_millis(10);
     let rig = Rig::with(config).await;
     let mut carrier = carrier(&rig);
     carrier.send("INVITE", 1, "", SDP);
@@ -214,7 +214,7 @@ async fn an_answer_without_ack_ends_with_bye() {
 #[tokio::test(flavor = "multi_thread")]
 async fn we_refresh_the_session_if_the_caller_asks() {
     let mut config = config();
-    config.timers.second = Duration::from_millis(100);
+    config.timers.one_second = Duration::from_millis(100);
     let rig = Rig::with(config).await;
     let mut carrier = carrier(&rig);
     carrier.send("INVITE", 1, "Supported: timer\r\nSession-Expires: 90;refresher=uas\r\n", SDP);
@@ -269,7 +269,7 @@ async fn a_trunk_is_matched_by_its_resolved_name() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_listed_source_has_no_flood_limit_but_pending_invites_are_bounded() {
     let mut config = config();
-    config.timers.second = Duration::from_secs(60);
+    config.timers.one_second = Duration::from_secs(60);
     let rig = Rig::with(config).await;
     let mut carrier = UserAgent::udp(&rig, "127.0.1.7");
     rig.switch.set_trunks(vec![TrunkConfig {

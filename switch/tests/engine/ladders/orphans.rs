@@ -150,9 +150,9 @@ async fn an_answered_orphan_is_ended_from_its_stored_dialog() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_orphan_unknown_to_the_carrier_ends_in_seconds() {
-    let silent_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
+    let unresponsive_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
     let rig = Rig::start().await;
-    end_orphan(&rig, invited(peer(silent_peer.local_addr().unwrap().port())));
+    end_orphan(&rig, invited(peer(unresponsive_peer.local_addr().unwrap().port())));
     rig.until("Reaped Unknown(Termination { kind: NoReply, sip_code: None").await;
 
     let carrier =

@@ -37,8 +37,8 @@ async fn any_response_but_408_and_503_means_alive() {
         rig.trunk_lines("sipp"),
         [
             "Alive 200",
-            "Silent 1 503 Service Unavailable",
-            "Silent 2 408 Request Timeout",
+            "Unanswered 1 503 Service Unavailable",
+            "Unanswered 2 408 Request Timeout",
             "Alive 404"
         ]
     );
@@ -49,20 +49,20 @@ async fn any_response_but_408_and_503_means_alive() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn failed_probes_are_counted_and_reported_with_a_reason() {
-    let silent_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
+    let unresponsive_peer = UdpSocket::bind("127.0.0.1:0").unwrap();
     let rig = Rig::with(fast_timers()).await;
     let mut refusing_peer = over_tcp(peer(super::support::carrier::free_port()));
     refusing_peer.name = "refusing".into();
     rig.set_trunks(&[
-        probed_trunk(peer(silent_peer.local_addr().unwrap().port())),
+        probed_trunk(peer(unresponsive_peer.local_addr().unwrap().port())),
         probed_trunk(refusing_peer),
     ]);
-    rig.until_trunk("sipp", "Silent", 3).await;
-    rig.until_trunk("refusing", "Silent", 3).await;
+    rig.until_trunk("sipp", "Unanswered", 3).await;
+    rig.until_trunk("refusing", "Unanswered", 3).await;
     let lines = rig.trunk_lines("sipp");
     assert_eq!(
         lines[..3],
-        ["Silent 1 no response", "Silent 2 no response", "Silent 3 no response"]
+        ["Unanswered 1 no response", "Unanswered 2 no response", "Unanswered 3 no response"]
     );
     let refused = &rig.trunk_lines("refusing")[0];
     assert!(refused.contains("cannot be reached: Connection refused"), "{refused}");

@@ -118,7 +118,7 @@ async fn many_phones_register_from_one_address() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_binding_behind_a_nat_is_kept_alive_until_it_expires() {
     let mut config = config();
-    config.timers.second = Duration::from_millis(10);
+    config.timers.one_second = Duration::from_millis(10);
     let rig = Rig::with(config).await;
     let mut phone = UserAgent::udp(&rig, "127.0.0.1");
     phone.address = unused_address();

@@ -26,7 +26,7 @@ const SECOND_MS: u64 = 80;
 async fn run_session(second_ms: u64, steps: &[Step], expected: &[&str], adapt: fn(Peer) -> Peer) {
     let carrier = Carrier::start(steps).await;
     let mut config = config();
-    config.timers.second = Duration::from_millis(second_ms);
+    config.timers.one_second = Duration::from_millis(second_ms);
     let rig = Rig::with(config).await;
     rig.dial(adapt(peer(carrier.port)));
     rig.until("Ended").await;

@@ -17,7 +17,7 @@ async fn only_the_trunks_own_challenge_is_answered() {
     let attacker = UdpSocket::bind("127.0.0.2:0").unwrap();
     let mut carrier = ScriptedPeer::new();
     let mut config = config();
-    config.timers.second = Duration::from_millis(20);
+    config.timers.one_second = Duration::from_millis(20);
     let rig = Rig::with(config).await;
     rig.dial(with_password(peer(carrier.port())));
     let invite = carrier.recv("INVITE");

@@ -43,17 +43,17 @@ async fn a_refused_connection_fails_over_within_the_same_call() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_server_that_is_silent_is_left_out_of_the_next_call() {
-    let silent_server = UdpSocket::bind("127.0.0.1:0").unwrap();
+async fn an_unresponsive_server_is_left_out_of_the_next_call() {
+    let unresponsive_server = UdpSocket::bind("127.0.0.1:0").unwrap();
     let carrier = Carrier::start(&CALL).await;
     let service = "_sip._udp.carrier.test";
-    let dead_port = silent_server.local_addr().unwrap().port();
+    let dead_port = unresponsive_server.local_addr().unwrap().port();
     let dns = NameServer::start(vec![(service, 20, carrier.port), (service, 10, dead_port)]).await;
     let mut rig = rig(&dns).await;
     rig.dial(trunk(Transport::Udp));
     // The first server is tried first.
     let mut buffer = [0; 4_000];
-    silent_server.recv(&mut buffer).unwrap();
+    unresponsive_server.recv(&mut buffer).unwrap();
     assert!(buffer.starts_with(b"INVITE sip:13800138000@carrier.test"));
     rig.hang_up(HangUpReason::NoReply);
     rig.until("Ended NoReply").await;
@@ -88,7 +88,7 @@ async fn a_server_that_is_unavailable_is_left_out_of_the_next_call() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn registrations_fail_over_to_the_next_server_at_once() {
-    let silent_server = UdpSocket::bind("127.0.0.1:0").unwrap();
+    let unresponsive_server = UdpSocket::bind("127.0.0.1:0").unwrap();
     let carrier = Carrier::start(&[
         Check("REGISTER", "^REGISTER sip:carrier.test SIP.*To: <sip:u1@carrier.test>"),
         Respond("200 OK", "Expires: 600\n"),
@@ -97,7 +97,7 @@ async fn registrations_fail_over_to_the_next_server_at_once() {
     ])
     .await;
     let service = "_sip._udp.carrier.test";
-    let dead_port = silent_server.local_addr().unwrap().port();
+    let dead_port = unresponsive_server.local_addr().unwrap().port();
     let dns = NameServer::start(vec![(service, 1, dead_port), (service, 2, carrier.port)]).await;
     let rig = rig(&dns).await;
     rig.set_trunks(&[registering_trunk(trunk(Transport::Udp))]);
@@ -112,7 +112,7 @@ async fn an_unresolvable_name_is_reported() {
     let dns = NameServer::start(vec![]).await;
     let rig = rig(&dns).await;
     rig.set_trunks(&[probed_trunk(trunk(Transport::Udp))]);
-    rig.until_trunk("sipp", "Silent 1 the host name carrier.test cannot be resolved", 1).await;
+    rig.until_trunk("sipp", "Unanswered 1 the host name carrier.test cannot be resolved", 1).await;
     rig.dial(trunk(Transport::Udp));
     rig.until("Ended Unreachable \"the host name carrier.test cannot be resolved\"").await;
 }

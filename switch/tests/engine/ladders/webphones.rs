@@ -163,7 +163,7 @@ async fn an_answered_leg_survives_its_socket_and_moves_between_pages() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_page_whose_media_never_connects_fails_however_often_it_reconnects() {
     let mut config = super::support::rig::config();
-    config.timers.second = Duration::from_millis(200);
+    config.timers.one_second = Duration::from_millis(200);
     let rig = Rig::with(config).await;
     let mut page = open(&rig, "a");
     dial(&rig, Some("a"));

@@ -88,11 +88,11 @@ pub(super) async fn signing_key(app: &App) -> Result<AccessTokenKey, AppError> {
         sealed: sealed.as_stored().to_owned(),
         created_at: now,
     };
-    let oldest = now.plus_ms(-(ROTATION_INTERVAL_MS + TTL_S * 1_000 + CLOCK_SKEW_MS));
+    let delete_before = now.plus_ms(-(ROTATION_INTERVAL_MS + TTL_S * 1_000 + CLOCK_SKEW_MS));
     let writer = app.store().writer();
     writer
         .write(WritePriority::Live, move |tx| {
-            Box::pin(async move { signing_keys::insert(tx, &row, oldest).await })
+            Box::pin(async move { signing_keys::insert(tx, &row, delete_before).await })
         })
         .await?;
     load(app).await?;

@@ -180,7 +180,7 @@ impl NewPassword {
         if let Some(problem) = crate::config::documents::password_problem(&password) {
             return Err(crate::requests::fields::bad_field(field, problem));
         }
-        if super::guessable::is_guessable(password.expose()) {
+        if super::weak_passwords::is_weak(password.expose()) {
             let problem = "too easy to guess: avoid sequences, repetitions and common words";
             return Err(crate::requests::fields::bad_field(field, problem));
         }

@@ -6,7 +6,6 @@ mod change;
 mod document;
 mod edit;
 mod forgotten_password;
-mod guessable;
 mod invite;
 mod link;
 mod list;
@@ -17,11 +16,12 @@ mod remove;
 mod revocation;
 #[cfg(test)]
 mod tests;
+mod weak_passwords;
 
 pub(crate) use accept::join_invited;
 pub use accept::{AcceptRequest, LinkInfo, accept, inspect_link};
 pub use change::{UserUpdate, change, change_password};
-pub(crate) use document::{authorise_detach, authorise_put};
+pub(crate) use document::{authorise_put, ensure_can_detach};
 pub use forgotten_password::send_reset_links;
 pub use invite::{IssuedLink, invite, list_invitations, reset_password, withdraw};
 pub use list::{UserState, UserView, list};
@@ -29,4 +29,4 @@ pub use mail_link::mail_link;
 pub use operators::{an_operator_can_sign_in, create_operator, set_operator_password};
 pub(crate) use permissions::is_creator_authorised;
 pub use remove::{remove, remove_operators_second_factor, remove_second_factor};
-pub(crate) use revocation::revoke_for_row;
+pub(crate) use revocation::revoke_before_write;

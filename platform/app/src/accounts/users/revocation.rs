@@ -60,7 +60,7 @@ fn active_role(doc: Option<&StoredDoc>) -> Option<Role> {
 }
 
 /// [`revoke_stale_access`] for a row that is about to be written, or deleted if `new` is `None`.
-pub(crate) async fn revoke_for_row(
+pub(crate) async fn revoke_before_write(
     tx: &DatabaseTransaction,
     (account, email): (&str, &str),
     new: Option<&NewResource>,

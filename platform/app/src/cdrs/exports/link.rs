@@ -2,7 +2,7 @@
 
 use yunling_store::cdrs::exports::{Export, ExportFormat, ExportState};
 
-use super::{format, order};
+use super::{format, requests};
 use crate::auth::{Granted, ScopeKind};
 use crate::secrets::signed_link;
 use crate::{App, AppError};
@@ -24,7 +24,8 @@ pub fn link_for<S: ScopeKind>(
 ) -> Option<String> {
     let has_file = export.state_at(app.clock().now()) == ExportState::Ready
         && export.request.format != ExportFormat::Push;
-    (has_file && order::ensure_can_read(principal, export).is_ok()).then(|| signed_url(app, export))
+    (has_file && requests::ensure_can_read(principal, export).is_ok())
+        .then(|| signed_url(app, export))
 }
 
 /// Returns a link that is valid for `exports.link_s`.

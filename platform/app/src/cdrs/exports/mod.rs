@@ -1,4 +1,4 @@
-//! CDR exports. A tenant or a schedule orders one, a worker writes it in time slices, and a signed
+//! CDR exports. A tenant or a schedule requests one, a worker writes it in time slices, and a signed
 //! link serves it until it expires.
 //!
 //! An export reads newest first, a page at a time, with the same filter as the CDR list. Each
@@ -13,9 +13,9 @@ mod format;
 mod link;
 mod notify;
 mod open;
-mod order;
 mod pages;
 mod push;
+mod requests;
 mod schedule;
 mod stalls;
 mod worker;
@@ -23,8 +23,8 @@ mod worker;
 pub use expire::expire;
 pub use link::{check_link, link_for};
 pub use open::{Download, find_by_link, open, open_for_principal};
-pub use order::{ExportRequest, cancel, get, list, order};
 pub(crate) use push::{MAX_RECORDS, batch_callback, by_application, push_url};
+pub use requests::{ExportRequest, cancel, create, get, list};
 pub use schedule::{
     ExportScheduleRequest, MAX_SCHEDULES, add_schedule, delete_schedule, fire_due, list_schedules,
 };

@@ -8,8 +8,8 @@ use yunling_store::cdrs::exports::cross_tenant::ExportEnd;
 use yunling_store::cdrs::exports::{Export, ExportFormat, Progress};
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 
-use super::order::ExportRequest;
 use super::push_url;
+use super::requests::ExportRequest;
 use crate::auth::{Granted, Scope, ScopeKind};
 use crate::{App, AppError};
 
@@ -62,7 +62,7 @@ pub(super) fn callback(
     let directory = app.directory();
     let account = directory.account(&request.account);
     let zone = account.map_or(app.settings().zone.0, |account| account.zone);
-    let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
+    let stamp = |at: Option<Micros>| at.map(|at| at.compact_timestamp(zone)).unwrap_or_default();
     let file = final_progress.filter(|_| request.format != ExportFormat::Push);
     let base = app.settings().public_url();
     let body = json!({

@@ -10,7 +10,7 @@ use yunling_domain::error_code::{
 };
 use yunling_store::cdrs::exports::{Export, ExportFormat, ExportState, cross_tenant};
 
-use super::{file, format, link, order};
+use super::{file, format, link, requests};
 use crate::auth::{Granted, ScopeKind};
 use crate::ports::ObjectError;
 use crate::recordings::range::{NotSatisfiable, resolve_range};
@@ -47,7 +47,7 @@ pub async fn find_by_link(app: &App, id: &str, name: &str) -> Result<Export, App
     let found = cross_tenant::get(app.store().reader(), id).await?;
     found
         .filter(|export| link::file_name(export) == name)
-        .ok_or_else(|| order::export_not_found(id))
+        .ok_or_else(|| requests::export_not_found(id))
 }
 
 /// Opens the account's export, in full or for a `Range` header.
@@ -61,8 +61,8 @@ pub async fn open_for_principal<S: ScopeKind>(
     id: &str,
     range: Option<&str>,
 ) -> Result<Download, AppError> {
-    let export = order::get(app, principal, id).await?;
-    order::ensure_can_read(principal, &export)?;
+    let export = requests::get(app, principal, id).await?;
+    requests::ensure_can_read(principal, &export)?;
     open(app, &export, range).await
 }
 

@@ -13,7 +13,7 @@ use yunling_store::cdrs::{CdrFilter, export_schedules};
 use yunling_store::{StoreError, TimeRange, WritePriority};
 
 use super::notify;
-use super::order::ExportRequest;
+use super::requests::ExportRequest;
 use crate::auth::{Granted, ScopeKind};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};

@@ -15,7 +15,7 @@ use super::{file, notify, push};
 use crate::jobs::{AttemptError, JobError};
 use crate::{App, jobs};
 
-/// How long a silent worker is assumed to be alive.
+/// How long a worker is assumed to be alive without renewing its lease.
 const LEASE_MS: i64 = 30_000;
 /// How often a lease is renewed while nothing is written.
 const RENEWAL_INTERVAL: Duration = Duration::from_secs(10);

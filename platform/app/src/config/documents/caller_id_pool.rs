@@ -46,10 +46,10 @@ impl CallerIdPoolDoc {
             rotate: self.rotate.unwrap_or(false),
             sticky: self.sticky.unwrap_or(false),
             local_presence: self.local_presence.unwrap_or(false),
-            rest: self.rest.as_ref().map(|rest| CooldownRule {
+            cooldown: self.rest.as_ref().map(|rest| CooldownRule {
                 below_percent: u8::try_from(rest.below_percent.get()).unwrap_or(u8::MAX),
-                over_calls: rest.over_calls.get(),
-                rest_min: rest.rest_min.get(),
+                sample_size: rest.over_calls.get(),
+                cooldown_minutes: rest.rest_min.get(),
             }),
         }
     }

@@ -165,7 +165,7 @@ async fn answerime_is_sent_if_enabled_and_times_use_the_account_zone() {
     let (delivery, _) = callbacks::get(&world.app, &world.principal(), &id).await.unwrap();
     let body: Value = serde_json::from_str(&delivery.event.body).unwrap();
     assert_eq!(body["answerime"], body["answertime"]);
-    let expected = world.app.clock().now().plus_ms(5_100).stamp14(chrono_tz::UTC);
+    let expected = world.app.clock().now().plus_ms(5_100).compact_timestamp(chrono_tz::UTC);
     assert_eq!(body["answertime"], json!(expected));
 }
 

@@ -65,7 +65,7 @@ pub async fn feed(app: &App, account: Option<&AccountId>) -> Result<FeedReport, 
     let backlogs: Vec<Backlog> = pending.iter().map(|(_, backlog)| backlog.clone()).collect();
     let max_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
     let shares = batch::feed_counts(&backlogs, max_rows);
-    let joining: BTreeSet<AccountId> = backlogs
+    let accounts_to_interleave: BTreeSet<AccountId> = backlogs
         .into_iter()
         .zip(&shares)
         .filter(|(backlog, share)| backlog.queued == 0 && **share > 0)
@@ -80,7 +80,7 @@ pub async fn feed(app: &App, account: Option<&AccountId>) -> Result<FeedReport, 
     if plan.is_empty() {
         return Ok(FeedReport { batches, queued: 0 });
     }
-    let queued = queue(app, plan, joining).await?;
+    let queued = queue(app, plan, accounts_to_interleave).await?;
     if queued > 0 {
         app.wake().dispatcher();
     }
@@ -113,11 +113,11 @@ fn backlog(app: &App, live: &LiveBatch) -> Option<Backlog> {
     })
 }
 
-/// `joining` has the accounts with a batch that has nothing queued yet.
+/// `accounts_to_interleave` has the accounts with a batch that has nothing queued yet.
 async fn queue(
     app: &App,
     plan: Vec<(Batch, u32)>,
-    joining: BTreeSet<AccountId>,
+    accounts_to_interleave: BTreeSet<AccountId>,
 ) -> Result<usize, StoreError> {
     let mut caller_ids = Vec::new();
     for (batch, share) in &plan {
@@ -125,7 +125,8 @@ async fn queue(
     }
     // Channels may be idle until these rows are queued, and bulk work can wait for eight
     // transactions.
-    let priority = if joining.is_empty() { WritePriority::Bulk } else { WritePriority::Normal };
+    let priority =
+        if accounts_to_interleave.is_empty() { WritePriority::Bulk } else { WritePriority::Normal };
     let tx_app = app.clone();
     app.store()
         .writer()
@@ -140,7 +141,7 @@ async fn queue(
                 let attempts = interleave(&tx_app, taken, now);
                 if !attempts.is_empty() {
                     attempts::insert(tx, &attempts).await?;
-                    for account in &joining {
+                    for account in &accounts_to_interleave {
                         attempts::interleave(tx, account, now).await?;
                     }
                 }

@@ -49,7 +49,7 @@ async fn apply_chunk(app: &App, campaign: &Campaign, max_rows: u32) -> Result<us
                 let mut counts = CountDelta::default();
                 for call in &calls {
                     let mut tries = call.tries;
-                    tries.record(call.result, rules.has_key);
+                    tries.record(call.result, rules.has_confirmation_key);
                     let dialled = call.result.was_dialled();
                     let next = next_state(&rules, call, tries);
                     next.store(tx, &id, call.n, tries, dialled).await?;
@@ -72,10 +72,10 @@ fn next_state(rules: &Rules, call: &UnappliedResult, tries: RetryCounts) -> Numb
         debug_assert_eq!(call.result, CallResult::Requeued);
         return NumberUpdate::Undialled(call.ended_at.plus_ms(REQUEUE_DELAY_MS));
     };
-    match tries.next_retry(&rules.retries, call.result, rules.has_key, call.ended_at) {
+    match tries.next_retry(&rules.retries, call.result, rules.has_confirmation_key, call.ended_at) {
         Some(retry) => NumberUpdate::Retry {
             due_at: retry.at,
-            rule: Rule::RetryPause.name(),
+            rule: Rule::RetryDelay.name(),
             avoid_caller_id: call.from_number.clone().filter(|_| retry.other_caller_id),
             last_result: result,
         },

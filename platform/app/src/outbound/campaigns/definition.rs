@@ -79,7 +79,7 @@ pub struct CampaignDefinition {
     pub caps: Caps,
     /// If empty, the application's first caller ID is used.
     pub caller_ids: Vec<String>,
-    /// A caller ID pool. Its own rules replace `rotate`, `sticky`, `local_presence` and `rest`.
+    /// A caller ID pool. Its own rules replace `rotate`, `sticky`, `local_presence` and `cooldown`.
     pub caller_id_pool: Option<String>,
     /// Uses caller IDs round-robin.
     pub rotate: bool,
@@ -88,7 +88,7 @@ pub struct CampaignDefinition {
     /// Shows a callee a caller ID from their own area.
     pub local_presence: bool,
     /// When a caller ID enters cooldown.
-    pub rest: Option<CooldownRule>,
+    pub cooldown: Option<CooldownRule>,
     /// The schedule of a recurring campaign.
     pub cron: Option<String>,
 }
@@ -258,7 +258,7 @@ fn rules(
     account: &Account,
     application: &Application,
     definition: &CampaignDefinition,
-    has_key: bool,
+    has_confirmation_key: bool,
 ) -> Result<Rules, AppError> {
     let zone = match definition.zone.as_deref().filter(|text| !text.is_empty()) {
         Some(name) => parse_zone(name).map_err(|error| bad_field("zone", error))?,
@@ -285,7 +285,7 @@ fn rules(
         retries: retries.collect::<Result<_, AppError>>()?,
         caps: definition.caps,
         caller_ids: caller_id_rules(account, application, definition)?,
-        has_key,
+        has_confirmation_key,
         flow: flow(account, definition)?,
         queue: queue(account, definition)?,
     })
@@ -305,7 +305,7 @@ fn caller_id_rules(
             rotate: definition.rotate,
             sticky: definition.sticky,
             local_presence: definition.local_presence,
-            rest: definition.rest,
+            cooldown: definition.cooldown,
         });
     };
     if !definition.caller_ids.is_empty() {

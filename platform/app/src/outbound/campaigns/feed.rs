@@ -39,8 +39,9 @@ pub struct CampaignFeedReport {
     pub queued: usize,
 }
 
-/// Returns the rule under which a paused or cancelled campaign's queued numbers are withdrawn.
-pub fn halt_rule(campaign: &Campaign) -> Option<&'static str> {
+/// Returns the reason (the `rule` column) stored with the queued attempts that are withdrawn
+/// because their campaign is paused or cancelled.
+pub fn withdrawal_rule(campaign: &Campaign) -> Option<&'static str> {
     match campaign.state {
         CampaignState::Paused => Some(PAUSED_RULE),
         CampaignState::Cancelled => Some(CANCELLED_RULE),
@@ -79,7 +80,7 @@ async fn has_numbers_due(app: &App, campaign: &Campaign, now: Micros) -> Result<
     // After the end, the remaining numbers are closed even if no agent is free.
     let has_end_passed = campaign.rules.schedule.ends_at.is_some_and(|end| end <= now);
     Ok(is_dialling(app, campaign)
-        && !effective_rules(app, campaign).schedule.waits_for_hours(now)
+        && !effective_rules(app, campaign).schedule.is_waiting_for_calling_hours(now)
         && has_due(app.store().reader(), &campaign.id, due_cutoff(campaign, now)).await?
         && (has_end_passed
             || pacing::dial_capacity(app, app.store().reader(), campaign).await? > 0))
@@ -298,10 +299,11 @@ pub(super) async fn load_pool(
     let use_counts = caller_id_usage(reader, &campaign.id).await?;
     let mut pool = Vec::with_capacity(numbers.len());
     for number in numbers {
-        let cooldown_until = match rules.rest {
+        let cooldown_until = match rules.cooldown {
             Some(cooldown) => {
                 let calls =
-                    caller_id_calls(reader, &campaign.account, number, cooldown.over_calls).await?;
+                    caller_id_calls(reader, &campaign.account, number, cooldown.sample_size)
+                        .await?;
                 cooldown.cooldown_until(&calls)
             }
             None => None,
@@ -356,9 +358,11 @@ async fn apply_decisions(
         }
     }
     if !rows.is_empty() {
-        let is_joining = !queued_counts(tx, Some(&campaign.account)).await?.contains_key(id);
+        let had_nothing_queued =
+            !queued_counts(tx, Some(&campaign.account)).await?.contains_key(id);
         attempts::insert(tx, &rows).await?;
-        if is_joining {
+        if had_nothing_queued {
+            // Otherwise these rows would wait behind all of the account's other queued rows.
             attempts::interleave(tx, &campaign.account, now).await?;
         }
         insert_calls(tx, &calls).await?;

@@ -126,7 +126,7 @@ fn plan_number(
     number: &DueNumber,
     now: Micros,
 ) -> DryRunOutcome {
-    if rules.schedule.waits_for_hours(now) {
+    if rules.schedule.is_waiting_for_calling_hours(now) {
         return DryRunOutcome::Never { rule: Rule::CallingWindow };
     }
     let from = match inputs.decide(rules, to, number, now) {

@@ -136,10 +136,10 @@ async fn is_caller_id_in_cooldown(
     attempt: &NewAttempt,
     caller_id_rules: &CallerIdRules,
 ) -> Result<bool, AppError> {
-    let (Some(cooldown), Some(from)) = (caller_id_rules.rest, &attempt.from_number) else {
+    let (Some(cooldown), Some(from)) = (caller_id_rules.cooldown, &attempt.from_number) else {
         return Ok(false);
     };
     let reader = app.store().reader();
-    let calls = caller_id_calls(reader, &attempt.account, from, cooldown.over_calls).await?;
+    let calls = caller_id_calls(reader, &attempt.account, from, cooldown.sample_size).await?;
     Ok(cooldown.cooldown_until(&calls).is_some_and(|until| until > app.clock().now()))
 }

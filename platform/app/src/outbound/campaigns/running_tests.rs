@@ -284,7 +284,7 @@ async fn queued_calls_do_not_use_a_caller_id_in_cooldown() {
     let world = World::open().await;
     let rules = CampaignDefinition {
         caller_ids: vec!["01080001001".to_owned()],
-        rest: Some(CooldownRule { below_percent: 50, over_calls: 2, rest_min: 60 }),
+        cooldown: Some(CooldownRule { below_percent: 50, sample_size: 2, cooldown_minutes: 60 }),
         ..definition()
     };
     let id = start_campaign(&world, &rules, &list_of(3)).await;

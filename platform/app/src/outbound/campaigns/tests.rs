@@ -123,7 +123,7 @@ fn leg(attempt: &Attempt, result: CallResult, start: Micros) -> LegRecord {
     let (reason, fault, code) = match result {
         CallResult::Confirmed | CallResult::Answered => (None, Fault::None, None),
         CallResult::Interrupted => (None, Fault::Platform, None),
-        CallResult::Lost => (Some(2), Fault::Platform, None),
+        CallResult::OutcomeUnknown => (Some(2), Fault::Platform, None),
         CallResult::Busy => (Some(2), Fault::Callee, Some(486)),
         CallResult::NoAnswer => (Some(1), Fault::Callee, None),
         CallResult::Declined => (Some(2), Fault::Callee, Some(603)),
@@ -132,9 +132,10 @@ fn leg(attempt: &Attempt, result: CallResult, start: Micros) -> LegRecord {
             (Some(2), Fault::Trunk, Some(503))
         }
     };
-    let is_lost = matches!(result, CallResult::Lost | CallResult::Interrupted);
+    let is_platform_failure =
+        matches!(result, CallResult::OutcomeUnknown | CallResult::Interrupted);
     let mut termination =
-        Termination::new(if is_lost { EndKind::NoReply } else { EndKind::Rejected });
+        Termination::new(if is_platform_failure { EndKind::NoReply } else { EndKind::Rejected });
     termination.sip_code = code;
     LegRecord {
         answered_at: answered.then(|| start.plus_ms(10_000)),
@@ -307,7 +308,7 @@ async fn accepts_a_new_list_after_the_loading_node_died() {
     let id = create_draft(&world, &definition(), &list_of(2)).await;
     world.execute("UPDATE campaign SET state = 'loading', node = '10009'").await;
     assert_eq!(upload(&world, &id, list_of(3).as_bytes()).await.unwrap_err().code, CONFLICT);
-    assert_eq!(reset_lost_lists(&world.app).await.unwrap(), 1);
+    assert_eq!(reset_orphaned_lists(&world.app).await.unwrap(), 1);
     assert_eq!(upload(&world, &id, list_of(3).as_bytes()).await.unwrap().total, 3);
 }
 
@@ -408,7 +409,7 @@ async fn a_call_record_has_the_rows_own_userdata_or_else_the_campaigns() {
 async fn a_campaign_is_paused_resumed_and_cancelled() {
     let world = World::open().await;
     let id = start_campaign(&world, &definition(), &list_of(300)).await;
-    assert_eq!(run_feed(&world).await.queued, 256, "one feed window is queued");
+    assert_eq!(run_feed(&world).await.queued, 256, "the dial queue is filled to its limit");
     apply_action(&world, &id, CampaignAction::Pause).await;
     let attempts = open_attempts(&world, &id).await;
     let now = world.app.clock().now();
@@ -421,7 +422,7 @@ async fn a_campaign_is_paused_resumed_and_cancelled() {
     assert_eq!(prepared, prepare_call::PreparedCall::Skip("campaign_paused"));
     end_calls(&world, attempts, CallResult::Requeued, Some("campaign_paused")).await;
     world.clock.advance_ms(60_000);
-    let rule = feed::halt_rule(&view_of(&world, &id).await.progress.campaign);
+    let rule = feed::withdrawal_rule(&view_of(&world, &id).await.progress.campaign);
     assert_eq!((run_feed(&world).await.queued, rule), (0, Some("campaign_paused")));
     assert_eq!(view_of(&world, &id).await.progress.waiting(), 300);
     apply_action(&world, &id, CampaignAction::Resume).await;
@@ -556,7 +557,11 @@ async fn a_recurring_campaign_calls_its_list_each_time() {
     let first_run = runs(1).await.pop().unwrap().campaign;
     assert_eq!(first_run.state, CampaignState::Loading);
     assert_eq!(run_feed(&world).await.live, 2);
-    assert_eq!(run_feed(&world).await.queued, 256, "the copied list fills a feed window");
+    assert_eq!(
+        run_feed(&world).await.queued,
+        256,
+        "the copied list fills the dial queue to its limit"
+    );
     let run = view_of(&world, &first_run.id).await;
     assert_eq!((run.progress.campaign.total, run.progress.dispatched), (700, 256));
     let spec = serde_json::to_value(&run.contents).unwrap();
@@ -720,9 +725,10 @@ async fn a_simulated_month_respects_hours_and_caps() {
     assert_eq!(calls.len(), 80, "every number was called");
     let zone = chrono_tz::Asia::Shanghai;
     for (number, times) in &calls {
-        let days: Vec<String> = times.iter().map(|at| at.stamp14(zone)[..8].to_owned()).collect();
+        let days: Vec<String> =
+            times.iter().map(|at| at.compact_timestamp(zone)[..8].to_owned()).collect();
         for (at, day) in times.iter().zip(&days) {
-            let hour: u32 = at.stamp14(zone)[8..10].parse().unwrap();
+            let hour: u32 = at.compact_timestamp(zone)[8..10].parse().unwrap();
             assert!((9..18).contains(&hour) && day != "20261125", "{number} at {day} {hour}");
             let calls_that_day = days.iter().filter(|other| *other == day).count();
             assert!(calls_that_day <= 2, "{number} was called {calls_that_day} times on {day}");

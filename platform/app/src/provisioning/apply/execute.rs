@@ -358,7 +358,7 @@ async fn invalidate_user_access(
         Change::Delete { kind: ResourceKind::User, account, key } => (account, key, None),
         Change::Put { .. } | Change::Delete { .. } => return Ok(Vec::new()),
     };
-    users::revoke_for_row(tx, (account, email), new, now).await
+    users::revoke_before_write(tx, (account, email), new, now).await
 }
 
 async fn write_change(

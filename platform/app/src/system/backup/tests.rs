@@ -48,13 +48,13 @@ impl Rig {
 
     async fn backup(&self, secrets: BackupSecrets) -> Result<Manifest, BackupError> {
         let options = BackupOptions { to: BackupTarget::File(self.archive()), secrets, now: NOW };
-        create_backup(&self.settings("data"), options, silent()).await
+        create_backup(&self.settings("data"), options, no_progress()).await
     }
 
     async fn restore(&self, data: &str, overwrite: bool) -> Result<RestoreReport, BackupError> {
         let options =
             RestoreOptions { from: self.archive(), overwrite, queued: QueuedCalls::Hold, now: NOW };
-        restore(&self.settings(data), options, silent()).await
+        restore(&self.settings(data), options, no_progress()).await
     }
 
     /// Every file under a folder.
@@ -77,7 +77,7 @@ impl Rig {
     }
 }
 
-fn silent() -> Progress {
+fn no_progress() -> Progress {
     Arc::new(|_| {})
 }
 

@@ -258,8 +258,8 @@ impl Observer {
             let live: Vec<_> =
                 self.legs.iter().filter(|(_, leg)| leg.is_live).map(|(party, _)| *party).collect();
             for party in live {
-                // A confirmed CANCEL would allow failover from a silent trunk, if the call were
-                // still wanted.
+                // A confirmed CANCEL would allow failover from an unresponsive trunk, if the call
+                // were still wanted.
                 let confirmed =
                     Termination { sip_code: Some(487), ..Termination::new(EndKind::Cancelled) };
                 self.feed(Input::Leg(party, LegInput::Ended(confirmed)))?;

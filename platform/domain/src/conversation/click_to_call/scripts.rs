@@ -112,7 +112,7 @@ fn scripts() -> Vec<Script> {
              61000 caller ended remote_bye -> caller completed completed, record off, finished 2 callee",
         ),
         script(
-            "greeting, private prompts, the party that finishes first hears silence",
+            "greeting, whisper prompts, the party that finishes first hears silence",
             Plan { voices: all_voices, record: RecordMode::FromAnswer, ..default_plan() },
             "0 start -> caller initiated, dial caller 0, arm no_reply caller 4000, arm ring caller 60000
              10 caller answered -> disarm no_reply caller, disarm ring caller, caller answered, play caller 1 greeting

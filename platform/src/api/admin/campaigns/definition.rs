@@ -177,9 +177,11 @@ pub(super) struct CampaignCallerIds {
 #[oai(rename_all = "camelCase", remote = "CooldownRule")]
 pub(super) struct CallerIdRest {
     below_percent: u8,
-    over_calls: u32,
+    #[oai(rename = "overCalls")]
+    sample_size: u32,
     /// The suspension time, in minutes.
-    rest_min: u32,
+    #[oai(rename = "restMin")]
+    cooldown_minutes: u32,
 }
 
 impl NewCampaign {
@@ -225,7 +227,7 @@ impl NewCampaign {
             definition.rotate = ids.rotate;
             definition.sticky = ids.sticky;
             definition.local_presence = ids.local_presence;
-            definition.rest = ids.rest.map(Into::into);
+            definition.cooldown = ids.rest.map(Into::into);
         }
         Ok(definition)
     }
@@ -309,7 +311,7 @@ impl CampaignCallerIds {
             rotate: ids.rotate,
             sticky: ids.sticky,
             local_presence: ids.local_presence,
-            rest: ids.rest.map(CallerIdRest::from),
+            rest: ids.cooldown.map(CallerIdRest::from),
         }
     }
 }

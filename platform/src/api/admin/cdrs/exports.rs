@@ -238,7 +238,7 @@ impl CdrExportsApi {
         let key = request_key(&idempotency_key, "", &body.0)?;
         let NewExport { format, date_cells, language, conditions, notify_application } = body.0;
         let request = export_request(format, date_cells, language, conditions, notify_application)?;
-        let outcome = exports::order(&app, &principal.0, request, key).await?;
+        let outcome = exports::create(&app, &principal.0, request, key).await?;
         Ok(IdempotentResponse::new(outcome, |export| {
             CreateExportResponse::Accepted(Json(CdrExport::new(&app, &principal.0, export)))
         }))

@@ -349,7 +349,7 @@ impl CdrsApi {
         let filter = conditions.into_filter()?;
         let export_request = ExportRequest::new(ExportFormat::Push, filter);
         let created =
-            yunling_app::cdrs::exports::order(&app, &principal.0, export_request, key).await?;
+            yunling_app::cdrs::exports::create(&app, &principal.0, export_request, key).await?;
         Ok(IdempotentResponse::new(created, |export| {
             let export = CdrExport::new(&app, &principal.0, export);
             Json(CdrPushed { callbacks: None, export: Some(export) })

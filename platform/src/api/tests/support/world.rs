@@ -159,7 +159,7 @@ impl World {
         while !self.app.trunks().known_down().contains(trunk) {
             self.app.trunks().record_observation(
                 trunk,
-                TrunkObservation::CallSilent,
+                TrunkObservation::CallNoResponse,
                 SystemClock.now(),
             );
         }

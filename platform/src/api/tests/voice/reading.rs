@@ -19,7 +19,7 @@ async fn a_waiting_notice_is_shown_with_its_call() {
         ["accepted", "13800100001", "ud"]
     );
     let attempt = world.attempt(accepted["callid"].as_str().unwrap()).await;
-    let stamp = attempt.queued.created_at.stamp14(chrono_tz::Asia::Shanghai);
+    let stamp = attempt.queued.created_at.compact_timestamp(chrono_tz::Asia::Shanghai);
     assert_eq!(request["createtime"], stamp, "14 digits in the account's zone");
     let call = &got.body["calls"][0];
     assert_eq!(call["callid"], accepted["callid"]);

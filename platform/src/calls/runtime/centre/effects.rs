@@ -192,7 +192,7 @@ impl Task<'_> {
             "flow": flow,
             "step": step,
             "variables": variables,
-            "timestamp": now.stamp14(call.account.zone),
+            "timestamp": now.compact_timestamp(call.account.zone),
         });
         let (application, id) =
             (Arc::clone(&call.application), format!("msg_{}_{}", row.call_id, now.0));

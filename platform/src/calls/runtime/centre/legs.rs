@@ -126,7 +126,7 @@ impl Task<'_> {
             self.centre.as_ref().filter(|_| self.leg(Party::FIRST).inbound_trunk.is_some());
         let forward = centre.zip(self.leg(party).route.as_ref()).and_then(|(centre, route)| {
             Some(self.context.centres.ringing_forwards.add(Forward {
-                hotline: centre.caller_id.clone()?,
+                inbound_number: centre.caller_id.clone()?,
                 caller: Number::parse_dialable(&centre.customer).ok(),
                 from: route.from.clone(),
                 to: route.to.clone(),

@@ -17,7 +17,7 @@ use tokio_tungstenite::tungstenite::protocol::{CloseFrame, Role, WebSocketConfig
 use tokio_tungstenite::tungstenite::{Error, Message};
 use yunling_app::config::directory::Application;
 use yunling_domain::centre::ivr::Reply;
-use yunling_domain::stream::{Cue, Encoder, MAX_MESSAGE_BYTES, ServerMessage, StartInfo};
+use yunling_domain::stream::{Encoder, MAX_MESSAGE_BYTES, Marker, ServerMessage, StartInfo};
 
 use super::StreamMessage;
 use super::pipe::{Frame, Pipe};
@@ -57,7 +57,7 @@ struct Session {
     /// False once the server has closed.
     is_open: bool,
     /// Only the first invalid message is reported.
-    has_skipped: bool,
+    has_reported_invalid_message: bool,
 }
 
 impl Connection {
@@ -82,7 +82,7 @@ impl Connection {
             listen_only,
             pending_result: None,
             is_open: true,
-            has_skipped: false,
+            has_reported_invalid_message: false,
         };
         let result = self.exchange(&mut session, &id, opening).await;
         self.pipe.playback.lock().clear();
@@ -146,7 +146,7 @@ impl Connection {
                 message = session.socket.next(), if session.is_open => {
                     last_received_at = Instant::now();
                     if let Some(reason) = session.on_message(message, &self.pipe)?
-                        && !std::mem::replace(&mut session.has_skipped, true)
+                        && !std::mem::replace(&mut session.has_reported_invalid_message, true)
                     {
                         self.live.send_stream_message(StreamMessage::Skipped(id.to_owned(), reason)).await;
                     }
@@ -159,7 +159,7 @@ impl Connection {
                         session.send(Message::text(text)).await?;
                     }
                 },
-                () = self.pipe.cued.notified() => {}
+                () = self.pipe.marker_due.notified() => {}
                 _ = pings.tick(), if session.is_open => {
                     if last_received_at.elapsed() >= TIMEOUT {
                         return Err(format!("the server has sent nothing for {TIMEOUT_S} s"));
@@ -168,11 +168,13 @@ impl Connection {
                 }
             }
             loop {
-                let cue = self.pipe.playback.lock().pop_due_cue();
-                match cue {
+                let marker = self.pipe.playback.lock().pop_due_marker();
+                match marker {
                     None => break,
-                    Some(Cue::End) => return Ok(session.pending_result.take().unwrap_or_default()),
-                    Some(Cue::Mark(name)) => {
+                    Some(Marker::End) => {
+                        return Ok(session.pending_result.take().unwrap_or_default());
+                    }
+                    Some(Marker::Mark(name)) => {
                         let text = session.encoder.mark(&name);
                         session.send(Message::text(text)).await?;
                     }
@@ -235,7 +237,9 @@ impl Session {
             Ok(ServerMessage::Clear) => pipe.playback.lock().clear(),
             _ if self.pending_result.is_some() => {}
             Ok(ServerMessage::Media(audio)) => pipe.playback.lock().push(&audio)?,
-            Ok(ServerMessage::Mark(name)) => pipe.playback.lock().push_cue(Cue::Mark(name))?,
+            Ok(ServerMessage::Mark(name)) => {
+                pipe.playback.lock().push_marker(Marker::Mark(name))?
+            }
             Ok(ServerMessage::Handover(reply)) => self.end_after_audio(reply, pipe)?,
             Ok(ServerMessage::Other) => {}
             Ok(ServerMessage::Invalid(reason)) => return Ok(Some(reason)),
@@ -250,7 +254,7 @@ impl Session {
             return Ok(());
         }
         self.pending_result = Some(reply);
-        pipe.playback.lock().push_cue(Cue::End)
+        pipe.playback.lock().push_marker(Marker::End)
     }
 
     async fn close(&mut self, code: CloseCode) -> Result<(), Error> {

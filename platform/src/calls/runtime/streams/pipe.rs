@@ -21,8 +21,8 @@ pub(super) struct Pipe {
     pub(super) has_overflowed: AtomicBool,
     /// Locked only to copy audio, never across I/O.
     pub(super) playback: Mutex<Playback>,
-    /// Notified when a cue (a mark, or the end of the stream) is due.
-    pub(super) cued: Notify,
+    /// Notified when a marker (a mark, or the end of the stream) is due.
+    pub(super) marker_due: Notify,
 }
 
 impl Pipe {
@@ -33,7 +33,7 @@ impl Pipe {
             frames,
             has_overflowed: AtomicBool::new(false),
             playback: Mutex::default(),
-            cued: Notify::new(),
+            marker_due: Notify::new(),
         };
         (Arc::new(pipe), receiver)
     }
@@ -54,8 +54,8 @@ impl Tap for Pipe {
     fn fill_frame(&self, frame: &mut [u8]) -> usize {
         let mut playback = self.playback.lock();
         let filled = playback.fill(frame);
-        if playback.has_due_cue() {
-            self.cued.notify_one();
+        if playback.has_due_marker() {
+            self.marker_due.notify_one();
         }
         filled
     }

@@ -226,7 +226,7 @@ async fn export_row_is_purged_once_its_file_is_gone() {
     let specs = [
         ("a", "deleted", "5", "NULL", "'10000'"),
         ("a", "young", "50", "NULL", "'10000'"),
-        ("a", "of_a_lost_node", "5", "6", "'10000'"),
+        ("a", "of_a_dead_node", "5", "6", "'10000'"),
         ("a", "in_objects", "5", "6", "NULL"),
         ("a", "kept", "5", "60", "'10000'"),
         ("a", "open", "NULL", "NULL", "'10000'"),

@@ -57,7 +57,7 @@ async fn call_from_sipp<'a>(world: &'a World, transport: &str) -> Conversation<'
     let sipp = Sipp::spawn(
         "caller",
         world.node.folder(),
-        ports.named(0),
+        ports.nth(0),
         rtp.port(),
         &sipp_steps,
         &network_args,

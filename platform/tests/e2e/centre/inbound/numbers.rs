@@ -47,7 +47,7 @@ async fn refused_calls_are_not_forwarded_and_have_no_cdr() {
     ] {
         let steps = [SippStep::Call { from: CUSTOMERS[3], to, code }];
         let (folder, network_args) = (world.node.folder(), ["-i", source, &node]);
-        Sipp::spawn(name, folder, ports.named(0), ports.other(0), &steps, &network_args)
+        Sipp::spawn(name, folder, ports.nth(0), ports.other(0), &steps, &network_args)
             .finish()
             .await;
     }

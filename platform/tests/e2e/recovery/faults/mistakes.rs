@@ -30,8 +30,8 @@ accounts:
 /// Writes both files with these ports, applying `change` to one of them.
 pub(super) fn write_configuration(folder: &Path, ports: &Ports, change: &Mistake) {
     let fill = |text: &str| {
-        text.replace("HTTP", &ports.named(0).to_string())
-            .replace("SIP", &ports.named(2).to_string())
+        text.replace("HTTP", &ports.nth(0).to_string())
+            .replace("SIP", &ports.nth(2).to_string())
             .replace("RTP", &ports.rtp())
     };
     for (file, text) in [("yunling.yaml", NODE_YAML), ("tenant.yaml", TENANT_YAML)] {

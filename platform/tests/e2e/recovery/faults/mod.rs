@@ -308,8 +308,8 @@ async fn a_second_process_with_the_same_node_number_refuses_to_start() {
     let ports = Ports::claim();
     let text = std::fs::read_to_string(world.node.folder().join("yunling.yaml")).unwrap();
     let mut settings: Value = serde_json::from_str(&text).unwrap();
-    settings["http"]["listen"] = json!(format!("127.0.0.1:{}", ports.named(0)));
-    settings["sip"]["listen"] = json!([format!("udp:127.0.0.1:{}", ports.named(2))]);
+    settings["http"]["listen"] = json!(format!("127.0.0.1:{}", ports.nth(0)));
+    settings["sip"]["listen"] = json!([format!("udp:127.0.0.1:{}", ports.nth(2))]);
     settings["rtp"]["ports"] = json!(ports.rtp());
     let second = world.node.folder().join("second.yaml");
     std::fs::write(&second, settings.to_string()).unwrap();
@@ -402,7 +402,7 @@ async fn configuration_error_gives_location_and_expected_value() {
     let config = folder.path().join("yunling.yaml");
     let arguments = ["serve", "--config", config.to_str().unwrap()];
     let mut process = Process::start("node", &arguments, &folder.path().join("node.log"));
-    let health = format!("http://127.0.0.1:{}/healthz", ports.named(0));
+    let health = format!("http://127.0.0.1:{}/healthz", ports.nth(0));
     let deadline = Instant::now() + TIMEOUT;
     while reqwest::get(&health).await.ok().is_none_or(|response| response.status() != 200) {
         process.assert_running();
@@ -414,7 +414,7 @@ async fn configuration_error_gives_location_and_expected_value() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_sip_port_that_is_taken_is_named() {
     let ports = Ports::claim();
-    let occupied = UdpSocket::bind((Ipv4Addr::LOCALHOST, ports.named(2))).unwrap();
+    let occupied = UdpSocket::bind((Ipv4Addr::LOCALHOST, ports.nth(2))).unwrap();
     let folder = tempfile::tempdir().unwrap();
     write_configuration(folder.path(), &ports, &mistake("", "", "", "", &[]));
     let (status, output) = refused_start(&folder.path().join("yunling.yaml")).await;

@@ -333,8 +333,8 @@ async fn two_nodes_on_one_database_share_the_work() {
     let key = "data/secret.key";
     std::fs::copy(other.folder().join(key), folder.path().join(key)).unwrap();
     let ports = crate::support::ports::Ports::claim();
-    settings["http"]["listen"] = json!(format!("127.0.0.1:{}", ports.named(0)));
-    settings["sip"]["listen"] = json!([format!("udp:127.0.0.1:{}", ports.named(2))]);
+    settings["http"]["listen"] = json!(format!("127.0.0.1:{}", ports.nth(0)));
+    settings["sip"]["listen"] = json!([format!("udp:127.0.0.1:{}", ports.nth(2))]);
     settings["rtp"]["ports"] = json!(ports.rtp());
     let config = folder.path().join("yunling.yaml");
     std::fs::write(&config, settings.to_string()).unwrap();

@@ -93,7 +93,7 @@ impl Api {
     }
 
     /// Sends a request with these headers, no body and no account credentials.
-    pub(crate) async fn try_send_unauthenticated(
+    pub(crate) async fn try_send_without_account_credentials(
         &self,
         method: Method,
         path: &str,

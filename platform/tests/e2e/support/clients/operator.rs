@@ -43,7 +43,8 @@ impl Operator {
     pub(crate) async fn request(&self, method: Method, path: &str) -> Value {
         let authorization = format!("Bearer {}", self.token);
         let headers = [("authorization", authorization.as_str())];
-        let reply = self.api.try_send_unauthenticated(method, path, &headers).await.unwrap();
+        let reply =
+            self.api.try_send_without_account_credentials(method, path, &headers).await.unwrap();
         assert_eq!(reply.status, 200, "{path}: {reply:?}");
         reply.body
     }

@@ -44,7 +44,7 @@ impl Carrier {
     pub(crate) async fn start(options: &[&str]) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let ports = Ports::claim();
-        let (listen, rtp) = (format!("127.0.0.1:{}", ports.named(0)), ports.rtp());
+        let (listen, rtp) = (format!("127.0.0.1:{}", ports.nth(0)), ports.rtp());
         let record = folder.path().join("heard");
         let events = folder.path().join("events.jsonl");
         let mut arguments = vec!["carrier-sim", "--listen", &listen, "--rtp", &rtp, "--seed", "1"];

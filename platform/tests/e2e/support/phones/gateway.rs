@@ -122,7 +122,7 @@ impl Gateway {
     }
 
     /// Responds to the next request of this method with 200.
-    pub(crate) async fn confirm(&self, method: &str) {
+    pub(crate) async fn respond_ok_to(&self, method: &str) {
         self.respond(&self.receive(method).await, 200, "", "").await;
     }
 }

@@ -37,7 +37,7 @@ impl Softphone {
     /// Starts baresip with this line in its `accounts` file.
     pub(crate) async fn baresip(account: &str, hz: u16) -> Self {
         let (folder, ports) = (create_home(hz), Ports::claim());
-        let (path, sip, control) = (folder.path(), ports.named(0), ports.named(2));
+        let (path, sip, control) = (folder.path(), ports.nth(0), ports.nth(2));
         let config = format!(
             "sip_listen 127.0.0.1:{sip}\nnet_interface 127.0.0.1\nrtp_ports {}\n\
              ctrl_tcp_listen 127.0.0.1:{control}\n\
@@ -73,7 +73,7 @@ impl Softphone {
         let system = format!(
             "dev_ringtone=alsa:null\ndev_speaker=alsa:ear\ndev_mic=alsa:mic\nvalidate_audio_dev=no\n\
              play_ringtone=no\nplay_ringback=no\nsip_port={}\nrtp_port={}\n",
-            ports.named(0),
+            ports.nth(0),
             ports.other(0)
         );
         // Noise reduction would remove a steady tone.
@@ -115,7 +115,7 @@ impl Softphone {
 
     /// The SIP port.
     pub(crate) fn port(&self) -> u16 {
-        self.ports.named(0)
+        self.ports.nth(0)
     }
 
     /// Enters one of the program's own commands.

@@ -65,7 +65,7 @@ impl Call {
                 Duration::ZERO
             }
             (491, _) => self.glare_wait(response.cseq()),
-            (500, Some(wait_s)) => self.timers.second * wait_s.clamp(1, MAX_RETRY_AFTER_S),
+            (500, Some(wait_s)) => self.timers.one_second * wait_s.clamp(1, MAX_RETRY_AFTER_S),
             _ => return,
         };
         talking.retry_identity(identity, now + wait);

@@ -61,7 +61,7 @@ impl Talking {
             Some(refresh) => refresh.transaction.deadline(),
             None => self.refresh_due(),
         };
-        let expiry = self.clock.as_ref().map(RunningSessionTimer::expires_at);
+        let expiry = self.timer.as_ref().map(RunningSessionTimer::expires_at);
         let probe = self.probe.as_deref().map(Probe::deadline);
         [ack, refresh, expiry, probe].into_iter().flatten().min()
     }
@@ -71,7 +71,7 @@ impl Talking {
     fn refresh_due(&self) -> Option<Instant> {
         let identity = self.identity.as_ref().map(|identity| identity.due_at);
         let due = self
-            .clock
+            .timer
             .as_ref()
             .and_then(RunningSessionTimer::refresh_at)
             .into_iter()
@@ -96,14 +96,14 @@ impl Talking {
 
     /// Schedules a retry after a failure that specifies no delay.
     fn retry(&mut self, timers: &Timers, now: Instant) {
-        if let Some(clock) = &mut self.clock {
-            clock.retry_after(Duration::MAX, timers.second * 5, now);
+        if let Some(timer) = &mut self.timer {
+            timer.retry_after(Duration::MAX, timers.one_second * 5, now);
         }
     }
 
     fn retry_after(&mut self, wait: Duration, timers: &Timers, now: Instant) {
-        if let Some(clock) = &mut self.clock {
-            clock.retry_after(wait, timers.second, now);
+        if let Some(timer) = &mut self.timer {
+            timer.retry_after(wait, timers.one_second, now);
         }
     }
 }
@@ -117,8 +117,8 @@ impl Call {
         now: Instant,
         out: &mut Vec<Output>,
     ) -> Option<Talking> {
-        if let Some(clock) = talking.clock.as_ref().filter(|clock| now >= clock.expires_at()) {
-            let text = match clock.refresher() {
+        if let Some(timer) = talking.timer.as_ref().filter(|timer| now >= timer.expires_at()) {
+            let text = match timer.refresher() {
                 Refresher::Us => "the session refresh timed out",
                 Refresher::Peer => "the peer did not refresh the session in time",
             };
@@ -170,8 +170,8 @@ impl Call {
                 "P-Asserted-Identity",
                 identity.as_ref().map(|identity| &identity.header),
             );
-        if let (Some(params), Some(clock)) = (&self.timer_params, &talking.clock) {
-            for (name, value) in params.refresh_headers(clock) {
+        if let (Some(params), Some(timer)) = (&self.timer_params, &talking.timer) {
+            for (name, value) in params.refresh_headers(timer) {
                 request = request.header(name, value);
             }
         }
@@ -314,8 +314,8 @@ impl Call {
     ) {
         talking.dialog.refresh_target(response);
         talking.peer.learn_capabilities(response);
-        if let (Some(params), Some(clock)) = (&self.timer_params, &mut talking.clock) {
-            *clock = params.clock_after_refresh(response, clock, &self.timers, now);
+        if let (Some(params), Some(timer)) = (&self.timer_params, &mut talking.timer) {
+            *timer = params.timer_after_refresh(response, timer, &self.timers, now);
         }
         // An unusable answer is ignored, because our offer changed nothing.
         if let Some(sdp) = response.sdp().filter(|_| response.cseq_method() == Method::Invite)
@@ -353,8 +353,8 @@ impl Call {
         }
         match status {
             422 if raises < MAX_INTERVAL_RAISES => {
-                let raised = match (&mut self.timer_params, &mut talking.clock) {
-                    (Some(params), Some(clock)) => params.raise_for_refresh(response, clock),
+                let raised = match (&mut self.timer_params, &mut talking.timer) {
+                    (Some(params), Some(timer)) => params.raise_for_refresh(response, timer),
                     _ => false,
                 };
                 if raised {
@@ -365,14 +365,14 @@ impl Call {
             // The peer's Allow listed UPDATE, but the peer does not support it.
             405 | 501 if method == Method::Update => {
                 talking.peer.supports_update = false;
-                if let Some(clock) = &mut talking.clock {
-                    clock.refresh_now(now);
+                if let Some(timer) = &mut talking.timer {
+                    timer.refresh_now(now);
                 }
             }
             491 => talking.retry_after(self.glare_wait(cseq), &self.timers, now),
             500 => match response.header("Retry-After").and_then(delta_seconds) {
                 Some(wait_s) => {
-                    talking.retry_after(self.timers.second * wait_s, &self.timers, now);
+                    talking.retry_after(self.timers.one_second * wait_s, &self.timers, now);
                 }
                 None => talking.retry(&self.timers, now),
             },
@@ -387,7 +387,7 @@ impl Call {
         let hash = (self.invite.ids.session_id() ^ cseq).wrapping_mul(0x9E37_79B1) >> 16;
         // The side that does not own the Call-ID waits up to 2 s.
         let steps = if self.inbound_invite.is_some() { hash % 201 } else { 210 + hash % 191 };
-        self.timers.second * steps / 100
+        self.timers.one_second * steps / 100
     }
 
     fn expire(

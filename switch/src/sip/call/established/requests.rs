@@ -265,7 +265,7 @@ impl Call {
         // no transaction.
         let is_allowed =
             !matches!(method, Method::Bye | Method::Ack | Method::Cancel | Method::Prack);
-        let early = inviting.branches.owner_of(request).filter(|_| is_allowed);
+        let early = inviting.early_dialogs.owner_of(request).filter(|_| is_allowed);
         let Some(early) = early else {
             return self.reject_unknown_call(request, method, reply_to, out);
         };
@@ -330,10 +330,10 @@ impl Call {
             let rejection = self.response(request, 491, "Request Pending").finish();
             return self.reply(request, rejection, reply_to, out);
         }
-        let timer =
-            session_timer::negotiate(self.timer_params.as_ref(), talking.clock.as_ref(), request);
-        let (timer_headers, clock) = match timer {
-            TimerDecision::Accept { headers, clock } => (headers, clock),
+        let decision =
+            session_timer::negotiate(self.timer_params.as_ref(), talking.timer.as_ref(), request);
+        let (timer_headers, timer) = match decision {
+            TimerDecision::Accept { headers, timer } => (headers, timer),
             TimerDecision::TooSmall(min_s) => {
                 let rejection = self.response(request, 422, "Session Interval Too Small");
                 let rejection = rejection.header("Min-SE", min_s).finish();
@@ -354,8 +354,8 @@ impl Call {
             None => (has_offer.then(|| self.session.offer()), None),
         };
         talking.dialog.refresh_target(request);
-        if let Some(clock) = clock {
-            talking.clock = Some(session_timer::start_clock(clock, &self.timers, now));
+        if let Some(timer) = timer {
+            talking.timer = Some(session_timer::start_timer(timer, &self.timers, now));
         }
         let mut ok = self.ok_response(request);
         for (name, value) in timer_headers {

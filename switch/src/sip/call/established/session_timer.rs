@@ -54,9 +54,9 @@ impl SessionTimerParams {
     /// Returns the headers for our refresh. We remain the refresher.
     pub(in crate::sip::call) fn refresh_headers(
         &self,
-        clock: &RunningSessionTimer,
+        timer: &RunningSessionTimer,
     ) -> [(&'static str, String); 2] {
-        self.format_headers(clock.interval_s, ";refresher=uac")
+        self.format_headers(timer.interval_s, ";refresher=uac")
     }
 
     fn format_headers(&self, interval_s: u32, refresher: &str) -> [(&'static str, String); 2] {
@@ -85,36 +85,36 @@ impl SessionTimerParams {
     pub(in crate::sip::call) fn raise_for_refresh(
         &mut self,
         response: &Message,
-        clock: &mut RunningSessionTimer,
+        timer: &mut RunningSessionTimer,
     ) -> bool {
-        let raised = self.raise(response, clock.interval_s);
-        clock.interval_s = clock.interval_s.max(self.min_s);
+        let raised = self.raise(response, timer.interval_s);
+        timer.interval_s = timer.interval_s.max(self.min_s);
         raised
     }
 
-    /// Starts the clock from the 2xx to the INVITE (§7.2). If the peer sends no Session-Expires, we
+    /// Starts the timer from the 2xx to the INVITE (§7.2). If the peer sends no Session-Expires, we
     /// refresh anyway, to detect a dead peer.
-    pub(in crate::sip::call) fn clock_after_invite(
+    pub(in crate::sip::call) fn timer_after_invite(
         &self,
         response: &Message,
         timers: &Timers,
         now: Instant,
     ) -> RunningSessionTimer {
-        self.clock_from_response(response, (self.interval_s, self.refresher), timers, now)
+        self.timer_from_response(response, (self.interval_s, self.refresher), timers, now)
     }
 
-    /// Restarts the clock from the 2xx to our refresh.
-    pub(in crate::sip::call) fn clock_after_refresh(
+    /// Restarts the timer from the 2xx to our refresh.
+    pub(in crate::sip::call) fn timer_after_refresh(
         &self,
         response: &Message,
-        clock: &RunningSessionTimer,
+        timer: &RunningSessionTimer,
         timers: &Timers,
         now: Instant,
     ) -> RunningSessionTimer {
-        self.clock_from_response(response, (clock.interval_s, Some(Refresher::Us)), timers, now)
+        self.timer_from_response(response, (timer.interval_s, Some(Refresher::Us)), timers, now)
     }
 
-    fn clock_from_response(
+    fn timer_from_response(
         &self,
         response: &Message,
         (requested_s, requested_refresher): (u32, Option<Refresher>),
@@ -148,11 +148,11 @@ pub(in crate::sip::call) struct RunningSessionTimer {
 
 impl RunningSessionTimer {
     fn start(interval_s: u32, refresher: Refresher, timers: &Timers, now: Instant) -> Self {
-        let interval = timers.second * interval_s;
+        let interval = timers.one_second * interval_s;
         let (refresh_at, expires_at) = match refresher {
             Refresher::Us => (Some(now + interval / 2), now + interval),
             Refresher::Peer => {
-                let margin = (timers.second * EXPIRY_MARGIN_S).min(interval / 3);
+                let margin = (timers.one_second * EXPIRY_MARGIN_S).min(interval / 3);
                 (None, now + interval - margin)
             }
         };
@@ -194,7 +194,7 @@ impl RunningSessionTimer {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(in crate::sip::call) enum TimerDecision {
     /// Add these headers to the 2xx, and use this interval and refresher from now on.
-    Accept { headers: Vec<(&'static str, String)>, clock: Option<(u32, Refresher)> },
+    Accept { headers: Vec<(&'static str, String)>, timer: Option<(u32, Refresher)> },
     /// Respond 422 with this Min-SE.
     TooSmall(u32),
     /// Respond 420: the peer requires us to refresh, but our timer is off.
@@ -205,14 +205,14 @@ pub(in crate::sip::call) enum TimerDecision {
 /// accept only if the peer supports timers and refreshes itself, and the timer never ends the call.
 pub(in crate::sip::call) fn negotiate(
     params: Option<&SessionTimerParams>,
-    clock: Option<&RunningSessionTimer>,
+    timer: Option<&RunningSessionTimer>,
     request: &Message,
 ) -> TimerDecision {
     let session_expires = request.header("Session-Expires").and_then(SessionExpires::parse);
     let required = options::contains(request.headers("Require"), options::TIMER);
     let peer_supports_timer =
         required || options::contains(request.headers("Supported"), options::TIMER);
-    let no_timer = TimerDecision::Accept { headers: Vec::new(), clock: None };
+    let no_timer = TimerDecision::Accept { headers: Vec::new(), timer: None };
     let min_s = params.map_or(MIN_INTERVAL_S, |params| params.min_s);
     if let Some(session_expires) = session_expires
         && peer_supports_timer
@@ -236,11 +236,11 @@ pub(in crate::sip::call) fn negotiate(
                     Refresher::Peer,
                     peer_supports_timer,
                 );
-                TimerDecision::Accept { headers, clock: None }
+                TimerDecision::Accept { headers, timer: None }
             }
         };
     };
-    let current_timer = clock.map(|clock| (clock.interval_s, clock.refresher));
+    let current_timer = timer.map(|timer| (timer.interval_s, timer.refresher));
     let default_refresher = match current_timer {
         Some((_, refresher)) => refresher,
         None => params.refresher.unwrap_or(Refresher::Peer),
@@ -260,14 +260,14 @@ pub(in crate::sip::call) fn negotiate(
             let interval_s = current_timer.map_or(params.interval_s, |(interval_s, _)| interval_s);
             if !peer_supports_timer {
                 // The peer does not support timers, so we refresh.
-                let clock = Some((interval_s, Refresher::Us));
-                return TimerDecision::Accept { headers: Vec::new(), clock };
+                let timer = Some((interval_s, Refresher::Us));
+                return TimerDecision::Accept { headers: Vec::new(), timer };
             }
             (interval_s, default_refresher)
         }
     };
     let headers = response_headers(interval_s, refresher, peer_supports_timer);
-    TimerDecision::Accept { headers, clock: Some((interval_s, refresher)) }
+    TimerDecision::Accept { headers, timer: Some((interval_s, refresher)) }
 }
 
 /// Returns the headers for our 2xx. Require is added if the peer must refresh (§9).
@@ -287,8 +287,8 @@ fn response_headers(
     headers
 }
 
-/// Starts the clock when we send a 2xx to the peer's request.
-pub(in crate::sip::call) fn start_clock(
+/// Starts the timer when we send a 2xx to the peer's request.
+pub(in crate::sip::call) fn start_timer(
     (interval_s, refresher): (u32, Refresher),
     timers: &Timers,
     now: Instant,
@@ -344,9 +344,9 @@ mod tests {
         ];
         let (timers, now) = (Timers::default(), Instant::now());
         for (headers, requested, expected) in rows {
-            let clock =
-                offered(1_800, 100, requested).clock_after_invite(&response(headers), &timers, now);
-            assert_eq!((clock.interval_s, clock.refresher()), expected, "{headers} {requested:?}");
+            let timer =
+                offered(1_800, 100, requested).timer_after_invite(&response(headers), &timers, now);
+            assert_eq!((timer.interval_s, timer.refresher()), expected, "{headers} {requested:?}");
         }
     }
 
@@ -361,9 +361,9 @@ mod tests {
             (90, Refresher::Peer, None, 60),
         ];
         for (interval_s, refresher, refresh, expiry) in rows {
-            let clock = RunningSessionTimer::start(interval_s, refresher, &timers, now);
-            assert_eq!(clock.refresh_at().map(seconds), refresh);
-            assert_eq!(seconds(clock.expires_at()), expiry);
+            let timer = RunningSessionTimer::start(interval_s, refresher, &timers, now);
+            assert_eq!(timer.refresh_at().map(seconds), refresh);
+            assert_eq!(seconds(timer.expires_at()), expiry);
         }
     }
 
@@ -383,12 +383,12 @@ mod tests {
     /// decision.
     #[test]
     fn a_peers_refresh_is_accepted_on_its_terms() {
-        let accept = |role: &str, interval_s: u32, clock| {
+        let accept = |role: &str, interval_s: u32, timer| {
             let mut headers = vec![("Session-Expires", format!("{interval_s};refresher={role}"))];
             if role == "uac" {
                 headers.push(("Require", "timer".to_owned()));
             }
-            TimerDecision::Accept { headers, clock: Some((interval_s, clock)) }
+            TimerDecision::Accept { headers, timer: Some((interval_s, timer)) }
         };
         let rows = [
             (
@@ -403,24 +403,24 @@ mod tests {
             ("Supported: timer\r\nSession-Expires: 99\r\n", TimerDecision::TooSmall(100)),
             ("Session-Expires: 99\r\n", accept("uas", 100, Refresher::Us)),
             ("Supported: timer\r\n", accept("uas", 600, Refresher::Us)),
-            ("", TimerDecision::Accept { headers: Vec::new(), clock: Some((600, Refresher::Us)) }),
+            ("", TimerDecision::Accept { headers: Vec::new(), timer: Some((600, Refresher::Us)) }),
         ];
         let params = offered(1_800, 100, None);
-        let clock =
+        let timer =
             RunningSessionTimer::start(600, Refresher::Us, &Timers::default(), Instant::now());
         for (headers, expected) in rows {
             let request = message("UPDATE sip:a SIP/2.0", headers);
-            assert_eq!(negotiate(Some(&params), Some(&clock), &request), expected, "{headers}");
+            assert_eq!(negotiate(Some(&params), Some(&timer), &request), expected, "{headers}");
         }
     }
 
     /// With our timer off, the peer's timer is accepted if the peer refreshes.
     #[test]
-    fn a_disabled_timer_responds_but_runs_no_clock() {
-        let no_timer = TimerDecision::Accept { headers: Vec::new(), clock: None };
+    fn a_disabled_timer_responds_but_does_not_run() {
+        let no_timer = TimerDecision::Accept { headers: Vec::new(), timer: None };
         let headers = [("Session-Expires", "300;refresher=uac"), ("Require", "timer")];
         let headers = headers.map(|(name, value)| (name, value.to_owned())).to_vec();
-        let peer_refreshes = TimerDecision::Accept { headers, clock: None };
+        let peer_refreshes = TimerDecision::Accept { headers, timer: None };
         let rows = [
             ("Session-Expires: 300;refresher=uac\r\n", no_timer.clone()),
             ("Session-Expires: 300\r\n", no_timer.clone()),
@@ -443,17 +443,17 @@ mod tests {
     #[test]
     fn a_failed_refresh_is_retried_before_expiry() {
         let (timers, now) = (Timers::default(), Instant::now());
-        let mut clock = RunningSessionTimer::start(90, Refresher::Us, &timers, now);
+        let mut timer = RunningSessionTimer::start(90, Refresher::Us, &timers, now);
         let at = now + Duration::from_secs(45);
         let seconds = Duration::from_secs;
-        clock.retry_after(seconds(3), seconds(1), at);
-        assert_eq!(clock.refresh_at(), Some(at + seconds(3)));
-        clock.retry_after(seconds(0), seconds(1), at);
-        assert_eq!(clock.refresh_at(), Some(at + seconds(1)));
-        clock.retry_after(seconds(3_600), seconds(1), at);
-        assert_eq!(clock.refresh_at(), Some(at + Duration::from_millis(22_500)));
+        timer.retry_after(seconds(3), seconds(1), at);
+        assert_eq!(timer.refresh_at(), Some(at + seconds(3)));
+        timer.retry_after(seconds(0), seconds(1), at);
+        assert_eq!(timer.refresh_at(), Some(at + seconds(1)));
+        timer.retry_after(seconds(3_600), seconds(1), at);
+        assert_eq!(timer.refresh_at(), Some(at + Duration::from_millis(22_500)));
         let late = now + seconds(88);
-        clock.retry_after(Duration::MAX, seconds(5), late);
-        assert!(clock.refresh_at().unwrap() > clock.expires_at(), "expiry precedes the retry");
+        timer.retry_after(Duration::MAX, seconds(5), late);
+        assert!(timer.refresh_at().unwrap() > timer.expires_at(), "expiry precedes the retry");
     }
 }

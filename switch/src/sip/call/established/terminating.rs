@@ -48,7 +48,7 @@ impl Call {
         let report_at = now + self.timers.teardown;
         if peer.awaited_ack.as_ref().is_some_and(|awaited| awaited.is_initial) {
             let bye = Some(DeferredBye { termination, reason, report_at });
-            self.stage = Stage::Confirming(Confirming { dialog, peer, clock: None, bye });
+            self.stage = Stage::Confirming(Confirming { dialog, peer, timer: None, bye });
             return;
         }
         let tries = AuthTries::default();

@@ -44,7 +44,7 @@ impl Call {
             out,
         );
         if let Some(target) = target.filter(|_| !is_busy) {
-            let expires_at = now + self.timers.second * SUBSCRIPTION_S;
+            let expires_at = now + self.timers.one_second * SUBSCRIPTION_S;
             self.transfer = Some(Transfer { cseq: refer.cseq(), expires_at });
             self.notify(refer.cseq(), 100, now, out);
             out.push(Output::Transfer(target));

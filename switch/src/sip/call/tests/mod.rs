@@ -16,7 +16,7 @@ use yunling_switch_contract::{Codec, Credentials, IdentityHeader, LegId, Peer, T
 
 use super::*;
 use crate::sip::ids::IdSource;
-use crate::sip::invite::LocalParty;
+use crate::sip::invite::LocalEndpoint;
 
 const SDP: &str = "v=0\r\no=- 1 1 IN IP4 10.0.0.1\r\ns=-\r\nc=IN IP4 10.0.0.1\r\nt=0 0\r\n\
     m=audio 4000 RTP/AVP 8\r\n";
@@ -44,7 +44,7 @@ impl Rig {
 
     fn with_peer(peer: Peer) -> Self {
         let transport = peer.transport;
-        let local = LocalParty {
+        let local = LocalEndpoint {
             advertised: "10.0.0.9:5060".parse().unwrap(),
             transport,
             user_agent: "x".into(),
@@ -153,7 +153,7 @@ impl Rig {
     /// Simulates a reconnection from another local port.
     fn reconnect(&mut self) {
         let advertised = "10.0.0.9:6000".parse().unwrap();
-        let local = LocalParty { advertised, ..self.call.invite.local.clone() };
+        let local = LocalEndpoint { advertised, ..self.call.invite.local.clone() };
         self.call.on_reconnected(local, self.now, &mut self.out);
     }
 

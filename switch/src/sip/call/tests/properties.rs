@@ -163,7 +163,7 @@ proptest! {
         }
     }
 
-    /// After any negotiation and refreshes, a call whose peer goes silent ends without a hang-up
+    /// After any negotiation and refreshes, a call whose peer disappears ends without a hang-up
     /// command.
     #[test]
     fn no_answered_call_outlives_a_dead_peer(

@@ -163,12 +163,12 @@ fn a_failed_refresh_is_retried_while_the_session_lasts() {
         ("503", "", 449_999, 1),
         ("500", "Retry-After: 3600\r\n", 449_999, 1),
     ];
-    for (status, headers, silent_ms, then_ms) in rows {
+    for (status, headers, no_response_ms, then_ms) in rows {
         let mut rig = answered(WITH_UPDATE);
         rig.advance(900_000);
         rig.respond("UPDATE", status.parse().unwrap(), headers, "");
         if then_ms > 0 {
-            rig.advance(silent_ms);
+            rig.advance(no_response_ms);
             assert_eq!(rig.count("UPDATE "), 1, "{status} {headers}");
             rig.advance(then_ms);
         }

@@ -1,4 +1,4 @@
-//! The early dialogs of an INVITE, one per ringing branch (RFC 3261 §12.1), and the PRACKs for
+//! The early dialogs of an INVITE, one per ringing fork (RFC 3261 §12.1), and the PRACKs for
 //! their reliable responses (RFC 3262 §4, client side).
 
 use std::time::Instant;
@@ -11,11 +11,11 @@ use crate::sip::fields::options;
 use crate::sip::stack::Method;
 use crate::sip::transaction::{ClientTransaction, TimerAction};
 
-/// The maximum number of branches that may ring at once. Further ones are neither acknowledged nor
+/// The maximum number of early dialogs of an INVITE. Further ones are neither acknowledged nor
 /// reported, and their peers time out.
-const MAX_BRANCHES: usize = 16;
+const MAX_EARLY_DIALOGS: usize = 16;
 
-/// A ringing branch.
+/// The dialog with one fork of the INVITE, before the answer.
 #[derive(Debug)]
 pub(in crate::sip::call) struct EarlyDialog {
     pub dialog: Dialog,
@@ -25,12 +25,12 @@ pub(in crate::sip::call) struct EarlyDialog {
     /// A reliable response carried the answer to our offer. No later response may carry another
     /// (RFC 3261 §13.2.1), and either side may make the next offer.
     pub has_final_sdp: bool,
-    /// The SDP of the branch's last response.
+    /// The SDP of the dialog's last response.
     last_sdp: String,
     prack: Option<Prack>,
 }
 
-/// The last PRACK of a branch.
+/// The last PRACK of an early dialog.
 #[derive(Debug)]
 struct Prack {
     /// The RSeq of the acknowledged response.
@@ -80,27 +80,27 @@ impl EarlyDialog {
     }
 }
 
-/// The branches of one INVITE.
+/// The early dialogs of one INVITE.
 #[derive(Debug, Default)]
-pub(in crate::sip::call) struct Branches(Vec<EarlyDialog>);
+pub(in crate::sip::call) struct EarlyDialogs(Vec<EarlyDialog>);
 
-impl Branches {
+impl EarlyDialogs {
     pub(in crate::sip::call) fn deadline(&self) -> Option<Instant> {
         self.0.iter().filter_map(EarlyDialog::deadline).min()
     }
 
-    /// Returns the branch that a request from the peer belongs to.
+    /// Returns the early dialog that a request from the peer belongs to.
     pub(in crate::sip::call) fn owner_of(&mut self, request: &Message) -> Option<&mut EarlyDialog> {
         self.0.iter_mut().find(|early| early.dialog.owns(request))
     }
 
-    /// Returns the branch that answered and drops the others.
+    /// Returns the early dialog that answered and drops the others.
     pub(in crate::sip::call) fn into_answered(mut self, to_tag: &str) -> Option<EarlyDialog> {
         let answered = self.0.iter().position(|early| early.dialog.remote_tag() == to_tag)?;
         Some(self.0.swap_remove(answered))
     }
 
-    /// Returns the media negotiated by the branch with this tag.
+    /// Returns the media negotiated in the early dialog with this tag.
     pub(in crate::sip::call) fn negotiated_for(&self, to_tag: &str) -> Option<NegotiatedMedia> {
         self.0.iter().find(|early| early.dialog.remote_tag() == to_tag)?.negotiated
     }
@@ -111,26 +111,28 @@ impl Branches {
 }
 
 impl Call {
-    /// Handles a provisional response with a To tag: records its branch, and sends a PRACK if it is
-    /// reliable. `branches` belong to the response's INVITE.
+    /// Handles a provisional response with a To tag: records its dialog, and sends a PRACK if it is
+    /// reliable. `early_dialogs` belong to the response's INVITE.
     pub(in crate::sip::call) fn on_early_response(
         &mut self,
-        branches: &mut Branches,
+        early_dialogs: &mut EarlyDialogs,
         response: &Message,
         now: Instant,
         out: &mut Vec<Output>,
     ) -> ProvisionalOutcome {
         let to_tag = response.to_tag().unwrap_or_default();
-        let index = match branches.find(to_tag) {
+        let index = match early_dialogs.find(to_tag) {
             Some(index) => index,
-            None if branches.0.len() >= MAX_BRANCHES => return ProvisionalOutcome::Dropped,
+            None if early_dialogs.0.len() >= MAX_EARLY_DIALOGS => {
+                return ProvisionalOutcome::Dropped;
+            }
             None => {
                 let dialog = Dialog::from_response(&self.invite, response, self.trunk);
-                branches.0.push(EarlyDialog::new(dialog));
-                branches.0.len() - 1
+                early_dialogs.0.push(EarlyDialog::new(dialog));
+                early_dialogs.0.len() - 1
             }
         };
-        let early = &mut branches.0[index];
+        let early = &mut early_dialogs.0[index];
         let reliable = options::contains(response.headers("Require"), options::RELIABLE);
         let rseq = response.header("RSeq").and_then(|rseq| rseq.trim().parse::<u32>().ok());
         let rseq = rseq.filter(|_| reliable);
@@ -193,14 +195,14 @@ impl Call {
             }
             return;
         };
-        let mut branches = std::mem::take(&mut inviting.branches);
+        let mut early_dialogs = std::mem::take(&mut inviting.early_dialogs);
         let matches_response =
             |early: &&mut EarlyDialog| early.dialog.matches_response(response, Method::Prack);
-        if let Some(early) = branches.0.iter_mut().find(matches_response) {
+        if let Some(early) = early_dialogs.0.iter_mut().find(matches_response) {
             self.handle_prack_response(early, response, status, now, out);
         }
         if let Stage::Inviting(inviting) = &mut self.stage {
-            inviting.branches = branches;
+            inviting.early_dialogs = early_dialogs;
         }
     }
 
@@ -238,13 +240,13 @@ impl Call {
         }
     }
 
-    pub(in crate::sip::call) fn branches_on_timer(
+    pub(in crate::sip::call) fn early_dialogs_on_timer(
         &self,
-        branches: &mut Branches,
+        early_dialogs: &mut EarlyDialogs,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        for early in &mut branches.0 {
+        for early in &mut early_dialogs.0 {
             let Some(prack) = early.prack.as_mut().filter(|prack| !prack.is_finished) else {
                 continue;
             };

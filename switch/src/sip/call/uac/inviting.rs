@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use yunling_switch_contract::{HangUpReason, ReliableProvisionals, Termination, TerminationKind};
 
-use super::early::{Branches, EarlyDialog, ProvisionalOutcome};
+use super::early::{EarlyDialog, EarlyDialogs, ProvisionalOutcome};
 use crate::sdp::{NegotiatedMedia, SdpError, accept_answer};
 use crate::sip::authorizer::{AuthError, AuthTries};
 use crate::sip::call::{
@@ -15,7 +15,7 @@ use crate::sip::call::{
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::options;
 use crate::sip::fields::reason::{INCOMPATIBLE, hang_up_reason};
-use crate::sip::invite::LocalParty;
+use crate::sip::invite::LocalEndpoint;
 use crate::sip::stack::Method;
 use crate::sip::transaction::{ClientTransaction, TimerAction};
 
@@ -28,10 +28,10 @@ pub(in crate::sip::call) struct Inviting {
     cancel: CancelState,
     resent: bool,
     attempts: Attempts,
-    pub branches: Branches,
+    pub early_dialogs: EarlyDialogs,
     /// The media of the last 18x with SDP, for peers whose 2xx does not repeat it.
     last_18x_media: Option<NegotiatedMedia>,
-    /// The early media in use, from the branch that sent SDP last.
+    /// The early media in use, from the early dialog that sent SDP last.
     reported_media: Option<NegotiatedMedia>,
 }
 
@@ -81,7 +81,7 @@ impl Inviting {
             }
             CancelState::NotRequested | CancelState::Held(_) => None,
         };
-        [self.invite.deadline(), cancel, self.branches.deadline()].into_iter().flatten().min()
+        [self.invite.deadline(), cancel, self.early_dialogs.deadline()].into_iter().flatten().min()
     }
 
     /// Whether no INVITE of the call has had a response.
@@ -122,7 +122,7 @@ impl Call {
             cancel: CancelState::NotRequested,
             resent: false,
             attempts,
-            branches: Branches::default(),
+            early_dialogs: EarlyDialogs::default(),
             last_18x_media: None,
             reported_media: None,
         });
@@ -142,7 +142,7 @@ impl Call {
     /// Resends the INVITE over a new connection, on which our address is `local`.
     pub(crate) fn on_reconnected(
         &mut self,
-        local: LocalParty,
+        local: LocalEndpoint,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
@@ -174,7 +174,7 @@ impl Call {
             let sent = self.acks.iter().find(|ack| ack.is_for(response.cseq(), to_tag));
             if let Some(ack) = sent {
                 // A retransmission: our ACK was lost or misrouted.
-                self.route_is_suspect |= status < 300 && self.held_ack.is_none();
+                self.route_may_be_unreachable |= status < 300 && self.held_ack.is_none();
                 self.send(ack.bytes.clone(), ack.hop.clone(), Purpose::BestEffort, out);
                 self.held_ack = None;
                 return;
@@ -211,7 +211,7 @@ impl Call {
         inviting.invite.on_provisional(&self.timers);
         let has_tag = status > 100 && response.to_tag().is_some();
         if has_tag
-            && self.on_early_response(&mut inviting.branches, response, now, out)
+            && self.on_early_response(&mut inviting.early_dialogs, response, now, out)
                 == ProvisionalOutcome::Dropped
         {
             self.stage = Stage::Inviting(inviting);
@@ -234,7 +234,7 @@ impl Call {
                     });
                 }
                 let branch_media =
-                    response.to_tag().and_then(|tag| inviting.branches.negotiated_for(tag));
+                    response.to_tag().and_then(|tag| inviting.early_dialogs.negotiated_for(tag));
                 let early_media = response_media.and(branch_media).or(response_media);
                 if early_media.is_some()
                     && early_media != inviting.reported_media
@@ -258,7 +258,7 @@ impl Call {
         out: &mut Vec<Output>,
     ) {
         let mut dialog = Dialog::from_response(&self.invite, response, self.trunk);
-        let mut early = inviting.branches.into_answered(response.to_tag().unwrap_or_default());
+        let mut early = inviting.early_dialogs.into_answered(response.to_tag().unwrap_or_default());
         if let Some(early) = &mut early {
             dialog.continue_from(&early.dialog);
             self.move_prack_to_background(early);
@@ -290,11 +290,11 @@ impl Call {
                 if self.timers.ack_delay.is_zero() {
                     self.acknowledge(out);
                 }
-                let clock = self
+                let timer = self
                     .timer_params
                     .as_ref()
-                    .map(|params| params.clock_after_invite(response, &self.timers, now));
-                self.establish(dialog, peer, negotiated, clock, now, out);
+                    .map(|params| params.timer_after_invite(response, &self.timers, now));
+                self.establish(dialog, peer, negotiated, timer, now, out);
             }
             Err(reason) => {
                 let mut termination = termination_from(TerminationKind::NoCommonMedia, response);
@@ -458,7 +458,7 @@ impl Call {
             }
             TimerAction::Wait => {}
         }
-        self.branches_on_timer(&mut inviting.branches, now, out);
+        self.early_dialogs_on_timer(&mut inviting.early_dialogs, now, out);
         if let CancelState::Sent { transaction, report_at, timeout_at } = &mut inviting.cancel {
             if let Some(cancel) = transaction
                 && cancel.on_timer(&self.timers, now) == TimerAction::Retransmit

@@ -15,7 +15,8 @@ use crate::sip::stack::Message;
 pub(in crate::sip::call) struct Confirming {
     pub dialog: Dialog,
     pub peer: PeerSide,
-    pub clock: Option<RunningSessionTimer>,
+    /// `None` if the session timer is off.
+    pub timer: Option<RunningSessionTimer>,
     pub bye: Option<DeferredBye>,
 }
 
@@ -44,7 +45,7 @@ impl Call {
         let is_awaited = |peer: &PeerSide| {
             peer.awaited_ack.as_ref().is_some_and(|awaited| awaited.cseq == ack.cseq())
         };
-        let Confirming { dialog, mut peer, clock, bye } =
+        let Confirming { dialog, mut peer, timer, bye } =
             match std::mem::replace(&mut self.stage, Stage::Terminated) {
                 Stage::Confirming(confirming) if is_awaited(&confirming.peer) => confirming,
                 stage => {
@@ -57,7 +58,7 @@ impl Call {
             return self.terminate(dialog, peer, bye.termination, bye.reason, now, out);
         }
         match ack.sdp().ok_or(SdpError::Missing).and_then(|sdp| accept_answer(sdp, &self.session)) {
-            Ok(negotiated) => self.establish(dialog, peer, negotiated, clock, now, out),
+            Ok(negotiated) => self.establish(dialog, peer, negotiated, timer, now, out),
             Err(error) => {
                 let termination = Termination {
                     text: error.to_string(),

@@ -2,5 +2,5 @@
 
 pub(super) mod confirming;
 pub(super) mod ringing;
-pub(super) mod screening;
 pub(super) mod transaction;
+pub(super) mod validation;

@@ -5,8 +5,8 @@ use std::time::Instant;
 use yunling_switch_contract::{HangUpReason, ReliableProvisionals, Termination, TerminationKind};
 
 use super::confirming::Confirming;
-use super::screening::{Status, screen};
 use super::transaction::InviteServer;
+use super::validation::{Status, validate_invite};
 use crate::sdp::{NegotiatedMedia, SdpError, accept_answer, answer_offer};
 use crate::sip::call::established::session_timer::{self, TimerDecision};
 use crate::sip::call::{AwaitedAck, Call, Output, PeerSide, Stage};
@@ -66,14 +66,14 @@ impl Call {
     /// Turns a new call into the inbound call of `server`, which may already be cancelled.
     pub(crate) fn accept(&mut self, mut server: InviteServer, now: Instant, out: &mut Vec<Output>) {
         if let Err(status) =
-            screen(server.request(), self.invite.session_timer, self.session.srtp_mode())
+            validate_invite(server.request(), self.invite.session_timer, self.session.srtp_mode())
         {
             server.reject(&status, Termination::new(TerminationKind::Rejected), now, out);
         }
         self.inbound_invite = Some(server.to_finished());
         // Without a proxy in between, a Contact elsewhere suggests NAT.
         let contact = server.request().contact().and_then(UriParts::parse);
-        self.route_is_suspect = server.request().header("Record-Route").is_none()
+        self.route_may_be_unreachable = server.request().header("Record-Route").is_none()
             && contact.is_some_and(|contact| contact.host.parse() != Ok(self.trunk.address.ip()));
         let negotiation =
             server.request().sdp().map(|offer| answer_offer(offer, &mut self.session));
@@ -245,15 +245,15 @@ impl Call {
             response.finish()
         };
         ringing.server.respond(bytes, out);
-        ringing.ring_at = Some(now + self.timers.second * RINGING_INTERVAL_S);
+        ringing.ring_at = Some(now + self.timers.one_second * RINGING_INTERVAL_S);
     }
 
     fn send_answer(&mut self, ringing: Ringing, now: Instant, out: &mut Vec<Output>) {
         let Ringing { mut server, dialog, negotiated, .. } = ringing;
         let invite = server.request();
-        let (headers, clock) =
+        let (headers, timer) =
             match session_timer::negotiate(self.timer_params.as_ref(), None, invite) {
-                TimerDecision::Accept { headers, clock } => (headers, clock),
+                TimerDecision::Accept { headers, timer } => (headers, timer),
                 // `accept` has already rejected these.
                 TimerDecision::TooSmall(_) | TimerDecision::Unsupported => (Vec::new(), None),
             };
@@ -279,10 +279,10 @@ impl Call {
         };
         peer.learn_capabilities(invite);
         server.respond(ok, out);
-        let clock = clock.map(|clock| session_timer::start_clock(clock, &self.timers, now));
+        let timer = timer.map(|timer| session_timer::start_timer(timer, &self.timers, now));
         match negotiated {
-            Some(negotiated) => self.establish(dialog, peer, negotiated, clock, now, out),
-            None => self.stage = Stage::Confirming(Confirming { dialog, peer, clock, bye: None }),
+            Some(negotiated) => self.establish(dialog, peer, negotiated, timer, now, out),
+            None => self.stage = Stage::Confirming(Confirming { dialog, peer, timer, bye: None }),
         }
     }
 }

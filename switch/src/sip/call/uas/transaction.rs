@@ -5,7 +5,7 @@ use std::time::Instant;
 use bytes::Bytes;
 use yunling_switch_contract::{DialogOrigin, DialogState, Termination, TerminationKind};
 
-use super::screening::Status;
+use super::validation::Status;
 use crate::sip::call::{
     Hop, OutgoingMessage, Output, Purpose, RetransmitCache, SentReply, termination_from,
 };

@@ -80,22 +80,22 @@ pub(super) struct Connection {
     write_timeout: Duration,
     pub local: SocketAddr,
     /// Cancelled when the connection is lost.
-    pub lost: CancellationToken,
+    pub lost_token: CancellationToken,
 }
 
 impl Connection {
-    /// `lost` is cancelled when the connection becomes unusable.
+    /// `lost_token` is cancelled when the connection becomes unusable.
     pub(super) fn new(
         write_half: WriteHalf<Box<dyn ByteStream>>,
         io_timeout: Duration,
         local: SocketAddr,
-        lost: CancellationToken,
+        lost_token: CancellationToken,
     ) -> Self {
         Self {
             write_half: Arc::new(tokio::sync::Mutex::new(write_half)),
             write_timeout: io_timeout,
             local,
-            lost,
+            lost_token,
         }
     }
 
@@ -103,7 +103,7 @@ impl Connection {
     /// follow.
     pub(super) async fn write(&self, bytes: &[u8]) -> io::Result<()> {
         // Dropping this future midway also leaves a partial message.
-        let unfinished = self.lost.clone().drop_guard();
+        let unfinished = self.lost_token.clone().drop_guard();
         let writing = async {
             let mut writing = self.write_half.lock().await;
             writing.write_all(bytes).await?;
@@ -301,7 +301,7 @@ impl Streams {
     fn cell(&self, target: Target) -> ConnectionCell {
         let mut connections = self.connections.lock();
         let cell = connections.entry(connection_key(target)).or_default();
-        if cell.get().is_some_and(|connection| connection.lost.is_cancelled()) {
+        if cell.get().is_some_and(|connection| connection.lost_token.is_cancelled()) {
             *cell = ConnectionCell::default();
         }
         Arc::clone(cell)
@@ -342,7 +342,7 @@ impl Streams {
             .lock()
             .get(&connection_key(target))
             .and_then(|cell| cell.get().cloned());
-        connection.filter(|connection| !connection.lost.is_cancelled())
+        connection.filter(|connection| !connection.lost_token.is_cancelled())
     }
 
     /// Starts reading a connection, and removes it when it ends.
@@ -372,7 +372,7 @@ impl Streams {
             // After a reader panic, the connection must close, or it would be written to but never
             // read.
             let read = AssertUnwindSafe(read).catch_unwind();
-            match task_connection.lost.run_until_cancelled(read).await {
+            match task_connection.lost_token.run_until_cancelled(read).await {
                 Some(Ok(Err(reason))) => {
                     tracing::warn!(%peer, why = %reason, "closed a SIP connection");
                 }
@@ -385,7 +385,7 @@ impl Streams {
                 Some(Ok(Ok(()))) | None => {}
             }
             streams.remove(target, &cell);
-            task_connection.lost.cancel();
+            task_connection.lost_token.cancel();
             task_connection.close().await;
         });
         connection

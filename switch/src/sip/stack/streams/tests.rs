@@ -30,7 +30,7 @@ impl Streams {
     }
 }
 
-/// The server accepts connections and stays silent. Waiting for another caller's attempt takes
+/// The server accepts connections and sends nothing. Waiting for another caller's attempt takes
 /// no longer than making one's own.
 #[tokio::test]
 async fn all_waiters_for_a_connection_fail_within_their_timeout() {

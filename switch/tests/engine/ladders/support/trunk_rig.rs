@@ -14,9 +14,9 @@ const TIMEOUT: Duration = Duration::from_secs(40);
 /// Shortens the engine's second to 20 ms. A failed registration is retried, and a one-minute
 /// registration refreshed, after about 600 ms. An unresponsive trunk is probed again after 100 ms.
 pub(crate) fn fast_timers() -> SwitchConfig {
-    let second = Duration::from_millis(20);
+    let one_second = Duration::from_millis(20);
     SwitchConfig {
-        timers: Timers { second, t1: Duration::from_millis(50), ..timers() },
+        timers: Timers { one_second, t1: Duration::from_millis(50), ..timers() },
         ..config()
     }
 }
@@ -55,7 +55,7 @@ pub(crate) fn format_trunk_event(kind: &TrunkEventKind) -> String {
         TrunkEventKind::Alive { sip_code, .. } => format!("Alive {sip_code}"),
         TrunkEventKind::ProbeFailed { sip_code, text, failures: times } => {
             let code = sip_code.map(|code| format!(" {code}")).unwrap_or_default();
-            format!("Silent {times}{code} {text}")
+            format!("Unanswered {times}{code} {text}")
         }
     }
 }

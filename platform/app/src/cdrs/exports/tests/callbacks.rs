@@ -13,14 +13,14 @@ async fn requester_is_notified_when_the_file_is_ready() {
         notify_application: Some(ApplicationId::new(application)),
         ..ExportRequest::new(ExportFormat::Csv, CdrFilter::default())
     };
-    let unknown = order(&world.app, &principal, request_notifying("2"), None).await.unwrap_err();
+    let unknown = create(&world.app, &principal, request_notifying("2"), None).await.unwrap_err();
     assert_eq!(unknown.field.as_deref(), Some("notifyApplication"));
     let read_only = principal_with(&[Scope::ReadCalls]);
     let request = request_notifying(application.as_str());
-    let error = order(&world.app, &read_only, request, None).await.unwrap_err();
+    let error = create(&world.app, &read_only, request, None).await.unwrap_err();
     assert_eq!(error.code, SCOPE_MISSING);
     let request = request_notifying(application.as_str());
-    let export = order(&world.app, &principal, request.clone(), None).await.unwrap().outcome;
+    let export = create(&world.app, &principal, request.clone(), None).await.unwrap().outcome;
     assert!(all_deliveries(&world).await.is_empty());
     write_due(&world.app, &ExportPace::default()).await.unwrap();
     let sent = all_deliveries(&world).await;
@@ -38,7 +38,7 @@ async fn requester_is_notified_when_the_file_is_ready() {
 
     // Without a CDR URL, the callback has no destination.
     world.apply(TENANT).await.unwrap();
-    let error = order(&world.app, &principal, request, None).await.unwrap_err();
+    let error = create(&world.app, &principal, request, None).await.unwrap_err();
     assert_eq!(error.code, NO_CDR_URL);
 }
 
@@ -54,7 +54,7 @@ async fn requester_is_notified_when_an_export_keeps_crashing() {
         notify_application: Some(ApplicationId::new("1".repeat(32))),
         ..ExportRequest::new(ExportFormat::Csv, CdrFilter::default())
     };
-    let export = order(&world.app, &world.principal::<ReadCalls>(), request, None).await;
+    let export = create(&world.app, &world.principal::<ReadCalls>(), request, None).await;
     let export = export.unwrap().outcome;
     world.execute(INSERT_THREE_CRASHES).await;
     write_due(&world.app, &ExportPace::default()).await.unwrap();

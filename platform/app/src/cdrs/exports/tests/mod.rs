@@ -77,9 +77,9 @@ const LEGS: &str = "INSERT INTO \"call\" (call_id, conversation_id, request_id, 
         1795413605000000 + (n - 1100) * 1000000, 1795413620000000 + (n - 1100) * 1000000, 15, \
         0, 'completed', leg, CASE WHEN n % 2 = 1 THEN 4 ELSE NULL END FROM calls";
 
-async fn order_export(world: &World, format: ExportFormat) -> Export {
+async fn create_export(world: &World, format: ExportFormat) -> Export {
     let principal = world.principal::<ReadCalls>();
-    order(&world.app, &principal, ExportRequest::new(format, CdrFilter::default()), None)
+    create(&world.app, &principal, ExportRequest::new(format, CdrFilter::default()), None)
         .await
         .unwrap()
         .outcome
@@ -130,7 +130,7 @@ fn conversations(callbacks: &[Delivery]) -> Vec<String> {
 async fn a_resumed_export_produces_the_same_file() {
     for format in [ExportFormat::Csv, ExportFormat::Lines, ExportFormat::Workbook] {
         let world = world().await;
-        let single_slice = order_export(&world, format).await;
+        let single_slice = create_export(&world, format).await;
         // Uses the same page size, because each page is deflated separately.
         let pace = ExportPace { page_records: SMALL_PACE.page_records, ..ExportPace::default() };
         write_due(&world.app, &pace).await.unwrap();
@@ -141,7 +141,7 @@ async fn a_resumed_export_produces_the_same_file() {
         );
         let whole = bytes_of(&world, &single_slice).await;
 
-        let sliced = order_export(&world, format).await;
+        let sliced = create_export(&world, format).await;
         let path = file::path(&world.app, &sliced);
         let mut slices = 0;
         while reload(&world, &sliced).await.state != ExportState::Ready {
@@ -168,7 +168,7 @@ async fn a_resumed_export_produces_the_same_file() {
 async fn export_list_and_get_return_the_same_records() {
     let world = world().await;
     let principal = world.principal::<ReadCalls>();
-    let export = order_export(&world, ExportFormat::Lines).await;
+    let export = create_export(&world, ExportFormat::Lines).await;
     write_due(&world.app, &ExportPace::default()).await.unwrap();
     let text = String::from_utf8(bytes_of(&world, &reload(&world, &export).await).await).unwrap();
     let page = PageRequest { after: None, limit: 500 };
@@ -214,7 +214,7 @@ async fn the_file_omits_what_the_client_may_not_see() {
             (to("+8613800101103"), true),
             (to("+8613800111103"), sees_numbers),
         ] {
-            let export = order(
+            let export = create(
                 &world.app,
                 &principal,
                 ExportRequest::new(ExportFormat::Lines, filter),
@@ -248,7 +248,7 @@ async fn the_file_omits_what_the_client_may_not_see() {
 #[tokio::test]
 async fn a_link_serves_the_file_until_it_expires() {
     let world = world().await;
-    let export = order_export(&world, ExportFormat::Csv).await;
+    let export = create_export(&world, ExportFormat::Csv).await;
     let error = open(&world.app, &export, None).await.unwrap_err();
     assert_eq!(error.code, EXPORT_NOT_READY);
     write_due(&world.app, &ExportPace::default()).await.unwrap();
@@ -294,7 +294,7 @@ async fn a_link_serves_the_file_until_it_expires() {
 async fn a_cancelled_export_stops() {
     let world = world().await;
     let principal = world.principal::<ReadCalls>();
-    let export = order_export(&world, ExportFormat::Csv).await;
+    let export = create_export(&world, ExportFormat::Csv).await;
     let path = file::path(&world.app, &export);
     assert!(write_one(&world.app, &SMALL_PACE).await.unwrap());
     assert!(path.exists());
@@ -306,7 +306,7 @@ async fn a_cancelled_export_stops() {
     assert!(!path.exists());
 
     // If it is cancelled during a slice, the worker notices.
-    let export = order_export(&world, ExportFormat::Csv).await;
+    let export = create_export(&world, ExportFormat::Csv).await;
     let (claimed, mut holder) = claim(&world.app).await.unwrap().unwrap();
     cancel(&world.app, &principal, &export.request.id).await.unwrap();
     let end = file::write_slice(&world.app, &claimed, &mut holder, &SMALL_PACE).await.unwrap();
@@ -316,9 +316,9 @@ async fn a_cancelled_export_stops() {
     let error = cancel(&world.app, &principal, "EX0").await.unwrap_err();
     assert_eq!(error.code, NOT_FOUND);
     for _ in 0..50 {
-        order_export(&world, ExportFormat::Csv).await;
+        create_export(&world, ExportFormat::Csv).await;
     }
-    let error = order(
+    let error = create(
         &world.app,
         &principal,
         ExportRequest::new(ExportFormat::Csv, CdrFilter::default()),
@@ -334,8 +334,8 @@ async fn a_range_is_pushed_exactly_once_and_waits_for_its_receiver() {
     let world = world().await;
     let principal = world.principal::<ResendDeliveries>();
     let request = ExportRequest::new(ExportFormat::Push, CdrFilter::default());
-    let order = order(&world.app, &principal, request, None);
-    let export = order.await.unwrap().outcome;
+    let created = create(&world.app, &principal, request, None);
+    let export = created.await.unwrap().outcome;
     let one_record_per_page = ExportPace { page_records: 1, ..SMALL_PACE };
     for _ in 0..20 {
         assert!(write_one(&world.app, &one_record_per_page).await.unwrap());

@@ -22,7 +22,7 @@ async fn any_node_sharing_the_directory_serves_the_file() {
     let shared_dir_node = world.reopen_with_settings(second_node_settings(&world, &dir)).await;
     let separate_dir_node =
         world.reopen_with_settings(second_node_settings(&world, &dir.join("apart"))).await;
-    let export = order_export(&world, ExportFormat::Csv).await;
+    let export = create_export(&world, ExportFormat::Csv).await;
     write_due(&world.app, &ExportPace::default()).await.unwrap();
     let export = reload(&world, &export).await;
     assert_eq!(expire(&shared_dir_node).await.unwrap(), 0);
@@ -44,7 +44,7 @@ async fn node_that_loses_an_export_leaves_the_file_to_the_new_owner() {
     let world = world().await;
     let dir = world.app.settings().exports.folder();
     let shared_dir_node = world.reopen_with_settings(second_node_settings(&world, dir)).await;
-    let export = order_export(&world, ExportFormat::Csv).await;
+    let export = create_export(&world, ExportFormat::Csv).await;
     let (claimed, mut holder) = claim(&world.app).await.unwrap().unwrap();
     // The first node stalls for a minute.
     world.clock.advance_ms(60_000);

@@ -47,7 +47,11 @@ async fn a_batch_is_stored_before_the_response_and_then_fed() {
 
     let fed = batches::feed(&world.app, None).await.unwrap();
     assert_eq!(fed.queued, 256);
-    assert_eq!(batches::feed(&world.app, None).await.unwrap().queued, 0, "the feed window is full");
+    assert_eq!(
+        batches::feed(&world.app, None).await.unwrap().queued,
+        0,
+        "the account's dial queue is full"
+    );
     let attempts = attempts_of(&world, &accepted.request_id).await;
     let number_as_entereds: Vec<&str> =
         attempts.iter().map(|item| item.queued.to_as_entered.as_str()).collect();

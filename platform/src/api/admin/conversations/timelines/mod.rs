@@ -25,7 +25,7 @@ use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::query::parse_page;
 use crate::api::tags::Tags;
 
-/// The keep-alive interval of an idle stream. Proxies close connections that are silent for a
+/// The keep-alive interval of an idle stream. Proxies close connections that are idle for a
 /// minute.
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
 

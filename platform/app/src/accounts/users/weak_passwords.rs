@@ -14,7 +14,7 @@ const COMMON_WORDS: &str = "password passw0rd p@ssw0rd admin administrator root 
                      yunling qwerty qwer qwe asdf abc abcd aa a qq";
 
 /// Whether the password is a sequence, a repetition or a common word with digits.
-pub(super) fn is_guessable(password: &str) -> bool {
+pub(super) fn is_weak(password: &str) -> bool {
     let lower = password.to_lowercase();
     let chars: Vec<char> = lower.chars().collect();
     let reversed: String = chars.iter().rev().collect();
@@ -31,15 +31,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sequences_repetitions_and_common_words_are_guessable() {
+    fn sequences_repetitions_and_common_words_are_weak() {
         let weak = "12345678 987654321 88888888 123123123 Password1! admin@123 a1234567 1qaz2wsx";
         for password in weak.split(' ') {
-            assert!(is_guessable(password), "{password}");
+            assert!(is_weak(password), "{password}");
         }
         for password in
             ["correct horse", "a long enough password", "7391-0482-5566", "云铃的口令很长很长"]
         {
-            assert!(!is_guessable(password), "{password}");
+            assert!(!is_weak(password), "{password}");
         }
     }
 }

@@ -47,7 +47,11 @@ impl From<SdpError> for Status {
 }
 
 /// Rejects an INVITE that no leg could accept, before the platform sees it.
-pub(crate) fn screen(invite: &Message, timer: SessionTimer, srtp: SrtpMode) -> Result<(), Status> {
+pub(crate) fn validate_invite(
+    invite: &Message,
+    timer: SessionTimer,
+    srtp: SrtpMode,
+) -> Result<(), Status> {
     if invite.header("Max-Forwards").is_some_and(|hops| hops.parse() == Ok(0u32)) {
         return Err(Status::new(483));
     }

@@ -1,3 +1,5 @@
+//! Creates, reads, lists and cancels exports.
+
 use serde_json::json;
 use yunling_domain::error_code::{NOT_FOUND, SCOPE_MISSING, TOO_MANY_EXPORTS};
 use yunling_domain::{ApplicationId, IdKind};
@@ -50,7 +52,7 @@ impl ExportRequest {
 /// # Errors
 /// `TOO_MANY_EXPORTS`; `SCOPE_MISSING`, `BAD_PARAMETER` or `NO_CDR_URL` if the client may not
 /// request callbacks or the application cannot receive them; `Idempotency-Key` errors.
-pub async fn order<S: ScopeKind>(
+pub async fn create<S: ScopeKind>(
     app: &App,
     principal: &Granted<S>,
     request: ExportRequest,
