@@ -13,9 +13,9 @@ pub(crate) fn is_requested() -> bool {
 
 /// Replaces this process with the runner.
 ///
-/// The runner is built like xtask itself, and reuses its dependencies. Building it in the shared
-/// target directory would claim that directory, which can delete the binaries that `--no-build`
-/// and `--binary` measure.
+/// The runner is built like xtask itself, and reuses its dependencies. It avoids the shared target
+/// directory, which is cleaned first if another source tree used it last (`claim_target_dir`). That
+/// could delete the binaries that `--no-build` and `--binary` measure.
 pub(crate) fn run() -> Result<()> {
     let error = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
         .args(["run", "--quiet", "--package", "yunling-bench-runner", "--"])

@@ -7,8 +7,8 @@ use poem::error::ReadBodyError;
 use yunling_app::AppError;
 use yunling_domain::error_code::{BAD_PARAMETER, BODY_TOO_LARGE, MALFORMED_JSON};
 
-/// The default body limit, which `apply` exceeds. Fifty contents and 4 KiB of user data need a
-/// fraction of it.
+/// The default body limit. The largest voice notification, with 50 items to play and 4 KiB of user
+/// data, needs a fraction of it. Routes that take larger documents set a higher one.
 pub(super) const MAX_REQUEST_BYTES: usize = 64 * 1024;
 /// The time allowed for receiving a body.
 const BASE_TIMEOUT: Duration = Duration::from_secs(30);

@@ -1,5 +1,5 @@
 //! PhoneKit's server side: the CTI WebSocket, SIP over WebSocket, and its files
-//! (docs/reference/cti.md).
+//! (docs/reference/cti.md). A *page* is an agent's browser tab that runs PhoneKit.
 
 mod connection;
 mod files;

@@ -25,8 +25,8 @@ pub(super) struct Probe {
 }
 
 impl Probe {
-    /// The first probe is due almost at once. `one_second` is the length of a second, which only tests
-    /// shorten.
+    /// The first probe is due almost at once. `one_second` is the length of a second, which only
+    /// tests shorten.
     pub(super) fn new(interval: Duration, one_second: Duration, now: Instant, random: u64) -> Self {
         // A zero interval would flood the trunk.
         let interval = interval.max(one_second);

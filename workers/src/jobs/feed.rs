@@ -1,4 +1,5 @@
-//! Jobs that feed an account's batches and campaigns to the dispatcher. They never dial.
+//! Jobs that *feed* an account's batches and campaigns: they move numbers into the dial queue, and
+//! never dial.
 //!
 //! Time is divided into slots. A job feeds until its slot ends, then enqueues its successor if it
 //! queued any numbers. The job key is the account and the slot, so nodes cannot start a second chain.

@@ -1,4 +1,4 @@
-//! `bench notices`: the cost, the rate and the packet spacing of voice notices.
+//! `bench notices`: the cost, the rate and the packet spacing of voice notifications (notices).
 
 use std::path::PathBuf;
 

@@ -1,4 +1,4 @@
-//! Renders a notice's contents to audio pieces that play without gaps.
+//! Renders the contents of a voice notification (notice) to audio pieces that play without gaps.
 
 use std::sync::Arc;
 use std::time::Duration;

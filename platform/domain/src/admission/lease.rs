@@ -1,6 +1,6 @@
-//! Shares one limit exactly between nodes. Each node leases channels (concurrent calls) and call
-//! starts (tokens of the call rate) from a stored ledger: in blocks while there are plenty, and one
-//! at a time near the limit.
+//! Shares one limit exactly between nodes. The limit's *ledger* is a stored document that records
+//! each node's share. A node leases channels (concurrent calls) and call starts (tokens of the call
+//! rate) from it: in blocks while there are plenty, and one at a time near the limit.
 
 use std::collections::BTreeMap;
 
@@ -33,7 +33,9 @@ struct Entry {
     /// The node never has more calls than this.
     #[serde(rename = "lines")]
     channels: u32,
+    /// The node has leased channels that it is not using.
     has_spare: bool,
+    /// The node needs a channel and could not lease one.
     is_waiting: bool,
 }
 

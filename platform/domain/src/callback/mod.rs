@@ -1,4 +1,5 @@
-//! The public API's result callback for notices and captchas.
+//! The public API's result callback for voice notifications (notices) and verification-code calls
+//! (captchas).
 
 use chrono_tz::Tz;
 use serde::Serialize;

@@ -69,6 +69,7 @@ const PERMANENT_RULES: &[&str] = &[
     "destination_class",
     "trunk_configured",
     "route_trunks",
+    // The number cannot be parsed.
     "number_readable",
     "application_exists",
     "contents_renderable",

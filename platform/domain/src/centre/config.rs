@@ -155,10 +155,13 @@ pub struct Queue {
     pub priority: u32,
     #[serde(default)]
     pub skills: Skills,
+    /// The wait after which the skill requirements are dropped.
     pub any_skill_after_s: Option<u32>,
+    /// Prefer the agent who took the customer's last call within this many days.
     pub same_agent_days: Option<u32>,
     #[serde(default = "or::<20>")]
     pub ring_s: u32,
+    /// The number of missed calls after which an agent is paused.
     #[serde(default = "or::<1>")]
     pub pause_after_missed: u32,
     #[serde(default)]

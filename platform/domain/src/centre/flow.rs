@@ -38,8 +38,10 @@ pub enum Step {
         keys: BTreeMap<char, Name>,
         #[serde(default = "or::<5>")]
         wait_s: u32,
+        /// How many times to prompt before taking `otherwise`.
         #[serde(default = "or::<2>")]
         times: u32,
+        /// Played after an invalid key.
         #[serde(default)]
         wrong_key: PromptTemplate,
         otherwise: Name,
@@ -54,6 +56,7 @@ pub enum Step {
         end_key: Option<char>,
         #[serde(default = "or::<5>")]
         wait_s: u32,
+        /// How many times to prompt before taking `otherwise`.
         #[serde(default = "or::<2>")]
         times: u32,
         next: Name,

@@ -122,6 +122,7 @@ pub enum Refused {
     SignedOff,
     InCall,
     NoCall,
+    /// The call's state does not allow the operation.
     CallState,
     NoPhone,
     TargetUnavailable,

@@ -17,6 +17,7 @@ pub(crate) const MAX_VALUE_BYTES: usize = 256;
 pub struct Reply {
     pub next: Option<Name>,
     pub to: Option<Destination>,
+    /// The call variables to set.
     pub keep: Variables,
 }
 

@@ -1,4 +1,4 @@
-//! The extension that a notice dials as DTMF after the answer.
+//! The extension that a voice notification (notice) dials as DTMF after the answer.
 
 use crate::requests::parameter::ParameterError;
 

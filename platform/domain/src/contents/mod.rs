@@ -1,4 +1,4 @@
-//! A notice's spoken content and DTMF rules.
+//! The spoken content and DTMF rules of a voice notification (notice).
 
 mod extension;
 mod key_rule;

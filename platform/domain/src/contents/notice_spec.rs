@@ -1,3 +1,5 @@
+//! What a voice notification (notice) or verification-code call (captcha) plays.
+
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::spoken::StoredItem;

@@ -1,4 +1,4 @@
-//! Voice notices to many numbers.
+//! Voice notifications (notices) to many numbers.
 
 use poem::web::Data;
 use poem_openapi::OpenApi;

@@ -1,4 +1,5 @@
-//! Voice captchas. Their status messages are in Chinese, as in the published samples.
+//! Verification-code calls (captchas). Their status messages are in Chinese, as in the published
+//! samples.
 
 use poem::web::Data;
 use poem_openapi::OpenApi;

@@ -1,4 +1,5 @@
-//! The published voice API, and queries for its requests and calls.
+//! The published voice API: voice notifications (notices), verification-code calls (captchas), and
+//! queries for their requests and calls.
 
 mod authorization;
 mod batch;

@@ -1,4 +1,5 @@
-//! Tracks which of an agent's phones can be rung: SIP registrations and WebPhone pages.
+//! Tracks which of an agent's phones can be rung: SIP registrations, and *pages* (browser tabs)
+//! with a WebPhone.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! An agent's recent activity, for pages that open later and for commands that refer to earlier
-//! calls.
+//! An agent's recent activity, for *pages* (the agent's browser tabs) that open later and for
+//! commands that refer to earlier calls.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -70,7 +70,9 @@ impl RecentActivity {
         }
     }
 
-    /// Records a `hangup`, and refuses a repeat that would reach a different call.
+    /// Records a `hangup` command, and fails unless it is meant for the current call. A command
+    /// that names no call and closely follows another is meant for the same call as that one, so a
+    /// double click cannot end the agent's next call.
     pub(super) fn record_hang_up(
         &mut self,
         requested: Option<&ConversationId>,

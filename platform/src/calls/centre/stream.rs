@@ -1,5 +1,5 @@
-//! An agent's numbered events, which are sent to their pages, buffered for replay and queued as
-//! callbacks.
+//! An agent's numbered events, which are sent to their *pages* (browser tabs), buffered for replay
+//! and queued as callbacks.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;

@@ -1,5 +1,6 @@
 //! Maintains this node's leases on the cluster-wide limits of accounts and trunks. A lease is the
-//! part of a limit that one node may use; each limit's ledger records them.
+//! part of a limit that one node may use. A limit's *ledger* is the shared document that records
+//! every node's lease.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -106,6 +106,7 @@ impl CallAdmission {
         let to = Number::parse_dialable(request.to);
         let from = request.from.map(Number::parse_dialable).transpose();
         let (Ok(to), Ok(from)) = (to, from) else {
+            // `number_readable` is the stored name of the rule that a number must parse.
             return refuse(error_code::BAD_PARAMETER, "number_readable");
         };
         let trunks_down = self.app.trunks().unavailable();

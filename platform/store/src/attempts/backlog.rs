@@ -21,6 +21,8 @@ pub struct Backlog {
 
 /// A skip scan that visits only the first rows of each account. Its cost grows with the number of
 /// waiting accounts, not with their queue lengths.
+///
+/// `state = 0` is `AttemptState::Queued`, and the `lane` values -1 to 2 are [`DialPriority::ALL`].
 const BACKLOG_SQL: &str = "WITH RECURSIVE waiting (lane, account) AS (\
      SELECT lanes.lane, (SELECT MIN(a.account) FROM attempt a \
                          WHERE a.state = 0 AND a.lane = lanes.lane) \

@@ -1,4 +1,4 @@
-//! Turns a batch's numbers into attempts.
+//! Feeds a batch: moves its numbers into the dial queue, as attempts.
 
 use sea_orm::sea_query::Expr;
 use sea_orm::{

@@ -1,5 +1,5 @@
-//! Turns a campaign's numbers into attempts: finds the due numbers, reads the history that the
-//! decision needs, and stores the decision.
+//! Feeds a campaign: moves its numbers into the dial queue, as attempts. Finds the due numbers,
+//! reads the history that the decision needs, and stores the decision.
 
 use std::collections::HashMap;
 

@@ -17,7 +17,7 @@ pub(crate) fn after<C: ColumnTrait>(
         .lt(Expr::tuple([Expr::val(at.0), Expr::val(id)]))
 }
 
-/// The complement of [`after`]: matches the cursor's row and the newer ones, which are listed first.
+/// The complement of [`after`]: matches the cursor's row and the newer ones.
 pub(crate) fn at_or_before<C: ColumnTrait>(
     time_column: C,
     at: Micros,

@@ -11,6 +11,7 @@ pub(crate) struct Model {
     pub(crate) original: Vec<u8>,
     pub(crate) alaw: Vec<u8>,
     pub(crate) ulaw: Vec<u8>,
+    /// The duration.
     pub(crate) ms: i64,
     /// The import's report on the file.
     pub(crate) report: Option<Json>,

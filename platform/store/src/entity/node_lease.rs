@@ -7,9 +7,12 @@ use sea_orm::entity::prelude::*;
 pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) node: String,
+    /// The process that holds the lease.
     pub(crate) holder: String,
     pub(crate) until: i64,
+    /// A comma-separated list.
     pub(crate) roles: Option<String>,
+    /// The software version.
     pub(crate) version: Option<String>,
     pub(crate) started_at: Option<i64>,
 }

@@ -15,6 +15,7 @@ pub(crate) struct Model {
     pub(crate) doc: Json,
     /// The document that `apply` last wrote, which is the base of the three-way merge.
     pub(crate) applied: Option<Json>,
+    /// What manages the resource: a named set of configuration files, or the console.
     pub(crate) owner: String,
     pub(crate) version: i64,
     pub(crate) updated_at: i64,

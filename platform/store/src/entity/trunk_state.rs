@@ -8,6 +8,7 @@ pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) trunk: String,
     pub(crate) draining_since: i64,
+    /// The user or API client that started the drain, named as in the audit log.
     pub(crate) who: String,
 }
 

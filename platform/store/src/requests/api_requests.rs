@@ -29,7 +29,7 @@ pub struct ApiRequest {
     pub error_code: Option<String>,
     /// The time until the response started.
     pub latency_ms: u32,
-    /// The credential presented; `None` if it was invalid.
+    /// The ID of the credential presented, never its secret; `None` if it was invalid.
     pub credential: Option<String>,
     /// The client's address.
     pub address: String,

@@ -58,6 +58,7 @@ const FAILED: &str = "initiated ringing completed/failed";
 const FAILED_AT_ONCE: &str = "initiated completed/failed";
 const TIMED_OUT: &str = "initiated ringing completed/time-out";
 const NO_ANSWER: &str = "initiated ringing completed/no-answer";
+/// The steps that connect both parties. The number after `hears` is a tone's frequency in Hz.
 const UP: &str = "caller answer, callee answer, caller hears 850, callee hears 650";
 
 fn cases() -> Vec<Case> {

@@ -230,8 +230,8 @@ fn cases() -> Vec<Case> {
     ]
 }
 
-/// Adds the unusual trunks and their caller IDs to the tenant's document. `unresponsive_port` is the port
-/// of a socket that is never read, and `closed_port` is a port with no listener.
+/// Adds the unusual trunks and their caller IDs to the tenant's document. `unresponsive_port` is
+/// the port of a socket that is never read, and `closed_port` is a port with no listener.
 fn add_special_trunks(document: &mut Value, unresponsive_port: u16, closed_port: u16) {
     let default_uri = document["trunks"][DEFAULT_CARRIER]["uri"].as_str().unwrap().to_owned();
     let trunks = document["trunks"].as_array_mut().unwrap();

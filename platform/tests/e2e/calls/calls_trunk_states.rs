@@ -60,8 +60,8 @@ fn invite_count(carrier: &Carrier, to: &str) -> usize {
     carrier.count(to, "invite")
 }
 
-/// A trunk registers with a password. It is down as soon as the carrier dies, so calls are refused,
-/// and up again when the carrier returns.
+/// A trunk registers with a password. When the carrier stops, the trunk is marked down and calls
+/// are refused. When the carrier restarts, the trunk is marked up again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_trunk_registers_dies_and_comes_back() {
     let tenant = |document: &mut Value| {

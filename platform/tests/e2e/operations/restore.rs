@@ -90,7 +90,8 @@ impl StoppedNode {
         lines.collect::<Vec<_>>().join("\n").replace(['(', ')'], "")
     }
 
-    /// Restores with one client program wrapped in a script, or missing if the script is empty.
+    /// Runs a restore with `program` (`psql` or `pg_restore`) replaced by a shell script, in which
+    /// `REAL` runs the real program. An empty script simulates a program that is not installed.
     async fn restore(&self, program: &str, script: &str) -> CommandOutput {
         let bin = tempfile::tempdir().unwrap();
         for name in ["psql", "pg_restore"] {

@@ -123,6 +123,7 @@ impl Reader<'_> {
 
 /// Counts an error that closes the stream, and returns its text.
 fn count_framing_error(error: FramingError) -> String {
+    // `torn` is the released label for a stream whose message boundaries cannot be found.
     metrics::counter!("switch_sip_dropped_total", "why" => "torn").increment(1);
     error.to_string()
 }

@@ -16,6 +16,9 @@ use crate::secrets::PlainSecret;
 
 /// Lets people and secret scanners recognise a refresh token.
 const PREFIX: &str = "ylr_";
+/// Separates a token's signature from the HMAC that derives the next token. Changing the value
+/// would invalidate every issued token.
+const SIGNATURE_PURPOSE: &str = "mark";
 const KEY_PURPOSE: &str = "refresh tokens";
 /// How long a token is still accepted after it was replaced.
 const GRACE_MS: i64 = 30_000;
@@ -59,7 +62,10 @@ impl RefreshToken {
     /// Returns the signed text that the browser stores.
     pub(super) fn encode(&self, key: &hmac::Key) -> PlainSecret {
         let Self { session, secret } = self;
-        PlainSecret::new(format!("{PREFIX}{session}.{secret}.{}", self.sign(key, "mark")))
+        PlainSecret::new(format!(
+            "{PREFIX}{session}.{secret}.{}",
+            self.sign(key, SIGNATURE_PURPOSE)
+        ))
     }
 
     /// Parses a token. Returns `None` unless its signature is valid.
@@ -72,7 +78,12 @@ impl RefreshToken {
         }
         let token = Self { session: session.to_owned(), secret: secret.to_owned() };
         // In constant time.
-        hmac::verify(key, &token.signing_input("mark"), &BASE64URL.decode(signature).ok()?).ok()?;
+        hmac::verify(
+            key,
+            &token.signing_input(SIGNATURE_PURPOSE),
+            &BASE64URL.decode(signature).ok()?,
+        )
+        .ok()?;
         Some(token)
     }
 

@@ -1,5 +1,5 @@
-//! CDR exports. A tenant or a schedule requests one, a worker writes it in time slices, and a signed
-//! link serves it until it expires.
+//! CDR exports. A tenant or a schedule requests one, a worker writes it in time slices, and a
+//! signed link serves it until it expires.
 //!
 //! An export reads newest first, a page at a time, with the same filter as the CDR list. Each
 //! checkpoint stores the read position, the file length and the format's state; the next worker

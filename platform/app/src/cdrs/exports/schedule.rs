@@ -23,8 +23,8 @@ const ROUTE: &str = "createCdrExportSchedule";
 /// Limit per account.
 pub const MAX_SCHEDULES: u64 = 50;
 const MAX_PER_POLL: u64 = 200;
-/// The delay between the end of a period and its export, because a call's timestamps follow its own
-/// clock.
+/// The delay between the end of a period and its export. A call's timestamps come from its own node
+/// and monotonic timer, so they can differ slightly from the clock that ends the period.
 const START_DELAY_MS: i64 = 60_000;
 
 #[derive(Debug, Clone)]

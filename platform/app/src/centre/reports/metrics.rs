@@ -9,7 +9,10 @@ pub struct QueueStats {
     pub answered_in_target: i64,
     pub abandoned: i64,
     pub short_abandoned: i64,
+    /// Calls that the queue sent elsewhere: it was full, closed or unstaffed, or the wait timed
+    /// out.
     pub diverted: i64,
+    /// The diverted calls that found the queue closed.
     pub closed: i64,
     pub call_backs: i64,
     pub max_wait_ms: i64,

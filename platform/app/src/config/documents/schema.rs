@@ -1,5 +1,5 @@
-//! OpenAPI 3.0 schemas for documents. They are generated from the same declarations as the serde
-//! impls, so the two cannot differ.
+//! OpenAPI 3.0 schemas for documents. `document!` generates a struct's schema and its serde impls
+//! from one declaration, so their fields match. The schemas of leaf types are written by hand.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -75,8 +75,9 @@ impl Field {
         self.serde.split([',', ' ', '=']).any(|token| token == flag)
     }
 
-    /// Whether the API accepts the field. Children are separate documents, and a submitted document
-    /// cannot refer to local files.
+    /// Whether the field appears in the API's schema. `skip_serializing` marks secrets, which the
+    /// API accepts, and fields that only configuration files may use: nested child documents and
+    /// paths of local files.
     fn is_accepted_by_api(&self) -> bool {
         self.is_secret || !self.has_serde_flag("skip_serializing")
     }

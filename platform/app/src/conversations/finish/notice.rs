@@ -1,4 +1,5 @@
-//! The end of a notice: its result callback, and its result in a batch or campaign.
+//! The end of a voice notification (notice): its result callback, and its result in a batch or
+//! campaign.
 
 use yunling_domain::batch::{BatchOutcome, NumberResult};
 use yunling_domain::callback::{ResultCallback, ResultCallbackInput, ResultKind};

@@ -1,5 +1,6 @@
-//! Queues the next numbers of each batch for the dispatcher, adds up results and finishes batches.
-//! All state is in the database, so a crash between two steps neither loses nor repeats work.
+//! The batch *feed*: moves each batch's next numbers into the dial queue, adds up results and
+//! finishes batches. All state is in the database, so a crash between two steps neither loses nor
+//! repeats work.
 
 use std::collections::{BTreeSet, HashMap};
 

@@ -1,4 +1,4 @@
-//! Batches of voice notices.
+//! Batches: one voice notification (notice) to many numbers.
 
 pub mod change;
 pub mod feed;

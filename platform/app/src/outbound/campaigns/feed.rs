@@ -1,5 +1,5 @@
-//! The campaign feed: applies ended calls' results, queues due numbers and retries for the
-//! dispatcher, and finishes campaigns. All state is in the database, so a crash between two steps
+//! The campaign *feed*: moves due numbers and retries into the dial queue, applies ended calls'
+//! results, and finishes campaigns. All state is in the database, so a crash between two steps
 //! neither loses nor repeats work.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -197,7 +197,8 @@ pub(super) fn effective_rules(app: &App, campaign: &Campaign) -> Rules {
     rules
 }
 
-/// Applies the operator's hours, the schedule resource and the national calendar as they are now.
+/// Limits the campaign's calling hours to the platform's `campaign_hours` setting, and loads its
+/// working days from the current schedule resource and national holiday calendar.
 pub(super) fn apply_hours(app: &App, account: &AccountId, rules: &mut Rules) {
     let hours = &app.settings().calls.campaign_hours;
     rules.schedule.clamp_hours(hours.from, hours.to);
@@ -330,6 +331,7 @@ async fn apply_decisions(
     for number in numbers {
         // The same parser accepted this number when the list was uploaded.
         let Ok(to) = Number::parse_dialable(&number.to_number) else {
+            // `number_readable` is the stored name of the rule that a number must parse.
             if close(tx, id, number.n, NumberResult::Refused, "number_readable").await? {
                 counts.add_result(NumberResult::Refused);
             }

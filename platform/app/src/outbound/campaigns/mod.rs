@@ -1,5 +1,5 @@
-//! Campaigns: a notice to a list of numbers, with rules for hours, caps, retries, caller IDs and
-//! exclusions.
+//! Campaigns: a voice notification (notice) to a list of numbers, with rules for hours, caps,
+//! retries, caller IDs and exclusions.
 
 mod call_results;
 pub mod call_speech;

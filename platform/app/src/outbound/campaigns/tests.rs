@@ -176,7 +176,7 @@ pub(super) async fn end_calls(
     join_all(attempts.into_iter().map(|attempt| end_call(world, attempt, result, rule))).await;
 }
 
-/// The test clock starts at 14:00 on Tuesday, 2026-11-24, in Shanghai.
+/// Advances the test clock, which starts at 14:00 on Tuesday, 2026-11-24, Shanghai time.
 fn advance_hours(world: &World, hours: i64) {
     world.clock.advance_ms(hours * 3_600_000);
 }

@@ -1,6 +1,6 @@
-//! VoiceCaptchas: accepts a request for one call that reads out a code (docs/spec/RESOLUTIONS.md,
-//! captcha). Captchas have their own dial priority, ahead of notices and batches, with a short
-//! maximum wait.
+//! VoiceCaptchas: accepts a request for a verification-code call (a captcha; see
+//! docs/spec/RESOLUTIONS.md). Captchas have their own dial priority, ahead of voice notifications
+//! and batches, with a short maximum wait.
 
 use yunling_domain::Lang;
 use yunling_domain::contents::NoticeSpec;

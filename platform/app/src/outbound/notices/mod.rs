@@ -1,4 +1,5 @@
-//! Voice notices and verification codes.
+//! Voice notifications (*notices*), which call a number and play a message, and verification-code
+//! calls (*captchas*), which read out a code.
 
 pub mod captcha;
 mod query;

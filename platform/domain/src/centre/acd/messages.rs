@@ -178,6 +178,7 @@ pub struct Decision {
 #[serde(rename_all = "snake_case")]
 pub enum Reason {
     Strategy,
+    /// The agent took this customer's last call.
     LastCall,
     /// The agent was reserved before the customer was dialled.
     Reserved,

@@ -1,4 +1,5 @@
-//! The call logic for a notice or verification code: dial, play, collect DTMF, hang up.
+//! The call logic for a voice notification (notice) or verification-code call (captcha): dial,
+//! play, collect DTMF, hang up.
 //!
 //! Source: docs/spec/RESOLUTIONS.md, "Voice surface".
 

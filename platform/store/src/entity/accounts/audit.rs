@@ -9,8 +9,11 @@ pub(crate) struct Model {
     pub(crate) id: i64,
     pub(crate) at: i64,
     pub(crate) account: String,
+    /// The user or API client that acted.
     pub(crate) who: String,
+    /// For example, `resource.update`.
     pub(crate) action: String,
+    /// For example, `application/demo`.
     pub(crate) object: String,
     pub(crate) detail: Json,
 }

@@ -8,6 +8,7 @@ pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) id: String,
     pub(crate) account_sid: String,
+    /// A `CredentialKind`.
     pub(crate) kind: String,
     #[sea_orm(unique)]
     pub(crate) hash: Vec<u8>,

@@ -9,6 +9,7 @@ pub(crate) struct Model {
     pub(crate) id: String,
     pub(crate) account: String,
     pub(crate) email: String,
+    /// An `InvitationPurpose`.
     pub(crate) purpose: String,
     pub(crate) role: String,
     pub(crate) name: Option<String>,

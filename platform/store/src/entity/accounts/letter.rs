@@ -7,6 +7,7 @@ use sea_orm::entity::prelude::*;
 pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) id: String,
+    /// The encrypted recipient and content.
     pub(crate) sealed: String,
     pub(crate) tries: i32,
     pub(crate) due_at: i64,

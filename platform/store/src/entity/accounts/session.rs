@@ -10,11 +10,13 @@ pub(crate) struct Model {
     pub(crate) account: String,
     pub(crate) email: String,
     pub(crate) token_hash: String,
+    /// The hash of the previous refresh token, which stays valid briefly after a refresh.
     pub(crate) previous_hash: Option<String>,
     pub(crate) created_at: i64,
     pub(crate) refreshed_at: i64,
     pub(crate) expires_at: i64,
     pub(crate) ended_at: Option<i64>,
+    /// The IP address that the user signed in from.
     pub(crate) address: String,
     pub(crate) user_agent: String,
 }

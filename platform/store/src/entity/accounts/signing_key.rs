@@ -7,6 +7,7 @@ use sea_orm::entity::prelude::*;
 pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) id: String,
+    /// The encrypted key material.
     pub(crate) sealed: String,
     pub(crate) created_at: i64,
 }

@@ -5,6 +5,7 @@ use sea_orm::entity::prelude::*;
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
 #[sea_orm(table_name = "batch")]
 pub(crate) struct Model {
+    /// The batch's ID, which is that of the request that created it.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) request_id: String,
     pub(crate) account: String,
@@ -14,6 +15,7 @@ pub(crate) struct Model {
     /// The node that loaded the batch.
     pub(crate) node: String,
     pub(crate) from_number: Option<String>,
+    /// The name of a caller ID pool.
     pub(crate) from_pool: Option<String>,
     /// The count of distinct numbers.
     pub(crate) total: i32,
@@ -24,7 +26,9 @@ pub(crate) struct Model {
     pub(crate) answered: i32,
     pub(crate) unanswered: i32,
     pub(crate) failed: i32,
+    /// Blocked by the outbound policy or a limit.
     pub(crate) refused: i32,
+    /// Entries that are not callable numbers.
     pub(crate) invalid: i32,
     pub(crate) cancelled: i32,
     pub(crate) created_at: i64,

@@ -5,6 +5,7 @@ use sea_orm::entity::prelude::*;
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
 #[sea_orm(table_name = "batch_number")]
 pub(crate) struct Model {
+    /// The batch's ID.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) request_id: String,
     /// The position in the request.
@@ -12,6 +13,7 @@ pub(crate) struct Model {
     pub(crate) n: i32,
     /// In the form of `attempt.to_number`; empty for an invalid entry.
     pub(crate) to_number: String,
+    /// The callee's number as entered.
     #[sea_orm(column_type = "Text")]
     pub(crate) to_shown: String,
 }

@@ -7,8 +7,10 @@ use sea_orm::entity::prelude::*;
 pub(crate) struct Model {
     #[sea_orm(primary_key)]
     pub(crate) id: i64,
+    /// The batch's ID.
     pub(crate) request_id: String,
     pub(crate) at: i64,
+    /// A `BatchOutcome`.
     pub(crate) outcome: i16,
 }
 

@@ -5,6 +5,7 @@ use sea_orm::entity::prelude::*;
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
 #[sea_orm(table_name = "campaign")]
 pub(crate) struct Model {
+    /// The campaign's ID, which is that of the request that created it.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) request_id: String,
     pub(crate) account: String,
@@ -24,9 +25,11 @@ pub(crate) struct Model {
     pub(crate) next_fire_at: Option<i64>,
     /// The last occurrence that was skipped because the previous run had not finished.
     pub(crate) skipped_at: Option<i64>,
+    /// A serialised `campaign::Rules`.
     pub(crate) rules: Json,
     /// The count of numbers.
     pub(crate) total: i32,
+    /// The count of list rows that failed validation (see `campaign_rejected`).
     pub(crate) rejected: i32,
     pub(crate) duplicates: i32,
     /// The count of dialled calls that have ended.
@@ -37,9 +40,11 @@ pub(crate) struct Model {
     pub(crate) answered: i32,
     pub(crate) busy: i32,
     pub(crate) no_answer: i32,
+    /// The callee rejected the last call.
     pub(crate) declined: i32,
     pub(crate) no_such_number: i32,
     pub(crate) failed: i32,
+    /// Blocked by a rule, such as the do-not-call list.
     pub(crate) refused: i32,
     pub(crate) cancelled: i32,
     pub(crate) created_at: i64,

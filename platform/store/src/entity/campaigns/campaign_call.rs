@@ -7,8 +7,10 @@ use sea_orm::entity::prelude::*;
 pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) call_id: String,
+    /// The campaign's ID.
     pub(crate) request_id: String,
     pub(crate) account: String,
+    /// The number's position in the list (`campaign_number.n`).
     pub(crate) n: i32,
     pub(crate) to_number: String,
     pub(crate) from_number: Option<String>,
@@ -17,6 +19,7 @@ pub(crate) struct Model {
     pub(crate) answered_at: Option<i64>,
     pub(crate) ended_at: Option<i64>,
     pub(crate) talk_s: i64,
+    /// A `CallResult`.
     pub(crate) result: Option<i16>,
     /// 0 is dispatched, 1 is ended, 2 is counted.
     pub(crate) state: i16,

@@ -5,8 +5,10 @@ use sea_orm::entity::prelude::*;
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
 #[sea_orm(table_name = "campaign_line")]
 pub(crate) struct Model {
+    /// The campaign's ID.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) request_id: String,
+    /// The caller ID, which the table name calls a line.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) number: String,
     pub(crate) calls: i64,

@@ -5,6 +5,7 @@ use sea_orm::entity::prelude::*;
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
 #[sea_orm(table_name = "campaign_rejected")]
 pub(crate) struct Model {
+    /// The campaign's ID.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) request_id: String,
     /// The line in the file, from 1. Line 0 holds the column names, wherever they were in the file.

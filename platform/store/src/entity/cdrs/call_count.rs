@@ -17,6 +17,7 @@ pub(crate) struct Model {
     pub(crate) calls: i64,
     pub(crate) answered: i64,
     pub(crate) talk_s: i64,
+    /// Talk time with each leg rounded up to whole minutes.
     pub(crate) billable_min: i64,
 }
 

@@ -15,6 +15,7 @@ pub(crate) struct Model {
     pub(crate) talk_s: i64,
     pub(crate) application: String,
     pub(crate) kind: String,
+    /// Talk time with each leg rounded up to whole minutes.
     pub(crate) billable_min: i64,
 }
 

@@ -10,6 +10,7 @@ pub(crate) struct Model {
     pub(crate) id: i64,
     pub(crate) agent: String,
     pub(crate) activity: String,
+    /// The agent's `SignIn` state, including any pause reason.
     #[sea_orm(column_type = "JsonBinary")]
     pub(crate) sign_in: Option<Json>,
     pub(crate) started_at: i64,

@@ -8,7 +8,7 @@ pub(crate) struct Model {
     pub(crate) account: String,
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) conversation_id: String,
-    /// -1 for a call without a queue.
+    /// The queue visit's `number`, or -1 for a call without a queue.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) visit: i32,
     #[sea_orm(primary_key, auto_increment = false)]

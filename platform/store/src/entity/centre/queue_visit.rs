@@ -1,4 +1,4 @@
-//! Each stay of a conversation in a queue.
+//! Queue visits: each stay of a conversation in a queue.
 use sea_orm::entity::prelude::*;
 
 /// One row of `queue_visit`.
@@ -8,11 +8,12 @@ pub(crate) struct Model {
     pub(crate) account: String,
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) conversation_id: String,
+    /// The visit's position in its conversation.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) number: i32,
     pub(crate) queue: String,
     pub(crate) entered_at: i64,
-    /// Null while the caller is waiting.
+    /// How the caller left the queue (an `Exit`). Null while the caller is waiting.
     pub(crate) outcome: Option<String>,
     pub(crate) wait_ms: i64,
     /// The queue's service-level target.

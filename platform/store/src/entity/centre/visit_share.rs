@@ -1,4 +1,4 @@
-//! Each agent's time in a queue visit.
+//! Each agent's time in a queue visit (one stay of a call in a queue).
 use sea_orm::entity::prelude::*;
 
 /// One row of `visit_share`.
@@ -8,6 +8,7 @@ pub(crate) struct Model {
     pub(crate) account: String,
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) conversation_id: String,
+    /// The visit's position in its conversation (`queue_visit.number`).
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) visit: i32,
     #[sea_orm(primary_key, auto_increment = false)]

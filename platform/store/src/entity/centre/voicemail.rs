@@ -13,6 +13,7 @@ pub(crate) struct Model {
     pub(crate) caller: String,
     pub(crate) called: String,
     pub(crate) flow: String,
+    /// The flow step that recorded the message.
     pub(crate) step: String,
     /// 1 if the caller's number is masked.
     pub(crate) masked: i16,

@@ -11,7 +11,9 @@ pub(crate) struct Model {
     pub(crate) application: String,
     pub(crate) request_id: String,
     pub(crate) caller_call_id: String,
+    /// The subject of the browser token that made the request, if any.
     pub(crate) subject: Option<String>,
+    /// 1 if the callees' numbers are masked.
     pub(crate) masked: i16,
     pub(crate) created_at: i64,
 }

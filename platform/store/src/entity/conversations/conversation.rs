@@ -1,4 +1,4 @@
-//! Ended conversations. The `story` column holds the compressed event log.
+//! Ended conversations.
 use sea_orm::entity::prelude::*;
 
 /// One row of `conversation`.
@@ -12,6 +12,7 @@ pub(crate) struct Model {
     pub(crate) kind: String,
     pub(crate) started_at: i64,
     pub(crate) ended_at: i64,
+    /// The event log, as deflated JSON.
     pub(crate) story: Vec<u8>,
 }
 

@@ -1,8 +1,7 @@
 //! Recordings. A row outlives its file.
 use sea_orm::entity::prelude::*;
 
-/// One row of `recording`. `place` is the file's location (disk or object store), and `octets` is
-/// its size.
+/// One row of `recording`.
 #[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel)]
 #[sea_orm(table_name = "recording")]
 pub(crate) struct Model {
@@ -13,13 +12,17 @@ pub(crate) struct Model {
     pub(crate) conversation_id: String,
     pub(crate) node: String,
     pub(crate) state: String,
+    /// Where the file is: on disk or in the object store.
     pub(crate) place: String,
+    /// The file's path under the directory or bucket prefix.
     pub(crate) key: String,
     pub(crate) created_at: i64,
     pub(crate) ready_at: Option<i64>,
     pub(crate) deleted_at: Option<i64>,
     pub(crate) duration_ms: i64,
+    /// The file's size in bytes.
     pub(crate) octets: i64,
+    /// Audio that could not be written in time, and is silence in the file.
     pub(crate) lost_ms: i64,
     pub(crate) failure: Option<String>,
 }

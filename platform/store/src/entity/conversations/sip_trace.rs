@@ -12,6 +12,7 @@ pub(crate) struct Model {
     pub(crate) messages: i32,
     /// The size before compression.
     pub(crate) bytes: i64,
+    /// The trace, as deflated JSON.
     pub(crate) packed: Vec<u8>,
 }
 

@@ -10,6 +10,7 @@ pub(crate) struct Model {
     pub(crate) account: String,
     pub(crate) application: String,
     pub(crate) request_id: String,
+    /// How the conversation ended (a `ByeType`).
     pub(crate) bye_type: i16,
     pub(crate) ended_by: String,
     pub(crate) hangup_reason: String,

@@ -13,6 +13,7 @@ pub(crate) struct Model {
     #[sea_orm(column_type = "Text")]
     pub(crate) url: String,
     pub(crate) disabled_at: Option<i64>,
+    /// Why the endpoint was disabled.
     pub(crate) reason: Option<String>,
     pub(crate) consecutive_failures: i32,
     pub(crate) created_at: i64,

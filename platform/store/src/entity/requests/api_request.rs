@@ -14,10 +14,14 @@ pub(crate) struct Model {
     #[sea_orm(column_type = "Text")]
     pub(crate) path: String,
     pub(crate) status: i16,
+    /// The API's result: a `statusCode`, or a problem's name.
     pub(crate) code: Option<String>,
+    /// The five-digit catalogue code of a failure.
     pub(crate) error_code: Option<String>,
     pub(crate) latency_ms: i64,
+    /// The ID of the credential presented, never its secret.
     pub(crate) credential: Option<String>,
+    /// The client's IP address.
     pub(crate) address: String,
     /// The `requestid` or `conversationSid` in the response.
     pub(crate) request_id: Option<String>,

@@ -11,12 +11,14 @@ pub(crate) struct Model {
     pub(crate) application: String,
     pub(crate) kind: String,
     pub(crate) state: String,
+    /// A serialised `NoticeSpec`, `ClickToCallSpec` or `CampaignContents`, depending on `kind`.
     pub(crate) spec: Json,
     /// The callee or callees as the customer wrote them.
     #[sea_orm(column_type = "Text")]
     pub(crate) to_raw: String,
     #[sea_orm(column_type = "Text", nullable)]
     pub(crate) userdata: Option<String>,
+    /// Callback URLs that override the application's.
     pub(crate) urls: Json,
     pub(crate) from_number: Option<String>,
     pub(crate) api_version: String,

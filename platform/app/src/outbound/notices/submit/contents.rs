@@ -1,4 +1,5 @@
-//! Reads a notice's `contents`, with its templates and `variables` filled in.
+//! Reads the `contents` of a voice notification (notice): the items to play, with their templates
+//! and `variables` filled in.
 
 use serde_json::{Map, Value};
 use yunling_domain::Lang;

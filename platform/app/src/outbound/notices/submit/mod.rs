@@ -1,5 +1,5 @@
-//! VoiceNotices: accepts a request for one notice call. The response never waits for SIP: the
-//! request is stored and the dispatcher is woken.
+//! VoiceNotices: accepts a request for one voice notification call (a notice). The response never
+//! waits for SIP: the request is stored and the dispatcher is woken.
 
 pub(crate) mod accept;
 mod contents;

@@ -1,4 +1,4 @@
-//! The fields of a VoiceNotices request.
+//! The fields of a voice notification (VoiceNotices) request.
 
 use serde_json::{Map, Value};
 
@@ -15,14 +15,19 @@ pub struct NoticeRequest {
     pub from: FieldText,
     /// `fromPool`, an extension to the original API: a caller-ID pool, instead of `from`.
     pub from_pool: FieldText,
-    /// A list of objects, or a string that contains one. `None` for `null` or `""`.
+    /// The items to play: a list of objects, or a string that contains one. `None` for `null` or
+    /// `""`.
     pub contents: Option<Value>,
     /// `variables`, an extension to the original API: the values of `{name}` in the contents.
     pub variables: Option<Value>,
     pub userdata: FieldText,
+    /// How many times to play the contents.
     pub times: FieldText,
+    /// The DTMF key that confirms.
     pub finishkey: FieldText,
+    /// The DTMF key that requests a replay.
     pub repeatkey: FieldText,
+    /// The audio file to play after the confirmation key.
     pub finishvoice: FieldText,
     /// An extension to the original API: the default language of the contents.
     pub lang: FieldText,

@@ -1,6 +1,6 @@
-//! Validates a notice's fields in the order of the API specification: missing fields, then invalid
-//! ones, then audio files absent from the library. Batches differ only in `to`; captchas share the
-//! rules for individual fields.
+//! Validates the fields of a voice notification (notice) in the order of the API specification:
+//! missing fields, then invalid ones, then audio files absent from the library. Batches differ only
+//! in `to`; verification-code calls (captchas) share the rules for individual fields.
 
 use yunling_domain::contents::{Content, KeyRule, NoticeSpec, extension};
 use yunling_domain::requests::parameter::{parse_times, validate_userdata};
