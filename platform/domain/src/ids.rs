@@ -25,7 +25,7 @@ pub enum IdKind {
     Call,
     /// `RE`: a recording.
     Recording,
-    /// `EX`: a CDR export or its schedule. An extension to the original API.
+    /// `EX`: a CDR export or its schedule. An extension to the published interface.
     Export,
     /// `MZ`: a media stream.
     Stream,

@@ -49,4 +49,4 @@ pub use db::store::{JobPool, Store};
 pub use migration::SchemaState;
 pub use requests::kind::RequestKind;
 pub use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction};
-pub use writer::{BULK_ROWS, BulkStopped, Merge, Urgency, WritePriority, Writer};
+pub use writer::{BULK_ROWS, BulkStopped, MergeableWrite, Urgency, WritePriority, Writer};

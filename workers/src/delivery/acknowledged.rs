@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use yunling_domain::Micros;
 use yunling_store::deliveries::cross_tenant::{Acknowledged, acknowledge};
 use yunling_store::deliveries::endpoints::cross_tenant::is_any_disabled;
-use yunling_store::{DatabaseTransaction, Merge, StoreError};
+use yunling_store::{DatabaseTransaction, MergeableWrite, StoreError};
 
 use super::endpoint_status::{self, Destination};
 use super::record::AttemptRecord;
@@ -34,7 +34,7 @@ impl AcknowledgedWrite {
     }
 }
 
-impl Merge for AcknowledgedWrite {
+impl MergeableWrite for AcknowledgedWrite {
     type Output = ();
 
     /// Also re-enables any of these receivers and URLs that were disabled.

@@ -15,8 +15,8 @@ use yunling_store::deliveries::cross_tenant::{self, DueQuery};
 use yunling_store::{StoreError, WritePriority};
 
 use super::attempt::{self, AttemptResult};
-use super::claimed_ahead::{ClaimedAhead, FAST_MS};
 use super::endpoint_queues::EndpointQueues;
+use super::prefetch::{FAST_MS, PrefetchBuffer};
 use super::sender::Sender;
 use super::wakes::WakeTimers;
 use super::{DeliverySettings, claim_ms, millis};
@@ -25,7 +25,7 @@ use super::{DeliverySettings, claim_ms, millis};
 /// first attempts of one conversation are sent in sequence and must not hide another
 /// conversation's.
 const WINDOW_PER_ENDPOINT: u64 = 32;
-/// Rows read per receiver while any receiver is fast enough for [`ClaimedAhead`].
+/// Rows read per receiver while any receiver is fast enough for [`PrefetchBuffer`].
 const WINDOW_PER_FAST_ENDPOINT: u64 = 128;
 /// While this many acknowledgements wait to be written, nothing is claimed.
 const MAX_UNRECORDED: usize = 4_096;
@@ -44,7 +44,7 @@ pub(super) struct Deliverer {
     app: App,
     sender: Sender,
     queues: EndpointQueues,
-    ahead: ClaimedAhead,
+    prefetched: PrefetchBuffer,
     wakes: WakeTimers,
     running: JoinSet<AttemptResult>,
     /// The delivery and the endpoint of each running task.
@@ -79,7 +79,7 @@ impl Deliverer {
             wakes,
             running: JoinSet::new(),
             tasks: HashMap::new(),
-            ahead: ClaimedAhead::default(),
+            prefetched: PrefetchBuffer::default(),
             recording: JoinSet::new(),
             unrecorded: HashMap::new(),
             cursor: 0,
@@ -107,7 +107,7 @@ impl Deliverer {
                         self.finish(ended);
                     }
                     let in_flight_before = self.queues.in_flight();
-                    self.send_claimed_ahead().await;
+                    self.send_prefetched().await;
                     if !self.has_backlog || self.queues.in_flight() >= in_flight_before + freed {
                         continue;
                     }
@@ -132,7 +132,7 @@ impl Deliverer {
     fn wake_at(&mut self) -> Instant {
         let next_retry = self.wakes.wait_ms(self.app.clock().now());
         let next_retry = next_retry.map(|wait_ms| Instant::now() + millis(wait_ms));
-        next_retry.into_iter().chain(self.ahead.expires_at()).fold(self.sweep_at, Instant::min)
+        next_retry.into_iter().chain(self.prefetched.expires_at()).fold(self.sweep_at, Instant::min)
     }
 
     /// Claims and sends the due deliveries that get a slot.
@@ -140,7 +140,7 @@ impl Deliverer {
         if self.sweep_at <= Instant::now() {
             self.sweep_at = Instant::now() + millis(self.sweep_ms);
         }
-        self.send_claimed_ahead().await;
+        self.send_prefetched().await;
         self.has_backlog = false;
         // Visit each receiver once, starting where the last poll stopped.
         let from = self.cursor;
@@ -168,15 +168,18 @@ impl Deliverer {
     async fn poll_window(&mut self) -> Result<Option<i64>, StoreError> {
         let now = self.app.clock().now();
         self.queues.resume(now);
-        let per_endpoint =
-            if self.ahead.is_any_fast() { WINDOW_PER_FAST_ENDPOINT } else { WINDOW_PER_ENDPOINT };
+        let per_endpoint = if self.prefetched.is_any_fast() {
+            WINDOW_PER_FAST_ENDPOINT
+        } else {
+            WINDOW_PER_ENDPOINT
+        };
         let query = DueQuery {
             now,
             per_endpoint,
             max_endpoints: WINDOW_ENDPOINTS,
             limit: WINDOW_ROWS,
             after_endpoint: self.cursor,
-            exclude_endpoints: [self.queues.full_endpoints(), self.ahead.endpoints()].concat(),
+            exclude_endpoints: [self.queues.full_endpoints(), self.prefetched.endpoints()].concat(),
             exclude_accounts: self.queues.full_accounts(),
         };
         let mut due = cross_tenant::due(self.app.store().reader(), &query).await?;
@@ -197,25 +200,25 @@ impl Deliverer {
         let waiting = picked.rest.len();
         let rest =
             picked.rest.into_iter().filter(|delivery| self.queues.is_unconstrained(delivery));
-        let ahead = self.ahead.choose(rest);
-        self.has_backlog |= picked.has_backlog && ahead.len() < waiting || may_be_more;
-        if !picked.ready.is_empty() || !ahead.is_empty() {
-            self.claim(picked.ready, ahead, now.plus_ms(self.claim_ms)).await?;
+        let to_prefetch = self.prefetched.choose(rest);
+        self.has_backlog |= picked.has_backlog && to_prefetch.len() < waiting || may_be_more;
+        if !picked.ready.is_empty() || !to_prefetch.is_empty() {
+            self.claim(picked.ready, to_prefetch, now.plus_ms(self.claim_ms)).await?;
         }
         Ok(due.resume_after)
     }
 
-    /// Claims `picked`, which have slots, and `ahead`, which wait for one.
+    /// Claims `picked`, which have slots, and `to_prefetch`, which wait for one.
     async fn claim(
         &mut self,
         picked: Vec<Delivery>,
-        ahead: Vec<Delivery>,
+        to_prefetch: Vec<Delivery>,
         until: Micros,
     ) -> Result<(), StoreError> {
         let started_at = Instant::now();
         let candidates: Vec<(String, i64)> = picked
             .iter()
-            .chain(&ahead)
+            .chain(&to_prefetch)
             .map(|delivery| (delivery.event.id.clone(), delivery.version))
             .collect();
         let claimed = self
@@ -248,21 +251,21 @@ impl Deliverer {
             }
         }
         for delivery in
-            ahead.into_iter().filter(|delivery| claimed_ids.contains(&delivery.event.id))
+            to_prefetch.into_iter().filter(|delivery| claimed_ids.contains(&delivery.event.id))
         {
-            self.ahead.add(delivery, started_at);
+            self.prefetched.add(delivery, started_at);
         }
-        self.send_claimed_ahead().await;
+        self.send_prefetched().await;
         Ok(())
     }
 
     /// Fills free slots with deliveries that are already claimed.
-    async fn send_claimed_ahead(&mut self) {
-        let stale = self.ahead.take_stale(Instant::now());
+    async fn send_prefetched(&mut self) {
+        let stale = self.prefetched.take_stale(Instant::now());
         self.release(stale).await;
         let mut ready = Vec::new();
-        for endpoint in self.ahead.endpoints() {
-            self.ahead.offer(endpoint, |deliveries| {
+        for endpoint in self.prefetched.endpoints() {
+            self.prefetched.offer(endpoint, |deliveries| {
                 let picked = self.queues.pick(deliveries);
                 ready.extend(picked.ready);
                 picked.rest
@@ -306,7 +309,7 @@ impl Deliverer {
                 let latency_ms =
                     ended.acknowledged.as_ref().map(|record| record.attempt.latency_ms);
                 let is_fast = latency_ms.is_some_and(|ms| ms <= FAST_MS);
-                self.ahead.record_attempt(endpoint, is_fast, Instant::now());
+                self.prefetched.record_attempt(endpoint, is_fast, Instant::now());
                 if let Some(record) = ended.acknowledged {
                     let app = self.app.clone();
                     let task = self.recording.spawn(async move {
@@ -338,7 +341,7 @@ impl Deliverer {
 
     async fn shut_down(mut self) {
         let until = Instant::now() + millis(self.stop_timeout_ms);
-        let unsent = self.ahead.take_all();
+        let unsent = self.prefetched.take_all();
         let _ = tokio::time::timeout_at(until, self.release(unsent)).await;
         while let Ok(Some(ended)) =
             tokio::time::timeout_at(until, self.running.join_next_with_id()).await

@@ -3,13 +3,13 @@
 
 mod acknowledged;
 mod attempt;
-mod claimed_ahead;
 mod current_url;
 mod deliverer;
 mod endpoint_queues;
 pub(crate) mod endpoint_status;
 mod guard;
 pub(crate) mod hold_back;
+mod prefetch;
 mod probe;
 mod record;
 mod resolver;

@@ -1,7 +1,7 @@
 //! The retry schedule for callbacks. A round is one pass of a delivery through the schedule. Pure.
 
 /// Delays before the second and later attempts. They add up to 75 h, which outlasts a weekend.
-const STEPS_S: [u32; 9] =
+const RETRY_DELAYS_S: [u32; 9] =
     [5, 5 * 60, 30 * 60, 2 * 3_600, 5 * 3_600, 10 * 3_600, 10 * 3_600, 24 * 3_600, 24 * 3_600];
 /// The delay before an extra attempt if the first of a round could not connect, in case the
 /// receiver is restarting. It uses no step of the schedule.
@@ -68,7 +68,7 @@ pub(crate) fn next_step(
         Outcome::Failed | Outcome::NoConnection => {
             let step = tries.saturating_sub(u32::from(extra_tried));
             let step = usize::try_from(step).unwrap_or(usize::MAX);
-            let Some(wait_s) = STEPS_S.get(step) else { return NextStep::GiveUp };
+            let Some(wait_s) = RETRY_DELAYS_S.get(step) else { return NextStep::GiveUp };
             *wait_s
         }
     };

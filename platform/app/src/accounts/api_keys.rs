@@ -20,7 +20,7 @@ use crate::secrets::{ApiKey, PlainSecret};
 use crate::{App, AppError};
 
 /// The operation name under which idempotency keys are stored.
-const ROUTE: &str = "mintApiKey";
+const OPERATION_ID: &str = "mintApiKey";
 const MAX_LABEL_CHARS: usize = 128;
 /// Limit on an account's unrevoked keys, because every node holds them in memory.
 const MAX_ACTIVE_KEYS: u64 = 100;
@@ -49,7 +49,7 @@ pub async fn issue_api_key(
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<IssuedKey>, AppError> {
     let to_key = |(id, key): (String, String)| IssuedKey { id, key: PlainSecret::new(key) };
-    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    let idempotent_request = IdempotentRequest::new(app, principal, OPERATION_ID, idempotency);
     if let Some(replay) = idempotent_request.find_replay().await? {
         return Ok(replay.map(to_key));
     }

@@ -12,7 +12,7 @@ use yunling_domain::error_code::{
 use yunling_domain::requests::click_to_call_parameter::validate_user_data;
 use yunling_domain::{AccountId, ApplicationId, Micros};
 
-use crate::auth::{AuthFailure, Dial, Granted, PageGrant, Principal, Scope, Scopes};
+use crate::auth::{AuthFailure, BrowserGrant, Dial, Granted, Principal, Scope, Scopes};
 use crate::config::directory::Directory;
 use crate::requests::fields::{bad_field, parameter_error, parse_dialable_number};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
@@ -26,7 +26,7 @@ const MAX_SUBJECT_CHARS: usize = 64;
 /// Issued tokens are about 300 characters long.
 const MAX_BYTES: usize = 2_048;
 /// The operation name under which idempotency keys are stored.
-const ROUTE: &str = "mintBrowserToken";
+const OPERATION_ID: &str = "mintBrowserToken";
 /// The label from which the signing key is derived.
 const KEY_PURPOSE: &str = "browser tokens";
 
@@ -106,7 +106,7 @@ pub async fn issue(
     request: &BrowserTokenRequest,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<BrowserToken>, AppError> {
-    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    let idempotent_request = IdempotentRequest::new(app, principal, OPERATION_ID, idempotency);
     if let Some(replay) = idempotent_request.find_replay().await? {
         return Ok(replay);
     }
@@ -204,7 +204,7 @@ pub fn authenticate(
     token: &str,
     path_account: &str,
     path_application: &str,
-) -> Result<(Principal, PageGrant), AppError> {
+) -> Result<(Principal, BrowserGrant), AppError> {
     let invalid_token =
         || AppError::new(UNAUTHORIZED).with_detail("the browser token is invalid or expired");
     let claims = verify(app, token).ok_or_else(invalid_token)?;
@@ -232,7 +232,7 @@ pub fn authenticate(
         credential: format!("{}, browser token of {}", claims.credential, claims.subject).into(),
         scopes: Scopes::Only([Scope::Dial, Scope::ReadCalls].into()),
     };
-    let page = PageGrant {
+    let browser_grant = BrowserGrant {
         application: ApplicationId::new(claims.application),
         subject: claims.subject,
         credential: claims.credential,
@@ -242,7 +242,7 @@ pub fn authenticate(
         agent_no: claims.agent_no,
         agent_stamp: claims.agent_stamp,
     };
-    Ok((principal, page))
+    Ok((principal, browser_grant))
 }
 
 fn verify(app: &App, token: &str) -> Option<Claims> {
@@ -297,10 +297,10 @@ mod tests {
         assert!(issued.token.starts_with(PREFIX) && issued.token.len() < 500, "{issued:?}");
 
         let authenticate = |token: &str| authenticate(&world.app, token, ACCOUNT, APPID);
-        let (principal, page) = authenticate(&issued.token).unwrap();
-        assert_eq!(page.subject, "agent 7");
-        assert_eq!(page.caller.as_deref(), Some("+8613800100001"));
-        assert_eq!(page.user_data.as_deref(), Some("order 9"));
+        let (principal, browser_grant) = authenticate(&issued.token).unwrap();
+        assert_eq!(browser_grant.subject, "agent 7");
+        assert_eq!(browser_grant.caller.as_deref(), Some("+8613800100001"));
+        assert_eq!(browser_grant.user_data.as_deref(), Some("order 9"));
         assert!(principal.grant::<Dial>().is_ok());
         assert!(principal.grant::<ManageKeys>().is_err());
 

@@ -185,7 +185,7 @@ impl<S: ScopeKind> fmt::Debug for Granted<S> {
 /// A web page's limits under a browser token, in addition to its scopes: one application, and its
 /// subject's conversations.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct PageGrant {
+pub struct BrowserGrant {
     pub application: ApplicationId,
     /// The token's subject. The page can see and end only this subject's conversations.
     pub subject: String,

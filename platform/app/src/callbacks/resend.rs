@@ -12,7 +12,7 @@ use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentReq
 use crate::{App, AppError};
 
 /// The operation name under which idempotency keys are stored.
-const ROUTE: &str = "resendCallbackDeliveries";
+const OPERATION_ID: &str = "resendCallbackDeliveries";
 
 /// Makes the deliveries due now and returns their count. A range is committed in chunks, so
 /// repeating a failed request continues with the rest. A repeat with the same `Idempotency-Key`
@@ -26,7 +26,7 @@ pub async fn resend(
     selection: Resend,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<u64>, AppError> {
-    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    let idempotent_request = IdempotentRequest::new(app, principal, OPERATION_ID, idempotency);
     if let Some(replay) = idempotent_request.find_replay().await? {
         return Ok(replay);
     }
@@ -101,7 +101,7 @@ async fn resend_one(
 const CLOCK_SKEW_MS: i64 = 60_000;
 
 /// Works in chunks, because a range may hold millions of rows and a live write must wait for at
-/// most one chunk. Skips deliveries created or abandoned after `now`.
+/// most one chunk. Skips deliveries created after `now`, allowing for clock skew.
 async fn resend_matching(
     app: &App,
     account: &AccountId,

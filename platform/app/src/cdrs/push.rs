@@ -20,7 +20,7 @@ use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentReq
 use crate::{App, AppError, cdrs};
 
 /// The operation name under which idempotency keys are stored. Push exports use it too.
-pub(crate) const ROUTE: &str = "pushCdrs";
+pub(crate) const OPERATION_ID: &str = "pushCdrs";
 
 /// The `webhook-id` of each callback in a push.
 pub type PushedIds = Vec<String>;
@@ -56,7 +56,7 @@ pub async fn push_one(
             Ok(vec![webhook_id])
         }
         Err(StoreError::NotFound(_)) => {
-            let request_without_key = IdempotentRequest::new(app, principal, ROUTE, None);
+            let request_without_key = IdempotentRequest::new(app, principal, OPERATION_ID, None);
             Ok(push_rows(app, principal, vec![row], request_without_key).await?.outcome)
         }
         Err(error) => Err(error.into()),
@@ -75,7 +75,7 @@ pub async fn push_many(
     ids: &[String],
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<PushedIds>, AppError> {
-    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    let idempotent_request = IdempotentRequest::new(app, principal, OPERATION_ID, idempotency);
     if let Some(replay) = idempotent_request.find_replay().await? {
         return Ok(replay);
     }

@@ -12,8 +12,8 @@ use yunling_store::campaigns::cross_tenant::{lock_callees, past_calls};
 use yunling_store::cdrs::calls;
 use yunling_store::compliance::do_not_call;
 use yunling_store::{
-    ConnectionTrait, DatabaseTransaction, Merge, RequestKind, StoreError, Urgency, WritePriority,
-    attempts,
+    ConnectionTrait, DatabaseTransaction, MergeableWrite, RequestKind, StoreError, Urgency,
+    WritePriority, attempts,
 };
 
 use crate::App;
@@ -51,7 +51,7 @@ struct CalleeQuery {
     now: Micros,
 }
 
-impl Merge for CalleeQuery {
+impl MergeableWrite for CalleeQuery {
     type Output = CalleeDetails;
 
     async fn write_all(
@@ -78,7 +78,7 @@ async fn run_queries(
     }
     let capped = caps_reached(connection, &checks).await?;
     let details = queries.iter().zip(capped).map(|(query, is_capped)| CalleeDetails {
-        is_listed: listed[&query.account].contains(&query.to),
+        is_do_not_call: listed[&query.account].contains(&query.to),
         is_capped,
     });
     Ok(details.collect())

@@ -9,7 +9,7 @@ use yunling_store::conversations::conversation_starts;
 use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::{RequestKind, requests};
 
-use crate::auth::PageGrant;
+use crate::auth::BrowserGrant;
 use crate::{App, AppError};
 
 /// Like [`find_any`], but only for click-to-call.
@@ -18,9 +18,9 @@ pub(crate) async fn find_click_to_call(
     account: &AccountId,
     application: &ApplicationId,
     conversation: &ConversationId,
-    page: Option<&PageGrant>,
+    browser_grant: Option<&BrowserGrant>,
 ) -> Result<ConversationStart, AppError> {
-    let start = find_any(app, account, application, conversation, page).await?;
+    let start = find_any(app, account, application, conversation, browser_grant).await?;
     match requests::get(app.store().reader(), account, &start.request).await? {
         Some(request) if request.accepted.kind == RequestKind::ClickToCall => Ok(start),
         _ => Err(not_found(conversation)),
@@ -36,7 +36,7 @@ pub(crate) async fn find_any(
     account: &AccountId,
     application: &ApplicationId,
     conversation: &ConversationId,
-    page: Option<&PageGrant>,
+    browser_grant: Option<&BrowserGrant>,
 ) -> Result<ConversationStart, AppError> {
     if app.directory().application(account, application).is_none() {
         return Err(AppError::new(UNKNOWN_APPLICATION));
@@ -45,7 +45,9 @@ pub(crate) async fn find_any(
     found
         .filter(|start| start.application == *application)
         .filter(|start| {
-            page.is_none_or(|page| start.subject.as_deref() == Some(page.subject.as_str()))
+            browser_grant.is_none_or(|browser_grant| {
+                start.subject.as_deref() == Some(browser_grant.subject.as_str())
+            })
         })
         .ok_or_else(|| not_found(conversation))
 }

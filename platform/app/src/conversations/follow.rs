@@ -15,7 +15,7 @@ use yunling_store::StoreError;
 use super::event_streams::StreamPermit;
 use super::{event_streams, find, timeline};
 use crate::accounts::sign_in;
-use crate::auth::{Granted, PageGrant, ReadCalls};
+use crate::auth::{BrowserGrant, Granted, ReadCalls};
 use crate::compliance::number_privacy;
 use crate::{App, AppError};
 
@@ -60,7 +60,7 @@ pub struct Follower {
     app: App,
     principal: Granted<ReadCalls>,
     conversation: ConversationId,
-    page: Option<PageGrant>,
+    browser_grant: Option<BrowserGrant>,
     /// `None` if this process publishes no live events.
     live_events: Option<Receiver<(ConversationId, ConversationEvent)>>,
     ready: VecDeque<ConversationEvent>,
@@ -87,11 +87,11 @@ pub async fn follow(
     app: &App,
     principal: Granted<ReadCalls>,
     conversation: ConversationId,
-    page: Option<PageGrant>,
+    browser_grant: Option<BrowserGrant>,
 ) -> Result<Option<Follower>, AppError> {
     let permit = event_streams::acquire(app, principal.account(), &conversation)?;
-    let expires = page.as_ref().map(|page| {
-        let left_ms = page.expires_at.ms_since(app.clock().now());
+    let expires = browser_grant.as_ref().map(|browser_grant| {
+        let left_ms = browser_grant.expires_at.ms_since(app.clock().now());
         Instant::now() + Duration::from_millis(u64::try_from(left_ms).unwrap_or(0))
     });
     // Subscribe before the first poll, so that no event is missed between the two.
@@ -101,7 +101,7 @@ pub async fn follow(
         app: app.clone(),
         principal,
         conversation,
-        page,
+        browser_grant,
         live_events,
         ready: VecDeque::new(),
         poll_at: Instant::now(),
@@ -117,8 +117,8 @@ pub async fn follow(
     Ok(has_log.then_some(follower))
 }
 
-/// Starts following an application's click-to-call conversation, restricted to `page` if it is
-/// given.
+/// Starts following an application's click-to-call conversation, restricted to `browser_grant` if
+/// it is given.
 ///
 /// # Errors
 /// `UNKNOWN_APPLICATION`, `NOT_FOUND`; `TOO_MANY_STREAMS`.
@@ -127,11 +127,19 @@ pub async fn follow_click_to_call(
     principal: Granted<ReadCalls>,
     application: &ApplicationId,
     conversation: ConversationId,
-    page: Option<PageGrant>,
+    browser_grant: Option<BrowserGrant>,
 ) -> Result<Follower, AppError> {
-    find::find_click_to_call(app, principal.account(), application, &conversation, page.as_ref())
-        .await?;
-    follow(app, principal, conversation, page).await?.ok_or_else(|| AppError::new(NOT_FOUND))
+    find::find_click_to_call(
+        app,
+        principal.account(),
+        application,
+        &conversation,
+        browser_grant.as_ref(),
+    )
+    .await?;
+    follow(app, principal, conversation, browser_grant)
+        .await?
+        .ok_or_else(|| AppError::new(NOT_FOUND))
 }
 
 impl Follower {
@@ -173,8 +181,8 @@ impl Follower {
             }));
         }
         let directory = self.app.directory();
-        let credential = match &self.page {
-            Some(page) => Some(page.credential.as_str()),
+        let credential = match &self.browser_grant {
+            Some(browser_grant) => Some(browser_grant.credential.as_str()),
             None => self.principal.credential(),
         };
         // A platform operator presents no account credential.

@@ -39,9 +39,9 @@ pub struct LegStatus {
     pub at: Micros,
     /// Set on `completed` only.
     pub cause: Option<CallCause>,
-    /// `hangupReason`, an extension to the original API; on `completed` only.
+    /// `hangupReason`, an extension to the published interface; on `completed` only.
     pub hangup_reason: Option<&'static str>,
-    /// `sipCode`, an extension to the original API.
+    /// `sipCode`, an extension to the published interface.
     pub sip_code: Option<u16>,
     /// The position among the conversation's callbacks.
     pub seq: u32,

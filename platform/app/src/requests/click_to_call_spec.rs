@@ -22,8 +22,8 @@ pub struct ClickToCallSpec {
     pub max_duration_s: Option<u32>,
     /// `lastMinVoice`, by its name in the application's media library.
     pub last_minute_voice: Option<String>,
-    /// `maskedCallee`, an extension to the original API: masks the called parties' numbers wherever
-    /// they are shown.
+    /// `maskedCallee`, an extension to the published interface: masks the called parties' numbers
+    /// wherever they are shown.
     #[serde(default)]
     pub masked: bool,
     /// The subject of the browser token that made the request, who may read and cancel it. `None`

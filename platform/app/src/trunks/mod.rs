@@ -20,7 +20,7 @@ use parking_lot::Mutex;
 pub use query::{TrunkView, get, list, list_messages};
 use yunling_domain::Micros;
 use yunling_domain::trunk_health::{
-    ProbeState, Registration, TrunkExpectations, TrunkHealth, TrunkObservation, TrunkState,
+    ProbeState, Registration, TrunkHealth, TrunkHealthConfig, TrunkObservation, TrunkState,
     TrunkStatus,
 };
 
@@ -88,7 +88,7 @@ impl Trunks {
                     (health, messages)
                 }
                 _ => {
-                    let expected = TrunkExpectations { registers: trunk.register.is_some() };
+                    let expected = TrunkHealthConfig { registers: trunk.register.is_some() };
                     (TrunkHealth::new(expected, now), LastMessages::default())
                 }
             };

@@ -27,13 +27,13 @@ pub struct StatusCallbackInput<'a> {
     pub at: Micros,
     /// On `completed` only.
     pub cause: Option<CallCause>,
-    /// `hangupReason`, an extension to the original API; on `completed` only.
+    /// `hangupReason`, an extension to the published interface; on `completed` only.
     pub hangup_reason: Option<&'a str>,
-    /// `sipCode`, an extension to the original API: the final status, if any.
+    /// `sipCode`, an extension to the published interface: the final status, if any.
     pub sip_code: Option<u16>,
     /// Echoed from the request.
     pub user_data: Option<&'a str>,
-    /// `seq`, an extension to the original API. It increases within the conversation.
+    /// `seq`, an extension to the published interface. It increases within the conversation.
     pub seq: u32,
     /// The account's time zone.
     pub zone: Tz,

@@ -169,7 +169,7 @@ impl Core {
     }
 
     pub(super) fn finish(&mut self, summary: Summary, legs: Vec<LegOutcome>) {
-        let verdict = match legs.first() {
+        let classification = match legs.first() {
             Some(leg) => Classification { call_cause: leg.cause, fault: leg.fault },
             None => {
                 let details = LegDetails { hang_up_reason: self.ending, ..LegDetails::default() };
@@ -177,7 +177,7 @@ impl Core {
             }
         };
         let bridged_at = self.bridged_at;
-        self.effects.push(Output::Finished(Outcome { summary, legs, verdict, bridged_at }));
+        self.effects.push(Output::Finished(Outcome { summary, legs, classification, bridged_at }));
     }
 
     /// Adds the leg of an inbound call.

@@ -329,15 +329,15 @@ impl Leg {
     /// Returns the leg's result, or `None` until it has ended.
     pub(super) fn outcome(&self) -> Option<LegOutcome> {
         let Stage::Ended { at, termination } = &self.stage else { return None };
-        let verdict = classify(termination, &self.details());
+        let classification = classify(termination, &self.details());
         Some(LegOutcome {
             party: self.party,
             started_at: self.started_at,
             ring_at: self.ring_at,
             answered_at: self.answered_at,
             ended_at: *at,
-            cause: verdict.call_cause,
-            fault: verdict.fault,
+            cause: classification.call_cause,
+            fault: classification.fault,
             termination: termination.clone(),
             attempts: self.attempt.saturating_add(1),
             hung_up: self.hung_up,

@@ -13,8 +13,8 @@ pub struct Outcome {
     pub summary: Summary,
     /// All legs, ordered by `callSeq`. Empty if the conversation was stopped before it started.
     pub legs: Vec<LegOutcome>,
-    /// The first leg's cause and fault, or those of the stop if there is no leg.
-    pub verdict: Classification,
+    /// The first leg's cause and fault, or why the conversation was stopped if it has no leg.
+    pub classification: Classification,
     /// When the parties were first bridged.
     pub bridged_at: Option<Micros>,
 }
@@ -56,7 +56,7 @@ impl Summary {
 pub struct Ending {
     /// The public API's `byeType`.
     pub bye_type: ByeType,
-    /// `endedBy`, an extension to the original API.
+    /// `endedBy`, an extension to the published interface.
     pub by: EndedBy,
 }
 
@@ -151,8 +151,8 @@ impl EndedBy {
 }
 
 impl LegOutcome {
-    /// Returns `hangupReason`, an extension to the original API: our reason for hanging up, or else
-    /// the kind of termination.
+    /// Returns `hangupReason`, an extension to the published interface: our reason for hanging up,
+    /// or else the kind of termination.
     pub const fn hangup_reason(&self) -> &'static str {
         match self.hung_up {
             Some(reason) => reason.name(),

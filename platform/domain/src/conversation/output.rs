@@ -63,7 +63,7 @@ pub enum Output {
         status: CallStatus,
         /// `callCause`, on `completed` only.
         cause: Option<CallCause>,
-        /// `hangupReason`, an extension to the original API; on `completed` only.
+        /// `hangupReason`, an extension to the published interface; on `completed` only.
         hangup_reason: Option<&'static str>,
     },
     /// Add to the event log: an event of one leg, or of the whole conversation.

@@ -38,7 +38,7 @@ pub struct PolicyInput<'a> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct CalleeDetails {
     /// The number is on the account's do-not-call list.
-    pub is_listed: bool,
+    pub is_do_not_call: bool,
     /// The number has reached the account's daily or weekly call cap.
     pub is_capped: bool,
 }
@@ -211,9 +211,9 @@ fn check_rules(input: &PolicyInput<'_>) -> Result<Routing, (ErrorCode, Rule)> {
 /// The code and rule of the first failed check.
 pub fn check_callee(callee: CalleeDetails) -> Result<(), (ErrorCode, Rule)> {
     match callee {
-        CalleeDetails { is_listed: true, .. } => Err((DO_NOT_CALL, Rule::DoNotCall)),
+        CalleeDetails { is_do_not_call: true, .. } => Err((DO_NOT_CALL, Rule::DoNotCall)),
         CalleeDetails { is_capped: true, .. } => Err((CALLEE_AT_LIMIT, Rule::CalleeCap)),
-        CalleeDetails { is_listed: false, is_capped: false } => Ok(()),
+        CalleeDetails { is_do_not_call: false, is_capped: false } => Ok(()),
     }
 }
 

@@ -282,7 +282,7 @@ fn refuses_an_application_without_a_caller_id() {
 fn refuses_do_not_call_and_capped_callees() {
     let ids = caller_ids();
     let no_trunks = BTreeSet::new();
-    let callee = |is_listed, is_capped| CalleeDetails { is_listed, is_capped };
+    let callee = |is_do_not_call, is_capped| CalleeDetails { is_do_not_call, is_capped };
     // (callee, destination, rule)
     let cases = [
         (callee(false, false), "13800100001", None),

@@ -46,9 +46,9 @@ pub struct CdrInput<'a> {
 pub struct CdrEnding<'a> {
     /// The published `byeType`.
     pub bye_type: u8,
-    /// `endedBy`, an extension to the original API.
+    /// `endedBy`, an extension to the published interface.
     pub by: &'a str,
-    /// `hangupReason`, an extension to the original API.
+    /// `hangupReason`, an extension to the published interface.
     pub hangup_reason: &'a str,
 }
 
@@ -76,7 +76,7 @@ pub struct CdrLegInput<'a> {
     pub ended_at: Micros,
     /// The published cause.
     pub cause: &'a str,
-    /// `hangupReason`. This and the following fields are extensions to the original API.
+    /// `hangupReason`. This and the following fields are extensions to the published interface.
     pub hangup_reason: &'a str,
     /// `sipCode`.
     pub sip_code: Option<u16>,

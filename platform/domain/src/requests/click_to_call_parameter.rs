@@ -77,7 +77,8 @@ pub fn validate_user_data(text: &str) -> Result<&str, ParameterError> {
     Ok(text)
 }
 
-/// Parses `maskedCallee`, an extension to the original API: a JSON or string boolean, 1 or 0.
+/// Parses `maskedCallee`, an extension to the published interface: a JSON or string boolean, 1 or
+/// 0.
 ///
 /// # Errors
 /// [`ParameterError`].

@@ -16,7 +16,7 @@ use crate::{EndKind, Micros, Termination};
 const NO_RESPONSE_CALLS_THRESHOLD: u32 = 5;
 /// Consecutive unanswered OPTIONS that mark a trunk down. A single one may be lost.
 const UNANSWERED_PROBES_THRESHOLD: u32 = 2;
-/// How long inconclusive silence excludes a trunk before another call is tried.
+/// How long an unresponsive trunk is excluded before another call is tried.
 const EXCLUSION_MS: i64 = 30_000;
 /// The cap on a trunk's Retry-After, because some carriers forward the value from a single callee's
 /// exchange.
@@ -37,7 +37,7 @@ pub enum TrunkObservation {
     /// An OPTIONS request got a response.
     ProbeAnswered { round_trip_ms: f32 },
     /// An OPTIONS request got no response, or 408 or 503.
-    ProbeUnanswered {
+    ProbeFailed {
         /// The status, if any.
         sip_code: Option<u16>,
         /// A description of the failure.
@@ -71,7 +71,7 @@ impl TrunkObservation {
 
 /// The parts of a trunk's configuration that affect its health.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct TrunkExpectations {
+pub struct TrunkHealthConfig {
     /// The trunk requires registration.
     pub registers: bool,
 }
@@ -113,7 +113,7 @@ pub enum DownReason {
     /// A required registration is missing. Holds the registrar's reason.
     NotRegistered(String),
     /// OPTIONS requests fail. Holds the error.
-    ProbesUnanswered(String),
+    ProbesFailed(String),
     /// The trunk refused a call with Retry-After. Holds its reason phrase.
     CallsRefused(String),
     /// Calls get no response.
@@ -125,7 +125,7 @@ impl DownReason {
     pub const fn name(&self) -> &'static str {
         match self {
             Self::NotRegistered(_) => "not_registered",
-            Self::ProbesUnanswered(_) => "options_silent",
+            Self::ProbesFailed(_) => "options_silent",
             Self::CallsRefused(_) => "calls_refused",
             Self::CallsNoResponse => "calls_silent",
         }
@@ -134,9 +134,7 @@ impl DownReason {
     /// Returns the reason phrase or error, which may be empty.
     pub fn detail(&self) -> &str {
         match self {
-            Self::NotRegistered(text) | Self::ProbesUnanswered(text) | Self::CallsRefused(text) => {
-                text
-            }
+            Self::NotRegistered(text) | Self::ProbesFailed(text) | Self::CallsRefused(text) => text,
             Self::CallsNoResponse => "",
         }
     }
@@ -253,7 +251,7 @@ impl Exclusion {
 /// The health state machine of one trunk.
 #[derive(Debug, Clone)]
 pub struct TrunkHealth {
-    expectations: TrunkExpectations,
+    config: TrunkHealthConfig,
     registration: Registration,
     probes: ProbeState,
     backoff: Option<Backoff>,
@@ -263,9 +261,9 @@ pub struct TrunkHealth {
 
 impl TrunkHealth {
     /// Starts in the unknown state.
-    pub fn new(expectations: TrunkExpectations, now: Micros) -> Self {
+    pub fn new(config: TrunkHealthConfig, now: Micros) -> Self {
         Self {
-            expectations,
+            config,
             registration: Registration::default(),
             probes: ProbeState::default(),
             backoff: None,
@@ -296,7 +294,7 @@ impl TrunkHealth {
                 };
                 self.calls.exclusion.end_early(&mut self.calls.no_response_count);
             }
-            TrunkObservation::ProbeUnanswered { sip_code, text, count } => {
+            TrunkObservation::ProbeFailed { sip_code, text, count } => {
                 self.on_probe_unanswered(now, sip_code, text, count);
             }
             TrunkObservation::CallResponded => self.on_call_responded(),
@@ -325,12 +323,12 @@ impl TrunkHealth {
     /// Whether a call may be sent now. A trunk that must register accepts none before it has.
     pub fn accepts_calls(&self) -> bool {
         self.status.state != TrunkState::Down
-            && (!self.expectations.registers || self.registration.attempted)
+            && (!self.config.registers || self.registration.attempted)
     }
 
     /// Returns the registration state, if the trunk registers.
     pub fn registration(&self) -> Option<&Registration> {
-        self.expectations.registers.then_some(&self.registration)
+        self.config.registers.then_some(&self.registration)
     }
 
     pub fn probes(&self) -> &ProbeState {
@@ -340,13 +338,13 @@ impl TrunkHealth {
     /// Returns the state and, if down, the reason and expiry.
     fn evaluate(&self, now: Micros) -> (TrunkState, Option<DownReason>, Option<Micros>) {
         let down = |reason, until| (TrunkState::Down, Some(reason), until);
-        let registered = self.expectations.registers && self.registration.is_valid(now);
-        if self.expectations.registers && self.registration.attempted && !registered {
+        let registered = self.config.registers && self.registration.is_valid(now);
+        if self.config.registers && self.registration.attempted && !registered {
             return down(DownReason::NotRegistered(self.registration.text.clone()), None);
         }
         if self.probes.exclusion.is_active(now) {
             let until = self.probes.exclusion.until();
-            return down(DownReason::ProbesUnanswered(self.probes.text.clone()), until);
+            return down(DownReason::ProbesFailed(self.probes.text.clone()), until);
         }
         if let Some(backoff) = self.backoff.as_ref().filter(|backoff| backoff.until > now) {
             return down(DownReason::CallsRefused(backoff.text.clone()), Some(backoff.until));

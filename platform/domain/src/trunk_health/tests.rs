@@ -2,8 +2,8 @@
 
 use super::*;
 
-const REGISTERS: TrunkExpectations = TrunkExpectations { registers: true };
-const NO_REGISTRATION: TrunkExpectations = TrunkExpectations { registers: false };
+const REGISTERS: TrunkHealthConfig = TrunkHealthConfig { registers: true };
+const NO_REGISTRATION: TrunkHealthConfig = TrunkHealthConfig { registers: false };
 
 /// (second, the observation or `None` for a tick, expected state, expected reason)
 type Step = (i64, Option<TrunkObservation>, TrunkState, Option<&'static str>);
@@ -25,11 +25,11 @@ fn probe_answered() -> Option<TrunkObservation> {
 }
 
 fn probe_unanswered(count: u32, sip_code: Option<u16>) -> Option<TrunkObservation> {
-    Some(TrunkObservation::ProbeUnanswered { sip_code, text: "no answer".to_owned(), count })
+    Some(TrunkObservation::ProbeFailed { sip_code, text: "no answer".to_owned(), count })
 }
 
-fn run_steps(name: &str, expectations: TrunkExpectations, steps: &[Step]) {
-    let mut health = TrunkHealth::new(expectations, at(0));
+fn run_steps(name: &str, config: TrunkHealthConfig, steps: &[Step]) {
+    let mut health = TrunkHealth::new(config, at(0));
     for (index, (s, observation, state, reason)) in steps.iter().enumerate() {
         let before = health.status().state;
         let changed = match observation {

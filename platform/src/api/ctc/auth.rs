@@ -11,7 +11,9 @@ use poem::{Request, RequestBody, Result};
 use poem_openapi::registry::{MetaSecurityScheme, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::accounts::browser_token;
-use yunling_app::auth::{Granted, PageGrant, Principal, ScopeKind, SignedIn, authenticate_basic};
+use yunling_app::auth::{
+    BrowserGrant, Granted, Principal, ScopeKind, SignedIn, authenticate_basic,
+};
 use yunling_app::config::directory::Directory;
 use yunling_app::{App, AppError};
 use yunling_domain::error_code::{ORIGIN_NOT_ALLOWED, SCOPE_MISSING};
@@ -35,7 +37,7 @@ pub(super) struct CtcCredentials {
 pub(super) struct CtcIdentity {
     actor: Actor,
     /// The browser token's restrictions. `None` for other credentials.
-    pub(super) page_grant: Option<PageGrant>,
+    pub(super) browser_grant: Option<BrowserGrant>,
 }
 
 enum Actor {
@@ -57,20 +59,20 @@ impl CtcCredentials {
     ) -> Result<CtcIdentity, AppError> {
         if let Some(user) = &self.user {
             let actor = Actor::User(user.clone()?, app.directory(), account.to_owned());
-            return Ok(CtcIdentity { actor, page_grant: None });
+            return Ok(CtcIdentity { actor, browser_grant: None });
         }
         if let Some(token) = self.bearer() {
-            let (principal, page_grant) =
+            let (principal, browser_grant) =
                 browser_token::authenticate(app, token, account, application)?;
             self.check_origin(app, account, application)?;
             return Ok(CtcIdentity {
                 actor: Actor::Credential(principal),
-                page_grant: Some(page_grant),
+                browser_grant: Some(browser_grant),
             });
         }
         let header = self.authorization.as_deref();
         let principal = authenticate_basic(app, header, account, self.address)?;
-        Ok(CtcIdentity { actor: Actor::Credential(principal), page_grant: None })
+        Ok(CtcIdentity { actor: Actor::Credential(principal), browser_grant: None })
     }
 
     /// Authenticates the client and checks that it has scope `S` for the application in the path.
@@ -123,7 +125,7 @@ impl CtcIdentity {
     /// # Errors
     /// `SCOPE_MISSING`.
     pub(super) fn reject_browser_token(&self) -> Result<(), AppError> {
-        match self.page_grant {
+        match self.browser_grant {
             None => Ok(()),
             Some(_) => Err(AppError::new(SCOPE_MISSING).with_detail(
                 "a browser token can place, cancel and read calls, but cannot add a party",

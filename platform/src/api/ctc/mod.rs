@@ -46,8 +46,10 @@ fn idempotency_input(
     body: &[u8],
 ) -> Vec<u8> {
     let agent = principal.limited_user().map_or("", |_| principal.actor());
-    let subject =
-        identity.page_grant.as_ref().map_or(agent, |page_grant| page_grant.subject.as_str());
+    let subject = identity
+        .browser_grant
+        .as_ref()
+        .map_or(agent, |browser_grant| browser_grant.subject.as_str());
     [application.as_bytes(), b"\0", subject.as_bytes(), b"\0", body].concat()
 }
 
@@ -152,7 +154,7 @@ impl CtcApi {
                     &bytes,
                 ))?,
                 traceparent: trace_context::current(),
-                page: identity.page_grant,
+                browser_grant: identity.browser_grant,
             };
             Box::pin(click_to_call::submit(&app, &principal, &application, &request, envelope))
                 .await
@@ -247,7 +249,7 @@ impl CtcApi {
                 &principal,
                 &application,
                 &id,
-                identity.page_grant.as_ref(),
+                identity.browser_grant.as_ref(),
             )
             .await?;
             let sid = Some(view.start.conversation.to_string());
@@ -313,7 +315,7 @@ impl CtcApi {
                 },
             };
             let page = parse_page(limit.0, cursor.0)?;
-            let credentials = identity.page_grant.as_ref();
+            let credentials = identity.browser_grant.as_ref();
             let summaries =
                 click_to_call::list(&app, &principal, &application, filter, credentials, &page)
                     .await?;
@@ -362,13 +364,13 @@ impl CtcApi {
                 credentials.authorize::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
             let zone = account_zone(&app, principal.account());
             let id = ConversationId::new(conversation_sid.0.as_str());
-            let page_grant = identity.page_grant;
+            let browser_grant = identity.browser_grant;
             let subscription = conversations::follow::follow_click_to_call(
                 &app,
                 principal,
                 &application,
                 id,
-                page_grant,
+                browser_grant,
             )
             .await?;
             let entries = unfold(subscription, move |mut subscription| async move {
@@ -416,8 +418,8 @@ async fn act(
             Ok(Envelope { call_sid: Some(call.to_string()), ..success })
         }
         Action::CancelCall | Action::Click2Call => {
-            let page_grant = identity.page_grant.as_ref();
-            click_to_call::cancel(app, principal, application, conversation, page_grant).await?;
+            let browser_grant = identity.browser_grant.as_ref();
+            click_to_call::cancel(app, principal, application, conversation, browser_grant).await?;
             Ok(success)
         }
     }

@@ -105,7 +105,7 @@ async fn notice_events_are_streamed_from_queue_to_end() {
     };
     let response = tokio::select! {
         response = request => response,
-        () = runtime => unreachable!("the event loop never ends"),
+        () = runtime => unreachable!("the fake runtime never finishes"),
     };
     assert_eq!(response.header("content-type"), Some("text/event-stream"));
     let parsed = events(&response.text);

@@ -57,11 +57,8 @@ async fn a_trunk_is_reported_as_this_node_sees_it() {
     assert_eq!(up["counts"]["failedByCode"], json!({ "503": 2, "no_reply": 1 }));
     assert_eq!((&up["counts"]["dialled"], &up["counts"]["asr"]), (&json!(4), &json!(0.25)));
 
-    let unanswered = TrunkObservation::ProbeUnanswered {
-        sip_code: None,
-        text: "no answer".to_owned(),
-        count: 2,
-    };
+    let unanswered =
+        TrunkObservation::ProbeFailed { sip_code: None, text: "no answer".to_owned(), count: 2 };
     trunks.record_observation("carrier-a", unanswered, SystemClock.now());
     let down = read().await;
     assert_eq!(

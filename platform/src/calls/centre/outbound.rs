@@ -15,7 +15,7 @@ use crate::calls::ContactCentres;
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::start::CallStart;
 use crate::calls::context::CallContext;
-use crate::calls::dispatch::call_admission::{DialRequest, Verdict};
+use crate::calls::dispatch::call_admission::{AdmissionResult, DialRequest};
 use crate::calls::runtime::CentreCall;
 
 const MAX_CALL_BACK_TRIES: i32 = 3;
@@ -202,14 +202,14 @@ pub(super) fn dial(
     // An outage or a limit must not use up tries.
     let permit = match reserve_channel(context, account, &pending.call, now) {
         _ if app.is_draining() => return state.acd.postpone_dial(&id, now.plus_ms(RETRY_DELAY_MS)),
-        Verdict::Wait(blocked) => {
+        AdmissionResult::Wait(blocked) => {
             return state
                 .acd
                 .postpone_dial(&id, blocked.until.unwrap_or(now.plus_ms(CHANNEL_POLL_MS)));
         }
-        Verdict::Pass(grant) => Some(grant.permit),
+        AdmissionResult::Pass(grant) => Some(grant.permit),
         // The call is refused again when it is dialled, and gets its CDR.
-        Verdict::Refuse { .. } | Verdict::Defer { .. } => None,
+        AdmissionResult::Refuse { .. } | AdmissionResult::Defer { .. } => None,
     };
     (pending.is_dialling, pending.call.due_at) = (true, now.plus_ms(RETRY_DELAY_MS));
     let queue_call = pending.call.clone();
@@ -239,7 +239,7 @@ fn reserve_channel(
     account: &AccountId,
     call: &QueueCall,
     now: Micros,
-) -> Verdict {
+) -> AdmissionResult {
     let admit = |from| {
         context.call_admission.admit(
             &context.app.directory(),
@@ -255,7 +255,7 @@ fn reserve_channel(
         )
     };
     match admit(call.from.as_ref().map(|from| from.national())) {
-        Verdict::Refuse { .. } => admit(None),
-        verdict => verdict,
+        AdmissionResult::Refuse { .. } => admit(None),
+        result => result,
     }
 }

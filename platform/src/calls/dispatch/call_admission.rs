@@ -69,7 +69,7 @@ pub(crate) struct DialGrant {
 }
 
 /// The decision of the outbound policy and the limits.
-pub(crate) enum Verdict {
+pub(crate) enum AdmissionResult {
     Pass(Box<DialGrant>),
     /// A limit has been reached, so the leg must wait.
     Wait(Blocked),
@@ -92,8 +92,8 @@ impl CallAdmission {
         directory: &Directory,
         request: DialRequest<'_>,
         now: Micros,
-    ) -> Verdict {
-        let refuse = |code, rule| Verdict::Refuse { code, rule };
+    ) -> AdmissionResult {
+        let refuse = |code, rule| AdmissionResult::Refuse { code, rule };
         let Some(account) = directory.account(request.account) else {
             return refuse(error_code::UNKNOWN_APPLICATION, "account_exists");
         };
@@ -123,13 +123,13 @@ impl CallAdmission {
         };
         match policy::decide(&input, now) {
             // The request was already accepted, so it waits for a trunk to come up.
-            Decision::Refuse { rule: Rule::TrunksDown, .. } => Verdict::Wait(Blocked {
+            Decision::Refuse { rule: Rule::TrunksDown, .. } => AdmissionResult::Wait(Blocked {
                 waits_for: WaitsFor::Trunks,
                 until: None,
                 is_leasing: false,
             }),
             Decision::Refuse { code, rule } => refuse(code, rule.name()),
-            Decision::Defer { rule, until } => Verdict::Defer { rule, until },
+            Decision::Defer { rule, until } => AdmissionResult::Defer { rule, until },
             Decision::Allow { trunks, skipped_trunks, from, route, rule } => {
                 let trunks: Vec<_> =
                     trunks.iter().filter_map(|name| directory.trunk(name)).cloned().collect();
@@ -146,7 +146,7 @@ impl CallAdmission {
                         for trunk in &skipped_trunks {
                             self.monitor.record_skipped(trunk);
                         }
-                        Verdict::Pass(Box::new(DialGrant {
+                        AdmissionResult::Pass(Box::new(DialGrant {
                             application: Arc::clone(application),
                             trunks: trunks[first..].to_vec(),
                             permit,
@@ -157,7 +157,7 @@ impl CallAdmission {
                         }))
                     }
                     Err(None) => refuse(error_code::NO_TRUNK, Rule::TrunkConfigured.name()),
-                    Err(Some(blocked)) => Verdict::Wait(blocked),
+                    Err(Some(blocked)) => AdmissionResult::Wait(blocked),
                 }
             }
         }

@@ -74,13 +74,13 @@ pub(crate) struct WaitingCall {
     /// The earliest time to try again, if a limit gives one.
     pub(crate) until: Option<Micros>,
     /// The limit that blocked the call at its last check. It is already in the event log.
-    pub(crate) waited_for: Option<Blocked>,
+    pub(crate) blocked_by: Option<Blocked>,
     pub(super) speech: SpeechState,
 }
 
 impl WaitingCall {
     pub(super) fn new(attempt: Attempt, log: EventLog, until: Option<Micros>) -> Self {
-        Self { attempt, log, until, waited_for: None, speech: SpeechState::default() }
+        Self { attempt, log, until, blocked_by: None, speech: SpeechState::default() }
     }
 
     fn is_batch_awaiting_speech(&self) -> bool {
@@ -89,7 +89,7 @@ impl WaitingCall {
 
     /// Returns how many calls of this account and priority may wait for the same reason.
     fn quota(&self) -> usize {
-        let for_trunks = self.waited_for.as_ref().is_some_and(Blocked::is_waiting_for_trunks);
+        let for_trunks = self.blocked_by.as_ref().is_some_and(Blocked::is_waiting_for_trunks);
         if self.is_batch_awaiting_speech() {
             SPEECH_QUOTA
         } else if for_trunks || self.speech.is_pending() {

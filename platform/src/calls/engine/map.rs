@@ -88,7 +88,7 @@ pub(crate) fn trunk_observation(kind: &engine::TrunkEventKind) -> TrunkObservati
             TrunkObservation::ProbeAnswered { round_trip_ms: *round_trip_ms }
         }
         engine::TrunkEventKind::ProbeFailed { sip_code, text, failures } => {
-            TrunkObservation::ProbeUnanswered {
+            TrunkObservation::ProbeFailed {
                 sip_code: *sip_code,
                 text: text.clone(),
                 count: *failures,

@@ -21,7 +21,7 @@ use super::invitation::InviteError;
 use super::leg::{LegStage, TrunkRoute};
 use super::task::{Alarm, Task};
 use crate::calls::dispatch::admission::WaitsFor;
-use crate::calls::dispatch::call_admission::{DialGrant, DialRequest, Verdict};
+use crate::calls::dispatch::call_admission::{AdmissionResult, DialGrant, DialRequest};
 use crate::calls::trunks::trunk;
 
 /// How long a leg may wait for a channel while a person is on the phone.
@@ -78,8 +78,8 @@ impl Task<'_> {
 
     fn acquire_channel(&mut self, at: Micros, party: Party) -> ChannelResult {
         let leg = &mut self.legs[usize::from(party.0)];
-        let verdict = match leg.grant.take() {
-            Some(grant) => Verdict::Pass(grant),
+        let result = match leg.grant.take() {
+            Some(grant) => AdmissionResult::Pass(grant),
             None => self.context.call_admission.admit(
                 &self.context.app.directory(),
                 DialRequest { held: leg.permit.take(), ..DialRequest::from_attempt(&leg.row) },
@@ -88,10 +88,10 @@ impl Task<'_> {
         };
         let is_within_deadline =
             |ms: &u32| Instant::now() + Duration::from_millis((*ms).into()) <= leg.deadline;
-        let (rule, fault) = match verdict {
-            Verdict::Pass(grant) => return self.apply_grant(at, party, *grant),
+        let (rule, fault) = match result {
+            AdmissionResult::Pass(grant) => return self.apply_grant(at, party, *grant),
             // Wait only for a rate limit (docs/spec/RESOLUTIONS.md, at its limit).
-            Verdict::Wait(blocked) => {
+            AdmissionResult::Wait(blocked) => {
                 match (ms_until(blocked.until, at).filter(is_within_deadline), &blocked.waits_for) {
                     (Some(ms), _) => return ChannelResult::RetryIn(ms),
                     (None, WaitsFor::Channel(limit)) => (limit.clone(), blocked.expiry().1),
@@ -100,8 +100,8 @@ impl Task<'_> {
                     }
                 }
             }
-            Verdict::Refuse { code, rule } => (rule.to_owned(), code.fault),
-            Verdict::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
+            AdmissionResult::Refuse { code, rule } => (rule.to_owned(), code.fault),
+            AdmissionResult::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
         };
         tracing::info!(%party, rule, "a leg was rejected by the outbound policy or a limit");
         (leg.row.rule, leg.refusal_fault) = (Some(rule.clone()), Some(fault));

@@ -4,7 +4,7 @@
 use yunling_app::compliance::callee_caps::{self, CapCheck};
 use yunling_domain::AccountId;
 use yunling_store::attempts::{self, Invite};
-use yunling_store::{DatabaseTransaction, Merge, StoreError};
+use yunling_store::{DatabaseTransaction, MergeableWrite, StoreError};
 
 /// The reason why an INVITE may not be sent.
 #[derive(Debug, thiserror::Error)]
@@ -25,7 +25,7 @@ pub(super) struct Invitation {
     pub(super) cap: Option<CapCheck>,
 }
 
-impl Merge for Invitation {
+impl MergeableWrite for Invitation {
     type Output = Result<(), InviteError>;
 
     async fn write_all(

@@ -24,7 +24,9 @@ use yunling_store::centre::dispositions::Dispositions;
 use super::event_log::EventLog;
 use super::streams::StreamMessage;
 use crate::calls::dispatch::admission::{Blocked, Permit, WaitsFor};
-use crate::calls::dispatch::call_admission::{CallAdmission, DialGrant, DialRequest, Verdict};
+use crate::calls::dispatch::call_admission::{
+    AdmissionResult, CallAdmission, DialGrant, DialRequest,
+};
 
 /// How long a channel stays reserved. Even a busy database claims the row sooner.
 const RESERVATION_TTL: Duration = Duration::from_secs(10);
@@ -267,10 +269,10 @@ impl ConversationRegistry {
         };
         match self.call_admission.admit(&directory, request, self.call_admission.app.clock().now())
         {
-            Verdict::Pass(grant) => Ok(grant),
-            Verdict::Wait(blocked) => Err(to_busy(blocked)),
-            Verdict::Refuse { code, .. } => Err(Busy::Refused { code }),
-            Verdict::Defer { rule, .. } => Err(Busy::Limit(rule.name().to_owned())),
+            AdmissionResult::Pass(grant) => Ok(grant),
+            AdmissionResult::Wait(blocked) => Err(to_busy(blocked)),
+            AdmissionResult::Refuse { code, .. } => Err(Busy::Refused { code }),
+            AdmissionResult::Defer { rule, .. } => Err(Busy::Limit(rule.name().to_owned())),
         }
     }
 
@@ -305,7 +307,7 @@ impl ConversationRegistry {
     }
 }
 
-/// Converts a blocked verdict to the API's error. A person who is on the phone does not wait at a
+/// Converts a blocked result to the API's error. A person who is on the phone does not wait at a
 /// limit (docs/spec/RESOLUTIONS.md, at its limit).
 fn to_busy(blocked: Blocked) -> Busy {
     match (blocked.waits_for, blocked.until) {

@@ -1,6 +1,7 @@
 //! Stores dialling progress: invited, ringing, answered. One statement serves many calls.
 //!
-//! `+state` and `account || ''` make SQLite find the rows by key.
+//! States 1, 2 and 3 are claimed, invited and answered. `+state` and `account || ''` stop SQLite
+//! from using the indexes on those columns, so it finds the rows by key.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -8,7 +9,7 @@ use sea_orm::{ConnectionTrait, DatabaseTransaction, Value};
 use yunling_domain::{AccountId, Micros, NodeNumber};
 
 use crate::db::backend;
-use crate::{Merge, StoreError};
+use crate::{MergeableWrite, StoreError};
 
 /// The record of an INVITE that is about to be sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -71,7 +72,7 @@ pub async fn mark_all_invited(
         "new_id, new_account, new_node, new_at, new_trunk, new_try, new_from, new_rule",
         rows,
         "UPDATE attempt SET state = 2, invited_at = new_at, trunk = new_trunk, try_no = new_try, \
-         from_number = new_from, rule = new_rule FROM given \
+         from_number = new_from, rule = new_rule FROM input_rows \
          WHERE account || '' = new_account AND node || '' = new_node \
          AND (+state = 1 AND cancelled_at IS NULL OR +state = 2 AND try_no < new_try)",
     );
@@ -92,7 +93,7 @@ pub struct DialProgress {
     pub answer: Option<(Micros, serde_json::Value)>,
 }
 
-impl Merge for DialProgress {
+impl MergeableWrite for DialProgress {
     type Output = bool;
 
     async fn write_all(tx: &DatabaseTransaction, writes: &[Self]) -> Result<Vec<bool>, StoreError> {
@@ -129,7 +130,7 @@ async fn write_progress(
         "UPDATE attempt SET ring_at = COALESCE(ring_at, new_ring_at), \
          state = CASE WHEN new_answered_at IS NULL THEN state ELSE 3 END, \
          answered_at = COALESCE(new_answered_at, answered_at), \
-         dialog = COALESCE(new_dialog, dialog) FROM given \
+         dialog = COALESCE(new_dialog, dialog) FROM input_rows \
          WHERE account || '' = new_account \
          AND (+state = 2 OR +state = 3 AND new_answered_at IS NULL)",
     );

@@ -193,7 +193,7 @@ struct LoadingRow {
 
 /// Returns the batches that began loading before `before` on nodes that now have no lease. `before`
 /// must be older than any real load, so that a brief database outage does not match one.
-pub async fn loading_on_lost_nodes(
+pub async fn loading_on_dead_nodes(
     connection: &impl ConnectionTrait,
     before: Micros,
     now: Micros,

@@ -274,7 +274,7 @@ pub async fn loading_on_node(
 
 /// Returns the campaigns whose lists were being loaded by nodes that have had no lease since
 /// `before`.
-pub async fn loading_on_lost_nodes(
+pub async fn loading_on_dead_nodes(
     connection: &impl ConnectionTrait,
     before: Micros,
 ) -> Result<Vec<(AccountId, RequestId)>, StoreError> {

@@ -57,7 +57,7 @@ pub struct Cdr {
     pub leg: u16,
     /// How the conversation ended, if it is multi-leg.
     pub bye_type: Option<ByeType>,
-    /// `hangupReason`, an extension to the original API, for multi-leg conversations.
+    /// `hangupReason`, an extension to the published interface, for multi-leg conversations.
     pub hangup_reason: Option<String>,
     /// The number of the agent whose phone was called.
     pub agent: Option<String>,

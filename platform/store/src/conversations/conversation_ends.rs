@@ -16,9 +16,9 @@ pub struct ConversationEnd {
     pub request: RequestId,
     /// The public API's `byeType`.
     pub bye_type: ByeType,
-    /// `endedBy`, an extension to the original API.
+    /// `endedBy`, an extension to the published interface.
     pub ended_by: String,
-    /// `hangupReason`, an extension to the original API.
+    /// `hangupReason`, an extension to the published interface.
     pub hangup_reason: String,
     /// When the parties were first connected.
     pub bridged_at: Option<Micros>,

@@ -78,8 +78,9 @@ fn pad(mut values: Vec<Value>, empty: &[Value]) -> (String, Vec<Value>) {
     (vec![row; padded_count].join(", "), values)
 }
 
-/// Runs an `UPDATE … FROM given WHERE …`, where `given` has these `columns` and `rows`, and returns the
-/// `id` of each changed row. The condition that `id` equals the column `new_id` is added.
+/// Runs an `UPDATE … FROM input_rows WHERE …`, where `input_rows` has these `columns` and `rows`,
+/// and returns the `id` of each changed row. The condition that `id` equals the column `new_id` is
+/// added.
 pub(crate) async fn update_from<K: TryGetableMany + Eq + Hash, const COLUMNS: usize>(
     tx: &impl ConnectionTrait,
     columns: &str,
@@ -95,7 +96,8 @@ pub(crate) async fn update_from<K: TryGetableMany + Eq + Hash, const COLUMNS: us
         DbBackend::Postgres => "id BETWEEN new_id AND new_id",
         _ => "id = new_id",
     };
-    let sql = format!("WITH given ({columns}) AS (VALUES {rows}) {update} AND {join} RETURNING id");
+    let sql =
+        format!("WITH input_rows ({columns}) AS (VALUES {rows}) {update} AND {join} RETURNING id");
     Ok(query(tx, &sql, values).await?.into_iter().collect())
 }
 
@@ -125,7 +127,7 @@ fn insert_statements<A: ActiveModelTrait>(backend: DbBackend, mut rows: Vec<A>) 
         let empty: Vec<_> = values[..columns.len()].iter().map(Value::as_null).collect();
         let (rows, values) = pad(values, &empty);
         let sql = format!(
-            "INSERT INTO \"{table}\" ({names}) SELECT * FROM (VALUES {rows}) AS given \
+            "INSERT INTO \"{table}\" ({names}) SELECT * FROM (VALUES {rows}) AS input_rows \
              WHERE column1 IS NOT NULL"
         );
         statement(backend, &sql, values)

@@ -41,7 +41,7 @@ pub async fn acknowledge(
     }
     // The `+` stops SQLite from scanning every pending row through the `state = 0` index.
     let update = "UPDATE delivery SET state = 1, version = version + 1, tries = tries + 1, \
-                  next_at = new_at, delivered_at = new_end FROM given \
+                  next_at = new_at, delivered_at = new_end FROM input_rows \
                   WHERE version = new_version AND +state = 0";
     let _: HashSet<String> =
         backend::update_from(tx, "new_id, new_version, new_at, new_end", rows, update).await?;

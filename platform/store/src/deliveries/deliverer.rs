@@ -268,7 +268,7 @@ async fn set_due(
         rows.push([id.into(), version.into(), at.0.into()]);
     }
     // The `+` stops SQLite from scanning every pending row through the `state = 0` index.
-    let update = "UPDATE delivery SET version = version + 1, next_at = new_at FROM given \
+    let update = "UPDATE delivery SET version = version + 1, next_at = new_at FROM input_rows \
                   WHERE version = new_version AND +state = 0";
     backend::update_from(tx, "new_id, new_version, new_at", rows, update).await
 }

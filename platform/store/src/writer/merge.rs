@@ -14,7 +14,7 @@ use crate::StoreError;
 pub(super) const MAX_GROUP_SIZE: usize = 256;
 
 /// A write of which many can run with as few statements as one.
-pub trait Merge: Sized + Send + Sync + 'static {
+pub trait MergeableWrite: Sized + Send + Sync + 'static {
     /// The outcome of one write. Expected refusals belong here, not in the error.
     type Output: Send + 'static;
 
@@ -54,7 +54,7 @@ impl Writer {
     ///
     /// # Errors
     /// The same as that method's. One write's failure fails no other.
-    pub async fn merge<W: Merge>(
+    pub async fn merge<W: MergeableWrite>(
         &self,
         priority: WritePriority,
         urgency: Urgency,
@@ -69,7 +69,7 @@ impl Writer {
 }
 
 /// Writes that run as one operation, and their callers.
-pub(super) struct Group<W: Merge> {
+pub(super) struct Group<W: MergeableWrite> {
     writes: Vec<W>,
     replies: Vec<oneshot::Sender<Result<W::Output, StoreError>>>,
     limit_ms: u64,
@@ -77,7 +77,7 @@ pub(super) struct Group<W: Merge> {
     is_open: bool,
 }
 
-impl<W: Merge> Group<W> {
+impl<W: MergeableWrite> Group<W> {
     /// Moves the writes of `other` into this group. Returns false if this group is full or closed.
     pub(super) fn absorb(&mut self, other: &mut Self) -> bool {
         let has_capacity = self.is_open && self.writes.len() < MAX_GROUP_SIZE;
@@ -113,7 +113,7 @@ impl<W: Merge> Group<W> {
     }
 }
 
-impl<W: Merge> Operation for Group<W> {
+impl<W: MergeableWrite> Operation for Group<W> {
     fn name(&self) -> &'static str {
         enclosing_function(type_name::<W>())
     }

@@ -16,7 +16,7 @@ use std::sync::Arc;
 pub use bulk::{BULK_ROWS, BulkStopped};
 pub(crate) use connector::Connector;
 use futures_util::future::BoxFuture;
-pub use merge::{Merge, Urgency};
+pub use merge::{MergeableWrite, Urgency};
 use operation::ClosureOperation;
 pub(crate) use queue::Queue;
 pub(crate) use receipt::purge as purge_receipts;

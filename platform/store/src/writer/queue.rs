@@ -9,7 +9,7 @@ use tokio::time::Instant;
 
 use super::merge::{Group, MAX_GROUP_SIZE};
 use super::operation::Operation;
-use super::{Merge, Urgency, WritePriority};
+use super::{MergeableWrite, Urgency, WritePriority};
 use crate::StoreError;
 
 /// Live operations that run between two normal-priority operations while both queues are non-empty.
@@ -143,7 +143,7 @@ impl QueueTicket {
 
 impl Job {
     /// Takes the writes of `group`, if this is a group of the same type with spare capacity.
-    fn absorb<W: Merge>(&mut self, group: &mut Group<W>) -> bool {
+    fn absorb<W: MergeableWrite>(&mut self, group: &mut Group<W>) -> bool {
         let operation: &mut dyn Any = &mut *self.operation;
         operation.downcast_mut::<Group<W>>().is_some_and(|own| own.absorb(group))
     }
@@ -225,7 +225,7 @@ impl Queue {
 
     /// Adds a write to a waiting group of its type, or queues it as a new group. Waits if the queue
     /// is full.
-    pub(super) async fn merge<W: Merge>(
+    pub(super) async fn merge<W: MergeableWrite>(
         &self,
         priority: WritePriority,
         urgency: Urgency,

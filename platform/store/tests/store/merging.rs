@@ -3,7 +3,7 @@ use futures_util::future::join_all;
 use sea_orm::{ConnectionTrait, DbBackend, Statement};
 use serde_json::json;
 use yunling_store::attempts::{self, AttemptState, DialProgress, Invite};
-use yunling_store::{DatabaseTransaction, Merge, StoreError, Urgency, WritePriority};
+use yunling_store::{DatabaseTransaction, MergeableWrite, StoreError, Urgency, WritePriority};
 
 use crate::database::{TestDatabase, execute, query_i64, write};
 use crate::rows::{NOON, account, ending, node, queue_and_claim};
@@ -11,7 +11,7 @@ use crate::rows::{NOON, account, ending, node, queue_and_claim};
 /// A write that inserts a number, or panics if it is negative. Its output is the size of its group.
 struct Mark(i64);
 
-impl Merge for Mark {
+impl MergeableWrite for Mark {
     type Output = usize;
 
     async fn write_all(tx: &DatabaseTransaction, marks: &[Self]) -> Result<Vec<usize>, StoreError> {

@@ -76,7 +76,7 @@ fn key_id(token: &str) -> Option<String> {
 }
 
 /// Returns the user if they may sign in: the user exists and is enabled, and the account exists and
-/// is not suspended.
+/// is not suspended. An operator has no account, so their `account` is empty.
 pub(crate) fn active_user(app: &App, account: &AccountId, email: &str) -> Option<Arc<User>> {
     let directory = app.directory();
     let user = directory.user(account, email).filter(|user| !user.disabled)?;

@@ -22,8 +22,8 @@ use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentReq
 use crate::{App, AppError};
 
 /// The operation names under which idempotency keys are stored.
-const INVITE_ROUTE: &str = "inviteUser";
-const RESET_ROUTE: &str = "resetUserPassword";
+const INVITE_OPERATION_ID: &str = "inviteUser";
+const RESET_OPERATION_ID: &str = "resetUserPassword";
 
 /// A link to give to its recipient.
 #[derive(Debug, Serialize, Deserialize)]
@@ -51,7 +51,8 @@ pub async fn invite(
     name: Option<&str>,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<IssuedLink>, AppError> {
-    let idempotent_request = IdempotentRequest::new(app, principal, INVITE_ROUTE, idempotency);
+    let idempotent_request =
+        IdempotentRequest::new(app, principal, INVITE_OPERATION_ID, idempotency);
     if let Some(replay) = idempotent_request.find_replay().await? {
         return Ok(replay);
     }
@@ -86,7 +87,8 @@ pub async fn reset_password(
     email: &str,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<IssuedLink>, AppError> {
-    let idempotent_request = IdempotentRequest::new(app, principal, RESET_ROUTE, idempotency);
+    let idempotent_request =
+        IdempotentRequest::new(app, principal, RESET_OPERATION_ID, idempotency);
     if let Some(replay) = idempotent_request.find_replay().await? {
         return Ok(replay);
     }

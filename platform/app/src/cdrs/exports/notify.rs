@@ -1,5 +1,5 @@
-//! The `cdr.export` callback, an extension to the original API, which reports that an export is
-//! ready or has failed.
+//! The `cdr.export` callback, an extension to the published interface, which reports that an export
+//! is ready or has failed.
 
 use serde_json::json;
 use yunling_domain::error_code::{BAD_PARAMETER, NO_CDR_URL, SCOPE_MISSING};

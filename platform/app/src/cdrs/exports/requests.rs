@@ -16,7 +16,7 @@ use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentReq
 use crate::{App, AppError, cdrs};
 
 /// The operation name under which idempotency keys are stored.
-const ROUTE: &str = "createCdrExport";
+const OPERATION_ID: &str = "createCdrExport";
 /// Limit on an account's queued and running exports.
 const MAX_OPEN: u64 = 50;
 /// The `Retry-After` at that limit.
@@ -58,7 +58,8 @@ pub async fn create<S: ScopeKind>(
     request: ExportRequest,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<Export>, AppError> {
-    let route = if request.format == ExportFormat::Push { cdrs::push::ROUTE } else { ROUTE };
+    let route =
+        if request.format == ExportFormat::Push { cdrs::push::OPERATION_ID } else { OPERATION_ID };
     let idempotent_request = IdempotentRequest::new(app, principal, route, idempotency);
     let created = match idempotent_request.find_replay().await? {
         Some(earlier) => earlier,

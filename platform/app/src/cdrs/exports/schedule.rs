@@ -19,7 +19,7 @@ use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentReq
 use crate::{App, AppError};
 
 /// The operation name under which idempotency keys are stored.
-const ROUTE: &str = "createCdrExportSchedule";
+const OPERATION_ID: &str = "createCdrExportSchedule";
 /// Limit per account.
 pub const MAX_SCHEDULES: u64 = 50;
 const MAX_PER_POLL: u64 = 200;
@@ -49,7 +49,7 @@ pub async fn add_schedule<S: ScopeKind>(
     request: ExportScheduleRequest,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<ExportSchedule>, AppError> {
-    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    let idempotent_request = IdempotentRequest::new(app, principal, OPERATION_ID, idempotency);
     let added = match idempotent_request.find_replay().await? {
         Some(earlier) => earlier,
         None => store(app, principal, request, idempotent_request).await?,

@@ -97,7 +97,7 @@ pub struct LegRecord {
     pub cause: CallCause,
     /// The party responsible for a failure.
     pub fault: Fault,
-    /// `hangupReason`, an extension to the original API.
+    /// `hangupReason`, an extension to the published interface.
     pub hangup_reason: &'static str,
     /// How the network ended the leg; `None` if it was never dialled.
     pub termination: Option<Termination>,

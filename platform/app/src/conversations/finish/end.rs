@@ -5,7 +5,9 @@ use yunling_store::centre::visits;
 use yunling_store::conversations::conversation_ends;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
 use yunling_store::requests::trace_contexts::cross_tenant::insert;
-use yunling_store::{DatabaseTransaction, Merge, StoreError, batches, campaigns, requests};
+use yunling_store::{
+    DatabaseTransaction, MergeableWrite, StoreError, batches, campaigns, requests,
+};
 
 use super::RequestResult;
 
@@ -18,7 +20,7 @@ pub(super) struct EndWrite {
     pub(super) traceparent: Option<String>,
 }
 
-impl Merge for EndWrite {
+impl MergeableWrite for EndWrite {
     type Output = bool;
 
     async fn write_all(tx: &DatabaseTransaction, ends: &[Self]) -> Result<Vec<bool>, StoreError> {

@@ -20,7 +20,7 @@ use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentReq
 use crate::{App, AppError};
 
 /// The operation name under which idempotency keys are stored.
-const ROUTE: &str = "createCampaign";
+const OPERATION_ID: &str = "createCampaign";
 /// Limit on an account's unfinished campaigns, each of which is polled a few times a second.
 const MAX_UNFINISHED: u64 = 200;
 
@@ -35,7 +35,7 @@ pub async fn create_campaign(
     definition: &CampaignDefinition,
     idempotency: Option<Idempotency>,
 ) -> Result<IdempotentOutcome<CampaignView>, AppError> {
-    let idempotent_request = IdempotentRequest::new(app, principal, ROUTE, idempotency);
+    let idempotent_request = IdempotentRequest::new(app, principal, OPERATION_ID, idempotency);
     let created = match idempotent_request.find_replay().await? {
         Some(earlier) => earlier,
         None => validate_and_store(app, principal, definition, idempotent_request).await?,

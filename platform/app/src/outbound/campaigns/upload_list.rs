@@ -293,7 +293,7 @@ pub async fn reset_unfinished_lists(app: &App) -> Result<usize, StoreError> {
 /// The database cannot be read.
 pub async fn reset_orphaned_lists(app: &App) -> Result<usize, StoreError> {
     let before = app.clock().now().plus_ms(-DEAD_NODE_AFTER_MS);
-    let interrupted = cross_tenant::loading_on_lost_nodes(app.store().reader(), before).await?;
+    let interrupted = cross_tenant::loading_on_dead_nodes(app.store().reader(), before).await?;
     for (account, id) in &interrupted {
         tracing::info!(request = %id, "dropped a campaign list that a dead node was importing");
         abort_import(app, account, id).await;

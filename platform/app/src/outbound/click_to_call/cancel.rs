@@ -6,7 +6,7 @@ use yunling_store::conversations::conversation_ends;
 use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::{StoreError, WritePriority, attempts};
 
-use crate::auth::{Dial, Granted, PageGrant};
+use crate::auth::{BrowserGrant, Dial, Granted};
 use crate::conversations::{find, ownership};
 use crate::ports::Command;
 use crate::{App, AppError};
@@ -24,10 +24,10 @@ pub async fn cancel(
     principal: &Granted<Dial>,
     application: &ApplicationId,
     conversation: &ConversationId,
-    page: Option<&PageGrant>,
+    browser_grant: Option<&BrowserGrant>,
 ) -> Result<(), AppError> {
     let account = principal.account();
-    let start = find::find_any(app, account, application, conversation, page).await?;
+    let start = find::find_any(app, account, application, conversation, browser_grant).await?;
     ownership::require_own_call(app, principal, &start).await?;
     // Not forwarded: the mark works even if the conversation's node is unreachable.
     let local = app

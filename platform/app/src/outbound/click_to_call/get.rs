@@ -12,7 +12,7 @@ use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::requests::{self, Request};
 use yunling_store::{StoreError, conversations};
 
-use crate::auth::{Granted, PageGrant, ReadCalls, Scope};
+use crate::auth::{BrowserGrant, Granted, ReadCalls, Scope};
 use crate::compliance::number_privacy;
 use crate::conversations::find;
 use crate::ports::{ConversationState, LiveLeg};
@@ -22,7 +22,7 @@ use crate::{App, AppError, recordings};
 /// The `state` of a conversation that is accepted but has not started.
 pub const WAITING: &str = "waiting";
 /// The `state` of a conversation that runs on an unreachable node.
-pub const UNDER_WAY: &str = "under_way";
+pub const IN_PROGRESS_ELSEWHERE: &str = "under_way";
 /// The `state` of a conversation that has ended.
 pub const ENDED: &str = "ended";
 
@@ -74,10 +74,11 @@ pub async fn get(
     principal: &Granted<ReadCalls>,
     application: &ApplicationId,
     conversation: &ConversationId,
-    page: Option<&PageGrant>,
+    browser_grant: Option<&BrowserGrant>,
 ) -> Result<ConversationView, AppError> {
     let account = principal.account();
-    let start = find::find_click_to_call(app, account, application, conversation, page).await?;
+    let start =
+        find::find_click_to_call(app, account, application, conversation, browser_grant).await?;
     app.forward_to_conversation(account, conversation).await?;
     let reader = app.store().reader();
     // The request was stored together with the conversation start.
@@ -107,7 +108,9 @@ pub async fn get(
             let live = app.conversations().filter(|_| started);
             match live.and_then(|conversations| conversations.state(account, conversation)) {
                 Some(live) => (live.phase.name(), legs_from_live(&live), live.events),
-                None if started => (UNDER_WAY, legs_from_attempts(&attempts), Vec::new()),
+                None if started => {
+                    (IN_PROGRESS_ELSEWHERE, legs_from_attempts(&attempts), Vec::new())
+                }
                 None => (WAITING, legs_from_attempts(&attempts), Vec::new()),
             }
         }

@@ -11,7 +11,7 @@ use yunling_store::conversations::conversation_starts::{
 use yunling_store::conversations::{conversation_ends, conversation_starts};
 use yunling_store::{Page, PageRequest, attempts, requests};
 
-use super::get::{ENDED, UNDER_WAY, WAITING};
+use super::get::{ENDED, IN_PROGRESS_ELSEWHERE, WAITING};
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
 use crate::requests::click_to_call_spec::ClickToCallSpec;
@@ -41,14 +41,14 @@ pub async fn list(
     principal: &Granted<ReadCalls>,
     application: &ApplicationId,
     filter: ConversationStartFilter,
-    page_grant: Option<&auth::PageGrant>,
+    browser_grant: Option<&auth::BrowserGrant>,
     page: &PageRequest,
 ) -> Result<Page<ConversationSummary>, AppError> {
     let account = principal.account();
     if app.directory().application(account, application).is_none() {
         return Err(AppError::new(UNKNOWN_APPLICATION));
     }
-    let subject = page_grant.map(|page| page.subject.clone());
+    let subject = browser_grant.map(|grant| grant.subject.clone());
     let filter = ConversationStartFilter { subject: subject.or(filter.subject), ..filter };
     let reader = app.store().reader();
     let found = conversation_starts::list(reader, account, application, &filter, page).await?;
@@ -95,7 +95,7 @@ pub async fn list(
         let state = match (&end, live.get(&start.conversation)) {
             (Some(_), _) => ENDED,
             (None, Some(phase)) => phase.name(),
-            (None, None) if dialled.contains_key(&start.request) => UNDER_WAY,
+            (None, None) if dialled.contains_key(&start.request) => IN_PROGRESS_ELSEWHERE,
             (None, None) => WAITING,
         };
         let accepted = request.map(|request| request.accepted);

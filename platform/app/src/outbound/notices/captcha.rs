@@ -21,14 +21,14 @@ pub struct CaptchaRequest {
     pub code: FieldText,
     pub to: FieldText,
     pub from: FieldText,
-    /// `fromPool`, an extension to the original API: a caller-ID pool, instead of `from`.
+    /// `fromPool`, an extension to the published interface: a caller-ID pool, instead of `from`.
     pub from_pool: FieldText,
     pub lang: FieldText,
     pub userdata: FieldText,
-    /// `cdrUrl`, an extension to the original API: where the result callback goes, instead of the
-    /// application's URL.
+    /// `cdrUrl`, an extension to the published interface: where the result callback goes, instead
+    /// of the application's URL.
     pub cdr_url: FieldText,
-    /// `statusUrl`, an extension to the original API.
+    /// `statusUrl`, an extension to the published interface.
     pub status_url: FieldText,
 }
 

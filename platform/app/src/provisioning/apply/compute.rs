@@ -246,8 +246,8 @@ fn merge_secrets(
             stored: stored.and_then(|stored| stored.fingerprint()),
             file: file_fingerprint.as_ref(),
         };
-        let verdict = decide_secret(rule, fingerprints, options.force);
-        let effect = match verdict {
+        let secret_action = decide_secret(rule, fingerprints, options.force);
+        let effect = match secret_action {
             SecretAction::Keep => None,
             SecretAction::KeepAndWarn => {
                 step.notes.push(format!(
@@ -261,7 +261,7 @@ fn merge_secrets(
             SecretAction::Remove => Some(SecretEffect::Remove),
             SecretAction::Conflict => Some(SecretEffect::Conflict),
         };
-        match verdict {
+        match secret_action {
             SecretAction::Set => merged.new.push((name, given.cloned())),
             SecretAction::Generate => merged.new.push((name, None)),
             SecretAction::Remove => {}
@@ -269,7 +269,7 @@ fn merge_secrets(
                 merged.retained.extend(stored.map(|stored| (name, stored.clone())));
             }
         }
-        let next_base = if verdict == SecretAction::Conflict {
+        let next_base = if secret_action == SecretAction::Conflict {
             base.cloned()
         } else {
             file_fingerprint.clone()

@@ -1,6 +1,6 @@
 use yunling_domain::error_code::{CONFLICT, RESOURCE_IN_USE};
 
-use super::{Area, MAX_TRIES, ResourceEditor, concurrent_change, permissions};
+use super::{MAX_TRIES, ResourceEditor, ResourceGroup, concurrent_change, permissions};
 use crate::config::documents::ResourceKind;
 use crate::config::stored::Owner;
 use crate::provisioning::apply;
@@ -22,7 +22,7 @@ pub async fn delete(
     key: &str,
     condition: Precondition,
 ) -> Result<(), AppError> {
-    if matches!(editor.reader.area, Area::Users | Area::Media) {
+    if matches!(editor.reader.group, ResourceGroup::Users | ResourceGroup::Media) {
         return Err(editor.reader.not_found(kind, key));
     }
     for _ in 0..MAX_TRIES {

@@ -1,7 +1,8 @@
 //! Configuration through the API and the console: the same documents as in files, one at a time.
 //!
-//! A change here replaces the stored document but not its owner, so a file's next `apply` merges
-//! three ways: the change stays, unless the file changed the same field, which is a conflict.
+//! A change here replaces the stored document but not the record of what a file last applied, so
+//! that file's next `apply` merges three ways: the change stays, unless the file changed the same
+//! field, which is a conflict.
 
 mod create;
 mod delete;
@@ -31,7 +32,7 @@ use crate::auth::{
 use crate::config::documents::ResourceKind;
 use crate::{App, AppError};
 
-/// A concurrent change between the read and the write forces another try.
+/// Limits the retries after a concurrent change between the read and the write.
 const MAX_TRIES: u32 = 5;
 
 /// A principal that may read one account's resources, or the platform's.
@@ -39,12 +40,12 @@ const MAX_TRIES: u32 = 5;
 pub struct ResourceReader {
     /// Empty for platform resources.
     account: String,
-    area: Area,
+    group: ResourceGroup,
 }
 
 /// The resources that a scope gives access to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Area {
+enum ResourceGroup {
     /// Accounts, trunks and routes.
     Platform,
     /// An account's other resources.
@@ -57,7 +58,7 @@ enum Area {
     Media,
 }
 
-impl Area {
+impl ResourceGroup {
     const fn contains(self, kind: ResourceKind) -> bool {
         match kind {
             ResourceKind::Account => matches!(self, Self::Platform | Self::SubAccounts),
@@ -81,63 +82,63 @@ pub struct ResourceEditor {
 
 impl From<&Granted<ReadSettings>> for ResourceReader {
     fn from(principal: &Granted<ReadSettings>) -> Self {
-        Self { account: principal.account().to_string(), area: Area::Account }
+        Self { account: principal.account().to_string(), group: ResourceGroup::Account }
     }
 }
 
 impl From<&Operator> for ResourceReader {
     fn from(_: &Operator) -> Self {
-        Self { account: String::new(), area: Area::Platform }
+        Self { account: String::new(), group: ResourceGroup::Platform }
     }
 }
 
 impl From<&Granted<ManageAccounts>> for ResourceReader {
     fn from(principal: &Granted<ManageAccounts>) -> Self {
-        Self { account: principal.account().to_string(), area: Area::SubAccounts }
+        Self { account: principal.account().to_string(), group: ResourceGroup::SubAccounts }
     }
 }
 
 impl From<&Granted<ManageUsers>> for ResourceReader {
     fn from(principal: &Granted<ManageUsers>) -> Self {
-        Self { account: principal.account().to_string(), area: Area::Users }
+        Self { account: principal.account().to_string(), group: ResourceGroup::Users }
     }
 }
 
 impl From<&Granted<ReadMedia>> for ResourceReader {
     fn from(principal: &Granted<ReadMedia>) -> Self {
-        Self { account: principal.account().to_string(), area: Area::Media }
+        Self { account: principal.account().to_string(), group: ResourceGroup::Media }
     }
 }
 
 impl From<&Granted<WriteSettings>> for ResourceEditor {
     fn from(principal: &Granted<WriteSettings>) -> Self {
-        Self::new(principal, Area::Account)
+        Self::new(principal, ResourceGroup::Account)
     }
 }
 
 impl From<&Granted<ManageAccounts>> for ResourceEditor {
     fn from(principal: &Granted<ManageAccounts>) -> Self {
-        Self::new(principal, Area::SubAccounts)
+        Self::new(principal, ResourceGroup::SubAccounts)
     }
 }
 
 /// Changes to users are further restricted by [`users`](crate::accounts::users).
 impl From<&Granted<ManageUsers>> for ResourceEditor {
     fn from(principal: &Granted<ManageUsers>) -> Self {
-        Self::new(principal, Area::Users)
+        Self::new(principal, ResourceGroup::Users)
     }
 }
 
 impl From<&Granted<WriteMedia>> for ResourceEditor {
     fn from(principal: &Granted<WriteMedia>) -> Self {
-        Self::new(principal, Area::Media)
+        Self::new(principal, ResourceGroup::Media)
     }
 }
 
 impl ResourceEditor {
-    fn new<S: ScopeKind>(principal: &Granted<S>, area: Area) -> Self {
+    fn new<S: ScopeKind>(principal: &Granted<S>, group: ResourceGroup) -> Self {
         Self {
-            reader: ResourceReader { account: principal.account().to_string(), area },
+            reader: ResourceReader { account: principal.account().to_string(), group },
             actor: principal.actor().into(),
             is_operator: principal.is_operator(),
             scopes: principal.scopes().clone(),
@@ -173,7 +174,7 @@ impl ResourceReader {
         kind: ResourceKind,
         key: &str,
     ) -> Result<Option<Resource>, AppError> {
-        if !self.area.contains(kind) {
+        if !self.group.contains(kind) {
             return Err(self.not_found(kind, key));
         }
         let account = self.account_of(kind, key);
@@ -183,7 +184,7 @@ impl ResourceReader {
         match &row {
             // Not `Ok(None)`, or a PUT would take the account over.
             Some(row)
-                if self.area == Area::SubAccounts
+                if self.group == ResourceGroup::SubAccounts
                     && !sub_accounts::is_sub_account_of(row, &self.account) =>
             {
                 Err(self.not_found(kind, key))
@@ -194,9 +195,14 @@ impl ResourceReader {
 
     /// For a sub-account, the error does not reveal whether the sid is, or ever was, in use.
     fn not_found(&self, kind: ResourceKind, key: &str) -> AppError {
-        let detail = match self.area {
-            Area::SubAccounts => format!("sub-account {key:?} not found; a sid cannot be reused"),
-            Area::Platform | Area::Account | Area::Users | Area::Media => {
+        let detail = match self.group {
+            ResourceGroup::SubAccounts => {
+                format!("sub-account {key:?} not found; a sid cannot be reused")
+            }
+            ResourceGroup::Platform
+            | ResourceGroup::Account
+            | ResourceGroup::Users
+            | ResourceGroup::Media => {
                 format!("{kind} {key:?} not found")
             }
         };

@@ -7,8 +7,8 @@ use yunling_store::config::{media_blobs, resources};
 use yunling_store::requests::idempotency::{KeyState, StoredResponse, lookup};
 
 use super::{
-    Area, MAX_TRIES, ResourceEditor, ResourceView, SubmittedDocument, concurrent_change, get,
-    permissions,
+    MAX_TRIES, ResourceEditor, ResourceGroup, ResourceView, SubmittedDocument, concurrent_change,
+    get, permissions,
 };
 use crate::accounts::users;
 use crate::config::directory;
@@ -135,10 +135,10 @@ pub async fn plan(
         let mut upload_permits = Vec::new();
         for resource in &mut file.resources {
             require_stored_secrets(resource, stored.as_ref())?;
-            match editor.reader.area {
-                Area::Users => users::authorise_put(app, &editor.scopes, resource).await?,
-                Area::Media => upload_permits.extend(load_original(app, resource).await?),
-                Area::Platform | Area::Account | Area::SubAccounts => {}
+            match editor.reader.group {
+                ResourceGroup::Users => users::authorise_put(app, &editor.scopes, resource).await?,
+                ResourceGroup::Media => upload_permits.extend(load_original(app, resource).await?),
+                ResourceGroup::Platform | ResourceGroup::Account | ResourceGroup::SubAccounts => {}
             }
         }
         let plan = apply::plan(app, &[file], PlanOptions::default()).await?;

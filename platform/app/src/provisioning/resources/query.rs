@@ -8,7 +8,7 @@ use yunling_store::config::resources;
 use yunling_store::config::resources::Resource;
 use yunling_store::{Page, PageRequest};
 
-use super::{Area, ResourceReader, sub_accounts};
+use super::{ResourceGroup, ResourceReader, sub_accounts};
 use crate::config::documents::{Fields, ResourceKind, SecretName};
 use crate::config::stored::StoredDoc;
 use crate::secrets::Fingerprint;
@@ -89,12 +89,12 @@ pub async fn list(
     kind: ResourceKind,
     page: &PageRequest,
 ) -> Result<Page<ResourceView>, AppError> {
-    if !reader.area.contains(kind) {
+    if !reader.group.contains(kind) {
         return Err(AppError::new(NOT_FOUND));
     }
     let connection = app.store().reader();
     let found = match kind {
-        ResourceKind::Account if reader.area == Area::SubAccounts => {
+        ResourceKind::Account if reader.group == ResourceGroup::SubAccounts => {
             return sub_accounts::list(app, reader, page).await;
         }
         ResourceKind::Account => {

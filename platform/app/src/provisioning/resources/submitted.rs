@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 use yunling_domain::error_code::BAD_PARAMETER;
 
-use super::{Area, ResourceEditor, ResourceView, sub_accounts};
+use super::{ResourceEditor, ResourceGroup, ResourceView, sub_accounts};
 use crate::AppError;
 use crate::config::documents::{DocumentFile, Resource, ResourceKind, read_submitted};
 use crate::config::stored::CONSOLE;
@@ -33,7 +33,7 @@ impl SubmittedDocument {
         let account = editor.reader.account_of(kind, key);
         let file = match self {
             Self::Json(mut document) => {
-                if editor.reader.area == Area::SubAccounts {
+                if editor.reader.group == ResourceGroup::SubAccounts {
                     let parent_sid = Value::String(editor.reader.account.clone());
                     document.entry(sub_accounts::PARENT).or_insert(parent_sid);
                 }

@@ -24,7 +24,7 @@ pub struct Plan {
     pub application: ApplicationId,
     /// `caller` (the customer), `called`, and any data for the screen pop.
     pub variables: Variables,
-    /// Whether to record calls that no queue connected.
+    /// Whether to record a call that is connected outside a queue.
     pub record: bool,
     /// Timeouts for legs that have no `ring_s`.
     pub dial: DialOptions,
@@ -117,7 +117,7 @@ pub enum Effect {
     CommandReply(Result<(), Refused>),
     ReferResult(Party, u16),
     SendDtmf(Party, String),
-    /// Show the customer on a phone that was showing a colleague.
+    /// Update the number that a phone displays, from a colleague's to the customer's.
     ScreenPop(Party),
     /// The customer's call has ended, and the second line's call to this destination continues as a
     /// call of its own. The party becomes the customer.

@@ -165,8 +165,8 @@ impl Observer {
     }
 
     fn check_outcome(&self, outcome: &Outcome) -> CheckResult {
-        let verdict = outcome.verdict;
-        let last = outcome.summary.event(verdict.call_cause, verdict.fault);
+        let classification = outcome.classification;
+        let last = outcome.summary.event(classification.call_cause, classification.fault);
         let EventBody::Finished { result, reason, input_key, .. } = last else {
             panic!("{last:?}")
         };

@@ -25,7 +25,7 @@ use yunling_store::config::resources;
 use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use super::admission::Blocked;
-use super::call_admission::{DialGrant, DialRequest, Verdict};
+use super::call_admission::{AdmissionResult, DialGrant, DialRequest};
 use super::expiry::{CANCELLED, WAITED_TOO_LONG, expiry};
 use super::halted::Halt;
 use super::limit_group::LimitGroup;
@@ -255,7 +255,7 @@ impl Dispatcher {
     fn start_waiting(&mut self) {
         let directory = self.context.app.directory();
         let now = self.context.app.clock().now();
-        // Calls in the same group meet the same limits, so one blocked verdict serves the whole
+        // Calls in the same group meet the same limits, so one blocked result serves the whole
         // round.
         let mut blocked: HashMap<LimitGroup, Blocked> = HashMap::new();
         for mut call in self.waiting.take_sorted() {
@@ -264,7 +264,7 @@ impl Dispatcher {
                 continue;
             }
             if call.attempt.queued.deadline_at <= now {
-                let (rule, fault) = match call.waited_for {
+                let (rule, fault) = match call.blocked_by {
                     _ if call.speech.is_delaying_notice(&call.attempt.queued) => {
                         (SPEECH_RULE, Fault::Platform)
                     }
@@ -323,26 +323,26 @@ impl Dispatcher {
                 }
             }
             let group = LimitGroup::new(&call.attempt, &directory);
-            let verdict = match blocked.get(&group) {
-                Some(limit) => Verdict::Wait(limit.clone()),
+            let result = match blocked.get(&group) {
+                Some(limit) => AdmissionResult::Wait(limit.clone()),
                 None => self.context.call_admission.admit(
                     &directory,
                     DialRequest::from_attempt(&call.attempt.queued),
                     now,
                 ),
             };
-            match verdict {
-                Verdict::Pass(grant) => {
+            match result {
+                AdmissionResult::Pass(grant) => {
                     self.waiting.mark_served(&call.attempt.queued.account);
                     self.start(call, grant);
                 }
-                Verdict::Wait(limit) if limit.is_leasing => {
+                AdmissionResult::Wait(limit) if limit.is_leasing => {
                     call.until = limit.until;
                     blocked.insert(group, limit);
                     self.waiting.push(call);
                 }
-                Verdict::Wait(limit) => {
-                    if call.waited_for.as_ref().is_none_or(|before| before.limit() != limit.limit())
+                AdmissionResult::Wait(limit) => {
+                    if call.blocked_by.as_ref().is_none_or(|before| before.limit() != limit.limit())
                     {
                         tracing::debug!(conversation = %call.attempt.queued.conversation_id, limit = limit.limit(), "waiting for a line");
                         call.log.emit(
@@ -352,16 +352,16 @@ impl Dispatcher {
                         );
                     }
                     call.until = limit.until;
-                    call.waited_for = Some(limit.clone());
+                    call.blocked_by = Some(limit.clone());
                     blocked.insert(group, limit);
                     self.waiting.push(call);
                 }
-                Verdict::Defer { rule, until } => {
+                AdmissionResult::Defer { rule, until } => {
                     tracing::debug!(conversation = %call.attempt.queued.conversation_id, rule = rule.name(), "deferred by the outbound policy");
                     call.until = Some(until);
                     self.waiting.push(call);
                 }
-                Verdict::Refuse { code, rule } => {
+                AdmissionResult::Refuse { code, rule } => {
                     tracing::info!(conversation = %call.attempt.queued.conversation_id, code = code.name, rule, "rejected by the outbound policy when due");
                     self.end_refused(call.attempt, call.log, rule, code.fault);
                 }
@@ -418,7 +418,7 @@ impl Dispatcher {
         let held = registration.permit.take();
         let request = DialRequest { held, ..DialRequest::from_attempt(&attempt.queued) };
         let (rule, fault) = match self.context.call_admission.admit(directory, request, now) {
-            Verdict::Pass(grant) => {
+            AdmissionResult::Pass(grant) => {
                 let context = Arc::clone(&self.context);
                 let run = runtime::supervise(
                     context,
@@ -429,13 +429,13 @@ impl Dispatcher {
                 self.running.spawn(run);
                 return;
             }
-            Verdict::Wait(blocked) if blocked.is_leasing => {
+            AdmissionResult::Wait(blocked) if blocked.is_leasing => {
                 self.context.conversations.postpone(&attempt.queued.conversation_id, &registration);
                 return self.waiting.push(WaitingCall::new(attempt, log, blocked.until));
             }
-            Verdict::Wait(blocked) => (blocked.limit().to_owned(), blocked.expiry().1),
-            Verdict::Refuse { code, rule } => (rule.to_owned(), code.fault),
-            Verdict::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
+            AdmissionResult::Wait(blocked) => (blocked.limit().to_owned(), blocked.expiry().1),
+            AdmissionResult::Refuse { code, rule } => (rule.to_owned(), code.fault),
+            AdmissionResult::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
         };
         tracing::info!(conversation = %attempt.queued.conversation_id, rule, "a click-to-call was rejected when due");
         self.end_refused(attempt, log, &rule, fault);

@@ -1,7 +1,7 @@
 //! Discards partly written batches: at once after a failure, or at the next start after a crash.
 
 use yunling_domain::{AccountId, RequestId};
-use yunling_store::batches::cross_tenant::{loading_on_lost_nodes, loading_on_node};
+use yunling_store::batches::cross_tenant::{loading_on_dead_nodes, loading_on_node};
 use yunling_store::{BULK_ROWS, StoreError, WritePriority, batches};
 
 use crate::App;
@@ -31,7 +31,7 @@ pub async fn discard_partial_imports(app: &App) -> Result<usize, StoreError> {
 pub async fn discard_orphaned(app: &App) -> Result<usize, StoreError> {
     let now = app.clock().now();
     let partial =
-        loading_on_lost_nodes(app.store().reader(), now.plus_ms(-LOAD_TIMEOUT_MS), now).await?;
+        loading_on_dead_nodes(app.store().reader(), now.plus_ms(-LOAD_TIMEOUT_MS), now).await?;
     for (account, id) in &partial {
         drop_all(app, account, id).await?;
         tracing::info!(request = %id, "dropped a batch of a dead node");

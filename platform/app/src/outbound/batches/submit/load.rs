@@ -11,7 +11,7 @@ use yunling_store::requests::trace_contexts::cross_tenant::insert;
 use yunling_store::{RequestKind, StoreError, WritePriority, requests};
 
 use super::numbers::Numbers;
-use super::{AcceptedBatch, BatchPermit, ROUTE, discard};
+use super::{AcceptedBatch, BatchPermit, OPERATION_ID, discard};
 use crate::config::directory::{Account, Application};
 use crate::outbound::notices::submit::RequestMetadata;
 use crate::outbound::notices::submit::accept::urls_to_store;
@@ -79,7 +79,9 @@ pub(super) async fn store_batch(
     let final_commit = FinalCommit {
         account: account.id.clone(),
         id,
-        response: metadata.idempotency.map(|key| key.with_response(&account.id, ROUTE, &accepted)),
+        response: metadata
+            .idempotency
+            .map(|key| key.with_response(&account.id, OPERATION_ID, &accepted)),
         traceparent: metadata.traceparent,
         now,
     };

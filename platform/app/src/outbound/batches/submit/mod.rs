@@ -32,7 +32,7 @@ use crate::requests::idempotency;
 use crate::{App, AppError, background};
 
 /// The operation name under which idempotency keys are stored.
-const ROUTE: &str = "BatchVoiceNotices";
+const OPERATION_ID: &str = "BatchVoiceNotices";
 const KIND: &str = "batch";
 /// The `Retry-After` when an account has too many pending numbers.
 const QUEUE_RETRY_AFTER_S: u32 = 60;
@@ -77,9 +77,13 @@ async fn validate_and_store(
     permit: &BatchPermit,
 ) -> Result<AcceptedBatch, AppError> {
     if let Some(key) = &metadata.idempotency {
-        let earlier =
-            idempotency::find_response::<AcceptedBatch>(app, principal.account(), ROUTE, key)
-                .await?;
+        let earlier = idempotency::find_response::<AcceptedBatch>(
+            app,
+            principal.account(),
+            OPERATION_ID,
+            key,
+        )
+        .await?;
         if let Some(earlier) = earlier {
             return Ok(AcceptedBatch { replayed: true, ..earlier });
         }

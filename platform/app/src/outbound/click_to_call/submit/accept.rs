@@ -9,7 +9,7 @@ use yunling_store::deliveries::UrlSource;
 use yunling_store::requests::NewRequest;
 
 use super::validate::CheckedClickToCall;
-use super::{Accepted, ClickToCallMetadata, ROUTE};
+use super::{Accepted, ClickToCallMetadata, OPERATION_ID};
 use crate::config::directory::{Account, Application};
 use crate::requests::click_to_call_spec::ClickToCallSpec;
 use crate::requests::policy_check::{self, PartySpec};
@@ -132,7 +132,7 @@ pub(super) async fn store(
         traceparent: metadata.traceparent,
         idempotent_response: metadata
             .idempotency
-            .map(|idempotency| idempotency.with_response(&account.id, ROUTE, &accepted)),
+            .map(|idempotency| idempotency.with_response(&account.id, OPERATION_ID, &accepted)),
     };
     match requests::store_call::<Accepted>(app, rows).await? {
         None => {

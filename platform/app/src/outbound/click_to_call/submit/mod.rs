@@ -10,14 +10,14 @@ use serde::{Deserialize, Serialize};
 use yunling_domain::error_code::UNKNOWN_APPLICATION;
 use yunling_domain::{ApplicationId, ConversationId, RequestId};
 
-use crate::auth::{Dial, Granted, PageGrant};
+use crate::auth::{BrowserGrant, Dial, Granted};
 use crate::compliance::caller_id_pools;
 use crate::requests::idempotency::Idempotency;
 use crate::requests::{idempotency, policy_check};
 use crate::{App, AppError};
 
 /// The route that scopes this use case's idempotency keys.
-const ROUTE: &str = "ctc/Conversations";
+const OPERATION_ID: &str = "ctc/Conversations";
 
 /// Request metadata from outside the body.
 #[derive(Debug, Clone, Default)]
@@ -29,7 +29,7 @@ pub struct ClickToCallMetadata {
     /// Links the call to the client's trace ([`crate::requests::trace_context`]).
     pub traceparent: Option<String>,
     /// The browser token's restrictions; `None` for other credentials.
-    pub page: Option<PageGrant>,
+    pub browser_grant: Option<BrowserGrant>,
 }
 
 /// The response to an accepted request.
@@ -78,7 +78,7 @@ async fn decide_and_store(
 ) -> Result<Accepted, AppError> {
     if let Some(idempotency) = &metadata.idempotency
         && let Some(earlier) =
-            idempotency::find_response(app, principal.account(), ROUTE, idempotency).await?
+            idempotency::find_response(app, principal.account(), OPERATION_ID, idempotency).await?
     {
         return Ok(Accepted { replayed: true, ..earlier });
     }
@@ -93,7 +93,7 @@ async fn decide_and_store(
         request,
         (account, application),
         principal,
-        metadata.page.as_ref(),
+        metadata.browser_grant.as_ref(),
     )?;
     // A call to an agent's phone runs on the agent's node, so that the ACD knows of it.
     let parties = [&checked.caller, &checked.callee];

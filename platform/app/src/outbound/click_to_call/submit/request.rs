@@ -40,11 +40,11 @@ pub struct ClickToCallRequest {
     pub callee: FieldText,
     /// `callerCli`
     pub caller_cli: FieldText,
-    /// `callerCliPool`, an extension to the original API.
+    /// `callerCliPool`, an extension to the published interface.
     pub caller_cli_pool: FieldText,
     /// `calleeCli`
     pub callee_cli: FieldText,
-    /// `calleeCliPool`, an extension to the original API.
+    /// `calleeCliPool`, an extension to the published interface.
     pub callee_cli_pool: FieldText,
     /// `greetVoice`
     pub greet_voice: FieldText,
@@ -72,7 +72,7 @@ pub struct ClickToCallRequest {
     pub last_min_voice: FieldText,
     /// `timeout` (addCall only).
     pub timeout: FieldText,
-    /// `maskedCallee`, an extension to the original API.
+    /// `maskedCallee`, an extension to the published interface.
     pub masked_callee: FieldText,
 }
 

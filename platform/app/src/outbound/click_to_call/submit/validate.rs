@@ -10,7 +10,7 @@ use yunling_domain::requests::click_to_call_parameter::{
 
 use super::request::ClickToCallRequest;
 use crate::AppError;
-use crate::auth::{Dial, Granted, PageGrant};
+use crate::auth::{BrowserGrant, Dial, Granted};
 use crate::compliance::caller_id_pools::read_name;
 use crate::config::directory::{Account, Application};
 use crate::requests::click_to_call_spec::PromptNames;
@@ -57,10 +57,10 @@ pub(super) fn validate_click_to_call(
     request: &ClickToCallRequest,
     (account, application): (&Account, &Application),
     principal: &Granted<Dial>,
-    page: Option<&PageGrant>,
+    browser_grant: Option<&BrowserGrant>,
 ) -> Result<CheckedClickToCall, AppError> {
-    let request = &match page {
-        Some(page) => apply_token_restrictions(request, page)?,
+    let request = &match browser_grant {
+        Some(browser_grant) => apply_token_restrictions(request, browser_grant)?,
         None => request.clone(),
     };
     let caller = required("caller", &request.caller)?;
@@ -147,7 +147,7 @@ fn check_agent_restrictions(
 /// which would let it redirect the CDR.
 fn apply_token_restrictions(
     request: &ClickToCallRequest,
-    page: &PageGrant,
+    browser_grant: &BrowserGrant,
 ) -> Result<ClickToCallRequest, AppError> {
     let mut request = request.clone();
     for (field, given) in [("statusUrl", &request.status_url), ("cdrUrl", &request.cdr_url)] {
@@ -158,7 +158,7 @@ fn apply_token_restrictions(
             ));
         }
     }
-    if let Some(fixed) = &page.caller {
+    if let Some(fixed) = &browser_grant.caller {
         let given = optional("caller", &request.caller)?;
         let matches_token = given.is_none_or(|given| {
             Number::parse_dialable(given).is_ok_and(|number| number.stored() == *fixed)
@@ -168,7 +168,7 @@ fn apply_token_restrictions(
         }
         request.caller = FieldText::Text(fixed.clone());
     }
-    if let Some(fixed) = &page.user_data {
+    if let Some(fixed) = &browser_grant.user_data {
         let given = optional("userData", &request.user_data)?;
         if given.is_some_and(|given| given != fixed) {
             return Err(bad_field("userData", "must be omitted or match the browser token"));

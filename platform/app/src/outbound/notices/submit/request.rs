@@ -10,15 +10,16 @@ use crate::requests::fields::{FieldText, json_fields};
 pub struct NoticeRequest {
     pub appid: FieldText,
     pub to: FieldText,
-    /// `extension`, an addition to the original API, for single notices only.
+    /// `extension`, an addition to the published interface, for single notices only.
     pub extension: FieldText,
     pub from: FieldText,
-    /// `fromPool`, an extension to the original API: a caller-ID pool, instead of `from`.
+    /// `fromPool`, an extension to the published interface: a caller-ID pool, instead of `from`.
     pub from_pool: FieldText,
     /// The items to play: a list of objects, or a string that contains one. `None` for `null` or
     /// `""`.
     pub contents: Option<Value>,
-    /// `variables`, an extension to the original API: the values of `{name}` in the contents.
+    /// `variables`, an extension to the published interface: the values of `{name}` in the
+    /// contents.
     pub variables: Option<Value>,
     pub userdata: FieldText,
     /// How many times to play the contents.
@@ -29,12 +30,12 @@ pub struct NoticeRequest {
     pub repeatkey: FieldText,
     /// The audio file to play after the confirmation key.
     pub finishvoice: FieldText,
-    /// An extension to the original API: the default language of the contents.
+    /// An extension to the published interface: the default language of the contents.
     pub lang: FieldText,
-    /// `cdrUrl`, an extension to the original API: where the result callback goes, instead of the
-    /// application's URL.
+    /// `cdrUrl`, an extension to the published interface: where the result callback goes, instead
+    /// of the application's URL.
     pub cdr_url: FieldText,
-    /// `statusUrl`, an extension to the original API.
+    /// `statusUrl`, an extension to the published interface.
     pub status_url: FieldText,
 }
 

@@ -163,7 +163,7 @@ fn timer_name(timer: &Timer) -> String {
 }
 
 fn last_event(outcome: &Outcome) -> EventBody {
-    outcome.summary.event(outcome.verdict.call_cause, outcome.verdict.fault)
+    outcome.summary.event(outcome.classification.call_cause, outcome.classification.fault)
 }
 
 fn format_outcome(outcome: &Outcome, plays: usize) -> String {

@@ -1,5 +1,5 @@
-//! Deliveries that are claimed before they have a slot, so that one claim covers many callbacks of
-//! a fast receiver's backlog. Pure.
+//! Prefetched deliveries are claimed before they have a slot, so that one claim covers many
+//! callbacks of a fast receiver's backlog. Pure.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -18,7 +18,7 @@ const CAPACITY: usize = 4_096;
 const MAX_FAST: usize = 1_024;
 
 #[derive(Debug, Default)]
-pub(super) struct ClaimedAhead {
+pub(super) struct PrefetchBuffer {
     /// When each fast endpoint last responded.
     fast: HashMap<i64, Instant>,
     /// Each endpoint's claim time and ordered deliveries.
@@ -27,7 +27,7 @@ pub(super) struct ClaimedAhead {
     withdrawn: Vec<Delivery>,
 }
 
-impl ClaimedAhead {
+impl PrefetchBuffer {
     /// Records whether an endpoint's last attempt was fast.
     pub(super) fn record_attempt(&mut self, endpoint: i64, is_fast: bool, now: Instant) {
         if !is_fast {
@@ -43,7 +43,7 @@ impl ClaimedAhead {
         !self.fast.is_empty()
     }
 
-    /// Returns the deliveries in `due` that are worth claiming ahead.
+    /// Returns the deliveries in `due` that are worth prefetching.
     pub(super) fn choose(&self, due: impl Iterator<Item = Delivery>) -> Vec<Delivery> {
         let waiting_count: usize =
             self.waiting.values().map(|(_, deliveries)| deliveries.len()).sum();
