@@ -29,7 +29,7 @@ use crate::{Cursor, Page, PageRequest, StoreError};
 /// Cross-tenant operations.
 pub mod cross_tenant {
     pub use super::feed::{LiveBatch, NEVER, list_live, requeue_paused, take_numbers, upcoming};
-    pub use super::load::{loading_on_lost_nodes, loading_on_node};
+    pub use super::load::{loading_on_dead_nodes, loading_on_node};
     pub use super::results::{RollUpStatus, finish, roll_up, roll_up_status};
 }
 
@@ -207,7 +207,7 @@ pub async fn count_unqueued(
     Ok(row.and_then(|row| row.numbers).map_or(0, i64::unsigned_abs))
 }
 
-/// Counts of a batch's results that have not been rolled up yet.
+/// Counts of a batch's results that have not been rolled up yet, and of its calls in progress.
 #[derive(Debug, Default, FromQueryResult)]
 struct ResultCountsRow {
     latest_0: i64,
@@ -217,16 +217,11 @@ struct ResultCountsRow {
     latest_4: i64,
     latest_5: i64,
     recent: i64,
+    in_progress: Option<i64>,
 }
 
-#[derive(FromQueryResult)]
-struct InProgressRow {
-    request_id: String,
-    calls: i64,
-}
-
-/// Loads batches with their counts, newest first. One statement reads both a batch and its results,
-/// because a roll-up between two statements could count results twice or not at all.
+/// Loads batches with their counts, newest first. It uses one statement, because a roll-up or the
+/// end of a call between two could count a number twice or not at all.
 async fn load_progress(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -244,35 +239,27 @@ async fn load_progress(
             format!("COUNT(CASE WHEN r.outcome = {n} THEN 1 END) AS latest_{n}, ")
         })
         .collect();
-    // `|| ''` avoids the account index; see `compare::keys_in_account`.
+    // The condition on `attempt` must match the partial index on claimed rows exactly, to skip the
+    // many ended rows. `|| ''` avoids the account index; see `compare::keys_in_account`.
     let sql = format!(
-        "SELECT b.*, {outcome_counts} COUNT(CASE WHEN r.at >= ? THEN 1 END) AS recent \
-         FROM batch b LEFT JOIN batch_result r ON r.request_id = b.request_id \
+        "SELECT b.*, {outcome_counts} COUNT(CASE WHEN r.at >= ? THEN 1 END) AS recent, \
+         MAX(live.calls) AS in_progress \
+         FROM batch b LEFT JOIN (\
+         SELECT request_id, COUNT(*) AS calls FROM attempt \
+         WHERE state IN (1, 2, 3) AND state > 1 AND account = ? AND lane = 2 \
+         GROUP BY request_id) live ON live.request_id = b.request_id \
+         LEFT JOIN batch_result r ON r.request_id = b.request_id \
          WHERE b.account || '' = ? AND b.request_id IN ({placeholders}) \
          GROUP BY b.request_id ORDER BY b.created_at DESC, b.request_id DESC"
     );
-    let mut values = vec![since.0.into(), account.as_str().into()];
+    let mut values = vec![since.0.into(), account.as_str().into(), account.as_str().into()];
     values.extend(ids.iter().map(|id| id.as_str().into()));
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
     let rows = connection.query_all_raw(statement).await?;
-
-    // Must match the condition of the partial index on held rows exactly, to skip the many ended
-    // rows.
-    let sql = "SELECT request_id, COUNT(*) AS calls FROM attempt \
-               WHERE state IN (1, 2, 3) AND state > 1 AND account = ? AND lane = 2 \
-               GROUP BY request_id";
-    let statement =
-        backend::statement(connection.get_database_backend(), sql, vec![account.as_str().into()]);
-    let live_calls = InProgressRow::find_by_statement(statement).all(connection).await?;
-
     rows.iter()
         .map(|row| {
             let stored = Model::from_query_result(row, "")?;
             let counts = ResultCountsRow::from_query_result(row, "")?;
-            let in_progress = live_calls
-                .iter()
-                .find(|live| live.request_id == stored.request_id)
-                .map_or(0, |live| live.calls);
             let to_u32 = |count: i64| u32::try_from(count).unwrap_or(0);
             let results = [
                 to_u32(i64::from(stored.answered) + counts.latest_0),
@@ -286,7 +273,7 @@ async fn load_progress(
                 batch: Batch::try_from(stored)?,
                 results,
                 recent: to_u32(counts.recent),
-                in_progress: to_u32(in_progress),
+                in_progress: to_u32(counts.in_progress.unwrap_or(0)),
             })
         })
         .collect()

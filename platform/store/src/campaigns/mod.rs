@@ -29,7 +29,11 @@ pub use report::{
     HourlyStats, NumberFilter, NumberRow, NumberStatus, OutcomeCounts, hourly_stats, numbers,
     outcomes, rejected, user_data,
 };
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter};
+use sea_orm::sea_query::Expr;
+use sea_orm::{
+    ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QuerySelect,
+    QueryTrait, Select,
+};
 use strum::{EnumString, IntoStaticStr};
 use yunling_domain::campaign::{CallResult, NumberResult, Rules};
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
@@ -50,7 +54,7 @@ pub mod cross_tenant {
         defer, dial_details, due, due_cutoff, has_due, insert_calls, list_live, lock_callees,
         lock_running, mark_dispatched, past_calls, queued_counts,
     };
-    pub use super::lists::{loading_on_lost_nodes, loading_on_node};
+    pub use super::lists::{loading_on_dead_nodes, loading_on_node};
     pub use super::purge::{finished_before, purge, purge_rows};
     pub use super::runs::{
         NewRun, advance_schedule, begin_run, copy_entries, end_recurring, finish_copy,
@@ -205,34 +209,24 @@ impl CampaignProgress {
     }
 }
 
-#[derive(FromQueryResult)]
-struct DispatchedRow {
-    request_id: String,
-    rows: i64,
-}
-
-async fn with_progress(
+/// Loads the selected campaigns with their counts. It uses one statement, because a result that was
+/// applied between two would be counted as neither done nor dispatched.
+async fn load_progress(
     connection: &impl ConnectionTrait,
-    campaigns: Vec<Campaign>,
+    find: Select<Entity>,
 ) -> Result<Vec<CampaignProgress>, StoreError> {
-    if campaigns.is_empty() {
-        return Ok(Vec::new());
-    }
-    let placeholders = vec!["?"; campaigns.len()].join(", ");
     // Must match the partial index's condition exactly.
-    let sql = format!(
-        "SELECT request_id, COUNT(*) AS rows FROM campaign_number \
-         WHERE state = 1 AND request_id IN ({placeholders}) GROUP BY request_id"
-    );
-    let ids = campaigns.iter().map(|campaign| campaign.id.as_str().into()).collect();
-    let statement = backend::statement(connection.get_database_backend(), &sql, ids);
-    let dispatched = DispatchedRow::find_by_statement(statement).all(connection).await?;
-    let progress = campaigns.into_iter().map(|campaign| {
-        let count = dispatched.iter().find(|count| count.request_id == campaign.id.as_str());
-        let dispatched = count.map_or(0, |count| u32::try_from(count.rows).unwrap_or(u32::MAX));
-        CampaignProgress { campaign, dispatched }
-    });
-    Ok(progress.collect())
+    let dispatched = "(SELECT COUNT(*) FROM campaign_number n \
+                      WHERE n.state = 1 AND n.request_id = campaign.request_id)";
+    let find = find.expr_as(Expr::cust(dispatched), "dispatched");
+    let rows = connection.query_all(find.as_query()).await?;
+    rows.iter()
+        .map(|row| {
+            let campaign = Campaign::try_from(Model::from_query_result(row, "")?)?;
+            let dispatched = u32::try_from(row.try_get::<i64>("", "dispatched")?);
+            Ok(CampaignProgress { campaign, dispatched: dispatched.unwrap_or(u32::MAX) })
+        })
+        .collect()
 }
 
 pub async fn get(
@@ -240,12 +234,8 @@ pub async fn get(
     account: &AccountId,
     id: &RequestId,
 ) -> Result<Option<CampaignProgress>, StoreError> {
-    let row = Entity::find_by_id(id.as_str())
-        .filter(Column::Account.eq(account.as_str()))
-        .one(connection)
-        .await?;
-    let Some(row) = row else { return Ok(None) };
-    Ok(with_progress(connection, vec![Campaign::try_from(row)?]).await?.pop())
+    let find = Entity::find_by_id(id.as_str()).filter(Column::Account.eq(account.as_str()));
+    Ok(load_progress(connection, find).await?.pop())
 }
 
 /// Lists the account's campaigns, or only the runs of `parent`, newest first.
@@ -259,9 +249,8 @@ pub async fn list(
     if let Some(parent) = parent {
         find = find.filter(Column::Parent.eq(parent.as_str()));
     }
-    let rows = page.select(find, Column::CreatedAt, Column::RequestId).all(connection).await?;
-    let campaigns = rows.into_iter().map(Campaign::try_from).collect::<Result<Vec<_>, _>>()?;
-    let rows = with_progress(connection, campaigns).await?;
+    let find = page.select(find, Column::CreatedAt, Column::RequestId);
+    let rows = load_progress(connection, find).await?;
     Ok(Page::from_rows(rows, page, |row| Cursor {
         at: row.campaign.created_at,
         id: row.campaign.id.to_string(),

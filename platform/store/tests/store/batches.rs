@@ -11,7 +11,7 @@ use yunling_store::batches::{BatchNumber, BatchProgress, BatchState, BatchTransi
 use yunling_store::requests::{NewRequest, RequestState};
 use yunling_store::{PageRequest, RequestKind, Store, StoreError, attempts, batches, requests};
 
-use crate::database::{TestDatabase, query_i64, write};
+use crate::database::{TestDatabase, execute, query_i64, reader_with_writes, write};
 use crate::rows::{NOON, account, attempt, node, request};
 
 fn id(name: &str) -> RequestId {
@@ -288,6 +288,24 @@ async fn aggregation_preserves_counts_and_last_result_finishes_batch() {
     let second = batches::list(store.reader(), &account("a"), NOON, &page).await.unwrap();
     assert_eq!((second.rows[0].results, second.next), (expected, None));
     assert_eq!(batches::count_unqueued(store.reader(), &account("a")).await.unwrap(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn call_that_ends_during_a_read_is_not_counted_as_waiting() {
+    let database = TestDatabase::fresh().await;
+    let store = &database.store;
+    insert_ready(store, "a", "1", 6).await;
+    let rows = ["0", "1", "2", "3"].map(|call| queued_attempt("a", "1", call));
+    write!(store, |tx| attempts::insert(tx, &rows)).unwrap();
+    execute(store, "UPDATE attempt SET state = 2").await.unwrap(); // invited
+    let reader = reader_with_writes(store, async |store, n| {
+        let end = format!("UPDATE attempt SET state = 4 WHERE call_id = 'CA{n}'");
+        assert_eq!(execute(&store, &end).await.unwrap(), 1);
+        let outcome = BatchOutcome::Answered;
+        write!(store, |tx| batches::record_result(tx, &id("1"), NOON, outcome)).unwrap();
+    });
+    let progress = batches::get(&reader, &account("a"), &id("1"), NOON).await.unwrap().unwrap();
+    assert_eq!((progress.waiting(), progress.in_progress), (2, 3), "{progress:?}");
 }
 
 #[tokio::test]

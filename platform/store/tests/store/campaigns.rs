@@ -26,7 +26,7 @@ use yunling_store::compliance::do_not_call::DoNotCallEntry;
 use yunling_store::requests::NewRequest;
 use yunling_store::{PageRequest, RequestKind, Store, StoreError, attempts, campaigns, requests};
 
-use crate::database::{TestDatabase, query_i64, write};
+use crate::database::{TestDatabase, query_i64, reader_with_writes, write};
 use crate::rows::{NOON, account, attempt, node, request};
 
 const CALLER_ID: &str = "+861080001001";
@@ -53,9 +53,9 @@ fn rules() -> Rules {
             rotate: true,
             sticky: false,
             local_presence: false,
-            rest: None,
+            cooldown: None,
         },
-        has_key: true,
+        has_confirmation_key: true,
         queue: None,
         flow: None,
     }
@@ -289,6 +289,30 @@ async fn number_is_selected_when_due_and_queued_once() {
     let past = past_calls(store.reader(), &account("a"), &["+8613800000001"], NOON).await.unwrap();
     assert!(past.is_empty(), "{past:?}");
     assert_eq!(caller_id_calls(store.reader(), &account("a"), CALLER_ID, 9).await.unwrap(), []);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn number_that_finishes_during_a_read_is_not_counted_as_waiting() {
+    let database = TestDatabase::fresh().await;
+    let store = &database.store;
+    insert_running(store, "a", "1", 6, None).await;
+    queue_calls(store, "1", &[0, 1, 2, 3]).await;
+    let reader = reader_with_writes(store, async |store, n| {
+        let done = NumberUpdate::Done { result: NumberResult::Answered, rule: None };
+        let mut counts = CountDelta::default();
+        counts.add_result(NumberResult::Answered);
+        write!(store, |tx| async {
+            done.store(tx, &id("1"), n, RetryCounts::default(), true).await?;
+            add_counts(tx, &id("1"), &counts).await
+        })
+        .unwrap();
+    });
+    let progress = campaigns::get(&reader, &account("a"), &id("1")).await.unwrap().unwrap();
+    assert_eq!(progress.waiting(), 2, "{progress:?}");
+    let page = PageRequest { after: None, limit: 10 };
+    let listed = campaigns::list(&reader, &account("a"), None, &page).await.unwrap().rows;
+    assert_eq!(listed[0].waiting(), 2, "{listed:?}");
+    assert!(listed[0].dispatched < progress.dispatched, "numbers finished between the reads");
 }
 
 #[tokio::test]

@@ -1,7 +1,8 @@
 //! Databases for tests.
 use std::path::Path;
+use std::sync::atomic::{AtomicU32, Ordering};
 
-use sea_orm::{ConnectionTrait, Statement};
+use sea_orm::{ConnectionTrait, DatabaseConnection, Statement};
 use tempfile::TempDir;
 use yunling_store::db::test_database;
 use yunling_store::{OpenOptions, Store, StoreError};
@@ -41,6 +42,20 @@ pub(crate) async fn query_i64(store: &Store, sql: &str) -> i64 {
     let reader = store.reader();
     let statement = Statement::from_string(reader.get_database_backend(), sql);
     reader.query_one_raw(statement).await.unwrap().unwrap().try_get_by_index(0).unwrap()
+}
+
+/// Returns a reader that calls `write` after each of its statements, with the statement's index.
+/// Needs the multi-threaded runtime.
+pub(crate) fn reader_with_writes<F: Future<Output = ()>>(
+    store: &Store,
+    write: impl Fn(Store, u32) -> F + Send + Sync + 'static,
+) -> DatabaseConnection {
+    let (store, mut reader, index) = (store.clone(), store.reader().clone(), AtomicU32::new(0));
+    reader.set_metric_callback(move |_| {
+        let write = write(store.clone(), index.fetch_add(1, Ordering::Relaxed));
+        tokio::task::block_in_place(|| tokio::runtime::Handle::current().block_on(write));
+    });
+    reader
 }
 
 /// Executes raw SQL at live priority.
