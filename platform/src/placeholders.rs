@@ -9,7 +9,7 @@ const MAX_REPORTED: usize = 20;
 
 /// Returns each placeholder in the configuration or the resources, as `location: host`.
 pub(crate) fn find(app: &App) -> Vec<String> {
-    let (settings, directory) = (app.settings(), app.directory());
+    let (settings, config) = (app.settings(), app.config());
     let mut placeholders = Vec::new();
     let mut check = |location: &str, host: &str| {
         if is_placeholder(host) {
@@ -28,10 +28,10 @@ pub(crate) fn find(app: &App) -> Vec<String> {
     ] {
         check(key, &ip.map(|ip| ip.to_string()).unwrap_or_default());
     }
-    for trunk in directory.trunks().filter(|trunk| trunk.enabled) {
+    for trunk in config.trunks().filter(|trunk| trunk.enabled) {
         check(&format!("trunk {}", trunk.name), &trunk.host);
     }
-    for application in directory.accounts().flat_map(|account| account.applications.values()) {
+    for application in config.accounts().flat_map(|account| account.applications.values()) {
         let urls = [&application.notice_url, &application.status_url, &application.cdr_url];
         for url in urls.into_iter().flatten() {
             check(&format!("application {}", application.name), &host_of(url));

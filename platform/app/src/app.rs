@@ -13,9 +13,9 @@ use yunling_store::{Store, StoreError};
 use crate::accounts::sign_in::SignInContext;
 use crate::cdrs::exports::ExportContext;
 use crate::compliance::caller_id_pools::Rotation;
-use crate::config::directory;
-use crate::config::directory::{Directory, MediaCache};
 use crate::config::settings::Settings;
+use crate::config::snapshot;
+use crate::config::snapshot::{ConfigSnapshot, MediaCache};
 use crate::conversations::event_streams::EventStreams;
 use crate::conversations::live::LiveEventLogs;
 use crate::conversations::sip_trace::SipTraces;
@@ -80,8 +80,8 @@ pub struct App(Arc<Inner>);
 
 struct Inner {
     parts: AppParts,
-    directory: ArcSwap<Directory>,
-    /// Serialises directory rebuilds, so that an older snapshot never replaces a newer one.
+    config: ArcSwap<ConfigSnapshot>,
+    /// Serialises snapshot rebuilds, so that an older snapshot never replaces a newer one.
     rebuilding: tokio::sync::Mutex<()>,
     /// When the last successful [`App::refresh`] began.
     refreshed_at: tokio::sync::Mutex<Instant>,
@@ -93,8 +93,8 @@ struct Inner {
     queue_capacity: QueueCapacity,
     request_cache: RequestCache,
     trunks: Trunks,
-    /// Publishes the current directory version.
-    directory_version: watch::Sender<i64>,
+    /// Publishes the current configuration version.
+    config_version: watch::Sender<i64>,
     sip_traces: Arc<SipTraces>,
     conversations: OnceLock<Arc<dyn Conversations>>,
     centre: OnceLock<Arc<dyn Centre>>,
@@ -130,7 +130,7 @@ impl App {
         let app = Self(Arc::new(Inner {
             parts,
             synthesis,
-            directory: ArcSwap::from_pointee(Directory::empty()),
+            config: ArcSwap::from_pointee(ConfigSnapshot::empty()),
             rebuilding: tokio::sync::Mutex::new(()),
             refreshed_at: tokio::sync::Mutex::new(Instant::now()),
             media,
@@ -140,7 +140,7 @@ impl App {
             queue_capacity: QueueCapacity::default(),
             request_cache: RequestCache::default(),
             trunks: Trunks::default(),
-            directory_version: watch::Sender::new(-1),
+            config_version: watch::Sender::new(-1),
             sip_traces,
             conversations: OnceLock::new(),
             centre: OnceLock::new(),
@@ -156,9 +156,7 @@ impl App {
             draining: AtomicBool::new(false),
         }));
         app.reload().await?;
-        crate::provisioning::apply::warn_of_inconsistencies(
-            &directory::current_rows(&app).await?.1,
-        );
+        crate::provisioning::apply::warn_of_inconsistencies(&snapshot::current_rows(&app).await?.1);
         Ok(app)
     }
 
@@ -190,16 +188,16 @@ impl App {
     }
 
     /// Returns a snapshot of the current configuration, which later changes do not affect.
-    pub fn directory(&self) -> Arc<Directory> {
-        self.0.directory.load_full()
+    pub fn config(&self) -> Arc<ConfigSnapshot> {
+        self.0.config.load_full()
     }
 
-    /// Subscribes to the directory version. A receiver sees only the latest value.
-    pub fn watch_directory(&self) -> watch::Receiver<i64> {
-        self.0.directory_version.subscribe()
+    /// Subscribes to the configuration version. A receiver sees only the latest value.
+    pub fn watch_config(&self) -> watch::Receiver<i64> {
+        self.0.config_version.subscribe()
     }
 
-    /// Rebuilds the directory from the database.
+    /// Rebuilds the configuration snapshot from the database.
     ///
     /// # Errors
     /// The configuration cannot be read; the old snapshot stays active.
@@ -208,14 +206,14 @@ impl App {
         self.rebuild().await
     }
 
-    /// Brings the directory up to at least `version`.
+    /// Brings the configuration snapshot up to at least `version`.
     ///
     /// # Errors
     /// The configuration cannot be read; the old snapshot stays active.
     pub async fn catch_up(&self, version: i64) -> Result<(), StoreError> {
-        if self.directory().version() < version {
+        if self.config().version() < version {
             let _guard = self.0.rebuilding.lock().await;
-            if self.directory().version() < version {
+            if self.config().version() < version {
                 self.rebuild().await?;
             }
         }
@@ -232,7 +230,7 @@ impl App {
         let mut refreshed_at = self.0.refreshed_at.lock().await;
         if *refreshed_at <= called_at {
             let started = Instant::now();
-            self.catch_up(directory::stored_version(self).await?).await?;
+            self.catch_up(snapshot::stored_version(self).await?).await?;
             *refreshed_at = started;
         }
         Ok(())
@@ -250,21 +248,21 @@ impl App {
     }
 
     async fn rebuild(&self) -> Result<(), StoreError> {
-        let new_directory = directory::read(self).await?;
+        let new_config = snapshot::read(self).await?;
         tracing::info!(
-            version = new_directory.version(),
-            accounts = new_directory.accounts().count(),
-            trunks = new_directory.trunks().count(),
+            version = new_config.version(),
+            accounts = new_config.accounts().count(),
+            trunks = new_config.trunks().count(),
             "configuration loaded"
         );
-        let version = new_directory.version();
-        self.0.trunks.sync_config(&new_directory, self.clock().now());
-        self.0.directory.store(Arc::new(new_directory));
-        self.0.directory_version.send_replace(version);
+        let version = new_config.version();
+        self.0.trunks.sync_config(&new_config, self.clock().now());
+        self.0.config.store(Arc::new(new_config));
+        self.0.config_version.send_replace(version);
         Ok(())
     }
 
-    /// Rebuilds the directory after a committed change. A read failure does not undo the change, so
+    /// Rebuilds the snapshot after a committed change. A read failure does not undo the change, so
     /// it is only logged; [`Self::reload_if_changed`] is polled every second and retries.
     pub(crate) async fn reload_after_commit(&self) {
         if let Err(error) = self.reload().await {
@@ -272,14 +270,14 @@ impl App {
         }
     }
 
-    /// Rebuilds the directory if another process has changed the stored configuration. Returns
+    /// Rebuilds the snapshot if another process has changed the stored configuration. Returns
     /// whether it had changed.
     ///
     /// # Errors
     /// The configuration cannot be read; the old snapshot stays active.
     pub async fn reload_if_changed(&self) -> Result<bool, StoreError> {
-        let stored_version = directory::stored_version(self).await?;
-        if stored_version == self.directory().version() {
+        let stored_version = snapshot::stored_version(self).await?;
+        if stored_version == self.config().version() {
             return Ok(false);
         }
         self.reload().await.map(|()| true)
@@ -454,7 +452,7 @@ impl App {
 impl fmt::Debug for App {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("App")
-            .field("config_version", &self.directory().version())
+            .field("config_version", &self.config().version())
             .finish_non_exhaustive()
     }
 }

@@ -37,6 +37,6 @@ mod forwarding;
 
 pub use app::{App, AppParts, AssembleError};
 pub use auth::{Granted, Operator, Principal};
-pub use config::directory::Directory;
+pub use config::snapshot::ConfigSnapshot;
 pub use error::{AppError, ErrorDetails};
 pub use ports::{Clock, Events, Ids, Random, Wake};

@@ -48,8 +48,8 @@ impl ResetPassword {
             users::remove_operators_second_factor(&app, &principal, email.as_str()).await?;
             println!("Two-factor authentication is off.");
         }
-        let directory = app.directory();
-        if directory.user(&AccountId::new(""), email.as_str()).is_some_and(|user| user.disabled) {
+        let snapshot = app.config();
+        if snapshot.user(&AccountId::new(""), email.as_str()).is_some_and(|user| user.disabled) {
             eprintln!("warning: this operator is disabled and cannot sign in");
         }
         operator::close(app).await;

@@ -48,8 +48,8 @@ fn frame_ancestors(app: &App, request: &Request) -> String {
         .header(header::REFERER)
         .and_then(|url| url::Url::parse(url).ok())
         .map(|url| url.origin().ascii_serialization());
-    let directory = app.directory();
-    let mut applications = directory.accounts().flat_map(|account| account.applications.values());
+    let config = app.config();
+    let mut applications = config.accounts().flat_map(|account| account.applications.values());
     let found = parent
         .and_then(|parent| applications.find(|application| application.origins.contains(&parent)));
     found

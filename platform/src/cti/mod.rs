@@ -77,7 +77,7 @@ impl Endpoint {
         handshake: Outgoing,
     ) -> Result<Server, AppError> {
         let unreachable = || AppError::new(error_code::CONVERSATION_ELSEWHERE);
-        let account = self.app.directory().owner_of(application).map(|account| account.id.clone());
+        let account = self.app.config().owner_of(application).map(|account| account.id.clone());
         let (Some(cluster), Some(account)) = (&self.cluster, account) else {
             let refused = || AppError::new(error_code::SIGN_IN_REFUSED);
             return self.centres.clone().map(Server::Local).ok_or_else(refused);
@@ -143,8 +143,8 @@ impl Handshake {
     /// Checks the origin against the application's list. An unknown application passes here and
     /// fails authentication.
     fn check_origin(&self, app: &App, application: &str) -> Result<(), AppError> {
-        let directory = app.directory();
-        let application = directory
+        let config = app.config();
+        let application = config
             .owner_of(application)
             .and_then(|account| account.applications.get(&ApplicationId::new(application)));
         if self.is_own_origin

@@ -31,11 +31,11 @@ pub(super) async fn open(
     endpoint: Data<&Endpoint>,
 ) -> poem::Result<Response> {
     endpoint.check_available()?;
-    let (app, directory) = (&endpoint.app, endpoint.app.directory());
+    let (app, config) = (&endpoint.app, endpoint.app.config());
     Handshake::from_request(app, request)
         .check_origin(app, &application)
         .or(Err(StatusCode::FORBIDDEN))?;
-    let account = directory
+    let account = config
         .owner_of(&application)
         .filter(|account| account.routing.agents.contains_key(number.as_str()))
         .ok_or(StatusCode::FORBIDDEN)?;

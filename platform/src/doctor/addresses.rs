@@ -3,8 +3,8 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use yunling_app::config::directory::Trunk;
 use yunling_app::config::settings::Settings;
+use yunling_app::config::snapshot::Trunk;
 
 use super::callbacks::resolve;
 use super::report::{Report, bilingual};

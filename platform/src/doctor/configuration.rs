@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use yunling_app::App;
 use yunling_app::auth::Operator;
-use yunling_app::config::directory::Trunk;
 use yunling_app::config::documents;
 use yunling_app::config::settings::Settings;
+use yunling_app::config::snapshot::Trunk;
 use yunling_app::ports::Random as _;
 use yunling_app::provisioning::apply;
 use yunling_app::provisioning::apply::PlanOptions;
@@ -30,13 +30,13 @@ pub(super) struct LoadedConfig {
 impl LoadedConfig {
     /// Returns the enabled trunks.
     pub(super) fn trunks(&self) -> Vec<Arc<Trunk>> {
-        self.app.directory().trunks().filter(|trunk| trunk.enabled).cloned().collect()
+        self.app.config().trunks().filter(|trunk| trunk.enabled).cloned().collect()
     }
 
     /// Returns the applications' distinct callback URLs.
     pub(super) fn callback_urls(&self) -> Vec<Arc<str>> {
-        let directory = self.app.directory();
-        let applications = directory.accounts().flat_map(|account| account.applications.values());
+        let config = self.app.config();
+        let applications = config.accounts().flat_map(|account| account.applications.values());
         let urls = applications.flat_map(|application| {
             let urls = [&application.notice_url, &application.status_url, &application.cdr_url];
             urls.into_iter().flatten().cloned().collect::<Vec<_>>()

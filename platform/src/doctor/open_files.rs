@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use yunling_app::config::directory::Trunk;
 use yunling_app::config::settings::Settings;
+use yunling_app::config::snapshot::Trunk;
 
 use super::report::{Report, bilingual};
 

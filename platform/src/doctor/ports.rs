@@ -5,8 +5,8 @@ use std::net::{TcpListener, UdpSocket};
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::config::directory::Trunk;
 use yunling_app::config::settings::{Http, Settings};
+use yunling_app::config::snapshot::Trunk;
 
 use super::report::{Report, bilingual};
 

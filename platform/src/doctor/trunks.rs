@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::{Instant, timeout_at};
-use yunling_app::config::directory::Trunk;
 use yunling_app::config::settings::Settings;
+use yunling_app::config::snapshot::Trunk;
 use yunling_switch_contract::{Engine as _, TlsTrust, TrunkEventKind};
 
 use super::certificates::{self, CertificateOwner};

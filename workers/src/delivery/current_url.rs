@@ -6,9 +6,9 @@ use yunling_store::{StoreError, WritePriority};
 
 /// Updates the row and `delivery`. If the application has no such URL any more, the old one stays.
 pub(super) async fn refresh(app: &App, delivery: &mut Delivery) -> Result<(), StoreError> {
-    let directory = app.directory();
+    let config = app.config();
     let current = delivery.event.url_source.and_then(|source| {
-        let application = directory.application(&delivery.account, &delivery.event.application)?;
+        let application = config.application(&delivery.account, &delivery.event.application)?;
         callbacks::urls::application_url(application, source)
     });
     let Some(current) = current.filter(|url| *url != delivery.event.url) else { return Ok(()) };

@@ -34,7 +34,7 @@ impl Job for DeadEndpoints {
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let now = context.app().clock().now();
-        for account in context.app().directory().accounts() {
+        for account in context.app().config().accounts() {
             for endpoint in endpoints::list(context.app().store().reader(), &account.id).await? {
                 if endpoint.disabled_at.is_none()
                     && endpoint.consecutive_failures >= MIN_CONSECUTIVE_FAILURES

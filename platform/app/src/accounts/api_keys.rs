@@ -14,7 +14,7 @@ use yunling_store::accounts::{audit, credentials};
 use yunling_store::{StoreError, WritePriority};
 
 use crate::auth::{Granted, ManageKeys, Scope};
-use crate::config::directory::AllowedAddresses;
+use crate::config::snapshot::AllowedAddresses;
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::secrets::{ApiKey, PlainSecret};
 use crate::{App, AppError};
@@ -72,7 +72,7 @@ pub async fn issue_api_key(
         ));
     }
     let addresses =
-        AllowedAddresses::for_new_key(&app.directory(), principal.credential(), addresses)?
+        AllowedAddresses::for_new_key(&app.config(), principal.credential(), addresses)?
             .to_strings();
     let now = app.clock().now();
     let key = ApiKey::generate(app.random());
@@ -236,11 +236,11 @@ mod tests {
                 .unwrap()
                 .outcome;
         let hash = app.keyring().hash_token(&issued.key);
-        assert!(app.directory().credential(&hash).is_none());
+        assert!(app.config().credential(&hash).is_none());
         let report = world.apply("set: more\naccounts: [{ sid: fourth }]\n").await.unwrap();
         assert_eq!(report.generated.len(), 1, "generated secrets are still reported");
         world.execute("DELETE FROM credential WHERE id = 's'").await;
         assert!(app.reload_if_changed().await.unwrap());
-        assert!(app.directory().credential(&hash).is_some(), "the next poll retries the reload");
+        assert!(app.config().credential(&hash).is_some(), "the next poll retries the reload");
     }
 }

@@ -13,7 +13,7 @@ use yunling_domain::requests::click_to_call_parameter::validate_user_data;
 use yunling_domain::{AccountId, ApplicationId, Micros};
 
 use crate::auth::{AuthFailure, BrowserGrant, Dial, Granted, Principal, Scope, Scopes};
-use crate::config::directory::Directory;
+use crate::config::snapshot::ConfigSnapshot;
 use crate::requests::fields::{bad_field, parameter_error, parse_dialable_number};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
@@ -80,11 +80,11 @@ struct Claims {
 /// Returns a digest that changes with the agent's password, with their user, and when that user is
 /// disabled or gains or loses the right to supervise. This revokes one agent's tokens without
 /// revoking the API key.
-pub(crate) fn agent_stamp(directory: &Directory, account: &AccountId, number: &str) -> String {
-    let tenant = directory.account(account);
+pub(crate) fn agent_stamp(config: &ConfigSnapshot, account: &AccountId, number: &str) -> String {
+    let tenant = config.account(account);
     let password = tenant.and_then(|tenant| tenant.agent_secrets.get(number)?.password.as_ref());
     let email = tenant.and_then(|tenant| tenant.routing.agents.get(number)?.user.as_ref());
-    let user = email.and_then(|email| directory.user(account, email)).filter(|user| !user.disabled);
+    let user = email.and_then(|email| config.user(account, email)).filter(|user| !user.disabled);
     let inputs = serde_json::json!([
         password.map(|(_, fingerprint)| fingerprint.as_str()),
         email,
@@ -119,8 +119,8 @@ fn sign(
     application: &ApplicationId,
     request: &BrowserTokenRequest,
 ) -> Result<BrowserToken, AppError> {
-    let directory = app.directory();
-    if directory.application(principal.account(), application).is_none() {
+    let config = app.config();
+    if config.application(principal.account(), application).is_none() {
         return Err(AppError::new(UNKNOWN_APPLICATION));
     }
     let credential = principal.credential().ok_or_else(|| {
@@ -131,11 +131,10 @@ fn sign(
         return Err(bad_field("ttlS", format!("expected 1 to {MAX_TTL_S}, found {ttl_s}")));
     }
     if let Some(number) = &request.agent_no {
-        let agent = directory
+        let agent = config
             .account(principal.account())
             .and_then(|account| account.routing.agents.get(number.as_str()));
-        let user =
-            agent.and_then(|agent| directory.user(principal.account(), agent.user.as_ref()?));
+        let user = agent.and_then(|agent| config.user(principal.account(), agent.user.as_ref()?));
         if user.is_some_and(|user| user.role.supervises()) {
             principal.scopes().ensure_can_listen()?;
         }
@@ -172,7 +171,7 @@ fn sign(
         agent_stamp: request
             .agent_no
             .as_ref()
-            .map(|number| agent_stamp(&directory, principal.account(), number)),
+            .map(|number| agent_stamp(&config, principal.account(), number)),
     };
     let claims = serde_json::to_vec(&claims).map_err(|error| {
         tracing::error!(%error, "failed to serialise a browser token's claims");
@@ -211,11 +210,11 @@ pub fn authenticate(
     if app.clock().now().second() >= claims.expires_s {
         return Err(AppError::new(TOKEN_EXPIRED));
     }
-    let (directory, id) = (app.directory(), AccountId::new(claims.account));
-    if !directory.has_credential(&id, &claims.credential) {
+    let (config, id) = (app.config(), AccountId::new(claims.account));
+    if !config.has_credential(&id, &claims.credential) {
         return Err(invalid_token());
     }
-    let account = directory.account(&id).ok_or_else(invalid_token)?;
+    let account = config.account(&id).ok_or_else(invalid_token)?;
     if path_account != id.as_str() {
         return Err(AppError::new(ACCOUNT_MISMATCH)
             .with_detail("the account in the path does not match the browser token"));

@@ -119,8 +119,8 @@ mod tests {
         let world = World::open().await;
         let account_of = |token: &PlainSecret| {
             let hash = world.app.keyring().hash_token(token);
-            let directory = world.app.directory();
-            directory.credential(&hash).map(|credential| credential.account.as_str().to_owned())
+            let config = world.app.config();
+            config.credential(&hash).map(|credential| credential.account.as_str().to_owned())
         };
         let first = PlainSecret::new(TOKEN);
         assert_eq!(account_of(&first).as_deref(), Some(ACCOUNT));

@@ -128,9 +128,9 @@ mod tests {
     use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 
     fn keys(world: &World) -> Vec<String> {
-        let directory = world.app.directory();
+        let config = world.app.config();
         let application =
-            directory.application(&AccountId::new(ACCOUNT), &ApplicationId::new(APPID)).unwrap();
+            config.application(&AccountId::new(ACCOUNT), &ApplicationId::new(APPID)).unwrap();
         application
             .webhook_secrets
             .iter()

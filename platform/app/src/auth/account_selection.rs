@@ -5,7 +5,7 @@ use yunling_domain::error_code::{ACCOUNT_MISMATCH, ACCOUNT_SUSPENDED};
 
 use super::{Granted, Principal, Scope, ScopeKind, Scopes};
 use crate::AppError;
-use crate::config::directory::Directory;
+use crate::config::snapshot::ConfigSnapshot;
 
 /// Resolves the requested account for a client of the account `own`.
 ///
@@ -13,7 +13,7 @@ use crate::config::directory::Directory;
 /// `ACCOUNT_MISMATCH` unless it is `own`, or a sub-account and `scopes` include `accounts:manage`;
 /// `ACCOUNT_SUSPENDED` for a suspended sub-account.
 pub(super) fn own_or_sub_account(
-    directory: &Directory,
+    config: &ConfigSnapshot,
     own: &AccountId,
     scopes: &Scopes,
     requested: &str,
@@ -21,7 +21,7 @@ pub(super) fn own_or_sub_account(
     if requested == own.as_str() {
         return Ok(own.clone());
     }
-    let sub_account = directory.account(&AccountId::new(requested)).filter(|account| {
+    let sub_account = config.account(&AccountId::new(requested)).filter(|account| {
         account.parent.as_ref() == Some(own) && scopes.includes(Scope::ManageAccounts)
     });
     let sub_account = sub_account.ok_or_else(account_mismatch)?;
@@ -44,13 +44,11 @@ impl Principal {
     /// act in the account; `ACCOUNT_SUSPENDED`.
     pub fn grant_in<S: ScopeKind>(
         &self,
-        directory: &Directory,
+        config: &ConfigSnapshot,
         requested: Option<&str>,
     ) -> Result<Granted<S>, AppError> {
         let account = match requested {
-            Some(requested) => {
-                own_or_sub_account(directory, &self.account, &self.scopes, requested)?
-            }
+            Some(requested) => own_or_sub_account(config, &self.account, &self.scopes, requested)?,
             None => self.account.clone(),
         };
         let granted = self.grant::<S>()?;

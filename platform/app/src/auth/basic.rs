@@ -11,7 +11,7 @@ use yunling_domain::error_code::{
 };
 
 use super::{Principal, Scopes};
-use crate::config::directory::{Credential, CredentialKind, Directory};
+use crate::config::snapshot::{ConfigSnapshot, Credential, CredentialKind};
 use crate::secrets::PlainSecret;
 use crate::{App, AppError};
 
@@ -73,17 +73,17 @@ pub fn authenticate_basic(
     address: Option<IpAddr>,
 ) -> Result<Principal, AuthFailure> {
     let (user, token) = user_and_token(header.ok_or(AuthFailure::Missing)?)?;
-    let directory = app.directory();
+    let config = app.config();
     let credential = app
         .keyring()
         .all_hashes(&token)
-        .find_map(|hash| directory.credential(&hash))
+        .find_map(|hash| config.credential(&hash))
         .filter(|credential| credential.account.as_str() == user)
         .ok_or(AuthFailure::Unknown)?;
     if path_account != user {
         return Err(AuthFailure::OtherAccount);
     }
-    Principal::from_credential(&directory, credential, address)
+    Principal::from_credential(&config, credential, address)
 }
 
 impl Principal {
@@ -93,7 +93,7 @@ impl Principal {
     /// # Errors
     /// `AddressNotAllowed`; `Suspended`; `Unknown` if the account does not exist.
     pub fn from_credential(
-        directory: &Directory,
+        config: &ConfigSnapshot,
         credential: &Credential,
         address: Option<IpAddr>,
     ) -> Result<Self, AuthFailure> {
@@ -101,7 +101,7 @@ impl Principal {
         if !credential.allowed_addresses.allows(address) {
             return Err(AuthFailure::AddressNotAllowed(address));
         }
-        let account = directory.account(&credential.account).ok_or(AuthFailure::Unknown)?;
+        let account = config.account(&credential.account).ok_or(AuthFailure::Unknown)?;
         if account.suspended {
             return Err(AuthFailure::Suspended);
         }
@@ -120,9 +120,8 @@ pub(crate) fn parse_basic(header: &str) -> Option<(String, PlainSecret)> {
 
 /// Returns the account and credential ID of a token or API key.
 pub(crate) fn find_credential(app: &App, token: &PlainSecret) -> Option<(AccountId, String)> {
-    let directory = app.directory();
-    let credential =
-        app.keyring().all_hashes(token).find_map(|hash| directory.credential(&hash))?;
+    let config = app.config();
+    let credential = app.keyring().all_hashes(token).find_map(|hash| config.credential(&hash))?;
     Some((credential.account.clone(), credential.id.to_string()))
 }
 

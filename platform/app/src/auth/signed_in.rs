@@ -9,8 +9,8 @@ use yunling_domain::error_code::{ACCOUNT_MISMATCH, SCOPE_MISSING};
 use super::account_selection::{account_mismatch, own_or_sub_account};
 use super::{Granted, Operator, Scope, ScopeKind, Scopes};
 use crate::AppError;
-use crate::config::directory::{Directory, User};
 use crate::config::documents::Role;
+use crate::config::snapshot::{ConfigSnapshot, User};
 
 /// A signed-in user.
 #[derive(Debug, Clone)]
@@ -38,11 +38,11 @@ impl SignedIn {
     /// `ACCOUNT_MISMATCH` if the user may not act in the account; `ACCOUNT_SUSPENDED`.
     pub fn grant<S: ScopeKind>(
         &self,
-        directory: &Directory,
+        config: &ConfigSnapshot,
         requested: Option<&str>,
     ) -> Result<Granted<S>, AppError> {
         let scopes = self.user.role.scopes();
-        let account = self.resolve_account(directory, requested, &scopes)?;
+        let account = self.resolve_account(config, requested, &scopes)?;
         if !scopes.includes(S::SCOPE) {
             return Err(AppError::new(SCOPE_MISSING)
                 .with_detail(format!("your role lacks the scope {}", S::SCOPE)));
@@ -60,7 +60,7 @@ impl SignedIn {
 
     fn resolve_account(
         &self,
-        directory: &Directory,
+        config: &ConfigSnapshot,
         requested: Option<&str>,
         scopes: &Scopes,
     ) -> Result<AccountId, AppError> {
@@ -72,9 +72,9 @@ impl SignedIn {
             };
         };
         if self.user.role != Role::Operator {
-            return own_or_sub_account(directory, own, scopes, requested);
+            return own_or_sub_account(config, own, scopes, requested);
         }
-        let account = directory.account(&AccountId::new(requested)).ok_or_else(account_mismatch)?;
+        let account = config.account(&AccountId::new(requested)).ok_or_else(account_mismatch)?;
         Ok(account.id.clone())
     }
 }
@@ -92,11 +92,11 @@ impl Operator {
     /// `SCOPE_MISSING` if no account is selected; `ACCOUNT_MISMATCH` if it does not exist.
     pub fn grant<S: ScopeKind>(
         &self,
-        directory: &Directory,
+        config: &ConfigSnapshot,
         requested: Option<&str>,
     ) -> Result<Granted<S>, AppError> {
         let account = AccountId::new(requested.ok_or_else(no_account_selected)?);
-        if directory.account(&account).is_none() {
+        if config.account(&account).is_none() {
             return Err(
                 AppError::new(ACCOUNT_MISMATCH).with_detail("the selected account was not found")
             );

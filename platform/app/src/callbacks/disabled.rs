@@ -3,8 +3,8 @@
 use yunling_domain::AccountId;
 
 use crate::App;
-use crate::config::directory::Directory;
 use crate::config::documents::Role;
+use crate::config::snapshot::ConfigSnapshot;
 use crate::mail::alerts;
 
 /// Why callbacks to a receiver were stopped.
@@ -19,13 +19,13 @@ pub enum DisableCause {
 /// Queues an email to the account's owners and administrators, if mail is configured. A sub-account
 /// without any uses its parent's.
 pub fn mail_disabled(app: &App, account: &AccountId, url: &str, cause: DisableCause) {
-    let directory = app.directory();
-    let Some(account) = directory.account(account) else { return };
-    let mut recipients = administrators(&directory, &account.id);
+    let config = app.config();
+    let Some(account) = config.account(account) else { return };
+    let mut recipients = administrators(&config, &account.id);
     if recipients.is_empty()
         && let Some(parent) = &account.parent
     {
-        recipients = administrators(&directory, parent);
+        recipients = administrators(&config, parent);
     }
     // The rest of the URL may hold a secret.
     let receiver =
@@ -47,8 +47,8 @@ pub fn mail_disabled(app: &App, account: &AccountId, url: &str, cause: DisableCa
     alerts::raise(app, format!("{} {receiver}", account.id), recipients, &subject, &text);
 }
 
-fn administrators(directory: &Directory, account: &AccountId) -> Vec<String> {
-    let users = directory.users_in(account).into_iter();
+fn administrators(config: &ConfigSnapshot, account: &AccountId) -> Vec<String> {
+    let users = config.users_in(account).into_iter();
     let users =
         users.filter(|user| !user.disabled && matches!(user.role, Role::Owner | Role::Admin));
     users.map(|user| user.email.to_string()).collect()

@@ -36,8 +36,8 @@ pub async fn prepare(
     id: &ApplicationId,
     source: UrlSource,
 ) -> Result<TestEvent, AppError> {
-    let (account, directory) = (principal.account(), app.directory());
-    let application = directory
+    let (account, config) = (principal.account(), app.config());
+    let application = config
         .application(account, id)
         .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("application not found"))?;
     let field = source.as_str();

@@ -3,7 +3,7 @@
 use serde_json::Value;
 use yunling_store::deliveries::UrlSource;
 
-use crate::config::directory::Application;
+use crate::config::snapshot::Application;
 
 /// Returns the application's URL for one kind of callback.
 pub fn application_url(application: &Application, source: UrlSource) -> Option<&str> {

@@ -79,8 +79,8 @@ pub(crate) fn build_records(
     rows: &[Cdr],
     details: &CdrDetails,
 ) -> Vec<CdrObject> {
-    let directory = app.directory();
-    let zone = directory.account(account).map_or(app.settings().zone.0, |account| account.zone);
+    let config = app.config();
+    let zone = config.account(account).map_or(app.settings().zone.0, |account| account.zone);
     let compose = |row: &Cdr| {
         let conversation = &row.conversation_id;
         let legs = details.legs.get(conversation).map_or(std::slice::from_ref(row), Vec::as_slice);

@@ -32,10 +32,10 @@ pub async fn expire(app: &App) -> Result<u64, StoreError> {
 /// # Errors
 /// The database cannot be read.
 pub(crate) async fn cutoffs(app: &App) -> Result<Vec<(AccountId, Micros)>, StoreError> {
-    let (directory, now) = (app.directory(), app.clock().now());
+    let (config, now) = (app.config(), app.clock().now());
     let before = |days: u32| now.plus_days(-i64::from(days));
     let configured =
-        directory.accounts().filter_map(|account| Some((&account.id, account.cdr_keep_days?)));
+        config.accounts().filter_map(|account| Some((&account.id, account.cdr_keep_days?)));
     let mut cutoffs: Vec<_> =
         configured.map(|(account, days)| (account.clone(), before(days))).collect();
     let default_cutoff = before(app.settings().recordings.keep_days);

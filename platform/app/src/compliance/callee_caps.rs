@@ -17,7 +17,7 @@ use yunling_store::{
 };
 
 use crate::App;
-use crate::config::directory::Account;
+use crate::config::snapshot::Account;
 
 /// Returns the callee's do-not-call and cap status for the outbound policy check. Calls that the
 /// callee requested are exempt.

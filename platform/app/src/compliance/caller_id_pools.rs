@@ -10,7 +10,7 @@ use yunling_domain::{AccountId, Micros, Number};
 use yunling_store::StoreError;
 use yunling_store::compliance::caller_ids;
 
-use crate::config::directory::{Account, Application};
+use crate::config::snapshot::{Account, Application};
 use crate::requests::fields::{FieldText, bad_field, optional};
 use crate::{App, AppError};
 

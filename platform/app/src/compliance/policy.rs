@@ -36,8 +36,8 @@ pub fn get_policy(
     app: &App,
     principal: &Granted<ReadSettings>,
 ) -> Result<Vec<PolicyRule>, AppError> {
-    let directory = app.directory();
-    let account = directory.account(principal.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
+    let config = app.config();
+    let account = config.account(principal.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
     let settings = app.settings();
     let calls = &settings.calls;
     let account_rule = |name, value: Option<u32>| PolicyRule {

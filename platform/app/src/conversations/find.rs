@@ -38,7 +38,7 @@ pub(crate) async fn find_any(
     conversation: &ConversationId,
     browser_grant: Option<&BrowserGrant>,
 ) -> Result<ConversationStart, AppError> {
-    if app.directory().application(account, application).is_none() {
+    if app.config().application(account, application).is_none() {
         return Err(AppError::new(UNKNOWN_APPLICATION));
     }
     let found = conversation_starts::get(app.store().reader(), account, conversation).await?;

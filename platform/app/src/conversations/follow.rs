@@ -175,20 +175,20 @@ impl Follower {
         let account = self.principal.account();
         if let Some(user) = self.principal.user() {
             let user = sign_in::revalidate(&self.app, user).await?;
-            let directory = self.app.directory();
+            let config = self.app.config();
             return Ok(user.is_some_and(|user| {
-                user.grant::<ReadCalls>(&directory, Some(account.as_str())).is_ok()
+                user.grant::<ReadCalls>(&config, Some(account.as_str())).is_ok()
             }));
         }
-        let directory = self.app.directory();
+        let config = self.app.config();
         let credential = match &self.browser_grant {
             Some(browser_grant) => Some(browser_grant.credential.as_str()),
             None => self.principal.credential(),
         };
         // A platform operator presents no account credential.
         Ok(credential.is_none_or(|credential| {
-            directory.account(account).is_some_and(|account| !account.suspended)
-                && directory.has_credential(account, credential)
+            config.account(account).is_some_and(|account| !account.suspended)
+                && config.has_credential(account, credential)
         }))
     }
 

@@ -8,7 +8,7 @@ use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::requests;
 
 use crate::auth::{Dial, Granted};
-use crate::config::directory::Account;
+use crate::config::snapshot::Account;
 use crate::{App, AppError};
 
 pub(crate) fn not_own_call() -> AppError {
@@ -37,9 +37,9 @@ pub(crate) async fn require_own_call(
             return Ok(());
         }
     }
-    let directory = app.directory();
+    let config = app.config();
     let is_ended = legs.iter().all(|leg| leg.state == AttemptState::Ended);
-    let is_own = directory.account(&start.account).is_some_and(|account| {
+    let is_own = config.account(&start.account).is_some_and(|account| {
         let mut current = legs.iter().filter(|leg| is_ended || leg.ended_at.is_none());
         current.any(|leg| {
             handling_agent(account, start, leg)

@@ -59,8 +59,8 @@ impl StatusTarget {
         is_masked: bool,
     ) -> Option<Self> {
         let accepted = &request.accepted;
-        let directory = app.directory();
-        let application = directory.application(&accepted.account, &accepted.application);
+        let config = app.config();
+        let application = config.application(&accepted.account, &accepted.application);
         let (url, url_source) = callbacks::urls::resolve(
             &accepted.urls,
             UrlSource::Status,
@@ -111,8 +111,8 @@ pub async fn queue_status(
 }
 
 fn delivery(app: &App, target: &StatusTarget, leg: &LegStatus, due_at: Micros) -> NewDelivery {
-    let directory = app.directory();
-    let account = directory.account(&target.account);
+    let config = app.config();
+    let account = config.account(&target.account);
     let to = match target.is_masked && leg.is_called {
         true => masked(&leg.number_as_entered),
         false => leg.number_as_entered.clone(),

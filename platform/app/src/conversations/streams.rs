@@ -128,9 +128,9 @@ fn check_destination(
     field: &str,
     to: Option<&Destination>,
 ) -> Result<(), AppError> {
-    let directory = app.directory();
+    let config = app.config();
     let exists = |to| {
-        directory.account(principal.account()).is_some_and(|account| account.routing.contains(to))
+        config.account(principal.account()).is_some_and(|account| account.routing.contains(to))
     };
     if to.is_none_or(exists) {
         return Ok(());

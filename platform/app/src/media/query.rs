@@ -99,7 +99,7 @@ pub(crate) fn require_application<S: ScopeKind>(
     principal: &Granted<S>,
     application: &ApplicationId,
 ) -> Result<(), AppError> {
-    match app.directory().application(principal.account(), application) {
+    match app.config().application(principal.account(), application) {
         Some(_) => Ok(()),
         None => Err(AppError::new(UNKNOWN_APPLICATION)),
     }
@@ -143,8 +143,8 @@ pub async fn list(
     application: &ApplicationId,
     page: &PageRequest,
 ) -> Result<Page<MediaView>, AppError> {
-    let directory = app.directory();
-    let library = &directory
+    let config = app.config();
+    let library = &config
         .application(principal.account(), application)
         .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?
         .media;

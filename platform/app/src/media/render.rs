@@ -12,7 +12,7 @@ use yunling_domain::error_code::{INTERNAL, SPEECH_UNAVAILABLE, UNKNOWN_MEDIA, UN
 use yunling_domain::{Lang, speech};
 
 use super::speech::{SynthesisedTexts, synthesise_by_deadline};
-use crate::config::directory::{Account, Application, Audio};
+use crate::config::snapshot::{Account, Application, Audio};
 use crate::{App, AppError};
 
 /// One segment of playback.
@@ -234,9 +234,9 @@ mod tests {
     #[tokio::test]
     async fn contents_are_joined_with_a_mark_before_the_last() {
         let world = World::open().await;
-        let directory = world.app.directory();
+        let config = world.app.config();
         let application =
-            directory.application(&AccountId::new(ACCOUNT), &ApplicationId::new(APPID)).unwrap();
+            config.application(&AccountId::new(ACCOUNT), &ApplicationId::new(APPID)).unwrap();
         let digits = (Content::Digits("12".to_owned()), Lang::Zh);
 
         let both = spec(vec![voice("prompt1.wav"), digits.clone()], 2);
@@ -277,9 +277,9 @@ mod tests {
     #[tokio::test]
     async fn deleted_file_is_reported() {
         let world = World::open().await;
-        let directory = world.app.directory();
+        let config = world.app.config();
         let application =
-            directory.application(&AccountId::new(ACCOUNT), &ApplicationId::new(APPID)).unwrap();
+            config.application(&AccountId::new(ACCOUNT), &ApplicationId::new(APPID)).unwrap();
         let error =
             render(&world.app, application, &spec(vec![voice("gone.wav")], 1)).await.unwrap_err();
         assert_eq!(error.code, UNKNOWN_MEDIA);

@@ -6,7 +6,7 @@ use yunling_domain::Lang;
 use yunling_domain::conversation::Segment;
 
 use crate::App;
-use crate::config::directory::Application;
+use crate::config::snapshot::Application;
 use crate::media::render::{Piece, render_file};
 use crate::requests::click_to_call_spec::PromptNames;
 
@@ -76,9 +76,9 @@ mod tests {
     #[tokio::test]
     async fn named_prompts_override_defaults_and_missing_ones_fall_back() {
         let world = World::open().await;
-        let directory = world.app.directory();
+        let config = world.app.config();
         let application =
-            directory.application(&AccountId::new(ACCOUNT), &ApplicationId::new(APPID)).unwrap();
+            config.application(&AccountId::new(ACCOUNT), &ApplicationId::new(APPID)).unwrap();
         let given = |name: &str| Some(name.to_owned());
         let all = PromptNames {
             greet: given("prompt1.wav"),

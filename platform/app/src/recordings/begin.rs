@@ -49,7 +49,7 @@ pub async fn begin(
 ) -> Result<RecordingTarget, BeginRecordingError> {
     let now = app.clock().now();
     let recording = RecordingId::new(app.ids().generate(IdKind::Recording));
-    let zone = app.directory().account(account).map_or(app.settings().zone.0, |config| config.zone);
+    let zone = app.config().account(account).map_or(app.settings().zone.0, |config| config.zone);
     let node = app.settings().node.0.to_string();
     let key = storage_key(&node, &recording, now, zone);
     let settings = &app.settings().recordings;

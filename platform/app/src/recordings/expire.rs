@@ -23,10 +23,10 @@ const PAGE_SIZE: u64 = 200;
 /// # Errors
 /// The database cannot be read or written.
 pub async fn expire(app: &App, location: RecordingLocation) -> Result<u64, StoreError> {
-    let (directory, now) = (app.directory(), app.clock().now());
+    let (config, now) = (app.config(), app.clock().now());
     let default_days = app.settings().recordings.keep_days;
     let mut retentions: Vec<(AccountId, ApplicationId, u32)> = Vec::new();
-    for account in directory.accounts() {
+    for account in config.accounts() {
         for application in account.applications.values() {
             let days = application.recording_keep_days.unwrap_or(default_days);
             retentions.push((account.id.clone(), application.id.clone(), days));

@@ -12,8 +12,8 @@ const PURPOSE: &str = "recording links";
 /// Returns a new link, valid for the application's link lifetime or else the node's.
 pub fn signed_url(app: &App, recording: &Recording) -> String {
     let info = &recording.initial;
-    let directory = app.directory();
-    let application_ttl_s = directory
+    let config = app.config();
+    let application_ttl_s = config
         .application(&info.account, &info.application)
         .and_then(|application| application.recording_link_s);
     let ttl_s = application_ttl_s.unwrap_or(app.settings().recordings.link_s);

@@ -135,11 +135,10 @@ fn build_callbacks(
     voicemail: Option<&Voicemail>,
 ) -> Option<Vec<NewDelivery>> {
     let info = &recording.initial;
-    let directory = app.directory();
-    let application = directory.application(&info.account, &info.application)?;
+    let config = app.config();
+    let application = config.application(&info.account, &info.application)?;
     let url = application.recording_url.as_deref()?;
-    let zone =
-        directory.account(&info.account).map_or(app.settings().zone.0, |account| account.zone);
+    let zone = config.account(&info.account).map_or(app.settings().zone.0, |account| account.zone);
     let summary = self::summarise(app, recording);
     let body = json!({
         "type": "recording.ready",

@@ -8,7 +8,7 @@ use yunling_domain::error_code::QUEUE_FULL;
 use yunling_domain::{AccountId, Micros};
 use yunling_store::attempts::{self, DialPriority};
 
-use crate::config::directory::Account;
+use crate::config::snapshot::Account;
 use crate::{App, AppError};
 
 /// How long a count is cached. Calls leaving the queue can make it too high but never too low, so

@@ -13,8 +13,8 @@ use yunling_domain::{Number, NumberClass};
 
 use super::json_body;
 use crate::AppError;
-use crate::config::directory::Application;
 use crate::config::documents::CallbackUrl;
+use crate::config::snapshot::Application;
 
 /// One field's text.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

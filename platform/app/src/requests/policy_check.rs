@@ -11,7 +11,7 @@ use yunling_domain::error_code::{
 use yunling_domain::policy::{CalleeDetails, Decision, PolicyInput, decide};
 use yunling_domain::{Micros, Number};
 
-use crate::config::directory::Application;
+use crate::config::snapshot::Application;
 use crate::ports::Busy;
 use crate::{App, AppError};
 
@@ -42,13 +42,13 @@ pub(crate) fn check_party(
     (caller_id_field, caller_id): (&str, Option<&Number>),
     now: Micros,
 ) -> Result<(PartySpec, &'static str), AppError> {
-    let (directory, trunks_down) = (app.directory(), app.trunks().known_down());
+    let (config, trunks_down) = (app.config(), app.trunks().known_down());
     let input = PolicyInput {
         to,
         from: caller_id,
         caller_ids: &application.caller_ids,
         allowed_classes: &application.allowed_classes,
-        routes: directory.routes(),
+        routes: config.routes(),
         trunks_down: &trunks_down,
         // No callee restrictions: one party is waiting for the other.
         callee: CalleeDetails::default(),

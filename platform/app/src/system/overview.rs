@@ -65,7 +65,7 @@ pub async fn get_overview(
     hours: u32,
 ) -> Result<Overview, AppError> {
     let (reader, account) = (app.store().reader(), principal.account());
-    let account_config = app.directory();
+    let account_config = app.config();
     let account_config = account_config.account(account);
     let zone = account_config.map_or(app.settings().zone.0, |account| account.zone);
     let now = app.clock().now();

@@ -49,6 +49,6 @@ pub async fn get_status(app: &App, _operator: &Operator) -> Result<PlatformStatu
         database_bytes,
         disk: disk.await.map_err(|error| StoreError::Statement(error.to_string()))?,
         calls_now: attempts::cross_tenant::count_active_calls(store.reader()).await?,
-        config_version: app.directory().version(),
+        config_version: app.config().version(),
     })
 }

@@ -115,7 +115,7 @@ mod tests {
         world.apply(&format!("set: tenant\n{spare}")).await.unwrap();
         drain(&world.app, &operator, "spare", DrainAction::Drain).await.unwrap();
         world.prune(&format!("set: tenant\n{TENANT}")).await.unwrap();
-        assert!(world.app.directory().trunk("spare").is_none());
+        assert!(world.app.config().trunk("spare").is_none());
         let left = trunk_states::list_draining(world.app.store().reader()).await.unwrap();
         assert_eq!(left, []);
     }

@@ -24,7 +24,7 @@ use yunling_domain::trunk_health::{
     TrunkStatus,
 };
 
-use crate::config::directory::{Directory, Trunk};
+use crate::config::snapshot::{ConfigSnapshot, Trunk};
 use crate::ports::TrunkLoads;
 
 /// The runtime state of every enabled trunk.
@@ -72,10 +72,10 @@ pub struct TrunkSnapshot {
 impl Trunks {
     /// Applies the configuration. New and moved trunks start with unknown health, removed ones are
     /// dropped, and the rest are unaffected.
-    pub(crate) fn sync_config(&self, directory: &Directory, now: Micros) {
+    pub(crate) fn sync_config(&self, config: &ConfigSnapshot, now: Micros) {
         let mut entries = self.entries.lock();
         let mut previous = std::mem::take(&mut *entries);
-        for trunk in directory.trunks().filter(|trunk| trunk.enabled) {
+        for trunk in config.trunks().filter(|trunk| trunk.enabled) {
             let previous_entry = previous.remove(&trunk.name);
             let (old, counters) = match previous_entry {
                 Some(TrunkEntry { trunk: old, health, messages, counters }) => {
@@ -95,7 +95,7 @@ impl Trunks {
             let entry = TrunkEntry { trunk: Arc::clone(trunk), health, messages, counters };
             entries.insert(Arc::clone(&trunk.name), entry);
         }
-        let draining = directory.draining().keys().map(ToString::to_string).collect();
+        let draining = config.draining().keys().map(ToString::to_string).collect();
         self.draining.store(Arc::new(draining));
         self.publish(&entries);
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::cluster::trunk_states::DrainingTrunk;
 
-use crate::config::directory::Trunk;
+use crate::config::snapshot::Trunk;
 use crate::trunks::{TrunkMessage, TrunkSnapshot};
 use crate::{App, AppError, Operator};
 
@@ -20,10 +20,10 @@ pub struct TrunkView {
 
 /// Returns every trunk, ordered by name.
 pub fn list(app: &App, _operator: &Operator) -> Vec<TrunkView> {
-    let (directory, now) = (app.directory(), app.clock().now());
-    let views = directory.trunks().map(|trunk| TrunkView {
+    let (config, now) = (app.config(), app.clock().now());
+    let views = config.trunks().map(|trunk| TrunkView {
         trunk: Arc::clone(trunk),
-        draining: directory.draining().get(&trunk.name).cloned(),
+        draining: config.draining().get(&trunk.name).cloned(),
         snapshot: app.trunks().snapshot(&trunk.name, now),
     });
     views.collect()

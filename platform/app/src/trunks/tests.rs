@@ -25,7 +25,7 @@ async fn trunk_health_reaches_the_outbound_policy_and_survives_unrelated_changes
     );
     assert!(trunks.snapshot("no such trunk", now).is_none());
 
-    // Another account's change rebuilds the directory.
+    // Another account's change rebuilds the configuration snapshot.
     world.app.reload().await.unwrap();
     assert_eq!(Vec::from_iter(trunks.known_down().iter().map(String::as_str)), ["carrier-a"]);
     let snapshot = trunks.snapshot("carrier-a", now).unwrap();

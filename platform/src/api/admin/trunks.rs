@@ -7,7 +7,7 @@ use poem_openapi::param::Path;
 use poem_openapi::payload::Json;
 use poem_openapi::{Enum, Object, OpenApi};
 use yunling_app::App;
-use yunling_app::config::directory;
+use yunling_app::config::snapshot;
 use yunling_app::trunks::TrunkView;
 use yunling_app::trunks::drain::DrainAction;
 use yunling_app::trunks::{self, TrunkSnapshot, TrunkTotals};
@@ -206,7 +206,7 @@ impl Trunk {
     }
 }
 
-fn address(trunk: &directory::Trunk) -> String {
+fn address(trunk: &snapshot::Trunk) -> String {
     match trunk.port {
         Some(port) if trunk.host.contains(':') => format!("[{}]:{port}", trunk.host),
         Some(port) => format!("{}:{port}", trunk.host),

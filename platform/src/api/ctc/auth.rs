@@ -14,7 +14,7 @@ use yunling_app::accounts::browser_token;
 use yunling_app::auth::{
     BrowserGrant, Granted, Principal, ScopeKind, SignedIn, authenticate_basic,
 };
-use yunling_app::config::directory::Directory;
+use yunling_app::config::snapshot::ConfigSnapshot;
 use yunling_app::{App, AppError};
 use yunling_domain::error_code::{ORIGIN_NOT_ALLOWED, SCOPE_MISSING};
 use yunling_domain::{AccountId, ApplicationId};
@@ -43,7 +43,7 @@ pub(super) struct CtcIdentity {
 enum Actor {
     Credential(Principal),
     /// A user, with the account from the path.
-    User(SignedIn, Arc<Directory>, String),
+    User(SignedIn, Arc<ConfigSnapshot>, String),
 }
 
 impl CtcCredentials {
@@ -58,7 +58,7 @@ impl CtcCredentials {
         application: &str,
     ) -> Result<CtcIdentity, AppError> {
         if let Some(user) = &self.user {
-            let actor = Actor::User(user.clone()?, app.directory(), account.to_owned());
+            let actor = Actor::User(user.clone()?, app.config(), account.to_owned());
             return Ok(CtcIdentity { actor, browser_grant: None });
         }
         if let Some(token) = self.bearer() {
@@ -116,7 +116,7 @@ impl CtcIdentity {
     pub(super) fn grant<S: ScopeKind>(&self) -> Result<Granted<S>, AppError> {
         match &self.actor {
             Actor::Credential(principal) => principal.grant(),
-            Actor::User(user, directory, account) => user.grant(directory, Some(account)),
+            Actor::User(user, config, account) => user.grant(config, Some(account)),
         }
     }
 
@@ -137,7 +137,7 @@ impl CtcIdentity {
 /// Whether the application accepts requests from this origin.
 pub(super) fn is_origin_allowed(app: &App, account: &str, application: &str, origin: &str) -> bool {
     let (account, application) = (AccountId::new(account), ApplicationId::new(application));
-    app.directory()
+    app.config()
         .application(&account, &application)
         .is_some_and(|application| application.origins.contains(origin))
 }

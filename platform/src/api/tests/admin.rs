@@ -227,8 +227,8 @@ async fn secrets_are_rotated_and_shown_once() {
     let secret_path = format!("/api/v1/applications/{APPID}/webhook-secret");
     let active_secrets = || {
         let (account, appid) = (AccountId::new(ACCOUNT), ApplicationId::new(APPID));
-        let directory = world.app.directory();
-        let secrets = &directory.application(&account, &appid).unwrap().webhook_secrets;
+        let config = world.app.config();
+        let secrets = &config.application(&account, &appid).unwrap().webhook_secrets;
         secrets.iter().map(|secret| secret.to_plain().expose().to_owned()).collect::<Vec<_>>()
     };
     let old_secret = active_secrets().remove(0);
@@ -269,7 +269,7 @@ async fn documents_are_planned_and_applied_by_the_operator() {
     let applied = send("/api/v1/apply").await;
     assert_eq!(applied.status, StatusCode::OK, "{}", applied.text);
     let account =
-        world.app.directory().account(&yunling_domain::AccountId::new(OTHER)).unwrap().clone();
+        world.app.config().account(&yunling_domain::AccountId::new(OTHER)).unwrap().clone();
     assert_eq!(account.name, "Renamed");
     assert!(
         send("/api/v1/apply?plan=false").await.body["text"]

@@ -38,7 +38,7 @@ impl Authorization {
             Self::Header(header, address) => {
                 authenticate_basic(app, header.as_deref(), account, *address)?.grant()
             }
-            Self::User(user) => user.clone()?.grant(&app.directory(), Some(account)),
+            Self::User(user) => user.clone()?.grant(&app.config(), Some(account)),
         }
     }
 }

@@ -323,10 +323,10 @@ fn wants_semantic_status(app: &App, account: &AccountId, appid: Option<&str>) ->
 /// Whether the application has semantic HTTP statuses enabled.
 pub(super) fn is_semantic(app: &App, account: &AccountId, appid: &str) -> bool {
     let id = ApplicationId::new(appid.trim());
-    app.directory().application(account, &id).is_some_and(|application| application.semantic_status)
+    app.config().application(account, &id).is_some_and(|application| application.semantic_status)
 }
 
 /// Returns the time zone of the account's timestamps.
 pub(super) fn account_zone(app: &App, account: &AccountId) -> chrono_tz::Tz {
-    app.directory().account(account).map_or(app.settings().zone.0, |account| account.zone)
+    app.config().account(account).map_or(app.settings().zone.0, |account| account.zone)
 }

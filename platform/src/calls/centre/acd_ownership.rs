@@ -125,7 +125,7 @@ impl ContactCentres {
 
     /// Follows the cluster's owner assignments. Returns immediately without a cluster.
     pub(super) async fn watch_acd_owners(&self, context: &CallContext) {
-        let mut changes = self.app.watch_directory();
+        let mut changes = self.app.watch_config();
         while self.cluster().is_some() {
             let _ = tokio::time::timeout(POLL_INTERVAL, changes.changed()).await;
             self.sync_acd_owners(context).await;

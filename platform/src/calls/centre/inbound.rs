@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use yunling_app::centre::agents;
-use yunling_app::config::directory::{Account, Directory, InboundNumber, Trunk};
 use yunling_app::config::documents::IdentityName;
+use yunling_app::config::snapshot::{Account, ConfigSnapshot, InboundNumber, Trunk};
 use yunling_app::ports::Centre;
 use yunling_domain::centre::acd::Assignment;
 use yunling_domain::centre::{PhoneType, acd};
@@ -66,13 +66,13 @@ fn is_retained_agent(context: &CallContext, phone: &PhoneId) -> bool {
 
 /// Finds the inbound number that an INVITE from one of these trunks is addressed to.
 pub(super) fn find_number<'a>(
-    directory: &'a Directory,
+    config: &'a ConfigSnapshot,
     trunks: &[Arc<str>],
     users: [&String; 2],
 ) -> Option<(&'a Arc<Trunk>, &'a Arc<Account>, &'a InboundNumber)> {
     users.into_iter().find_map(|user| {
-        enabled_trunks(directory, trunks).find_map(|trunk| {
-            let (account, did) = directory.inbound_number(&parse_number(user, trunk)?)?;
+        enabled_trunks(config, trunks).find_map(|trunk| {
+            let (account, did) = config.inbound_number(&parse_number(user, trunk)?)?;
             did.trunks
                 .as_ref()
                 .is_none_or(|allowed| allowed.contains(&trunk.name))
@@ -82,10 +82,10 @@ pub(super) fn find_number<'a>(
 }
 
 fn enabled_trunks<'a>(
-    directory: &'a Directory,
+    config: &'a ConfigSnapshot,
     trunks: &[Arc<str>],
 ) -> impl Iterator<Item = &'a Arc<Trunk>> {
-    trunks.iter().filter_map(|name| directory.trunk(name)).filter(|trunk| trunk.enabled)
+    trunks.iter().filter_map(|name| config.trunk(name)).filter(|trunk| trunk.enabled)
 }
 
 fn accept_from_trunk(
@@ -93,10 +93,10 @@ fn accept_from_trunk(
     trunks: &[Arc<str>],
     incoming: Incoming,
 ) -> Result<(), Status> {
-    let directory = context.app.directory();
-    let found = find_number(&directory, trunks, [&incoming.request_user, &incoming.to_user]);
+    let config = context.app.config();
+    let found = find_number(&config, trunks, [&incoming.request_user, &incoming.to_user]);
     let Some((trunk, account, did)) = found else {
-        let first = enabled_trunks(&directory, trunks).next();
+        let first = enabled_trunks(&config, trunks).next();
         tracing::info!(trunk = first.map(|trunk| &*trunk.name), number = ?incoming.request_user, "refused a call to an unknown inbound number");
         return Err(if first.is_none() { 403 } else { 404 });
     };
@@ -118,8 +118,7 @@ fn accept_from_trunk(
         });
     }
     let call = CentreCall::new(&context.app, &account.id, &did.application).or(Err(404_u16))?;
-    let accounts: Vec<_> =
-        std::iter::once(account).chain(directory.parent_of(&account.id)).collect();
+    let accounts: Vec<_> = std::iter::once(account).chain(config.parent_of(&account.id)).collect();
     let permit = context
         .admission
         .acquire(&accounts, trunk, Share::Full, context.app.clock().now())
@@ -173,8 +172,8 @@ fn accept_from_phone(
     phone: &PhoneId,
     incoming: Incoming,
 ) -> Result<(), Status> {
-    let (app, directory) = (&context.app, context.app.directory());
-    let account = directory.account(&AccountId::new(Arc::clone(&phone.account))).ok_or(403_u16)?;
+    let (app, config) = (&context.app, context.app.config());
+    let account = config.account(&AccountId::new(Arc::clone(&phone.account))).ok_or(403_u16)?;
     let view = context.centres.agent(&account.id, &phone.user).ok_or(403_u16)?;
     if !context.centres.serves_agent(&account.id, &phone.user) {
         return Err(TRYING);

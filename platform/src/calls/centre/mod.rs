@@ -25,7 +25,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
-use yunling_app::config::directory::Account;
+use yunling_app::config::snapshot::Account;
 use yunling_app::ports::AgentRef;
 use yunling_app::{App, AppError};
 use yunling_domain::centre::acd::{Acd, Activity};
@@ -131,8 +131,8 @@ impl ContactCentres {
         account: &AccountId,
         is_wanted: impl Fn(&str) -> bool,
     ) -> Result<(), StoreError> {
-        let (reader, directory) = (self.app.store().reader(), self.app.directory());
-        let Some(zone) = directory.account(account).map(|account| account.zone) else {
+        let (reader, config) = (self.app.store().reader(), self.app.config());
+        let Some(zone) = config.account(account).map(|account| account.zone) else {
             return Ok(());
         };
         let today = self.app.clock().now().day_start(zone);
@@ -159,7 +159,7 @@ impl ContactCentres {
 
     fn centre_accounts(&self) -> Vec<Arc<Account>> {
         self.app
-            .directory()
+            .config()
             .accounts()
             .filter(|account| has_contact_centre(account))
             .cloned()
@@ -182,7 +182,7 @@ impl ContactCentres {
         centres.started.cancelled().await;
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let mut changes = centres.app.watch_directory();
+        let mut changes = centres.app.watch_config();
         let serve = async {
             loop {
                 tokio::select! {
@@ -257,7 +257,7 @@ impl ContactCentres {
         let now = self.app.clock().now();
         state.configure(
             self.app
-                .directory()
+                .config()
                 .account(account)
                 .map(|account| Arc::clone(&account.routing))
                 .unwrap_or_default(),

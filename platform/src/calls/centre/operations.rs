@@ -139,7 +139,7 @@ impl Centre for ContactCentres {
     fn accepts_calls(&self, account: &AccountId) -> bool {
         let has_no_contact_centre = self
             .app
-            .directory()
+            .config()
             .account(account)
             .is_some_and(|config| !super::has_contact_centre(config));
         self.owns_acd(account) || (has_no_contact_centre && self.is_enabled())
@@ -193,7 +193,7 @@ impl ContactCentres {
         }
         let call = call.ok_or(Refused::NoCall)?;
         let queue = call.queue_visit.as_ref().map(|(queue, _)| &**queue);
-        let is_listed = self.app.directory().account(account).is_some_and(|account| {
+        let is_listed = self.app.config().account(account).is_some_and(|account| {
             account.routing.dispositions(number, queue).contains(&disposition.as_str())
         });
         if !is_listed {
@@ -228,7 +228,7 @@ pub(super) fn resolve_destination(
     let bad_number =
         |problem: String| AppError::field(error_code::BAD_NUMBER, "userNumber", problem);
     let to = match app
-        .directory()
+        .config()
         .account(&agent.account)
         .and_then(|account| account.routing.resolve_dialled(dialled.trim()))
     {

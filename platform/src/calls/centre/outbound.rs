@@ -242,7 +242,7 @@ fn reserve_channel(
 ) -> AdmissionResult {
     let admit = |from| {
         context.call_admission.admit(
-            &context.app.directory(),
+            &context.app.config(),
             DialRequest {
                 account,
                 application: &call.ticket.application,

@@ -68,7 +68,7 @@ impl ContactCentres {
     }
 
     pub(super) async fn watch_credentials(&self, context: &CallContext) {
-        let mut changes = self.app.watch_directory();
+        let mut changes = self.app.watch_config();
         loop {
             let _ = tokio::time::timeout(CHECK_INTERVAL, changes.changed()).await;
             for account in self.account_ids() {

@@ -89,14 +89,14 @@ impl ContactCentres {
 
     /// Returns the account and agent that a request is for, if the account has a contact centre.
     fn owner_of(&self, purpose: &RequestKind) -> Option<(AccountId, Option<String>)> {
-        let directory = self.app.directory();
+        let config = self.app.config();
         let (account, agent) = match purpose {
             RequestKind::Register(phone) | RequestKind::PhoneCall(phone) => {
-                let account = directory.account(&AccountId::new(Arc::clone(&phone.account)))?;
+                let account = config.account(&AccountId::new(Arc::clone(&phone.account)))?;
                 (account, Some(phone.user.to_string()))
             }
             RequestKind::TrunkCall { trunks, users } => {
-                (inbound::find_number(&directory, trunks, users.each_ref())?.1, None)
+                (inbound::find_number(&config, trunks, users.each_ref())?.1, None)
             }
             RequestKind::FollowUp => return None,
         };

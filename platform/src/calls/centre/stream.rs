@@ -354,8 +354,8 @@ impl Stream {
         mut data: Value,
         customer: Option<Arc<Customer>>,
     ) -> Arc<Event> {
-        let (directory, at) = (centres.app.directory(), centres.app.clock().now());
-        let zone = directory
+        let (config, at) = (centres.app.config(), centres.app.clock().now());
+        let zone = config
             .account(&agent.account)
             .map_or(centres.app.settings().zone.0, |account| account.zone);
         (data["appSid"], data["agentNo"], data["timestamp"]) =
@@ -371,7 +371,7 @@ impl Stream {
             // A page that falls behind is disconnected, and then resumes.
             connection.events.take_if(|events| events.try_send(Arc::clone(&event)).is_err());
         }
-        if let Some(url) = directory
+        if let Some(url) = config
             .application(&agent.account, &agent.application)
             .and_then(|application| application.agent_url.as_deref())
         {

@@ -144,7 +144,7 @@ async fn count_other_nodes_calls(
     cluster: &Cluster,
     nodes: &[CallNode],
 ) -> Result<OtherNodesUsage, StoreError> {
-    let (app, directory) = (&context.app, context.app.directory());
+    let (app, config) = (&context.app, context.app.config());
     let nodes: Vec<&str> = nodes.iter().map(|other| other.node.as_str()).collect();
     let mut others =
         OtherNodesUsage { counted_at: Some(Instant::now()), ..OtherNodesUsage::default() };
@@ -152,7 +152,7 @@ async fn count_other_nodes_calls(
         channel_usage(cluster.state.connection(), &nodes).await?
     {
         let account = AccountId::new(account);
-        let parent = directory.parent_of(&account).map(|parent| &parent.id);
+        let parent = config.parent_of(&account).map(|parent| &parent.id);
         for key in LimitKey::for_call(&account, parent, &trunk) {
             *others.calls.entry((node.clone(), key)).or_default() +=
                 u32::try_from(calls).unwrap_or_default();

@@ -170,11 +170,11 @@ fn never_invited(orphaned: &[Attempt]) -> Vec<i64> {
 fn group_interrupted(context: &CallContext, orphaned: Vec<Attempt>) -> Vec<Interrupted> {
     let mut interrupted: Vec<Interrupted> = Vec::new();
     let mut conversations: HashMap<ConversationId, usize> = HashMap::new();
-    let directory = context.app.directory();
+    let config = context.app.config();
     for attempt in orphaned.into_iter().filter(|attempt| attempt.invited_at.is_some()) {
         let trunk = attempt.trunk.as_deref().unwrap_or_default();
         let account = &attempt.queued.account;
-        let parent = directory.parent_of(account).map(|parent| &parent.id);
+        let parent = config.parent_of(account).map(|parent| &parent.id);
         let permit = context.admission.force_acquire(account, parent, trunk);
         if attempt.queued.is_multi_leg() {
             let next = interrupted.len();
@@ -308,14 +308,14 @@ fn to_orphan_ended(outcome: OrphanOutcome) -> OrphanEnded {
 }
 
 fn to_orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
-    let (directory, settings) = (context.app.directory(), &context.app.settings().calls);
+    let (config, settings) = (context.app.config(), &context.app.settings().calls);
 
     let dialog =
         attempt.dialog.clone().and_then(|value| serde_json::from_value::<DialogState>(value).ok());
     let Some(name) = attempt.trunk.as_deref() else {
         return Some(Orphan::Phone { dialog: dialog? });
     };
-    let trunk = directory.trunk(name)?;
+    let trunk = config.trunk(name)?;
     let peer = trunk::peer(trunk);
     if let Some(dialog) = dialog {
         return Some(Orphan::Answered { peer, dialog });

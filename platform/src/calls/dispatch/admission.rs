@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use yunling_app::config::directory::{Account, Trunk};
+use yunling_app::config::snapshot::{Account, Trunk};
 use yunling_app::ports::TrunkLoads;
 use yunling_domain::admission::{Gauge, Lease, Limits, Shortage, Wait, try_take_all};
 use yunling_domain::policy::Rule;

@@ -4,8 +4,8 @@
 use std::iter;
 use std::sync::Arc;
 
-use yunling_app::config::directory::{Account, Application, Trunk};
-use yunling_app::{App, Directory};
+use yunling_app::config::snapshot::{Account, Application, Trunk};
+use yunling_app::{App, ConfigSnapshot};
 use yunling_domain::numbers::Prefix;
 use yunling_domain::policy::{self, CalleeDetails, Decision, PolicyInput, Rule};
 use yunling_domain::{AccountId, ApplicationId, ErrorCode, Micros, Number, error_code};
@@ -89,12 +89,12 @@ impl CallAdmission {
     /// Applies the outbound policy and acquires a permit.
     pub(crate) fn admit(
         &self,
-        directory: &Directory,
+        config: &ConfigSnapshot,
         request: DialRequest<'_>,
         now: Micros,
     ) -> AdmissionResult {
         let refuse = |code, rule| AdmissionResult::Refuse { code, rule };
-        let Some(account) = directory.account(request.account) else {
+        let Some(account) = config.account(request.account) else {
             return refuse(error_code::UNKNOWN_APPLICATION, "account_exists");
         };
         if account.suspended {
@@ -115,7 +115,7 @@ impl CallAdmission {
             from: from.as_ref(),
             caller_ids: &application.caller_ids,
             allowed_classes: &application.allowed_classes,
-            routes: directory.routes(),
+            routes: config.routes(),
             trunks_down: &trunks_down,
             // The callee is checked just before dialling (`runtime::call_logic`), because the
             // do-not-call list can grow while calls wait.
@@ -132,8 +132,8 @@ impl CallAdmission {
             Decision::Defer { rule, until } => AdmissionResult::Defer { rule, until },
             Decision::Allow { trunks, skipped_trunks, from, route, rule } => {
                 let trunks: Vec<_> =
-                    trunks.iter().filter_map(|name| directory.trunk(name)).cloned().collect();
-                let parent = directory.parent_of(request.account);
+                    trunks.iter().filter_map(|name| config.trunk(name)).cloned().collect();
+                let parent = config.parent_of(request.account);
                 let accounts: Vec<_> = iter::once(account).chain(parent).collect();
                 match self.acquire_permit(
                     &accounts,

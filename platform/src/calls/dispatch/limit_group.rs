@@ -1,6 +1,6 @@
 //! Groups the calls that meet the same limits.
 
-use yunling_app::Directory;
+use yunling_app::ConfigSnapshot;
 use yunling_domain::numbers::Prefix;
 use yunling_domain::{AccountId, ApplicationId, Number};
 use yunling_store::attempts::{Attempt, DialPriority};
@@ -18,9 +18,9 @@ pub(super) struct LimitGroup {
 }
 
 impl LimitGroup {
-    pub(super) fn new(attempt: &Attempt, directory: &Directory) -> Self {
+    pub(super) fn new(attempt: &Attempt, config: &ConfigSnapshot) -> Self {
         let queued = &attempt.queued;
-        let routes = directory.routes();
+        let routes = config.routes();
         let to = (!routes.is_empty()).then(|| Number::parse_dialable(&queued.to_number).ok());
         Self {
             route: to.flatten().and_then(|to| routes.find(&to).map(|(prefix, _)| prefix.clone())),

@@ -122,9 +122,9 @@ impl EventSink for EventRouter {
     }
 
     fn is_account(&self, account: &str) -> bool {
-        self.centres.get().is_some_and(|centres| {
-            centres.app.directory().account(&AccountId::new(account)).is_some()
-        })
+        self.centres
+            .get()
+            .is_some_and(|centres| centres.app.config().account(&AccountId::new(account)).is_some())
     }
 
     fn phone_credentials(&self, phone: &PhoneId) -> Vec<PhoneCredential> {

@@ -120,8 +120,8 @@ async fn check_callee(
     grant: &DialGrant,
     kind: RequestKind,
 ) -> Result<Result<Option<CapCheck>, &'static str>, AppError> {
-    let directory = app.directory();
-    let Some(account) = directory.account(&row.account) else { return Ok(Ok(None)) };
+    let config = app.config();
+    let Some(account) = config.account(&row.account) else { return Ok(Ok(None)) };
     let callee =
         callee_caps::callee_details(app, account, kind, &grant.to, app.clock().now()).await?;
     Ok(match policy::check_callee(callee) {

@@ -81,7 +81,7 @@ impl Task<'_> {
         let result = match leg.grant.take() {
             Some(grant) => AdmissionResult::Pass(grant),
             None => self.context.call_admission.admit(
-                &self.context.app.directory(),
+                &self.context.app.config(),
                 DialRequest { held: leg.permit.take(), ..DialRequest::from_attempt(&leg.row) },
                 at,
             ),

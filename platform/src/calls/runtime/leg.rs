@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tracing::Span;
-use yunling_app::config::directory::Trunk;
+use yunling_app::config::snapshot::Trunk;
 use yunling_app::conversations::finish::role_of;
 use yunling_app::conversations::status_callbacks::LegStatus;
 use yunling_domain::centre::Name;

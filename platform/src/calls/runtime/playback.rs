@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use futures_util::FutureExt as _;
 use futures_util::future::BoxFuture;
-use yunling_app::config::directory::Application;
+use yunling_app::config::snapshot::Application;
 use yunling_app::media::render::{Piece, RenderedNotice, render_prompt};
 use yunling_app::media::voices;
 use yunling_app::requests::click_to_call_spec::PromptNames;

@@ -258,7 +258,7 @@ impl ConversationRegistry {
         application: &ApplicationId,
         party: &PartySpec,
     ) -> Result<Box<DialGrant>, Busy> {
-        let directory = self.call_admission.app.directory();
+        let config = self.call_admission.app.config();
         let request = DialRequest {
             account,
             application,
@@ -267,8 +267,7 @@ impl ConversationRegistry {
             from: Some(&party.caller_id),
             held: None,
         };
-        match self.call_admission.admit(&directory, request, self.call_admission.app.clock().now())
-        {
+        match self.call_admission.admit(&config, request, self.call_admission.app.clock().now()) {
             AdmissionResult::Pass(grant) => Ok(grant),
             AdmissionResult::Wait(blocked) => Err(to_busy(blocked)),
             AdmissionResult::Refuse { code, .. } => Err(Busy::Refused { code }),

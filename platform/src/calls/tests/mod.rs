@@ -384,7 +384,7 @@ async fn callee_cap_admits_one_of_two_concurrent_notices() {
     // This change also restores the trunk limits, so both calls get a channel at once.
     rig.change_config("\"caller_ids\"", "\"limits\":{\"calls_per_callee_a_day\":1},\"caller_ids\"")
         .await;
-    let account = rig.app.directory().accounts().next().expect("the account").id.clone();
+    let account = rig.app.config().accounts().next().expect("the account").id.clone();
     let refused = rig
         .until("a refusal", async || {
             for call in &both {

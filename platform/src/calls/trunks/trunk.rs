@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::config::directory::Trunk;
 use yunling_app::config::documents::{
     CodecName, IdentityName, RefresherName, ReliableName, SessionTimerDoc, SrtpName, TlsDoc,
     TrunkTransport,
 };
 use yunling_app::config::settings::Calls;
+use yunling_app::config::snapshot::Trunk;
 use yunling_domain::Number;
 use yunling_domain::numbers::{for_trunk, for_trunk_with_area};
 use yunling_switch_contract::{

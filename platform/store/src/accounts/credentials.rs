@@ -222,7 +222,7 @@ pub mod cross_tenant {
         account_sid: String,
     }
 
-    /// Loads all unrevoked credentials, from which the Directory is built.
+    /// Loads all unrevoked credentials, from which the configuration snapshot is built.
     pub async fn load_valid(
         connection: &impl ConnectionTrait,
     ) -> Result<Vec<Credential>, StoreError> {

@@ -1,5 +1,5 @@
 //! Configuration documents. Every change bumps `config_version`, which triggers a rebuild of the
-//! Directory (the in-memory view of the configuration).
+//! in-memory configuration snapshot.
 use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
@@ -255,7 +255,7 @@ pub async fn delete(
     Ok(true)
 }
 
-/// Bumps `config_version`. Call this directly after changing other data that the Directory holds,
+/// Bumps `config_version`. Call this directly after changing other data that the configuration snapshot holds,
 /// such as a credential.
 pub async fn bump_config_version(tx: &impl ConnectionTrait) -> Result<(), StoreError> {
     meta::Entity::update_many()

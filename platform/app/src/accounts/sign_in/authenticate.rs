@@ -11,7 +11,7 @@ use super::access_token::{self, TokenError};
 use super::session::force_end;
 use super::signing_keys;
 use crate::auth::SignedIn;
-use crate::config::directory::User;
+use crate::config::snapshot::User;
 use crate::{App, AppError};
 
 /// Returns the token's user, as currently configured.
@@ -78,8 +78,8 @@ fn key_id(token: &str) -> Option<String> {
 /// Returns the user if they may sign in: the user exists and is enabled, and the account exists and
 /// is not suspended. An operator has no account, so their `account` is empty.
 pub(crate) fn active_user(app: &App, account: &AccountId, email: &str) -> Option<Arc<User>> {
-    let directory = app.directory();
-    let user = directory.user(account, email).filter(|user| !user.disabled)?;
-    let is_active = directory.account(account).is_some_and(|account| !account.suspended);
+    let config = app.config();
+    let user = config.user(account, email).filter(|user| !user.disabled)?;
+    let is_active = config.account(account).is_some_and(|account| !account.suspended);
     (is_active || account.as_str().is_empty()).then(|| Arc::clone(user))
 }

@@ -261,15 +261,15 @@ async fn resolve_accounts(
         chosen_account.is_none_or(|chosen_account| chosen_account == account.as_str())
             && provider.serves_account(account.as_str())
     };
-    let directory = app.directory();
-    let users = directory.users(email).iter().map(|user| user.account.clone());
+    let config = app.config();
+    let users = config.users(email).iter().map(|user| user.account.clone());
     let accounts: Vec<_> = users.filter(is_eligible).collect();
     if !accounts.is_empty() {
         return Ok(accounts);
     }
     let invitations = find_by_email(app.store().reader(), email, app.clock().now()).await?;
     let is_usable =
-        |link: &Invitation| is_eligible(&link.account) && is_creator_authorised(&directory, link);
+        |link: &Invitation| is_eligible(&link.account) && is_creator_authorised(&config, link);
     let mut invitations: Vec<_> = invitations.into_iter().filter(is_usable).collect();
     if invitations.len() > 1 {
         return Ok(invitations.into_iter().map(|link| link.account).collect());

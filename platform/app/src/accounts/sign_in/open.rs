@@ -16,7 +16,7 @@ use super::access_token::{self, TokenHolder};
 use super::refresh_token::{self, RefreshToken};
 use super::{Me, active_user, end_session, get_profile, signing_keys};
 use crate::auth::SignedIn;
-use crate::config::directory::User;
+use crate::config::snapshot::User;
 use crate::secrets::PlainSecret;
 use crate::{App, AppError};
 

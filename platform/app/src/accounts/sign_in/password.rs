@@ -14,8 +14,8 @@ use super::open::open_session;
 use super::throttle::{PER_MAILBOX, PER_NETWORK, PER_USER, ThrottleRule};
 use super::{ClientInfo, SessionTokens, verify_second_factor};
 use crate::auth::AuthFailure;
-use crate::config::directory::User;
 use crate::config::documents::Email;
+use crate::config::snapshot::User;
 use crate::secrets::{PasswordHash, PlainSecret};
 use crate::{App, AppError};
 
@@ -57,7 +57,7 @@ pub async fn with_password(
     request: &SignInRequest,
     client: &ClientInfo,
 ) -> Result<SignInOutcome, AppError> {
-    let directory = app.directory();
+    let config = app.config();
     let email = match request.email.parse::<Email>() {
         Ok(email) => email.to_string(),
         Err(_) => request.email.chars().take(MAX_EMAIL_CHARS).collect(),
@@ -67,7 +67,7 @@ pub async fn with_password(
     let is_chosen = |user: &&Arc<User>| {
         request.account.as_deref().is_none_or(|account| account == user.account.as_str())
     };
-    let users: Vec<_> = directory.users(&email).iter().filter(is_chosen).cloned().collect();
+    let users: Vec<_> = config.users(&email).iter().filter(is_chosen).cloned().collect();
     let users = users_with_password(app, users, request.password.clone()).await?;
     if users.is_empty() {
         return Err(audit_rejection(app, &email, client).await);
@@ -78,13 +78,13 @@ pub async fn with_password(
     let [user] = users.as_slice() else {
         let choice = |user: &Arc<User>| AccountChoice {
             account: user.account.clone(),
-            name: directory
+            name: config
                 .account(&user.account)
                 .map_or_else(String::new, |tenant| tenant.name.clone()),
         };
         return Ok(SignInOutcome::ChooseAccount(users.iter().map(choice).collect()));
     };
-    if directory.account(&user.account).is_some_and(|account| account.suspended) {
+    if config.account(&user.account).is_some_and(|account| account.suspended) {
         return Err(AuthFailure::Suspended.into());
     }
     if let Err(error) = verify_second_factor(app, user, request.code.as_deref()).await {
@@ -149,9 +149,9 @@ fn count_attempt(app: &App, keys: &[(String, ThrottleRule)]) -> Result<(), AppEr
 /// Audits a rejected sign-in in each account that has this user. An unknown address is audited for
 /// the platform, so that it takes as long.
 async fn audit_rejection(app: &App, email: &str, client: &ClientInfo) -> AppError {
-    let (directory, now) = (app.directory(), app.clock().now());
+    let (config, now) = (app.config(), app.clock().now());
     let mut accounts: Vec<_> =
-        directory.users(email).iter().map(|user| user.account.clone()).collect();
+        config.users(email).iter().map(|user| user.account.clone()).collect();
     if accounts.is_empty() {
         accounts.push(AccountId::new(""));
     }

@@ -29,7 +29,7 @@ pub struct Me {
 pub async fn get_profile(app: &App, signed_in: &SignedIn) -> Result<Me, AppError> {
     let user = &signed_in.user;
     let auth_state = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
-    let account = app.directory().account(&user.account).cloned();
+    let account = app.config().account(&user.account).cloned();
     let zone = account.as_ref().map_or(app.settings().zone.0, |account| account.zone);
     let scopes = match user.role.scopes() {
         Scopes::All => Scope::ALL.to_vec(),

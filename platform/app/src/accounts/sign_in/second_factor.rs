@@ -14,7 +14,7 @@ use super::password::confirm_password;
 use super::throttle::PER_SECOND_FACTOR;
 use super::{ClientInfo, totp};
 use crate::auth::SignedIn;
-use crate::config::directory::User;
+use crate::config::snapshot::User;
 use crate::secrets::{PlainSecret, SealedValue};
 use crate::{App, AppError};
 

@@ -224,7 +224,7 @@ async fn disabling_or_suspending_ends_sessions_permanently() {
 async fn each_role_acts_only_in_its_permitted_accounts() {
     let world = World::open().await;
     world.apply(USERS).await.unwrap();
-    let directory = world.app.directory();
+    let config = world.app.config();
     let people = [
         signed_in(&world, "ops@example.com", "ops-secret").await,
         signed_in(&world, "owner@example.com", "owner-secret").await,
@@ -242,13 +242,13 @@ async fn each_role_acts_only_in_its_permitted_accounts() {
     ];
     for (requested, expected) in cases {
         for (person, expected) in people.iter().zip(expected) {
-            let granted = person.grant::<ManageUsers>(&directory, requested);
+            let granted = person.grant::<ManageUsers>(&config, requested);
             let result =
                 granted.as_ref().map(|to| to.account().as_str()).map_err(|error| error.code);
             assert_eq!(result, expected, "{} in {requested:?}", person.user.email);
         }
     }
-    let owner = people[1].grant::<ReadCalls>(&directory, None).unwrap();
+    let owner = people[1].grant::<ReadCalls>(&config, None).unwrap();
     assert_eq!(owner.actor(), "user owner@example.com");
     assert_eq!(people.map(|person| person.operator().is_some()), [true, false, false]);
 }

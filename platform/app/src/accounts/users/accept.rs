@@ -38,7 +38,7 @@ pub struct AcceptRequest {
 async fn find_link(app: &App, token: &PlainSecret) -> Result<Invitation, AppError> {
     let hashes = app.keyring().all_hashes(token).map(|hash| hex::encode(hash.as_bytes())).collect();
     let invitation = find_by_token(app.store().reader(), hashes, app.clock().now()).await?;
-    let invitation = invitation.filter(|link| is_creator_authorised(&app.directory(), link));
+    let invitation = invitation.filter(|link| is_creator_authorised(&app.config(), link));
     invitation.ok_or_else(|| AppError::new(INVITATION_INVALID))
 }
 
@@ -49,7 +49,7 @@ async fn find_link(app: &App, token: &PlainSecret) -> Result<Invitation, AppErro
 /// longer authorised.
 pub async fn inspect_link(app: &App, token: &PlainSecret) -> Result<LinkInfo, AppError> {
     let link = find_link(app, token).await?;
-    let account = app.directory().account(&link.account).map(|account| account.name.clone());
+    let account = app.config().account(&link.account).map(|account| account.name.clone());
     Ok(LinkInfo { email: link.email, account, purpose: link.purpose })
 }
 
@@ -67,8 +67,8 @@ pub async fn accept(
     let password = NewPassword::new(app, request.password, "password").await?;
     let (account, email) = (link.account.clone(), link.email.clone());
     if link.purpose == InvitationPurpose::PasswordReset {
-        let directory = app.directory();
-        let user = directory.user(&account, &email).ok_or_else(user_not_found)?;
+        let config = app.config();
+        let user = config.user(&account, &email).ok_or_else(user_not_found)?;
         verify_second_factor(app, user, request.code.as_deref()).await?;
     }
     let actor = format!("user {email}");

@@ -9,8 +9,8 @@ use yunling_store::{StoreError, WritePriority};
 use super::link::build_link;
 use super::mail_link::send_link;
 use crate::accounts::sign_in::{ClientInfo, active_user, throttle_link_request};
-use crate::config::directory::User;
 use crate::config::documents::Email;
+use crate::config::snapshot::User;
 use crate::requests::fields::bad_field;
 use crate::{App, AppError};
 
@@ -33,8 +33,8 @@ pub fn send_reset_links(
     }
     let email = email.parse::<Email>().map_err(|problem| bad_field("email", problem))?.to_string();
     throttle_link_request(app, &email, client)?;
-    let directory = app.directory();
-    let accounts = directory.users(&email).iter().map(|user| user.account.clone());
+    let config = app.config();
+    let accounts = config.users(&email).iter().map(|user| user.account.clone());
     let accounts: Vec<AccountId> =
         accounts.filter(|account| !account.as_str().is_empty()).collect();
     let (app, actor) = (app.clone(), format!("somebody at {}", client.address));

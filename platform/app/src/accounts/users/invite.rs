@@ -61,7 +61,7 @@ pub async fn invite(
     let name = name.map(str::trim).filter(|name| !name.is_empty());
     let name =
         name.map(|name| name.parse::<Text<128>>().map_err(|problem| bad_field("name", problem)));
-    if app.directory().user(principal.account(), &email).is_some() {
+    if app.config().user(principal.account(), &email).is_some() {
         return Err(AppError::field(CONFLICT, "email", "this user already exists in the account"));
     }
     let name = name.transpose()?.map(|name| name.to_string());
@@ -92,8 +92,8 @@ pub async fn reset_password(
     if let Some(replay) = idempotent_request.find_replay().await? {
         return Ok(replay);
     }
-    let directory = app.directory();
-    let user = directory.user(principal.account(), email).ok_or_else(user_not_found)?;
+    let config = app.config();
+    let user = config.user(principal.account(), email).ok_or_else(user_not_found)?;
     ensure_can_change(principal.scopes(), user.role)?;
     let recipient = (email.to_owned(), user.role, user.name.clone());
     issue_link(app, principal, InvitationPurpose::PasswordReset, recipient, idempotent_request)

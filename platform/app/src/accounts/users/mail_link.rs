@@ -6,7 +6,7 @@ use yunling_store::accounts::invitations::InvitationPurpose;
 
 use super::invite::IssuedLink;
 use crate::auth::{Granted, ManageUsers};
-use crate::config::directory::Account;
+use crate::config::snapshot::Account;
 use crate::ports::OutgoingEmail;
 use crate::requests::idempotency::IdempotentOutcome;
 use crate::secrets::PlainSecret;
@@ -35,7 +35,7 @@ pub(super) async fn send_link(
     link: &IssuedLink,
     lang: Lang,
 ) {
-    let Some(account) = app.directory().account(account).cloned() else { return };
+    let Some(account) = app.config().account(account).cloned() else { return };
     let email = compose_email(&account, creator, purpose, link, lang);
     mail::enqueue(app, &email, link.expires_at).await;
 }

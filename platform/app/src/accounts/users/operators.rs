@@ -13,9 +13,9 @@ use crate::{App, AppError};
 
 /// Whether an enabled operator has a password or can use single sign-on.
 pub fn an_operator_can_sign_in(app: &App) -> bool {
-    let (directory, platform) = (app.directory(), AccountId::new(""));
+    let (config, platform) = (app.config(), AccountId::new(""));
     let has_sso = !app.settings().oidc.is_empty();
-    let operators = directory.users_in(&platform);
+    let operators = config.users_in(&platform);
     operators.iter().any(|user| !user.disabled && (has_sso || user.password.is_some()))
 }
 

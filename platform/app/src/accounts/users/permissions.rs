@@ -8,8 +8,8 @@ use yunling_store::accounts::invitations::Invitation;
 use super::invite::role_name;
 use crate::AppError;
 use crate::auth::{ManageUsers, Scope, Scopes, SignedIn};
-use crate::config::directory::{Directory, User};
 use crate::config::documents::{Role, UserDoc};
+use crate::config::snapshot::{ConfigSnapshot, User};
 
 /// Checks that these scopes may grant this role.
 ///
@@ -55,22 +55,22 @@ pub(super) fn grantable_roles(role: Role) -> Vec<String> {
 /// Whether the user who created a link could still create it, or the credential that did is still
 /// valid. A change to a user withdraws their links in their own account; this check also covers
 /// sub-accounts, operators and links created during the change.
-pub(crate) fn is_creator_authorised(directory: &Directory, link: &Invitation) -> bool {
-    if directory.account(&link.account).is_none_or(|account| account.suspended) {
+pub(crate) fn is_creator_authorised(config: &ConfigSnapshot, link: &Invitation) -> bool {
+    if config.account(&link.account).is_none_or(|account| account.suspended) {
         return false;
     }
     if let Some(credential) = link.invited_by.strip_prefix("credential ") {
         // In a sub-account, the credential's ID is followed by its owner.
         let id = credential.split_once(' ').map_or(credential, |(id, _)| id);
-        return directory.has_credential(&link.account, id);
+        return config.has_credential(&link.account, id);
     }
     let Some(email) = link.invited_by.strip_prefix("user ") else { return true };
     let is_authorised = |user: &Arc<User>| {
         let signed_in = SignedIn { user: Arc::clone(user), session: "".into() };
-        let granted = signed_in.grant::<ManageUsers>(directory, Some(link.account.as_str()));
+        let granted = signed_in.grant::<ManageUsers>(config, Some(link.account.as_str()));
         !user.disabled && granted.is_ok() && grantable_roles(user.role).contains(&link.role)
     };
-    directory.users(email).iter().any(is_authorised)
+    config.users(email).iter().any(is_authorised)
 }
 
 /// Checks that an account that had an owner keeps one, and likewise a user who can manage users.

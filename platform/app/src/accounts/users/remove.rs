@@ -48,8 +48,8 @@ pub async fn remove_second_factor(
     principal: &Granted<ManageUsers>,
     email: &str,
 ) -> Result<(), AppError> {
-    let directory = app.directory();
-    let user = directory.user(principal.account(), email).ok_or_else(user_not_found)?;
+    let config = app.config();
+    let user = config.user(principal.account(), email).ok_or_else(user_not_found)?;
     ensure_can_change(principal.scopes(), user.role)?;
     clear_second_factor(app, user, principal.actor()).await
 }
@@ -63,8 +63,8 @@ pub async fn remove_operators_second_factor(
     operator: &Operator,
     email: &str,
 ) -> Result<(), AppError> {
-    let (directory, platform) = (app.directory(), AccountId::new(""));
-    let user = directory.user(&platform, email).ok_or_else(|| {
+    let (config, platform) = (app.config(), AccountId::new(""));
+    let user = config.user(&platform, email).ok_or_else(|| {
         AppError::new(NOT_FOUND).with_detail("no operator has this email address")
     })?;
     clear_second_factor(app, user, operator.actor()).await

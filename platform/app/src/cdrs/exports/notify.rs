@@ -33,7 +33,7 @@ pub(super) fn validate<S: ScopeKind>(
         return Err(AppError::new(SCOPE_MISSING).with_detail(detail));
     }
     let Some(application) = &request.notify_application else { return Ok(()) };
-    if app.directory().application(principal.account(), application).is_none() {
+    if app.config().application(principal.account(), application).is_none() {
         let detail = format!("application {application} not found");
         return Err(AppError::field(BAD_PARAMETER, FIELD, detail));
     }
@@ -59,8 +59,8 @@ pub(super) fn callback(
         tracing::warn!(export = request.id, %application, "skipped an export callback because cdr_url is no longer set");
         return None;
     };
-    let directory = app.directory();
-    let account = directory.account(&request.account);
+    let config = app.config();
+    let account = config.account(&request.account);
     let zone = account.map_or(app.settings().zone.0, |account| account.zone);
     let stamp = |at: Option<Micros>| at.map(|at| at.compact_timestamp(zone)).unwrap_or_default();
     let file = final_progress.filter(|_| request.format != ExportFormat::Push);

@@ -107,9 +107,9 @@ fn download_name(app: &App, export: &Export) -> String {
         Some(Lang::En) => "call-records",
         None => return link::file_name(export),
     };
-    let directory = app.directory();
+    let config = app.config();
     let zone =
-        directory.account(&request.account).map_or(app.settings().zone.0, |account| account.zone);
+        config.account(&request.account).map_or(app.settings().zone.0, |account| account.zone);
     let range = request.filter.started;
     let last = range.to.map_or(request.created_at, |end| end.plus_ms(-1)).date(zone);
     let first = range.from.map(|start| start.date(zone)).filter(|first| *first < last);

@@ -103,8 +103,8 @@ pub(crate) fn push_url(
     account: &AccountId,
     application: &ApplicationId,
 ) -> Option<String> {
-    let directory = app.directory();
-    let application = directory.application(account, application)?;
+    let config = app.config();
+    let application = config.application(account, application)?;
     application.cdr_url.as_deref().map(str::to_owned)
 }
 

@@ -72,7 +72,7 @@ async fn store<S: ScopeKind>(
     let export = request.export;
     notify::validate(app, principal, &export)?;
     let account_zone =
-        app.directory().account(&account).map_or(app.settings().zone.0, |account| account.zone);
+        app.config().account(&account).map_or(app.settings().zone.0, |account| account.zone);
     let zone = match &request.zone {
         Some(name) => parse_zone(name)
             .map_err(|error| AppError::field(BAD_PARAMETER, "zone", error.to_string()))?,

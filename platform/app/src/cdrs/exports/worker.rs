@@ -204,8 +204,8 @@ async fn run_slice(
 /// copy.
 fn retention_days(app: &App, account: &AccountId) -> u32 {
     let default_days = app.settings().exports.keep_days;
-    let directory = app.directory();
-    let account_days = directory.account(account).and_then(|account| account.cdr_keep_days);
+    let config = app.config();
+    let account_days = config.account(account).and_then(|account| account.cdr_keep_days);
     account_days.map_or(default_days, |account_days| account_days.min(default_days))
 }
 

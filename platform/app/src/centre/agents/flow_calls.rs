@@ -29,7 +29,7 @@ pub struct FlowSpec {
 
 /// Whether the flow still exists.
 pub fn has_flow(app: &App, account: &AccountId, flow: &str) -> bool {
-    app.directory().account(account).is_some_and(|account| account.routing.flows.contains_key(flow))
+    app.config().account(account).is_some_and(|account| account.routing.flows.contains_key(flow))
 }
 
 /// Validates and stores a call, and returns its conversation's ID.
@@ -44,10 +44,9 @@ pub async fn submit(
         return Ok(earlier);
     }
     app.ensure_accepting_requests()?;
-    let (directory, now) = (app.directory(), app.clock().now());
-    let account = directory
-        .account(principal.account())
-        .ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
+    let (config, now) = (app.config(), app.clock().now());
+    let account =
+        config.account(principal.account()).ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
     let DialParams { application, to, from, caller_id_pool } = DialParams::parse(account, params)?;
     let spec = FlowSpec {
         flow: params.required("flow", 64)?.trim().into(),

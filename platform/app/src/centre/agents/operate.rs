@@ -13,7 +13,7 @@ use yunling_store::{StoreError, WritePriority};
 use super::centre;
 use crate::accounts::sign_in;
 use crate::auth::{Dial, ReadCalls};
-use crate::config::directory::Account;
+use crate::config::snapshot::Account;
 use crate::ports::AgentRef;
 use crate::requests::policy_check;
 use crate::secrets::{PlainSecret, SealedValue};
@@ -30,8 +30,8 @@ fn agent_not_found() -> AppError {
 
 /// Whether the agent's user may monitor, whisper and barge.
 pub fn is_supervisor(app: &App, agent: &AgentRef) -> bool {
-    let directory = app.directory();
-    let email = directory
+    let snapshot = app.config();
+    let email = snapshot
         .account(&agent.account)
         .and_then(|account| account.routing.agents.get(&agent.number)?.user.as_ref());
     email
@@ -69,11 +69,11 @@ pub fn check_destination(
     field: &str,
     to: &Number,
 ) -> Result<(), AppError> {
-    let directory = app.directory();
-    let application = directory
+    let snapshot = app.config();
+    let application = snapshot
         .application(&agent.account, &agent.application)
         .ok_or_else(|| AppError::new(error_code::UNKNOWN_APPLICATION))?;
-    let config = directory
+    let config = snapshot
         .account(&agent.account)
         .and_then(|account| account.routing.agents.get(&agent.number))
         .ok_or_else(agent_not_found)?;
@@ -145,8 +145,8 @@ pub async fn operate_as(
     action: &str,
     params: Params<'_>,
 ) -> Result<Option<ConversationId>, AppError> {
-    let directory = app.directory();
-    let account = directory.account(principal.account()).ok_or_else(agent_not_found)?;
+    let snapshot = app.config();
+    let account = snapshot.account(principal.account()).ok_or_else(agent_not_found)?;
     let config = account.routing.agents.get(number).ok_or_else(agent_not_found)?;
     let parsed = Action::parse(action, params).map_err(|error| {
         if error.field == "op" { BadParam { field: "action".to_owned(), ..error } } else { error }
@@ -227,7 +227,7 @@ pub async fn get_state(
     principal: &Granted<ReadCalls>,
     number: &str,
 ) -> Result<AgentView, AppError> {
-    app.directory()
+    app.config()
         .account(principal.account())
         .filter(|account| account.routing.agents.contains_key(number))
         .ok_or_else(agent_not_found)?;

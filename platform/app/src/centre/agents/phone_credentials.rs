@@ -51,8 +51,8 @@ pub fn sip_pwd(app: &App, session: &AgentSession) -> String {
 
 /// Returns the agent's `sip_password`, unless the account is suspended.
 pub fn sip_password(app: &App, account: &AccountId, number: &str) -> Option<PhoneCredential> {
-    let directory = app.directory();
-    let tenant = directory.account(account).filter(|account| !account.suspended)?;
+    let config = app.config();
+    let tenant = config.account(account).filter(|account| !account.suspended)?;
     let password = tenant.agent_secrets.get(number)?.sip_password.as_ref()?.expose().to_owned();
     let hash = sign(app, &format!("id/{account}/{number}/{password}"));
     Some(PhoneCredential { id: json!(CredentialId::SipPassword(hash)).to_string(), password })

@@ -13,7 +13,7 @@ use yunling_store::{RequestKind, StoreError, WritePriority};
 use super::centre;
 use crate::auth::{Dial, ReadCalls};
 use crate::compliance::{callee_caps, number_privacy};
-use crate::config::directory::{Account, Application};
+use crate::config::snapshot::{Account, Application};
 use crate::conversations::ownership;
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::requests::policy_check;
@@ -67,10 +67,9 @@ pub async fn submit(
         return Ok(earlier);
     }
     app.ensure_accepting_requests()?;
-    let (directory, now) = (app.directory(), app.clock().now());
-    let account = directory
-        .account(principal.account())
-        .ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
+    let (config, now) = (app.config(), app.clock().now());
+    let account =
+        config.account(principal.account()).ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
     let DialParams { application, to, from, caller_id_pool } = DialParams::parse(account, params)?;
     let (queue, _) = account
         .routing

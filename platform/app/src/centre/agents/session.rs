@@ -46,7 +46,7 @@ fn sign_in_refused() -> AppError {
 }
 
 fn stamp(app: &App, agent: &AgentRef) -> String {
-    browser_token::agent_stamp(&app.directory(), &agent.account, &agent.number)
+    browser_token::agent_stamp(&app.config(), &agent.account, &agent.number)
 }
 
 /// Checks the parameters of a CTI `auth` request.
@@ -58,8 +58,8 @@ pub async fn authenticate(
     let id = |field| {
         params.text(field, MAX_ID_BYTES).map(|text| text.unwrap_or_default().trim().to_owned())
     };
-    let (application, number, directory) = (id("appSid")?, id("agentNo")?, app.directory());
-    let account = directory.owner_of(&application);
+    let (application, number, config) = (id("appSid")?, id("agentNo")?, app.config());
+    let account = config.owner_of(&application);
     let agent = AgentRef {
         account: account.map_or(AccountId::new(""), |account| account.id.clone()),
         application: ApplicationId::new(application.as_str()),
@@ -111,8 +111,8 @@ pub async fn authenticate(
 
 /// Returns a session for the agent that is linked to a console user.
 pub fn for_user(app: &App, user: &SignedIn) -> Result<AgentSession, AppError> {
-    let (directory, email) = (app.directory(), user.user.email.to_string());
-    let agent = directory.account(&user.user.account).and_then(|account| {
+    let (config, email) = (app.config(), user.user.email.to_string());
+    let agent = config.account(&user.user.account).and_then(|account| {
         let agent =
             account.routing.agents.values().find(|agent| agent.user.as_ref() == Some(&email))?;
         super::operate::agent_ref(app, account, agent, None).ok()
@@ -154,8 +154,8 @@ impl AgentSession {
 
     /// The part of [`Self::verify`] that needs no database.
     pub(super) fn check_configuration(&self, app: &App) -> Result<(), AppError> {
-        let (AgentRef { account, application, number }, directory) = (&self.agent, app.directory());
-        let account = directory
+        let (AgentRef { account, application, number }, config) = (&self.agent, app.config());
+        let account = config
             .account(account)
             .filter(|account| !account.suspended && account.applications.contains_key(application))
             .ok_or_else(sign_in_refused)?;
@@ -171,10 +171,10 @@ impl AgentSession {
                 .get(&**number)
                 .and_then(|secrets| secrets.password.as_ref())
                 .is_some_and(|(_, current)| current.as_str() == fingerprint),
-            Proof::Credential(id) => directory.has_credential(&account.id, id),
+            Proof::Credential(id) => config.has_credential(&account.id, id),
             Proof::Token { credential, stamp } => {
-                directory.has_credential(&account.id, credential)
-                    && *stamp == browser_token::agent_stamp(&directory, &account.id, number)
+                config.has_credential(&account.id, credential)
+                    && *stamp == browser_token::agent_stamp(&config, &account.id, number)
             }
             Proof::User { email, .. } => {
                 agent.user.as_ref() == Some(email)

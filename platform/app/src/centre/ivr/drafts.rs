@@ -8,8 +8,8 @@ use yunling_domain::error_code::{BAD_PARAMETER, UNKNOWN_REFERENCE};
 
 use super::simulator::{self, Call, Simulation};
 use crate::auth::ReadSettings;
-use crate::config::directory::{compile, current_rows};
 use crate::config::documents::{Document, FlowDoc, StepDoc, fields};
+use crate::config::snapshot::{compile, current_rows};
 use crate::config::yaml;
 use crate::provisioning::apply;
 use crate::{App, AppError, Granted};
@@ -56,7 +56,7 @@ pub async fn simulate(
     draft: Option<Value>,
     call: Call<'_>,
 ) -> Result<Simulation, AppError> {
-    let mut routing = app.directory().routing_of(principal.account());
+    let mut routing = app.config().routing_of(principal.account());
     let name = match (flow, draft) {
         (Some(name), None) if routing.flows.contains_key(name.as_str()) => name,
         (Some(_), None) => {

@@ -11,8 +11,8 @@ use yunling_domain::campaign::Variables;
 use yunling_domain::centre::Routing;
 
 use super::simulator::{self, Call, Input, Simulation};
-use crate::config::directory::compile;
 use crate::config::documents::{DocumentFile, Resource, ResourceKind, references};
+use crate::config::snapshot::compile;
 use crate::config::yaml::{self, FieldPath, FileError};
 
 #[derive(Deserialize)]

@@ -39,7 +39,7 @@ pub async fn report(
     let window = Window::new(app, account, range, Interval::Day)?;
     let agents =
         reports::agents(app.store().reader(), account, &window.range, app.clock().now()).await?;
-    let routing = app.directory().routing_of(account);
+    let routing = app.config().routing_of(account);
     let agents = agents.into_iter().map(|(number, mut totals)| {
         for activity in ACTIVITIES {
             totals.activity_ms.entry(activity.name().to_owned()).or_default();
@@ -90,7 +90,7 @@ pub async fn get_history(
     let found =
         reports::history(app.store().reader(), principal.account(), agent, range, page).await?;
     if found.rows.is_empty()
-        && !app.directory().routing_of(principal.account()).agents.contains_key(agent)
+        && !app.config().routing_of(principal.account()).agents.contains_key(agent)
     {
         return Err(AppError::new(NOT_FOUND).with_detail(format!("agent {agent:?} not found")));
     }

@@ -44,7 +44,7 @@ pub async fn report(
     let window = Window::new(app, account, range, interval)?;
     let groups =
         reports::visits(app.store().reader(), account, &window.bounds(interval), queue).await?;
-    let routing = app.directory().routing_of(account);
+    let routing = app.config().routing_of(account);
     let mut report = QueueReport { window, total: QueueStats::default(), queues: BTreeMap::new() };
     for group in groups {
         let summary = report.queues.entry(group.queue.clone()).or_insert_with(|| QueueSummary {

@@ -35,7 +35,7 @@ pub async fn get_monthly_usage(
     application: Option<&str>,
 ) -> Result<MonthlyUsage, AppError> {
     let (reader, account) = (app.store().reader(), principal.account());
-    let zone = app.directory().account(account).map_or(app.settings().zone.0, |config| config.zone);
+    let zone = app.config().account(account).map_or(app.settings().zone.0, |config| config.zone);
     let first_day = match month {
         Some(month) => parse_month(month),
         None => app.clock().now().date(zone).with_day(1),

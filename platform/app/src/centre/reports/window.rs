@@ -35,7 +35,7 @@ impl Window {
         interval: Interval,
     ) -> Result<Self, AppError> {
         let zone =
-            app.directory().account(account).map_or(app.settings().zone.0, |account| account.zone);
+            app.config().account(account).map_or(app.settings().zone.0, |account| account.zone);
         let until = range.to.unwrap_or_else(|| app.clock().now());
         let since = range.from.unwrap_or_else(|| until.day_start(zone));
         if !CALENDAR_S.contains(&since.second()) {

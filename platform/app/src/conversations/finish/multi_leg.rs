@@ -21,9 +21,9 @@ pub(super) fn records(
     ending: Ending,
     hangup_reason: &'static str,
 ) -> Records {
-    let (row, recording, directory) =
-        (&details.attempt.queued, details.recording.as_ref(), app.directory());
-    let account = directory.account(&row.account);
+    let (row, recording, config) =
+        (&details.attempt.queued, details.recording.as_ref(), app.config());
+    let account = config.account(&row.account);
     let is_leg_masked = |leg: &LegRecord| details.is_masked && leg.role != Role::Caller;
     let call = |leg: &LegRecord| {
         // Naming the agent would reveal a masked number.
@@ -75,7 +75,7 @@ pub(super) fn records(
         // Contact-centre calls send the full record.
         _ => CdrObject::new(&cdr).to_json(),
     };
-    let application = directory.application(&row.account, &row.application).map(AsRef::as_ref);
+    let application = config.application(&row.account, &row.application).map(AsRef::as_ref);
     let target = urls::resolve(&request.urls, UrlSource::Cdr, application);
     let callback = target.map(|(url, url_source)| NewDelivery {
         id: format!("msg_{}", row.conversation_id),

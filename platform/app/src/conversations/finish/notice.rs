@@ -61,10 +61,10 @@ fn has_other_caller_id(
     details: &ConversationDetails,
     caller_id_rules: &CallerIdRules,
 ) -> bool {
-    let (row, directory) = (&details.attempt.queued, app.directory());
+    let (row, config) = (&details.attempt.queued, app.config());
     let rules = [Rule::CallerIdOwned, Rule::CallerIdForApplication].map(|rule| Some(rule.name()));
     rules.contains(&details.legs[0].rule.as_deref())
-        && directory.application(&row.account, &row.application).is_some_and(|application| {
+        && config.application(&row.account, &row.application).is_some_and(|application| {
             let mut ids = application.caller_ids.iter().filter(|id| id.allowed_for_application);
             ids.any(|id| caller_id_rules.numbers.contains(&id.number.stored()))
         })
@@ -100,8 +100,8 @@ fn callback(
     request: &NewRequest,
     input_key: Option<char>,
 ) -> Option<NewDelivery> {
-    let (row, leg, directory) = (&details.attempt.queued, &details.legs[0], app.directory());
-    let application = directory.application(&row.account, &row.application).map(AsRef::as_ref);
+    let (row, leg, config) = (&details.attempt.queued, &details.legs[0], app.config());
+    let application = config.application(&row.account, &row.application).map(AsRef::as_ref);
     let (url, url_source) = urls::resolve(&request.urls, UrlSource::Notice, application)?;
     let (kind, name) = match request.kind == RequestKind::Captcha {
         true => (ResultKind::Captcha, "captcha.result"),
@@ -120,7 +120,7 @@ fn callback(
         reason: leg.cause.reason(),
         userdata: request.userdata.as_deref(),
         input_key,
-        zone: directory.account(&row.account).map_or(app.settings().zone.0, |account| account.zone),
+        zone: config.account(&row.account).map_or(app.settings().zone.0, |account| account.zone),
         answerime: application.is_some_and(|application| application.answerime),
     });
     Some(NewDelivery {

@@ -9,7 +9,7 @@ use yunling_domain::error_code::SPEECH_AT_LIMIT;
 use yunling_domain::{AccountId, Micros};
 
 use crate::AppError;
-use crate::config::directory::Account;
+use crate::config::snapshot::Account;
 
 const MINUTE_US: i64 = 60_000_000;
 

@@ -25,7 +25,7 @@ use yunling_domain::error_code::{
 use yunling_domain::{Lang, speech};
 
 use crate::auth::{Granted, WriteMedia};
-use crate::config::directory::{Account, Audio};
+use crate::config::snapshot::{Account, Audio};
 use crate::{App, AppError};
 
 /// The initial delay between retries of a failing provider.
@@ -202,7 +202,7 @@ pub async fn preview(
     let item = item.fill(0, variables);
     let item = [item
         .map_err(|error| AppError::field(UNSPEAKABLE, "text", error.into_index_and_message().1))?];
-    let account = app.directory().account(principal.account()).cloned();
+    let account = app.config().account(principal.account()).cloned();
     let speech =
         synthesise_now(app, &account.ok_or_else(|| AppError::new(NOT_FOUND))?, &item).await?;
     Ok(speech.0.values().flat_map(|audio| preview_wav(&audio.alaw)).collect())

@@ -14,7 +14,7 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(15);
 
 /// Synthesises new fixed texts after each configuration change, for as long as the node runs.
 pub async fn prefetch_prompts(app: App) {
-    let (mut changes, mut done_keys) = (app.watch_directory(), HashSet::new());
+    let (mut changes, mut done_keys) = (app.watch_config(), HashSet::new());
     loop {
         let is_complete = synthesise_new(&app, &mut done_keys).await;
         tokio::select! {
@@ -27,9 +27,9 @@ pub async fn prefetch_prompts(app: App) {
 /// Synthesises each text only once, so prompts that exceed the cache do not keep the provider busy.
 /// Returns false if any needs a retry.
 async fn synthesise_new(app: &App, done_keys: &mut HashSet<Arc<str>>) -> bool {
-    let (directory, previous) = (app.directory(), std::mem::take(done_keys));
+    let (config, previous) = (app.config(), std::mem::take(done_keys));
     let mut fixed_texts = Vec::new();
-    for account in directory.accounts().filter(|account| !account.suspended) {
+    for account in config.accounts().filter(|account| !account.suspended) {
         let texts = account.routing.prompt_items().filter(|item| item.kind == "text");
         let texts = texts.filter_map(|item| item.fill(0, &Variables::new()).ok());
         fixed_texts.extend(texts.map(|(content, lang)| (account, content, lang)));

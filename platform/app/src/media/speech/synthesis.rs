@@ -14,8 +14,8 @@ use yunling_domain::error_code::{SPEECH_NOT_SET_UP, SPEECH_UNAVAILABLE, TEXT_REJ
 
 use super::health::ProviderHealth;
 use super::limits::{Limits, Urgency};
-use crate::config::directory::{Account, Audio, MediaCache};
 use crate::config::settings;
+use crate::config::snapshot::{Account, Audio, MediaCache};
 use crate::ports::{SynthesisError, Synthesiser};
 use crate::{App, AppError, background};
 
@@ -222,8 +222,8 @@ impl Job {
     }
 
     async fn synthesise(&self) -> Result<Audio, AppError> {
-        let (synthesis, directory) = (self.app.synthesis(), self.app.directory());
-        let parent = directory.parent_of(&self.account.id).map(|parent| &**parent);
+        let (synthesis, config) = (self.app.synthesis(), self.app.config());
+        let parent = config.parent_of(&self.account.id).map(|parent| &**parent);
         let charged_accounts: Vec<&Account> =
             std::iter::once(&*self.account).chain(parent).collect();
         let chars = self.script.chars().count() as i64;

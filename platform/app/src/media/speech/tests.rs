@@ -29,7 +29,7 @@ impl Synthesiser for FakeProvider {
 async fn open() -> (World, Arc<Account>, Arc<FakeProvider>) {
     let (world, provider) = (World::open().await, Arc::<FakeProvider>::default());
     world.app.synthesis().connect(Arc::<FakeProvider>::clone(&provider));
-    let account = world.app.directory().account(&AccountId::new(ACCOUNT)).cloned().unwrap();
+    let account = world.app.config().account(&AccountId::new(ACCOUNT)).cloned().unwrap();
     (world, account, provider)
 }
 

@@ -94,8 +94,8 @@ fn backlog(app: &App, live: &LiveBatch) -> Option<Backlog> {
     let batch = &live.batch;
     let is_cancelled = match batch.state {
         BatchState::Running => {
-            let directory = app.directory();
-            if directory.account(&batch.account).is_some_and(|account| account.suspended) {
+            let config = app.config();
+            if config.account(&batch.account).is_some_and(|account| account.suspended) {
                 return None;
             }
             if batches::hours::closed_until(app, &batch.account, app.clock().now()).is_some() {
@@ -265,8 +265,8 @@ impl CallerIds {
         };
         // Another node may have just added the pool.
         app.refresh_in_cluster().await?;
-        let directory = app.directory();
-        let Some(account) = directory.account(&batch.account) else { return Ok(chosen) };
+        let config = app.config();
+        let Some(account) = config.account(&batch.account) else { return Ok(chosen) };
         let Some(application) = account.applications.get(&batch.application) else {
             return Ok(chosen);
         };

@@ -12,8 +12,8 @@ use crate::App;
 /// calling hours, or if none are configured.
 pub fn closed_until(app: &App, account: &AccountId, now: Micros) -> Option<Micros> {
     let hours = app.settings().calls.batch_hours?;
-    let directory = app.directory();
-    let zone = directory.account(account).map_or(app.settings().zone.0, |account| account.zone);
+    let config = app.config();
+    let zone = config.account(account).map_or(app.settings().zone.0, |account| account.zone);
     let schedule = Schedule {
         starts_at: None,
         ends_at: None,

@@ -10,7 +10,7 @@ use yunling_store::campaigns::cross_tenant::dial_details;
 use yunling_store::{RequestKind, batches, campaigns};
 
 use crate::centre::agents::flow_calls::FlowSpec;
-use crate::config::directory::Account;
+use crate::config::snapshot::Account;
 use crate::media::speech::{self, SynthesisedTexts, Urgency};
 use crate::requests::cache::request_of;
 use crate::requests::control;
@@ -28,7 +28,7 @@ pub async fn synthesise_call(
     app: &App,
     row: &NewAttempt,
 ) -> Result<Option<SynthesisedTexts>, AppError> {
-    let Some(account) = app.directory().account(&row.account).cloned() else {
+    let Some(account) = app.config().account(&row.account).cloned() else {
         return Ok(Some(SynthesisedTexts::default()));
     };
     let contents = contents(app, &account, row).await.unwrap_or_default();

@@ -12,7 +12,7 @@ use super::FINISHED_URL_KEY;
 use super::definition::{self, CampaignDefinition};
 use super::query::{CampaignView, view};
 use crate::auth::{Granted, SendNotices};
-use crate::config::directory::Application;
+use crate::config::snapshot::Application;
 use crate::outbound::notices;
 use crate::outbound::notices::submit::accept::urls_to_store;
 use crate::requests::fields::FieldText;
@@ -52,9 +52,9 @@ async fn validate_and_store(
     idempotent_request: IdempotentRequest,
 ) -> Result<IdempotentOutcome<RequestId>, AppError> {
     app.ensure_accepting_requests()?;
-    let directory = app.directory();
+    let config = app.config();
     let account =
-        directory.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+        config.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let appid = FieldText::Text(definition.appid.clone());
     let application = notices::submit::find_application(account, &appid)?;
     let validated = definition::validate(app, account, application, definition)?;

@@ -19,7 +19,7 @@ use yunling_domain::time::cron::Cron;
 use yunling_domain::time::parse_zone;
 use yunling_domain::{Lang, Micros};
 
-use crate::config::directory::{Account, Application};
+use crate::config::snapshot::{Account, Application};
 use crate::media::speech;
 use crate::outbound::notices::submit::validate::parse_lang;
 use crate::requests::fields::{

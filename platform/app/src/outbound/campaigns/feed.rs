@@ -153,8 +153,8 @@ fn skip_or_fail(campaign: &Campaign, error: StoreError) -> Result<(), StoreError
 /// Whether the campaign dials its numbers now. A suspended account's numbers wait until it is
 /// reinstated; a recurring campaign's are dialled by its runs.
 fn is_dialling(app: &App, campaign: &Campaign) -> bool {
-    let directory = app.directory();
-    let is_active = directory.account(&campaign.account).is_some_and(|account| !account.suspended);
+    let config = app.config();
+    let is_active = config.account(&campaign.account).is_some_and(|account| !account.suspended);
     campaign.state == CampaignState::Running && campaign.cron.is_none() && is_active
 }
 
@@ -189,8 +189,8 @@ pub(super) async fn queue_due_numbers(
 
 /// Returns the campaign's rules, limited by the account's caps and the operator's current hours.
 pub(super) fn effective_rules(app: &App, campaign: &Campaign) -> Rules {
-    let directory = app.directory();
-    let caps = directory.account(&campaign.account).map(|account| account.callee_caps);
+    let config = app.config();
+    let caps = config.account(&campaign.account).map(|account| account.callee_caps);
     let mut rules = campaign.rules.clone();
     rules.caps = rules.caps.stricter(caps.unwrap_or_default());
     apply_hours(app, &campaign.account, &mut rules);
@@ -202,7 +202,7 @@ pub(super) fn effective_rules(app: &App, campaign: &Campaign) -> Rules {
 pub(super) fn apply_hours(app: &App, account: &AccountId, rules: &mut Rules) {
     let hours = &app.settings().calls.campaign_hours;
     rules.schedule.clamp_hours(hours.from, hours.to);
-    rules.schedule.load_workdays(&app.directory().routing_of(account), app.clock().now());
+    rules.schedule.load_workdays(&app.config().routing_of(account), app.clock().now());
 }
 
 /// The data on which decisions are based.
@@ -287,8 +287,8 @@ pub(super) async fn load_pool(
     if rules.numbers.is_empty() {
         return Ok(Vec::new());
     }
-    let directory = app.directory();
-    let application = directory.application(&campaign.account, &campaign.application);
+    let config = app.config();
+    let application = config.application(&campaign.account, &campaign.application);
     let ids = application.map_or(&[][..], |application| &application.caller_ids[..]);
     let ids = ids.iter().filter(|id| id.allowed_for_application);
     let allowed: HashSet<String> = ids.map(|id| id.number.stored()).collect();

@@ -14,7 +14,7 @@ use super::change::first_fire;
 use super::feed::{DecisionInputs, effective_rules, load_pool};
 use super::{not_found, query};
 use crate::auth::{Granted, ReadCalls};
-use crate::config::directory::Application;
+use crate::config::snapshot::Application;
 use crate::{App, AppError};
 
 /// The number of rows read at once.
@@ -82,8 +82,8 @@ pub async fn plan_campaign(
     id: &RequestId,
 ) -> Result<DryRun, AppError> {
     let campaign = query::get_campaign(app, principal, id).await?.progress.campaign;
-    let directory = app.directory();
-    let application = directory.application(principal.account(), &campaign.application).cloned();
+    let config = app.config();
+    let application = config.application(principal.account(), &campaign.application).cloned();
     let (now, rules) = (plan_time(&campaign, app.clock().now()), effective_rules(app, &campaign));
     let mut plan = DryRun { at: now, ..DryRun::default() };
     let (reader, mut after) = (app.store().reader(), None);
@@ -141,13 +141,13 @@ fn plan_number(
         return DryRunOutcome::Refused { rule: policy::Rule::CallerIdForApplication };
     };
     let from = from.and_then(|from| Number::parse_dialable(&from).ok());
-    let (directory, trunks_down) = (app.directory(), app.trunks().known_down());
+    let (config, trunks_down) = (app.config(), app.trunks().known_down());
     let policy_input = PolicyInput {
         to,
         from: from.as_ref(),
         caller_ids: &application.caller_ids,
         allowed_classes: &application.allowed_classes,
-        routes: directory.routes(),
+        routes: config.routes(),
         trunks_down: &trunks_down,
         // The campaign's own decision has already applied these.
         callee: CalleeDetails::default(),

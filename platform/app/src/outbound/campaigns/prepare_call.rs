@@ -111,7 +111,7 @@ pub async fn prepare_call(
 
 /// The queue may have closed or been deleted while the call waited for a channel.
 fn is_queue_open(app: &App, attempt: &NewAttempt, queue: &str) -> bool {
-    app.directory().account(&attempt.account).is_some_and(|account| {
+    app.config().account(&attempt.account).is_some_and(|account| {
         let routing = &account.routing;
         routing.queues.get(queue).is_some_and(|queue| routing.is_open(queue, app.clock().now()))
     })

@@ -9,7 +9,7 @@ use yunling_domain::{Lang, RequestId};
 
 use super::upload_list;
 use crate::auth::{Granted, SendNotices};
-use crate::config::directory::Account;
+use crate::config::snapshot::Account;
 use crate::media::render::{Piece, render};
 use crate::media::speech;
 use crate::requests::list_text::{ImportPreview, ListFile};
@@ -27,8 +27,8 @@ pub async fn preview_list(
     file: ListFile,
 ) -> Result<ImportPreview, AppError> {
     let (number_list, contents) = upload_list::parse_list(app, principal, id, file).await?;
-    let directory = app.directory();
-    let account = directory.account(principal.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
+    let config = app.config();
+    let account = config.account(principal.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
     Ok(ImportPreview::from_number_list(number_list, |entry: &Entry| {
         let items = contents.fill(&entry.variables).map(|spec| spec.contents).unwrap_or_default();
         items.iter().map(|(content, lang)| content_text(app, account, content, *lang)).collect()
@@ -64,10 +64,10 @@ pub async fn preview_message(
     variables: &Variables,
 ) -> Result<Vec<u8>, AppError> {
     let view = super::query::view(app, principal, id).await?;
-    let directory = app.directory();
-    let (account, application) = directory
+    let config = app.config();
+    let (account, application) = config
         .account(principal.account())
-        .zip(directory.application(principal.account(), &view.progress.campaign.application))
+        .zip(config.application(principal.account(), &view.progress.campaign.application))
         .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let spec = view
         .contents

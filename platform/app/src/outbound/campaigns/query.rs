@@ -62,8 +62,8 @@ pub(super) async fn view<S: ScopeKind>(
     };
     let urls = request.accepted.urls;
     let url = |name: &str| urls.get(name).and_then(|url| url.as_str()).map(str::to_owned);
-    let directory = app.directory();
-    let application = directory.application(principal.account(), &progress.campaign.application);
+    let config = app.config();
+    let application = config.application(principal.account(), &progress.campaign.application);
     let resolved =
         callbacks::urls::resolve(&urls, UrlSource::Notice, application.map(AsRef::as_ref));
     Ok(CampaignView {

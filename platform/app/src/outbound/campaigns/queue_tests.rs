@@ -68,9 +68,9 @@ async fn open(free: usize, waiting: usize) -> (World, Arc<OneQueue>) {
         .replace("name: Demo", "name: Demo\n    queues: [{ name: sales }]")
         .replace("notice_url:", "cdr_url: \"http://127.0.0.1:9000/full\"\n        notice_url:");
     world.apply(&text).await.unwrap();
-    let directory = world.app.directory();
+    let config = world.app.config();
     let queue =
-        Arc::clone(&directory.account(&AccountId::new(ACCOUNT)).unwrap().routing.queues["sales"]);
+        Arc::clone(&config.account(&AccountId::new(ACCOUNT)).unwrap().routing.queues["sales"]);
     let view = QueueView {
         queue,
         is_open: true,

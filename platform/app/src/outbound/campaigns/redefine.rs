@@ -88,9 +88,9 @@ fn validate(
     current: &CampaignView,
     definition: &CampaignDefinition,
 ) -> Result<(ValidDefinition, serde_json::Value), AppError> {
-    let directory = app.directory();
+    let config = app.config();
     let account =
-        directory.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+        config.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let appid = FieldText::Text(definition.appid.clone());
     let application = notices::submit::find_application(account, &appid)?;
     let immutable = |field: &str| {

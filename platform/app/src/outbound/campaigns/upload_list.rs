@@ -75,8 +75,8 @@ pub(super) async fn parse_list(
     file: ListFile,
 ) -> Result<(NumberList, CampaignContents), AppError> {
     let view = super::query::view(app, principal, id).await?;
-    let directory = app.directory();
-    let application = directory
+    let config = app.config();
+    let application = config
         .application(principal.account(), &view.progress.campaign.application)
         .cloned()
         .ok_or_else(|| {

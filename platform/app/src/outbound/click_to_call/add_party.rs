@@ -33,12 +33,12 @@ pub async fn add_party(
     let start = find::find_click_to_call(app, account, application, conversation, None).await?;
     ownership::require_own_call(app, principal, &start).await?;
     app.forward_to_conversation(account, conversation).await?;
-    let directory = app.directory();
-    let application = directory
+    let config = app.config();
+    let application = config
         .application(account, application)
         .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let checked = validate::validate_add_call(request, application)?;
-    let tenant = directory.account(account).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+    let tenant = config.account(account).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let pool = ("calleeCliPool", checked.callee_pool.as_deref());
     let pool_caller_id =
         caller_id_pools::choose_requested(app, tenant, application, pool, &checked.callee).await?;

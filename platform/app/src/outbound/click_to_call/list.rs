@@ -45,7 +45,7 @@ pub async fn list(
     page: &PageRequest,
 ) -> Result<Page<ConversationSummary>, AppError> {
     let account = principal.account();
-    if app.directory().application(account, application).is_none() {
+    if app.config().application(account, application).is_none() {
         return Err(AppError::new(UNKNOWN_APPLICATION));
     }
     let subject = browser_grant.map(|grant| grant.subject.clone());

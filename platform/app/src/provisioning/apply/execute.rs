@@ -17,8 +17,8 @@ use super::report::{ApplyReport, GeneratedSecret};
 use crate::accounts::rotate_token::token_credential;
 use crate::accounts::users;
 use crate::auth::Operator;
-use crate::config::directory::current_rows;
 use crate::config::documents::{DocumentFile, MediaDoc, ResourceKind, SecretName};
+use crate::config::snapshot::current_rows;
 use crate::config::stored::{SealedSecret, StoredSecret, seal_context};
 use crate::secrets::{ApiKey, PasswordHash, PlainSecret, WebhookSecret};
 use crate::{App, AppError, media};
@@ -75,7 +75,7 @@ pub async fn plan(
 }
 
 /// Applies the files in one transaction, with an audit row for each change, and reloads the
-/// directory (at once, or within a second if that read fails). An open conflict leaves its stored
+/// configuration snapshot (at once, or within a second if that read fails). An open conflict leaves its stored
 /// value and blocks nothing else; a problem blocks everything.
 ///
 /// # Errors

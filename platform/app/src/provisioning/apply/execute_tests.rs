@@ -6,11 +6,11 @@ use super::*;
 use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 
 #[tokio::test]
-async fn apply_fills_the_directory_and_audit_log_and_is_idempotent() {
+async fn apply_fills_the_snapshot_and_audit_log_and_is_idempotent() {
     let world = World::open().await;
-    let directory = world.app.directory();
+    let config = world.app.config();
     let (account, appid) = (AccountId::new(ACCOUNT), ApplicationId::new(APPID));
-    let application = directory.application(&account, &appid).unwrap();
+    let application = config.application(&account, &appid).unwrap();
     assert_eq!(application.notice_url.as_deref(), Some("http://127.0.0.1:9000/cdr"));
     assert_eq!(application.webhook_secrets[0].key(), b"0123456789abcdef01234567");
     assert_eq!(application.media.keys().collect::<Vec<_>>(), ["prompt1.wav", "prompt3.wav"]);
@@ -18,9 +18,9 @@ async fn apply_fills_the_directory_and_audit_log_and_is_idempotent() {
         application.caller_ids.iter().map(|id| id.allowed_for_application).collect();
     assert_eq!(allowed, [true, false], "the second caller ID belongs to the other application");
     assert_eq!(application.caller_ids[0].trunks, ["carrier-a", "carrier-b"]);
-    let login = directory.trunk("carrier-b").unwrap().login.clone().unwrap();
+    let login = config.trunk("carrier-b").unwrap().login.clone().unwrap();
     assert_eq!((login.username.as_str(), login.password.expose()), ("u", "trunk-pass"));
-    let generated = directory.application(&account, &ApplicationId::new("22")).unwrap();
+    let generated = config.application(&account, &ApplicationId::new("22")).unwrap();
     assert_eq!(generated.webhook_secrets.len(), 1, "a missing secret is generated");
 
     let page = PageRequest { after: None, limit: 100 };
@@ -41,10 +41,10 @@ async fn apply_fills_the_directory_and_audit_log_and_is_idempotent() {
         "no secret in audit rows"
     );
 
-    let version = directory.version();
+    let version = config.version();
     let again = world.apply(TENANT).await.unwrap();
     assert!(again.plan.is_empty() && again.generated.is_empty(), "{again}");
-    assert_eq!(world.app.directory().version(), version);
+    assert_eq!(world.app.config().version(), version);
 }
 
 #[tokio::test]
@@ -78,7 +78,7 @@ async fn external_change_is_detected_by_version() {
         .await
         .unwrap();
     assert!(world.app.reload_if_changed().await.unwrap());
-    assert!(world.app.directory().trunk("carrier-a").is_none());
+    assert!(world.app.config().trunk("carrier-a").is_none());
 }
 
 #[tokio::test]
@@ -94,7 +94,7 @@ async fn a_problem_blocks_the_whole_apply() {
         output.contains("tenant.yaml:2:55 accounts[0].applications[0].media[0].file: "),
         "{output}"
     );
-    assert!(world.app.directory().trunk("t").is_none());
+    assert!(world.app.config().trunk("t").is_none());
     assert_eq!(resources::load_all(world.app.store().reader()).await.unwrap(), []);
 }
 
@@ -106,7 +106,7 @@ async fn two_accounts_cannot_share_a_token() {
         crate::testing::fakes::TOKEN
     );
     assert!(matches!(world.apply(&text).await, Err(ApplyError::TokenUsed)));
-    assert!(world.app.directory().account(&AccountId::new("thief")).is_none());
+    assert!(world.app.config().account(&AccountId::new("thief")).is_none());
 }
 
 #[tokio::test]
@@ -138,7 +138,7 @@ async fn generated_secrets_are_shown_once_and_never_in_a_report() {
     assert!(report.generated_text().contains(token.expose()));
     assert!(!format!("{report} {report:?}").contains(token.expose()));
     let hash = world.app.keyring().hash_token(&token);
-    assert_eq!(world.app.directory().credential(&hash).unwrap().account, AccountId::new("a"));
+    assert_eq!(world.app.config().credential(&hash).unwrap().account, AccountId::new("a"));
 
     let file = report.save_generated(world.folder.path()).unwrap().unwrap();
     assert_eq!(std::fs::read_to_string(&file).unwrap(), report.generated_text());
@@ -162,8 +162,8 @@ async fn documents_import_audio_and_preserve_api_uploads() {
         )
     };
     let sha256 = || {
-        let directory = world.app.directory();
-        let application = directory.application(&AccountId::new("a"), &ApplicationId::new("b"));
+        let config = world.app.config();
+        let application = config.application(&AccountId::new("a"), &ApplicationId::new("b"));
         application.unwrap().media["x"].sha256.to_string()
     };
     let report = world.apply(&document("file: hello.mp3")).await.unwrap();
@@ -251,7 +251,7 @@ async fn another_file_can_extend_an_existing_account() {
     };
     let report = world.apply(&more("")).await.unwrap();
     assert_eq!(report.plan.count(Action::Create), 1, "{report}");
-    assert_eq!(world.app.directory().account(&AccountId::new(ACCOUNT)).unwrap().name, "Demo");
+    assert_eq!(world.app.config().account(&AccountId::new(ACCOUNT)).unwrap().name, "Demo");
     assert!(
         world.apply(TENANT).await.unwrap().plan.is_empty(),
         "the first file's resources are unchanged"

@@ -140,9 +140,9 @@ pub(super) async fn check_create(
         return Err(editor.reader.not_found(kind, key));
     }
     // Concurrent requests may slightly exceed the limit.
-    let (directory, own_account) = (app.directory(), AccountId::new(own_account));
+    let (config, own_account) = (app.config(), AccountId::new(own_account));
     let children =
-        directory.accounts().filter(|account| account.parent.as_ref() == Some(&own_account));
+        config.accounts().filter(|account| account.parent.as_ref() == Some(&own_account));
     if children.count() as u64 >= MAX_SUB_ACCOUNTS {
         return Err(limit_reached("sub-accounts", MAX_SUB_ACCOUNTS));
     }

@@ -11,8 +11,8 @@ use super::{
     get, permissions,
 };
 use crate::accounts::users;
-use crate::config::directory;
 use crate::config::documents::{DocumentFile, MediaDoc, Resource, ResourceKind, SecretName};
+use crate::config::snapshot;
 use crate::media::import::UploadPermit;
 use crate::provisioning::apply;
 use crate::provisioning::apply::{Action, ApplyError, Plan, PlanOptions, Step};
@@ -124,7 +124,7 @@ pub async fn plan(
     condition: Precondition,
 ) -> Result<Plan, AppError> {
     for _ in 0..MAX_TRIES {
-        let version = directory::stored_version(app).await?;
+        let version = snapshot::stored_version(app).await?;
         let stored = match editor.reader.load_row(app, kind, key).await? {
             Some(row) => Some(ResourceView::from_row(row)?),
             None => None,

@@ -29,10 +29,9 @@ pub(super) async fn list(
     reader: &ResourceReader,
     page: &PageRequest,
 ) -> Result<Page<ResourceView>, AppError> {
-    let directory = app.directory();
+    let config = app.config();
     let parent_sid = AccountId::new(reader.account.as_str());
-    let children =
-        directory.accounts().filter(|account| account.parent.as_ref() == Some(&parent_sid));
+    let children = config.accounts().filter(|account| account.parent.as_ref() == Some(&parent_sid));
     let after = page.after.as_ref().map_or("", |after| after.id.as_str());
     let mut sids: Vec<&str> =
         children.map(|account| account.id.as_str()).filter(|sid| *sid > after).collect();
@@ -75,9 +74,9 @@ pub(super) fn check_change(
     if step.action != Action::Create && !changes_limits {
         return Ok(());
     }
-    let directory = app.directory();
+    let config = app.config();
     let parent =
-        directory.account(&AccountId::new(parent_sid)).ok_or_else(|| AppError::new(NOT_FOUND))?;
+        config.account(&AccountId::new(parent_sid)).ok_or_else(|| AppError::new(NOT_FOUND))?;
     for (name, max) in [
         ("max_calls", parent.limits.max_calls),
         ("max_cps", parent.limits.max_cps),

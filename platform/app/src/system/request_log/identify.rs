@@ -23,11 +23,11 @@ pub(super) fn identify_client(
     authorization: Option<&PlainSecret>,
     path: &str,
 ) -> Option<ApiClient> {
-    let directory = app.directory();
+    let config = app.config();
     // Requests with a wrong token are logged too, because the account's own client may have sent
     // them.
     let unauthenticated = |account: AccountId| {
-        directory.account(&account)?;
+        config.account(&account)?;
         Some(ApiClient { account, credential: None })
     };
     let (path_account, application) = ids_in_path(path);

@@ -13,7 +13,7 @@ use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::auth::{
     AuthFailure, Granted, Operator, Principal, ScopeKind, SignedIn, authenticate_basic,
 };
-use yunling_app::config::directory::CredentialKind;
+use yunling_app::config::snapshot::CredentialKind;
 use yunling_app::secrets::PlainSecret;
 use yunling_app::{App, AppError};
 use yunling_domain::error_code::{INTERNAL, SCOPE_MISSING, UNAUTHORIZED};
@@ -95,11 +95,11 @@ async fn authorize<S: ScopeKind>(request: &Request) -> Result<Granted<S>, AppErr
     let selected_account =
         request.headers().get(ACCOUNT_HEADER).map(|value| value.to_str().unwrap_or("?"));
     let authenticated = authenticate(request).await?;
-    let directory = request.data::<App>().ok_or_else(|| AppError::new(INTERNAL))?.directory();
+    let config = request.data::<App>().ok_or_else(|| AppError::new(INTERNAL))?.config();
     match authenticated {
-        Authenticated::Tenant(principal) => principal.grant_in(&directory, selected_account),
-        Authenticated::Operator(operator) => operator.grant(&directory, selected_account),
-        Authenticated::User(user) => user.grant(&directory, selected_account),
+        Authenticated::Tenant(principal) => principal.grant_in(&config, selected_account),
+        Authenticated::Operator(operator) => operator.grant(&config, selected_account),
+        Authenticated::User(user) => user.grant(&config, selected_account),
     }
 }
 
@@ -108,16 +108,16 @@ fn authenticate_api_key(
     key: &PlainSecret,
     address: Option<IpAddr>,
 ) -> Result<Principal, AppError> {
-    let directory = app.directory();
+    let config = app.config();
     let invalid_key = || unauthorized("the API key is not valid");
     let credential = app
         .keyring()
         .all_hashes(key)
-        .find_map(|hash| directory.credential(&hash))
+        .find_map(|hash| config.credential(&hash))
         .ok_or_else(invalid_key)?;
     match credential.kind {
         CredentialKind::ApiKey(_) => {
-            Principal::from_credential(&directory, credential, address).map_err(AppError::from)
+            Principal::from_credential(&config, credential, address).map_err(AppError::from)
         }
         CredentialKind::Token => Err(invalid_key()),
     }

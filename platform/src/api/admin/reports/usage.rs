@@ -114,7 +114,7 @@ impl UsageApi {
             application.0.as_deref(),
         )
         .await?;
-        let directory = app.directory();
+        let config = app.config();
         let by_day = |(date, usage): (chrono::NaiveDate, Usage)| DayUsage {
             date: date.to_string(),
             usage: usage.into(),
@@ -122,7 +122,7 @@ impl UsageApi {
         let by_application = |(application, usage): (String, Usage)| {
             let id = ApplicationId::new(application.as_str());
             let name =
-                directory.application(principal.0.account(), &id).map(|stored| stored.name.clone());
+                config.application(principal.0.account(), &id).map(|stored| stored.name.clone());
             ApplicationUsage { application, name, usage: usage.into() }
         };
         let by_call_type =

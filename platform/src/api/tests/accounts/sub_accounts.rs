@@ -76,8 +76,8 @@ async fn no_limit_of_a_sub_account_is_above_that_of_its_account() {
     let created = put(&world, "part", &document).await;
     assert_eq!(created.status, StatusCode::CREATED, "{}", created.text);
     let effective_limits = || {
-        let directory = world.app.directory();
-        let sub_account = directory.account(&AccountId::new("part")).unwrap();
+        let config = world.app.config();
+        let sub_account = config.account(&AccountId::new("part")).unwrap();
         (
             sub_account.limits.max_calls,
             sub_account.limits.max_cps,

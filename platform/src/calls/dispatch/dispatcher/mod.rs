@@ -12,7 +12,7 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use yunling_app::Directory;
+use yunling_app::ConfigSnapshot;
 use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::event::EventBody;
 use yunling_domain::{Fault, Micros};
@@ -253,7 +253,7 @@ impl Dispatcher {
 
     /// Tries to start every waiting call, the most urgent first.
     fn start_waiting(&mut self) {
-        let directory = self.context.app.directory();
+        let config = self.context.app.config();
         let now = self.context.app.clock().now();
         // Calls in the same group meet the same limits, so one blocked result serves the whole
         // round.
@@ -275,7 +275,7 @@ impl Dispatcher {
                 continue;
             }
             if call.attempt.queued.priority == DialPriority::Interactive {
-                self.start_click_to_call(call, &directory, now);
+                self.start_click_to_call(call, &config, now);
                 continue;
             }
             if call.until.is_some_and(|until| until > now) {
@@ -303,7 +303,7 @@ impl Dispatcher {
                 }
             }
             let queued = &call.attempt.queued;
-            let account = directory.account(&queued.account);
+            let account = config.account(&queued.account);
             // No person is waiting for a batch, so it resumes when its account does.
             if queued.priority == DialPriority::Batch
                 && account.is_some_and(|account| account.suspended)
@@ -322,11 +322,11 @@ impl Dispatcher {
                     continue;
                 }
             }
-            let group = LimitGroup::new(&call.attempt, &directory);
+            let group = LimitGroup::new(&call.attempt, &config);
             let result = match blocked.get(&group) {
                 Some(limit) => AdmissionResult::Wait(limit.clone()),
                 None => self.context.call_admission.admit(
-                    &directory,
+                    &config,
                     DialRequest::from_attempt(&call.attempt.queued),
                     now,
                 ),
@@ -409,7 +409,7 @@ impl Dispatcher {
 
     /// Starts a click-to-call conversation on its reserved channel. It does not wait for a channel:
     /// at a limit it ends immediately (docs/spec/RESOLUTIONS.md, at its limit).
-    fn start_click_to_call(&mut self, call: WaitingCall, directory: &Directory, now: Micros) {
+    fn start_click_to_call(&mut self, call: WaitingCall, config: &ConfigSnapshot, now: Micros) {
         let WaitingCall { attempt, log, .. } = call;
         if attempt.cancelled_at.is_some() {
             return self.end_cancelled(attempt, log);
@@ -417,7 +417,7 @@ impl Dispatcher {
         let mut registration = self.context.conversations.register(&attempt.queued, &log);
         let held = registration.permit.take();
         let request = DialRequest { held, ..DialRequest::from_attempt(&attempt.queued) };
-        let (rule, fault) = match self.context.call_admission.admit(directory, request, now) {
+        let (rule, fault) = match self.context.call_admission.admit(config, request, now) {
             AdmissionResult::Pass(grant) => {
                 let context = Arc::clone(&self.context);
                 let run = runtime::supervise(

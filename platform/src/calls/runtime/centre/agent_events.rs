@@ -99,7 +99,7 @@ impl Task<'_> {
         let routing = self
             .context
             .app
-            .directory()
+            .config()
             .account(&agent.account)
             .map(|account| Arc::clone(&account.routing))
             .unwrap_or_default();
@@ -164,7 +164,7 @@ impl Task<'_> {
         }
         // An agent is busy during any call to their PSTN phone.
         if status == CallStatus::Initiated && centres.is_enabled() {
-            let agent = self.context.app.directory().account(&row.account).and_then(|account| {
+            let agent = self.context.app.config().account(&row.account).and_then(|account| {
                 Some(Name::from(account.agent_phones.agent_at(&leg.row.to_number)?.as_str()))
             });
             let agent = agent.filter(|agent| centres.serves_agent(&row.account, agent));

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use tokio::sync::oneshot;
 use yunling_app::centre::agents::flow_calls::FlowSpec;
-use yunling_app::config::directory::{Account, Application, Trunk};
+use yunling_app::config::snapshot::{Account, Application, Trunk};
 use yunling_app::conversations::status_callbacks::StatusTarget;
 use yunling_app::{App, AppError};
 use yunling_domain::campaign::Variables;
@@ -70,11 +70,9 @@ impl CentreCall {
         account: &AccountId,
         application: &ApplicationId,
     ) -> Result<Self, AppError> {
-        let directory = app.directory();
-        let found = directory
-            .account(account)
-            .cloned()
-            .zip(directory.application(account, application).cloned());
+        let config = app.config();
+        let found =
+            config.account(account).cloned().zip(config.application(account, application).cloned());
         let (account, application) =
             found.ok_or_else(|| AppError::new(error_code::UNKNOWN_APPLICATION))?;
         Ok(Self {

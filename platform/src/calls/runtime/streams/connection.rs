@@ -15,7 +15,7 @@ use tokio_tungstenite::tungstenite::handshake::derive_accept_key;
 use tokio_tungstenite::tungstenite::protocol::frame::coding::CloseCode;
 use tokio_tungstenite::tungstenite::protocol::{CloseFrame, Role, WebSocketConfig};
 use tokio_tungstenite::tungstenite::{Error, Message};
-use yunling_app::config::directory::Application;
+use yunling_app::config::snapshot::Application;
 use yunling_domain::centre::ivr::Reply;
 use yunling_domain::stream::{Encoder, MAX_MESSAGE_BYTES, Marker, ServerMessage, StartInfo};
 

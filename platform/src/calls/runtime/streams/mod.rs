@@ -175,7 +175,7 @@ impl Task<'_> {
             application: self
                 .context
                 .app
-                .directory()
+                .config()
                 .application(&row.account, &row.application)
                 .cloned(),
             pipe: Arc::clone(&pipe),

@@ -38,7 +38,7 @@ async fn session_user(world: &World, tokens: &SessionTokens) -> Result<SignedIn,
 
 async fn admin(world: &World) -> Granted<ManageUsers> {
     let tokens = sign_in_as(world, ADMIN, "change-me").await.unwrap();
-    session_user(world, &tokens).await.unwrap().grant(&world.app.directory(), None).unwrap()
+    session_user(world, &tokens).await.unwrap().grant(&world.app.config(), None).unwrap()
 }
 
 fn accept_request(url: &str, password: &str) -> AcceptRequest {
@@ -195,8 +195,8 @@ async fn file_managed_user_keeps_console_changes_and_cannot_be_removed() {
         world.apply(TENANT).await.unwrap().plan.is_empty(),
         "an unchanged file does not undo the edit"
     );
-    let directory = app.directory();
-    let user = directory.user(&AccountId::new(ACCOUNT), ADMIN).unwrap();
+    let config = app.config();
+    let user = config.user(&AccountId::new(ACCOUNT), ADMIN).unwrap();
     assert_eq!((user.role, user.name.as_deref()), (Role::Analyst, Some("Ann")));
     let error = remove(app, &principal, ADMIN).await.unwrap_err();
     assert!(error.code == CONFLICT && error.detail.contains("tenant.yaml"), "{error}");

@@ -38,7 +38,7 @@ async fn grant_in(
     tokens: &SessionTokens,
     account: Option<&str>,
 ) -> Granted<ManageUsers> {
-    session_user(world, tokens).await.unwrap().grant(&world.app.directory(), account).unwrap()
+    session_user(world, tokens).await.unwrap().grant(&world.app.config(), account).unwrap()
 }
 
 #[tokio::test]

@@ -12,7 +12,7 @@ use yunling_store::{RequestKind, StoreError, WritePriority, requests};
 
 use super::numbers::Numbers;
 use super::{AcceptedBatch, BatchPermit, OPERATION_ID, discard};
-use crate::config::directory::{Account, Application};
+use crate::config::snapshot::{Account, Application};
 use crate::outbound::notices::submit::RequestMetadata;
 use crate::outbound::notices::submit::accept::urls_to_store;
 use crate::outbound::notices::submit::validate::ValidatedNotice;

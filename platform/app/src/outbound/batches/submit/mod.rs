@@ -23,7 +23,7 @@ use yunling_store::batches;
 
 use crate::auth::{Granted, SendNotices};
 use crate::compliance::caller_id_pools;
-use crate::config::directory::{Account, Application};
+use crate::config::snapshot::{Account, Application};
 use crate::outbound::notices;
 use crate::outbound::notices::submit::validate::ValidatedNotice;
 use crate::outbound::notices::submit::{NoticeRequest, PolicyApproval, RequestMetadata, validate};
@@ -89,9 +89,9 @@ async fn validate_and_store(
         }
     }
     app.ensure_accepting_requests()?;
-    let directory = app.directory();
+    let config = app.config();
     let account =
-        directory.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+        config.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let application = notices::submit::find_application(account, &request.appid)?;
     if request.to == FieldText::NotText {
         let expected =

@@ -303,8 +303,8 @@ fn partial_batch_rows(world: &World, id: &RequestId) -> (NewRequest, NewBatch) {
 async fn limits_an_accounts_pending_numbers() {
     let world = World::open().await;
     let account = AccountId::new(ACCOUNT);
-    let directory = world.app.directory();
-    let account = directory.account(&account).unwrap();
+    let config = world.app.config();
+    let account = config.account(&account).unwrap();
     assert!(check_pending_limit(&world.app, account, 1_000_000).await.is_ok());
     let error = check_pending_limit(&world.app, account, 1_000_001).await.unwrap_err();
     assert_eq!((error.code.name, error.retry_after_s), ("queue_full", Some(60)));

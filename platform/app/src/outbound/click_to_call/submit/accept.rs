@@ -10,7 +10,7 @@ use yunling_store::requests::NewRequest;
 
 use super::validate::CheckedClickToCall;
 use super::{Accepted, ClickToCallMetadata, OPERATION_ID};
-use crate::config::directory::{Account, Application};
+use crate::config::snapshot::{Account, Application};
 use crate::requests::click_to_call_spec::ClickToCallSpec;
 use crate::requests::policy_check::{self, PartySpec};
 use crate::{App, AppError, callbacks, requests};

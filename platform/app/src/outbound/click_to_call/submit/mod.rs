@@ -83,8 +83,8 @@ async fn decide_and_store(
         return Ok(Accepted { replayed: true, ..earlier });
     }
     app.ensure_accepting_requests()?;
-    let directory = app.directory();
-    let found = directory.account(principal.account()).and_then(|account| {
+    let config = app.config();
+    let found = config.account(principal.account()).and_then(|account| {
         let application = account.applications.get(application)?;
         Some((account, application))
     });

@@ -12,7 +12,7 @@ use super::request::ClickToCallRequest;
 use crate::AppError;
 use crate::auth::{BrowserGrant, Dial, Granted};
 use crate::compliance::caller_id_pools::read_name;
-use crate::config::directory::{Account, Application};
+use crate::config::snapshot::{Account, Application};
 use crate::requests::click_to_call_spec::PromptNames;
 use crate::requests::fields::{
     FieldText, bad_field, optional, parameter_error, parse_callback_url, parse_dialable_number,

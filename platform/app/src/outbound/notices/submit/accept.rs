@@ -7,7 +7,7 @@ use yunling_store::requests::NewRequest;
 
 use super::validate::{Callee, ValidatedNotice};
 use super::{AcceptedCall, PolicyApproval, RequestMetadata, SingleCallKind};
-use crate::config::directory::{Account, Application};
+use crate::config::snapshot::{Account, Application};
 use crate::{App, AppError, callbacks, requests};
 
 pub(super) async fn store(

@@ -8,7 +8,7 @@ use yunling_domain::contents::{Content, ContentError, MAX_CONTENTS, check_text_t
 use yunling_domain::error_code::UNSPEAKABLE;
 
 use super::validate::parse_lang;
-use crate::config::directory::Account;
+use crate::config::snapshot::Account;
 use crate::media::speech;
 use crate::requests::fields::{FieldText, bad_field, optional, required};
 use crate::{App, AppError};

@@ -19,7 +19,7 @@ use yunling_domain::{ApplicationId, CallId, Micros, Number, RequestId};
 
 use crate::auth::{Granted, SendNotices};
 use crate::compliance::caller_id_pools;
-use crate::config::directory::{Account, Application};
+use crate::config::snapshot::{Account, Application};
 use crate::requests::capacity::ReserveMode;
 use crate::requests::fields::FieldText;
 use crate::requests::idempotency;
@@ -115,9 +115,9 @@ async fn decide_and_store(
         }
     }
     app.ensure_accepting_requests()?;
-    let directory = app.directory();
+    let config = app.config();
     let account =
-        directory.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+        config.account(principal.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let application = find_application(account, appid)?;
     let validated = check(account, application)?;
 
@@ -192,13 +192,13 @@ pub(crate) fn check_policy(
     from: Option<&Number>,
     now: Micros,
 ) -> Result<PolicyApproval, AppError> {
-    let (directory, trunks_down) = (app.directory(), app.trunks().known_down());
+    let (config, trunks_down) = (app.config(), app.trunks().known_down());
     let input = PolicyInput {
         to,
         from,
         caller_ids: &application.caller_ids,
         allowed_classes: &application.allowed_classes,
-        routes: directory.routes(),
+        routes: config.routes(),
         trunks_down: &trunks_down,
         callee,
     };

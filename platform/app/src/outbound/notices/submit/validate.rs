@@ -8,7 +8,7 @@ use yunling_domain::{Lang, Number};
 
 use super::request::NoticeRequest;
 use crate::compliance::caller_id_pools;
-use crate::config::directory::{Account, Application};
+use crate::config::snapshot::{Account, Application};
 use crate::requests::fields::{
     FieldText, bad_field, missing_field, optional, parameter_error, parse_callback_url,
     parse_dialable_number, parse_voice_number, require_media, required,

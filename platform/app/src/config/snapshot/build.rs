@@ -16,7 +16,7 @@ use yunling_domain::{AccountId, ApplicationId, NumberFormat, admission};
 use yunling_store::cluster::trunk_states::DrainingTrunk;
 
 use super::{
-    Account, AgentPhones, Application, Credential, Directory, MediaRef, RegisterAs, Trunk,
+    Account, AgentPhones, Application, ConfigSnapshot, Credential, MediaRef, RegisterAs, Trunk,
     TrunkLogin, User,
 };
 use crate::config::documents::{
@@ -51,20 +51,20 @@ pub(crate) struct BuildInputs<'a> {
     pub(crate) revisions: super::centre::Revisions,
 }
 
-pub(crate) fn build(docs: &[StoredDoc], inputs: BuildInputs<'_>) -> Directory {
-    let mut directory = Directory { version: inputs.version, ..Directory::default() };
-    directory.credentials = inputs.credentials.iter().cloned().collect();
+pub(crate) fn build(docs: &[StoredDoc], inputs: BuildInputs<'_>) -> ConfigSnapshot {
+    let mut config = ConfigSnapshot { version: inputs.version, ..ConfigSnapshot::default() };
+    config.credentials = inputs.credentials.iter().cloned().collect();
     for stored in docs_of_kind(docs, ResourceKind::Trunk) {
         if let Some(trunk) = trunk(stored, inputs.keyring) {
-            directory.trunks.insert(Arc::clone(&trunk.name), Arc::new(trunk));
+            config.trunks.insert(Arc::clone(&trunk.name), Arc::new(trunk));
         }
     }
     let drained = inputs.draining.iter().filter_map(|draining| {
-        let (name, _) = directory.trunks.get_key_value(draining.trunk.as_str())?;
+        let (name, _) = config.trunks.get_key_value(draining.trunk.as_str())?;
         Some((Arc::clone(name), draining.clone()))
     });
-    directory.draining = drained.collect();
-    directory.routes = routes(docs);
+    config.draining = drained.collect();
+    config.routes = routes(docs);
     let mut children = Children::from_docs(docs);
     let accounts = docs_of_kind(docs, ResourceKind::Account);
     let mut accounts: Vec<(&StoredDoc, AccountDoc)> =
@@ -73,19 +73,19 @@ pub(crate) fn build(docs: &[StoredDoc], inputs: BuildInputs<'_>) -> Directory {
     accounts.sort_by_key(|(_, doc)| doc.parent.is_some());
     for (stored, doc) in accounts {
         let id = AccountId::new(stored.account.as_str());
-        let own = account(&id, &doc, &mut children, &directory.trunks, &inputs);
-        let parent = own.parent.as_ref().and_then(|parent| directory.accounts.get(parent));
+        let own = account(&id, &doc, &mut children, &config.trunks, &inputs);
+        let parent = own.parent.as_ref().and_then(|parent| config.accounts.get(parent));
         let account = match parent {
             Some(parent) => own.with_parent_limits(parent),
             None => own,
         };
-        directory.accounts.insert(id, Arc::new(account));
+        config.accounts.insert(id, Arc::new(account));
     }
-    super::centre::add(&mut directory, docs, &inputs.revisions, inputs.keyring);
+    super::centre::add(&mut config, docs, &inputs.revisions, inputs.keyring);
     for user in docs_of_kind(docs, ResourceKind::User).filter_map(user) {
-        directory.users.entry(Arc::clone(&user.email)).or_default().push(Arc::new(user));
+        config.users.entry(Arc::clone(&user.email)).or_default().push(Arc::new(user));
     }
-    directory
+    config
 }
 
 /// Returns `None` for an operator with an account or a non-operator without one. Only a damaged row

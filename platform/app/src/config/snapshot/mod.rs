@@ -27,7 +27,7 @@ use crate::secrets::TokenHash;
 
 /// A snapshot of the configuration.
 #[derive(Debug, Default)]
-pub struct Directory {
+pub struct ConfigSnapshot {
     version: i64,
     accounts: HashMap<AccountId, Arc<Account>>,
     credentials: HashMap<TokenHash, Credential>,
@@ -40,7 +40,7 @@ pub struct Directory {
     application_owners: HashMap<String, AccountId>,
 }
 
-impl Directory {
+impl ConfigSnapshot {
     /// Returns an empty snapshot with version -1, which is older than any stored version.
     pub(crate) fn empty() -> Self {
         Self { version: -1, ..Self::default() }

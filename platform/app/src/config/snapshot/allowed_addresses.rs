@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use yunling_domain::error_code::{ADDRESS_NOT_ALLOWED, BAD_PARAMETER};
 
-use super::Directory;
+use super::ConfigSnapshot;
 use crate::AppError;
 use crate::config::settings::Cidr;
 
@@ -30,12 +30,12 @@ impl AllowedAddresses {
     /// `ADDRESS_NOT_ALLOWED` for ranges beyond the issuer's own: otherwise a stolen key could
     /// create an unrestricted one.
     pub(crate) fn for_new_key(
-        directory: &Directory,
+        config: &ConfigSnapshot,
         issuer: Option<&str>,
         texts: &[String],
     ) -> Result<Self, AppError> {
         let allowed = Self::parse(texts)?;
-        let issuer = issuer.and_then(|issuer| directory.credential_by_id(issuer));
+        let issuer = issuer.and_then(|issuer| config.credential_by_id(issuer));
         if issuer.is_some_and(|issuer| !issuer.allowed_addresses.covers(&allowed)) {
             let detail = "expected ranges within the current API key's own allowed addresses";
             return Err(AppError::field(ADDRESS_NOT_ALLOWED, FIELD, detail));

@@ -9,7 +9,7 @@ use yunling_store::config::resources;
 
 use super::build::{BuildInputs, build};
 use super::centre::Revisions;
-use super::{AllowedAddresses, Credential, CredentialKind, Directory};
+use super::{AllowedAddresses, ConfigSnapshot, Credential, CredentialKind};
 use crate::App;
 use crate::config::scope::Scope;
 use crate::config::stored::StoredDoc;
@@ -49,7 +49,7 @@ async fn rows(app: &App) -> Result<(i64, Vec<StoredDoc>, Revisions), StoreError>
 }
 
 /// Builds a fresh snapshot.
-pub(crate) async fn read(app: &App) -> Result<Directory, StoreError> {
+pub(crate) async fn read(app: &App) -> Result<ConfigSnapshot, StoreError> {
     let (version, docs, revisions) = rows(app).await?;
     let credentials = credentials::cross_tenant::load_valid(app.store().reader()).await?;
     let draining = trunk_states::list_draining(app.store().reader()).await?;

@@ -1,4 +1,4 @@
-//! Compiles the contact centre's documents into the directory.
+//! Compiles the contact centre's documents into the configuration snapshot.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use serde_json::Value;
 use yunling_domain::centre::{Destination, Flow, Name, Routing};
 use yunling_domain::{AccountId, ApplicationId, Micros, Number};
 
-use super::Directory;
+use super::ConfigSnapshot;
 use super::build::unseal_secrets;
 use crate::config::documents::{AgentDoc, AgentNumber, Fields, ResourceKind, SecretName};
 use crate::config::stored::{StoredDoc, StoredSecret};
@@ -44,7 +44,7 @@ pub struct AgentSecrets {
     pub sip_password: Option<PlainSecret>,
 }
 
-impl Directory {
+impl ConfigSnapshot {
     /// Returns an account's routing, which is empty for an unknown account.
     pub(crate) fn routing_of(&self, account: &AccountId) -> Arc<Routing> {
         self.account(account).map(|account| Arc::clone(&account.routing)).unwrap_or_default()
@@ -69,7 +69,7 @@ pub fn compile<T: DeserializeOwned>(fields: &Fields) -> Result<T, serde_json::Er
 }
 
 pub(super) fn add(
-    directory: &mut Directory,
+    config: &mut ConfigSnapshot,
     docs: &[StoredDoc],
     revisions: &Revisions,
     keyring: &Keyring,
@@ -84,20 +84,20 @@ pub(super) fn add(
     let mut docs: Vec<_> = docs.iter().map(|doc| (revision(doc), doc)).collect();
     docs.sort_by_key(|((_, at), _)| *at);
     for ((version, _), doc) in docs {
-        if let Err(error) = add_one(directory, doc, version, keyring) {
+        if let Err(error) = add_one(config, doc, version, keyring) {
             tracing::error!(kind = %doc.kind, account = doc.account, key = doc.key, %error, "skipped an invalid stored resource");
         }
     }
 }
 
 fn add_one(
-    directory: &mut Directory,
+    config: &mut ConfigSnapshot,
     doc: &StoredDoc,
     version: i64,
     keyring: &Keyring,
 ) -> Result<(), serde_json::Error> {
     let id = AccountId::new(doc.account.as_str());
-    let Some(account) = directory.accounts.get_mut(&id).and_then(Arc::get_mut) else {
+    let Some(account) = config.accounts.get_mut(&id).and_then(Arc::get_mut) else {
         return Ok(());
     };
     let (routing, name, fields) =
@@ -123,10 +123,10 @@ fn add_one(
         }
         ResourceKind::InboundNumber => {
             let did: InboundNumber = compile(fields)?;
-            directory.inbound_numbers.entry(did.number.clone()).or_insert((id, did));
+            config.inbound_numbers.entry(did.number.clone()).or_insert((id, did));
         }
         ResourceKind::Application => {
-            directory.application_owners.entry(doc.key.clone()).or_insert(id);
+            config.application_owners.entry(doc.key.clone()).or_insert(id);
         }
         _ => {}
     }
