@@ -87,7 +87,8 @@ impl EventSink for Tracker {
         match event.kind {
             EventKind::Answered { .. } => {
                 self.answered.fetch_add(1, Ordering::Relaxed);
-                let prompt = self.prompt.get().expect("it is made before the first call").clone();
+                let prompt =
+                    self.prompt.get().expect("the prompt is set before the first call").clone();
                 let items = vec![PlayItem::Prompt(prompt)];
                 self.send(Command::Play(Box::new(Play {
                     leg: event.leg,
@@ -133,7 +134,7 @@ impl Engine {
         control::emit(&json!({ "at": "ready" }));
         // Nothing else is running yet, so the blocked thread delays nothing.
         let go = tokio::task::spawn_blocking(move || (commands.recv(), commands));
-        let (command, commands) = go.await.context("the reader of orders panicked")?;
+        let (command, commands) = go.await.context("the command reader panicked")?;
         match command.as_deref() {
             Ok("go") => {}
             Ok(other) => bail!("unknown command {other:?}"),
@@ -153,7 +154,7 @@ impl Engine {
             "played": tracker.played.load(Ordering::Relaxed),
             "ended": tracker.ended.load(Ordering::Relaxed),
             "failures": *tracker.failures.lock(),
-            "heard_packets": tracker.received_packets.load(Ordering::Relaxed),
+            "received_packets": tracker.received_packets.load(Ordering::Relaxed),
             "worst_lateness_ms": tracker.worst_lateness_us.load(Ordering::Relaxed) as f64 / 1_000.0,
         }));
         tokio::task::spawn_blocking(move || while commands.recv().is_ok() {}).await?;

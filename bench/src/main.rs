@@ -33,7 +33,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 #[derive(Parser)]
 #[command(
     name = "yunling-bench",
-    about = "The load and the measuring tools of `cargo xtask bench`"
+    about = "Load generators and measurement tools for `cargo xtask bench`"
 )]
 struct Cli {
     #[command(subcommand)]

@@ -129,11 +129,11 @@ impl Target<'_> {
                 Some(problem) => problem,
             },
             // The panic hook has printed the message.
-            Err(()) => "it panicked, see above".to_owned(),
+            Err(()) => "the target panicked, see above".to_owned(),
         };
         let file = save_input(self.name, input);
         panic!(
-            "{}: {problem}. The input of {} bytes is in {file}; run it again by\n    \
+            "{}: {problem}. The input of {} bytes is in {file}; replay it with\n    \
              YUNLING_FUZZ_REPLAY={file} cargo {}",
             self.name,
             input.len(),
@@ -220,7 +220,7 @@ mod tests {
             assert!(steps != [true; 3], "this panic is part of a test");
             steps.iter().fold(0, |sum, step| sum << 1 | u8::from(*step))
         });
-        assert!(message.contains("it panicked"), "{message}");
+        assert!(message.contains("the target panicked"), "{message}");
         let file =
             message.split("YUNLING_FUZZ_REPLAY=").nth(1).and_then(|rest| rest.split(' ').next());
         let input = std::fs::read(file.unwrap_or_default()).unwrap_or_default();
@@ -244,6 +244,6 @@ mod tests {
             }
             sum
         });
-        assert!(message.contains("of the processor"), "{message}");
+        assert!(message.contains("of CPU time"), "{message}");
     }
 }

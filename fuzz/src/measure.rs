@@ -23,13 +23,13 @@ impl Limits {
         let allowed_bytes = self.fixed_bytes + self.bytes_per_byte * input_len as u64;
         if cost.peak_bytes > allowed_bytes {
             return Some(format!(
-                "it allocated {} bytes at once of {allowed_bytes}",
+                "it allocated {} bytes at once (limit {allowed_bytes})",
                 cost.peak_bytes
             ));
         }
         let cpu_ms = u64::try_from(cost.cpu.as_millis()).unwrap_or(u64::MAX);
         (cpu_ms > self.cpu_ms)
-            .then(|| format!("it took {cpu_ms} ms of the processor of {}", self.cpu_ms))
+            .then(|| format!("it took {cpu_ms} ms of CPU time (limit {})", self.cpu_ms))
     }
 }
 

@@ -46,7 +46,7 @@ pub enum ResponseMode {
 }
 
 pub const OK: ResponseMode = ResponseMode::Reply(200, "", "thanks");
-pub const SERVER_ERROR: ResponseMode = ResponseMode::Reply(500, "", "we are broken");
+pub const SERVER_ERROR: ResponseMode = ResponseMode::Reply(500, "", "server error");
 
 /// A received callback.
 #[derive(Debug, Clone)]
@@ -331,7 +331,8 @@ async fn read_request(stream: &mut TcpStream, buffer: &mut Vec<u8>) -> Option<Ca
         }
         read_more(stream, buffer).await?;
     };
-    let head = String::from_utf8(buffer[..head_length].to_vec()).expect("a head is ASCII");
+    let head =
+        String::from_utf8(buffer[..head_length].to_vec()).expect("the request head is ASCII");
     let mut lines = head.trim_end().split("\r\n");
     let mut request_line = lines.next()?.split(' ');
     let (method, path) = (request_line.next()?.to_owned(), request_line.next()?.to_owned());

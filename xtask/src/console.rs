@@ -27,7 +27,9 @@ pub(crate) fn build(workspace: &Workspace) -> Result<()> {
     let target_dir = workspace.target_dir().join("console");
     let built = target_dir.join("built").join(&hash);
     if !built.join(STAMP).exists() {
-        eprintln!("xtask: building the console (the first time compiles its libraries: minutes)");
+        eprintln!(
+            "xtask: building the console (the first build compiles its libraries and takes minutes)"
+        );
         let toolchain = Toolchain::choose();
         if toolchain == Toolchain::Debian {
             provision::ensure(provision::WASM)?;

@@ -76,14 +76,16 @@ impl DevServer {
     pub(crate) fn stop(mut self) -> Result<Option<String>> {
         if let Some(status) = self.process.try_wait()? {
             eprintln!("{}", self.last_lines());
-            return Ok(Some(format!("`yunling dev` ended by itself: {status}")));
+            return Ok(Some(format!("`yunling dev` exited unexpectedly: {status}")));
         }
         let pid = self.process.id().to_string();
         Command::new("kill").args(["-TERM", &pid]).status().context("cannot run `kill`")?;
         let deadline = Instant::now() + STOP_TIMEOUT;
         while Instant::now() < deadline {
             if let Some(status) = self.process.try_wait()? {
-                return Ok((!status.success()).then(|| format!("`yunling dev` ended by {status}")));
+                return Ok(
+                    (!status.success()).then(|| format!("`yunling dev` exited with {status}"))
+                );
             }
             std::thread::sleep(POLL_INTERVAL);
         }

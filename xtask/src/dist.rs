@@ -108,7 +108,7 @@ pub(crate) fn host_triple() -> Result<String> {
     let text = String::from_utf8_lossy(&output.stdout);
     match text.lines().find_map(|line| line.strip_prefix("host: ")) {
         Some(triple) => Ok(triple.to_owned()),
-        None => bail!("`rustc -vV` names no host: is the toolchain whole?"),
+        None => bail!("`rustc -vV` printed no host: is the toolchain fully installed?"),
     }
 }
 

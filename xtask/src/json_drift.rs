@@ -23,9 +23,11 @@ impl fmt::Display for Drift {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.kind {
             DriftKind::OnlyInCode => write!(f, "{}: new in the code, not committed", self.path),
-            DriftKind::OnlyCommitted => write!(f, "{}: committed, gone from the code", self.path),
+            DriftKind::OnlyCommitted => {
+                write!(f, "{}: committed, removed from the code", self.path)
+            }
             DriftKind::Changed { committed, code } => {
-                write!(f, "{}: committed {committed}, the code says {code}", self.path)
+                write!(f, "{}: committed {committed}, the code generates {code}", self.path)
             }
         }
     }
@@ -101,10 +103,10 @@ mod tests {
         assert_eq!(
             messages,
             [
-                "paths › /a › post: committed 1, the code says 2",
-                "paths › /b: committed, gone from the code",
+                "paths › /a › post: committed 1, the code generates 2",
+                "paths › /b: committed, removed from the code",
                 "paths › /c: new in the code, not committed",
-                "tags › 1: committed, gone from the code",
+                "tags › 1: committed, removed from the code",
             ]
         );
     }

@@ -39,7 +39,7 @@ use anyhow::Result;
 use clap::{Parser, Subcommand};
 
 #[derive(Parser)]
-#[command(name = "cargo xtask", about = "The developer's commands of Yunling", version)]
+#[command(name = "cargo xtask", about = "Yunling development commands", version)]
 struct Cli {
     #[command(subcommand)]
     command: Command,

@@ -47,14 +47,14 @@ impl Openapi {
                 write(&path, &code)?;
                 println!("wrote {file}");
             } else if is_current(file, &path, &code)? {
-                println!("{file} is what the code says");
+                println!("{file} is up to date");
             } else {
                 drifted.push(file);
             }
         }
         if !drifted.is_empty() {
             bail!(
-                "drift in {}: if the change is meant, run `cargo xtask openapi` and commit the result; the published surface must not change",
+                "drift in {}: if the change is intended, run `cargo xtask openapi` and commit the result; the published surface must not change",
                 drifted.join(" and ")
             );
         }
@@ -99,9 +99,9 @@ fn generate(binary: &Path, arguments: &[&str]) -> Result<String> {
         bail!("{command_line} failed ({}): see its message above", output.status);
     }
     let text = String::from_utf8(output.stdout)
-        .with_context(|| format!("{command_line} printed no UTF-8"))?;
+        .with_context(|| format!("{command_line} printed invalid UTF-8"))?;
     serde_json::from_str::<Value>(&text)
-        .with_context(|| format!("{command_line} printed no JSON"))?;
+        .with_context(|| format!("{command_line} printed invalid JSON"))?;
     Ok(format!("{}\n", text.trim_end()))
 }
 

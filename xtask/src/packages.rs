@@ -37,7 +37,7 @@ pub fn python(workspace: &Workspace, requirements: &Path) -> Result<PathBuf> {
 pub(crate) fn path_with(dir: &Path) -> Result<OsString> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let dirs = std::iter::once(dir.to_owned()).chain(std::env::split_paths(&path));
-    std::env::join_paths(dirs).context("the PATH has a folder that cannot stand in it")
+    std::env::join_paths(dirs).context("a folder name has a character that is invalid in PATH")
 }
 
 fn read(file: &Path) -> Result<String> {

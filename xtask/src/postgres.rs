@@ -28,7 +28,8 @@ impl Server {
     /// Creates and starts a server, and waits until it is ready.
     pub fn start() -> Result<Self> {
         let dir = std::env::temp_dir().join(format!("yunling-postgres-{}", std::process::id()));
-        std::fs::create_dir_all(&dir).with_context(|| format!("cannot make {}", dir.display()))?;
+        std::fs::create_dir_all(&dir)
+            .with_context(|| format!("cannot create {}", dir.display()))?;
         let is_root = provision::is_root();
         if is_root {
             // PostgreSQL refuses to run as root.
@@ -119,7 +120,7 @@ impl Server {
 
 /// Finds a server program. Debian does not put these on the PATH.
 fn find_program(name: &str) -> Result<PathBuf> {
-    provision::find(name).with_context(|| format!("`{name}` of PostgreSQL is missing"))
+    provision::find(name).with_context(|| format!("PostgreSQL's `{name}` is missing"))
 }
 
 fn as_owner(is_root: bool, program: &Path) -> Command {

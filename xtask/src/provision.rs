@@ -47,7 +47,7 @@ impl Tool {
 pub const BUILD: &[Tool] =
     &[Tool::new("cc", &["gcc", "libc6-dev"], "compiles SQLite and the cryptographic library")];
 
-const SIPP: Tool = Tool::new("sipp", &["sip-tester"], "plays the carrier in the SIP tests");
+const SIPP: Tool = Tool::new("sipp", &["sip-tester"], "simulates the carrier in the SIP tests");
 
 const NGINX: Tool = Tool::new("nginx", &["nginx-light"], "runs the sample proxy configurations");
 
@@ -65,7 +65,7 @@ pub const PYTHON: Tool = Tool {
 };
 
 const KAMAILIO: Tool = Tool::new("kamailio", &["kamailio"], "is the SIP edge of a cluster");
-const OPENSSL: Tool = Tool::new("openssl", &["openssl"], "makes a certificate for nginx");
+const OPENSSL: Tool = Tool::new("openssl", &["openssl"], "generates a certificate for nginx");
 
 /// For `cargo xtask cluster`.
 pub(crate) const CLUSTER: &[Tool] = &[PYTHON, POSTGRES, KAMAILIO, NGINX, OPENSSL];
@@ -122,7 +122,7 @@ pub(crate) const WEBPHONE: &[Tool] = &[
 pub(crate) const WASM: &[Tool] = &[Tool::new(
     console::DEBIAN_LINKER,
     console::DEBIAN_PACKAGES,
-    "links the console, with Debian's compiler beside it",
+    "links the console, together with Debian's compiler",
 )];
 
 /// For the benchmarks.
@@ -131,13 +131,13 @@ pub const BENCH: &[Tool] = &[SIPP];
 /// For the speech quality benchmark.
 pub const PESQ: &[Tool] = &[
     PYTHON,
-    Tool::new("python3-config", &["python3-dev"], "comes with the headers that `pesq` is built on"),
+    Tool::new("python3-config", &["python3-dev"], "provides the headers needed to build `pesq`"),
 ];
 
 /// For the CDR benchmark.
 pub const DUMPS: &[Tool] = &[
-    Tool::new("sqlite3", &["sqlite3"], "writes a table as CSV, to compare"),
-    Tool::new("psql", &["postgresql-client"], "writes a table as CSV, too"),
+    Tool::new("sqlite3", &["sqlite3"], "exports a SQLite table as CSV for comparison"),
+    Tool::new("psql", &["postgresql-client"], "exports a PostgreSQL table as CSV for comparison"),
 ];
 
 /// Debian installs the PostgreSQL server programs here, in one directory per version.
@@ -191,7 +191,7 @@ pub fn ensure(tools: &[Tool]) -> Result<()> {
     for tool in missing {
         if !tool.is_installed() {
             bail!(
-                "{} did not bring `{}`: install it by hand, then run this command again",
+                "{} did not provide `{}`: install it manually, then run this command again",
                 tool.packages.join(", "),
                 tool.program
             );
@@ -268,12 +268,13 @@ mod tests {
 
     #[test]
     fn tool_that_fails_its_probe_is_missing() {
-        let sh = |probe_args| Tool { probe_args, ..Tool::new("sh", &["dash"], "is everywhere") };
+        let sh =
+            |probe_args| Tool { probe_args, ..Tool::new("sh", &["dash"], "is always installed") };
         assert!(sh(&["-c", "exit 0"]).is_installed() && !sh(&["-c", "exit 1"]).is_installed());
     }
 
     #[test]
     fn ensure_succeeds_when_nothing_is_missing() {
-        assert!(ensure(&[Tool::new("sh", &["dash"], "is everywhere")]).is_ok());
+        assert!(ensure(&[Tool::new("sh", &["dash"], "is always installed")]).is_ok());
     }
 }

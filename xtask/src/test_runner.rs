@@ -57,13 +57,12 @@ pub(crate) fn run(
 
     let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner).clone();
     if hung {
-        tally.fail(format!("did not end within {} min and was killed", timeout.as_secs() / 60));
+        tally.fail(format!("did not finish within {} min and was killed", timeout.as_secs() / 60));
     } else if !status.success() && tally.failed == 0 {
-        tally
-            .fail(format!("ended by {status} without a failed test: a crash, or it did not build"));
+        tally.fail(format!("exited with {status} but no test failed: it crashed or did not build"));
     }
     if !output_closed {
-        tally.fail("left a process behind that still holds its output");
+        tally.fail("leaked a process that still holds its output open");
     }
     Ok(tally)
 }

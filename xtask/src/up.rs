@@ -23,7 +23,7 @@ impl Up {
     pub(crate) fn run(self, workspace: &Workspace) -> Result<()> {
         provision::ensure(provision::BUILD)?;
         eprintln!(
-            "xtask: building into {} (the first build compiles some 450 libraries; later ones take seconds)",
+            "xtask: building into {} (the first build compiles about 450 libraries; later ones take seconds)",
             workspace.target_dir().display()
         );
         // Only the binary embeds the console and PhoneKit, so the libraries compile meanwhile.

@@ -92,7 +92,7 @@ impl Workspace {
             Ok(clone) if clone == this_clone => return Ok(()),
             Ok(clone) => {
                 eprintln!(
-                    "xtask: the target directory was last used by {clone}; our own crates are built anew"
+                    "xtask: the target directory was last used by {clone}; rebuilding the workspace crates"
                 );
                 for profile in ["dev", "release"] {
                     let mut clean = self.cargo("clean");

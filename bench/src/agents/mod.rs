@@ -88,7 +88,7 @@ impl Agents {
             "page": "benchmark", "lang": "en",
         });
         let session = cti.request("auth", auth).await?;
-        let field = |name: &str| session[name].as_str().context(format!("auth gave no {name}"));
+        let field = |name: &str| session[name].as_str().context(format!("auth returned no {name}"));
         let (transport, phone_type) = match self.sip {
             Some(node) => (Transport::udp(self.address, node).await?, "1"),
             None => {

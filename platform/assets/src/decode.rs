@@ -168,7 +168,7 @@ impl<'a> Stream<'a> {
             AudioFormat::OggVorbis | AudioFormat::Flac => {
                 Box::new(OggReader::try_new(source, options).map_err(open_error)?)
             }
-            AudioFormat::Wav => unreachable!("WAV has a reader of its own"),
+            AudioFormat::Wav => unreachable!("WAV has its own reader"),
         };
         let no_audio = || {
             if format == AudioFormat::Aac {
@@ -199,7 +199,7 @@ impl<'a> Stream<'a> {
             AudioFormat::Flac => {
                 Box::new(FlacDecoder::try_new(parameters, &options).map_err(open_error)?)
             }
-            AudioFormat::Wav => unreachable!("WAV has a reader of its own"),
+            AudioFormat::Wav => unreachable!("WAV has its own reader"),
         };
         let (track, declared_frames) = (track.id, track.num_frames);
         Ok(Self { format, reader, decoder, track, declared_frames })

@@ -223,7 +223,7 @@ mod tests {
             ("usual", sine(997.0, 0.1413, 3000, 0.0), 0.0, false),
             ("quiet", sine(997.0, 0.02, 3000, 0.0), 17.0, false),
             ("loud", sine(997.0, 0.9, 3000, 0.0), -16.1, false),
-            ("beyond help", sine(997.0, 0.002, 3000, 0.0), 20.0, false),
+            ("too quiet for the maximum gain", sine(997.0, 0.002, 3000, 0.0), 20.0, false),
             ("a loud transient", add_transient(sine(997.0, 0.04, 3000, 0.0)), 11.0, true),
         ] {
             let mut samples = samples;

@@ -55,13 +55,21 @@ mod tests {
         let cases: [(&str, Vec<u8>, Option<&str>); 9] = [
             ("whole", whole.clone(), None),
             ("one page", page(6), None),
-            ("ended by a page without sound", [&first[..], &without_sound].concat(), None),
-            ("with a tag behind it", [&whole[..], b"TAG and so on"].concat(), None),
+            ("final page without audio", [&first[..], &without_sound].concat(), None),
+            ("with a trailing tag", [&whole[..], b"TAG and so on"].concat(), None),
             ("two streams", [&whole[..], &whole].concat(), None),
-            ("the second one cut", [&whole[..], &first].concat(), Some("a page without that flag")),
-            ("cut between pages", [&first[..], &middle].concat(), Some("a page without that flag")),
-            ("cut by a byte", whole[..whole.len() - 1].to_vec(), Some("a partial page")),
-            ("cut in a head", [&first[..], &last[..20]].concat(), Some("a partial page")),
+            (
+                "second stream truncated",
+                [&whole[..], &first].concat(),
+                Some("a page without that flag"),
+            ),
+            (
+                "truncated between pages",
+                [&first[..], &middle].concat(),
+                Some("a page without that flag"),
+            ),
+            ("truncated by one byte", whole[..whole.len() - 1].to_vec(), Some("a partial page")),
+            ("truncated in a header", [&first[..], &last[..20]].concat(), Some("a partial page")),
         ];
         for (case, file, found) in cases {
             let expected = match found {

@@ -51,7 +51,7 @@ async fn main() -> Result<(), BoxError> {
     writing.await.map_err(|stopped| stopped.error)?;
     store.close().await?;
     if now()? > due_at {
-        return Err("the filling took so long that callbacks went out meanwhile".into());
+        return Err("inserting took so long that callbacks became due before it finished".into());
     }
     Ok(())
 }

@@ -114,7 +114,7 @@ async fn measure_bulk_writes(store: &Store) -> Result<(), Box<dyn std::error::Er
     let (written, worst) = tokio::join!(writing, worst_wait(store, started));
     written?;
     println!(
-        "bulk, turns of {BULK_ROWS}: {:.0} rows/s; a live write beside it waited {worst:?} at most",
+        "bulk, chunks of {BULK_ROWS}: {:.0} rows/s; a concurrent live write waited {worst:?} at most",
         ROWS as f64 / started.elapsed().as_secs_f64()
     );
     let count = store

@@ -20,7 +20,7 @@ const MAX_ATTEMPTS: usize = 40;
 #[derive(Debug, thiserror::Error)]
 pub enum CommandError {
     /// The command is invalid, or not allowed in the call's state.
-    #[error("the simulated carrier refused the order ({code}): {reason}")]
+    #[error("the simulated carrier refused the command ({code}): {reason}")]
     Refused {
         /// 400 invalid, 404 no such call, 480 not possible now, 503 no free RTP port.
         code: u16,

@@ -58,7 +58,7 @@ impl WavFile {
     /// Writes to the existing file `at` instead of the temporary path.
     #[cfg(test)]
     pub(super) fn for_test(at: &Path, path: &Path) -> Self {
-        let file = OpenOptions::new().write(true).open(at).expect("it is there");
+        let file = OpenOptions::new().write(true).open(at).expect("the file exists");
         Self { file, path: path.to_owned(), unfinished_path: unfinished_path(path) }
     }
 

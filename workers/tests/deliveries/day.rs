@@ -43,7 +43,7 @@ impl Simulation {
     }
 
     async fn settle(&self) {
-        until("what is due was tried", async || {
+        until("all due deliveries are attempted", async || {
             self.world.count("delivery_attempt", "1 = 1").await >= self.attempts
         })
         .await;
@@ -99,7 +99,8 @@ async fn a_dead_endpoint_delays_no_others_and_is_disabled_after_days() {
     let world = simulation.world;
     let mailbox = Mailbox::install(&world);
     let workers = Workers::start(world.app.clone(), world.wake.clone()).await.unwrap();
-    until("it is disabled", async || world.receiver(&down).await.disabled_at.is_some()).await;
+    until("the endpoint is disabled", async || world.receiver(&down).await.disabled_at.is_some())
+        .await;
     let audit = world.audit().await;
     assert_eq!((audit.len(), audit[0].action.as_str()), (1, "endpoint.disable"));
     assert!(mailbox.emails().await[0].text.expose().contains("failed for several days"));

@@ -45,10 +45,11 @@ async fn first_attempts_of_a_conversation_arrive_in_order() {
     };
     // The first events fail and wait for their retries, while the later ones proceed.
     world.enqueue([events("x", 0, 20), events("y", 0, 20)].concat()).await;
-    until("some were tried", async || receiver.count() >= 10).await;
+    until("some deliveries are attempted", async || receiver.count() >= 10).await;
     receiver.respond_with(OK);
     world.enqueue([events("x", 20, EVENTS), events("y", 20, EVENTS)].concat()).await;
-    until("each was tried once", async || receiver.count() >= 2 * EVENTS as usize).await;
+    until("each delivery is attempted once", async || receiver.count() >= 2 * EVENTS as usize)
+        .await;
     for conversation in ["x", "y"] {
         let order: Vec<u32> = receiver
             .callbacks()

@@ -136,7 +136,7 @@ async fn an_endpoint_that_fails_for_days_is_disabled_with_an_alarm() {
     deliveries.stop().await;
 
     let workers = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
-    until("it is disabled", async || {
+    until("the endpoint is disabled", async || {
         world.receiver(&receiver.cdr_url()).await.disabled_at.is_some()
     })
     .await;
@@ -170,7 +170,8 @@ async fn a_node_deletes_its_exports_though_another_one_gets_the_jobs() {
     let world = World::open().await;
     world.clock.set(LONG_AGO);
     let another = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
-    until("it has had the job", async || count_done(&world, "call_records").await > 0).await;
+    until("the call_records job is done", async || count_done(&world, "call_records").await > 0)
+        .await;
     let export = NewExport {
         id: "EX1".to_owned(),
         account: AccountId::new(ACCOUNT),
@@ -195,8 +196,10 @@ async fn a_node_deletes_its_exports_though_another_one_gets_the_jobs() {
     assert!(cancelled.await.unwrap());
     assert_eq!(world.execute("UPDATE cdr_export SET node = '10000'").await, 1);
     let workers = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
-    until("it is deleted", async || world.count("cdr_export", "expires_at IS NULL").await == 1)
-        .await;
+    until("the expired export is deleted", async || {
+        world.count("cdr_export", "expires_at IS NULL").await == 1
+    })
+    .await;
     workers.stop().await;
     another.stop().await;
 }

@@ -107,7 +107,7 @@ async fn every_response_is_classified_and_stored() {
             head: Some("gone"),
             wait_ms: None,
         },
-        failed(SERVER_ERROR, Some(500), "returned 500", Some("we are broken"), soon),
+        failed(SERVER_ERROR, Some(500), "returned 500", Some("server error"), soon),
         failed(
             ResponseMode::Reply(404, "", "\0no"),
             Some(404),
@@ -240,7 +240,7 @@ async fn an_unsignable_callback_is_postponed_without_using_an_attempt() {
     // More often than the maximum number of attempts.
     for _ in 0..12 {
         let now = world.app.clock().now();
-        until("it was put off", async || {
+        until("the delivery is postponed", async || {
             world.delivery("1").await.0.next_at == now.plus_ms(60_000)
         })
         .await;
@@ -251,7 +251,7 @@ async fn an_unsignable_callback_is_postponed_without_using_an_attempt() {
     }
     assert_eq!(receiver.count(), 0);
     world.restore_secrets(original_docs).await;
-    until("it is delivered", async || {
+    until("the callback is delivered", async || {
         let (delivery, _) = world.delivery("1").await;
         world.clock.set(delivery.next_at.max(world.app.clock().now()));
         delivery.state == DeliveryState::Delivered

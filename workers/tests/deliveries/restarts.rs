@@ -13,7 +13,7 @@ async fn a_delivery_in_flight_at_a_crash_is_sent_again() {
     settings.callbacks.timeout_ms = 60_000;
     let deliveries = world.start_with(&settings);
     world.enqueue(vec![world.event("1", &receiver.cdr_url())]).await;
-    until("it is in flight", async || receiver.count() == 1).await;
+    until("the attempt is in flight", async || receiver.count() == 1).await;
     // `stop_timeout_ms` is 0, so the attempt is dropped at once and the row stays claimed, as after
     // a kill.
     deliveries.stop().await;
@@ -67,7 +67,7 @@ async fn attempts_in_flight_may_finish_at_shutdown() {
         yunling_workers::DeliverySettings { stop_timeout_ms: 30_000, ..World::settings() };
     let deliveries = world.start_with(&settings);
     world.enqueue(vec![world.event("1", &receiver.cdr_url())]).await;
-    until("it is in flight", async || receiver.count() == 1).await;
+    until("the attempt is in flight", async || receiver.count() == 1).await;
     deliveries.stop().await;
     assert_eq!(world.delivery("1").await.0.state, DeliveryState::Delivered);
 }

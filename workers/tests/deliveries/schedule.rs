@@ -57,7 +57,7 @@ async fn a_receiver_that_is_down_for_a_while_loses_nothing() {
     let deliveries = world.start();
     let ids: Vec<String> = (0..EVENTS).map(|n| n.to_string()).collect();
     world.enqueue(ids.iter().map(|id| world.event(id, &receiver.cdr_url())).collect()).await;
-    until("each was tried once", async || receiver.count() >= EVENTS).await;
+    until("each delivery is attempted once", async || receiver.count() >= EVENTS).await;
     for id in &ids {
         world.wait_for_attempts(id, 1).await;
     }

@@ -62,7 +62,7 @@ impl Mailbox {
 
     /// Waits for mail, and returns all of it.
     pub(crate) async fn emails(&self) -> Vec<OutgoingEmail> {
-        until("a mail is sent", async || !self.0.lock().unwrap().is_empty()).await;
+        until("an email is sent", async || !self.0.lock().unwrap().is_empty()).await;
         self.0.lock().unwrap().clone()
     }
 }
@@ -156,7 +156,7 @@ impl World {
         deliveries::get(self.app.store().reader(), &AccountId::new(ACCOUNT), &id)
             .await
             .unwrap()
-            .expect("the delivery is there")
+            .expect("the delivery exists")
     }
 
     /// Waits until `count` attempts of the delivery are stored.
@@ -187,7 +187,7 @@ impl World {
     pub(crate) async fn endpoint(&self, url: &str) -> Endpoint {
         let account = AccountId::new(ACCOUNT);
         let all = endpoints::list(self.app.store().reader(), &account).await.unwrap();
-        all.into_iter().find(|endpoint| endpoint.url == url).expect("the endpoint is there")
+        all.into_iter().find(|endpoint| endpoint.url == url).expect("the endpoint exists")
     }
 
     /// Makes every application's secret unreadable, as if sealed with another key. Returns the
@@ -203,8 +203,9 @@ impl World {
             let doc: serde_json::Value =
                 serde_json::from_str(&self.query_strings(&sql).await[0]).unwrap();
             let doc = doc.to_string();
-            let (head, sealed) = doc.split_once("\"sealed\":\"").expect("it has a secret");
-            let (sealed, tail) = sealed.split_once('"').expect("it ends");
+            let (head, sealed) =
+                doc.split_once("\"sealed\":\"").expect("the document has a sealed secret");
+            let (sealed, tail) = sealed.split_once('"').expect("the secret has a closing quote");
             let sealed: String = sealed.chars().rev().collect();
             damaged.push((key.clone(), format!("{head}\"sealed\":\"{sealed}\"{tail}")));
             docs.push((key, doc));
@@ -283,5 +284,5 @@ pub(crate) async fn until(description: &str, mut condition: impl AsyncFnMut() ->
     };
     tokio::time::timeout(Duration::from_secs(60), polling)
         .await
-        .unwrap_or_else(|_| panic!("waited in vain until {description}"));
+        .unwrap_or_else(|_| panic!("timed out waiting until {description}"));
 }

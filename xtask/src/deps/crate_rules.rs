@@ -9,7 +9,7 @@ struct CrateRule {
     imports: &'static [&'static str],
     /// Additional workspace crates that its tests may import.
     test_imports: &'static [&'static str],
-    /// Libraries that must not be linked into it, directly or through others.
+    /// Libraries that must not be linked into it, directly or transitively.
     never_links: &'static [&'static str],
 }
 
@@ -168,7 +168,7 @@ pub(crate) fn violations(graph: &Graph) -> Vec<String> {
         }
         for banned in rule.never_links.iter().filter(|banned| member.linked.contains(**banned)) {
             violations.push(format!(
-                "{name} links {banned}, directly or through others: `cargo tree -p {name} -e normal -i {banned}` shows how"
+                "{name} links {banned}, directly or transitively: `cargo tree -p {name} -e normal -i {banned}` shows how"
             ));
         }
         for (library, owners) in LIBRARY_OWNERS {

@@ -100,7 +100,7 @@ fn check_length(source: &Source) -> Vec<String> {
         return Vec::new();
     }
     vec![format!(
-        "{}: {lines} lines; over {MAX_LINES} its head must say `{LONG_BECAUSE} …`, or it is split",
+        "{}: {lines} lines; over {MAX_LINES}, split it or add `{LONG_BECAUSE} …` to its header",
         source.path
     )]
 }
@@ -129,7 +129,7 @@ fn check_purity(source: &Source) -> Vec<String> {
         .filter_map(|(number, line)| {
             let found = IMPURE_APIS.iter().find(|impure| line.contains(**impure))?;
             Some(format!(
-                "{}:{number}: {found} in pure code; take what it gives as an argument",
+                "{}:{number}: {found} in pure code; pass the value as an argument",
                 source.path
             ))
         })

@@ -34,7 +34,7 @@ impl Sdk {
                 std::fs::write(&path, text).with_context(|| format!("cannot write {file}"))?;
                 println!("wrote {file}");
             } else if std::fs::read_to_string(&path).is_ok_and(|committed| committed == text) {
-                println!("{file} is what {DESCRIPTION} says");
+                println!("{file} matches {DESCRIPTION}");
             } else {
                 drifted.push(file);
             }

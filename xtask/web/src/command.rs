@@ -36,7 +36,7 @@ pub fn run(command: &mut Command) -> Result<()> {
     let command_line = format_command(command);
     let status = command.status().with_context(|| format!("cannot start `{command_line}`"))?;
     if !status.success() {
-        bail!("`{command_line}` failed ({status}): its own message is above");
+        bail!("`{command_line}` failed ({status}): see its output above");
     }
     Ok(())
 }

@@ -34,10 +34,10 @@ fn request(http: SocketAddr, method: &str, path: &str, body: &str) -> Result<(Va
     stream.write_all(head.as_bytes())?;
     stream.write_all(body.as_bytes())?;
     let mut response = String::new();
-    stream.read_to_string(&mut response).with_context(|| format!("no answer to {path}"))?;
+    stream.read_to_string(&mut response).with_context(|| format!("no response to {path}"))?;
     let elapsed = started.elapsed();
     let status = response.split_ascii_whitespace().nth(1).unwrap_or_default();
-    ensure!(status.starts_with('2'), "{method} {path} was answered {response}");
-    let (_, body) = response.split_once("\r\n\r\n").context("the answer has no body")?;
+    ensure!(status.starts_with('2'), "{method} {path} returned {response}");
+    let (_, body) = response.split_once("\r\n\r\n").context("the response has no body")?;
     Ok((serde_json::from_str(body)?, elapsed))
 }

@@ -62,15 +62,16 @@ impl ChildProcess {
         log: &Path,
     ) -> Result<Self> {
         let process = Self::start(name, program, arguments, log)?;
-        process.next_message(Duration::from_secs(30)).with_context(|| {
-            format!("{name} did not begin; what it said is in {}", log.display())
-        })?;
+        process
+            .next_message(Duration::from_secs(30))
+            .with_context(|| format!("{name} did not start; its output is in {}", log.display()))?;
         Ok(process)
     }
 
     pub(crate) fn send_line(&mut self, line: &str) -> Result<()> {
         let input = self.input.as_mut().context("its standard input is closed")?;
-        writeln!(input, "{line}").with_context(|| format!("{} does not listen", self.name))
+        writeln!(input, "{line}")
+            .with_context(|| format!("cannot write to the standard input of {}", self.name))
     }
 
     /// Waits for the next JSON line.
@@ -78,9 +79,9 @@ impl ChildProcess {
         match self.messages.recv_timeout(timeout) {
             Ok(value) => Ok(value),
             Err(RecvTimeoutError::Timeout) => {
-                bail!("{} said nothing for {} s", self.name, timeout.as_secs())
+                bail!("{} printed nothing for {} s", self.name, timeout.as_secs())
             }
-            Err(RecvTimeoutError::Disconnected) => bail!("{} has ended", self.name),
+            Err(RecvTimeoutError::Disconnected) => bail!("{} has exited", self.name),
         }
     }
 

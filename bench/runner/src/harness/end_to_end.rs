@@ -147,7 +147,7 @@ pub(crate) fn measure_accept_rate(tools: &Tools, length: RunLength) -> Result<Ro
         Ok((is_clean, json!({ "cores": cpu.core_share(), "requested": request_stats })))
     })?;
     let label =
-        format!("requests accepted per second, 99 % within {limit_ms:.0} ms, dialling held");
+        format!("requests accepted per second, 99 % within {limit_ms:.0} ms, dialling paused");
     Ok(Row::new('f', label, highest, attempts).target(Target::AtLeast(1_000.0)))
 }
 

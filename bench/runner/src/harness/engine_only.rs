@@ -177,7 +177,7 @@ impl EngineBench<'_, '_> {
         for calls in levels {
             let outcome = self.run(concurrent_load(*calls), true)?;
             let (cpu, peak_usage, media_stats) =
-                outcome.window.as_ref().context("it was watched")?;
+                outcome.window.as_ref().context("the run has no measurement window")?;
             let detail = json!({
                 "window": media_stats,
                 "whole": outcome.to_json(),
@@ -235,7 +235,8 @@ impl EngineBench<'_, '_> {
             let outcome = self.run(concurrent_load(1_000), true);
             self.callees.set_echo(true)?;
             let outcome = outcome?;
-            let (cpu, _, media_stats) = outcome.window.as_ref().context("it was watched")?;
+            let (cpu, _, media_stats) =
+                outcome.window.as_ref().context("the run has no measurement window")?;
             let label = "1,000 prompts, callees silent: % of a core";
             rows.push(Row::new('d', label, 100.0 * cpu.core_share(), media_stats.clone()));
         }

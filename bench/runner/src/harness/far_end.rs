@@ -99,7 +99,7 @@ impl<'a> FarEnd<'a> {
         let stats_file = folder.join(format!("{name}.csv"));
         // The file may not exist.
         let _ = std::fs::remove_file(&stats_file);
-        let sipp = xtask::provision::find("sipp").context("`sipp` is not there")?;
+        let sipp = xtask::provision::find("sipp").context("`sipp` is not installed")?;
         let path = |path: &Path| path.to_string_lossy().into_owned();
         let arguments = [
             "-sf".to_owned(),
@@ -176,9 +176,10 @@ impl SippServer {
 
     /// Returns sipp's stats, which are up to a second old.
     pub(crate) fn stats(&self) -> Result<SippStats> {
-        let text = std::fs::read_to_string(&self.stats_file)
-            .with_context(|| format!("sipp left no {}", self.stats_file.display()))?;
-        parse_stats(&text).context("sipp's statistics are not as known")
+        let text = std::fs::read_to_string(&self.stats_file).with_context(|| {
+            format!("cannot read sipp's statistics file {}", self.stats_file.display())
+        })?;
+        parse_stats(&text).context("sipp's statistics have an unexpected format")
     }
 }
 
@@ -217,13 +218,13 @@ pub(crate) fn free_udp(ip: IpAddr) -> Result<SocketAddr> {
 /// Waits until sipp has bound its port.
 fn wait_until_bound(address: SocketAddr, sipp: &mut ChildProcess) -> Result<()> {
     for _ in 0..200 {
-        anyhow::ensure!(sipp.is_running(), "sipp ended at once: try it with `sipp -v`");
+        anyhow::ensure!(sipp.is_running(), "sipp exited immediately: check it with `sipp -v`");
         if UdpSocket::bind(address).is_err() {
             return Ok(());
         }
         std::thread::sleep(Duration::from_millis(20));
     }
-    anyhow::bail!("sipp does not listen on {address}")
+    anyhow::bail!("sipp is not listening on {address}")
 }
 
 #[cfg(test)]

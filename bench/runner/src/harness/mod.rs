@@ -89,7 +89,7 @@ impl Tools {
         }
         let tools = Self { bench, yunling, out_dir: workspace.target_dir().join("bench") };
         std::fs::create_dir_all(&tools.out_dir)
-            .with_context(|| format!("cannot make {}", tools.out_dir.display()))?;
+            .with_context(|| format!("cannot create {}", tools.out_dir.display()))?;
         Ok(tools)
     }
 }
@@ -101,7 +101,7 @@ pub(crate) fn finish(tools: &Tools, subject: &str, mut rows: Vec<Row>) -> Result
     let text = serde_json::to_string_pretty(&table::document(&rows, &machine_info()))?;
     std::fs::write(&file, text).with_context(|| format!("cannot write {}", file.display()))?;
     print!("\n{}", table::render(&rows));
-    println!("\nall that was seen: {}", file.display());
+    println!("\nfull results: {}", file.display());
     Ok(())
 }
 

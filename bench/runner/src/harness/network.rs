@@ -56,7 +56,9 @@ mod tests {
     fn a_stall_releases_its_packets_together_every_two_seconds() {
         let delays = Network::Stalls.delays_ms(1, 1_000);
         let mut releases = Vec::new();
-        for (index, delay) in delays.iter().map(|delay| delay.expect("not lost")).enumerate() {
+        for (index, delay) in
+            delays.iter().map(|delay| delay.expect("no packet is lost")).enumerate()
+        {
             assert!(delay <= 150.0);
             if delay > 0.0 {
                 releases.push((index as f64 * FRAME_MS + delay).round());
@@ -70,7 +72,8 @@ mod tests {
     #[test]
     fn jitter_and_loss_have_the_stated_size() {
         let jitter = Network::Jitter.delays_ms(1, 10_000);
-        let max_delay = jitter.iter().map(|delay| delay.expect("not lost")).fold(0.0, f64::max);
+        let max_delay =
+            jitter.iter().map(|delay| delay.expect("no packet is lost")).fold(0.0, f64::max);
         assert!((79.0..=80.0).contains(&max_delay), "{max_delay}");
         let lost = Network::Loss.delays_ms(1, 10_000).into_iter().filter(Option::is_none).count();
         assert!((250..=350).contains(&lost), "{lost}");

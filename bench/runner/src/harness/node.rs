@@ -284,7 +284,7 @@ fn wait_until_healthy(http: SocketAddr, process: &mut ChildProcess, log: &Path) 
     let deadline = Instant::now() + START_TIMEOUT;
     while Instant::now() < deadline {
         if !process.is_running() {
-            bail!("yunling did not start; what it said is in {}", log.display());
+            bail!("yunling did not start; its output is in {}", log.display());
         }
         if is_healthy(http).unwrap_or(false) {
             return Ok(());

@@ -52,7 +52,7 @@ impl ReferenceEngine {
         let result = self.run_notices("cost", load)?;
         let cost = result["cpu_s_per_1000_calls"]
             .as_f64()
-            .context("the reference engine's report names no CPU")?;
+            .context("the reference engine's report has no CPU usage")?;
         Ok((cost, result))
     }
 
@@ -90,8 +90,9 @@ impl ReferenceEngine {
             .context("cannot start the reference engine's script")?;
         let result = parse_report(&output.stdout)?;
         eprintln!("  the reference engine: {result}");
-        let number =
-            |value: &Value| value.as_f64().context("the reference engine's report lacks a figure");
+        let number = |value: &Value| {
+            value.as_f64().context("the reference engine's report is missing a value")
+        };
         Ok(ReferenceBridgeStats {
             percent_per_100: number(&result["cpu_pct_per_100_calls"])?,
             round_trip_p99_ms: number(&result["gen"]["p99"])?,
@@ -155,8 +156,9 @@ impl ReferenceEngine {
 fn parse_report(output: &[u8]) -> Result<Value> {
     let text = String::from_utf8_lossy(output);
     let line = text.lines().rev().find(|line| line.starts_with('{'));
-    serde_json::from_str(line.unwrap_or_default())
-        .with_context(|| format!("the reference engine's script printed no report, but {text:?}"))
+    serde_json::from_str(line.unwrap_or_default()).with_context(|| {
+        format!("the reference engine's script printed {text:?} instead of a report")
+    })
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -29,10 +29,11 @@ impl Usage {
     pub(crate) fn from_pid(pid: u32) -> Result<Self> {
         let read = |file: &str| {
             std::fs::read_to_string(format!("/proc/{pid}/{file}"))
-                .with_context(|| format!("process {pid} has ended"))
+                .with_context(|| format!("process {pid} has exited"))
         };
-        let cpu_s = parse_cpu_s(&read("stat")?).context("/proc/PID/stat is not as known")?;
-        let rss_kb = parse_rss_kb(&read("status")?).context("/proc/PID/status names no VmRSS")?;
+        let cpu_s =
+            parse_cpu_s(&read("stat")?).context("/proc/PID/stat has an unexpected format")?;
+        let rss_kb = parse_rss_kb(&read("status")?).context("/proc/PID/status has no VmRSS")?;
         Ok(Self { at: Instant::now(), cpu_s, rss_kb })
     }
 }

@@ -132,7 +132,7 @@ impl Bridges {
         if has('c') {
             log_progress("(c) A-law and µ-law");
             let measurement = sides.run(Load { codec: Codec::Pcmu, ..Load::plain(100) })?;
-            let label = "100 conversations, one law into the other: % of a core";
+            let label = "100 conversations, transcoded: % of a core";
             rows.push(measurement.cost('c', label, None));
         }
         if has('d') {
@@ -142,7 +142,7 @@ impl Bridges {
             rows.push(measurement.cost('d', label, None));
         }
         if has('e') {
-            log_progress("(e) the way through");
+            log_progress("(e) relay latency");
             let reference_at_300 =
                 if length == RunLength::Full { on_reference(300, Recorded::No)? } else { None };
             rows.push(sides.run(Load::plain(300))?.round_trip(300, reference_at_300));
@@ -233,16 +233,17 @@ impl Sides<'_> {
         let _ = std::fs::remove_dir_all(&folder);
         ensure!(
             caller_stats["streams"] == load.conversations,
-            "not all were spoken to: {caller_stats}"
+            "not every conversation has an audio stream: {caller_stats}"
         );
         // Mixed or transcoded packets do not return unchanged.
         if load.parties == 2 && load.codec == Codec::Pcma {
             ensure!(
                 caller_stats["returned"].as_u64() > Some(0),
-                "nothing came back: {caller_stats}"
+                "no packets were returned: {caller_stats}"
             );
         }
-        let number = |value: &Value| value.as_f64().context("the media tool names no figure");
+        let number =
+            |value: &Value| value.as_f64().context("the media tool's report is missing a value");
         let cpu = after - before;
         Ok(Measurement {
             percent_per_100: 1e4 * cpu.core_share() / f64::from(load.conversations),
@@ -301,7 +302,7 @@ impl Conversations {
         let timeout = Duration::from_secs_f64(f64::from(count) / CONVERSATIONS_PER_S + 60.0);
         engine.send_line("go")?;
         let up = engine.wait_for("up", timeout)?;
-        ensure!(up["conversations"] == count, "not all were answered: {up}");
+        ensure!(up["conversations"] == count, "not all calls were answered: {up}");
         Ok(Self { engine, recordings: record_dir.map_or(0, |_| count), timeout })
     }
 
@@ -311,7 +312,7 @@ impl Conversations {
         let stats = self.engine.wait_for("ended", self.timeout)?;
         self.engine.stop(Duration::from_secs(5));
         let none_failed = stats["failures"].as_object().is_some_and(serde_json::Map::is_empty);
-        ensure!(none_failed, "something failed: {stats}");
+        ensure!(none_failed, "the engine reported failures: {stats}");
         let is_all_recorded = stats["recorded"] == self.recordings;
         ensure!(is_all_recorded && stats["recording_lost_ms"] == 0, "recordings lost: {stats}");
         Ok(stats)

@@ -66,7 +66,7 @@ impl Captchas {
         let file = tools.out_dir.join("captcha.json");
         std::fs::write(&file, serde_json::to_string_pretty(&results)?)
             .with_context(|| format!("cannot write {}", file.display()))?;
-        println!("all that was seen: {}", file.display());
+        println!("full results: {}", file.display());
         Ok(())
     }
 
@@ -75,7 +75,7 @@ impl Captchas {
         let captchas = if self.quick { 100 } else { 1_000 };
         let mut results = Vec::new();
         for numbers in [0, batch] {
-            log_progress(&format!("{captchas} captchas beside a batch of {numbers}"));
+            log_progress(&format!("{captchas} captchas during a batch of {numbers}"));
             let captcha_args = [("--captchas", captchas.to_string()), ("--per-s", "10".to_owned())];
             results.push(measure(tools, numbers, &captcha_args)?);
         }
@@ -104,10 +104,10 @@ impl Captchas {
 
 /// Measures single notices while batches are being accepted.
 fn measure_accepting(tools: &Tools, batch: u32) -> Result<Value> {
-    log_progress(&format!("single notices while {BATCH_COUNT} batches of {batch} are taken in"));
+    log_progress(&format!("single notices while {BATCH_COUNT} batches of {batch} are submitted"));
     let results = measure(tools, batch, &[("--accepting", BATCH_COUNT.to_string())])?;
     println!(
-        "\nsingle notices while batches of {batch} are taken in ({:.0} ms each): p50 {:.1} ms, \
+        "\nsingle notices while batches of {batch} are submitted ({:.0} ms each): p50 {:.1} ms, \
          p99 {:.1} ms of {}; alone p99 {:.1} ms",
         metric(&results, "accepted_in_p50_ms"),
         metric(&results, "p50_ms"),

@@ -100,18 +100,18 @@ const INDEXED: &[Filter] = &[
 
 /// Filters that scan rows. Some match nothing, so that they scan as many rows as a page allows.
 const SCANNED: &[Filter] = &[
-    ("trunk that carried nothing", |_| "&trunk=nowhere".to_owned()),
-    ("trunk that carried a thousandth", |_| "&trunk=rare".to_owned()),
-    ("cause that nothing had", |_| "&cause=time-out".to_owned()),
-    ("callType that nobody asked for", |_| "&callType=captcha".to_owned()),
+    ("trunk with no matches", |_| "&trunk=nowhere".to_owned()),
+    ("trunk matching 0.1 %", |_| "&trunk=rare".to_owned()),
+    ("cause with no matches", |_| "&cause=time-out".to_owned()),
+    ("callType with no matches", |_| "&callType=captcha".to_owned()),
     ("result", |_| "&result=1".to_owned()),
     ("byeType", |_| "&byeType=2".to_owned()),
-    ("application, trunk that carried nothing", |_| format!("&application={APPID}&trunk=nowhere")),
+    ("application, trunk with no matches", |_| format!("&application={APPID}&trunk=nowhere")),
     ("from, result, callType", |sample| {
         format!("&from=01080001{}&result=1&callType=captcha", 100 + sample % 10)
     }),
     ("agent, another queue", |sample| format!("&agent={}&queue=nowhere", 1_000 + sample)),
-    ("application, another line", |_| format!("&application={APPID}&from=01080001999")),
+    ("application, another caller ID", |_| format!("&application={APPID}&from=01080001999")),
 ];
 
 /// The filters whose first and deep pages are compared.
@@ -173,7 +173,7 @@ impl Cdrs {
         tools: &Tools,
         rows: &mut Vec<Row>,
     ) -> Result<()> {
-        log_progress(&format!("{name}: {} rows are filled in", self.rows));
+        log_progress(&format!("{name}: inserted {} rows", self.rows));
         let filler = tools.yunling.with_file_name("examples").join("fill_cdrs");
         run(Command::new(filler).args([url, &self.rows.to_string(), ACCOUNT, APPID]))?;
         // Flush first: writing back gigabytes would delay the reads.
@@ -251,7 +251,7 @@ impl CdrBench<'_> {
             details.push(json!({ "conditions": name, "first_ms": first, "deep_ms": deep }));
         }
         let label =
-            format!("{}: a page behind 99 % of the records (reference: the first), ms", self.name);
+            format!("{}: a page after 99 % of the records (reference: the first), ms", self.name);
         Ok(Row::new('c', label, slowest_deep_ms, json!(details)).reference(Some(first_page_ms)))
     }
 
@@ -288,7 +288,7 @@ impl CdrBench<'_> {
         let http = self.node.http;
         let (started, before) = (Instant::now(), self.node.usage()?);
         let created = api_client::post(http, "/api/v1/cdr-exports", &json!({ "format": format }))?;
-        let id = created["id"].as_str().context("an export has an id")?;
+        let id = created["id"].as_str().context("the export has no ID")?;
         let timeout = Duration::from_secs(60 + self.rows / MIN_ROWS_PER_S);
         let mut peak_kb = before.rss_kb;
         let export = loop {

@@ -79,14 +79,14 @@ fn measure_takeover(tools: &Tools, callees: &mut FarEnd<'_>) -> Result<Row> {
     // The others join later, so that the first node has all the calls.
     let mut testbed = Testbed::start(tools, &setup)?;
     testbed.customer.send_line(&format!("{ORPHANED_CALLS} 20 13800 -"))?;
-    wait_until("all callees hear audio", || {
+    wait_until("all callees receive audio", || {
         Ok(callees.media_stats()?["streams"] == ORPHANED_CALLS)
     })?;
     let _others = (1..NODES).map(|index| testbed.join(tools, index)).collect::<Result<Vec<_>>>()?;
     ensure!(sipp.stats()?.successful == 0, "a call ended before its node was killed");
     let killed_at = Instant::now();
     testbed.kill_first();
-    wait_until("all callees have a BYE", || {
+    wait_until("all callees receive a BYE", || {
         // sipp may be writing the file.
         Ok(sipp.stats().is_ok_and(|stats| stats.successful == u64::from(ORPHANED_CALLS)))
     })?;
@@ -99,7 +99,11 @@ fn measure_takeover(tools: &Tools, callees: &mut FarEnd<'_>) -> Result<Row> {
 fn wait_until(description: &str, mut condition: impl FnMut() -> Result<bool>) -> Result<()> {
     let start = Instant::now();
     while !condition()? {
-        ensure!(start.elapsed() < TIMEOUT, "not within {} s: {description}", TIMEOUT.as_secs());
+        ensure!(
+            start.elapsed() < TIMEOUT,
+            "timed out after {} s waiting until {description}",
+            TIMEOUT.as_secs()
+        );
         std::thread::sleep(Duration::from_millis(100));
     }
     Ok(())

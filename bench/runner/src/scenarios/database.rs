@@ -40,14 +40,14 @@ pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> 
         }
         if options.includes_part(CAPTCHA_LATENCY) {
             let result = node.run_batch(numbers, LATENCY, 10_000)?;
-            let label = "captcha request to INVITE beside the batch with latency, p99, ms";
+            let label = "captcha request to INVITE during the batch with latency, p99, ms";
             rows.push(row('b', label, "captcha_p99_ms", &result).target(Target::AtMost(150.0)));
         }
     }
     if options.includes_part(ROUND_TRIPS) {
         let result =
             RelayedNode::start(tools, FEW_CHANNELS)?.run_batch(numbers / 10, Duration::ZERO, 0)?;
-        let label = format!("round trips per call on {FEW_CHANNELS} lines, polling included");
+        let label = format!("round trips per call on {FEW_CHANNELS} channels, polling included");
         rows.push(row('c', &label, "round_trips_per_call", &result).target(Target::AtMost(4.0)));
     }
     Ok(())

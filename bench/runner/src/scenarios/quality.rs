@@ -179,7 +179,7 @@ impl Parties {
         let process = ChildProcess::start("main.py", python, arguments, &log)?;
         let mut parties = Self { process, log, speakers: String::new(), listeners: String::new() };
         let ready = parties.wait_for("ready")?;
-        let address = |side: &str| ready[side].as_str().context("main.py named no address");
+        let address = |side: &str| ready[side].as_str().context("main.py reported no address");
         parties.speakers = address("speakers")?.to_owned();
         parties.listeners = address("listeners")?.to_owned();
         Ok(parties)
@@ -193,7 +193,7 @@ impl Parties {
     /// Sends the speech. Returns the worst lateness of a sent packet, in milliseconds.
     fn send_speech(&mut self) -> Result<f64> {
         self.process.send_line("talk")?;
-        self.wait_for("spoken")?["lateness_ms"].as_f64().context("main.py named no lateness")
+        self.wait_for("spoken")?["lateness_ms"].as_f64().context("main.py reported no lateness")
     }
 
     fn score(mut self, recordings: &Path, lateness_ms: f64) -> Result<Scores> {

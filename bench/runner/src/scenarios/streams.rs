@@ -56,7 +56,7 @@ pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> 
         (report(&mut bot)?, phones.media_stats()?, node.usage()? - before);
     ensure!(bot_stats["streams"] == count, "a stream broke: {bot_stats}");
 
-    let number = |value: &Value| value.as_f64().context("a figure is missing");
+    let number = |value: &Value| value.as_f64().context("a measurement is missing");
     let delays = &bot_stats["delays"];
     let directions = [
         ('a', "caller to server", &delays["p99_ms"], &delays["count"], &phone_stats, delays),

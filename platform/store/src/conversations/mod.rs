@@ -106,14 +106,14 @@ mod tests {
     #[test]
     fn event_log_round_trips_and_compresses() {
         let events: Vec<String> = (0..200).map(|seq| format!("event {seq} ringing")).collect();
-        let event_log = EventLog::pack(&events).expect("strings are JSON");
+        let event_log = EventLog::pack(&events).expect("strings serialise to JSON");
         assert!(event_log.0.len() < 1_500, "{event_log:?}");
-        assert_eq!(event_log.unpack::<Vec<String>>().expect("as packed"), events);
+        assert_eq!(event_log.unpack::<Vec<String>>().expect("the log was just packed"), events);
     }
 
     #[test]
     fn damaged_event_log_is_an_error() {
-        let mut event_log = EventLog::pack(&vec!["x"; 100]).expect("strings are JSON");
+        let mut event_log = EventLog::pack(&vec!["x"; 100]).expect("strings serialise to JSON");
         event_log.0.truncate(4);
         assert!(matches!(
             event_log.unpack::<Vec<String>>(),

@@ -39,7 +39,7 @@ impl Executed {
         Self { failure, retries: Vec::new(), respond: Box::new(respond) }
     }
 
-    /// A failure that is reported to no caller.
+    /// A failed group whose writes are requeued as `retries`, each of which responds to its caller.
     pub(super) fn retry(failure: StoreError, retries: Vec<Box<dyn Operation>>) -> Self {
         Self { retries, ..Self::new(Some(failure), drop) }
     }
@@ -60,11 +60,11 @@ pub(super) struct ClosureOperation {
     name: &'static str,
     closure: AnyClosure,
     reply: oneshot::Sender<AnyResult>,
-    limit_ms: u64,
+    timeout_ms: u64,
 }
 
 impl ClosureOperation {
-    pub(super) fn new<T, F>(closure: F, limit_ms: u64) -> (Box<Self>, Response<T>)
+    pub(super) fn new<T, F>(closure: F, timeout_ms: u64) -> (Box<Self>, Response<T>)
     where
         T: Send + 'static,
         F: for<'t> FnOnce(&'t DatabaseTransaction) -> BoxFuture<'t, Result<T, StoreError>>
@@ -73,7 +73,7 @@ impl ClosureOperation {
     {
         let (reply, receiver) = oneshot::channel();
         let closure: AnyClosure = Box::new(move |tx| Box::pin(erase_output(closure(tx))));
-        let operation = Self { name: type_name::<F>(), closure, reply, limit_ms };
+        let operation = Self { name: type_name::<F>(), closure, reply, timeout_ms };
         (Box::new(operation), Response { receiver, output: PhantomData })
     }
 }
@@ -89,8 +89,8 @@ impl Operation for ClosureOperation {
 
     fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Executed> {
         Box::pin(async move {
-            let Self { closure, reply, limit_ms, .. } = *self;
-            let outcome = run_guarded(limit_ms, async move { closure(tx).await }).await;
+            let Self { closure, reply, timeout_ms, .. } = *self;
+            let outcome = run_guarded(timeout_ms, async move { closure(tx).await }).await;
             Executed::new(outcome.as_ref().err().cloned(), move |committed| {
                 // The caller may have stopped waiting.
                 let _ = reply.send(committed.and(outcome));
@@ -116,17 +116,17 @@ impl<T: 'static> Response<T> {
     }
 }
 
-/// Turns a panic, or running for longer than the limit, into a failure.
+/// Turns a panic, or running for longer than `timeout_ms`, into a failure.
 pub(super) async fn run_guarded<T>(
-    limit_ms: u64,
+    timeout_ms: u64,
     work: impl Future<Output = Result<T, StoreError>>,
 ) -> Result<T, StoreError> {
     // A panic can only corrupt the transaction's state, and that is rolled back.
     let work = AssertUnwindSafe(work).catch_unwind();
-    match tokio::time::timeout(Duration::from_millis(limit_ms), work).await {
+    match tokio::time::timeout(Duration::from_millis(timeout_ms), work).await {
         Ok(Ok(outcome)) => outcome,
         Ok(Err(panic)) => Err(StoreError::Panicked(panic_message(panic.as_ref()))),
-        Err(_) => Err(StoreError::TooSlow { limit_ms }),
+        Err(_) => Err(StoreError::TooSlow { limit_ms: timeout_ms }),
     }
 }
 
@@ -155,7 +155,7 @@ mod tests {
         for (closure, function) in [
             ("a::b::run::{{closure}}::{{closure}}", "a::b::run"),
             ("a::b::run<c::D>::{{closure}}", "a::b::run"),
-            ("a::Desk::write", "a::Desk::write"),
+            ("a::Writer::write", "a::Writer::write"),
         ] {
             assert_eq!(enclosing_function(closure), function);
         }

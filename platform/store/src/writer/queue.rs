@@ -280,7 +280,7 @@ impl Queue {
     pub(super) fn requeue(&self, mut ticket: QueueTicket, retries: Vec<Box<dyn Operation>>) {
         let mut state = self.state.lock();
         for operation in retries.into_iter().rev() {
-            let permits = ticket.permits.split(1).expect("each write of a group has a place");
+            let permits = ticket.permits.split(1).expect("each write of a group has a permit");
             state
                 .jobs_mut(ticket.priority)
                 .push_front(Job { operation, ticket: QueueTicket { permits, ..ticket } });

@@ -173,7 +173,7 @@ async fn prompt_is_deleted_an_hour_after_its_last_reference() {
         ms: 0,
         report: None,
     };
-    for name in ["kept", "gone", "found again"] {
+    for name in ["kept", "gone", "reused"] {
         write!(store, |tx| media_blobs::put(tx, name, blob(name))).unwrap();
     }
     let sweep = async |referenced: &[&str], after_ms| {
@@ -183,10 +183,10 @@ async fn prompt_is_deleted_an_hour_after_its_last_reference() {
     };
     let an_hour = media_blobs::UNUSED_RETENTION_MS;
     assert_eq!(sweep(&["kept"], 0).await, 0);
-    assert_eq!(sweep(&["kept", "found again"], an_hour - 1).await, 0);
+    assert_eq!(sweep(&["kept", "reused"], an_hour - 1).await, 0);
     assert_eq!(sweep(&["kept"], an_hour).await, 1);
     assert!(!media_blobs::exists(store.reader(), "gone").await.unwrap());
-    assert!(media_blobs::exists(store.reader(), "found again").await.unwrap());
+    assert!(media_blobs::exists(store.reader(), "reused").await.unwrap());
     assert_eq!(sweep(&["kept"], 2 * an_hour).await, 1);
     assert!(media_blobs::exists(store.reader(), "kept").await.unwrap());
 }

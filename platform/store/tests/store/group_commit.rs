@@ -61,7 +61,7 @@ async fn insert_mark(
                 tx.execute_unprepared(&format!("INSERT INTO mark VALUES ({n})")).await?;
                 match behaviour {
                     Behaviour::Succeeds | Behaviour::Abandoned => Ok(()),
-                    Behaviour::FailsAfterWriting => Err(StoreError::NotFound("reason to go on")),
+                    Behaviour::FailsAfterWriting => Err(StoreError::NotFound("test row")),
                     Behaviour::Collides => {
                         tx.execute_unprepared("INSERT INTO mark VALUES (-1)").await?;
                         Ok(())

@@ -63,7 +63,7 @@ impl Call {
             match sdp::negotiate(&response.body, &[law], !network.options.no_telephone_event) {
                 Ok(params) => media.set_params(params, now),
                 Err(error) => {
-                    let error = format!("the answer to a change: {error}");
+                    let error = format!("the SDP answer to a re-INVITE: {error}");
                     network.events.emit(now, Some(&self.info), &Event::Fault { error });
                 }
             }

@@ -22,7 +22,7 @@ impl Ports {
     /// # Errors
     /// If every port of the range is taken, or sockets have run out.
     pub(crate) fn bind(&mut self, ip: IpAddr) -> io::Result<UdpSocket> {
-        let mut last_error = io::Error::other("the range for RTP holds no even port");
+        let mut last_error = io::Error::other("the RTP port range has no even port");
         let even_ports = self.range.clone().filter(|port| port.is_multiple_of(2)).count();
         for _ in 0..even_ports {
             let port = self.next;

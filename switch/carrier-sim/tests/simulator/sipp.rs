@@ -106,7 +106,7 @@ fn run_sipp(sim: &Sim, number: &str, transport: &str, steps: &[Step]) {
         .expect("sipp is installed (Debian package sip-tester)");
     assert!(
         output.status.success(),
-        "{number} over {transport}: sipp said {}\n{}\n{:#?}",
+        "{number} over {transport}: sipp reported {}\n{}\n{:#?}",
         output.status,
         String::from_utf8_lossy(&output.stderr),
         sim.events()

@@ -86,16 +86,16 @@ mod tests {
     #[test]
     fn each_digit_counts_once_on_any_path() {
         for (name, script, keys) in [
-            ("by events alone", "0m1 200m1 400m2", "112"),
-            ("by INFO alone", "0s1 200s1 400s2", "112"),
+            ("events only", "0m1 200m1 400m2", "112"),
+            ("INFO only", "0s1 200s1 400s2", "112"),
             ("both, events first", "0m1 80s1 500m2 580s2", "12"),
             ("both, INFO first", "0s1 80m1 500s2 580m2", "12"),
-            ("twice the same, both each time", "0m1 80s1 200m1 280s1", "11"),
-            ("twice the same, INFO behind both", "0m1 200m1 300s1 310s1", "11"),
+            ("same key twice, each by both methods", "0m1 80s1 200m1 280s1", "11"),
+            ("same key twice, INFO after both events", "0m1 200m1 300s1 310s1", "11"),
             ("INFO out of order", "0m1 200m2 300s2 310s1", "12"),
-            ("the other way changed in the call", "0m1 3000s2 6000s2 6100m3", "1223"),
-            ("the same key by another way long after", "0m1 2001s1", "11"),
-            ("an INFO that was lost at first", "0m1 1600s1", "1"),
+            ("the method changes during the call", "0m1 3000s2 6000s2 6100m3", "1223"),
+            ("same key by the other method much later", "0m1 2001s1", "11"),
+            ("a retransmitted INFO", "0m1 1600s1", "1"),
             ("held for three seconds", "0m1 1000m- 2000m- 3000m- 3100s1", "1"),
             ("letters in either case", "0mA 80sa", "A"),
         ] {

@@ -270,7 +270,7 @@ mod tests {
     fn tone_and_pause_durations_follow_q24() {
         assert_detects(&[tone('5', -10.0, 40.0)], "5", "the shortest tone");
         assert_detects(&[tone('5', -10.0, 20.0)], "", "too short a tone");
-        assert_detects(&[tone('5', -10.0, 3_000.0)], "5", "a long key is one");
+        assert_detects(&[tone('5', -10.0, 3_000.0)], "5", "a long press is one key");
         assert_detects(
             &[tone('5', -10.0, 40.0), pause(40.0), tone('5', -10.0, 40.0)],
             "55",
@@ -298,7 +298,7 @@ mod tests {
     fn levels_and_twist_are_as_in_q24() {
         assert_detects(&[tone('8', -2.9, 50.0)], "8", "loud");
         assert_detects(&[tone('8', -25.0, 50.0)], "8", "faint");
-        assert_detects(&[tone('8', -40.0, 50.0)], "", "too faint");
+        assert_detects(&[tone('8', -40.0, 50.0)], "", "too quiet");
         let twisted =
             |low: f32, high: f32| [Segment { low: (852.0, low), high: (1336.0, high), ms: 50.0 }];
         assert_detects(&twisted(-8.0, -16.0), "8", "low 8 dB stronger");

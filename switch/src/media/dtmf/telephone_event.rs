@@ -176,7 +176,7 @@ mod tests {
                 "12",
             ),
             (
-                "a late end of the key before",
+                "a late end of the previous key",
                 &[
                     (true, 1000, 1, false, 160),
                     (true, 2000, 2, false, 160),
@@ -226,7 +226,7 @@ mod tests {
                 "*#AD",
             ),
             (
-                "flash and tones are no keys",
+                "flash and tones are not keys",
                 &[(true, 1000, 16, true, 400), (true, 2000, 255, true, 400)],
                 "",
             ),

@@ -10,7 +10,7 @@ pub(crate) fn cname() -> [u8; CNAME_LEN] {
     let mut name = [0; CNAME_LEN];
     base64::engine::general_purpose::STANDARD_NO_PAD
         .encode_slice(random::bytes::<12>(), &mut name)
-        .expect("12 octets make 16 characters");
+        .expect("12 bytes encode to 16 characters");
     name
 }
 

@@ -96,11 +96,11 @@ mod tests {
             ("contributors missing", packet(0x82, &[0, 0, 0, 1]), None),
             ("extension", packet(0x90, &[&extension[..], &[7]].concat()), Some(&[7][..])),
             ("extension too long", packet(0x90, &[0, 0, 0, 2, 9, 9, 9, 9]), None),
-            ("extension's head missing", packet(0x90, &[0, 0, 0]), None),
+            ("extension header missing", packet(0x90, &[0, 0, 0]), None),
             ("padding", packet(0xA0, &[5, 6, 0, 2]), Some(&[5, 6][..])),
             ("all padding", packet(0xA0, &[0, 0, 3]), Some(&[][..])),
             ("padding too long", packet(0xA0, &[0, 0, 4]), None),
-            ("padding of none", packet(0xA0, &[1, 0]), None),
+            ("zero padding length", packet(0xA0, &[1, 0]), None),
             ("padding flag without padding bytes", packet(0xA0, &[]), None),
         ] {
             assert_eq!(parse(&datagram).map(|p| p.payload), payload, "{name}");

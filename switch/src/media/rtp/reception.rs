@@ -214,13 +214,18 @@ mod tests {
         let cases: &[(&str, &[u16], u64, u64)] = &[
             ("none", &[], 0, 0),
             ("in order", &[5, 6, 7], 3, 0),
-            ("two gone", &[5, 6, 9], 3, 2),
+            ("two lost", &[5, 6, 9], 3, 2),
             ("out of order", &[5, 7, 6], 3, 0),
             ("twice", &[5, 5, 6], 3, 0),
             ("across the wrap", &[65_534, 65_535, 1, 2], 4, 1),
             ("late across the wrap", &[65_535, 1, 0], 3, 0),
-            ("a stray jump is not taken", &[5, 6, 40_000, 7], 3, 0),
-            ("two jumped packets in a row restart", &[5, 7, 40_000, 40_001, 40_003], 4, 2),
+            ("a single sequence jump is ignored", &[5, 6, 40_000, 7], 3, 0),
+            (
+                "two consecutive packets after a jump restart the sequence",
+                &[5, 7, 40_000, 40_001, 40_003],
+                4,
+                2,
+            ),
         ];
         for (name, sequences, taken, lost) in cases {
             let reception = reception_after(sequences.iter().copied());

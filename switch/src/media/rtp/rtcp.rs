@@ -269,7 +269,7 @@ mod tests {
         let whole = to_bytes(&full_report());
         for (name, bytes) in [
             ("empty", vec![]),
-            ("cut short", whole[..whole.len() - 1].to_vec()),
+            ("truncated", whole[..whole.len() - 1].to_vec()),
             ("a tail", [&whole[..], &[0]].concat()),
             ("SDES first", whole[52..].to_vec()),
             ("version 1", {

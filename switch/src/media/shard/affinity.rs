@@ -80,11 +80,11 @@ mod tests {
     fn an_owners_legs_stay_together_until_the_last_has_gone() {
         let affinity = Arc::<ShardAffinity>::default();
         let one = affinity.assign(Owner(1), || Some(3)).unwrap();
-        let two = affinity.assign(Owner(1), || panic!("it is settled")).unwrap();
+        let two = affinity.assign(Owner(1), || panic!("already assigned")).unwrap();
         assert_eq!((one.shard(), two.shard()), (3, 3));
         assert_eq!(affinity.assign(Owner(2), || Some(5)).unwrap().shard(), 5);
         drop(one);
-        assert_eq!(affinity.assign(Owner(1), || panic!("one is left")).unwrap().shard(), 3);
+        assert_eq!(affinity.assign(Owner(1), || panic!("one leg remains")).unwrap().shard(), 3);
         assert_eq!((affinity.shard_of(Owner(1)), affinity.shard_of(Owner(9))), (Some(3), None));
         drop(two);
         assert_eq!(affinity.assign(Owner(1), || Some(7)).unwrap().shard(), 7);

@@ -271,7 +271,7 @@ mod tests {
                     assert!((0..count).all(|index| poll.socket(index).is_none()));
                     sleeps += 1;
                 }
-                done.send(("for packets", ms, Instant::now() >= until, sleeps)).unwrap();
+                done.send(("waiting for packets", ms, Instant::now() >= until, sleeps)).unwrap();
             }
         });
         for _ in 0..6 {

@@ -8,7 +8,7 @@ pub(crate) const SLOT_MS: u64 = 2;
 const SLOTS: usize = 32;
 
 /// The number of legs that share a slot before another is used. This many packets are sent within
-/// half a millisecond, and each slot in use costs a wake-up, which is dearer than a packet. With
+/// half a millisecond, and each slot in use costs a wake-up, which costs more than a packet. With
 /// 20, CPU use measured 10 % higher at 100 and 300 legs, and packet timing was no better.
 const LEGS_PER_SLOT: usize = 100;
 

@@ -20,7 +20,7 @@ pub(crate) struct SessionExpires {
 }
 
 impl SessionExpires {
-    /// Parses the header. An invalid value is treated as absent.
+    /// Parses the header. Returns `None` unless it starts with a digit; `90abc` parses as 90.
     pub(crate) fn parse(value: &str) -> Option<Self> {
         let interval_s = delta_seconds(value)?;
         let params = value.find(';').map_or("", |at| &value[at..]);

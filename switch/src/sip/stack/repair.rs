@@ -169,7 +169,7 @@ mod tests {
         match inspect(text) {
             Inspection::Intact => text.to_vec(),
             Inspection::Repaired(datagram) => datagram,
-            Inspection::Reject(_) => panic!("it is not to be answered"),
+            Inspection::Reject(_) => panic!("unexpected rejection"),
         }
     }
 
@@ -196,7 +196,7 @@ mod tests {
             (b"A\r\nl: 9\r\nX: y\r\n\r\nbody", b"A\r\nl: 4\r\nX: y\r\n\r\nbody"),
             (b"A\r\nContent-Length: x\r\n\r\n", b"A\r\nContent-Length: 0\r\n\r\n"),
             (b"A\r\nContent-Length: 2\r\n\r\nbody", b"A\r\nContent-Length: 2\r\n\r\nbody"),
-            (b"no head", b"no head"),
+            (b"no headers", b"no headers"),
         ];
         for (before, after) in rows {
             let mut datagram = before.to_vec();
@@ -209,14 +209,14 @@ mod tests {
     fn an_unknown_method_is_rejected() {
         let datagram =
             b"FOO sip:a@b SIP/2.0\r\nVia: SIP/2.0/UDP h;branch=1\r\nf: <sip:x>;tag=1\r\nTo: <sip:y>\r\nX: z\r\nCall-ID: 1\r\nCSeq: 1 FOO\r\n\r\n";
-        let Inspection::Reject(reply) = inspect(datagram) else { panic!("it is answered") };
+        let Inspection::Reject(reply) = inspect(datagram) else { panic!("expected a rejection") };
         assert_eq!(
             reply,
             b"SIP/2.0 501 Not Implemented\r\nVia: SIP/2.0/UDP h;branch=1\r\nf: <sip:x>;tag=1\r\nTo: <sip:y>\r\nCall-ID: 1\r\nCSeq: 1 FOO\r\nContent-Length: 0\r\n\r\n"
         );
         let Inspection::Reject(reply) = inspect(b"OPTIONS sip:a SIP/7.0\r\nCall-ID: 1\r\n\r\n")
         else {
-            panic!("it is answered")
+            panic!("expected a rejection")
         };
         assert!(reply.starts_with(b"SIP/2.0 505 Version Not Supported\r\nCall-ID: 1\r\n"));
         for ignored in ["OPTIONS sip:a SIP/x\r\n\r\n", "GET / HTTP/1.1\r\n\r\n", "A\r\n\r\n"] {

@@ -213,7 +213,10 @@ async fn other_calls_continue_during_a_media_storm() {
     rig.hang_up(&other);
     rig.hang_up(&target);
     let stats = rig.until_ended(&target).await;
-    eprintln!("{} packets heard, {} of strangers", stats.received_packets, stats.foreign_packets);
+    eprintln!(
+        "{} packets received, {} from unknown sources",
+        stats.received_packets, stats.foreign_packets
+    );
     assert!(stats.received_packets > 1_000 && stats.foreign_packets > 1_000, "{stats:?}");
     check_after(&rig, &memory, &phone_stats).await;
     target_phone.stop();

@@ -72,7 +72,7 @@ fn dropped_since(before: &std::collections::BTreeMap<String, u64>) -> Option<Out
     ROWS.iter()
         .flat_map(|row| [row.udp, row.tcp])
         .find(|outcome| matches!(outcome, Outcome::Dropped(known) if known == reason))
-        .or(Some(Outcome::Dropped("a reason that no row has")))
+        .or(Some(Outcome::Dropped("a reason that is not in the table")))
 }
 
 fn send_udp(

@@ -137,7 +137,7 @@ async fn a_recording_is_reported_when_it_completes_or_fails() {
         }));
         rig.switch.send(command).unwrap();
     };
-    std::fs::write(dir.path().join("taken"), "a file where a folder ought to be").unwrap();
+    std::fs::write(dir.path().join("taken"), "a file in place of a folder").unwrap();
     record(1, "taken/1.wav");
     rig.until("Recorded 1 ").await;
     assert!(!rig.lines().contains(&"Recorded 1 whole".to_owned()));

@@ -278,7 +278,7 @@ async fn a_second_branch_that_answers_is_ended_and_the_first_goes_on() {
     carrier.respond(&fork_bye, "200 OK");
     rig.hang_up(HangUpReason::Normal);
     let bye = carrier.recv("BYE");
-    assert!(bye.contains(";tag=hand"));
+    assert!(bye.contains(";tag=mock"));
     let via =
         |request: &str| request.lines().find(|line| line.starts_with("Via")).unwrap().to_owned();
     assert_ne!(via(&fork_bye), via(&bye), "each BYE has its own Via branch");

@@ -43,7 +43,9 @@ async fn any_response_but_408_and_503_means_alive() {
         ]
     );
     let events = rig.events.trunks.lock();
-    let TrunkEventKind::Alive { round_trip_ms, .. } = events[0].kind else { panic!("alive first") };
+    let TrunkEventKind::Alive { round_trip_ms, .. } = events[0].kind else {
+        panic!("expected Alive first")
+    };
     assert!(round_trip_ms > 0.0 && round_trip_ms < 30_000.0, "{round_trip_ms}");
 }
 

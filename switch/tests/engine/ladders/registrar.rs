@@ -44,7 +44,7 @@ impl UserAgent {
 
     pub(crate) fn identify(&mut self, address: &str) {
         self.new_call();
-        (self.from, self.to) = (format!("<sip:{address}>;tag=hand"), format!("<sip:{address}>"));
+        (self.from, self.to) = (format!("<sip:{address}>;tag=mock"), format!("<sip:{address}>"));
     }
 
     #[track_caller]

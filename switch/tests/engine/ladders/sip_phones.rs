@@ -126,7 +126,7 @@ async fn a_forward_is_reported_before_the_end() {
     let (rig, mut phone, invite) = ringing_phone().await;
     phone.respond(&invite, "302 Moved", "");
     rig.until("Ended").await;
-    rig.assert_ladder(&["Forwarded hand", "Ended Rejected 302 \"Moved\""]);
+    rig.assert_ladder(&["Forwarded mock", "Ended Rejected 302 \"Moved\""]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

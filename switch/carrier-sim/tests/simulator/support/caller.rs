@@ -70,7 +70,8 @@ impl Caller {
     /// Receives the next SIP message from the simulator.
     pub(crate) fn receive(&self) -> String {
         let mut buffer = [0; 4_096];
-        let (length, _) = self.sip.recv_from(&mut buffer).expect("the network says something");
+        let (length, _) =
+            self.sip.recv_from(&mut buffer).expect("the simulator sends a SIP message");
         String::from_utf8(buffer[..length].to_vec()).unwrap()
     }
 
@@ -161,7 +162,7 @@ impl Caller {
     /// Receives an RTP packet as (payload type, marker, sequence, timestamp, payload).
     pub(crate) fn receive_rtp(&self) -> (u8, bool, u16, u32, Vec<u8>) {
         let mut buffer = [0; 2_048];
-        let (length, _) = self.rtp.recv_from(&mut buffer).expect("the network sends RTP");
+        let (length, _) = self.rtp.recv_from(&mut buffer).expect("the simulator sends RTP");
         let packet = &buffer[..length];
         (
             packet[1] & 0x7f,

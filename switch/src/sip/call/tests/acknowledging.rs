@@ -21,7 +21,7 @@ fn the_ack_is_sent_once_on_the_first_trigger() {
         ("the peer repeats its answer", |rig| rig.respond("INVITE", 200, "", SDP)),
         ("we hang up", Rig::hang_up),
         ("the peer hangs up", |rig| rig.receive_request("BYE", 1, "", "")),
-        ("the peer goes on", |rig| rig.receive_request("INFO", 1, "", "")),
+        ("the peer sends an in-dialog request", |rig| rig.receive_request("INFO", 1, "", "")),
     ];
     for (name, case) in cases {
         let mut rig = answered();

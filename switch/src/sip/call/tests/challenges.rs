@@ -85,7 +85,7 @@ fn without_a_password_a_challenge_is_a_failure_wherever_it_comes_from() {
     let mut rig = Rig::with_peer(Peer { credentials: None, ..peer(Transport::Udp) });
     let challenge = rig.response("INVITE", 401, CHALLENGE_HEADER, "").unwrap();
     rig.receive_from_unknown_peer(&challenge);
-    let [ended] = rig.terminations()[..] else { panic!("it has not ended") };
+    let [ended] = rig.terminations()[..] else { panic!("expected one termination") };
     assert_eq!((ended.kind, ended.sip_code), (TerminationKind::Rejected, Some(401)));
     assert_eq!(ended.text, "the trunk requires a password, but none is configured");
 }

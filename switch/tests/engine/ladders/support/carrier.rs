@@ -111,7 +111,7 @@ impl Carrier {
             .stderr(std::fs::File::create(dir.path().join("stderr.log")).unwrap())
             .kill_on_drop(true)
             .spawn()
-            .unwrap_or_else(|error| panic!("sipp does not start ({error}): install sip-tester"));
+            .unwrap_or_else(|error| panic!("cannot start sipp ({error}): install sip-tester"));
         Self { child, port, dir }
     }
 

@@ -25,7 +25,7 @@ impl ScriptedPeer {
     pub(crate) fn new() -> Self {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         socket.set_read_timeout(Some(TIMEOUT)).unwrap();
-        Self { socket, engine: None, tag: "hand", contact: None, headers: "" }
+        Self { socket, engine: None, tag: "mock", contact: None, headers: "" }
     }
 
     pub(crate) fn port(&self) -> u16 {
@@ -77,7 +77,7 @@ impl ScriptedPeer {
                 response += &format!("{header}{parameter}{tag}\r\n");
             }
         }
-        let own_contact = format!("sip:hand@127.0.0.1:{}", self.port());
+        let own_contact = format!("sip:mock@127.0.0.1:{}", self.port());
         response +=
             &format!("Contact: <{}>\r\n{}", self.contact.unwrap_or(&own_contact), self.headers);
         if !sdp.is_empty() {

@@ -55,20 +55,20 @@ impl ScriptedTcpPeer {
     }
 
     /// Responds with these headers, and with `sdp` unless it is empty.
-    pub(crate) async fn respond(&mut self, request: &str, line: &str, headers: &str, sdp: &str) {
-        let mut response = format!("SIP/2.0 {line}\r\n");
+    pub(crate) async fn respond(&mut self, request: &str, status: &str, headers: &str, sdp: &str) {
+        let mut response = format!("SIP/2.0 {status}\r\n");
         for header in request.lines().take_while(|line| !line.is_empty()) {
             let name = header.split(':').next().unwrap();
             if matches!(name, "Via" | "From" | "Call-ID" | "CSeq") {
                 response += &format!("{header}\r\n");
             } else if name == "To" {
-                let tag = if header.contains(";tag=") { "" } else { ";tag=hand" };
+                let tag = if header.contains(";tag=") { "" } else { ";tag=mock" };
                 response += &format!("{header}{tag}\r\n");
             }
         }
         let (port, length) = (self.port(), sdp.len());
         response += &format!(
-            "Contact: <sip:hand@127.0.0.1:{port};transport=tcp>\r\n{headers}\
+            "Contact: <sip:mock@127.0.0.1:{port};transport=tcp>\r\n{headers}\
              Content-Length: {length}\r\n\r\n{sdp}"
         );
         self.stream.as_mut().unwrap().write_all(response.as_bytes()).await.unwrap();

@@ -50,7 +50,7 @@ pub(crate) const URI: &str = "sip:%2B861080001001;npdi@127.0.0.1";
 
 impl UserAgent {
     pub(crate) fn new(wire: impl Wire + 'static, address: SocketAddr) -> Self {
-        let from = "<sip:13800138000@127.0.0.1>;tag=hand".into();
+        let from = "<sip:13800138000@127.0.0.1>;tag=mock".into();
         let mut agent = Self {
             wire: Box::new(wire),
             unread: String::new(),
@@ -147,7 +147,7 @@ impl UserAgent {
     pub(crate) fn pick_up(&mut self, invite: &str, sdp: &str) {
         self.respond(invite, "200 OK", sdp);
         self.recv("ACK");
-        self.from = format!("{};tag=hand", header(invite, "To"));
+        self.from = format!("{};tag=mock", header(invite, "To"));
         (self.to, self.call_id) = (header(invite, "From").into(), header(invite, "Call-ID").into());
     }
 
