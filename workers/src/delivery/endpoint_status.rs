@@ -10,7 +10,7 @@ use yunling_store::{DatabaseTransaction, StoreError};
 
 const AUDIT_ACTOR: &str = "deliveries";
 
-/// Disables a dead receiver. Its pending deliveries are [held back](super::hold_back) after the
+/// Disables a dead receiver. Its pending deliveries are [disabled](super::pending) after the
 /// commit.
 ///
 /// # Errors

@@ -8,7 +8,7 @@ mod deliverer;
 mod endpoint_queues;
 pub(crate) mod endpoint_status;
 mod guard;
-pub(crate) mod hold_back;
+pub(crate) mod pending;
 mod prefetch;
 mod probe;
 mod record;

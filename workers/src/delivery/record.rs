@@ -75,7 +75,7 @@ async fn write_once(app: &App, record: &AttemptRecord) -> Result<(), StoreError>
             FailureAction::Retry(record.ended_at.plus_ms(wait_ms))
         }
         NextStep::GiveUp => FailureAction::GiveUp,
-        NextStep::Disable => FailureAction::HoldBack,
+        NextStep::Disable => FailureAction::Disable,
     };
     let record = record.clone();
     writer
@@ -95,7 +95,7 @@ async fn apply(
     if let (NextStep::Postpone(_), FailureAction::Retry(next_at)) = (record.next, action) {
         return postpone(tx, id, record.version, next_at).await.map(drop);
     }
-    // If the delivery changed meanwhile (resent, held back or claimed by another node), the attempt
+    // If the delivery changed meanwhile (resent, disabled or claimed by another node), the attempt
     // is still stored and the change stands.
     record_failure(tx, id, record.version, &record.attempt, action).await?;
     if record.next == NextStep::Disable {

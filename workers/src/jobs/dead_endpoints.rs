@@ -13,7 +13,7 @@ use yunling_store::{PageRequest, StoreError, TimeRange, WritePriority};
 
 use super::context::JobContext;
 use super::worker::Job;
-use crate::delivery::{endpoint_status, hold_back};
+use crate::delivery::{endpoint_status, pending};
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 /// An endpoint is dead after this long without an acknowledgement.
@@ -123,7 +123,7 @@ async fn disable(context: &JobContext, endpoint: Endpoint, now: Micros) -> Resul
         .await?;
     endpoint_status::report_disabled(&endpoint.account, endpoint.id, "dead", REASON);
     callbacks::mail_disabled(context.app(), &endpoint.account, &endpoint.url, DisableCause::Dead);
-    hold_back::hold_back_all(context.app(), &PendingFilter { endpoint_id: endpoint.id, url: None })
+    pending::disable_all(context.app(), &PendingFilter { endpoint_id: endpoint.id, url: None })
         .await?;
     Ok(())
 }

@@ -19,7 +19,7 @@ async fn a_410_disables_a_url_and_a_successful_resend_enables_it() {
     assert!(endpoint.disabled_at.is_some());
     assert!(endpoint.reason.unwrap_or_default().contains("410"));
 
-    // New events are held back, not lost.
+    // New events are stored as disabled, not lost.
     world.enqueue(vec![world.event("2", &receiver.cdr_url())]).await;
     assert_eq!(world.delivery("2").await.0.state, DeliveryState::Disabled);
 
@@ -43,7 +43,7 @@ async fn a_410_disables_a_url_and_a_successful_resend_enables_it() {
 }
 
 #[tokio::test]
-async fn a_backlog_is_held_back_and_resent_in_batches() {
+async fn a_backlog_is_disabled_and_resent_in_batches() {
     const BACKLOG: usize = 2 * BULK_ROWS + 200;
     let (world, receiver) =
         (World::open().await, CustomerServer::start_with(ResponseMode::Reply(410, "", "")).await);
@@ -54,7 +54,7 @@ async fn a_backlog_is_held_back_and_resent_in_batches() {
     let deliveries = world.start();
     let in_state =
         async |state: &str| -> i64 { world.count("delivery", &format!("state = {state}")).await };
-    until("all is held back", async || in_state("3").await == BACKLOG as i64).await;
+    until("all deliveries are disabled", async || in_state("3").await == BACKLOG as i64).await;
     assert!(receiver.count() < BACKLOG / 2, "too many requests: {}", receiver.count());
     assert_eq!(world.audit().await.len(), 1, "the endpoint is disabled once");
 
@@ -63,7 +63,7 @@ async fn a_backlog_is_held_back_and_resent_in_batches() {
     let all = Resend::Matching(DeliveryFilter::default());
     let resent = callbacks::resend(&world.app, &principal, all, None).await.unwrap();
     assert_eq!(resent.outcome, BACKLOG as u64);
-    until("all is delivered", async || in_state("1").await == BACKLOG as i64).await;
+    until("all callbacks are delivered", async || in_state("1").await == BACKLOG as i64).await;
     assert!(world.endpoint(&receiver.cdr_url()).await.disabled_at.is_none());
     deliveries.stop().await;
 }

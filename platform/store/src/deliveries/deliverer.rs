@@ -72,8 +72,8 @@ pub enum FailureAction {
     /// Try again at this time.
     Retry(Micros),
     GiveUp,
-    /// Hold the delivery back, because its URL accepts no more callbacks.
-    HoldBack,
+    /// Disable the delivery, because its URL accepts no more callbacks.
+    Disable,
 }
 
 #[derive(FromQueryResult)]
@@ -299,7 +299,7 @@ pub async fn record_failure(
     let (state, next_at) = match action {
         FailureAction::Retry(next_at) => (DeliveryState::Pending, next_at),
         FailureAction::GiveUp => (DeliveryState::Failed, attempt.at),
-        FailureAction::HoldBack => (DeliveryState::Disabled, attempt.at),
+        FailureAction::Disable => (DeliveryState::Disabled, attempt.at),
     };
     let changed = Entity::update_many()
         .col_expr(Column::State, Expr::value(state as i16))

@@ -179,8 +179,8 @@ pub mod cross_tenant {
     use super::{AccountId, Column, ConnectionTrait, Endpoint, Entity, Expr, Micros, StoreError};
 
     /// Disables a receiver or URL by row ID.
-    /// [`hold_back`](crate::deliveries::cross_tenant::hold_back) then holds back its pending
-    /// deliveries.
+    /// [`disable_pending`](crate::deliveries::cross_tenant::disable_pending) then disables its
+    /// pending deliveries.
     pub async fn disable(
         tx: &impl ConnectionTrait,
         id: i64,

@@ -1,4 +1,4 @@
-//! Failing callbacks: being retried, given up or held back. The overview, the list and bulk resend
+//! Failing callbacks: being retried, given up or disabled. The overview, the list and bulk resend
 //! share this definition.
 
 use sea_orm::{ConnectionTrait, FromQueryResult};
@@ -21,7 +21,7 @@ pub struct FailingUrl {
     pub since: i64,
     /// The last error of the newest callback that was attempted.
     pub last_error: Option<String>,
-    /// Whether any callbacks are held back because the URL is disabled.
+    /// Whether any callbacks are disabled because their URL is.
     pub disabled: bool,
 }
 

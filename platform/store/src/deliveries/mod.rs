@@ -5,7 +5,7 @@ mod acknowledge;
 mod deliverer;
 pub mod endpoints;
 mod failing;
-mod hold_back;
+mod pending;
 mod resend;
 mod url_source;
 
@@ -36,7 +36,7 @@ pub mod cross_tenant {
         DeliveryAttempt, DueDeliveries, DueQuery, FailureAction, claim, due, due_at_endpoint,
         first_of_round, next_due_at, overdue, postpone, record_failure, release,
     };
-    pub use super::hold_back::{PendingFilter, hold_back, list_pending};
+    pub use super::pending::{PendingFilter, disable_pending, list_pending};
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, FromRepr, IntoStaticStr)]
@@ -49,7 +49,7 @@ pub enum DeliveryState {
     Delivered = 1,
     /// The last retry failed. It can be resent.
     Failed = 2,
-    /// Held back because its endpoint is disabled. It can be resent.
+    /// Not attempted because its endpoint is disabled. It can be resent.
     Disabled = 3,
 }
 
@@ -136,7 +136,7 @@ pub struct DeliveryFilter {
     pub endpoint_id: Option<i64>,
     pub conversation_id: Option<ConversationId>,
     pub created: TimeRange,
-    /// Whether to return only deliveries that are being retried, have failed or are held back.
+    /// Whether to return only deliveries that are being retried, have failed or are disabled.
     pub failing: bool,
 }
 
@@ -152,7 +152,7 @@ impl DeliveryFilter {
     }
 }
 
-/// Adds an event to the outbox. It is due at once, or held back if its endpoint is disabled.
+/// Adds an event to the outbox. It is due at once, or disabled if its endpoint is.
 ///
 /// # Errors
 /// [`StoreError::Conflict`] if the ID exists.

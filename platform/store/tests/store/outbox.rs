@@ -1,8 +1,8 @@
 //! The callback outbox: at-least-once delivery per endpoint, with every attempt stored.
 use yunling_domain::{ConversationId, Micros};
 use yunling_store::deliveries::cross_tenant::{
-    Acknowledged, DeliveryAttempt, DueQuery, FailureAction, PendingFilter, acknowledge, claim, due,
-    first_of_round, hold_back, list_pending, next_due_at, postpone, record_failure,
+    Acknowledged, DeliveryAttempt, DueQuery, FailureAction, PendingFilter, acknowledge, claim,
+    disable_pending, due, first_of_round, list_pending, next_due_at, postpone, record_failure,
 };
 use yunling_store::deliveries::{Delivery, DeliveryFilter, DeliveryState, NewDelivery, endpoints};
 use yunling_store::{PageRequest, Store, StoreError, deliveries};
@@ -86,17 +86,17 @@ async fn succeed(store: &Store, deliveries: &[Delivery]) {
     .unwrap();
 }
 
-/// Holds back deliveries in chunks of one, to exercise the paging that a long backlog needs.
-async fn hold_back_all(store: &Store, scope: &PendingFilter) -> u64 {
-    let (mut held, mut after) = (0, None);
+/// Disables deliveries in chunks of one, to exercise the paging that a long backlog needs.
+async fn disable_all(store: &Store, scope: &PendingFilter) -> u64 {
+    let (mut disabled, mut after) = (0, None);
     while let Some(row) =
         list_pending(store.reader(), scope, after.as_ref(), 1).await.unwrap().pop()
     {
         let ids = [row.id.clone()];
-        held += write!(store, |tx| hold_back(tx, &ids)).unwrap();
+        disabled += write!(store, |tx| disable_pending(tx, &ids)).unwrap();
         after = Some(row);
     }
-    held
+    disabled
 }
 
 /// Resends the deliveries of account `a` that match the filter, in chunks of one.
@@ -156,7 +156,7 @@ async fn paths_of_one_server_are_one_receiver_and_are_disabled_one_by_one() {
         .unwrap()
         .unwrap();
     let scope = PendingFilter { endpoint_id: receiver, url: Some(urls[0].to_owned()) };
-    assert_eq!(hold_back_all(store, &scope).await, 1);
+    assert_eq!(disable_all(store, &scope).await, 1);
     insert(store, "a", delivery("3", urls[0])).await;
     assert_eq!(ids(&due_deliveries(store, NOON).await), ["msg_2"]);
     let enabled = write!(store, |tx| endpoints::cross_tenant::enable_receiver_and_url(
@@ -329,7 +329,7 @@ async fn disabled_endpoint_holds_deliveries_and_loses_none() {
     let dead = due_deliveries(store, NOON).await;
     let dead = dead.iter().find(|delivery| delivery.event.id == "msg_before").unwrap().endpoint_id;
     write!(store, |tx| endpoints::cross_tenant::disable(tx, dead, "410 Gone", NOON)).unwrap();
-    assert_eq!(hold_back_all(store, &PendingFilter { endpoint_id: dead, url: None }).await, 1);
+    assert_eq!(disable_all(store, &PendingFilter { endpoint_id: dead, url: None }).await, 1);
     insert(store, "a", delivery("after", DEAD_URL)).await;
     assert_eq!(ids(&due_deliveries(store, NOON).await), ["msg_foreign", "msg_other"]);
     let disabled = endpoints::cross_tenant::list_disabled(store.reader()).await.unwrap();

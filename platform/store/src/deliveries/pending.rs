@@ -1,4 +1,4 @@
-//! Holds back the pending deliveries of a disabled receiver or URL. They are read and updated in
+//! Disables the pending deliveries of a disabled receiver or URL. They are read and updated in
 //! chunks, because a dead receiver may have millions of rows.
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
@@ -49,14 +49,14 @@ pub async fn list_pending(
     Ok(rows.into_iter().map(|(at, id)| Cursor { at: Micros(at), id }).collect())
 }
 
-/// Holds back those of `ids` that are still pending. Returns the number held back.
-pub async fn hold_back(tx: &impl ConnectionTrait, ids: &[String]) -> Result<u64, StoreError> {
-    let held = Entity::update_many()
+/// Disables those of `ids` that are still pending. Returns the number disabled.
+pub async fn disable_pending(tx: &impl ConnectionTrait, ids: &[String]) -> Result<u64, StoreError> {
+    let updated = Entity::update_many()
         .col_expr(Column::State, Expr::value(DeliveryState::Disabled as i16))
         .col_expr(Column::Version, Expr::cust("version + 1"))
         .filter(Column::Id.is_in(ids.iter().map(String::as_str)))
         .filter(Expr::cust("state = 0"))
         .exec(tx)
         .await?;
-    Ok(held.rows_affected)
+    Ok(updated.rows_affected)
 }
