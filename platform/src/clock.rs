@@ -13,9 +13,8 @@ pub(crate) struct SystemClock;
 impl Clock for SystemClock {
     #[expect(clippy::disallowed_methods, reason = "this is the Clock port's one implementation")]
     fn now(&self) -> Micros {
-        let since_epoch = SystemTime::now()
-            .duration_since(UNIX_EPOCH)
-            .expect("a clock before 1970 is a broken machine");
+        let since_epoch =
+            SystemTime::now().duration_since(UNIX_EPOCH).expect("the system clock is after 1970");
         Micros(i64::try_from(since_epoch.as_micros()).expect("i64 microseconds last 292,000 years"))
     }
 }
@@ -26,6 +25,6 @@ pub(crate) struct SystemRandom;
 
 impl Random for SystemRandom {
     fn fill(&self, bytes: &mut [u8]) {
-        rand::fill(bytes).expect("the operating system's random source works or nothing is safe");
+        rand::fill(bytes).expect("the operating system's random source is available");
     }
 }

@@ -190,27 +190,27 @@ mod tests {
         let cancelled = Backlog { is_cancelled: true, ..backlog("a", 100, 9_000) };
         let many: Vec<_> = (0..64).map(|_| backlog("a", 0, 9_000)).collect();
         let cases: [(&str, Vec<Backlog>, u32, Vec<u32>); 7] = [
-            ("alone", vec![backlog("a", 0, 9_000)], 500, vec![256]),
-            ("topped up", vec![backlog("a", 200, 9_000)], 500, vec![56]),
-            ("the end", vec![backlog("a", 0, 9)], 500, vec![9]),
+            ("a single batch", vec![backlog("a", 0, 9_000)], 500, vec![256]),
+            ("a partly filled queue", vec![backlog("a", 200, 9_000)], 500, vec![56]),
+            ("the last numbers of a batch", vec![backlog("a", 0, 9)], 500, vec![9]),
             (
-                "two of one",
+                "two batches of one account",
                 vec![backlog("a", 256, 9_000), backlog("a", 0, 9_000)],
                 500,
                 vec![0, 128],
             ),
             (
-                "a turn has an end",
+                "the budget is shared between batches",
                 vec![backlog("a", 0, 9_000), backlog("b", 0, 9_000), backlog("c", 0, 9)],
                 100,
                 vec![46, 45, 9],
             ),
             ("cancelled", vec![cancelled, backlog("a", 0, 9_000)], 1_000, vec![400, 256]),
-            ("none is left out", many, 10_000, vec![16; 64]),
+            ("every batch gets a share", many, 10_000, vec![16; 64]),
         ];
         for (name, backlogs, budget, expected) in cases {
             let mut counts = feed_counts(&backlogs, budget);
-            if name == "a turn has an end" {
+            if name == "the budget is shared between batches" {
                 counts[..2].sort_unstable_by(|a, b| b.cmp(a));
             }
             assert_eq!(counts, expected, "{name}");

@@ -98,7 +98,7 @@ mod tests {
             ("/", None),
         ];
         for (from, expected) in cases {
-            let uri: Uri = from.parse().expect("a sound path");
+            let uri: Uri = from.parse().expect("a valid path");
             let actual = split_version(&uri).map(|(version, uri)| (version, uri.to_string()));
             let expected = expected.map(|(version, uri)| (version.to_owned(), uri.to_owned()));
             assert_eq!(actual, expected, "{from}");

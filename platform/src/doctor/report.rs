@@ -155,11 +155,11 @@ mod tests {
         report.ok("one", bilingual!("好", "good"));
         report.warn("two", bilingual!("慢", "slow"), bilingual!("换盘", "another disk"));
         assert!(report.is_healthy());
-        report.fail("three", bilingual!("坏", "broken"), bilingual!("修", "mend it"));
+        report.fail("three", bilingual!("坏", "broken"), bilingual!("修", "fix it"));
         assert!(!report.is_healthy());
         let english = report.to_text(Language::En);
         assert!(english.contains("FAIL  three"), "{english}");
-        assert!(english.contains("      → mend it"), "{english}");
+        assert!(english.contains("      → fix it"), "{english}");
         assert!(english.ends_with("3 checks, 1 failed, 1 with warnings\n"), "{english}");
         assert!(report.to_text(Language::Zh).contains("故障  three"));
         assert_eq!(report.to_json()["checks"][1]["verdict"], "warn");

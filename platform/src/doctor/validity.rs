@@ -48,7 +48,7 @@ mod tests {
                 "2126-01-01 00:00:00",
             ),
         ] {
-            let der = first_pem_certificate(&format!("a word before\n{pem}{pem}")).unwrap();
+            let der = first_pem_certificate(&format!("leading text\n{pem}{pem}")).unwrap();
             let validity = Validity::from_der(&der).unwrap();
             assert_eq!([validity.from, validity.until].map(|at| at.to_string()), [from, until]);
             // Any truncation is invalid, because the outermost value holds the total length.

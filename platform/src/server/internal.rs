@@ -78,7 +78,7 @@ mod tests {
 
     /// Returns whether the body parses. If so, asserts that it survives a round trip.
     fn round_trips<T: DeserializeOwned + Serialize>(body: &[u8]) -> bool {
-        let write = |value: &T| serde_json::to_vec(value).expect("a request is JSON");
+        let write = |value: &T| serde_json::to_vec(value).expect("a request serialises to JSON");
         let Ok(written) = parse::<T>(body).map(|value| write(&value)) else { return false };
         assert_eq!(parse::<T>(&written).map(|value| write(&value)), Ok(written));
         true

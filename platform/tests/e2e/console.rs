@@ -121,7 +121,7 @@ fn run_journey_with_env(url: &str, journey: &str, env: &[(&str, &str)]) {
         .envs(env.iter().copied())
         .current_dir(tests)
         .output()
-        .expect("node is there: `cargo xtask test console` installs it");
+        .expect("Node.js is installed: `cargo xtask test console` installs it");
     assert!(
         output.status.success(),
         "{}{}",

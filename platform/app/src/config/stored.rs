@@ -162,7 +162,8 @@ impl StoredDoc {
     pub fn doc_column(&self) -> Value {
         let mut fields = self.fields.clone();
         if !self.secrets.is_empty() {
-            let secrets = serde_json::to_value(&self.secrets).expect("maps of texts become JSON");
+            let secrets =
+                serde_json::to_value(&self.secrets).expect("string maps serialise to JSON");
             fields.insert(SECRETS.to_owned(), secrets);
         }
         Value::Object(fields)
@@ -172,7 +173,7 @@ impl StoredDoc {
     pub fn applied_column(&self) -> Option<Value> {
         self.applied
             .as_ref()
-            .map(|applied| serde_json::to_value(applied).expect("maps of texts become JSON"))
+            .map(|applied| serde_json::to_value(applied).expect("string maps serialise to JSON"))
     }
 
     /// Returns the document for display, with each secret replaced by `{set: true, fingerprint}`.

@@ -121,7 +121,7 @@ mod tests {
             let mut record = None;
             for (failure, minute, checkpoint) in failures {
                 let now = Micros(0).plus_ms(minute * 60_000);
-                let failure = (*failure, "it broke".to_owned());
+                let failure = (*failure, "test failure".to_owned());
                 record = Some(add_failure(record, "x".to_owned(), work(checkpoint), failure, now));
             }
             let found = record.map(|failing| {

@@ -182,7 +182,7 @@ async fn failed_export_is_written_when_its_dead_letter_is_retried() {
     std::fs::create_dir_all(folder.parent().unwrap()).unwrap();
     std::fs::write(&folder, "").unwrap();
     world.clock.advance_ms(25 * 3_600 * 1_000);
-    exports::write_due(&world.app, &exports::ExportPace::default()).await.unwrap();
+    exports::write_due(&world.app, &exports::ExportLimits::default()).await.unwrap();
     let state = async || exports::get(&world.app, &principal, &id).await.unwrap().state;
     assert_eq!(
         state().await,
@@ -190,14 +190,14 @@ async fn failed_export_is_written_when_its_dead_letter_is_retried() {
         "a first failure is retried, even after a long wait"
     );
     world.clock.advance_ms(25 * 3_600 * 1_000);
-    exports::write_due(&world.app, &exports::ExportPace::default()).await.unwrap();
+    exports::write_due(&world.app, &exports::ExportLimits::default()).await.unwrap();
     assert_eq!(state().await, ExportState::Failed);
     let dead_letter = dead_letters(&world).await.remove(0);
     assert_eq!(dead_letter.job.payload, json!({ "exportId": id }));
 
     std::fs::remove_file(&folder).unwrap();
     retry(&world.app, &operator(), &dead_letter.id).await.unwrap();
-    exports::write_due(&world.app, &exports::ExportPace::default()).await.unwrap();
+    exports::write_due(&world.app, &exports::ExportLimits::default()).await.unwrap();
     assert_eq!(state().await, ExportState::Ready);
     assert!(dead_letters(&world).await.is_empty());
 }

@@ -77,12 +77,12 @@ mod tests {
         let own = line("test", "2a");
         // The order matters, because accepted keys are recorded.
         let cases = [
-            ("its own", own.clone(), None),
-            ("another", line("k2", "01"), Some("test")),
-            ("another under its name", line("test", "01"), Some("test")),
-            ("a new one before it", line("k2", "02") + &own, None),
-            ("the new one alone", line("k2", "02"), None),
-            ("the new name, another key", line("k2", "03") + &own, Some("k2")),
+            ("the original key", own.clone(), None),
+            ("a different key", line("k2", "01"), Some("test")),
+            ("a different key with the original name", line("test", "01"), Some("test")),
+            ("a new key before the original", line("k2", "02") + &own, None),
+            ("only the new key", line("k2", "02"), None),
+            ("a different key with the new name", line("k2", "03") + &own, Some("k2")),
         ];
         for (case, text, expected) in cases {
             let keyring = Keyring::parse("secret.key", &text).unwrap();

@@ -100,7 +100,7 @@ impl Keyring {
     }
 
     pub(super) fn current(&self) -> &Key {
-        self.keys.first().expect("a keyring is never empty: parse refuses that")
+        self.keys.first().expect("`parse` rejects an empty keyring")
     }
 
     pub(super) fn find_key(&self, id: &str) -> Option<&Key> {
@@ -132,7 +132,7 @@ impl Keyring {
     /// Derives a key for another purpose. It uses the oldest key, so that it is stable across a
     /// rotation.
     pub fn derive(&self, purpose: &str) -> [u8; KEY_BYTES] {
-        let oldest = self.keys.last().expect("a keyring is never empty: parse refuses that");
+        let oldest = self.keys.last().expect("`parse` rejects an empty keyring");
         let tag = hmac::sign(&oldest.fingerprinting, format!("derived key: {purpose}").as_bytes());
         let mut key = [0; KEY_BYTES];
         key.copy_from_slice(tag.as_ref());
@@ -142,7 +142,7 @@ impl Keyring {
     /// Returns a secret's fingerprint. It uses the oldest key, so that it is stable across a
     /// rotation.
     pub fn fingerprint(&self, secret: &PlainSecret) -> Fingerprint {
-        let oldest = self.keys.last().expect("a keyring is never empty: parse refuses that");
+        let oldest = self.keys.last().expect("`parse` rejects an empty keyring");
         let tag = hmac::sign(&oldest.fingerprinting, secret.expose().as_bytes());
         Fingerprint(hex::encode(&tag.as_ref()[..4]))
     }

@@ -70,9 +70,7 @@ fn compute(params: Params, password: &PlainSecret, salt: &[u8]) -> [u8; HASH_BYT
     let mut hash = [0; HASH_BYTES];
     Argon2::new(Algorithm::Argon2id, Version::V0x13, params)
         .hash_password_into(password.expose().as_bytes(), salt, &mut hash)
-        .expect(
-            "salt and output have lengths that argon2 takes, and passwords are far below 4 GiB",
-        );
+        .expect("the salt, output and password lengths are within argon2's limits");
     hash
 }
 

@@ -57,7 +57,7 @@ impl Keyring {
                 Aad::from(context.as_bytes()),
                 &mut text,
             )
-            .expect("AES-GCM seals any text shorter than 64 GiB");
+            .expect("AES-GCM encrypts any plaintext shorter than 64 GiB");
         let mut payload = nonce.to_vec();
         payload.append(&mut text);
         SealedValue(format!("{}:{}", key.id, BASE64.encode(payload)))

@@ -61,6 +61,7 @@ mod tests {
     use super::*;
     use crate::testing::fakes::CountingRandom;
 
+    /// Secrets use the Standard Webhooks format: `whsec_` followed by Base64.
     #[test]
     fn secrets_are_read_and_generated_in_the_common_form() {
         let sample: WebhookSecret = "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3".parse().unwrap();

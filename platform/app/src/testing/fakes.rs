@@ -87,7 +87,7 @@ impl World {
         let done = writer.write(yunling_store::WritePriority::Live, move |tx| {
             Box::pin(async move { Ok(tx.execute_unprepared(sql).await.map(drop)?) })
         });
-        done.await.expect("a sound statement");
+        done.await.expect("a valid SQL statement");
     }
 
     /// Opens a second app on the same database with this keyring.
@@ -97,7 +97,7 @@ impl World {
 
     /// Opens a second app on the same database with these settings.
     pub(crate) async fn reopen_with_settings(&self, settings: Settings) -> App {
-        self.reopen(settings, keyring()).await.expect("the same database")
+        self.reopen(settings, keyring()).await.expect("the database reopens")
     }
 
     async fn reopen(&self, settings: Settings, keyring: Keyring) -> Result<App, AssembleError> {
@@ -109,7 +109,7 @@ impl World {
     /// Parses this text as `tenant.yaml`.
     pub(crate) fn document(&self, text: &str) -> DocumentFile {
         documents::read("tenant.yaml", text, self.folder.path(), &|_| None)
-            .expect("a sound document")
+            .expect("a valid document")
     }
 
     /// Applies this text as `tenant.yaml`.

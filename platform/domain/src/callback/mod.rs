@@ -96,7 +96,7 @@ impl ResultCallback {
 
     /// Returns the exact text that is signed, sent and retried.
     pub fn to_json(&self) -> String {
-        serde_json::to_string(self).expect("a struct of strings is always JSON")
+        serde_json::to_string(self).expect("a struct of strings serialises to JSON")
     }
 }
 
@@ -108,7 +108,8 @@ pub fn duration_s(answered_at: Option<Micros>, ended_at: Micros) -> i64 {
 
 /// Returns the body as a JSON value. Use [`ResultCallback::to_json`] for the published field order.
 pub fn result_callback(input: &ResultCallbackInput<'_>) -> Value {
-    serde_json::to_value(ResultCallback::new(input)).expect("a struct of strings is always JSON")
+    serde_json::to_value(ResultCallback::new(input))
+        .expect("a struct of strings serialises to JSON")
 }
 
 #[cfg(test)]

@@ -261,7 +261,7 @@ mod tests {
             ),
             ("no matching area code", &default_rules(), "02012345678", None, None, None, SHANGHAI),
             (
-                "another one first",
+                "avoid overrides the area code match",
                 &default_rules(),
                 "02112345678",
                 None,
@@ -309,7 +309,7 @@ mod tests {
         let rule = CooldownRule { below_percent: 20, sample_size: 5, cooldown_minutes: 60 };
         // Each call's minute and whether it was answered, newest first.
         let cases: [(&str, &[(i64, bool)], Option<i64>); 6] = [
-            ("too few to judge", &[(4, false), (3, false), (2, false), (1, false)], None),
+            ("too few calls to evaluate", &[(4, false), (3, false), (2, false), (1, false)], None),
             (
                 "no call is answered",
                 &[(5, false), (4, false), (3, false), (2, false), (1, false)],

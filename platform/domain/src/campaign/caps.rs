@@ -122,20 +122,25 @@ mod tests {
         let tomorrow = at("2026-11-25T00:00:00+08:00");
         let next_week = at("2026-11-30T00:00:00+08:00");
         let cases: [(&str, Caps, &[&str], Option<Capped>); 8] = [
-            ("none", caps(None, None), &[today_early, today_early], None),
-            ("yesterday is another day", caps(Some(1), None), &[yesterday_evening], None),
-            ("today is not", caps(Some(1), None), &[today_early], Some(Capped::Day(tomorrow))),
-            ("one of two", caps(Some(2), None), &[today_early], None),
+            ("no caps", caps(None, None), &[today_early, today_early], None),
+            ("yesterday's call is not counted", caps(Some(1), None), &[yesterday_evening], None),
+            (
+                "today's call is counted",
+                caps(Some(1), None),
+                &[today_early],
+                Some(Capped::Day(tomorrow)),
+            ),
+            ("below the daily cap", caps(Some(2), None), &[today_early], None),
             ("last week", caps(None, Some(1)), &[last_sunday], None),
             ("this week", caps(None, Some(1)), &[yesterday_evening], Some(Capped::Week(next_week))),
             (
-                "the longer one",
+                "both caps reached: the weekly cap applies",
                 caps(Some(1), Some(2)),
                 &[yesterday_evening, today_early],
                 Some(Capped::Week(next_week)),
             ),
             (
-                "the day's alone",
+                "only the daily cap is reached",
                 caps(Some(1), Some(3)),
                 &[yesterday_evening, today_early],
                 Some(Capped::Day(tomorrow)),

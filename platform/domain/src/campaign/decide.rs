@@ -238,7 +238,7 @@ mod tests {
 
         let cases = [
             (
-                "nothing against it",
+                "no rule applies",
                 basic_rules(),
                 input(&to, &none, &available),
                 Decision::Call { from: from.clone(), until: evening },
@@ -250,7 +250,7 @@ mod tests {
                 Decision::Call { from: None, until: evening },
             ),
             (
-                "the list",
+                "on the do-not-call list",
                 basic_rules(),
                 DecisionInput { do_not_call: true, ..input(&to, &none, &available) },
                 Decision::Never { rule: Rule::DoNotCall },
@@ -262,7 +262,7 @@ mod tests {
                 later("2026-11-24T12:01:00+08:00", Rule::RetryDelay),
             ),
             (
-                "a retry in the night",
+                "a retry due at night",
                 basic_rules(),
                 DecisionInput {
                     not_before: noon.plus_ms(9 * 3_600_000),
@@ -271,13 +271,13 @@ mod tests {
                 later("2026-11-25T09:00:00+08:00", Rule::CallingWindow),
             ),
             (
-                "the cap of the day",
+                "the daily cap",
                 capped.clone(),
                 input(&to, &once, &available),
                 later("2026-11-25T09:00:00+08:00", Rule::DayCap),
             ),
             (
-                "the cap of the week",
+                "the weekly cap",
                 capped,
                 input(&to, &twice, &available),
                 later("2026-11-30T09:00:00+08:00", Rule::WeekCap),
@@ -289,19 +289,19 @@ mod tests {
                 later("2026-11-24T14:00:00+08:00", Rule::CallerIdCooldown),
             ),
             (
-                "a cooldown into the night",
+                "a cooldown that ends at night",
                 basic_rules(),
                 input(&to, &none, &in_long_cooldown),
                 later("2026-11-25T09:00:00+08:00", Rule::CallingWindow),
             ),
             (
-                "a cooldown beyond the end",
+                "a cooldown that outlasts the campaign",
                 ending.clone(),
                 input(&to, &none, &in_long_cooldown),
                 Decision::Never { rule: Rule::ScheduleOver },
             ),
             (
-                "the end before the hours'",
+                "the campaign ends before the calling hours do",
                 ending,
                 input(&to, &none, &available),
                 Decision::Call { from, until: at("2026-11-24T19:00:00+08:00") },

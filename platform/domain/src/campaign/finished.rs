@@ -97,11 +97,11 @@ impl FinishedCallback {
 
     /// Returns the text that is sent.
     pub fn to_json(&self) -> String {
-        serde_json::to_string(self).expect("texts and numbers become JSON")
+        serde_json::to_string(self).expect("strings and numbers serialise to JSON")
     }
 
     pub fn to_value(&self) -> Value {
-        serde_json::to_value(self).expect("texts and numbers become JSON")
+        serde_json::to_value(self).expect("strings and numbers serialise to JSON")
     }
 }
 

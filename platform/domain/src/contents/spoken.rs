@@ -189,7 +189,7 @@ mod tests {
         ];
         for (kind, content, as_text) in accepted {
             for lang in Lang::ALL {
-                let parsed = Content::parse(kind, content, lang).expect("it is taken");
+                let parsed = Content::parse(kind, content, lang).expect("the content is valid");
                 assert_eq!((parsed.kind(), parsed.text()), (kind, as_text));
                 assert_eq!(parsed.grammar_input().is_none(), matches!(kind, "voice" | "text"));
             }
@@ -213,7 +213,8 @@ mod tests {
             ("digits", "", "digits and letters"),
         ];
         for (kind, content, expected) in refused {
-            let error = Content::parse(kind, content, Lang::Zh).expect_err("it is refused");
+            let error =
+                Content::parse(kind, content, Lang::Zh).expect_err("the content is invalid");
             assert!(error.to_string().contains(expected), "{kind} {content:?}: {error}");
         }
     }

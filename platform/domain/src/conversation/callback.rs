@@ -85,7 +85,7 @@ impl StatusCallback {
 
     /// Returns the exact text that is signed, sent and retried.
     pub fn to_json(&self) -> String {
-        serde_json::to_string(self).expect("a struct of strings is always JSON")
+        serde_json::to_string(self).expect("a struct of strings serialises to JSON")
     }
 }
 
@@ -125,7 +125,7 @@ impl CdrCallback {
 
     /// Returns the exact text that is signed, sent and retried.
     pub fn to_json(&self) -> String {
-        serde_json::to_string(self).expect("a struct of strings is always JSON")
+        serde_json::to_string(self).expect("a struct of strings serialises to JSON")
     }
 }
 

@@ -115,8 +115,12 @@ fn assert_contains(actual: &serde_json::Value, sample: &serde_json::Value, path:
 #[test]
 fn cdr_is_the_published_sample_plus_additions() {
     let body = CdrCallback::new(&sample()).to_json();
-    let actual = serde_json::from_str(&body).expect("our own JSON");
-    assert_contains(&actual, &serde_json::from_str(SAMPLE).expect("the sample"), "cdr");
+    let actual = serde_json::from_str(&body).expect("the callback is valid JSON");
+    assert_contains(
+        &actual,
+        &serde_json::from_str(SAMPLE).expect("the sample is valid JSON"),
+        "cdr",
+    );
     insta::assert_snapshot!("cdr", body);
 }
 

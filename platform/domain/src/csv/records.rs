@@ -80,8 +80,10 @@ impl<'a> Records<'a> {
     /// fields.
     fn parse(&mut self, text: &'a str) -> (&'a str, Result<Vec<String>, CsvProblem>) {
         *self.reader.get_mut() = Cursor::new(text.as_bytes());
-        self.reader.seek_raw(SeekFrom::Start(0), Position::new()).expect("memory can be read");
-        self.reader.read_byte_record(&mut self.record).expect("memory can be read");
+        self.reader
+            .seek_raw(SeekFrom::Start(0), Position::new())
+            .expect("reading from memory cannot fail");
+        self.reader.read_byte_record(&mut self.record).expect("reading from memory cannot fail");
         let raw = text[..self.reader.position().byte() as usize].trim_end_matches(LINE_ENDS);
         if self.record.len() > if self.is_lenient { MAX_LENIENT_FIELDS } else { MAX_FIELDS } {
             return (raw, Err(CsvProblem::TooManyFields));

@@ -34,7 +34,7 @@ mod tests {
         assert_eq!("en".parse(), Ok(Lang::En));
         assert_eq!(Lang::default(), Lang::Zh);
         for unknown in ["", "ZH", "zh-CN", "fr"] {
-            let error = unknown.parse::<Lang>().expect_err("not a language of ours");
+            let error = unknown.parse::<Lang>().expect_err("the language is unsupported");
             assert_eq!(error.0, unknown);
         }
     }

@@ -56,7 +56,7 @@ fn the_first_failing_rule_decides() {
             Ok((&["a", "b"], "01080001001")),
         ),
         case(
-            "a caller ID that is asked for",
+            "a requested caller ID",
             "01080002000",
             Some("4008001234"),
             &[],
@@ -64,7 +64,7 @@ fn the_first_failing_rule_decides() {
             Ok((&["b"], "4008001234")),
         ),
         case(
-            "another spelling of it",
+            "the same caller ID in another format",
             "13800100001",
             Some("+86 10 8000 1001"),
             &[],
@@ -72,7 +72,7 @@ fn the_first_failing_rule_decides() {
             Ok((&["a", "b"], "01080001001")),
         ),
         case(
-            "a trunk that is down is left out",
+            "a trunk that is down is skipped",
             "13800100001",
             None,
             &["a"],
@@ -120,7 +120,7 @@ fn the_first_failing_rule_decides() {
             Err((NO_TRUNK, Rule::TrunkConfigured)),
         ),
         case(
-            "international is closed",
+            "international calls are not allowed",
             "+85221234567",
             None,
             &[],
@@ -128,7 +128,7 @@ fn the_first_failing_rule_decides() {
             Err((DESTINATION_NOT_ALLOWED, Rule::DestinationClass)),
         ),
         case(
-            "international opened",
+            "international calls are allowed",
             "+85221234567",
             None,
             &[],
@@ -136,7 +136,7 @@ fn the_first_failing_rule_decides() {
             Ok((&["a", "b"], "01080001001")),
         ),
         case(
-            "service numbers are closed",
+            "service numbers are not allowed",
             "95588",
             None,
             &[],
@@ -144,7 +144,7 @@ fn the_first_failing_rule_decides() {
             Err((DESTINATION_NOT_ALLOWED, Rule::DestinationClass)),
         ),
         case(
-            "service numbers opened",
+            "service numbers are allowed",
             "95588",
             None,
             &[],
@@ -152,7 +152,7 @@ fn the_first_failing_rule_decides() {
             Ok((&["a", "b"], "01080001001")),
         ),
         case(
-            "emergency, though opened",
+            "emergency numbers cannot be allowed",
             "110",
             None,
             &[],
@@ -160,7 +160,7 @@ fn the_first_failing_rule_decides() {
             Err((EMERGENCY_NUMBER, Rule::Emergency)),
         ),
         case(
-            "emergency comes before everything",
+            "the emergency rule is checked first",
             "120",
             Some("01080009999"),
             &["a", "b"],
@@ -168,7 +168,7 @@ fn the_first_failing_rule_decides() {
             Err((EMERGENCY_NUMBER, Rule::Emergency)),
         ),
         case(
-            "nothing is open",
+            "no destination class is allowed",
             "13800100001",
             None,
             &[],

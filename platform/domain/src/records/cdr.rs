@@ -194,7 +194,7 @@ impl CdrObject {
 
     /// Returns the JSON used for export lines and re-pushes.
     pub fn to_json(&self) -> String {
-        serde_json::to_string(self).expect("a struct of strings is always JSON")
+        serde_json::to_string(self).expect("a struct of strings serialises to JSON")
     }
 }
 

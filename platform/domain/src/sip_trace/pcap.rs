@@ -104,7 +104,7 @@ fn ipv6_bytes(address: IpAddr) -> [u8; 16] {
 }
 
 fn length_field(length: usize) -> [u8; 2] {
-    u16::try_from(length).expect("payloads are cut to what fits").to_be_bytes()
+    u16::try_from(length).expect("payloads are truncated to fit").to_be_bytes()
 }
 
 /// The Internet checksum (RFC 1071).

@@ -51,7 +51,7 @@ fn health_follows_registration() {
     use TrunkState::{Down, Unknown, Up};
     let down_reason = Some("not_registered");
     run_steps(
-        "taken, refreshed, refused, taken again",
+        "registration accepted, refreshed, rejected, accepted again",
         REGISTERS,
         &[
             (0, None, Unknown, None),
@@ -120,7 +120,7 @@ fn health_follows_options_probes() {
         ],
     );
     run_steps(
-        "503 is spoken, and meant",
+        "a trunk that answers OPTIONS with 503 is down until a probe succeeds",
         NO_REGISTRATION,
         &[
             (0, probe_unanswered(1, Some(503)), Unknown, None),
@@ -209,7 +209,7 @@ fn a_refusing_trunk_is_down_until_retry_after() {
         ],
     );
     run_steps(
-        "five minutes at most",
+        "the requested downtime is capped at five minutes",
         NO_REGISTRATION,
         &[
             (0, refused(86_400), Down, down_reason),

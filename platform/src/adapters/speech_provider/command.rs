@@ -32,7 +32,7 @@ pub(super) async fn run(
         .with_context(|| format!("cannot start {program}"))
         .map_err(unavailable)?;
     let pipes = child.stdin.take().zip(child.stdout.take()).zip(child.stderr.take());
-    let ((mut stdin, stdout), stderr) = pipes.expect("all three are piped");
+    let ((mut stdin, stdout), stderr) = pipes.expect("stdin, stdout and stderr are piped");
     let write = async move {
         // If the program exits without reading, its exit status decides the result.
         let _ = stdin.write_all(format!("{text}\n").as_bytes()).await;

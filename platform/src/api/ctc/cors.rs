@@ -122,10 +122,10 @@ mod tests {
 
     #[test]
     fn strips_a_trailing_slash() {
-        let uri: Uri = "/a/Conversations/?limit=1".parse().expect("a sound path");
+        let uri: Uri = "/a/Conversations/?limit=1".parse().expect("a valid path");
         let stripped = strip_trailing_slash(&uri).map(|uri| uri.to_string());
         assert_eq!(stripped.as_deref(), Some("/a/Conversations?limit=1"));
-        let uri: Uri = "/a/Conversations?x=/".parse().expect("a sound path");
+        let uri: Uri = "/a/Conversations?x=/".parse().expect("a valid path");
         assert_eq!(strip_trailing_slash(&uri), None);
     }
 }

@@ -54,8 +54,8 @@ mod tests {
             page.lines().map(str::to_owned).collect::<Vec<_>>()
         };
         let mut expected = lines(&default_error).await;
-        expected.insert(4, "the file lies on node 10001".to_owned());
-        let error = default_error.with_detail("the file lies on node 10001");
+        expected.insert(4, "the file is on node 10001".to_owned());
+        let error = default_error.with_detail("the file is on node 10001");
         assert_eq!(lines(&error).await, expected);
     }
 }

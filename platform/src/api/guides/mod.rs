@@ -119,7 +119,7 @@ fn page(locale: &Locale, guide: &Guide, url: &str) -> String {
         let aria_current = if other.name == guide.name { " aria-current=\"page\"" } else { "" };
         let result =
             write!(links, "<a href=\"{}\"{aria_current}>{}</a>", other.name, other.title());
-        result.expect("a String takes all that is written");
+        result.expect("writing to a String cannot fail");
     }
     let other = LOCALES.iter().find(|other| other.lang != locale.lang).unwrap_or(locale);
     // The text goes in last, because it may contain something that looks like a placeholder.

@@ -34,7 +34,7 @@ fn render() -> String {
             "<tr id=\"{name}\"><td><b id=\"{number:05}\">{number:05}</b><br><code>{name}</code><td><code>{surface}</code><td>{status}\
              <td>{zh}<br><small>{en}</small><td>{advice_zh}<br><small>{advice_en}</small>"
         );
-        result.expect("a String takes all that is written");
+        result.expect("writing to a String cannot fail");
     }
     include_str!("errors.html").replace("{rows}", &rows)
 }

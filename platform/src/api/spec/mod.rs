@@ -250,7 +250,7 @@ mod tests {
             serde_json::from_str(&std::fs::read_to_string(file).unwrap()).unwrap();
         assert!(
             committed == spec(),
-            "openapi/openapi.json has drifted: run `cargo xtask openapi` if the change is meant"
+            "openapi/openapi.json has drifted: run `cargo xtask openapi` if the change is intended"
         );
     }
 

@@ -2,7 +2,7 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::cdrs::exports::{ExportPace, write_due};
+use yunling_app::cdrs::exports::{ExportLimits, write_due};
 
 use super::ctc::{finish_click_to_call, open, start_click_to_call};
 use super::support::world::{ACCOUNT, HttpResponse, TOKEN, World, basic};
@@ -161,7 +161,7 @@ async fn click_to_call_is_found_by_the_agents_whose_phones_it_called() {
     let request = json!({ "format": "csv", "conditions": { "agent": "1002" } });
     let response = send(&world, Method::POST, "/api/v1/cdr-exports", request).await;
     assert_eq!(response.body["conditions"], json!({ "agent": "1002" }), "{}", response.text);
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     let file = format!("/api/v1/cdr-exports/{}/file", response.body["id"].as_str().unwrap());
     let file = world.get(&file).await.text;
     let agents: Vec<&str> = file.lines().filter_map(|line| line.rsplit(',').nth(1)).collect();
@@ -182,7 +182,7 @@ async fn export_is_requested_polled_and_downloaded() {
         (early.status, &early.body["code"]),
         (StatusCode::CONFLICT, &json!("export_not_ready"))
     );
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     let response = world.get(&export_path).await;
     assert_eq!([&response.body["state"], &response.body["records"]], [&json!("ready"), &json!(1)]);
     assert_eq!(response.body["conditions"], json!({ "callType": "click" }));
@@ -248,7 +248,7 @@ async fn export_expires_on_time_before_it_is_deleted() {
     let response =
         send(&world, Method::POST, "/api/v1/cdr-exports", json!({ "format": "csv" })).await;
     let export_path = format!("/api/v1/cdr-exports/{}", response.body["id"].as_str().unwrap());
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     for (days_later, state, has_link) in [(6, "ready", true), (1, "expired", false)] {
         world.clock.shift_ms(days_later * 24 * 3_600_000);
         let export = world.get(&export_path).await.body;
@@ -281,7 +281,7 @@ async fn records_are_pushed_again() {
     let range = json!({ "since": "2000-01-01T00:00:00Z" });
     let response = push("/api/v1/cdrs/push".to_owned(), range).await;
     assert_eq!(response.body["export"]["format"], "push", "{}", response.text);
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     let export_path =
         format!("/api/v1/cdr-exports/{}", response.body["export"]["id"].as_str().unwrap());
     let response = world.get(&export_path).await.body;
@@ -337,7 +337,7 @@ async fn a_localised_export_has_translated_columns_and_a_dated_name() {
         let request = json!({ "format": "csv", "language": language, "conditions": range });
         let response = send(&world, Method::POST, "/api/v1/cdr-exports", request).await.body;
         assert_eq!([&response["format"], &response["language"]], ["csv", language], "{response}");
-        write_due(&world.app, &ExportPace::default()).await.unwrap();
+        write_due(&world.app, &ExportLimits::default()).await.unwrap();
         let file = format!("/api/v1/cdr-exports/{}/file", response["id"].as_str().unwrap());
         let file = world.get(&file).await;
         let disposition = file.header("content-disposition").unwrap();

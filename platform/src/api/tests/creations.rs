@@ -9,12 +9,12 @@ use crate::api::spec;
 
 /// Operations that return 201 or 202 but take no idempotency key, each with the reason.
 const WITHOUT_KEY: [(&str, &str); 6] = [
-    ("signIn", "each session is one of its own, and an answer with its tokens is kept nowhere"),
-    ("acceptLink", "a link is good once"),
-    ("requestPasswordReset", "the last link takes the place of those before it"),
-    ("beginSecondFactor", "nothing counts before it is confirmed: the last one does"),
-    ("runJob", "jobs make due what is due: once more is no more"),
-    ("runDeadLetter", "it has left the list by then"),
+    ("signIn", "each sign-in creates a new session, and responses with tokens are never stored"),
+    ("acceptLink", "a link can be used only once"),
+    ("requestPasswordReset", "a new link replaces earlier ones"),
+    ("beginSecondFactor", "a new setup replaces an unconfirmed one"),
+    ("runJob", "jobs process only due work, so a repeat has no effect"),
+    ("runDeadLetter", "the first request removes the dead letter from the list"),
 ];
 
 async fn post(

@@ -33,7 +33,7 @@ async fn pathological_bodies_are_rejected_with_the_right_error() {
         ("129 lists", deep_lists[1].clone()),
         ("30,000 lists", deep_lists[2].clone()),
         ("129 objects", objects),
-        ("a number beyond all", format!("{{\"to\": {digits}e{digits}}}")),
+        ("a huge number", format!("{{\"to\": {digits}e{digits}}}")),
         ("half a surrogate", "{\"to\": \"\\ud800\"}".to_owned()),
         ("a raw NUL", "{\"to\": \"\0\"}".to_owned()),
         ("not a number", "{\"to\": NaN}".to_owned()),

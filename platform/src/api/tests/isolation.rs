@@ -4,7 +4,7 @@
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_app::cdrs::exports;
-use yunling_app::cdrs::exports::ExportPace;
+use yunling_app::cdrs::exports::ExportLimits;
 use yunling_app::config::documents::ResourceKind;
 use yunling_testkit::customer::{CustomerServer, OK};
 
@@ -56,7 +56,7 @@ const DIAL_OPERATIONS: [&str; 10] = [
     "actOnConversation",
     "mintBrowserToken",
 ];
-/// Operations that remove a number. Numbers are lent to accounts, so only the operator may do this.
+/// Operations that remove a number. Only the operator may assign or remove an account's numbers.
 const NUMBER_REMOVALS: [&str; 4] =
     ["detachCallerId", "deleteCallerId", "detachInboundNumber", "deleteInboundNumber"];
 
@@ -112,14 +112,14 @@ async fn create_export_and_schedule(world: &World) -> (String, String) {
         response.body["id"].as_str().unwrap_or_else(|| panic!("{}", response.text)).to_owned()
     };
     let export = create("/api/v1/cdr-exports", json!({ "format": "csv" })).await;
-    exports::write_due(&world.app, &ExportPace::default()).await.unwrap();
+    exports::write_due(&world.app, &ExportLimits::default()).await.unwrap();
     let schedule_request = json!({ "format": "csv", "cron": "0 2 * * *" });
     (export, create("/api/v1/cdr-export-schedules", schedule_request).await)
 }
 
 #[tokio::test]
 async fn every_operation_rejects_unauthorised_credentials() {
-    let world = World::with_users_and_settings(super::support::world::SPEECH).await;
+    let world = World::with_users_and_settings(super::support::world::SPEECH_SETTINGS).await;
     let attempt = world.finished_notice().await;
     let delivery = format!("msg_{}", attempt.queued.call_id);
     world.trace_sip(&attempt);
@@ -139,8 +139,8 @@ async fn every_operation_rejects_unauthorised_credentials() {
     let path = format!("/api/v1/api-keys/{revoked_id}");
     world.request(Method::DELETE, &path, &basic(ACCOUNT, TOKEN), Value::Null).await;
     let (key_id, _) = world.create_key(&["calls:read"]).await;
-    let recording = format!("/api/v1/applications/{APPID}/media/own.wav");
-    world.upload(&recording, &basic(ACCOUNT, TOKEN)).await;
+    let media_path = format!("/api/v1/applications/{APPID}/media/own.wav");
+    world.upload(&media_path, &basic(ACCOUNT, TOKEN)).await;
     let own_media = format!("{APPID}%2Fown.wav");
     let media_document = world.get(&format!("/api/v1/media-documents/{own_media}")).await;
     let path = format!("/Accounts/{ACCOUNT}/BatchVoiceNotices");
@@ -206,6 +206,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             ("recordingId", recording_id.as_str()),
             ("name", "carrier-a"),
             ("mediaName", "own.wav"),
+            // The published name of the key parameter of `/media-documents`.
             ("recording", own_media.as_str()),
             ("sessionId", "current"),
             ("email", "li@example.com"),
@@ -239,7 +240,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             ("none", String::new()),
             ("unknown", basic(ACCOUNT, "not the token")),
             ("unknown bearer", "Bearer ylk_unknown".to_owned()),
-            ("another account's token under our name", basic(ACCOUNT, OTHER_TOKEN)),
+            ("another account's token with our account SID", basic(ACCOUNT, OTHER_TOKEN)),
             ("revoked", basic(ACCOUNT, &revoked_key)),
             ("revoked bearer", format!("Bearer {revoked_key}")),
             ("the token as a bearer", format!("Bearer {TOKEN}")),
@@ -248,7 +249,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             ("the token of an owner's session that was ended", ended_bearer.clone()),
         ] {
             let actual = outcome(&world, &operation, &own, &authorization).await;
-            assert_eq!(actual, "refused", "{} with {credential}", operation.id);
+            assert_eq!(actual, "unauthenticated", "{} with {credential}", operation.id);
         }
 
         let needs_send_scope = operation.id.starts_with("createVoice")
@@ -256,46 +257,54 @@ async fn every_operation_rejects_unauthorised_credentials() {
             || SEND_OPERATIONS.contains(&operation.id.as_str());
         let underprivileged = if needs_send_scope { &read_only_key } else { &send_only_key };
         let actual = outcome(&world, &operation, &own, &basic(ACCOUNT, underprivileged)).await;
-        assert_eq!(actual, "lower", "{} with an underprivileged key", operation.id);
+        assert_eq!(actual, "forbidden", "{} with an underprivileged key", operation.id);
 
         if operation.is_user_only() {
             if REAUTH_OPERATIONS.contains(&operation.id.as_str()) {
                 continue;
             }
             let own = outcome(&world, &operation, &own, &world.bearer(AGENT).await).await;
-            assert_eq!(own, "done", "{} with a user's own session", operation.id);
+            assert_eq!(own, "success", "{} with a user's own session", operation.id);
             continue;
         }
         // Agents may dial, and analysts may read.
         let needs_dial_scope = DIAL_OPERATIONS.contains(&operation.id.as_str());
         let underprivileged = if needs_dial_scope { &analyst } else { &agent };
         let actual = outcome(&world, &operation, &own, underprivileged).await;
-        assert_eq!(actual, "lower", "{} with an underprivileged role", operation.id);
+        assert_eq!(actual, "forbidden", "{} with an underprivileged role", operation.id);
 
         // Another account, with its own valid credential.
         let other_authorization = basic(OTHER, OTHER_TOKEN);
         if operation.is_operator_only() {
-            assert_eq!(outcome(&world, &operation, &own, &other_authorization).await, "lower");
-            assert_eq!(outcome(&world, &operation, &own, &foreign_user).await, "lower");
-            assert_eq!(outcome(&world, &operation, &own, &basic(ACCOUNT, TOKEN)).await, "lower");
+            assert_eq!(outcome(&world, &operation, &own, &other_authorization).await, "forbidden");
+            assert_eq!(outcome(&world, &operation, &own, &foreign_user).await, "forbidden");
+            assert_eq!(
+                outcome(&world, &operation, &own, &basic(ACCOUNT, TOKEN)).await,
+                "forbidden"
+            );
             continue;
         }
         if operation.is_accounts_api() {
             assert_eq!(
                 outcome(&world, &operation, &own, &other_authorization).await,
-                "refused",
+                "unauthenticated",
                 "{}",
                 operation.id
             );
         }
         if operation.is_accounts_api() || operation.path.contains('{') {
             let actual = outcome(&world, &operation, &own, &foreign_user).await;
-            let foreign_outcome = if operation.is_accounts_api() { "refused" } else { "not found" };
+            let foreign_outcome =
+                if operation.is_accounts_api() { "unauthenticated" } else { "not found" };
             assert_eq!(actual, foreign_outcome, "{} with another account's owner", operation.id);
         }
         if !operation.is_accounts_api() {
             let actual = outcome(&world, &operation, &own, &operator).await;
-            assert_eq!(actual, "lower", "{} for an operator who named no account", operation.id);
+            assert_eq!(
+                actual, "forbidden",
+                "{} for an operator who named no account",
+                operation.id
+            );
         }
         let names_an_object = operation.path.replace("{accountSid}", "").contains('{');
         if names_an_object {
@@ -345,7 +354,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             continue;
         }
         let expected =
-            if NUMBER_REMOVALS.contains(&operation.id.as_str()) { "lower" } else { "done" };
+            if NUMBER_REMOVALS.contains(&operation.id.as_str()) { "forbidden" } else { "success" };
         assert_eq!(actual, expected, "{} with the account's token", operation.id);
         if operation.id == "deleteInboundNumber" {
             super::config::resources::delete_as_operator(

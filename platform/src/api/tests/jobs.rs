@@ -51,7 +51,7 @@ async fn dead_letter_is_listed_rerun_and_deleted() {
             checkpoint: String::new(),
         };
         let failing_job =
-            async { Err::<(), _>(JobError::Permanent("the disk is gone".to_owned())) };
+            async { Err::<(), _>(JobError::Permanent("disk unavailable".to_owned())) };
         jobs::attempt(&world.app, work, failing_job).await.unwrap_err();
     }
     let path = "/api/v1/jobs/dead-letters";
@@ -62,8 +62,8 @@ async fn dead_letter_is_listed_rerun_and_deleted() {
     let [b, a] = [&first, &second].map(|page| &page["deadLetters"][0]);
     assert_eq!((&b["payload"], &a["payload"]), (&json!({ "id": "b" }), &json!({ "id": "a" })));
     assert_eq!((&a["queue"], &a["attempts"]), (&json!("retention"), &json!(1)));
-    assert_eq!((&a["error"], &a["held"]), (&json!("the disk is gone"), &json!(false)));
-    assert_eq!(queue(&world, "retention").await["lastError"], "the disk is gone");
+    assert_eq!((&a["error"], &a["held"]), (&json!("disk unavailable"), &json!(false)));
+    assert_eq!(queue(&world, "retention").await["lastError"], "disk unavailable");
 
     let [a, b] = [a, b].map(|dead_letter| dead_letter["id"].as_str().unwrap());
     let again = send_as_operator(&world, Method::POST, &format!("{path}/{a}/run")).await;

@@ -9,7 +9,7 @@ use yunling_app::provisioning::apply::{PlanOptions, apply};
 
 use super::support::operations;
 use super::support::operations::{Operation, outcome_with};
-use super::support::world::{ACCOUNT, APPID, SPEECH, World};
+use super::support::world::{ACCOUNT, APPID, SPEECH_SETTINGS, World};
 
 const ROLES: [&str; 6] = ["agent", "analyst", "supervisor", "admin", "owner", "operator"];
 /// The `roles.txt` entry of an operation that needs no session.
@@ -52,7 +52,7 @@ fn path(operation: &Operation) -> String {
 
 #[tokio::test]
 async fn every_operation_is_open_to_exactly_the_roles_in_its_row() {
-    let world = World::with_users_and_settings(SPEECH).await;
+    let world = World::with_users_and_settings(SPEECH_SETTINGS).await;
     let file = documents::read("more.yaml", EXTRA_USERS, world.folder.path(), &|_| None).unwrap();
     apply(&world.app, &Operator::authenticated("test"), &[file], PlanOptions::default())
         .await
@@ -81,8 +81,8 @@ async fn every_operation_is_open_to_exactly_the_roles_in_its_row() {
             }
             let actual = outcome_with(&world, &operation, &path(&operation), &headers).await;
             // Operations on the user's own secrets refuse the example's password.
-            let is_signed_out = actual == "refused" && !operation.is_user_only();
-            if is_signed_out || (actual != "lower") != allowed_roles.contains(role) {
+            let is_signed_out = actual == "unauthenticated" && !operation.is_user_only();
+            if is_signed_out || (actual != "forbidden") != allowed_roles.contains(role) {
                 mismatches.push(format!("{id} as {role}: {actual}"));
             }
         }

@@ -122,7 +122,7 @@ fn accept_from_trunk(
     let permit = context
         .admission
         .acquire(&accounts, trunk, Share::Full, context.app.clock().now())
-        .map_err(|blocked| if blocked.is_leasing { TRYING } else { 486 })?;
+        .map_err(|blocked| if blocked.is_lease_pending { TRYING } else { 486 })?;
     let call = CentreCall {
         customer: caller_number(&incoming, trunk),
         caller_id: Some(did.number.clone()),

@@ -56,11 +56,11 @@ mod tests {
         let cases: [(&str, &[[u8; 4]], u8, bool); 7] = [
             ("our caller ID", &[[1, 9, 1, 5]], 1, true),
             ("another customer", &[[1, 9, 1, 5]], 8, false),
-            ("a second call of a switchboard", &[[1, 9, 1, 5]], 9, false),
-            ("the diverting phone, first round", &[[1, 9, 1, 5]], 5, false),
-            ("the diverting phone, second round", &[[1, 9, 1, 5], [1, 5, 1, 5]], 5, true),
+            ("a second call from a switchboard", &[[1, 9, 1, 5]], 9, false),
+            ("the diverting phone, first pass", &[[1, 9, 1, 5]], 5, false),
+            ("the diverting phone, second pass", &[[1, 9, 1, 5], [1, 5, 1, 5]], 5, true),
             ("another inbound number's forward", &[[2, 9, 2, 6]], 2, false),
-            ("two inbound numbers, second round", &[[2, 9, 2, 6], [1, 2, 1, 5]], 2, true),
+            ("two inbound numbers, second pass", &[[2, 9, 2, 6], [1, 2, 1, 5]], 2, true),
         ];
         for (name, ringing, caller, expected) in cases {
             let forwards = Forwards::default();

@@ -249,7 +249,7 @@ fn reserve_channel(
                 priority: DialPriority::Interactive,
                 to: call.to.national(),
                 from,
-                held: None,
+                reserved_permit: None,
             },
             now,
         )

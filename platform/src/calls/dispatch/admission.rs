@@ -83,7 +83,7 @@ pub(crate) struct Blocked {
     /// When to try again. `None` means when a permit is released.
     pub(crate) until: Option<Micros>,
     /// The limit may not have been reached: a lease is being requested from the cluster.
-    pub(crate) is_leasing: bool,
+    pub(crate) is_lease_pending: bool,
 }
 
 /// The resource that a blocked call waits for.
@@ -194,7 +194,7 @@ impl Admission {
                 }
             }
         }
-        if blocked.as_ref().is_some_and(|blocked| blocked.is_leasing) {
+        if blocked.as_ref().is_some_and(|blocked| blocked.is_lease_pending) {
             self.needs_lease.notify_one();
         }
         blocked.map_or(Ok(()), Err)
@@ -301,7 +301,7 @@ impl LimitKey {
             Shortage::Wait(Wait::ForRelease) => None,
         };
         let waits_for = WaitsFor::Channel(self.name().to_owned());
-        Blocked { waits_for, until, is_leasing: shortage == Shortage::Leasing }
+        Blocked { waits_for, until, is_lease_pending: shortage == Shortage::Leasing }
     }
 
     /// Exports a trunk's call count. Accounts are omitted, because metrics carry no tenant labels.
@@ -426,15 +426,15 @@ mod tests {
     fn batch_always_leaves_capacity_for_other_calls() {
         let many = |share, count| vec![share; count];
         for (name, shares, expected) in [
-            ("a batch alone", many(BATCH, 10), vec![true; 8]),
-            ("others alone", many(Share::Full, 10), vec![true; 10]),
+            ("only batch calls", many(BATCH, 10), vec![true; 8]),
+            ("only other calls", many(Share::Full, 10), vec![true; 10]),
             (
-                "a batch before others",
+                "batch calls, then other calls",
                 [many(BATCH, 8), many(Share::Full, 2)].concat(),
                 vec![true; 10],
             ),
             (
-                "a batch beside others",
+                "other calls, then batch calls",
                 [many(Share::Full, 5), many(BATCH, 5)].concat(),
                 vec![true; 8],
             ),
@@ -475,7 +475,7 @@ mod tests {
             BATCH.gauge_requests(LimitKey::Trunk("t".into()), LimitKey::TrunkBatches, LIMITS);
         let blocked = admission.acquire_all(&requests, Micros(0)).err();
         let waits_for = WaitsFor::Channel("t".into());
-        assert_eq!(blocked, Some(Blocked { waits_for, until: None, is_leasing: false }));
+        assert_eq!(blocked, Some(Blocked { waits_for, until: None, is_lease_pending: false }));
         permits.pop();
         assert!(admission.acquire_all(&requests, Micros(0)).is_ok());
     }

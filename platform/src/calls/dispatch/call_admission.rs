@@ -39,7 +39,7 @@ pub(crate) struct DialRequest<'a> {
     /// The requested caller ID, in stored form.
     pub(crate) from: Option<&'a str>,
     /// A permit that was reserved for the leg earlier.
-    pub(crate) held: Option<Permit>,
+    pub(crate) reserved_permit: Option<Permit>,
 }
 
 impl<'a> DialRequest<'a> {
@@ -50,7 +50,7 @@ impl<'a> DialRequest<'a> {
             priority: queued.priority,
             to: &queued.to_number,
             from: queued.from_number.as_deref(),
-            held: None,
+            reserved_permit: None,
         }
     }
 }
@@ -126,7 +126,7 @@ impl CallAdmission {
             Decision::Refuse { rule: Rule::TrunksDown, .. } => AdmissionResult::Wait(Blocked {
                 waits_for: WaitsFor::Trunks,
                 until: None,
-                is_leasing: false,
+                is_lease_pending: false,
             }),
             Decision::Refuse { code, rule } => refuse(code, rule.name()),
             Decision::Defer { rule, until } => AdmissionResult::Defer { rule, until },
@@ -138,7 +138,7 @@ impl CallAdmission {
                 match self.acquire_permit(
                     &accounts,
                     &trunks,
-                    request.held,
+                    request.reserved_permit,
                     self.share(request.priority),
                     now,
                 ) {
@@ -174,8 +174,8 @@ impl CallAdmission {
         }
     }
 
-    /// Reserves an RTP port, then gets a permit from `acquire`. The port comes first, because a
-    /// call start cannot be returned to the rate limit.
+    /// Reserves an RTP port, then gets a permit from `acquire`. The port comes first, because
+    /// `acquire` counts the call against the calls-per-second limit, which cannot be undone.
     pub(crate) fn with_port(
         &self,
         share: Share,
@@ -189,24 +189,25 @@ impl CallAdmission {
         let port = self.engine.reserve_port(spare_percent).ok_or_else(|| Blocked {
             waits_for: WaitsFor::Channel("rtp_ports".to_owned()),
             until: Some(now.plus_ms(PORT_POLL_MS)),
-            is_leasing: false,
+            is_lease_pending: false,
         })?;
         let mut permit = acquire()?;
         permit.port = Some(port);
         Ok(permit)
     }
 
-    /// Returns a permit for the first trunk with capacity, and that trunk's index. A `held` permit
-    /// is reused if its trunk is still in the list. Returns `Err(None)` if there are no trunks.
+    /// Returns a permit for the first trunk with capacity, and that trunk's index. Reuses
+    /// `reserved_permit` if its trunk is still in the list. Returns `Err(None)` if there are no
+    /// trunks.
     fn acquire_permit(
         &self,
         accounts: &[&Arc<Account>],
         trunks: &[Arc<Trunk>],
-        held: Option<Permit>,
+        reserved_permit: Option<Permit>,
         share: Share,
         now: Micros,
     ) -> Result<(Permit, usize), Option<Blocked>> {
-        if let Some(permit) = held
+        if let Some(permit) = reserved_permit
             && let Some(index) = trunks.iter().position(|trunk| permit.is_for(&trunk.name))
         {
             return Ok((permit, index));
@@ -217,7 +218,7 @@ impl CallAdmission {
             {
                 Ok(permit) => return Ok((permit, index)),
                 // The preferred trunk may have capacity once its lease arrives.
-                Err(blocked) if blocked.is_leasing => return Err(Some(blocked)),
+                Err(blocked) if blocked.is_lease_pending => return Err(Some(blocked)),
                 Err(blocked) => {
                     let is_earlier = match &earliest {
                         None => true,

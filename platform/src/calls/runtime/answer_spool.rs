@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use yunling_app::App;
-use yunling_app::config::settings::UNSTORED_ANSWERS_DIR;
+use yunling_app::config::settings::DIALOG_SPOOL_DIR;
 use yunling_domain::{AccountId, CallId, Micros};
 use yunling_store::attempts::{self, DialProgress};
 use yunling_store::{StoreError, Urgency, WritePriority};
@@ -25,7 +25,7 @@ pub(super) struct SpooledAnswer {
 }
 
 fn folder(app: &App) -> PathBuf {
-    app.settings().data_dir.join(UNSTORED_ANSWERS_DIR).join(app.settings().node.0.to_string())
+    app.settings().data_dir.join(DIALOG_SPOOL_DIR).join(app.settings().node.0.to_string())
 }
 
 /// Writes the spool file and returns its path. The file is not synced: the disk may be the cause of

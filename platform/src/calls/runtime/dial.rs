@@ -82,7 +82,10 @@ impl Task<'_> {
             Some(grant) => AdmissionResult::Pass(grant),
             None => self.context.call_admission.admit(
                 &self.context.app.config(),
-                DialRequest { held: leg.permit.take(), ..DialRequest::from_attempt(&leg.row) },
+                DialRequest {
+                    reserved_permit: leg.permit.take(),
+                    ..DialRequest::from_attempt(&leg.row)
+                },
                 at,
             ),
         };

@@ -151,7 +151,9 @@ impl LegWriter {
                 return written;
             }
             let file = answer_spool::save(&app, &answer).await;
-            let file = file.inspect_err(|error| tracing::warn!(%error, "failed to save an answer"));
+            let file = file.inspect_err(
+                |error| tracing::warn!(%error, "failed to spool an answered call's dialog"),
+            );
             engine.send(acknowledge).await;
             write.await?;
             if let Ok(file) = file {

@@ -307,7 +307,9 @@ mod tests {
         let closing = CancellationToken::new();
         let wait = async |timeout, shutdown_timeout| {
             let waits = publish_deadline(&closing, timeout, shutdown_timeout);
-            tokio::time::timeout(Duration::from_secs(30), waits).await.expect("it ends");
+            tokio::time::timeout(Duration::from_secs(30), waits)
+                .await
+                .expect("the wait ends before the timeout");
         };
         wait(SOON, NEVER).await;
         let stops = async {

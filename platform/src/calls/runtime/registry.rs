@@ -265,7 +265,7 @@ impl ConversationRegistry {
             priority: DialPriority::Interactive,
             to: &party.number,
             from: Some(&party.caller_id),
-            held: None,
+            reserved_permit: None,
         };
         match self.call_admission.admit(&config, request, self.call_admission.app.clock().now()) {
             AdmissionResult::Pass(grant) => Ok(grant),

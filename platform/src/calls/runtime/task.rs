@@ -369,7 +369,7 @@ impl<'a> Task<'a> {
             }
             Output::Added(party) => {
                 let AddParty { spec, grant, reply } =
-                    *self.pending_party.take().expect("it was proposed");
+                    *self.pending_party.take().expect("a party is pending");
                 if let Prompts::Named { names, .. } = &mut self.prompts {
                     *names = spec.voices;
                 }
@@ -378,7 +378,7 @@ impl<'a> Task<'a> {
             }
             Output::NotAdded(refusal) => {
                 let _ =
-                    self.pending_party.take().expect("it was proposed").reply.send(Err(refusal));
+                    self.pending_party.take().expect("a party is pending").reply.send(Err(refusal));
             }
             Output::Centre(effect) => Box::pin(self.perform(at, *effect)).await,
             Output::Finished(outcome) => return Ok(Some(outcome)),

@@ -24,7 +24,7 @@ pub(super) fn open(
     clock: &ConversationClock,
 ) {
     traces.open(TraceStart {
-        owner: owner.0,
+        key: owner.0,
         conversation: attempt.conversation_id.clone(),
         account: attempt.account.clone(),
         clocks: clock.clocks(),

@@ -124,7 +124,7 @@ async fn event_log(
     let reader = exchange.rig.app.store().reader();
     let stored = conversations::get(reader, &Exchange::account(), conversation).await;
     let stored = stored.expect("a read").expect("the conversation has ended");
-    stored.event_log.unpack().expect("the event log unpacks")
+    stored.event_log.unpack().expect("the event log decompresses")
 }
 
 /// RESOLUTIONS, lastMinVoice: mixed over the conversation for all parties, 60 s before its end.
@@ -437,7 +437,7 @@ async fn orphaned_conversation_is_closed_once() {
                 let account = Exchange::account();
                 exchange
                     .rig
-                    .until("two stored answers", async || {
+                    .until("two legs stored as answered", async || {
                         let rows = attempts::for_request(reader, &account, &click.request);
                         let rows = rows.await.expect("a read");
                         let up = rows.iter().filter(|row| row.state == AttemptState::Answered);

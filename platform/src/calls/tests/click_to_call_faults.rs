@@ -53,7 +53,7 @@ async fn connect(exchange: &Exchange, click: &ClickToCallIds) {
     exchange.simulate(CALLER, "answers").await;
     exchange.simulate(CALLEE, "answers").await;
     exchange.wait_for_audio_sources(CALLEE, &[CALLER]).await;
-    wait_for_rows(exchange, click, "two stored answers", |rows| {
+    wait_for_rows(exchange, click, "two legs stored as answered", |rows| {
         rows.iter().filter(|row| row.state == AttemptState::Answered).count() == 2
     })
     .await;
@@ -86,7 +86,7 @@ async fn leg_that_ended_before_a_crash_keeps_its_outcome() {
         exchange.add_party(&account, &click.conversation, third_party_spec()).await.expect("added");
         exchange.simulate(THIRD, "rings").await;
         exchange.simulate(THIRD, "rejects 480").await;
-        wait_for_rows(exchange, &click, "a leg that left", |rows| {
+        wait_for_rows(exchange, &click, "an ended leg", |rows| {
             rows.iter().any(|row| row.leg_result.is_some())
         })
         .await;
@@ -99,7 +99,7 @@ async fn leg_that_ended_before_a_crash_keeps_its_outcome() {
     assert_eq!((left.cause.as_str(), left.fault.as_deref()), ("no-answer", Some("callee")));
     assert_eq!((left.sip_code, left.answered_at), (Some(480), None));
     let callbacks = exchange.callbacks(&click).await;
-    let cdr = single_cdr(&callbacks.cdrs, "a leg had left");
+    let cdr = single_cdr(&callbacks.cdrs, "a leg had ended");
     assert_eq!(
         (&cdr["cdrs"][0]["to"], &cdr["cdrs"][0]["cause"]),
         (&THIRD.into(), &"no-answer".into())
@@ -126,10 +126,7 @@ async fn a_leg_that_was_refused_before_a_crash_is_not_forgotten() {
         reserved.expect("the second line is free");
         // The conversation stays up while the caller hears the failure prompt.
         exchange.simulate(CALLER, "answers").await;
-        wait_for_rows(exchange, &click, "the row of a leg that was refused", |rows| {
-            rows.len() == 2
-        })
-        .await;
+        wait_for_rows(exchange, &click, "the rejected leg's row", |rows| rows.len() == 2).await;
         click
     });
     let exchange = Exchange::open_with(dir, one_call_per_trunk(), |_| None).await;
@@ -143,7 +140,7 @@ async fn a_leg_that_was_refused_before_a_crash_is_not_forgotten() {
     assert_eq!((refused.trunk.as_deref(), refused.sip_code), (None, None));
     assert!(refused.rule.as_deref().is_some_and(|rule| rule.starts_with("carrier-")));
     let callbacks = exchange.callbacks(&click).await;
-    let cdr = single_cdr(&callbacks.cdrs, "a leg was refused");
+    let cdr = single_cdr(&callbacks.cdrs, "a leg was rejected");
     assert_eq!(
         (&cdr["cdrs"][0]["to"], &cdr["cdrs"][0]["cause"]),
         (&CALLEE.into(), &"failed".into())
@@ -227,7 +224,7 @@ async fn hold_writer(exchange: &Exchange) -> oneshot::Sender<()> {
         });
         holding.await
     });
-    is_held.await.expect("the writer is held");
+    is_held.await.expect("the writer is blocked");
     release
 }
 
@@ -325,7 +322,7 @@ async fn slow_recording_is_published_late() {
     exchange.rig.script.emit_for_owner(recording.owner, &recording.leg, kind);
     exchange
         .rig
-        .until("a recording that can be had", async || {
+        .until("an available recording", async || {
             (state().await == RecordingState::Ready).then_some(())
         })
         .await;

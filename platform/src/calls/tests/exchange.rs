@@ -216,7 +216,7 @@ impl Exchange {
             account: Self::account(),
             application: ApplicationId::new(APPLICATION),
             kind: RequestKind::ClickToCall,
-            spec: serde_json::to_value(spec).expect("texts and numbers"),
+            spec: serde_json::to_value(spec).expect("the value serialises to JSON"),
             to_raw: spec.callee.number_as_entered.clone(),
             userdata: Some("ud".to_owned()),
             urls: json!({}),
@@ -252,7 +252,7 @@ impl Exchange {
                 Ok::<_, yunling_store::StoreError>(())
             })
         });
-        stored.await.expect("the click is stored");
+        stored.await.expect("the click-to-call is stored");
         self.rig.app.wake().dispatcher();
     }
 
@@ -300,7 +300,7 @@ impl Exchange {
                 _ => None,
             })
         };
-        self.rig.script.wait_for(&format!("a play to {leg}"), find).await
+        self.rig.script.wait_for(&format!("playback to {leg}"), find).await
     }
 
     /// Waits until `number` hears exactly `sources`.
@@ -341,7 +341,7 @@ impl Exchange {
         wanted: impl Fn(&ConversationState) -> bool,
     ) -> ConversationState {
         self.rig
-            .until("a state of a live conversation", async || {
+            .until("the live conversation's state", async || {
                 self.conversations().state(&Self::account(), &click.conversation).filter(&wanted)
             })
             .await
@@ -373,7 +373,7 @@ impl Exchange {
         let body = |row: &deliveries::Delivery| -> Value {
             serde_json::from_str(&row.event.body).expect("callbacks are JSON")
         };
-        let text = |value: &Value| value.as_str().unwrap_or("no text").to_owned();
+        let text = |value: &Value| value.as_str().unwrap_or("not a string").to_owned();
         let mut callbacks =
             Callbacks { statuses: Vec::new(), cdrs: Vec::new(), bodies: Vec::new() };
         for row in &rows {
@@ -388,7 +388,7 @@ impl Exchange {
                     callbacks.bodies.push(body);
                 }
                 "click.cdr" => callbacks.cdrs.push(body),
-                other => panic!("a callback of the kind {other}"),
+                other => panic!("unexpected callback kind {other}"),
             }
         }
         callbacks

@@ -360,7 +360,7 @@ async fn trunk_that_sent_retry_after_is_skipped() {
     let dialled: Vec<_> = rig.script.dials().into_iter().map(|dial| dial.peer.name).collect();
     assert_eq!(dialled, ["carrier-a", "carrier-b", "carrier-b"]);
     let observed = rig.app.trunks().snapshot("carrier-a", rig.app.clock().now());
-    let status = observed.expect("it is configured").status;
+    let status = observed.expect("the resource is configured").status;
     let reason = status.reason.as_ref().map(|reason| (reason.name(), reason.detail()));
     assert_eq!(reason, Some(("calls_refused", "Trunk Is Full")));
     assert_eq!(status.until.map(|until| until.ms_since(status.since)), Some(120_000));

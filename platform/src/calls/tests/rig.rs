@@ -287,7 +287,7 @@ impl Rig {
 
     pub(super) async fn wait_for_ringing(&self, call: &CallId) {
         let account = AccountId::new(ACCOUNT);
-        self.until("a stored ringing", async || {
+        self.until("a leg stored as ringing", async || {
             let row = attempts::for_call(self.app.store().reader(), &account, call).await;
             row.expect("a read").and_then(|row| row.ring_at)
         })

@@ -117,7 +117,7 @@ async fn defers_more_rows_than_fit_in_one_statement() {
     );
     execute(&rig, insert_sql).await;
     let account = AccountId::new(ACCOUNT);
-    rig.until("every row to be put off", async || {
+    rig.until("every row to be deferred", async || {
         let rows = attempts::for_request(rig.app.store().reader(), &account, &batch).await;
         let rows = rows.expect("a read");
         assert_eq!(rows.len(), 2 + EXTRA_ROWS);
@@ -145,7 +145,7 @@ async fn orphan_two_calls(dir: Arc<tempfile::TempDir>, lease_until: i64) -> (Cal
     rig.wait_for_ringing(&other).await;
     let waiting = rig.submit("13800100003").await;
     let account = AccountId::new(ACCOUNT);
-    rig.until("a row that waits here", async || {
+    rig.until("a row waiting on this node", async || {
         let row = attempts::for_call(rig.app.store().reader(), &account, &waiting).await;
         row.expect("a read").filter(|row| row.state == AttemptState::Claimed)
     })
@@ -226,7 +226,7 @@ async fn call_marked_invited_but_never_sent_ends_without_orphan_cleanup() {
     let call = rig.submit("13900100003").await;
     let account = AccountId::new(ACCOUNT);
     let row = rig
-        .until("a row that waits here", async || {
+        .until("a row waiting on this node", async || {
             let row = attempts::for_call(rig.app.store().reader(), &account, &call).await;
             row.expect("a read").filter(|row| row.state == AttemptState::Claimed)
         })

@@ -229,7 +229,7 @@ async fn dead_receivers_do_not_delay_healthy_ones() {
     println!("{resent} were pending");
     for customer in &dead {
         let callbacks = customer
-            .wait_until("all callbacks of a receiver that was dead", TIMEOUT, |callbacks| {
+            .wait_until("all callbacks of the recovered receiver", TIMEOUT, |callbacks| {
                 let acknowledged: Vec<Callback> = callbacks
                     .iter()
                     .filter(|callback| callback.response == ResponseMode::Status(200))

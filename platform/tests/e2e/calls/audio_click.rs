@@ -285,7 +285,7 @@ async fn per_party_prompts_play_privately_and_in_parallel(world: &World) {
             other.start >= to_caller.end - TOLERANCE_US,
             "{name}: {party} is connected too early"
         );
-        scenario.assert_follows("the two were connected", to_caller.end, other.start);
+        scenario.assert_follows("both parties were connected", to_caller.end, other.start);
     }
     let ringback = caller.tone_spans(PROGRESS_TONE_HZ);
     let last = ringback.last().unwrap().end;
@@ -361,7 +361,7 @@ async fn three_parties_hear_one_another(world: &World) {
     }
     for (party, hz) in [("callee", THIRD_HZ), ("third", CALLEE_HZ)] {
         let voice = heard(party).expect_once(name, hz);
-        scenario.assert_follows("the third was connected", answered_us, voice.start);
+        scenario.assert_follows("the third party was connected", answered_us, voice.start);
     }
     for party in ["callee", "third"] {
         let last = heard(party).tone_spans(CALLER_HZ).last().unwrap().end;
@@ -447,7 +447,7 @@ async fn hold_and_retrieve(world: &World) {
     let held_us = held["at_us"].as_i64().unwrap();
     let caller = &scenario.handsets["caller"];
     // After a second on hold, the holding party is still audible.
-    crate::support::until("the holder is still heard", || {
+    crate::support::until("the holding party is still heard", || {
         caller.received_audio().tone_spans(CALLEE_HZ).last().unwrap().end
             >= held_us + MAX_DELAY_US + 1_000_000
     })

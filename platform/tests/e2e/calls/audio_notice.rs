@@ -432,7 +432,7 @@ async fn packet_loss_preserves_prompt_order() {
     let lost = ended["rtp"]["lost"].as_u64().unwrap();
     assert!(lost > 0, "the simulated 5 % packet loss occurs: {ended}");
     // Half a packet next to a lost one may be mistaken for the loss, which lowers the similarity.
-    assert_in_order("with losses", &Carrier::recording(&ended), CHINESE, 0.85);
+    assert_in_order("with packet loss", &Carrier::recording(&ended), CHINESE, 0.85);
 }
 
 /// A studio's recordings replace the default pack of their language. Here they are tones, with one

@@ -124,7 +124,7 @@ async fn sent_on_time(name: &str, phones: &[&Handset<'_>]) -> bool {
         late_ms = late_ms.max(ended["rtp"]["sent_late_max_ms"].as_u64().unwrap());
     }
     if late_ms > MAX_SEND_DELAY_MS {
-        println!("{name}: its telephones spoke up to {late_ms} ms late");
+        println!("{name}: the handsets sent audio up to {late_ms} ms late");
     }
     late_ms <= MAX_SEND_DELAY_MS
 }
@@ -198,8 +198,8 @@ async fn record_field_selects_when_recording_starts() {
     let prompts = json!({ "callerVoice": TO_CALLER.name, "calleeVoice": TO_CALLEE.name });
     let cases = [
         ("1", json!({ "record": 1 }), ring_ms),
-        ("true is 2", json!({ "record": true }), 0),
-        ("2, before the prompts", prompts.clone(), 0),
+        ("true means mode 2", json!({ "record": true }), 0),
+        ("mode 2 with prompts", prompts.clone(), 0),
         ("0", json!({ "record": "0" }), 0),
     ];
     let call = async |index: usize, (name, fields, before_ms): &(&str, Value, usize)| {

@@ -176,7 +176,7 @@ async fn a_campaign_that_waits_for_speech_delays_no_recorded_batch() {
     let numbers: Vec<String> = (0..100).map(|index| format!("1380020{index:02}00")).collect();
     let fields = text_fields(&format!("{HANGS}{{code}}"));
     crate::support::clients::campaign::start(&world.api, &numbers, &fields).await;
-    until("the provider is asked", || !provider.texts().is_empty()).await;
+    until("the provider receives a request", || !provider.texts().is_empty()).await;
     let batch_callees = [callee(world, 0).await, callee(world, 1).await];
     let fields = json!({ "times": 1, "contents": [{ "type": "voice", "content": PROMPT.name }] });
     batch::send(&world.api, &batch_callees.clone().map(|callee| callee.number), &fields).await;

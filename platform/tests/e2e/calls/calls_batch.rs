@@ -183,7 +183,7 @@ async fn a_batch_is_paused_resumed_and_cancelled() {
 
     batch::change(api, &id, "resume").await;
     let has_resumed = |batch: &Value| batch["counts"]["answered"].as_u64() >= Some(answered + 3);
-    let running = batch::wait_until(api, &id, "going on", TIMEOUT, has_resumed).await;
+    let running = batch::wait_until(api, &id, "resumed", TIMEOUT, has_resumed).await;
     assert!(running["ratePerS"].as_f64() > Some(0.0), "{running}");
     assert!(running["estimatedEndAt"].is_string(), "{running}");
     batch::change(api, &id, "cancel").await;

@@ -193,13 +193,13 @@ fn cases() -> Vec<Case> {
         },
         // Loss of media counts as a hang-up by that leg.
         case(
-            "the caller's network is gone",
+            "the caller's media is lost",
             "UP, caller mute",
             ("3", "caller"),
             [COMPLETED, COMPLETED],
         ),
         case(
-            "the callee's network is gone",
+            "the callee's media is lost",
             "UP, callee mute",
             ("4", "callee"),
             [COMPLETED, COMPLETED],

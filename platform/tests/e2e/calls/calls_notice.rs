@@ -99,7 +99,7 @@ impl Case {
 
     /// Returns the carrier that finally gets the call.
     fn carrier(&self) -> usize {
-        self.invites.last().expect("a row has a carrier").0
+        self.invites.last().expect("a case has a carrier").0
     }
 }
 
@@ -127,7 +127,7 @@ fn cases() -> Vec<Case> {
     let refused_events: &[&str] = &["invite", "refused", "ended"];
     vec![
         case("00 listens", "00", none(), ANSWERED, played_events),
-        case("any other number listens", "55", none(), ANSWERED, played_events),
+        case("any other number answers and presses no key", "55", none(), ANSWERED, played_events),
         case("one play", "00", json!({ "times": 1 }), ANSWERED, played_events),
         case("01 confirms by RFC 4733", "01", keys("1", ""), confirmed("1"), key_events),
         via(
@@ -223,7 +223,7 @@ fn cases() -> Vec<Case> {
             &[(SECOND_CARRIER, 0), (DEFAULT_CARRIER, 1)],
         ),
         via(
-            case("who rang is not called again", "12", none(), failed("603", true), &["refused"]),
+            case("no failover after ringing", "12", none(), failed("603", true), &["refused"]),
             TWO_CARRIERS,
             &[(SECOND_CARRIER, 0), (DEFAULT_CARRIER, 1)],
         ),
@@ -368,8 +368,8 @@ fn check_result(failures: &mut Failures, body: &Value, expected: Expected) {
     failures.check_eq("result", text("result"), result);
     failures.check_eq("reason", text("reason"), reason);
     failures.check_eq("inputkey", text("inputkey"), key);
-    failures.check_eq("whether ringtime is there", !text("ringtime").is_empty(), rang);
-    failures.check_eq("whether answertime is there", !text("answertime").is_empty(), result == "0");
+    failures.check_eq("whether ringtime is set", !text("ringtime").is_empty(), rang);
+    failures.check_eq("whether answertime is set", !text("answertime").is_empty(), result == "0");
     let stamps = ["starttime", "ringtime", "answertime", "endtime"].map(|name| (name, text(name)));
     let present = || stamps.iter().filter(|(_, stamp)| !stamp.is_empty());
     for (name, stamp) in present() {
@@ -377,7 +377,7 @@ fn check_result(failures: &mut Failures, body: &Value, expected: Expected) {
         failures.check(is_14_digits, || format!("{name} is {stamp:?}, not 14 digits"));
     }
     let in_order = present().map(|(_, stamp)| stamp).is_sorted();
-    failures.check(in_order, || format!("its stamps are out of order: {stamps:?}"));
+    failures.check(in_order, || format!("its timestamps are out of order: {stamps:?}"));
     let duration = match result {
         "0" => (parse_stamp(text("endtime")) - parse_stamp(text("answertime")))
             .num_seconds()

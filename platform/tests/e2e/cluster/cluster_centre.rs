@@ -9,7 +9,7 @@ use crate::support::audio::audio_receiver::{AudioReceiver as _, connected};
 use crate::support::centre::{self, A, B, CUSTOMERS, MUSIC, dial, wait_for_conversation};
 use crate::support::clients::agent::Agent;
 use crate::support::clients::conversations::ConversationWorld;
-use crate::support::clients::page::{PASSWORD, Page};
+use crate::support::clients::cti::{CtiClient, PASSWORD};
 use crate::support::node::Node;
 use crate::support::phones::handsets::CALLER_HZ;
 use crate::support::records::text;
@@ -67,7 +67,7 @@ async fn callers_and_agents_on_different_nodes_share_one_queue() {
     world.api.poll("/api/v1/wallboard", |board| board["queues"][0]["waiting"] == 2).await;
 
     let (a, b) = (A.answering_phone(world).await, B.answering_phone(world).await);
-    let (mut page, _) = Page::open(second, A).await.unwrap();
+    let (mut page, _) = CtiClient::open(second, A).await.unwrap();
     page.request("login", json!({})).await.unwrap();
     let event = page.until(|frame| frame["name"] == "call").await.unwrap();
     assert_eq!(event["data"]["userNumber"], CUSTOMERS[0]);
@@ -93,7 +93,7 @@ async fn a_draining_acd_owner_keeps_its_calls_and_hands_its_agents_over() {
     {
         let world = &world;
         let a = A.answering_phone(world).await;
-        let (mut page, _) = Page::open(&second, A).await.unwrap();
+        let (mut page, _) = CtiClient::open(&second, A).await.unwrap();
         page.request("login", json!({})).await.unwrap();
         let talking_caller = dial(world, 0, json!({})).await;
         connected((&talking_caller, CALLER_HZ), (&a, A.hz)).await;
@@ -118,9 +118,9 @@ async fn a_draining_acd_owner_keeps_its_calls_and_hands_its_agents_over() {
         assert_eq!(
             page.until(|_| false).await,
             None,
-            "the page's socket closes so that it reconnects"
+            "the CTI socket closes so that the client reconnects"
         );
-        let (_, state) = Page::open(&second, A).await.unwrap();
+        let (_, state) = CtiClient::open(&second, A).await.unwrap();
         assert_eq!(state["workStatus"], "1");
         assert_eq!(a.count("invite"), 3);
     }
@@ -144,7 +144,7 @@ async fn agents_survive_their_acd_owner_and_get_no_second_call() {
     }
     world.node.kill_9();
     let deadline = std::time::Instant::now() + TIMEOUT;
-    while Page::open(&second, B).await.is_none() {
+    while CtiClient::open(&second, B).await.is_none() {
         assert!(std::time::Instant::now() < deadline, "no node took over the account");
         tokio::time::sleep(POLL_INTERVAL * 10).await;
     }

@@ -200,7 +200,7 @@ async fn each_fault_is_reported_with_advice() {
     // advice)
     let cases: [(&str, SocketAddr, Value, fn(&mut Value), Damage, &str, &str, &str); 17] = [
         (
-            "a wrong key",
+            "an unknown settings key",
             carrier.address(),
             json!({ "htpp": {} }),
             no_change,
@@ -210,7 +210,7 @@ async fn each_fault_is_reported_with_advice() {
             "deploy/yunling.yaml",
         ),
         (
-            "a wrong document",
+            "an invalid document",
             carrier.address(),
             json!({}),
             bad_uri,
@@ -230,7 +230,7 @@ async fn each_fault_is_reported_with_advice() {
             "change data_dir",
         ),
         (
-            "a key that others read",
+            "a key file readable by other users",
             carrier.address(),
             json!({}),
             no_change,
@@ -250,7 +250,7 @@ async fn each_fault_is_reported_with_advice() {
             "database.url",
         ),
         (
-            "a foreign address",
+            "a non-local SIP address",
             carrier.address(),
             json!({ "sip": { "listen": ["udp:203.0.113.5:5060"] } }),
             no_change,
@@ -260,7 +260,7 @@ async fn each_fault_is_reported_with_advice() {
             "address of this machine",
         ),
         (
-            "a foreign media address",
+            "a non-local media address",
             carrier.address(),
             json!({ "rtp": { "address": "203.0.113.5" } }),
             no_change,
@@ -290,7 +290,7 @@ async fn each_fault_is_reported_with_advice() {
             "rtp.public_address",
         ),
         (
-            "a deaf carrier",
+            "an unresponsive carrier",
             unresponsive.address(),
             json!({}),
             no_change,
@@ -300,7 +300,7 @@ async fn each_fault_is_reported_with_advice() {
             "firewalls",
         ),
         (
-            "a carrier that refuses",
+            "a carrier that rejects the probe",
             refusing.address(),
             json!({}),
             no_change,
@@ -310,7 +310,7 @@ async fn each_fault_is_reported_with_advice() {
             "contact the carrier",
         ),
         (
-            "a closed receiver",
+            "a blocked callback receiver",
             carrier.address(),
             json!({}),
             blocked_url,
@@ -320,7 +320,7 @@ async fn each_fault_is_reported_with_advice() {
             "callbacks.allow",
         ),
         (
-            "an unknown receiver",
+            "an unresolvable callback receiver",
             carrier.address(),
             json!({}),
             unresolvable_url,
@@ -330,7 +330,7 @@ async fn each_fault_is_reported_with_advice() {
             "DNS servers",
         ),
         (
-            "a mail server that is away",
+            "an unreachable mail server",
             carrier.address(),
             json!({ "mail": { "server": "smtp://127.0.0.1:9", "from": "voice@example.com" } }),
             no_change,
@@ -350,7 +350,7 @@ async fn each_fault_is_reported_with_advice() {
             "doctor needs the environment variable",
         ),
         (
-            "a certificate of ours that has run out",
+            "an expired server certificate",
             carrier.address(),
             over_tls.clone(),
             no_change,
@@ -360,7 +360,7 @@ async fn each_fault_is_reported_with_advice() {
             "restart the node",
         ),
         (
-            "no certificate of ours",
+            "a missing server certificate",
             carrier.address(),
             over_tls,
             no_change,

@@ -106,7 +106,7 @@ async fn retry_after_pauses_every_request_to_the_provider() {
     provider.refuse(Some(StatusCode::TOO_MANY_REQUESTS));
     let world = world_with(&provider, &json!({ "concurrency": 1 })).await;
     let id = campaign::start(&world.api, &busy_numbers(0..20), &text_fields("编号{code}")).await;
-    until("the provider is asked", || !provider.request_times().is_empty()).await;
+    until("the provider receives a request", || !provider.request_times().is_empty()).await;
     provider.refuse(None);
     campaign::wait_until(&world.api, &id, "finished", TIMEOUT, has_stopped).await;
     assert_dialled_once(&world, 20).await;

@@ -115,7 +115,7 @@ impl Node {
 
     /// Restarts a stopped node without waiting.
     pub(crate) fn respawn(&mut self) {
-        assert!(self.process.exited().is_some(), "the node still runs");
+        assert!(self.process.exited().is_some(), "the node is still running");
         self.process = spawn(self.folder.path(), self.roles);
     }
 

@@ -159,7 +159,7 @@ mod tests {
             ("long ago", 0, TokenStatus::Reused),
         ];
         for (hash, later_ms, expected) in cases {
-            let hashes = ["under another key".to_owned(), hash.to_owned()];
+            let hashes = ["signed with another key".to_owned(), hash.to_owned()];
             let status = token_status(&session, &hashes, at.plus_ms(later_ms));
             assert_eq!(status, expected, "{hash} after {later_ms} ms");
         }

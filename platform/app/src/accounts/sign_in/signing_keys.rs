@@ -1,5 +1,5 @@
 //! The 256-bit keys that sign access tokens, stored sealed in the database. A key signs for a week,
-//! and is deleted once all its tokens have expired.
+//! and is deleted at a later rotation, after all its tokens have expired.
 
 use std::sync::Arc;
 

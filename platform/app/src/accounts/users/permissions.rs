@@ -123,7 +123,7 @@ mod tests {
                     word.strip_prefix('-').map_or((word, false), |role| (role, true));
                 let user =
                     serde_json::json!({ "email": "a@b.c", "role": role, "disabled": disabled });
-                serde_json::from_value(user).expect("a sound user")
+                serde_json::from_value(user).expect("a valid user")
             };
             text.split_whitespace().map(parse_user).collect()
         };

@@ -15,7 +15,7 @@ use yunling_store::{Cursor, StoreError};
 use super::format::{FormatWriter, OutputFile};
 use super::link;
 use super::pages::PageReader;
-use super::worker::{self, ExportPace, SliceError, SliceOutcome};
+use super::worker::{self, ExportLimits, SliceError, SliceOutcome};
 use crate::ports::ObjectError;
 use crate::{App, background};
 
@@ -66,7 +66,7 @@ pub(super) async fn write_slice(
     app: &App,
     export: &Export,
     holder: &mut LeaseHolder,
-    pace: &ExportPace,
+    limits: &ExportLimits,
 ) -> Result<SliceOutcome, SliceError> {
     if holder.until <= app.clock().now() {
         // The lease expired while it was being claimed, so another worker may be writing the file.
@@ -75,7 +75,7 @@ pub(super) async fn write_slice(
     let path = path(app, export);
     let (mut open_file, reading, mut progress) = resume(export, &path).await?;
     if let ReadPosition::From(after) = reading {
-        let mut pages = PageReader::spawn(app, &export.request, after, *pace);
+        let mut pages = PageReader::spawn(app, &export.request, after, *limits);
         let mut saved_at = Instant::now();
         for count in 1.. {
             let page = pages.next().await?;
@@ -84,13 +84,13 @@ pub(super) async fn write_slice(
             let reading =
                 page.next.clone().map_or(ReadPosition::Done, |next| ReadPosition::From(Some(next)));
             let is_done = reading == ReadPosition::Done;
-            let ends_slice = count >= pace.pages_per_slice || app.is_draining();
+            let ends_slice = count >= limits.pages_per_slice || app.is_draining();
             let (thread_app, account) = (app.clone(), export.request.account.clone());
             let write = move |open_file: &mut OpenFile| {
                 open_file.writer.write(&mut open_file.out, &page.records(&thread_app, &account))
             };
             open_file = open_file.run_blocking(write).await?.0;
-            if ends_slice || is_done || saved_at.elapsed() >= pace.checkpoint_interval {
+            if ends_slice || is_done || saved_at.elapsed() >= limits.checkpoint_interval {
                 open_file = open_file.sync().await?;
                 saved_at = Instant::now();
                 progress.bytes = open_file.out.size();

@@ -31,7 +31,7 @@ pub use schedule::{
 use stalls::StallTracker;
 use tokio::sync::Semaphore;
 pub(crate) use worker::reopen;
-pub use worker::{ExportPace, QUEUE, write_due};
+pub use worker::{ExportLimits, ExportLimits as ExportPace, QUEUE, write_due};
 
 /// Limit on the exports that a node writes at once, which leaves disk and CPU for calls.
 const MAX_CONCURRENT: usize = 1;

@@ -8,7 +8,7 @@ use yunling_store::cdrs::exports::NewExport;
 use yunling_store::cdrs::{self, SearchPage, SearchWindow};
 use yunling_store::{Cursor, StoreError};
 
-use super::worker::ExportPace;
+use super::worker::ExportLimits;
 use crate::App;
 use crate::background::BackgroundError;
 use crate::cdrs::compose::{self, CdrDetails, Visibility};
@@ -40,10 +40,10 @@ impl PageReader {
         app: &App,
         export: &NewExport,
         after: Option<Cursor>,
-        pace: ExportPace,
+        limits: ExportLimits,
     ) -> Self {
         let ((found_tx, found), (pages_tx, pages)) = (mpsc::channel(1), mpsc::channel(1));
-        tokio::spawn(find_rows(app.clone(), export.clone(), after, pace, found_tx));
+        tokio::spawn(find_rows(app.clone(), export.clone(), after, limits, found_tx));
         tokio::spawn(add_details(app.clone(), export.clone(), found, pages_tx));
         Self(pages)
     }
@@ -59,11 +59,11 @@ async fn find_rows(
     app: App,
     export: NewExport,
     mut after: Option<Cursor>,
-    pace: ExportPace,
+    limits: ExportLimits,
     found_tx: mpsc::Sender<Result<SearchPage, StoreError>>,
 ) {
     loop {
-        let (limit, scanned_rows) = (pace.page_records, pace.scanned_rows);
+        let (limit, scanned_rows) = (limits.page_records, limits.scanned_rows);
         let window =
             SearchWindow { after: after.as_ref(), limit, skip: 0, max_scanned_rows: scanned_rows };
         let found =

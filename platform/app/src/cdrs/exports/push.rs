@@ -11,7 +11,7 @@ use yunling_store::deliveries::{self, DeliveryState, NewDelivery, UrlSource};
 use yunling_store::{Cursor, StoreError, WritePriority};
 
 use super::pages::PageReader;
-use super::worker::{self, ExportPace, SliceError, SliceOutcome};
+use super::worker::{self, ExportLimits, SliceError, SliceOutcome};
 use crate::App;
 
 /// Limit on the records in one callback.
@@ -33,16 +33,17 @@ pub(super) async fn write_slice(
     app: &App,
     export: &Export,
     holder: &mut LeaseHolder,
-    pace: &ExportPace,
+    limits: &ExportLimits,
 ) -> Result<SliceOutcome, SliceError> {
     let mut progress = export.progress.clone();
     let stored = progress.checkpoint.clone();
     let mut checkpoint: Checkpoint =
         stored.and_then(|stored| serde_json::from_value(stored).ok()).unwrap_or_default();
     let request = &export.request;
-    let pace = ExportPace { page_records: pace.page_records.min(MAX_RECORDS as u64), ..*pace };
+    let limits =
+        ExportLimits { page_records: limits.page_records.min(MAX_RECORDS as u64), ..*limits };
     let mut pages = None;
-    for _ in 0..pace.pages_per_slice {
+    for _ in 0..limits.pages_per_slice {
         let now = app.clock().now();
         if app.is_draining() {
             return Ok(SliceOutcome::Continue(now));
@@ -50,7 +51,7 @@ pub(super) async fn write_slice(
         if is_backlogged(app, export, checkpoint.callbacks).await? {
             return Ok(SliceOutcome::Continue(now.plus_ms(POLL_INTERVAL_MS)));
         }
-        let start = || PageReader::spawn(app, request, checkpoint.after.clone(), pace);
+        let start = || PageReader::spawn(app, request, checkpoint.after.clone(), limits);
         let page = pages.get_or_insert_with(start).next().await?;
         let mut callbacks = Vec::new();
         for (application, records) in by_application(&page.records(app, &request.account)) {

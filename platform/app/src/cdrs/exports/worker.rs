@@ -34,9 +34,9 @@ pub const QUEUE: &str = jobs::EXPORTS_QUEUE;
 const CRASH_FAILURE: &str = "the export was interrupted repeatedly by server crashes";
 const PANIC_RETRY_DELAY_MS: i64 = 60_000;
 
-/// The sizes of an export's pages and slices.
+/// An export's page size, slice size and checkpoint interval.
 #[derive(Debug, Clone, Copy)]
-pub struct ExportPace {
+pub struct ExportLimits {
     pub page_records: u64,
     /// Rows scanned per page when a condition has no index.
     pub scanned_rows: u64,
@@ -46,7 +46,7 @@ pub struct ExportPace {
     pub pages_per_slice: u32,
 }
 
-impl Default for ExportPace {
+impl Default for ExportLimits {
     fn default() -> Self {
         Self {
             page_records: 2_000,
@@ -85,17 +85,17 @@ pub(super) enum SliceError {
 ///
 /// # Errors
 /// The database cannot be written.
-pub async fn write_due(app: &App, pace: &ExportPace) -> Result<u32, StoreError> {
+pub async fn write_due(app: &App, limits: &ExportLimits) -> Result<u32, StoreError> {
     let Ok(_permit) = app.export_context().write_permits.try_acquire() else { return Ok(0) };
     let mut slices = 0;
-    while !app.is_draining() && write_one(app, pace).await? {
+    while !app.is_draining() && write_one(app, limits).await? {
         slices += 1;
     }
     Ok(slices)
 }
 
 /// Runs one slice of the export that has been due longest. Returns false if none is due.
-pub(super) async fn write_one(app: &App, pace: &ExportPace) -> Result<bool, StoreError> {
+pub(super) async fn write_one(app: &App, limits: &ExportLimits) -> Result<bool, StoreError> {
     let Some((export, holder)) = claim(app).await? else { return Ok(false) };
     let job = JobInfo {
         queue: QUEUE.to_owned(),
@@ -105,8 +105,8 @@ pub(super) async fn write_one(app: &App, pace: &ExportPace) -> Result<bool, Stor
         checkpoint: format!("{} {:?}", export.progress.records, export.progress.reached_at),
     };
     let (export, lease) = (Arc::new(export), holder.clone());
-    let (task_app, task_export, pace) = (app.clone(), Arc::clone(&export), *pace);
-    let slice = async move { run_slice(&task_app, &task_export, holder, &pace).await };
+    let (task_app, task_export, limits) = (app.clone(), Arc::clone(&export), *limits);
+    let slice = async move { run_slice(&task_app, &task_export, holder, &limits).await };
     match jobs::attempt(app, job, slice).await {
         Ok(()) => {}
         // Otherwise the client would wait for ever. Running its dead letter restarts the export.
@@ -147,16 +147,16 @@ async fn run_slice(
     app: &App,
     export: &Export,
     mut holder: LeaseHolder,
-    pace: &ExportPace,
+    limits: &ExportLimits,
 ) -> Result<(), JobError> {
     let id = export.request.id.as_str();
     if waits_for_calls(app, export).await? {
         return Ok(release(app, id, holder, app.clock().now().plus_ms(ACTIVE_CALLS_POLL_MS)).await?);
     }
     let slice = if export.request.format == ExportFormat::Push {
-        push::write_slice(app, export, &mut holder, pace).await
+        push::write_slice(app, export, &mut holder, limits).await
     } else {
-        file::write_slice(app, export, &mut holder, pace).await
+        file::write_slice(app, export, &mut holder, limits).await
     };
     match slice {
         Ok(SliceOutcome::Complete { final_progress, in_object_store }) => {

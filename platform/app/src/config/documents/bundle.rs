@@ -81,7 +81,7 @@ impl DocumentFile {
             set_given: self.set_given,
             resources: resources.collect(),
         };
-        serde_json::to_value(file).expect("texts, numbers and lists always become JSON")
+        serde_json::to_value(file).expect("strings, numbers and lists always serialise to JSON")
     }
 
     /// Parses a bundle and validates each document again, because the sender may be another

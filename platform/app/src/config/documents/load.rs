@@ -300,7 +300,7 @@ impl Loader<'_> {
             };
             let key = format!("{sid}/{}", media.name.as_str());
             if self.add(&at, "name", (ResourceKind::Media, account, &key), fields(&doc), None) {
-                self.resources.last_mut().expect("just taken").blob = blob;
+                self.resources.last_mut().expect("the resource was just added").blob = blob;
             }
         }
     }
@@ -462,9 +462,7 @@ pub(crate) fn fields(doc: &impl Serialize) -> Fields {
     }
     match serde_json::to_value(doc).map(without_nulls) {
         Ok(Value::Object(fields)) => fields,
-        _ => unreachable!(
-            "documents are structs of texts, numbers and lists: they become JSON objects"
-        ),
+        _ => unreachable!("documents are plain structs, which serialise to JSON objects"),
     }
 }
 

@@ -39,8 +39,9 @@ use super::yaml::{Parsed, Zone};
 
 /// The subdirectory of `data_dir` for database backups taken before migrations.
 pub const BACKUPS_DIR: &str = "backups";
-/// The subdirectory of `data_dir` that holds live calls' answers while the database is slow.
-pub const UNSTORED_ANSWERS_DIR: &str = "unstored-answers";
+/// The subdirectory of `data_dir` that spools the dialogs of answered calls that are not yet in the
+/// database, so that a restarted node can end those calls.
+pub const DIALOG_SPOOL_DIR: &str = "unstored-answers";
 
 /// The contents of `yunling.yaml`.
 #[derive(Debug, Clone, Deserialize)]

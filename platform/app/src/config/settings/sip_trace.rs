@@ -55,7 +55,7 @@ fn sample_bucket(text: &str) -> u32 {
     let hash = text.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
     });
-    u32::try_from((hash ^ (hash >> 33)) % 100).expect("it is below 100")
+    u32::try_from((hash ^ (hash >> 33)) % 100).expect("the remainder is below 100")
 }
 
 #[cfg(test)]

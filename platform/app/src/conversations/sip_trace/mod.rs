@@ -45,10 +45,10 @@ impl SipTraces {
         }
     }
 
-    /// Adds a message to the trace opened for `owner`, stamped with the wall time of `at`. Messages
+    /// Adds a message to the trace opened for `key`, stamped with the wall time of `at`. Messages
     /// for an ended conversation are ignored.
-    pub fn add(&self, owner: u64, at: Instant, message: SipMessage) {
-        let Added { dropped } = self.ring.lock().add(owner, at, message);
+    pub fn add(&self, key: u64, at: Instant, message: SipMessage) {
+        let Added { dropped } = self.ring.lock().add(key, at, message);
         if dropped > 0 {
             metrics::counter!("yunling_sip_trace_dropped_total", "why" => "ring")
                 .increment(dropped.into());

@@ -14,7 +14,7 @@ const MAX_SHARE_DIVISOR: usize = 4;
 #[derive(Debug, Clone)]
 pub struct TraceStart {
     /// The key that its messages are added with. It increases with each conversation.
-    pub owner: u64,
+    pub key: u64,
     pub conversation: ConversationId,
     pub account: AccountId,
     /// The same moment on both clocks, used to convert a message's monotonic time to wall time.
@@ -34,9 +34,9 @@ pub(super) struct Ring {
     limit: usize,
     used: usize,
     traces: BTreeMap<u64, BufferedTrace>,
-    /// The owners of traces that hold messages, oldest first.
+    /// The keys of traces that hold messages, oldest first.
     non_empty: BTreeSet<u64>,
-    owners: HashMap<ConversationId, u64>,
+    keys: HashMap<ConversationId, u64>,
 }
 
 #[derive(Debug)]
@@ -54,7 +54,7 @@ impl Ring {
             used: 0,
             traces: BTreeMap::new(),
             non_empty: BTreeSet::new(),
-            owners: HashMap::new(),
+            keys: HashMap::new(),
         }
     }
 
@@ -63,16 +63,16 @@ impl Ring {
     }
 
     pub(super) fn open(&mut self, start: TraceStart) {
-        let owner = start.owner;
-        if let Some(earlier) = self.owners.insert(start.conversation.clone(), owner) {
+        let key = start.key;
+        if let Some(earlier) = self.keys.insert(start.conversation.clone(), key) {
             self.remove(earlier);
         }
         let buffered = BufferedTrace { start, messages: VecDeque::new(), bytes: 0, dropped: 0 };
-        self.traces.insert(owner, buffered);
+        self.traces.insert(key, buffered);
     }
 
-    pub(super) fn add(&mut self, owner: u64, at: Instant, mut message: SipMessage) -> Added {
-        let Some(buffered) = self.traces.get_mut(&owner) else { return Added { dropped: 0 } };
+    pub(super) fn add(&mut self, key: u64, at: Instant, mut message: SipMessage) -> Added {
+        let Some(buffered) = self.traces.get_mut(&key) else { return Added { dropped: 0 } };
         let bytes = message.memory_bytes();
         if buffered.messages.len() >= MAX_MESSAGES
             || buffered.bytes + bytes > self.limit / MAX_SHARE_DIVISOR
@@ -86,7 +86,7 @@ impl Ring {
         buffered.messages.insert(index, message);
         buffered.bytes += bytes;
         self.used += bytes;
-        self.non_empty.insert(owner);
+        self.non_empty.insert(key);
         let mut dropped = 0;
         while self.used > self.limit
             && let Some(oldest) = self.non_empty.pop_first()
@@ -97,8 +97,8 @@ impl Ring {
     }
 
     /// Drops a conversation's messages and returns their count.
-    fn drop_messages(&mut self, owner: u64) -> u32 {
-        let Some(buffered) = self.traces.get_mut(&owner) else { return 0 };
+    fn drop_messages(&mut self, key: u64) -> u32 {
+        let Some(buffered) = self.traces.get_mut(&key) else { return 0 };
         let count = u32::try_from(buffered.messages.len()).unwrap_or(u32::MAX);
         self.used -= std::mem::take(&mut buffered.bytes);
         buffered.messages = VecDeque::new();
@@ -111,11 +111,13 @@ impl Ring {
         account: &AccountId,
         conversation: &ConversationId,
     ) -> Option<SipTrace> {
-        self.peek(conversation).filter(|(owner, _)| owner == account).map(|(_, trace)| trace)
+        self.peek(conversation)
+            .filter(|(trace_account, _)| trace_account == account)
+            .map(|(_, trace)| trace)
     }
 
     pub(super) fn peek(&self, conversation: &ConversationId) -> Option<(AccountId, SipTrace)> {
-        let buffered = self.traces.get(self.owners.get(conversation)?)?;
+        let buffered = self.traces.get(self.keys.get(conversation)?)?;
         let trace = SipTrace {
             conversation: conversation.clone(),
             messages: buffered.messages.iter().cloned().collect(),
@@ -125,8 +127,8 @@ impl Ring {
     }
 
     pub(super) fn take(&mut self, conversation: &ConversationId) -> Option<(AccountId, SipTrace)> {
-        let owner = self.owners.remove(conversation)?;
-        let buffered = self.remove(owner)?;
+        let key = self.keys.remove(conversation)?;
+        let buffered = self.remove(key)?;
         let trace = SipTrace {
             conversation: conversation.clone(),
             messages: buffered.messages.into(),
@@ -135,9 +137,9 @@ impl Ring {
         Some((buffered.start.account, trace))
     }
 
-    fn remove(&mut self, owner: u64) -> Option<BufferedTrace> {
-        let buffered = self.traces.remove(&owner)?;
-        self.non_empty.remove(&owner);
+    fn remove(&mut self, key: u64) -> Option<BufferedTrace> {
+        let buffered = self.traces.remove(&key)?;
+        self.non_empty.remove(&key);
         self.used -= buffered.bytes;
         Some(buffered)
     }
@@ -165,17 +167,17 @@ mod tests {
     /// The size of one test message.
     const MESSAGE_BYTES: usize = 1_000 + size_of::<SipMessage>();
 
-    fn trace_start(owner: u64) -> TraceStart {
+    fn trace_start(key: u64) -> TraceStart {
         TraceStart {
-            owner,
-            conversation: conversation(owner),
+            key,
+            conversation: conversation(key),
             account: AccountId::new("A"),
             clocks: (Micros(1_000_000), Instant::now()),
         }
     }
 
-    fn conversation(owner: u64) -> ConversationId {
-        ConversationId::new(format!("CV{owner}"))
+    fn conversation(key: u64) -> ConversationId {
+        ConversationId::new(format!("CV{key}"))
     }
 
     fn message(text: &str) -> SipMessage {
@@ -201,16 +203,19 @@ mod tests {
         let start = trace_start(1);
         let started = start.clocks.1;
         ring.open(start);
-        for (after_ms, text) in [(30, "answer"), (20, "question"), (40, "thanks")] {
+        for (after_ms, text) in [(30, "200 OK"), (20, "INVITE"), (40, "ACK")] {
             ring.add(1, started + Duration::from_millis(after_ms), message(text));
         }
-        ring.add(2, started, message("nobody's"));
+        ring.add(2, started, message("unknown key"));
         assert_eq!(ring.used(), 3 * MESSAGE_BYTES);
-        assert!(ring.get(&AccountId::new("B"), &conversation(1)).is_none(), "another's");
+        assert!(
+            ring.get(&AccountId::new("B"), &conversation(1)).is_none(),
+            "another account cannot read the trace"
+        );
         let live = ring.get(&AccountId::new("A"), &conversation(1)).unwrap();
         let (account, trace) = ring.take(&conversation(1)).unwrap();
         assert_eq!((account, &live), (AccountId::new("A"), &trace));
-        assert_eq!(texts(&trace), ["question", "answer", "thanks"]);
+        assert_eq!(texts(&trace), ["INVITE", "200 OK", "ACK"]);
         assert_eq!(trace.messages[0].at, Micros(1_020_000));
         assert_eq!((ring.used(), ring.take(&conversation(1))), (0, None));
     }
@@ -219,12 +224,12 @@ mod tests {
     fn evicts_the_oldest_conversations_first() {
         let mut ring = Ring::new(10 * MESSAGE_BYTES);
         let now = Instant::now();
-        for owner in 1..=5 {
-            ring.open(trace_start(owner));
+        for key in 1..=5 {
+            ring.open(trace_start(key));
         }
-        for owner in 1..=5 {
+        for key in 1..=5 {
             for text in ["one", "two"] {
-                assert_eq!(ring.add(owner, now, message(text)), Added { dropped: 0 });
+                assert_eq!(ring.add(key, now, message(text)), Added { dropped: 0 });
             }
         }
         ring.open(trace_start(6));
@@ -254,7 +259,7 @@ mod tests {
         let mut ring = Ring::new(1 << 20);
         ring.open(trace_start(1));
         ring.add(1, Instant::now(), message("before"));
-        ring.open(TraceStart { owner: 2, ..trace_start(1) });
+        ring.open(TraceStart { key: 2, ..trace_start(1) });
         ring.add(1, Instant::now(), message("late"));
         ring.add(2, Instant::now(), message("after"));
         assert_eq!(texts(&ring.take(&conversation(1)).unwrap().1), ["after"]);

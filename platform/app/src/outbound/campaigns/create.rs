@@ -73,8 +73,7 @@ async fn validate_and_store(
         account: account.id.clone(),
         application: application.id.clone(),
         kind: RequestKind::Campaign,
-        spec: serde_json::to_value(&validated.contents)
-            .expect("contents are texts and numbers, which become JSON"),
+        spec: serde_json::to_value(&validated.contents).expect("contents always serialise to JSON"),
         to_raw: String::new(),
         userdata: validated.userdata,
         urls: stored_urls,

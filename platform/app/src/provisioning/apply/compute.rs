@@ -313,7 +313,7 @@ fn prune<'a>(
         .into_iter()
         .map(|row| {
             let Owner::Set(set) = &row.owner else {
-                unreachable!("only rows of a set were kept above")
+                unreachable!("rows without a set were filtered out above")
             };
             let is_modified =
                 row.applied.as_ref().is_none_or(|applied| applied.fields != row.fields);

@@ -164,7 +164,7 @@ mod tests {
                 "",
             ),
             (
-                "the same",
+                "unchanged",
                 json!({"a": 1}),
                 json!({"a": 1}),
                 json!({"a": 1}),
@@ -224,7 +224,7 @@ mod tests {
                 "",
             ),
             (
-                "both added, differing",
+                "both added, different values",
                 json!({}),
                 json!({"a": 9}),
                 json!({"a": 2}),
@@ -234,7 +234,7 @@ mod tests {
                 "a",
             ),
             (
-                "both added, alike",
+                "both added, same value",
                 json!({}),
                 json!({"a": 2}),
                 json!({"a": 2}),

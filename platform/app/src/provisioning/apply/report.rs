@@ -31,7 +31,7 @@ impl ApplyReport {
         let mut text = String::new();
         for GeneratedSecret { kind, key, name, secret, .. } in &self.generated {
             writeln!(text, "{kind} {key}: {} {}", name.as_str(), secret.expose())
-                .expect("a text takes every line");
+                .expect("writing to a String cannot fail");
         }
         text
     }

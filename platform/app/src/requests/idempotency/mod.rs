@@ -57,8 +57,7 @@ impl Idempotency {
             key: self.stored_key(account, route),
             body_sha: self.body_sha,
             status: RESPONSE_STATUS,
-            response: serde_json::to_string(reply)
-                .expect("an answer is a few texts, which become JSON"),
+            response: serde_json::to_string(reply).expect("a response always serialises to JSON"),
         }
     }
 }
@@ -81,7 +80,7 @@ pub(crate) async fn find_response<T: DeserializeOwned>(
 /// Returns the response of the request that took the key meanwhile.
 pub(crate) fn competing_response<T: DeserializeOwned>(key_state: KeyState) -> Result<T, AppError> {
     let earlier = replay(key_state)?;
-    Ok(earlier.expect("a key that was not taken is known: a new one is taken"))
+    Ok(earlier.expect("a key that could not be claimed has a stored response"))
 }
 
 /// Converts a key's state to its stored response or an error.

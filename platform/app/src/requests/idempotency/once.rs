@@ -130,8 +130,7 @@ impl IdempotentRequest {
     }
 
     fn seal(&self, outcome: &impl Serialize) -> SealedValue {
-        let text = serde_json::to_string(outcome)
-            .expect("an outcome is a few texts and numbers, which become JSON");
+        let text = serde_json::to_string(outcome).expect("an outcome always serialises to JSON");
         self.app.keyring().seal(&self.seal_context(), &PlainSecret::new(text), self.app.random())
     }
 

@@ -162,7 +162,7 @@ mod tests {
         };
         let cases = [
             ("UTF-8", text.as_bytes().to_vec()),
-            ("UTF-8 with its mark", format!("\u{feff}{text}").into_bytes()),
+            ("UTF-8 with a BOM", format!("\u{feff}{text}").into_bytes()),
             ("GBK", b"\xba\xc5\xc2\xeb,\xbd\xf0\xb6\xee\n".to_vec()),
             ("UTF-16LE", utf16(u16::to_le_bytes)),
             ("UTF-16BE", utf16(u16::to_be_bytes)),

@@ -35,10 +35,10 @@ fn encode(text: &str, encoding: &str) -> ListFile {
     let with_bom = format!("\u{feff}{text}");
     let bytes: Vec<u8> = match encoding {
         "utf-8" => text.into(),
-        "utf-8 marked" => with_bom.into(),
+        "utf-8 with BOM" => with_bom.into(),
         "gbk" => GB18030.encode(text).0.into_owned(),
         "utf-16le" => text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        "utf-16le marked" => with_bom.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        "utf-16le with BOM" => with_bom.encode_utf16().flat_map(u16::to_le_bytes).collect(),
         _ => with_bom.encode_utf16().flat_map(u16::to_be_bytes).collect(),
     };
     bytes.into()
@@ -102,7 +102,7 @@ proptest! {
         rows in rows(),
         separator in select(vec![",", "\t", ";", "|"]),
         encoding in select(vec![
-            "utf-8", "utf-8 marked", "gbk", "utf-16le", "utf-16le marked", "utf-16be marked",
+            "utf-8", "utf-8 with BOM", "gbk", "utf-16le", "utf-16le with BOM", "utf-16be with BOM",
         ]),
     ) {
         let file = encode(&to_text(&rows, separator), encoding);

@@ -224,7 +224,7 @@ impl TempArchive {
 
     /// Takes the open file. Panics if called twice.
     pub(super) fn take_file(&mut self) -> File {
-        self.file.take().expect("the file of a draft is taken once, right after it was made")
+        self.file.take().expect("`take_file` is called only once")
     }
 
     pub(super) fn path(&self) -> &Path {

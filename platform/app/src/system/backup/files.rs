@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::BackupError;
-use crate::config::settings::{BACKUPS_DIR, UNSTORED_ANSWERS_DIR};
+use crate::config::settings::{BACKUPS_DIR, DIALOG_SPOOL_DIR};
 use crate::secrets::Keyring;
 
 /// With these files, a backup gives access to the sealed secrets and to the operator's role.
@@ -23,7 +23,8 @@ pub(super) struct BackupFile {
 }
 
 /// Lists the data directory's regular files, except the database (`sqlite`, which is copied
-/// separately), lock files, earlier copies and secrets.
+/// separately), secrets, lock files, pre-migration backups, the dialog spool and the directories
+/// left by restores.
 pub(super) fn list_files(
     data_dir: &Path,
     sqlite: Option<&Path>,
@@ -69,7 +70,7 @@ pub(super) fn list_files(
 fn is_excluded(name: &Path) -> bool {
     let Some(name) = name.to_str() else { return false };
     name == BACKUPS_DIR
-        || name == UNSTORED_ANSWERS_DIR
+        || name == DIALOG_SPOOL_DIR
         || SECRETS.contains(&name)
         // The key's temporary file.
         || name.starts_with(Keyring::FILE_NAME)

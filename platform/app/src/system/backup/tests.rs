@@ -206,11 +206,11 @@ async fn a_damaged_archive_is_refused_before_anything_is_replaced() {
     let cases: [(&str, Vec<u8>, &str); 7] = [
         ("a page of the database", flipped(512 + 4_096), "does not match the manifest"),
         ("a recording", patched("one\0", "ONE\0"), "does not match the manifest"),
-        ("cut in the middle", intact[..intact.len() / 2].to_vec(), "damaged"),
-        ("cut before the manifest", intact[..find("manifest.json")].to_vec(), "truncated"),
-        ("of a newer format", patched("\"format\": 1", "\"format\": 9"), "use a newer release"),
+        ("truncated in the middle", intact[..intact.len() / 2].to_vec(), "damaged"),
+        ("truncated before the manifest", intact[..find("manifest.json")].to_vec(), "truncated"),
+        ("a newer format", patched("\"format\": 1", "\"format\": 9"), "use a newer release"),
         (
-            "of a newer schema",
+            "a newer schema",
             patched("\"m20261124_000001_foundation\"", "\"m20991124_000001_foundation\""),
             "newer release",
         ),

@@ -179,7 +179,8 @@ impl Centre {
     }
 
     pub(super) fn summary(&self) -> Summary {
-        let (ending, hangup_reason) = self.ending.expect("`end` sets it before it ends the core");
+        let (ending, hangup_reason) =
+            self.ending.expect("`end` sets `ending` before the core finishes");
         Summary::MultiLeg { ending, hangup_reason }
     }
 
@@ -344,7 +345,7 @@ impl Centre {
         ring_s: Option<u32>,
         core: &mut Core,
     ) -> Party {
-        let party = core.next_party().expect("callers check the limit of legs");
+        let party = core.next_party().expect("the leg limit was already checked");
         let is_inbound = info.is_inbound;
         let no_reply_ms = match target {
             Target::Phone { .. } => self.dial_options.no_reply_ms.max(PHONE_NO_REPLY_MS),

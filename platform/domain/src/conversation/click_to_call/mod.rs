@@ -81,7 +81,7 @@ impl ClickToCall {
     }
 
     pub(super) fn summary(&self, legs: &[LegOutcome]) -> Summary {
-        let ending = self.ending.expect("`end` sets it before it ends the core");
+        let ending = self.ending.expect("`end` sets `ending` before the core finishes");
         let reason_of = |leg: Option<&LegOutcome>| {
             leg.map_or(HangUpReason::Normal.name(), LegOutcome::hangup_reason)
         };

@@ -145,7 +145,7 @@ fn scripts() -> Vec<Script> {
              62100 callee ended cancelled 487 -> callee completed time-out, play caller 1 busy_tone",
         ),
         script(
-            "a cancelled caller who picks up is no answer",
+            "a caller's answer after cancellation counts as unanswered",
             default_plan(),
             "0 start -> caller initiated, dial caller 0, arm no_reply caller 4000, arm ring caller 60000
              1 caller trying -> disarm no_reply caller
@@ -195,7 +195,7 @@ fn scripts() -> Vec<Script> {
              1000 callee answered -> disarm no_reply callee, disarm ring callee, callee answered, together caller callee, arm max_duration 60000",
         ),
         Script {
-            name: "a third party: greeting, music for the others, voices, three, two, a fourth",
+            name: "a third party joins with prompts, one party leaves, a fourth is added",
             plan: default_plan(),
             add_call: AddCallPlan { voices: all_voices, record: RecordMode::FromAnswer, ..default_add_call() },
             lines: "0 talk
@@ -214,7 +214,7 @@ fn scripts() -> Vec<Script> {
              9700 third-2 ended local_bye -> third-2 completed completed, finished 3 api",
         },
         Script {
-            name: "a third party that is not reached: the two go on",
+            name: "a third party is not reached: the other two continue",
             plan: default_plan(),
             add_call: AddCallPlan { voices: custom(ClickToCallPrompts::default()), ..default_add_call() },
             lines: "0 talk
@@ -248,7 +248,7 @@ fn scripts() -> Vec<Script> {
              5100 callee ended local_bye -> callee completed completed, finished 3 caller",
         ),
         script(
-            "the callee ends it for all, also while a third party rings",
+            "the callee's hang-up ends the conversation, even while a third party rings",
             default_plan(),
             "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, third-2 initiated, dial third-2 0, arm no_reply third-2 4000, arm ring third-2 120000
@@ -295,7 +295,7 @@ fn scripts() -> Vec<Script> {
              100 callee ended rejected 503 -> disarm no_reply callee, disarm ring callee, callee trunk-failed 0, dial callee 1, arm no_reply callee 4000, arm ring callee 60000
              200 callee ended refused -> disarm no_reply callee, disarm ring callee, callee completed failed, play caller 1 busy_tone",
         ),
-        script("cancelled before it began", default_plan(), "0 cancel -> finished 0 api\n 1 start ->"),
+        script("cancelled before start", default_plan(), "0 cancel -> finished 0 api\n 1 start ->"),
     ]
 }
 
@@ -340,7 +340,7 @@ fn parse_input(text: &str, add_call: AddCallPlan) -> Input {
         ["timer", "last_minute"] => Input::Timer(Timer::LastMinute),
         ["timer", "max_duration"] => Input::Timer(Timer::MaxDuration),
         [party, leg @ ..] => Input::Leg(parse_party(party), parse_leg_input(leg)),
-        [] => panic!("an input without a word"),
+        [] => panic!("empty input"),
     }
 }
 

@@ -10,7 +10,7 @@ const DOCUMENTS: &str = include_str!("examples.json");
 /// Returns the examples by operation ID, for the OpenAPI document.
 pub(in crate::api) fn examples() -> Map<String, Value> {
     let documents: Value =
-        serde_json::from_str(DOCUMENTS).expect("our own text, which a test reads");
+        serde_json::from_str(DOCUMENTS).expect("a test parses the embedded examples");
     let for_collection = |collection: &'static Collection| {
         let example = &documents[collection.singular];
         collection.operations().map(move |operation| {
@@ -66,7 +66,7 @@ fn operation_examples(collection: &Collection, example: &Value, operation: Opera
 #[cfg(test)]
 pub(in crate::api) fn account_examples()
 -> Vec<(yunling_app::config::documents::ResourceKind, &'static str, String, Value)> {
-    let documents: Value = serde_json::from_str(DOCUMENTS).expect("it is sound");
+    let documents: Value = serde_json::from_str(DOCUMENTS).expect("the examples are valid JSON");
     let collections = COLLECTIONS
         .iter()
         .filter(|collection| collection.access == super::collection::Access::Account);

@@ -141,7 +141,7 @@ async fn a_key_acts_in_sub_accounts_with_its_own_scopes() {
         assert_eq!(response.body["code"].as_str(), code, "{account} {path}: {}", response.text);
     }
 
-    let new_key = json!({ "label": "of the part", "scopes": ["calls:read"] });
+    let new_key = json!({ "label": "sub-account key", "scopes": ["calls:read"] });
     let response =
         request_in_account(&world, "part", (Method::POST, API_KEYS), &manager_key, &new_key).await;
     let key = basic("part", response.body["key"].as_str().unwrap());

@@ -224,10 +224,10 @@ async fn invalid_id_token_or_state_is_rejected() {
         json!({ "email": null }),
         json!({ "sub": null }),
         json!({ "sub": "" }),
-        json!({ "aud": "somebody else" }),
+        json!({ "aud": "another-client" }),
         json!({ "aud": ["yunling", "other"], "azp": "other" }),
         json!({ "iss": "https://elsewhere.example" }),
-        json!({ "nonce": "of another sign-in" }),
+        json!({ "nonce": "another-nonce" }),
         json!({ "exp": past }),
     ];
     let assert_refused = |response: &HttpResponse, case: &str| {
@@ -263,7 +263,7 @@ async fn invalid_id_token_or_state_is_rejected() {
     for headers in [&[][..], &[("cookie", state_cookie.as_bytes())]] {
         assert_refused(
             &world.send(Method::GET, path, headers, Vec::new()).await,
-            "a foreign state",
+            "another sign-in's state",
         );
     }
     let unknown = world.request(Method::GET, "/api/v1/oidc/nobody/start", "", Value::Null).await;

@@ -154,7 +154,7 @@ async fn roles_apply_to_both_apis() {
             "{case}"
         );
     }
-    let new_key = json!({ "label": "more than I have", "scopes": ["accounts:manage"] });
+    let new_key = json!({ "label": "excess scopes", "scopes": ["accounts:manage"] });
     let response = world.request(Method::POST, "/api/v1/api-keys", &admin, new_key).await;
     assert_eq!(
         (response.status, &response.body["field"]),

@@ -2,7 +2,7 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::cdrs::exports::{ExportPace, write_due};
+use yunling_app::cdrs::exports::{ExportLimits, write_due};
 use yunling_app::conversations;
 use yunling_app::conversations::finish::{ConversationDetails, LegRecord};
 use yunling_domain::centre::PhoneType;
@@ -158,7 +158,7 @@ async fn an_export_has_the_agents_and_queue_and_masks_the_caller_without_the_sco
         let response =
             world.request(Method::POST, "/api/v1/cdr-exports", &authorization, export).await;
         assert_eq!(response.status, StatusCode::ACCEPTED, "{}", response.text);
-        write_due(&world.app, &ExportPace::default()).await.unwrap();
+        write_due(&world.app, &ExportLimits::default()).await.unwrap();
         let path = format!("/api/v1/cdr-exports/{}/file", response.body["id"].as_str().unwrap());
         let file = world.request(Method::GET, &path, &authorization, Value::Null).await.text;
 

@@ -4,7 +4,7 @@ use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 
 use crate::api::tests::support::world::{
-    ACCOUNT, APPID, HttpResponse, SPEECH, TOKEN, World, basic, notices_path,
+    ACCOUNT, APPID, HttpResponse, SPEECH_SETTINGS, TOKEN, World, basic, notices_path,
 };
 
 async fn send(world: &World, method: Method, path: &str, body: Value) -> HttpResponse {
@@ -49,7 +49,7 @@ async fn without_a_provider_text_is_refused_with_the_remedy() {
 
 #[tokio::test]
 async fn a_wrong_text_is_refused_with_its_field() {
-    let world = World::open_with(SPEECH).await;
+    let world = World::open_with(SPEECH_SETTINGS).await;
     let long_text = text(&"长".repeat(400));
     let template = json!({ "type": "template", "content": "none" });
     for (contents, variables, field, cause) in [
@@ -98,7 +98,7 @@ async fn a_wrong_text_is_refused_with_its_field() {
 
 #[tokio::test]
 async fn campaign_copies_its_template_and_previews_the_text() {
-    let world = World::open_with(SPEECH).await;
+    let world = World::open_with(SPEECH_SETTINGS).await;
     let pronunciation = json!({ "text": "单", "say_as": "善" });
     let response =
         send(&world, Method::PUT, "/api/v1/pronunciations/%E5%8D%95", pronunciation).await;
@@ -128,7 +128,7 @@ async fn campaign_copies_its_template_and_previews_the_text() {
 
 #[tokio::test]
 async fn only_new_texts_count_towards_the_limit() {
-    let world = World::open_with(&SPEECH.replace(" }", ", chars_per_min: 1 }")).await;
+    let world = World::open_with(&SPEECH_SETTINGS.replace(" }", ", chars_per_min: 1 }")).await;
     let preview = async |text: &str| {
         send(&world, Method::POST, "/api/v1/speech", json!({ "text": text })).await
     };

@@ -103,7 +103,7 @@ async fn fields_are_parsed_as_leniently_as_resolutions_require() {
             None,
         ),
         (
-            json!({ "userData": "x".repeat(256), "unknown": { "is": "passed over" } }),
+            json!({ "userData": "x".repeat(256), "unknown": { "is": "ignored" } }),
             Ringback::PassThrough,
             RecordMode::Off,
             None,

@@ -401,7 +401,7 @@ async fn a_conversation_of_another_node_is_listed_and_cancelled_by_its_row() {
     );
     let reader = world.app.store().reader();
     assert_eq!(attempts::cross_tenant::hangup_requests(reader, node).await.unwrap(), []);
-    for round in ["at first", "once more"] {
+    for round in ["first request", "repeated request"] {
         let response = post(&world, &format!("{}/{}", path(), sids[1]), &cancel).await;
         assert_eq!(envelope(&response)[0], "00000", "{round}: {}", response.text);
         let hangup_requests = attempts::cross_tenant::hangup_requests(reader, node).await.unwrap();

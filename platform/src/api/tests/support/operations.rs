@@ -70,8 +70,8 @@ pub(crate) fn all() -> Vec<Operation> {
     operations
 }
 
-/// Sends the example request and classifies the response, in the same way for both APIs: `done`,
-/// `refused` (invalid credential), `lower` (missing scope) or `not found`.
+/// Sends the example request and classifies the response, in the same way for both APIs:
+/// `success`, `unauthenticated` (invalid credential), `forbidden` (missing scope) or `not found`.
 pub(crate) async fn outcome(
     world: &World,
     operation: &Operation,
@@ -113,24 +113,24 @@ pub(crate) async fn outcome_with(
         } else {
             "none"
         }) {
-            "0" | "00000" => "done".to_owned(),
-            "10004" => "lower".to_owned(),
+            "0" | "00000" => "success".to_owned(),
+            "10004" => "forbidden".to_owned(),
             "11005" | "12004" => "not found".to_owned(),
-            code if code.len() == 5 && code.starts_with("10") => "refused".to_owned(),
+            code if code.len() == 5 && code.starts_with("10") => "unauthenticated".to_owned(),
             "-1" => match response.body["errorCode"].as_str().unwrap() {
-                "10004" => "lower".to_owned(),
-                _ => "refused".to_owned(),
+                "10004" => "forbidden".to_owned(),
+                _ => "unauthenticated".to_owned(),
             },
             _ => response.body["statusmsg"].as_str().unwrap_or(&response.text).to_owned(),
         }
     } else {
         match response.status {
-            status if status.is_success() => "done".to_owned(),
-            StatusCode::UNAUTHORIZED => "refused".to_owned(),
+            status if status.is_success() => "success".to_owned(),
+            StatusCode::UNAUTHORIZED => "unauthenticated".to_owned(),
             StatusCode::FORBIDDEN if response.body["code"] == "account_suspended" => {
-                "refused".to_owned()
+                "unauthenticated".to_owned()
             }
-            StatusCode::FORBIDDEN => "lower".to_owned(),
+            StatusCode::FORBIDDEN => "forbidden".to_owned(),
             StatusCode::NOT_FOUND => "not found".to_owned(),
             status => format!("{status} {}", response.text),
         }

@@ -43,7 +43,7 @@ pub(crate) const SUSPENDED: &str = "suspended";
 pub(crate) const SUSPENDED_TOKEN: &str = "eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee";
 
 /// Settings with a text-to-speech provider that returns the same tone for every text.
-pub(crate) const SPEECH: &str = "speech: { command: [cat, \"FOLDER/prompt.wav\"] }\n";
+pub(crate) const SPEECH_SETTINGS: &str = "speech: { command: [cat, \"FOLDER/prompt.wav\"] }\n";
 
 pub(crate) const TENANTS: &str = r#"
 trunks:
@@ -284,7 +284,7 @@ impl World {
         let (at, now) = (attempt.queued.created_at, Instant::now());
         let traces = self.app.sip_traces();
         traces.open(TraceStart {
-            owner: 1,
+            key: 1,
             conversation: attempt.queued.conversation_id.clone(),
             account: attempt.queued.account.clone(),
             clocks: (at, now),

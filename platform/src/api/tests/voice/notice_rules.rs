@@ -53,7 +53,7 @@ async fn scalars_are_strings_or_numbers_and_empty_means_absent() {
         json!({ "finishkey": 1, "repeatkey": "any" }),
         json!({ "contents": [{ "type": "money", "content": 2.14 }, { "type": "number", "content": 112 }] }),
         json!({ "from": "", "userdata": null, "times": null, "finishkey": "", "finishvoice": null, "cdrUrl": "" }),
-        json!({ "unknown": { "is": "passed over" } }),
+        json!({ "unknown": { "is": "ignored" } }),
         json!({ "to": "+86 138 0010 0001" }),
         json!({ "to": "010-80001001" }),
         json!({ "contents": max_contents }),

@@ -336,7 +336,7 @@ impl Dispatcher {
                     self.waiting.mark_served(&call.attempt.queued.account);
                     self.start(call, grant);
                 }
-                AdmissionResult::Wait(limit) if limit.is_leasing => {
+                AdmissionResult::Wait(limit) if limit.is_lease_pending => {
                     call.until = limit.until;
                     blocked.insert(group, limit);
                     self.waiting.push(call);
@@ -415,8 +415,8 @@ impl Dispatcher {
             return self.end_cancelled(attempt, log);
         }
         let mut registration = self.context.conversations.register(&attempt.queued, &log);
-        let held = registration.permit.take();
-        let request = DialRequest { held, ..DialRequest::from_attempt(&attempt.queued) };
+        let reserved_permit = registration.permit.take();
+        let request = DialRequest { reserved_permit, ..DialRequest::from_attempt(&attempt.queued) };
         let (rule, fault) = match self.context.call_admission.admit(config, request, now) {
             AdmissionResult::Pass(grant) => {
                 let context = Arc::clone(&self.context);
@@ -429,7 +429,7 @@ impl Dispatcher {
                 self.running.spawn(run);
                 return;
             }
-            AdmissionResult::Wait(blocked) if blocked.is_leasing => {
+            AdmissionResult::Wait(blocked) if blocked.is_lease_pending => {
                 self.context.conversations.postpone(&attempt.queued.conversation_id, &registration);
                 return self.waiting.push(WaitingCall::new(attempt, log, blocked.until));
             }

@@ -12,7 +12,7 @@ use crate::support::centre::{
 };
 use crate::support::clients::agent::Agent;
 use crate::support::clients::conversations::{Conversation, ConversationWorld};
-use crate::support::clients::page::{PASSWORD, Page};
+use crate::support::clients::cti::{CtiClient, PASSWORD};
 use crate::support::phones::handsets::CALLER_HZ;
 use crate::support::records::text;
 use crate::support::world::World;
@@ -34,7 +34,7 @@ async fn wait_for_dispositions(world: &World, conversation: &Conversation<'_>, e
 async fn each_agent_has_their_own_time_and_disposition() {
     let account = json!({
         "queues": [
-            queue(json!({ "dispositions": ["Passed on", "Solved"] })),
+            queue(json!({ "dispositions": ["Referred", "Solved"] })),
             queue(json!({ "name": "trade", "dispositions": ["Solved", "Complaint"] })),
         ],
         "agents": [A.document(json!({ "queues": { "trade": 1 } })), B.document(json!({ "queues": null }))],
@@ -54,12 +54,12 @@ async fn each_agent_has_their_own_time_and_disposition() {
     caller.hears_only(&[MUSIC.hz]).await;
     b.act_with("disposition", disposition("Solved", None)).await;
     assert_eq!(a.try_act("disposition", disposition("Complaint", None)).await.status, 400);
-    a.act_with("disposition", disposition("Passed on", None)).await;
-    assert_has(&a.expect("cti.disposition").await, disposition("Passed on", Some(&first)));
+    a.act_with("disposition", disposition("Referred", None)).await;
+    assert_has(&a.expect("cti.disposition").await, disposition("Referred", Some(&first)));
     caller.hang_up().await;
     let legs = json!([
         { "agentNo": B.number, "disposition": "Solved" },
-        { "agentNo": A.number, "disposition": "Passed on" },
+        { "agentNo": A.number, "disposition": "Referred" },
         { "disposition": null },
     ]);
     assert_has(&first.wait_for_cdr().await["cdrs"], legs);
@@ -81,14 +81,14 @@ async fn each_agent_has_their_own_time_and_disposition() {
     let second = Conversation::from_sid(world, text(&placed, "conversationSid"));
     callee.answer().await;
     let offered = a.expect("up/2° up/1").await["dispositions"].take();
-    assert_eq!(offered, json!(["Passed on", "Solved", "Complaint"]));
+    assert_eq!(offered, json!(["Referred", "Solved", "Complaint"]));
     callee.hang_up().await;
     second.wait_for_cdr().await;
     a.act_with("disposition", disposition("Complaint", None)).await;
     wait_for_dispositions(world, &second, json!([null, "Complaint"])).await;
     assert_eq!(b.try_act("disposition", disposition("Solved", Some(&second))).await.status, 409);
     let queues = world.api.get(&report_path("queues")).await.body;
-    assert_eq!(queues["queues"][0]["dispositions"], json!({ "Passed on": 1, "Solved": 1 }));
+    assert_eq!(queues["queues"][0]["dispositions"], json!({ "Referred": 1, "Solved": 1 }));
 
     let sid = first.sid.clone();
     world.node.kill_9();
@@ -143,12 +143,12 @@ async fn a_page_that_opens_later_gets_the_same_state() {
     });
     let ConversationWorld { world, .. } = &centre::start(account).await;
     let (_phone, mut agent) = (A.answering_phone(world).await, Agent::login(world, A).await);
-    let (_, state) = Page::open(&world.node, A).await.unwrap();
+    let (_, state) = CtiClient::open(&world.node, A).await.unwrap();
     assert_has(&state, json!({ "wrapUpSeconds": null, "lastCall": null, "lastDisposition": null }));
     let (caller, conversation) = call_in(world, 0).await;
     agent.expect("up/2").await;
     agent.act_with("disposition", disposition("Solved", None)).await;
-    let (mut page, state) = Page::open(&world.node, A).await.unwrap();
+    let (mut page, state) = CtiClient::open(&world.node, A).await.unwrap();
     let resumed = page.until(|frame| frame["name"] == "disposition").await.unwrap();
     assert_has(&resumed["data"], json!({ "disposition": "Solved", "isResumed": "1" }));
 
@@ -156,9 +156,9 @@ async fn a_page_that_opens_later_gets_the_same_state() {
     let idle_frame = page.until(|frame| frame["data"]["callState"] == "idle").await.unwrap();
     agent.expect("cti.disposition completed/2 completed").await;
     tokio::time::sleep(Duration::from_secs(1)).await;
-    let mut masked_page = Page::connect(&world.node, "/cti").await.unwrap();
+    let mut masked_page = CtiClient::connect(&world.node, "/cti").await.unwrap();
     let credential = json!({ "resumeToken": state["resumeToken"], "encryptNumber": true });
-    let state = masked_page.request("auth", Page::auth(A, &credential)).await.unwrap();
+    let state = masked_page.request("auth", CtiClient::auth(A, &credential)).await.unwrap();
     assert_has(&state, json!({ "pauseCause": "wrapup", "lastDisposition": "Solved" }));
     let seconds = |field| text(&state, field).parse::<u32>().unwrap();
     assert!(seconds("statusSeconds") >= 1, "{state}");
@@ -170,7 +170,7 @@ async fn a_page_that_opens_later_gets_the_same_state() {
     assert!(!text(&state, "lastCall").contains(&caller.number), "{state}");
 
     agent.act("pause").await;
-    let (_, state) = Page::open(&world.node, A).await.unwrap();
+    let (_, state) = CtiClient::open(&world.node, A).await.unwrap();
     assert_eq!(state.get("wrapUpSeconds"), None);
     assert_eq!(
         serde_json::from_str::<Value>(text(&state, "lastCall")).unwrap(),

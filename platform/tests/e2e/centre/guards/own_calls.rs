@@ -8,7 +8,7 @@ use crate::support::centre::{self, A, B, CUSTOMERS, call_in, customer_phone, mer
 use crate::support::clients::agent::Agent;
 use crate::support::clients::api::{Api, Reply};
 use crate::support::clients::conversations::{Conversation, ConversationWorld};
-use crate::support::clients::page::{PASSWORD, Page};
+use crate::support::clients::cti::{CtiClient, PASSWORD};
 use crate::support::phones::handsets::{CALLER_HZ, Handset, THIRD_HZ};
 use crate::support::records::text;
 use crate::support::tenant::APPID;
@@ -65,7 +65,7 @@ async fn nothing_that_an_agent_sends_touches_a_colleagues_call() {
     assert_not_allowed(&b.ctc_command(&conversation.sid, "cancelCall", &Value::Null).await);
     let hang_up = format!("/api/v1/conversations/{}/hang-up", conversation.sid);
     assert_eq!(b.send(Method::POST, &hang_up, None).await.status, 403);
-    let (mut page, _) = Page::open(&world.node, B).await.unwrap();
+    let (mut page, _) = CtiClient::open(&world.node, B).await.unwrap();
     page.request("login", json!({})).await.unwrap();
     let params = json!({
         "agentNo": A.number, "conversationSid": conversation.sid, "digits": "1", "disposition": "sold",

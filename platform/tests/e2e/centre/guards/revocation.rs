@@ -7,7 +7,7 @@ use crate::support::audio::audio_receiver::{AudioReceiver, connected};
 use crate::support::centre::{self, A, B, MUSIC, SIP_PASSWORD, call_in, merged};
 use crate::support::clients::agent::Agent;
 use crate::support::clients::conversations::ConversationWorld;
-use crate::support::clients::page::{PASSWORD, Page};
+use crate::support::clients::cti::{CtiClient, PASSWORD};
 use crate::support::phones::handsets::CALLER_HZ;
 use crate::support::phones::softphone::Softphone;
 use crate::support::records::text;
@@ -61,11 +61,15 @@ async fn a_phone_with_an_old_sip_password_gets_no_customer() {
 async fn a_sip_pwd_is_revoked_with_the_password_that_obtained_it() {
     let ConversationWorld { world, .. } = &start_centre().await;
     let (agent, (mut page, state)) =
-        (Agent::new(world, A), Page::open(&world.node, A).await.unwrap());
+        (Agent::new(world, A), CtiClient::open(&world.node, A).await.unwrap());
     let _registered = phone(world, text(&state, "sipPwd")).await;
     agent.wait_for("isSipRegistered", true).await;
     save_agent(world, json!({ "password": NEW_PASSWORD })).await;
-    assert_eq!(page.try_request("login", json!({})).await, None, "the page is closed at once");
+    assert_eq!(
+        page.try_request("login", json!({})).await,
+        None,
+        "the CTI socket is closed immediately"
+    );
     agent.wait_for("isSipRegistered", false).await;
 
     let second_phone = phone(world, text(&state, "sipPwd")).await;
@@ -83,8 +87,8 @@ async fn a_browser_token_is_revoked_with_its_agents_password() {
         reply.body["token"].clone()
     };
     let auth = async |token: &Value| {
-        let mut page = Page::connect(&world.node, "/cti").await.unwrap();
-        page.try_request("auth", Page::auth(A, &json!({ "token": token }))).await.unwrap()
+        let mut page = CtiClient::connect(&world.node, "/cti").await.unwrap();
+        page.try_request("auth", CtiClient::auth(A, &json!({ "token": token }))).await.unwrap()
     };
     let token = issue_token().await;
     let resume_token = auth(&token).await["data"]["resumeToken"].take();

@@ -134,7 +134,7 @@ async fn check_outage<Guard>(mut world: World, start_outage: impl FnOnce() -> Gu
     wait_until_unhealthy(&world.node, "database").await;
     assert_eq!(world.carrier().count(LISTENING_NUMBER, "ended"), 0, "the call survives the outage");
     for (to, name) in
-        [(LISTENING_NUMBER, "the call that was up"), (LATE_ANSWER_NUMBER, "the call that rang")]
+        [(LISTENING_NUMBER, "the connected call"), (LATE_ANSWER_NUMBER, "the ringing call")]
     {
         let ended = world.carrier().wait_for(to, "ended").await;
         assert_eq!(ended["by"], "caller", "{name} ended properly: {ended}");
@@ -153,9 +153,7 @@ async fn check_outage<Guard>(mut world: World, start_outage: impl FnOnce() -> Gu
     drop(outage);
     let recovered_at = Instant::now();
     world.node.wait_until_healthy().await;
-    for (call, name) in
-        [(&connected_call, "the call that was up"), (&ringing, "the call that rang")]
-    {
+    for (call, name) in [(&connected_call, "the connected call"), (&ringing, "the ringing call")] {
         let result = world.customer.wait_for_result(&call.request_id).await.json();
         assert_eq!(result["result"], "0", "{name}: {result}");
         assert_eq!(result["answertime"].as_str().map(str::len), Some(14), "{name}: {result}");

@@ -151,7 +151,7 @@ impl<'a> Conversation<'a> {
         let cdr = self.wait("CDR", || self.callbacks(CDR_PATH).first().map(Callback::json)).await;
         // Each leg's `completed` is sent before the CDR, but may arrive later. A leg that was never
         // dialled has no statuses.
-        self.wait("completed of every leg", || {
+        self.wait("completed status of every leg", || {
             let statuses = self.statuses();
             let count =
                 |state| statuses.iter().filter(|entry| entry["callStatus"] == state).count();

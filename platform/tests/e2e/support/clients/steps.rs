@@ -44,7 +44,7 @@ pub(crate) async fn run(
             [command @ ("hang_up" | "mute" | "speak" | "hold" | "retrieve")] => {
                 handset.command(json!(command)).await;
             }
-            _ => panic!("{name}: {step:?} is no step"),
+            _ => panic!("{name}: unknown step {step:?}"),
         }
     }
 }

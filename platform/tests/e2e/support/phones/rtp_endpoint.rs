@@ -80,7 +80,7 @@ impl RtpEndpoint {
 
     /// Presses a key (RFC 4733).
     pub(crate) fn press(&self, key: char) {
-        let code = DTMF_KEYS.find(key).expect("a key of a telephone");
+        let code = DTMF_KEYS.find(key).expect("a DTMF key");
         self.shared.lock().pending_key = Some(u8::try_from(code).unwrap());
     }
 

@@ -106,10 +106,10 @@ impl Server {
             StopMode::Immediate => "QUIT",
         };
         run_checked(Command::new("kill").args(["-s", signal, &self.postmaster_pid()]));
-        let mut process = self.process.take().expect("the server runs");
+        let mut process = self.process.take().expect("the server is running");
         let deadline = Instant::now() + TIMEOUT;
         while process.try_wait().unwrap().is_none() {
-            assert!(Instant::now() < deadline, "the server does not stop");
+            assert!(Instant::now() < deadline, "the server did not stop");
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }

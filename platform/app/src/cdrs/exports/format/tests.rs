@@ -113,9 +113,9 @@ fn previous_owner_cannot_write_to_a_restarted_file() {
     let mut old = open(&path, 0);
     old.append(b"before").unwrap();
     let mut new = open(&path, 0);
-    new.append(b"anew").unwrap();
-    old.append(b" and behind").unwrap();
-    assert_eq!(std::fs::read(&path).unwrap(), b"anew");
+    new.append(b"rewritten").unwrap();
+    old.append(b" stale write").unwrap();
+    assert_eq!(std::fs::read(&path).unwrap(), b"rewritten");
 }
 
 #[test]

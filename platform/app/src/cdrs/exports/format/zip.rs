@@ -69,7 +69,7 @@ impl Zip {
     /// # Errors
     /// The disk write fails, or the entry would exceed 4 GiB.
     pub(super) fn write(&mut self, out: &mut OutputFile, bytes: &[u8]) -> io::Result<()> {
-        let entry = self.entries.last_mut().expect("an entry was begun");
+        let entry = self.entries.last_mut().expect("an entry is open");
         let mut encoder = DeflateEncoder::new(Vec::new(), Compression::new(3));
         encoder.write_all(bytes)?;
         encoder.flush()?;
@@ -80,7 +80,7 @@ impl Zip {
 
     /// Completes the current entry.
     pub(super) fn end_entry(&mut self, out: &mut OutputFile) -> io::Result<()> {
-        let entry = self.entries.last_mut().expect("an entry was begun");
+        let entry = self.entries.last_mut().expect("an entry is open");
         entry.grow(&LAST_BLOCK, &[])?;
         out.append(&LAST_BLOCK)?;
         let mut crc_and_sizes = Vec::new();

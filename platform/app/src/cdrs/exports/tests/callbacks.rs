@@ -22,7 +22,7 @@ async fn requester_is_notified_when_the_file_is_ready() {
     let request = request_notifying(application.as_str());
     let export = create(&world.app, &principal, request.clone(), None).await.unwrap().outcome;
     assert!(all_deliveries(&world).await.is_empty());
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     let sent = all_deliveries(&world).await;
     let [callback] = sent.as_slice() else { panic!("one callback: {sent:?}") };
     assert_eq!(
@@ -57,7 +57,7 @@ async fn requester_is_notified_when_an_export_keeps_crashing() {
     let export = create(&world.app, &world.principal::<ReadCalls>(), request, None).await;
     let export = export.unwrap().outcome;
     world.execute(INSERT_THREE_CRASHES).await;
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     let failed = reload(&world, &export).await;
     assert_eq!(failed.state, ExportState::Failed);
     let callback = all_deliveries(&world).await.remove(0);
@@ -66,7 +66,7 @@ async fn requester_is_notified_when_an_export_keeps_crashing() {
 
     // The operator retries the export after fixing the fault.
     dead_letters::retry(&world.app, &Operator::authenticated("test"), "job_1").await.unwrap();
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     assert_eq!(reload(&world, &export).await.state, ExportState::Ready);
     assert_eq!(all_deliveries(&world).await.len(), 2);
 }
@@ -89,7 +89,7 @@ async fn nightly_schedule_pushes_records() {
     world.clock.advance_ms(DAY_MS);
     assert_eq!(fire_due(&world.app).await.unwrap(), 1);
     world.clock.advance_ms(60_000);
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     let sent = all_deliveries(&world).await;
     assert_eq!(conversations(&sent).len(), CALLS, "each conversation is sent once");
 }

@@ -30,7 +30,7 @@ const FIRST_CALL_AT: i64 = 1_795_500_000_000_000 - DAY_MS * 1_000;
 const CALLS: usize = 25;
 
 /// Two records per page, with a checkpoint and a new slice after each page.
-const SMALL_PACE: ExportPace = ExportPace {
+const SMALL_LIMITS: ExportLimits = ExportLimits {
     page_records: 2,
     scanned_rows: 5,
     checkpoint_interval: Duration::ZERO,
@@ -132,8 +132,9 @@ async fn a_resumed_export_produces_the_same_file() {
         let world = world().await;
         let single_slice = create_export(&world, format).await;
         // Uses the same page size, because each page is deflated separately.
-        let pace = ExportPace { page_records: SMALL_PACE.page_records, ..ExportPace::default() };
-        write_due(&world.app, &pace).await.unwrap();
+        let limits =
+            ExportLimits { page_records: SMALL_LIMITS.page_records, ..ExportLimits::default() };
+        write_due(&world.app, &limits).await.unwrap();
         let single_slice = reload(&world, &single_slice).await;
         assert_eq!(
             (single_slice.state, single_slice.progress.records),
@@ -153,7 +154,7 @@ async fn a_resumed_export_produces_the_same_file() {
                 std::fs::write(&path, bytes).unwrap();
                 claim(&world.app).await.unwrap().unwrap();
             }
-            assert!(write_one(&world.app, &SMALL_PACE).await.unwrap());
+            assert!(write_one(&world.app, &SMALL_LIMITS).await.unwrap());
             slices += 1;
         }
         let sliced = reload(&world, &sliced).await;
@@ -169,7 +170,7 @@ async fn export_list_and_get_return_the_same_records() {
     let world = world().await;
     let principal = world.principal::<ReadCalls>();
     let export = create_export(&world, ExportFormat::Lines).await;
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     let text = String::from_utf8(bytes_of(&world, &reload(&world, &export).await).await).unwrap();
     let page = PageRequest { after: None, limit: 500 };
     let no_filter = CdrFilter::default();
@@ -222,7 +223,7 @@ async fn the_file_omits_what_the_client_may_not_see() {
             )
             .await;
             let export = export.unwrap().outcome;
-            write_due(&world.app, &ExportPace::default()).await.unwrap();
+            write_due(&world.app, &ExportLimits::default()).await.unwrap();
             let export = reload(&world, &export).await;
             let (id, restricted) = (&export.request.id, principal_with(&[Scope::ReadCalls]));
             assert!(link_for(&world.app, &principal, &export).is_some());
@@ -251,7 +252,7 @@ async fn a_link_serves_the_file_until_it_expires() {
     let export = create_export(&world, ExportFormat::Csv).await;
     let error = open(&world.app, &export, None).await.unwrap_err();
     assert_eq!(error.code, EXPORT_NOT_READY);
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     let export = reload(&world, &export).await;
     let link = url::Url::parse(&link::signed_url(&world.app, &export)).unwrap();
     let name = link.path().strip_prefix("/export/").unwrap().to_owned();
@@ -296,12 +297,12 @@ async fn a_cancelled_export_stops() {
     let principal = world.principal::<ReadCalls>();
     let export = create_export(&world, ExportFormat::Csv).await;
     let path = file::path(&world.app, &export);
-    assert!(write_one(&world.app, &SMALL_PACE).await.unwrap());
+    assert!(write_one(&world.app, &SMALL_LIMITS).await.unwrap());
     assert!(path.exists());
     let cancelled = cancel(&world.app, &principal, &export.request.id).await.unwrap();
     assert_eq!(cancelled.state, ExportState::Cancelled);
     assert_eq!(cancel(&world.app, &principal, &export.request.id).await.unwrap(), cancelled);
-    assert!(!write_one(&world.app, &SMALL_PACE).await.unwrap());
+    assert!(!write_one(&world.app, &SMALL_LIMITS).await.unwrap());
     assert_eq!(expire(&world.app).await.unwrap(), 1);
     assert!(!path.exists());
 
@@ -309,7 +310,7 @@ async fn a_cancelled_export_stops() {
     let export = create_export(&world, ExportFormat::Csv).await;
     let (claimed, mut holder) = claim(&world.app).await.unwrap().unwrap();
     cancel(&world.app, &principal, &export.request.id).await.unwrap();
-    let end = file::write_slice(&world.app, &claimed, &mut holder, &SMALL_PACE).await.unwrap();
+    let end = file::write_slice(&world.app, &claimed, &mut holder, &SMALL_LIMITS).await.unwrap();
     assert_eq!(end, worker::SliceOutcome::LeaseLost);
     assert!(!file::path(&world.app, &export).exists());
 
@@ -336,7 +337,7 @@ async fn a_range_is_pushed_exactly_once_and_waits_for_its_receiver() {
     let request = ExportRequest::new(ExportFormat::Push, CdrFilter::default());
     let created = create(&world.app, &principal, request, None);
     let export = created.await.unwrap().outcome;
-    let one_record_per_page = ExportPace { page_records: 1, ..SMALL_PACE };
+    let one_record_per_page = ExportLimits { page_records: 1, ..SMALL_LIMITS };
     for _ in 0..20 {
         assert!(write_one(&world.app, &one_record_per_page).await.unwrap());
     }
@@ -462,12 +463,12 @@ async fn schedules_cover_every_call_once() {
         )
         .await;
     world.clock.advance_ms(60_000);
-    assert!(write_one(&world.app, &SMALL_PACE).await.unwrap());
+    assert!(write_one(&world.app, &SMALL_LIMITS).await.unwrap());
     assert_eq!(reload(&world, &export).await.state, ExportState::Running);
-    assert!(!write_one(&world.app, &SMALL_PACE).await.unwrap(), "the next check is 30 s later");
+    assert!(!write_one(&world.app, &SMALL_LIMITS).await.unwrap(), "the next check is 30 s later");
     world.execute("UPDATE attempt SET state = 4").await;
     world.clock.advance_ms(30_000);
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     assert_eq!(reload(&world, &export).await.state, ExportState::Ready);
 
     delete_schedule(&world.app, &principal, &schedule.id).await.unwrap();

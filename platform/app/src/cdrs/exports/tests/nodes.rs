@@ -23,7 +23,7 @@ async fn any_node_sharing_the_directory_serves_the_file() {
     let separate_dir_node =
         world.reopen_with_settings(second_node_settings(&world, &dir.join("apart"))).await;
     let export = create_export(&world, ExportFormat::Csv).await;
-    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    write_due(&world.app, &ExportLimits::default()).await.unwrap();
     let export = reload(&world, &export).await;
     assert_eq!(expire(&shared_dir_node).await.unwrap(), 0);
     assert!(
@@ -48,8 +48,8 @@ async fn node_that_loses_an_export_leaves_the_file_to_the_new_owner() {
     let (claimed, mut holder) = claim(&world.app).await.unwrap().unwrap();
     // The first node stalls for a minute.
     world.clock.advance_ms(60_000);
-    write_due(&shared_dir_node, &ExportPace::default()).await.unwrap();
-    let end = file::write_slice(&world.app, &claimed, &mut holder, &SMALL_PACE).await.unwrap();
+    write_due(&shared_dir_node, &ExportLimits::default()).await.unwrap();
+    let end = file::write_slice(&world.app, &claimed, &mut holder, &SMALL_LIMITS).await.unwrap();
     assert_eq!(end, worker::SliceOutcome::LeaseLost);
     file::discard_if_unneeded(&world.app, &claimed).await;
     assert!(!bytes_of(&world, &reload(&world, &export).await).await.is_empty());

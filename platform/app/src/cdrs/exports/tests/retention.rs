@@ -11,7 +11,7 @@ async fn export_does_not_outlive_the_accounts_cdr_retention() {
     for (document, file_days, row_days) in [(two_days.as_str(), 2, 2), (TENANT, 7, 90)] {
         world.apply(document).await.unwrap();
         let export = create_export(&world, ExportFormat::Csv).await;
-        write_due(&world.app, &ExportPace::default()).await.unwrap();
+        write_due(&world.app, &ExportLimits::default()).await.unwrap();
         let path = file::path(&world.app, &export);
         world.clock.advance_ms(file_days * DAY_MS - 1);
         assert_eq!(expire(&world.app).await.unwrap(), 0, "{file_days}");

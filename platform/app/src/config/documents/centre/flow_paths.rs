@@ -118,13 +118,13 @@ mod tests {
         let cases = [
             ("one step", "a: { hang_up: {} }".to_owned(), ""),
             (
-                "a menu that repeats at a key",
+                "a menu that repeats on a key press",
                 format!("a: {{ {} }}, b: {{ hang_up: {{}} }}", menu("\"1\": b, \"*\": a", "b")),
                 "",
             ),
             ("no first step", "b: { hang_up: {} }".to_owned(), "start: step \"a\" not found\n"),
             (
-                "a way to nowhere",
+                "a reference to a missing step",
                 format!("a: {{ {} }}", play("c")),
                 "steps.a.play.next: step \"c\" not found\n",
             ),
@@ -139,7 +139,7 @@ mod tests {
                 "steps.a: endless loop if the caller presses no key: a → a\n",
             ),
             (
-                "a longer round",
+                "a loop of two steps",
                 format!(
                     "a: {{ {} }}, b: {{ {} }}, c: {{ {} }}",
                     play("b"),
@@ -150,7 +150,7 @@ mod tests {
             ),
             ("a queue holds the caller", "a: { queue: { queue: q, otherwise: a } }".to_owned(), ""),
             (
-                "two steps in one",
+                "a step with two actions",
                 "a: { hang_up: {}, queue: { queue: q } }".to_owned(),
                 "steps.a: expected one of play, menu, collect, hours, choose, ask, stream, queue, transfer, voicemail and hang_up\n",
             ),

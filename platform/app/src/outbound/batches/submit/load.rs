@@ -53,8 +53,7 @@ pub(super) async fn store_batch(
         account: account.id.clone(),
         application: application.id.clone(),
         kind: RequestKind::Batch,
-        spec: serde_json::to_value(&validated.spec)
-            .expect("a spec is texts and numbers, which become JSON"),
+        spec: serde_json::to_value(&validated.spec).expect("a spec always serialises to JSON"),
         // Every call reads its request, so the request must not carry all the numbers.
         to_raw: String::new(),
         userdata: validated.userdata,

@@ -117,7 +117,7 @@ pub(super) async fn store(
         account: account.id.clone(),
         application: application.id.clone(),
         kind: RequestKind::ClickToCall,
-        spec: serde_json::to_value(&spec).expect("a spec is texts and numbers, which become JSON"),
+        spec: serde_json::to_value(&spec).expect("a spec always serialises to JSON"),
         to_raw: checked.callee_raw,
         userdata: checked.user_data,
         urls,

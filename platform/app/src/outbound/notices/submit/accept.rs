@@ -25,8 +25,7 @@ pub(super) async fn store(
         call_id: CallId::new(app.ids().generate(IdKind::Call)),
         replayed: false,
     };
-    let spec = serde_json::to_value(&validated.spec)
-        .expect("a spec is texts and numbers, which become JSON");
+    let spec = serde_json::to_value(&validated.spec).expect("a spec always serialises to JSON");
     let request = NewRequest {
         id: accepted.request_id.clone(),
         account: account.id.clone(),

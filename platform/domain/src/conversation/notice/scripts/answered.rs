@@ -6,7 +6,7 @@ use super::{Plan, Script, default_plan, plan_with_keys};
 pub(super) fn scripts() -> Vec<Script> {
     vec![
         Script {
-            name: "answered, heard out",
+            name: "answered and played to the end",
             plan: default_plan(),
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -24,7 +24,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "once only; a bare 200",
+            name: "one play; a 200 without a provisional response",
             plan: Plan { times: 1, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -47,7 +47,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "three times",
+            name: "three plays",
             plan: Plan { times: 3, ..default_plan() },
             lines: "
                 0 up
@@ -57,7 +57,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "the confirming key in the last content: cut at once, finishvoice, hang-up",
+            name: "the confirming key in the last content stops it, plays finishvoice, hangs up",
             plan: plan_with_keys(),
             lines: "
                 0 up
@@ -82,7 +82,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "no key: the next play starts after the window, and so does the end",
+            name: "no key: the next play and the hang-up each wait for the key window",
             plan: plan_with_keys(),
             lines: "
                 0 up
@@ -134,7 +134,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "never more plays in all than may be; a replay asked for then is ignored",
+            name: "a replay request is ignored at the total play limit",
             plan: Plan { max_plays: 2, times: 3, ..plan_with_keys() },
             lines: "
                 0 up
@@ -164,7 +164,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "any key repeats but the confirming one",
+            name: "any key except the confirming key repeats",
             plan: Plan { repeat_key: Some("any".parse().unwrap()), ..plan_with_keys() },
             lines: "
                 0 up
@@ -175,7 +175,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "a mark or an end of an earlier play, or another mark, opens nothing",
+            name: "events of an earlier play and unknown marks do not start key collection",
             plan: plan_with_keys(),
             lines: "
                 0 up
@@ -211,7 +211,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "a play that dies without the leg",
+            name: "playback is interrupted but the leg does not end",
             plan: default_plan(),
             lines: "
                 0 up
@@ -221,7 +221,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "the longest call, counted from the answer",
+            name: "the maximum duration is counted from the answer",
             plan: Plan { max_duration_ms: 3_000, ..plan_with_keys() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -235,7 +235,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "cancelled while it speaks",
+            name: "cancelled during playback",
             plan: plan_with_keys(),
             lines: "
                 0 up
@@ -265,7 +265,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "cancelled while stranded",
+            name: "cancelled while waiting for the leg to end after interrupted playback",
             plan: plan_with_keys(),
             lines: "
                 0 up
@@ -274,7 +274,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "shutdown while it speaks ends politely and at once",
+            name: "shutdown during playback hangs up immediately",
             plan: plan_with_keys(),
             lines: "
                 0 up

@@ -5,7 +5,7 @@ use super::{Plan, Script, default_plan};
 pub(super) fn scripts() -> Vec<Script> {
     vec![
         Script {
-            name: "rings and is never answered: our own ring timer",
+            name: "rings unanswered until the ring timeout",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -15,7 +15,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "our ring timer, though the network says busy while we cancel",
+            name: "ring timeout, even if the network reports busy during cancellation",
             plan: default_plan(),
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -26,7 +26,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "a 200 crosses the CANCEL of the ring timer: the engine saw it",
+            name: "a 200 crosses the CANCEL after a ring timeout, as reported by the engine",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -36,7 +36,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "a 200 crosses the CANCEL of silence: never dialled again",
+            name: "a 200 crosses the CANCEL after a response timeout: no redial",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -76,7 +76,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "failover on 503, then on silence, then answered",
+            name: "failover on 503, then on a response timeout, then answered",
             plan: Plan { trunks: 3, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -99,7 +99,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "silence broken by a 100 after we gave up: cancelled, next trunk",
+            name: "a 100 after the response timeout: cancel, then fail over",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -109,7 +109,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "silence broken by a 100 after we gave up, and no word on our CANCEL: it may ring yet",
+            name: "a 100 after the response timeout, with the CANCEL unconfirmed: no failover",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -119,7 +119,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "never any word after we gave up: the next trunk at once",
+            name: "still no response after the response timeout: immediate failover",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -128,7 +128,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "silence broken by a 180 after we gave up: the phone rang, no next trunk",
+            name: "a 180 after the response timeout: no failover, as the phone rang",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -138,7 +138,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "the tenant's wish while we give up on silence forbids the next trunk",
+            name: "the tenant's cancellation after the response timeout prevents failover",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -148,7 +148,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "so does shutdown",
+            name: "shutdown after the response timeout prevents failover",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -158,7 +158,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "no failover after an 18x, on 4xx, 6xx, useless media or a fault of the engine",
+            name: "no failover after an 18x",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -183,7 +183,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "no failover after useless media: the callee has answered",
+            name: "no failover without a common codec: the callee has answered",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
@@ -191,7 +191,7 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
-            name: "a stale timer is dropped, an early one is armed for the rest",
+            name: "a stale timer is ignored, and an early one is rearmed for the remaining time",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000

@@ -1,4 +1,4 @@
-//! An agent's page: its CTI connection.
+//! A CTI WebSocket client, as used by an agent's web page.
 
 use futures_util::{SinkExt as _, StreamExt as _};
 use serde_json::{Value, json};
@@ -14,9 +14,9 @@ use crate::support::tenant::APPID;
 
 pub(crate) const PASSWORD: &str = "phone-bar-password";
 
-pub(crate) struct Page(WebSocketStream<MaybeTlsStream<TcpStream>>);
+pub(crate) struct CtiClient(WebSocketStream<MaybeTlsStream<TcpStream>>);
 
-impl Page {
+impl CtiClient {
     /// Opens one of the node's WebSockets, and sends nothing.
     pub(crate) async fn connect(node: &Node, path: &str) -> Result<Self, Box<Error>> {
         let url = format!("{}{path}", node.url().replacen("http", "ws", 1));
