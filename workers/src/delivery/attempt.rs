@@ -14,7 +14,7 @@ use yunling_store::requests::trace_contexts;
 use super::record::{self, AttemptRecord};
 use super::schedule::{self, MAX_JITTER_PER_MILLE, NextStep, Outcome};
 use super::sender::{self, Sender};
-use super::{current_url, endpoint_status, hold_back};
+use super::{current_url, endpoint_status, pending};
 
 #[derive(Debug, Default)]
 pub(super) struct AttemptResult {
@@ -34,7 +34,7 @@ pub(super) async fn attempt_traced(app: App, sender: Sender, delivery: Delivery)
         return Box::pin(attempt(app, sender, delivery)).await;
     }
     let id = &delivery.event.id;
-    let parent = trace_contexts::cross_tenant::get(app.store().reader(), id).await;
+    let parent = Box::pin(trace_contexts::cross_tenant::get(app.store().reader(), id)).await;
     let span = tracing::info_span!(
         "callback",
         method = "POST",
@@ -53,14 +53,17 @@ pub(super) async fn attempt_traced(app: App, sender: Sender, delivery: Delivery)
 }
 
 /// Sends a delivery once. A failure is stored here, and an acknowledgement is returned for storing.
+///
+/// The queries of rare paths are boxed, so that a successful attempt does not allocate and copy
+/// their state.
 async fn attempt(app: App, sender: Sender, mut delivery: Delivery) -> AttemptResult {
     if let Err(error) = current_url::refresh(&app, &mut delivery).await {
         let id = delivery.event.id;
         tracing::warn!(delivery = id, %error, "failed to store a callback's new URL; it will be retried");
         return AttemptResult::default();
     }
-    let directory = app.directory();
-    let application = directory.application(&delivery.account, &delivery.event.application);
+    let config = app.config();
+    let application = config.application(&delivery.account, &delivery.event.application);
     let secrets = application.map(|application| &application.webhook_secrets[..]);
     let report = sender.send(&delivery, secrets, app.clock().now()).await;
     if trace_context::is_enabled() {
@@ -85,11 +88,11 @@ async fn attempt(app: App, sender: Sender, mut delivery: Delivery) -> AttemptRes
         let acknowledged = Some(Box::new(record));
         return AttemptResult { acknowledged, responsive: Some(true), ..AttemptResult::default() };
     }
-    let written = write(&app, &record).await;
+    let written = Box::pin(write(&app, &record)).await;
     if written.is_ok() && next == NextStep::Disable {
         let delivery = &record.delivery;
         callbacks::mail_disabled(&app, &delivery.account, &delivery.event.url, DisableCause::Gone);
-        hold_back_url(&app, delivery).await;
+        Box::pin(disable_url_deliveries(&app, delivery)).await;
     }
     let status = record.attempt.status;
     let pause_ms = schedule::pause_ms(status, retry_after_ms);
@@ -116,7 +119,7 @@ async fn had_extra_try(app: &App, delivery: &Delivery) -> bool {
         return false;
     }
     let id = &delivery.event.id;
-    match cross_tenant::first_of_round(app.store().reader(), id, delivery.tries).await {
+    match Box::pin(cross_tenant::first_of_round(app.store().reader(), id, delivery.tries)).await {
         Ok(first) => first.as_ref().is_some_and(sender::had_no_connection),
         Err(error) => {
             tracing::warn!(delivery = id, %error, "failed to read this round's callback attempts");
@@ -125,11 +128,11 @@ async fn had_extra_try(app: &App, delivery: &Delivery) -> bool {
     }
 }
 
-/// Holds back the other deliveries to this URL, which would get the same response.
-async fn hold_back_url(app: &App, delivery: &Delivery) {
+/// Disables the other deliveries to this URL, which would get the same response.
+async fn disable_url_deliveries(app: &App, delivery: &Delivery) {
     let filter =
         PendingFilter { endpoint_id: delivery.endpoint_id, url: Some(delivery.event.url.clone()) };
-    match hold_back::hold_back_all(app, &filter).await {
+    match pending::disable_all(app, &filter).await {
         Ok(held_back) => {
             tracing::info!(endpoint = filter.endpoint_id, held_back, "postponed callbacks");
         }

@@ -69,7 +69,7 @@ pub(super) async fn store(
         }
     }
     let mut channel = ChannelGuard { app, conversation: &accepted.conversation, is_stored: false };
-    let subject = metadata.page.as_ref().map(|page| page.subject.clone());
+    let subject = metadata.browser_grant.as_ref().map(|grant| grant.subject.clone());
     let caller_call = CallId::new(app.ids().generate(IdKind::Call));
     let start = ConversationStart {
         conversation: accepted.conversation.clone(),
