@@ -91,8 +91,8 @@ impl Gaps {
     /// Returns the length of one of the grammar's pauses.
     pub fn duration_ms(&self, gap: Gap) -> u32 {
         match gap {
-            Gap::Join => self.join_ms,
-            Gap::Part => self.part_ms,
+            Gap::Word => self.join_ms,
+            Gap::Phrase => self.part_ms,
             Gap::Digit => self.digit_ms,
         }
     }

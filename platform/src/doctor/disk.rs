@@ -129,8 +129,10 @@ fn evaluate_speed(median: Duration, p99: Duration, report: &mut Report) {
 
 fn check_free_space(dir: &Path, report: &mut Report) {
     let Some(mib) = free_mib(dir) else {
-        report
-            .skip("disk_space", bilingual!("无法得知（没有 df）", "unknown (df is not available)"));
+        report.skip(
+            "disk_space",
+            bilingual!("无法得知（df 不存在或运行失败）", "unknown (df is missing or failed)"),
+        );
         return;
     };
     let finding = bilingual!("剩余 {mib} MiB", "{mib} MiB free");

@@ -211,7 +211,8 @@ impl Registrar {
     /// response.
     pub(crate) fn send_keep_alive(&self, phone: &PhoneId, contact: &Contact) {
         let (stack, flow) = (Arc::clone(&self.stack), contact.flow);
-        let (local, id) = (stack.party_for(&flow), hex::encode(random::bytes::<8>()));
+        let (local, id) =
+            (stack.local_endpoint_for_source(&flow), hex::encode(random::bytes::<8>()));
         let request = Composer::request(Method::Options, &contact.uri)
             .header("Via", local.via(&format!("z9hG4bK{id}")))
             .header("Max-Forwards", 70)

@@ -85,7 +85,7 @@ fn binding(config: &TrunkConfig) -> Option<Binding> {
 }
 
 /// Whether two configs register the same contact with the same registrar.
-fn has_same_binding(one: &TrunkConfig, other: &TrunkConfig) -> bool {
+fn has_same_registration(one: &TrunkConfig, other: &TrunkConfig) -> bool {
     let registrar = |config: &TrunkConfig| {
         let peer = &config.peer;
         (
@@ -132,7 +132,7 @@ impl Trunks {
                 }
                 Some(monitor) => {
                     // Do not unregister: the next registration replaces this one without a gap.
-                    if has_same_binding(&monitor.config, &config) {
+                    if has_same_registration(&monitor.config, &config) {
                         monitor.stop.request_without_unregister();
                     }
                     state.stopping.push(monitor.request_stop());

@@ -46,7 +46,7 @@ pub(crate) async fn write(app: &App, record: &AttemptRecord) -> Result<Option<Mi
     loop {
         match (write_once(app, record).await, delays.next()) {
             (Err(error), Some(wait)) if error.is_transient() => {
-                tracing::warn!(%error, "some callback attempts were not stored yet");
+                tracing::warn!(%error, "failed to store a callback attempt; retrying");
                 tokio::time::sleep(*wait).await;
             }
             (written, _) => return written.map(|()| next_attempt_at(record)),

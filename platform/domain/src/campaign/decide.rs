@@ -5,7 +5,7 @@ use strum::{EnumString, IntoStaticStr};
 
 use super::caller_ids::{CallerIdChoice, PoolCallerId};
 use super::caps::{Capped, PastCall};
-use super::{Opening, Rules};
+use super::{Rules, ScheduleState};
 use crate::{Micros, Number};
 
 /// Caps, calling hours and caller ID cool-downs can each defer a call into another's limit. Each
@@ -143,8 +143,8 @@ pub fn decide(rules: &Rules, input: &DecisionInput<'_>, now: Micros) -> Decision
             Some(_) | None => {}
         }
         let until = match rules.schedule.at(zone, at) {
-            Opening::Ended => return Decision::Never { rule: Rule::ScheduleOver },
-            Opening::OpensLater { at: opens, before_start } => {
+            ScheduleState::Ended => return Decision::Never { rule: Rule::ScheduleOver },
+            ScheduleState::OpensLater { at: opens, before_start } => {
                 at = opens;
                 rule = match rule {
                     _ if before_start => Rule::NotStarted,
@@ -155,7 +155,7 @@ pub fn decide(rules: &Rules, input: &DecisionInput<'_>, now: Micros) -> Decision
                 // The new time may fall on another day, so check the caps again.
                 continue;
             }
-            Opening::Open { until } => until,
+            ScheduleState::Open { until } => until,
         };
         let chosen =
             rules.caller_ids.choose(input.pool, input.to, input.area, input.past, input.avoid, at);
@@ -382,7 +382,7 @@ mod tests {
             prop_assert!(pool[0].cooldown_until.is_none_or(|until| until <= called_at));
             let zone = chrono_tz::Tz::Asia__Shanghai;
             prop_assert!(rules.caps.reached(zone, &past, called_at).is_none());
-            let open = matches!(rules.schedule.at(zone, called_at), Opening::Open { .. });
+            let open = matches!(rules.schedule.at(zone, called_at), ScheduleState::Open { .. });
             prop_assert!(open);
         }
     }

@@ -34,7 +34,7 @@ pub use result::{CallDetails, CallResult, NumberResult};
 pub use retry::{Retry, RetryCounts, RetryOn, RetryRule};
 pub use rules::{RuleProblem, Rules};
 pub(crate) use schedule::midnight;
-pub use schedule::{Opening, Schedule, Window};
+pub use schedule::{Schedule, ScheduleState, Window};
 pub use time_of_day::{BadTimeOfDay, TimeOfDay};
 pub use workdays::Workdays;
 pub use zones::Zones;
@@ -44,4 +44,4 @@ pub const PAUSED_RULE: &str = "campaign_paused";
 /// The rule stored with attempts that were not dialled because their campaign was cancelled.
 pub const CANCELLED_RULE: &str = "campaign_cancelled";
 /// The rule stored with an attempt that [`decide`] allowed.
-pub const CALLED_RULE: &str = "campaign";
+pub const ALLOWED_RULE: &str = "campaign";

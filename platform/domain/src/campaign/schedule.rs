@@ -62,7 +62,7 @@ pub struct Schedule {
 
 /// Whether a schedule allows calls.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Opening {
+pub enum ScheduleState {
     /// Open now.
     Open {
         /// The closing time, exclusive.
@@ -107,20 +107,20 @@ impl Schedule {
     }
 
     /// Returns the schedule's state at `now` for a callee in `zone`.
-    pub fn at(&self, zone: Tz, now: Micros) -> Opening {
+    pub fn at(&self, zone: Tz, now: Micros) -> ScheduleState {
         if self.ends_at.is_some_and(|end| now >= end) {
-            return Opening::Ended;
+            return ScheduleState::Ended;
         }
         let from = self.starts_at.map_or(now, |start| start.max(now));
-        let Some((opens, closes)) = self.next_span(zone, from) else { return Opening::Ended };
+        let Some((opens, closes)) = self.next_span(zone, from) else { return ScheduleState::Ended };
         let start = opens.max(from);
         if self.ends_at.is_some_and(|end| start >= end) {
-            return Opening::Ended;
+            return ScheduleState::Ended;
         }
         if start > now {
-            return Opening::OpensLater { at: start, before_start: from > now };
+            return ScheduleState::OpensLater { at: start, before_start: from > now };
         }
-        Opening::Open { until: self.ends_at.map_or(closes, |end| end.min(closes)) }
+        ScheduleState::Open { until: self.ends_at.map_or(closes, |end| end.min(closes)) }
     }
 
     /// Returns the first open span that ends after `from`.
@@ -229,8 +229,8 @@ mod tests {
     #[test]
     fn hours_use_the_callees_zone() {
         let shanghai = Tz::Asia__Shanghai;
-        let opens = |at: &str| Opening::OpensLater { at: utc(at), before_start: false };
-        let open = |until: &str| Opening::Open { until: utc(until) };
+        let opens = |at: &str| ScheduleState::OpensLater { at: utc(at), before_start: false };
+        let open = |until: &str| ScheduleState::Open { until: utc(until) };
         // 2026-11-24 is a Tuesday. (zone, now, expected)
         let cases = [
             (shanghai, "2026-11-24T00:59:59Z", opens("2026-11-24T09:00:00+08:00")),
@@ -260,26 +260,29 @@ mod tests {
         let cases = [
             (
                 "2026-11-24T10:00:00+08:00",
-                Opening::OpensLater { at: utc("2026-11-25T10:00:00+08:00"), before_start: true },
+                ScheduleState::OpensLater {
+                    at: utc("2026-11-25T10:00:00+08:00"),
+                    before_start: true,
+                },
             ),
             (
                 "2026-11-25T10:00:00+08:00",
-                Opening::Open { until: utc("2026-11-25T12:00:00+08:00") },
+                ScheduleState::Open { until: utc("2026-11-25T12:00:00+08:00") },
             ),
             (
                 "2026-11-25T16:59:59+08:00",
-                Opening::Open { until: utc("2026-11-25T17:00:00+08:00") },
+                ScheduleState::Open { until: utc("2026-11-25T17:00:00+08:00") },
             ),
-            ("2026-11-25T17:00:00+08:00", Opening::Ended),
+            ("2026-11-25T17:00:00+08:00", ScheduleState::Ended),
         ];
         for (now, expected) in cases {
             assert_eq!(schedule.at(zone, utc(now)), expected, "{now}");
         }
         // The schedule ends before it opens.
         let late = Schedule { ends_at: Some(utc("2026-11-25T08:00:00+08:00")), ..office() };
-        assert_eq!(late.at(zone, utc("2026-11-24T19:00:00+08:00")), Opening::Ended);
+        assert_eq!(late.at(zone, utc("2026-11-24T19:00:00+08:00")), ScheduleState::Ended);
         let closed = Schedule { windows: Vec::new(), ..office() };
-        assert_eq!(closed.at(zone, utc("2026-11-24T10:00:00+08:00")), Opening::Ended);
+        assert_eq!(closed.at(zone, utc("2026-11-24T10:00:00+08:00")), ScheduleState::Ended);
     }
 
     #[test]
@@ -292,21 +295,21 @@ mod tests {
         let zone = Tz::Asia__Shanghai;
         assert_eq!(
             schedule("09:00", "18:00").at(zone, utc("2026-11-24T11:00:00+08:00")),
-            Opening::Open { until: utc("2026-11-24T18:00:00+08:00") }
+            ScheduleState::Open { until: utc("2026-11-24T18:00:00+08:00") }
         );
         // 02:00 to 03:00 is skipped on 2026-03-29 and 02:00 to 03:00 comes twice on 2026-10-25.
         let berlin = Tz::Europe__Berlin;
         assert_eq!(
             schedule("02:30", "24:00").at(berlin, utc("2026-03-28T23:30:00Z")),
-            Opening::OpensLater { at: utc("2026-03-29T01:00:00Z"), before_start: false }
+            ScheduleState::OpensLater { at: utc("2026-03-29T01:00:00Z"), before_start: false }
         );
         assert_eq!(
             schedule("02:30", "24:00").at(berlin, utc("2026-10-25T00:40:00Z")),
-            Opening::OpensLater { at: utc("2026-10-25T01:30:00Z"), before_start: false }
+            ScheduleState::OpensLater { at: utc("2026-10-25T01:30:00Z"), before_start: false }
         );
         // Apia skipped 30 December 2011.
         let apia = schedule("09:00", "18:00").at(Tz::Pacific__Apia, utc("2011-12-30T05:00:00Z"));
-        let Opening::OpensLater { at, .. } = apia else { panic!("{apia:?}") };
+        let ScheduleState::OpensLater { at, .. } = apia else { panic!("{apia:?}") };
         assert_eq!(local(Tz::Pacific__Apia, at).to_string(), "2011-12-31 09:00:00");
     }
 
@@ -343,16 +346,16 @@ mod tests {
                 workdays: Workdays::default(),
             };
             let (start, until) = match schedule.at(zone, now) {
-                Opening::Open { until } => (now, until),
-                Opening::OpensLater { at, .. } => {
+                ScheduleState::Open { until } => (now, until),
+                ScheduleState::OpensLater { at, .. } => {
                     prop_assert!(at > now);
                     match schedule.at(zone, at) {
-                        Opening::Open { until } => (at, until),
+                        ScheduleState::Open { until } => (at, until),
                         other => return Err(TestCaseError::fail(format!("{other:?}"))),
                     }
                 }
                 // The window lies entirely in a skipped hour.
-                Opening::Ended => return Ok(()),
+                ScheduleState::Ended => return Ok(()),
             };
             prop_assert!(start < until);
             let local_time = local(zone, start);

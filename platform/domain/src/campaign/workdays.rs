@@ -83,7 +83,7 @@ mod tests {
     use serde_json::{from_value, json};
 
     use super::*;
-    use crate::campaign::{Opening, Schedule};
+    use crate::campaign::{Schedule, ScheduleState};
 
     const WEEK: [&str; 5] = ["mon", "tue", "wed", "thu", "fri"];
 
@@ -144,11 +144,11 @@ mod tests {
             (campaign(&[], Some("urumqi"), false), "10-09T20:00", "10-12T12:00"),
         ];
         for (schedule, now, opens) in cases {
-            let expected = Opening::OpensLater { at: at(opens), before_start: false };
+            let expected = ScheduleState::OpensLater { at: at(opens), before_start: false };
             assert_eq!(schedule.at(Tz::Asia__Shanghai, at(now)), expected, "{schedule:?}");
         }
         let open = campaign(&[], Some("own"), false).at(Tz::Asia__Shanghai, at("10-10T12:00"));
-        assert_eq!(open, Opening::Open { until: at("10-10T15:00") });
+        assert_eq!(open, ScheduleState::Open { until: at("10-10T15:00") });
     }
 
     #[test]
@@ -164,10 +164,10 @@ mod tests {
     #[test]
     fn only_schedules_that_opt_in_follow_the_calendar() {
         let cases = [
-            ("national", "10-01T12:00", centre::Opening::Holiday),
-            ("national", "10-10T12:00", centre::Opening::Open),
-            ("plain", "10-01T12:00", centre::Opening::Open),
-            ("plain", "10-10T12:00", centre::Opening::Closed),
+            ("national", "10-01T12:00", centre::ScheduleState::Holiday),
+            ("national", "10-10T12:00", centre::ScheduleState::Open),
+            ("plain", "10-01T12:00", centre::ScheduleState::Open),
+            ("plain", "10-10T12:00", centre::ScheduleState::Closed),
         ];
         for (name, now, expected) in cases {
             assert_eq!(routing().opening(name, at(now)), expected, "{name} {now}");

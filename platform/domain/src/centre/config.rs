@@ -13,7 +13,7 @@ use chrono_tz::Tz;
 use serde::{Deserialize, Serialize};
 
 use crate::campaign::{ContentTemplate, Variables};
-use crate::centre::{Flow, Opening, Schedule};
+use crate::centre::{Flow, Schedule, ScheduleState};
 use crate::contents::Content;
 use crate::time::calendar::Calendar;
 use crate::{ApplicationId, Lang, Micros, Number};
@@ -40,15 +40,15 @@ pub struct Routing {
 impl Routing {
     /// Returns a schedule's state. A missing schedule counts as open, so that no caller is turned
     /// away.
-    pub fn opening(&self, schedule: &str, now: Micros) -> Opening {
+    pub fn opening(&self, schedule: &str, now: Micros) -> ScheduleState {
         self.schedules
             .get(schedule)
-            .map_or(Opening::Open, |schedule| schedule.at(now, self.zone, &self.calendar))
+            .map_or(ScheduleState::Open, |schedule| schedule.at(now, self.zone, &self.calendar))
     }
 
     /// Whether a queue takes calls.
     pub fn is_open(&self, queue: &Queue, now: Micros) -> bool {
-        queue.schedule.as_ref().is_none_or(|name| self.opening(name, now) == Opening::Open)
+        queue.schedule.as_ref().is_none_or(|name| self.opening(name, now) == ScheduleState::Open)
     }
 
     /// Whether a destination exists. A number always does.

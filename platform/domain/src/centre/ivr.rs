@@ -9,7 +9,7 @@ pub use super::reply::Reply;
 use crate::Micros;
 use crate::campaign::{ContentTemplate, Variables};
 use crate::centre::{
-    Destination, Flow, Name, Opening, Prompt, PromptTemplate, Routing, Skills, Step,
+    Destination, Flow, Name, Prompt, PromptTemplate, Routing, ScheduleState, Skills, Step,
 };
 use crate::event::EventBody;
 use crate::stream::StreamSpec;
@@ -316,9 +316,9 @@ impl Ivr {
             name = match step {
                 Step::Hours { schedule, open, closed, holiday } => {
                     match context.routing.opening(schedule, context.now) {
-                        Opening::Open => open,
-                        Opening::Closed => closed,
-                        Opening::Holiday => holiday.as_ref().unwrap_or(closed),
+                        ScheduleState::Open => open,
+                        ScheduleState::Closed => closed,
+                        ScheduleState::Holiday => holiday.as_ref().unwrap_or(closed),
                     }
                 }
                 Step::Choose { by, cases, otherwise } => {

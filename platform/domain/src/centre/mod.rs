@@ -16,7 +16,7 @@ pub use config::{
     Queue, Routing, ServiceLevel, Skills, Strategy,
 };
 pub use flow::{Flow, Step};
-pub use schedule::{Opening, Schedule};
+pub use schedule::{Schedule, ScheduleState};
 
 #[cfg(test)]
 mod fuzzing;

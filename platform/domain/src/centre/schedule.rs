@@ -36,7 +36,7 @@ struct SpecialDays {
 
 /// The state of a schedule at an instant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Opening {
+pub enum ScheduleState {
     Open,
     Closed,
     /// On a special day without hours.
@@ -50,16 +50,16 @@ impl Hours {
 }
 
 impl Schedule {
-    pub(super) fn at(&self, now: Micros, account_zone: Tz, calendar: &Calendar) -> Opening {
+    pub(super) fn at(&self, now: Micros, account_zone: Tz, calendar: &Calendar) -> ScheduleState {
         let local = now.local(self.zone(account_zone));
         let (date, minute) = (local.date_naive(), local.hour() * 60 + local.minute());
         let covers = |(from, to): &(TimeOfDay, TimeOfDay)| {
             (u32::from(from.minutes())..u32::from(to.minutes())).contains(&minute)
         };
         match self.hours_on(date, self.national_calendar.then_some(calendar)) {
-            None => Opening::Holiday,
-            Some(hours) if hours.iter().any(covers) => Opening::Open,
-            Some(_) => Opening::Closed,
+            None => ScheduleState::Holiday,
+            Some(hours) if hours.iter().any(covers) => ScheduleState::Open,
+            Some(_) => ScheduleState::Closed,
         }
     }
 

@@ -20,7 +20,7 @@ pub fn describe_rule(name: &str) -> LocalisedText {
         batch::CANCELLED_RULE => ("批次已取消", "The batch was cancelled"),
         campaign::PAUSED_RULE => ("任务已暂停", "The campaign was paused"),
         campaign::CANCELLED_RULE => ("任务已取消", "The campaign was cancelled"),
-        campaign::CALLED_RULE => ("由任务呼出", "Dialled by the campaign"),
+        campaign::ALLOWED_RULE => ("由任务呼出", "Dialled by the campaign"),
         other => (other, other),
     };
     LocalisedText::new(zh, en)

@@ -15,12 +15,12 @@ const SCALES: [(u64, &str); 5] = [
 pub(super) fn number(number: &Decimal) -> Vec<Token> {
     let mut tokens = Vec::new();
     if number.negative {
-        tokens.push(Token::join("minus"));
+        tokens.push(Token::word("minus"));
     }
     push_cardinal(&mut tokens, number.integer);
     if !number.decimals.is_empty() {
-        tokens.push(Token::join("point"));
-        tokens.extend(number.decimals.iter().map(|&d| Token::join(NUMBERS[usize::from(d)])));
+        tokens.push(Token::word("point"));
+        tokens.extend(number.decimals.iter().map(|&d| Token::word(NUMBERS[usize::from(d)])));
     }
     tokens
 }
@@ -28,27 +28,27 @@ pub(super) fn number(number: &Decimal) -> Vec<Token> {
 pub(super) fn money(amount: &Amount) -> Vec<Token> {
     let mut tokens = Vec::new();
     if amount.negative {
-        tokens.push(Token::join("minus"));
+        tokens.push(Token::word("minus"));
     }
     let has_yuan = amount.yuan > 0 || amount.fen == 0;
     if has_yuan {
         push_cardinal(&mut tokens, amount.yuan);
-        push_unit(&mut tokens, Token::part("yuan"));
+        push_unit(&mut tokens, Token::phrase_end("yuan"));
     }
     if amount.fen > 0 {
         if has_yuan {
-            tokens.push(Token::join("and"));
+            tokens.push(Token::word("and"));
         }
         push_cardinal(&mut tokens, amount.fen);
-        tokens.push(Token::join("fen"));
+        tokens.push(Token::word("fen"));
     }
     tokens
 }
 
 pub(super) fn time(time: &Time) -> Vec<Token> {
     let mut tokens = Vec::new();
-    if let Some(day) = &time.date {
-        push_date(&mut tokens, day);
+    if let Some(date) = &time.date {
+        push_date(&mut tokens, date);
     }
     if let Some(time_of_day) = &time.time_of_day {
         push_time_of_day(&mut tokens, time_of_day);
@@ -65,11 +65,11 @@ pub(super) fn digits(code: Vec<CodeChar>) -> Vec<Token> {
 }
 
 /// Appends a date, such as "July thirtieth twenty thirteen".
-fn push_date(tokens: &mut Vec<Token>, day: &Date) {
-    tokens.push(Token::join(MONTHS[day.month as usize - 1]));
-    tokens.push(Token::part(DAYS[day.day as usize - 1]));
-    push_year(tokens, day.year);
-    end_part(tokens);
+fn push_date(tokens: &mut Vec<Token>, date: &Date) {
+    tokens.push(Token::word(MONTHS[date.month as usize - 1]));
+    tokens.push(Token::phrase_end(DAYS[date.day as usize - 1]));
+    push_year(tokens, date.year);
+    end_phrase(tokens);
 }
 
 /// Appends a year as two halves (twenty thirteen, nineteen oh five, nineteen hundred). Years below
@@ -79,9 +79,9 @@ fn push_year(tokens: &mut Vec<Token>, year: u32) {
     if year < 1000 || year % 1000 < 10 {
         return push_cardinal(tokens, year.into());
     }
-    tokens.push(Token::join(NUMBERS[high as usize]));
+    tokens.push(Token::word(NUMBERS[high as usize]));
     match low {
-        0 => tokens.push(Token::join("hundred")),
+        0 => tokens.push(Token::word("hundred")),
         _ => push_two_digits(tokens, low),
     }
 }
@@ -90,49 +90,49 @@ fn push_year(tokens: &mut Vec<Token>, year: u32) {
 /// nine seconds p.m.
 fn push_time_of_day(tokens: &mut Vec<Token>, time_of_day: &TimeOfDay) {
     match (time_of_day.hour, time_of_day.minute, time_of_day.second) {
-        (0, 0, 0) => return tokens.push(Token::join("midnight")),
-        (12, 0, 0) => return tokens.push(Token::join("noon")),
+        (0, 0, 0) => return tokens.push(Token::word("midnight")),
+        (12, 0, 0) => return tokens.push(Token::word("noon")),
         _ => {}
     }
     let hour = match time_of_day.hour % 12 {
         0 => 12,
         hour => hour,
     };
-    tokens.push(Token::join(NUMBERS[hour as usize]));
+    tokens.push(Token::word(NUMBERS[hour as usize]));
     match (time_of_day.minute, time_of_day.second) {
         (0, 0) => {}
-        (0, _) => tokens.push(Token::part("oclock")),
+        (0, _) => tokens.push(Token::phrase_end("oclock")),
         (minute, _) => push_two_digits(tokens, minute),
     }
     if time_of_day.second > 0 {
-        end_part(tokens);
-        tokens.push(Token::join("and"));
-        tokens.push(Token::join(NUMBERS[time_of_day.second as usize]));
-        tokens.push(Token::join(match time_of_day.second {
+        end_phrase(tokens);
+        tokens.push(Token::word("and"));
+        tokens.push(Token::word(NUMBERS[time_of_day.second as usize]));
+        tokens.push(Token::word(match time_of_day.second {
             1 => "second",
             _ => "seconds",
         }));
     }
-    tokens.push(Token::join(if time_of_day.hour < 12 { "am" } else { "pm" }));
+    tokens.push(Token::word(if time_of_day.hour < 12 { "am" } else { "pm" }));
 }
 
 /// Appends minutes or the second half of a year. 5 is read "oh five".
 fn push_two_digits(tokens: &mut Vec<Token>, number: u32) {
     if number < 10 {
-        tokens.push(Token::join("oh"));
+        tokens.push(Token::word("oh"));
     }
-    tokens.push(Token::join(NUMBERS[number as usize]));
+    tokens.push(Token::word(NUMBERS[number as usize]));
 }
 
 /// Appends a whole number of at most 10^16.
 fn push_cardinal(tokens: &mut Vec<Token>, number: u64) {
     match number {
-        0..100 => tokens.push(Token::join(NUMBERS[number as usize])),
+        0..100 => tokens.push(Token::word(NUMBERS[number as usize])),
         100..1000 => {
-            tokens.push(Token::join(NUMBERS[(number / 100) as usize]));
-            tokens.push(Token::join("hundred"));
+            tokens.push(Token::word(NUMBERS[(number / 100) as usize]));
+            tokens.push(Token::word("hundred"));
             if !number.is_multiple_of(100) {
-                tokens.push(Token::join("and"));
+                tokens.push(Token::word("and"));
                 push_cardinal(tokens, number % 100);
             }
         }
@@ -147,13 +147,13 @@ fn push_scales(tokens: &mut Vec<Token>, number: u64) {
     for (scale, word) in SCALES {
         if rest >= scale {
             push_cardinal(tokens, rest / scale);
-            push_unit(tokens, Token::part(word));
+            push_unit(tokens, Token::phrase_end(word));
             rest %= scale;
         }
     }
     if rest > 0 {
         if rest < 100 {
-            tokens.push(Token::join("and"));
+            tokens.push(Token::word("and"));
         }
         push_cardinal(tokens, rest);
     }
@@ -161,12 +161,12 @@ fn push_scales(tokens: &mut Vec<Token>, number: u64) {
 
 /// Appends a unit word (thousand, yuan), joined closely to the preceding token.
 fn push_unit(tokens: &mut Vec<Token>, word: Token) {
-    set_last_gap(tokens, Gap::Join);
+    set_last_gap(tokens, Gap::Word);
     tokens.push(word);
 }
 
-fn end_part(tokens: &mut [Token]) {
-    set_last_gap(tokens, Gap::Part);
+fn end_phrase(tokens: &mut [Token]) {
+    set_last_gap(tokens, Gap::Phrase);
 }
 
 fn set_last_gap(tokens: &mut [Token], gap: Gap) {

@@ -204,29 +204,36 @@ fn one_is_yao_only_in_chinese_codes() {
 
 #[test]
 fn pauses_follow_the_structure_of_the_value() {
-    use Gap::{Digit, Join, Part};
+    use Gap::{Digit, Phrase, Word};
     type ExpectedTokens = &'static [(&'static str, Gap)];
     let cases: [(Kind, &str, Lang, ExpectedTokens); 6] = [
-        (Kind::Number, "112", Lang::Zh, &[("h1", Join), ("i12", Join)]),
+        (Kind::Number, "112", Lang::Zh, &[("h1", Word), ("i12", Word)]),
         (
             Kind::Number,
             "1000000010000",
             Lang::Zh,
-            &[("n1", Join), ("wan", Join), ("yi", Part), ("n0", Join), ("n1", Join), ("wan", Part)],
+            &[
+                ("n1", Word),
+                ("wan", Word),
+                ("yi", Phrase),
+                ("n0", Word),
+                ("n1", Word),
+                ("wan", Phrase),
+            ],
         ),
         (
             Kind::Money,
             "20000.3",
             Lang::Zh,
-            &[("n2", Join), ("wan", Join), ("yuan", Part), ("jiao3", Join)],
+            &[("n2", Word), ("wan", Word), ("yuan", Phrase), ("jiao3", Word)],
         ),
-        (Kind::Digits, "7Q", Lang::Zh, &[("n7", Digit), ("letter", Join), ("letter-q", Digit)]),
+        (Kind::Digits, "7Q", Lang::Zh, &[("n7", Digit), ("letter", Word), ("letter-q", Digit)]),
         (Kind::Digits, "7Q", Lang::En, &[("n7", Digit), ("letter-q", Digit)]),
         (
             Kind::Number,
             "2021",
             Lang::En,
-            &[("n2", Join), ("thousand", Part), ("and", Join), ("n21", Join)],
+            &[("n2", Word), ("thousand", Phrase), ("and", Word), ("n21", Word)],
         ),
     ];
     for (kind, value, lang, expected) in cases {

@@ -7,9 +7,9 @@ use super::lexicon::lexicon;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Gap {
     /// A minimal pause, inside a number or word group.
-    Join,
-    /// Between the parts of a value: after 万, 元 or a month.
-    Part,
+    Word,
+    /// Between the phrases of a value: after 万, 元 or a month.
+    Phrase,
     /// Between characters read one by one, long enough to write them down.
     Digit,
 }
@@ -26,12 +26,12 @@ impl Token {
         Token { name, gap }
     }
 
-    pub(super) fn join(name: &'static str) -> Self {
-        Token::new(name, Gap::Join)
+    pub(super) fn word(name: &'static str) -> Self {
+        Token::new(name, Gap::Word)
     }
 
-    pub(super) fn part(name: &'static str) -> Self {
-        Token::new(name, Gap::Part)
+    pub(super) fn phrase_end(name: &'static str) -> Self {
+        Token::new(name, Gap::Phrase)
     }
 
     pub(super) fn digit(name: &'static str) -> Self {

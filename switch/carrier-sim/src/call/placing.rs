@@ -170,7 +170,7 @@ impl Call {
             placed.timer = None;
             let (via, abandoned) = (placed.via.clone(), placed.abandoned);
             self.final_code = Some(code);
-            self.dialog.confirm(response);
+            self.dialog.on_final_response(response);
             if code < 300 {
                 self.on_success(network, now, response, via, abandoned);
             } else {

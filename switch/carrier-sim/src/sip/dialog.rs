@@ -58,7 +58,7 @@ impl Dialog {
     }
 
     /// Takes the peer's tag from a final response, and target and routes from a 2xx (§12.1.2).
-    pub(crate) fn confirm(&mut self, response: &Message) {
+    pub(crate) fn on_final_response(&mut self, response: &Message) {
         self.remote = response.header("To").unwrap_or_default().to_owned();
         if response.code() < 300 {
             self.refresh_target(response);

@@ -212,7 +212,12 @@ impl Leg {
         let mut phone = Phone::new(self, dial.phone.clone(), &ids, flow);
         self.inbox = Some(Registry::open_inbox(&core.registry, &ids.call_id));
         self.trace = core.tracer.follow(&ids.call_id, dial.owner, &dial.leg, 0);
-        let invite = Invite::to_phone(ids, dial, contact.uri.clone(), core.stack.party_for(&flow));
+        let invite = Invite::to_phone(
+            ids,
+            dial,
+            contact.uri.clone(),
+            core.stack.local_endpoint_for_source(&flow),
+        );
         let (session_id, codecs) = (invite.ids.session_id(), vec![Codec::Pcma, Codec::Pcmu]);
         let session = if flow.is_websocket() {
             let candidate = SocketAddr::new(core.webrtc_address.unwrap_or(rtp.ip()), rtp.port());

@@ -73,7 +73,8 @@ impl Leg {
         let session = Session::new(ids.session_id(), rtp_address, accept.codecs)
             .with_srtp(peer.map(|peer| peer.srtp).unwrap_or_default());
         self.latching = peer.map(latching).unwrap_or_default();
-        let invite = Invite::inbound(ids, &dialog, peer, core.stack.party_for(&reply_to));
+        let invite =
+            Invite::inbound(ids, &dialog, peer, core.stack.local_endpoint_for_source(&reply_to));
         let mut out = Vec::new();
         let call =
             self.call.insert(Call::new(invite, peer_target, authorizer, session, core.timers));

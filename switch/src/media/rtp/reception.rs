@@ -32,7 +32,7 @@ struct Run {
     /// Shifted count of wraps.
     cycles: u32,
     /// The sequence number that would confirm the last packet's large jump.
-    jumped_to: Option<u16>,
+    resync_sequence: Option<u16>,
     received: u32,
     /// Transit time of the last packet that counts for jitter.
     transit: Option<u32>,
@@ -47,7 +47,7 @@ impl Run {
             base: sequence,
             highest: sequence,
             cycles: 0,
-            jumped_to: None,
+            resync_sequence: None,
             received: 0,
             transit: None,
             expected_prior: 0,
@@ -104,14 +104,14 @@ impl Reception {
                         run.cycles = run.cycles.wrapping_add(1 << 16);
                     }
                     run.highest = sequence;
-                    run.jumped_to = None;
+                    run.resync_sequence = None;
                     SequenceCheck::Accepted
                 } else if ahead <= u16::MAX - MAX_MISORDER {
-                    if run.jumped_to == Some(sequence) {
+                    if run.resync_sequence == Some(sequence) {
                         self.restart(ssrc, sequence);
                         SequenceCheck::Accepted
                     } else {
-                        run.jumped_to = Some(sequence.wrapping_add(1));
+                        run.resync_sequence = Some(sequence.wrapping_add(1));
                         return SequenceCheck::Rejected;
                     }
                 } else {
@@ -227,9 +227,9 @@ mod tests {
                 2,
             ),
         ];
-        for (name, sequences, taken, lost) in cases {
+        for (name, sequences, received, lost) in cases {
             let reception = reception_after(sequences.iter().copied());
-            assert_eq!((reception.received(), reception.lost()), (*taken, *lost), "{name}");
+            assert_eq!((reception.received(), reception.lost()), (*received, *lost), "{name}");
         }
     }
 

@@ -87,7 +87,7 @@ impl Stack {
     }
 
     /// Returns our address for a peer that contacted us, based on the socket that it used.
-    pub(crate) fn party_for(&self, source: &Target) -> LocalEndpoint {
+    pub(crate) fn local_endpoint_for_source(&self, source: &Target) -> LocalEndpoint {
         let connection = self.streams.connection(*source).map(|connection| connection.local);
         let local_endpoint =
             self.local_endpoint(source, connection.or(Some(self.listeners[0].advertised)));

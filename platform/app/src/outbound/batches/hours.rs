@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use yunling_domain::campaign::{Opening, Schedule, Window, Workdays};
+use yunling_domain::campaign::{Schedule, ScheduleState, Window, Workdays};
 use yunling_domain::{AccountId, Micros};
 
 use crate::App;
@@ -22,9 +22,9 @@ pub fn closed_until(app: &App, account: &AccountId, now: Micros) -> Option<Micro
         workdays: Workdays::default(),
     };
     match schedule.at(zone, now) {
-        Opening::OpensLater { at, .. } => Some(at),
+        ScheduleState::OpensLater { at, .. } => Some(at),
         // A daily schedule never ends, because the settings reject an empty window.
-        Opening::Open { .. } | Opening::Ended => None,
+        ScheduleState::Open { .. } | ScheduleState::Ended => None,
     }
 }
 

@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use yunling_assets::area;
 use yunling_domain::batch::{self, Backlog};
 use yunling_domain::campaign::{
-    CALLED_RULE, CANCELLED_RULE, Caps, Decision, DecisionInput, NumberResult, PAUSED_RULE,
+    ALLOWED_RULE, CANCELLED_RULE, Caps, Decision, DecisionInput, NumberResult, PAUSED_RULE,
     PastCall, PoolCallerId, Rules, decide,
 };
 use yunling_domain::conversation::centre::LegInfo;
@@ -397,7 +397,7 @@ fn new_attempt(
         due_at: now,
         // A number that gets no channel before calling hours end is requeued.
         deadline_at: until,
-        rule: Some(CALLED_RULE.to_owned()),
+        rule: Some(ALLOWED_RULE.to_owned()),
         created_at: now,
         info: (campaign.rules.queue.is_some() || campaign.rules.flow.is_some())
             .then(|| LegInfo { queue: campaign.rules.queue.clone(), ..LegInfo::customer(false) }),

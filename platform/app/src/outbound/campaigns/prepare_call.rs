@@ -4,7 +4,8 @@
 
 use serde_json::Value;
 use yunling_domain::campaign::{
-    CANCELLED_RULE, CallerIdRules, CampaignContents, Opening, PAUSED_RULE, Rule, Rules, Variables,
+    CANCELLED_RULE, CallerIdRules, CampaignContents, PAUSED_RULE, Rule, Rules, ScheduleState,
+    Variables,
 };
 use yunling_domain::centre::Name;
 use yunling_domain::contents::{Content, NoticeSpec};
@@ -124,7 +125,7 @@ fn is_in_hours(app: &App, attempt: &NewAttempt, mut rules: Rules) -> bool {
     Number::parse_dialable(&attempt.to_number).is_ok_and(|to| {
         matches!(
             rules.schedule.at(rules.zones.zone_for(&to), app.clock().now()),
-            Opening::Open { .. }
+            ScheduleState::Open { .. }
         )
     })
 }

@@ -28,7 +28,7 @@ async fn any_node_sharing_the_directory_serves_the_file() {
     assert_eq!(expire(&shared_dir_node).await.unwrap(), 0);
     assert!(
         open(&shared_dir_node, &export, None).await.is_ok(),
-        "a node does not delete another node's exports"
+        "a node does not delete another node's unexpired exports"
     );
     let error = open(&separate_dir_node, &export, None).await.unwrap_err();
     assert_eq!(error.code, RECORDING_STORE_UNAVAILABLE);
@@ -45,11 +45,12 @@ async fn node_that_loses_an_export_leaves_the_file_to_the_new_owner() {
     let dir = world.app.settings().exports.folder();
     let shared_dir_node = world.reopen_with_settings(second_node_settings(&world, dir)).await;
     let export = create_export(&world, ExportFormat::Csv).await;
-    let (claimed, mut holder) = claim(&world.app).await.unwrap().unwrap();
+    let (claimed, mut lease_holder) = claim(&world.app).await.unwrap().unwrap();
     // The first node stalls for a minute.
     world.clock.advance_ms(60_000);
     write_due(&shared_dir_node, &ExportLimits::default()).await.unwrap();
-    let end = file::write_slice(&world.app, &claimed, &mut holder, &SMALL_LIMITS).await.unwrap();
+    let end =
+        file::write_slice(&world.app, &claimed, &mut lease_holder, &SMALL_LIMITS).await.unwrap();
     assert_eq!(end, worker::SliceOutcome::LeaseLost);
     file::discard_if_unneeded(&world.app, &claimed).await;
     assert!(!bytes_of(&world, &reload(&world, &export).await).await.is_empty());
