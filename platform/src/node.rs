@@ -1,4 +1,4 @@
-//! A running node. Its components start in dependency order and stop in reverse.
+//! A running node. Its components start in dependency order; [`Node::stop`] shuts them down.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,7 +26,7 @@ use crate::adapters::object_store::S3;
 use crate::adapters::smtp::Smtp;
 use crate::calls::{Calls, EventRouter, recover_recordings};
 use crate::clock::{SystemClock, SystemRandom};
-use crate::cluster::{self, Cluster, Profile};
+use crate::cluster::{self, Cluster, NodeInfo};
 use crate::ports::{EventBroadcaster, IdSource, Wakers};
 use crate::roles::Roles;
 use crate::start_resources;
@@ -56,7 +56,7 @@ pub(crate) struct Node {
     pub(crate) switch: Option<Switch>,
     /// The router for engine events, held until [`Node::start_dialling`].
     event_router: Option<Arc<EventRouter>>,
-    /// The contact centre. Set only with the `calls` role.
+    /// The accounts' contact centres. Set only with the `calls` role.
     pub(crate) centres: Option<Arc<crate::calls::ContactCentres>>,
     /// Set only on PostgreSQL.
     pub(crate) cluster: Option<Arc<Cluster>>,
@@ -215,13 +215,13 @@ impl Node {
                 Arc::clone(&self.wakers.dispatcher),
             ));
         }
-        self.publish_profile(|profile| profile.is_ready = true).await;
+        self.publish_info(|info| info.is_ready = true).await;
     }
 
-    /// Changes this node's profile. If the database is unavailable, a later refresh publishes it.
-    async fn publish_profile(&self, change: impl FnOnce(&mut Profile)) {
+    /// Changes this node's info. If the database is unavailable, a later refresh publishes it.
+    async fn publish_info(&self, change: impl FnOnce(&mut NodeInfo)) {
         if let Some(cluster) = &self.cluster {
-            cluster.update_profile(change);
+            cluster.update_info(change);
             let _ = tokio::time::timeout(cluster::PROPAGATION_DELAY, cluster.refresh()).await;
         }
     }
@@ -288,7 +288,7 @@ impl Node {
     pub(crate) async fn stop(self, stop_server: impl Future<Output = ()>) {
         let drain_timeout = Duration::from_secs(u64::from(self.app.settings().calls.drain_s));
         self.draining.cancel();
-        self.publish_profile(|profile| profile.is_draining = true).await;
+        self.publish_info(|info| info.is_draining = true).await;
         if let Some(calls) = &self.calls {
             calls.hand_over().await;
         }
@@ -322,7 +322,7 @@ impl Node {
 }
 
 pub(crate) fn switch_config(settings: &Settings, id_key: [u8; 32]) -> anyhow::Result<SwitchConfig> {
-    let tls = settings.sip.tls.as_ref().map(sip_identity).transpose()?;
+    let tls = settings.sip.tls.as_ref().map(load_tls_identity).transpose()?;
     let listen = settings.sip.listen.iter().map(|listen| SipListen {
         transport: match listen.0.transport {
             SipTransport::Udp => Transport::Udp,
@@ -359,7 +359,7 @@ pub(crate) fn switch_config(settings: &Settings, id_key: [u8; 32]) -> anyhow::Re
 }
 
 /// Reads the files of `sip.tls`.
-pub(crate) fn sip_identity(
+pub(crate) fn load_tls_identity(
     files: &yunling_app::config::settings::SipTls,
 ) -> anyhow::Result<yunling_switch::TlsIdentity> {
     let read = |file: &std::path::Path, key: &str| {

@@ -14,7 +14,7 @@ use crate::clock::SystemClock;
 use crate::roles::Roles;
 
 /// The number of events that a slow subscriber may lag before it loses the oldest.
-const WATCH_BACKLOG: usize = 4_096;
+const EVENT_CHANNEL_CAPACITY: usize = 4_096;
 
 /// Wakes the dispatcher and callback delivery when rows become due.
 #[derive(Debug, Clone, Default)]
@@ -91,7 +91,7 @@ pub(crate) struct EventBroadcaster(broadcast::Sender<WatchedEvent>);
 
 impl Default for EventBroadcaster {
     fn default() -> Self {
-        Self(broadcast::Sender::new(WATCH_BACKLOG))
+        Self(broadcast::Sender::new(EVENT_CHANNEL_CAPACITY))
     }
 }
 

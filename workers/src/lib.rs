@@ -7,9 +7,9 @@ pub mod signature;
 
 use std::sync::Arc;
 
-use delivery::StoredWakeSender;
+use delivery::ScheduledRetrySender;
 pub use delivery::{
-    Deliveries, DeliverySettings, WebhookClient, blocked_address, callback_refusal, send_test_event,
+    Deliveries, DeliverySettings, WebhookClient, blocked_address, blocked_reason, send_test_event,
 };
 use jobs::{JobContext, Jobs};
 pub use jobs::{admin, prepare, run_feeds, tables};
@@ -31,11 +31,11 @@ impl Workers {
     /// [`StoreError::Schema`] if the job tables cannot be migrated, or a migration is pending and
     /// set to manual.
     pub async fn start(app: App, wake: Arc<Notify>) -> Result<Self, StoreError> {
-        let (wake_sender, wake_receiver) = StoredWakeSender::channel();
+        let (retry_sender, retry_receiver) = ScheduledRetrySender::channel();
         let context = JobContext::new(app.clone(), Arc::clone(&wake));
-        let jobs = Jobs::start(context, wake_receiver).await?;
+        let jobs = Jobs::start(context, retry_receiver).await?;
         let settings = DeliverySettings::from_app(&app);
-        let deliveries = Deliveries::start_with(app, wake, &settings, wake_sender)?;
+        let deliveries = Deliveries::start_with(app, wake, &settings, retry_sender)?;
         Ok(Self { deliveries, jobs })
     }
 

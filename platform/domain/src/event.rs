@@ -6,7 +6,7 @@ use strum::IntoStaticStr;
 
 use crate::centre::Name;
 use crate::centre::acd::{Decision, Exit};
-use crate::conversation::{ByeType, EndedBy, HangUpReason, Party, Segment};
+use crate::conversation::{ByeType, EndedBy, HangUpReason, Party, PromptKind};
 use crate::records::call_cause::CallCause;
 use crate::{Fault, Micros, Number, Termination};
 
@@ -84,7 +84,7 @@ pub enum EventBody {
     PlayStarted {
         /// The play's number within the call, from 1.
         play: u32,
-        what: Segment,
+        what: PromptKind,
         /// The callee requested a replay.
         replay: bool,
     },
@@ -123,11 +123,11 @@ pub enum EventBody {
     ThirdPartyAdded,
     /// Audio is played to the party, alone or over the conversation.
     VoiceStarted {
-        what: Segment,
+        what: PromptKind,
     },
     /// The audio to play is missing from the media library.
     VoiceMissing {
-        what: Segment,
+        what: PromptKind,
         why: String,
     },
     /// Another party hears this party's early media: the network's ringback or announcement.

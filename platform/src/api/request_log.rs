@@ -53,10 +53,10 @@ impl<E: Endpoint> Endpoint for LogRequestsEndpoint<E> {
         let path = request.uri().path_and_query().map(ToString::to_string).unwrap_or_default();
         let method = request.method().to_string();
         let id = request.data::<RequestId>().cloned().unwrap_or_default();
-        let request_prefix = capture_request_prefix(&mut request, settings.body_bytes());
+        let request_prefix = capture_request_prefix(&mut request, settings.max_body_bytes());
         let mut response = self.inner.call(request).await?.into_response();
         let latency_ms = u32::try_from(started.elapsed().as_millis()).unwrap_or(u32::MAX);
-        let response_body = response_prefix(&mut response, settings.body_bytes()).await;
+        let response_body = response_prefix(&mut response, settings.max_body_bytes()).await;
         self.app.request_log().record(Exchange {
             id: id.to_string(),
             at,

@@ -47,21 +47,21 @@ impl Cluster {
 
     fn can_own_acd(&self, node: &str) -> bool {
         if self.is_own(node) {
-            return self.profile.lock().has_centre;
+            return self.info.lock().has_centre;
         }
         self.other_nodes.read().get(node).is_some_and(|other| {
-            !other.is_dead() && other.profile.as_ref().is_none_or(|profile| profile.has_centre)
+            !other.is_dead() && other.info.as_ref().is_none_or(|info| info.has_centre)
         })
     }
 
     /// The best node for a new owner. Rendezvous hashing spreads accounts evenly.
     pub(crate) fn acd_owner_candidate(&self, account: &AccountId) -> Option<String> {
-        let own = self.profile.lock().clone();
+        let own = self.info.lock().clone();
         let own = (own.has_centre && !own.is_draining).then_some(&self.node);
         let other_nodes = self.other_nodes.read();
         let others = other_nodes
             .iter()
-            .filter(|other| other.available_profile().is_some_and(|profile| profile.has_centre));
+            .filter(|other| other.available_info().is_some_and(|info| info.has_centre));
         let rank = |node: &&String| {
             let mut hasher = DefaultHasher::new();
             (account.as_str(), node).hash(&mut hasher);

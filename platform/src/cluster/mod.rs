@@ -1,7 +1,7 @@
 //! Tracks the other nodes that share the PostgreSQL database: which are running, and how to reach
 //! them.
 //!
-//! There is no membership protocol. Each node renews its lease, publishes a profile, and reads
+//! There is no membership protocol. Each node renews its lease, publishes its info, and reads
 //! those of the other nodes twice a second.
 
 mod acd_owners;
@@ -26,12 +26,12 @@ use yunling_store::cluster::lease;
 
 pub(crate) use self::acd_owners::AcdOwner;
 pub(crate) use self::address::node_url;
+pub(crate) use self::other_nodes::NodeInfo;
 use self::other_nodes::OtherNodes;
-pub(crate) use self::other_nodes::Profile;
 use crate::clock::SystemClock;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// The time within which every running node reads a change to this node's profile.
+/// The time within which every running node reads a change to this node's info.
 pub(crate) const PROPAGATION_DELAY: Duration = Duration::from_millis(1_200);
 
 pub(crate) struct Cluster {
@@ -39,7 +39,7 @@ pub(crate) struct Cluster {
     node: String,
     /// Identifies this run of the node. Anything held by an earlier run is void.
     pub(crate) process: String,
-    profile: Mutex<Profile>,
+    info: Mutex<NodeInfo>,
     other_nodes: RwLock<OtherNodes>,
     acd_owners: RwLock<HashMap<String, AcdOwner>>,
     /// Keeps a slow read from replacing a later change in `acd_owners`.
@@ -59,14 +59,14 @@ impl Cluster {
         let node = app.settings().node.0.to_string();
         let process = other_nodes::process_name(&node, started_at);
         let has_centre = has_calls && app.settings().calls.contact_centre;
-        let profile =
-            Profile { process: process.clone(), has_calls, has_centre, ..Profile::default() };
+        let info =
+            NodeInfo { process: process.clone(), has_calls, has_centre, ..NodeInfo::default() };
         let cluster = Arc::new(Self {
             state,
             other_nodes: RwLock::new(OtherNodes::new(node.clone(), Instant::now())),
             node,
             process,
-            profile: Mutex::new(profile),
+            info: Mutex::new(info),
             acd_owners: RwLock::default(),
             refreshing: tokio::sync::Mutex::default(),
             client: forward::Client::new(app)?,
@@ -101,28 +101,28 @@ impl Cluster {
     }
 
     /// Changes what the next refresh publishes about this node.
-    pub(crate) fn update_profile(&self, change: impl FnOnce(&mut Profile)) {
-        change(&mut self.profile.lock());
+    pub(crate) fn update_info(&self, change: impl FnOnce(&mut NodeInfo)) {
+        change(&mut self.info.lock());
     }
 
-    /// Publishes this node's profile if it has changed, and reads the other nodes' profiles and the
+    /// Publishes this node's info if it has changed, and reads the other nodes' info and the
     /// accounts' ACD owners.
     pub(crate) async fn refresh(&self) -> Result<(), StoreError> {
         let _guard = self.refreshing.lock().await;
         // Read owners first, so that every node they name is in the leases read below.
         let owners = self.state.all::<AcdOwner>().await?;
-        let profiles: HashMap<String, Profile> = self.state.all().await?.into_iter().collect();
-        let own_profile = self.profile.lock().clone();
-        if profiles.get(&self.node) != Some(&own_profile) {
+        let infos: HashMap<String, NodeInfo> = self.state.all().await?.into_iter().collect();
+        let own_info = self.info.lock().clone();
+        if infos.get(&self.node) != Some(&own_info) {
             self.state
-                .update(&self.node, |stored: &mut Profile| stored.clone_from(&own_profile))
+                .update(&self.node, |stored: &mut NodeInfo| stored.clone_from(&own_info))
                 .await?;
         }
         let rows =
             tokio::time::timeout(other_nodes::DEAD_AFTER, lease::list(self.state.connection()))
                 .await;
         let rows = rows.map_err(|_| StoreError::Statement("timed out".to_owned()))??;
-        self.other_nodes.write().observe(rows, profiles, SystemClock.now(), Instant::now());
+        self.other_nodes.write().observe(rows, infos, SystemClock.now(), Instant::now());
         *self.acd_owners.write() = owners.into_iter().collect();
         Ok(())
     }
@@ -142,7 +142,7 @@ impl Cluster {
     }
 
     pub(crate) fn is_draining(&self) -> bool {
-        self.profile.lock().is_draining
+        self.info.lock().is_draining
     }
 
     /// Whether the other nodes are about to treat this one as dead.
@@ -171,7 +171,7 @@ impl Cluster {
 
     fn url(&self, node: &str) -> Option<String> {
         let other_nodes = self.other_nodes.read();
-        other_nodes.get(node).filter(|other| other.is_live())?.profile.as_ref()?.url.clone()
+        other_nodes.get(node).filter(|other| other.is_live())?.info.as_ref()?.url.clone()
     }
 }
 
@@ -194,16 +194,16 @@ impl Nodes for Cluster {
 
     fn available_call_node(&self) -> Option<String> {
         let other_nodes = self.other_nodes.read();
-        let profile = other_nodes
+        let candidates = other_nodes
             .iter()
-            .filter(|other| other.available_profile().is_some_and(|profile| profile.has_calls));
-        profile.min_by_key(|other| other.unrenewed_for).map(|other| other.node.clone())
+            .filter(|other| other.available_info().is_some_and(|info| info.has_calls));
+        candidates.min_by_key(|other| other.unrenewed_for).map(|other| other.node.clone())
     }
 
     fn accepts_operator_token(&self, digest: &[u8]) -> bool {
         let (other_nodes, digest) = (self.other_nodes.read(), hex::encode(digest));
-        let mut profiles = other_nodes.iter().filter_map(|other| other.profile.as_ref());
-        profiles.any(|profile| profile.operator_token.as_ref() == Some(&digest))
+        let mut infos = other_nodes.iter().filter_map(|other| other.info.as_ref());
+        infos.any(|info| info.operator_token.as_ref() == Some(&digest))
     }
 
     fn centre_node<'a>(

@@ -1,4 +1,4 @@
-//! The state of the other nodes, derived from their leases and profiles.
+//! The state of the other nodes, derived from their leases and published info.
 //!
 //! A node's liveness depends on how long this node has seen its lease unchanged. That needs no
 //! common clock, and time without a database is not counted.
@@ -26,7 +26,7 @@ const MAX_STEP: Duration = Duration::from_secs(1);
 /// The state that a node publishes about itself.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct Profile {
+pub(crate) struct NodeInfo {
     pub(super) process: String,
     pub(super) has_calls: bool,
     pub(super) has_centre: bool,
@@ -38,7 +38,7 @@ pub(crate) struct Profile {
     pub(crate) is_draining: bool,
 }
 
-impl SharedDocument for Profile {
+impl SharedDocument for NodeInfo {
     const KIND: &'static str = "node";
 }
 
@@ -49,8 +49,8 @@ pub(super) fn process_name(node: &str, started_at: Micros) -> String {
 pub(super) struct OtherNode {
     pub(super) node: String,
     pub(super) process: String,
-    /// `None` while the node starts, and for a release that publishes no profile.
-    pub(super) profile: Option<Profile>,
+    /// `None` while the node starts, and for a release that publishes no info.
+    pub(super) info: Option<NodeInfo>,
     pub(super) unrenewed_for: Duration,
     roles: Option<String>,
     lease_until: Micros,
@@ -75,11 +75,9 @@ impl OtherNode {
         self.roles.as_deref().is_none_or(|roles| roles.split(',').any(|role| role == "calls"))
     }
 
-    /// Returns the profile if the node accepts new work.
-    pub(super) fn available_profile(&self) -> Option<&Profile> {
-        self.profile
-            .as_ref()
-            .filter(|profile| self.is_live() && profile.is_ready && !profile.is_draining)
+    /// Returns the info if the node accepts new work.
+    pub(super) fn available_info(&self) -> Option<&NodeInfo> {
+        self.info.as_ref().filter(|info| self.is_live() && info.is_ready && !info.is_draining)
     }
 }
 
@@ -99,7 +97,7 @@ impl OtherNodes {
     pub(super) fn observe(
         &mut self,
         rows: Vec<NodeRow>,
-        mut profiles: HashMap<String, Profile>,
+        mut infos: HashMap<String, NodeInfo>,
         now: Micros,
         at: Instant,
     ) {
@@ -120,9 +118,9 @@ impl OtherNodes {
                 None => (Duration::ZERO, lease_until > now),
             };
             let process = process_name(&node, started_at.unwrap_or_default());
-            let profile = profiles.remove(&node).filter(|profile| profile.process == process);
+            let info = infos.remove(&node).filter(|info| info.process == process);
             let other =
-                OtherNode { node, process, profile, unrenewed_for, roles, lease_until, was_alive };
+                OtherNode { node, process, info, unrenewed_for, roles, lease_until, was_alive };
             self.nodes.insert(other.node.clone(), other);
         }
     }

@@ -365,9 +365,14 @@ impl Connection {
             _ => {
                 let (action, actor) =
                     (Action::parse(&op, Params(&params))?, format!("agent {}", agent.number));
-                let conversation =
-                    agents::operate(&self.centres.app, agent, &actor, Some(&self.page), action)
-                        .await?;
+                let conversation = agents::perform_operation(
+                    &self.centres.app,
+                    agent,
+                    &actor,
+                    Some(&self.page),
+                    action,
+                )
+                .await?;
                 Ok(conversation.map_or(json!({}), |id| json!({ "conversationSid": id })))
             }
         }

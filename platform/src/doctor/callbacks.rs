@@ -9,7 +9,7 @@ use reqwest::tls::TlsInfo;
 use url::Url;
 use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
-use yunling_workers::callback_refusal;
+use yunling_workers::blocked_reason;
 
 use super::certificates::{self, CertificateOwner};
 use super::clock::ClockReading;
@@ -76,7 +76,7 @@ async fn check_origin(
         }
     };
     let allow: Vec<_> = settings.callbacks.allow.iter().map(|range| range.0).collect();
-    let refusal = addresses.iter().find_map(|ip| callback_refusal(&allow, *ip));
+    let refusal = addresses.iter().find_map(|ip| blocked_reason(&allow, *ip));
     if let Some(refusal) = refusal {
         report.fail(
             name,

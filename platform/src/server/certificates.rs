@@ -10,7 +10,7 @@ use yunling_app::config::settings::Settings;
 use yunling_switch::Switch;
 
 use super::Tls;
-use crate::node::sip_identity;
+use crate::node::load_tls_identity;
 
 /// Polling also sees a replaced symlink or mount, which a file watch can miss.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -63,7 +63,7 @@ impl CertificateWatcher {
                 (&mut self.sip, &switch, &settings.sip.tls)
             {
                 watched
-                    .poll(is_forced, || Ok(switch.replace_certificate(&sip_identity(files)?)?))
+                    .poll(is_forced, || Ok(switch.replace_certificate(&load_tls_identity(files)?)?))
                     .await;
             }
         }

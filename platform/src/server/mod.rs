@@ -91,7 +91,7 @@ impl Listener {
             routes = routes.nest("/dev", dev);
         }
         if let Some(cluster) = &node.cluster {
-            cluster.update_profile(|profile| profile.operator_token = Some(operator.digest()));
+            cluster.update_info(|info| info.operator_token = Some(operator.digest()));
         }
         let endpoint = self.build_endpoint(routes, node, operator).await;
         Ok(self.spawn(node, endpoint))
@@ -132,7 +132,7 @@ impl Listener {
             routes = internal::mount(routes, node.centres.as_ref());
             let url = cluster::node_url(node.app.settings(), self.address).await;
             tracing::info!(url, "serving requests from other nodes");
-            cluster.update_profile(|profile| profile.url = Some(url));
+            cluster.update_info(|info| info.url = Some(url));
         }
         endpoint(routes, node.app.clone(), operator).data_opt(node.cluster.clone()).boxed()
     }

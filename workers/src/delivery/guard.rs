@@ -77,7 +77,7 @@ impl AddressGuard {
 
 /// Returns the reason that callbacks may not reach `address`, or `None` if they may. `allowed` has
 /// the operator's exceptions.
-pub fn callback_refusal(allowed: &[Cidr], address: IpAddr) -> Option<String> {
+pub fn blocked_reason(allowed: &[Cidr], address: IpAddr) -> Option<String> {
     AddressGuard::new(allowed.to_vec()).check(address).err().map(|forbidden| forbidden.to_string())
 }
 

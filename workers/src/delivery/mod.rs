@@ -24,14 +24,14 @@ use std::time::Duration;
 use deliverer::Deliverer;
 use endpoint_queues::{EndpointQueues, Limits};
 use guard::AddressGuard;
-pub use guard::callback_refusal;
+pub use guard::blocked_reason;
 pub use probe::{blocked_address, send_test_event};
 use sender::Sender;
 use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use wakes::WakeTimers;
-pub(crate) use wakes::{StoredWake, StoredWakeSender};
+pub(crate) use wakes::{ScheduledRetry, ScheduledRetrySender};
 pub use webhook_client::WebhookClient;
 use yunling_app::App;
 use yunling_app::config::settings::Callbacks;
@@ -74,8 +74,8 @@ impl Deliveries {
         wake: Arc<Notify>,
         settings: &DeliverySettings,
     ) -> Result<Self, StoreError> {
-        let (wake_sender, _) = StoredWakeSender::channel();
-        Self::start_with(app, wake, settings, wake_sender)
+        let (retry_sender, _) = ScheduledRetrySender::channel();
+        Self::start_with(app, wake, settings, retry_sender)
     }
 
     /// Like [`start`](Self::start), but stores distant retries as wake-up jobs.
@@ -83,7 +83,7 @@ impl Deliveries {
         app: App,
         wake: Arc<Notify>,
         settings: &DeliverySettings,
-        wake_sender: StoredWakeSender,
+        retry_sender: ScheduledRetrySender,
     ) -> Result<Self, StoreError> {
         let callbacks = &settings.callbacks;
         let guard = AddressGuard::new(callbacks.allow.iter().map(|range| range.0).collect());
@@ -98,7 +98,8 @@ impl Deliveries {
             per_endpoint: at_least_one(callbacks.max_in_flight_per_endpoint),
         });
         let stopping = CancellationToken::new();
-        let deliverer = Deliverer::new(app, sender, queues, WakeTimers::new(wake_sender), settings);
+        let deliverer =
+            Deliverer::new(app, sender, queues, WakeTimers::new(retry_sender), settings);
         let task = tokio::spawn(deliverer.run(wake, stopping.clone()));
         Ok(Self { stopping, task })
     }

@@ -1,5 +1,5 @@
 //! Wake-up times for retries. Near retries are timed in memory, to the millisecond. Later ones
-//! become stored wake-ups, which survive a restart. Either may be lost, because the sweep also
+//! are stored as jobs, which survive a restart. Either may be lost, because the sweep also
 //! finds due deliveries.
 
 use std::collections::BTreeSet;
@@ -11,28 +11,28 @@ use yunling_domain::Micros;
 const NEAR_MS: i64 = 60_000;
 /// Near wake-ups are rounded up to a multiple of this, so that there are at most 1,200.
 const GRANULARITY_US: i64 = 50_000;
-/// Wake-ups that may wait to be stored. If the queue is full, the sweep finds the delivery.
-const STORED_WAKE_CAPACITY: usize = 4_096;
+/// Retries that may wait to be stored. If the queue is full, the sweep finds the delivery.
+const SCHEDULED_RETRY_CAPACITY: usize = 4_096;
 
-/// A wake-up for an endpoint that has a retry due at this second.
+/// A retry for an endpoint, due at this second.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct StoredWake {
+pub(crate) struct ScheduledRetry {
     pub(crate) endpoint: i64,
     pub(crate) second: i64,
 }
 
-/// Queues wake-ups for storing, rounded up to whole seconds.
+/// Queues retries for storing, rounded up to whole seconds.
 #[derive(Debug, Clone)]
-pub(crate) struct StoredWakeSender(mpsc::Sender<StoredWake>);
+pub(crate) struct ScheduledRetrySender(mpsc::Sender<ScheduledRetry>);
 
-impl StoredWakeSender {
-    pub(crate) fn channel() -> (Self, mpsc::Receiver<StoredWake>) {
-        let (sender, receiver) = mpsc::channel(STORED_WAKE_CAPACITY);
+impl ScheduledRetrySender {
+    pub(crate) fn channel() -> (Self, mpsc::Receiver<ScheduledRetry>) {
+        let (sender, receiver) = mpsc::channel(SCHEDULED_RETRY_CAPACITY);
         (Self(sender), receiver)
     }
 
     fn add(&self, endpoint: i64, at: Micros) {
-        if self.0.try_send(StoredWake { endpoint, second: ceil_second(at) }).is_err() {
+        if self.0.try_send(ScheduledRetry { endpoint, second: ceil_second(at) }).is_err() {
             metrics::counter!("yunling_delivery_wakes_dropped_total").increment(1);
         }
     }
@@ -46,11 +46,11 @@ fn ceil_second(at: Micros) -> i64 {
 #[derive(Debug)]
 pub(crate) struct WakeTimers {
     near: BTreeSet<i64>,
-    far: StoredWakeSender,
+    far: ScheduledRetrySender,
 }
 
 impl WakeTimers {
-    pub(crate) fn new(far: StoredWakeSender) -> Self {
+    pub(crate) fn new(far: ScheduledRetrySender) -> Self {
         Self { near: BTreeSet::new(), far }
     }
 
@@ -80,7 +80,7 @@ mod tests {
 
     #[test]
     fn near_retries_are_waited_for_and_far_ones_stored() {
-        let (far, mut stored) = StoredWakeSender::channel();
+        let (far, mut stored) = ScheduledRetrySender::channel();
         let mut wakes = WakeTimers::new(far);
         let now = Micros(1_000_000_000_000_000);
         assert_eq!(wakes.wait_ms(now), None);
@@ -99,15 +99,15 @@ mod tests {
 
     #[test]
     fn far_wakes_are_dropped_when_the_queue_is_full() {
-        let (far, mut stored) = StoredWakeSender::channel();
+        let (far, mut stored) = ScheduledRetrySender::channel();
         let mut wakes = WakeTimers::new(far);
-        for second in 0..STORED_WAKE_CAPACITY as i64 + 10 {
+        for second in 0..SCHEDULED_RETRY_CAPACITY as i64 + 10 {
             wakes.add(1, Micros(0).plus_ms(100_000 + second * 1_000), Micros(0));
         }
         let mut count = 0;
         while stored.try_recv().is_ok() {
             count += 1;
         }
-        assert_eq!(count, STORED_WAKE_CAPACITY);
+        assert_eq!(count, SCHEDULED_RETRY_CAPACITY);
     }
 }

@@ -11,8 +11,8 @@ use super::context::JobContext;
 /// How often to check for expired files. Exports are retained for days.
 const INTERVAL: Duration = Duration::from_secs(600);
 
-/// Runs until `stopping` is cancelled. Every node runs it, because other nodes may not reach its
-/// files.
+/// Runs until `stopping` is cancelled. Every node runs it, because other nodes might be unable to
+/// reach its files.
 pub(crate) async fn expire(context: JobContext, stopping: CancellationToken) {
     let mut tick = tokio::time::interval(INTERVAL);
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);

@@ -37,7 +37,7 @@ use yunling_app::config::settings::Migration;
 use yunling_app::{App, jobs};
 use yunling_store::StoreError;
 
-use crate::delivery::StoredWake;
+use crate::delivery::ScheduledRetry;
 
 /// A handle to the running job workers.
 #[derive(Debug)]
@@ -48,14 +48,14 @@ pub(crate) struct Jobs {
 }
 
 impl Jobs {
-    /// Migrates the job tables and starts the workers and their schedules. `stored_wakes` receives
+    /// Migrates the job tables and starts the workers and their schedules. `retries` receives
     /// the times at which deliveries are due again.
     ///
     /// # Errors
     /// [`StoreError::Schema`] if the migration fails, or is pending and set to manual.
     pub(crate) async fn start(
         context: JobContext,
-        stored_wakes: mpsc::Receiver<StoredWake>,
+        retries: mpsc::Receiver<ScheduledRetry>,
     ) -> Result<Self, StoreError> {
         prepare(context.app()).await?;
         let stopping = CancellationToken::new();
@@ -63,7 +63,7 @@ impl Jobs {
         tasks.spawn(gauges::run(context.clone(), stopping.clone()));
         tasks.spawn(export_files::expire(context.clone(), stopping.clone()));
         let app = context.app().clone();
-        tasks.spawn(retry_deliveries::schedule(context, stored_wakes, stopping.clone()));
+        tasks.spawn(retry_deliveries::schedule(context, retries, stopping.clone()));
         Ok(Self { app, stopping, tasks })
     }
 

@@ -12,7 +12,7 @@ use yunling_store::deliveries::{self, Delivery, DeliveryState};
 
 use super::context::{JobContext, KeyedJob};
 use super::worker::Job;
-use crate::delivery::StoredWake;
+use crate::delivery::ScheduledRetry;
 
 /// Jobs pushed in one transaction.
 const PUSH_LIMIT: usize = 256;
@@ -89,18 +89,16 @@ async fn wait_for_attempt(
     }
 }
 
-/// Enqueues one job per endpoint and second for the retries received on `stored_wakes`.
+/// Enqueues one job per endpoint and second for the retries it receives.
 pub(crate) async fn schedule(
     context: JobContext,
-    mut stored_wakes: mpsc::Receiver<StoredWake>,
+    mut retries: mpsc::Receiver<ScheduledRetry>,
     stopping: CancellationToken,
 ) {
-    let mut wakes = Vec::new();
-    while stopping.run_until_cancelled(stored_wakes.recv_many(&mut wakes, PUSH_LIMIT)).await
-        > Some(0)
-    {
-        let distinct: BTreeSet<StoredWake> = wakes.drain(..).collect();
-        let jobs = distinct.into_iter().map(|StoredWake { endpoint, second }| KeyedJob {
+    let mut batch = Vec::new();
+    while stopping.run_until_cancelled(retries.recv_many(&mut batch, PUSH_LIMIT)).await > Some(0) {
+        let distinct: BTreeSet<ScheduledRetry> = batch.drain(..).collect();
+        let jobs = distinct.into_iter().map(|ScheduledRetry { endpoint, second }| KeyedJob {
             job: RetryDeliveries { endpoint: Some(endpoint) },
             key: format!("{second}-{endpoint}"),
             run_at_s: u64::try_from(second).ok(),

@@ -1,6 +1,6 @@
 use yunling_store::deliveries::DeliveryState;
 use yunling_testkit::customer::{CustomerServer, OK};
-use yunling_workers::callback_refusal;
+use yunling_workers::blocked_reason;
 
 use crate::world::World;
 
@@ -34,7 +34,7 @@ async fn private_addresses_are_refused_as_literals_and_as_names() {
     }
     assert_eq!(receiver.count(), 0);
     // The cloud metadata address is checked without sending anything to it.
-    let refusal = callback_refusal(&[], "169.254.169.254".parse().unwrap()).unwrap_or_default();
+    let refusal = blocked_reason(&[], "169.254.169.254".parse().unwrap()).unwrap_or_default();
     assert!(refusal.contains("link-local"), "{refusal}");
     deliveries.stop().await;
 }

@@ -114,7 +114,7 @@ async fn record_start(app: &App, run: &Run) -> Result<bool, StoreError> {
 }
 
 /// Records the end of a run and returns the number of consecutive failures. If the write fails,
-/// [`recover_orphaned_runs`](super::recover_lost_runs) cleans up later.
+/// [`recover_orphaned_runs`](super::recover_orphaned_runs) cleans up later.
 async fn record_end(app: &App, run: &Run, failure: Option<(FailureKind, String)>) -> u32 {
     let (ended_run, id, now) = (run.clone(), new_job_id(app), app.clock().now());
     let recorded = app

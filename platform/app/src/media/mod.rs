@@ -1,11 +1,11 @@
 //! Applications' audio files, and rendering messages to audio.
 
+pub mod call_prompts;
 pub mod import;
 pub(crate) mod query;
 pub mod render;
 pub mod speech;
 pub mod upload;
-pub mod voices;
 
 pub(crate) use import::import;
 pub use query::{MediaView, get, get_original, list, preview};

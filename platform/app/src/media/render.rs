@@ -1,4 +1,4 @@
-//! Renders the contents of a voice notification (notice) to audio pieces that play without gaps.
+//! Renders the contents of a voice notification (notice) to playback items that play without gaps.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,9 +15,9 @@ use super::speech::{SynthesisedTexts, synthesise_by_deadline};
 use crate::config::snapshot::{Account, Application, Audio};
 use crate::{App, AppError};
 
-/// One segment of playback.
+/// One item in a playback sequence.
 #[derive(Debug, Clone)]
-pub enum Piece {
+pub enum PlaybackItem {
     /// Recorded audio, shared by every call that plays it.
     Audio(EncodedAudio),
     Silence {
@@ -32,9 +32,9 @@ pub enum Piece {
 #[derive(Debug, Clone, Default)]
 pub struct RenderedNotice {
     /// One play of the contents, with [`LAST_CONTENT_MARK`] before the last one.
-    pub contents: Vec<Piece>,
+    pub contents: Vec<PlaybackItem>,
     /// Played after the confirmation key; may be empty.
-    pub finish_voice: Vec<Piece>,
+    pub finish_voice: Vec<PlaybackItem>,
     /// Whether to wait for DTMF keys after each play.
     pub accepts_dtmf: bool,
 }
@@ -59,11 +59,11 @@ pub async fn render(
             push_pause(&mut rendered.contents, app.settings().speech.gap_ms);
         }
         if index == last {
-            rendered.contents.push(Piece::Mark(LAST_CONTENT_MARK));
+            rendered.contents.push(PlaybackItem::Mark(LAST_CONTENT_MARK));
         }
         if let Content::Text { text, .. } = content {
             let audio = speech.get(text, *lang).ok_or_else(|| AppError::new(SPEECH_UNAVAILABLE))?;
-            rendered.contents.push(audio_piece("text", audio));
+            rendered.contents.push(audio_item("text", audio));
         } else {
             rendered.contents.extend(render_prerecorded(app, application, content, *lang).await?);
         }
@@ -78,16 +78,16 @@ pub async fn render(
 pub fn prepend_code_intro(app: &App, spec: &NoticeSpec, rendered: &mut RenderedNotice) {
     let lang = spec.contents.first().map_or(Lang::default(), |(_, lang)| *lang);
     if let Some(phrase) = app.packs().get(lang).phrase(phrase::CODE_IS) {
-        let mut pieces = vec![Piece::Audio(phrase.clone())];
-        push_pause(&mut pieces, app.settings().speech.gap_ms);
-        pieces.append(&mut rendered.contents);
-        rendered.contents = pieces;
+        let mut items = vec![PlaybackItem::Audio(phrase.clone())];
+        push_pause(&mut items, app.settings().speech.gap_ms);
+        items.append(&mut rendered.contents);
+        rendered.contents = items;
     }
 }
 
-fn push_pause(pieces: &mut Vec<Piece>, ms: u32) {
+fn push_pause(items: &mut Vec<PlaybackItem>, ms: u32) {
     if ms > 0 {
-        pieces.push(Piece::Silence { ms });
+        items.push(PlaybackItem::Silence { ms });
     }
 }
 
@@ -96,7 +96,7 @@ fn render_value(
     kind: speech::Kind,
     text: &str,
     lang: Lang,
-) -> Result<Vec<Piece>, AppError> {
+) -> Result<Vec<PlaybackItem>, AppError> {
     let tokens = speech::say(kind, text, lang, &app.settings().speech.grammar())
         .map_err(|error| AppError::new(UNSPEAKABLE).with_detail(error.to_string()))?;
     let pieces = yunling_assets::speak(&tokens, app.packs().get(lang)).map_err(|error| {
@@ -106,34 +106,34 @@ fn render_value(
     Ok(pieces
         .into_iter()
         .map(|piece| match piece {
-            yunling_assets::Piece::Play(encoded) => Piece::Audio(encoded),
-            yunling_assets::Piece::Silence { ms } => Piece::Silence { ms },
+            yunling_assets::Piece::Play(encoded) => PlaybackItem::Audio(encoded),
+            yunling_assets::Piece::Silence { ms } => PlaybackItem::Silence { ms },
         })
         .collect())
 }
 
-/// Renders an item that needs no provider: a value from the prompt pack, or an audio file.
+/// Renders a content item that needs no provider: a value from the prompt pack, or an audio file.
 async fn render_prerecorded(
     app: &App,
     application: &Application,
     content: &Content,
     lang: Lang,
-) -> Result<Vec<Piece>, AppError> {
+) -> Result<Vec<PlaybackItem>, AppError> {
     match content.grammar_input() {
         Some((kind, text)) => render_value(app, kind, text, lang),
         None => Ok(vec![render_file(app, application, content.text()).await?]),
     }
 }
 
-fn audio_piece(name: &str, audio: Audio) -> Piece {
-    Piece::Audio(EncodedAudio { name: Arc::from(name), alaw: audio.alaw, ulaw: audio.ulaw })
+fn audio_item(name: &str, audio: Audio) -> PlaybackItem {
+    PlaybackItem::Audio(EncodedAudio { name: Arc::from(name), alaw: audio.alaw, ulaw: audio.ulaw })
 }
 
 pub(crate) async fn render_file(
     app: &App,
     application: &Application,
     name: &str,
-) -> Result<Piece, AppError> {
+) -> Result<PlaybackItem, AppError> {
     let missing = || {
         AppError::new(UNKNOWN_MEDIA).with_detail(format!(
             "the audio file {name:?} is no longer in the application's media library"
@@ -141,7 +141,7 @@ pub(crate) async fn render_file(
     };
     let found = application.media.get(name).ok_or_else(missing)?;
     let audio = app.media().audio(app.store(), &found.sha256).await?.ok_or_else(missing)?;
-    Ok(audio_piece(name, audio))
+    Ok(audio_item(name, audio))
 }
 
 /// Renders a flow's or queue's prompt. An item that fails is skipped and added to the prompt's
@@ -152,14 +152,14 @@ pub async fn render_prompt(
     account: &Arc<Account>,
     application: &Application,
     prompt: &mut Prompt,
-) -> Vec<Piece> {
-    let mut pieces = Vec::new();
+) -> Vec<PlaybackItem> {
+    let mut items = Vec::new();
     let timeout = Duration::from_millis(app.settings().speech.live_timeout_ms.into());
     let deadline = Instant::now() + timeout;
     for (content, lang) in &prompt.contents {
         let rendered = if let Content::Text { text, fallback } = content {
             Ok(vec![match synthesise_by_deadline(app, account, (text, *lang), deadline).await {
-                Ok(audio) => audio_piece("text", audio),
+                Ok(audio) => audio_item("text", audio),
                 Err(error) => {
                     metrics::counter!("yunling_speech_fallbacks_total").increment(1);
                     prompt.problems.push(error.detail.clone());
@@ -171,24 +171,28 @@ pub async fn render_prompt(
         };
         match rendered {
             Ok(rendered) => {
-                if !pieces.is_empty() {
-                    push_pause(&mut pieces, app.settings().speech.gap_ms);
+                if !items.is_empty() {
+                    push_pause(&mut items, app.settings().speech.gap_ms);
                 }
-                pieces.extend(rendered);
+                items.extend(rendered);
             }
             Err(error) => prompt.problems.push(error.detail.clone()),
         }
     }
-    pieces
+    items
 }
 
-async fn render_fallback(app: &App, application: &Application, fallback: Option<&str>) -> Piece {
+async fn render_fallback(
+    app: &App,
+    application: &Application,
+    fallback: Option<&str>,
+) -> PlaybackItem {
     if let Some(name) = fallback
-        && let Ok(piece) = render_file(app, application, name).await
+        && let Ok(item) = render_file(app, application, name).await
     {
-        return piece;
+        return item;
     }
-    Piece::Audio(tones::beep())
+    PlaybackItem::Audio(tones::beep())
 }
 
 #[cfg(test)]
@@ -222,13 +226,13 @@ mod tests {
         super::render(app, application, spec, &SynthesisedTexts::default()).await
     }
 
-    fn describe(pieces: &[Piece]) -> Vec<String> {
-        let describe_piece = |piece: &Piece| match piece {
-            Piece::Audio(encoded) => encoded.name.to_string(),
-            Piece::Silence { ms } => format!("{ms} ms"),
-            Piece::Mark(mark) => format!("mark {mark}"),
+    fn describe(items: &[PlaybackItem]) -> Vec<String> {
+        let describe_item = |item: &PlaybackItem| match item {
+            PlaybackItem::Audio(encoded) => encoded.name.to_string(),
+            PlaybackItem::Silence { ms } => format!("{ms} ms"),
+            PlaybackItem::Mark(mark) => format!("mark {mark}"),
         };
-        pieces.iter().map(describe_piece).collect()
+        items.iter().map(describe_item).collect()
     }
 
     #[tokio::test]
@@ -241,14 +245,14 @@ mod tests {
 
         let both = spec(vec![voice("prompt1.wav"), digits.clone()], 2);
         let rendered = render(&world.app, application, &both).await.unwrap();
-        let pieces = describe(&rendered.contents);
-        assert_eq!(pieces[..3], ["prompt1.wav", "150 ms", "mark 1"]);
+        let items = describe(&rendered.contents);
+        assert_eq!(items[..3], ["prompt1.wav", "150 ms", "mark 1"]);
         assert!(
-            pieces.last().unwrap().ends_with("n2"),
-            "the pause between repeats is left to the player: {pieces:?}"
+            items.last().unwrap().ends_with("n2"),
+            "the pause between repeats is left to the player: {items:?}"
         );
         assert_eq!(
-            pieces[3..].iter().filter(|name| name.contains("n1") || name.contains("n2")).count(),
+            items[3..].iter().filter(|name| name.contains("n1") || name.contains("n2")).count(),
             2
         );
         assert!(rendered.finish_voice.is_empty());
@@ -261,7 +265,7 @@ mod tests {
         let rendered = render(&world.app, application, &spec_with_key).await.unwrap();
         assert_eq!(describe(&rendered.contents), ["mark 1", "prompt1.wav"]);
         assert_eq!(describe(&rendered.finish_voice), ["prompt3.wav"]);
-        let Piece::Audio(encoded) = &rendered.contents[1] else { panic!("a recording") };
+        let PlaybackItem::Audio(encoded) = &rendered.contents[1] else { panic!("a recording") };
         assert_eq!((encoded.alaw.len(), encoded.ulaw.len()), (8_000, 8_000));
 
         let english = render(
@@ -271,7 +275,7 @@ mod tests {
         )
         .await
         .unwrap();
-        assert_ne!(describe(&english.contents)[1], pieces[3]);
+        assert_ne!(describe(&english.contents)[1], items[3]);
     }
 
     #[tokio::test]

@@ -5,7 +5,7 @@ use super::centre::Effect;
 use super::effects::Effects;
 use super::leg::{Leg, LegEvent};
 use super::{
-    AddCallPlan, DialOptions, HangUpReason, Input, LegOutcome, Outcome, Output, Party, Segment,
+    AddCallPlan, DialOptions, HangUpReason, Input, LegOutcome, Outcome, Output, Party, PromptKind,
     Summary, Timer,
 };
 use crate::centre::Prompt;
@@ -94,16 +94,16 @@ impl Core {
     }
 
     /// Plays to one leg, replacing its current play.
-    pub(super) fn play(&mut self, party: Party, segment: Segment) {
-        self.with_leg(party, |leg, effects| leg.play(segment, effects));
+    pub(super) fn play(&mut self, party: Party, kind: PromptKind) {
+        self.with_leg(party, |leg, effects| leg.play(kind, effects));
     }
 
     pub(super) fn stop_play(&mut self, party: Party) {
         self.with_leg(party, Leg::stop_play);
     }
 
-    pub(super) fn is_playing(&self, party: Party, segment: Segment) -> bool {
-        self.leg(party).is_some_and(|leg| leg.is_playing(segment))
+    pub(super) fn is_playing(&self, party: Party, kind: PromptKind) -> bool {
+        self.leg(party).is_some_and(|leg| leg.is_playing(kind))
     }
 
     /// Sets each leg's audio sources from the predicate `hears(listener, speaker)`.
@@ -197,7 +197,7 @@ impl Core {
 
     pub(super) fn play_prompt(&mut self, party: Party, prompt: Prompt) {
         self.push_effect(Effect::LoadPrompt(prompt));
-        self.play(party, Segment::Prompt);
+        self.play(party, PromptKind::Prompt);
     }
 
     pub(super) fn is_recording(&self) -> bool {

@@ -2,7 +2,7 @@
 //! end.
 
 use super::effects::Effects;
-use super::{CallStatus, LegInput, LegOutcome, Output, Party, PlayEnd, Segment, Timer};
+use super::{CallStatus, LegInput, LegOutcome, Output, Party, PlayEnd, PromptKind, Timer};
 use crate::conversation::HangUpReason;
 use crate::event::EventBody;
 use crate::records::call_cause::{LegDetails, classify, may_fail_over};
@@ -36,7 +36,7 @@ pub(super) struct Leg {
     has_reply: bool,
     audio_sources: Vec<Party>,
     plays: u32,
-    playing: Option<(u32, Segment)>,
+    playing: Option<(u32, PromptKind)>,
 }
 
 #[derive(Debug)]
@@ -74,7 +74,7 @@ pub(super) enum LegEvent {
     EarlyAudioStopped,
     Answered,
     /// The current play ended.
-    Played(Segment, PlayEnd),
+    Played(PromptKind, PlayEnd),
     /// The current play reached a mark.
     Mark(u32),
     Dtmf(char),
@@ -204,8 +204,8 @@ impl Leg {
                 self.playing.filter(|(current, _)| *current == play).map(|_| LegEvent::Mark(mark))
             }
             (Stage::Up, LegInput::PlayFinished { play, end }) => {
-                let (_, segment) = self.playing.take_if(|(current, _)| *current == play)?;
-                Some(LegEvent::Played(segment, end))
+                let (_, kind) = self.playing.take_if(|(current, _)| *current == play)?;
+                Some(LegEvent::Played(kind, end))
             }
             _ => None,
         }
@@ -235,11 +235,11 @@ impl Leg {
     }
 
     /// Plays to the party if the leg is up.
-    pub(super) fn play(&mut self, segment: Segment, effects: &mut Effects) {
+    pub(super) fn play(&mut self, kind: PromptKind, effects: &mut Effects) {
         if self.is_up() {
             self.plays += 1;
-            self.playing = Some((self.plays, segment));
-            effects.push(Output::Play { party: self.party, play: self.plays, segment });
+            self.playing = Some((self.plays, kind));
+            effects.push(Output::Play { party: self.party, play: self.plays, kind });
         }
     }
 
@@ -250,8 +250,8 @@ impl Leg {
         }
     }
 
-    pub(super) fn is_playing(&self, segment: Segment) -> bool {
-        self.playing.is_some_and(|(_, playing)| playing == segment)
+    pub(super) fn is_playing(&self, kind: PromptKind) -> bool {
+        self.playing.is_some_and(|(_, playing)| playing == kind)
     }
 
     /// Replaces the audio sources, emitting an output only if they changed.

@@ -28,7 +28,7 @@ pub use input::{Input, LegInput, PlayEnd, Timer};
 pub use leg::DialOptions;
 use notice::Notice;
 pub use outcome::{ByeType, EndedBy, Ending, LegOutcome, Outcome, Summary};
-pub use output::{AddRefusal, CallStatus, HangUpReason, Output, Segment};
+pub use output::{AddRefusal, CallStatus, HangUpReason, Output, PromptKind};
 pub use party::{Party, Role};
 
 use self::core::Core;

@@ -16,17 +16,17 @@ pub enum Output {
         attempt: u8,
     },
     /// Play to one party, interrupting its current play. The end is reported with
-    /// [`super::LegInput::PlayFinished`], unless [`Segment::repeats`] is true.
+    /// [`super::LegInput::PlayFinished`], unless [`PromptKind::repeats`] is true.
     Play {
         party: Party,
         /// The play's number within the party's leg, from 1.
         play: u32,
-        segment: Segment,
+        kind: PromptKind,
     },
     /// Stop a play at once.
     StopPlay { party: Party, play: u32 },
     /// Play over the party's other audio. The end is not reported.
-    Announce { party: Party, segment: Segment },
+    Announce { party: Party, kind: PromptKind },
     /// Replace the set of legs that a leg hears. A play takes precedence over them.
     SetAudioSources {
         /// The listener.
@@ -78,10 +78,10 @@ pub enum Output {
     Centre(Box<super::centre::Effect>),
 }
 
-/// A piece of audio to play.
+/// Which prompt to play.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Segment {
+pub enum PromptKind {
     /// All contents of a notice.
     Contents,
     /// `finishvoice`.
@@ -118,8 +118,8 @@ pub enum Segment {
     CallBackPromised,
 }
 
-impl Segment {
-    /// Whether the segment loops until it is stopped or replaced.
+impl PromptKind {
+    /// Whether the prompt loops until it is stopped or replaced.
     pub const fn repeats(self) -> bool {
         matches!(
             self,

@@ -1,6 +1,6 @@
 use super::{LocalisedText, describe_rule, describe_termination};
 use crate::Fault;
-use crate::conversation::{ByeType, EndedBy, HangUpReason, Segment};
+use crate::conversation::{ByeType, EndedBy, HangUpReason, PromptKind};
 use crate::event::{EventBody, KeyIgnored, KeyMeaning};
 use crate::records::call_cause::CallCause;
 
@@ -94,9 +94,9 @@ pub fn event_title(body: &EventBody) -> LocalisedText {
             "接听与取消交叉，不计为接听",
             "answered during cancellation, counted as unanswered",
         ),
-        EventBody::PlayStarted { play, what: segment, replay } => {
-            let (zh, en) = match (segment, replay) {
-                (Segment::FinishVoice, _) => ("确认语音", "confirmation prompt"),
+        EventBody::PlayStarted { play, what: kind, replay } => {
+            let (zh, en) = match (kind, replay) {
+                (PromptKind::FinishVoice, _) => ("确认语音", "confirmation prompt"),
                 (_, true) => ("播报内容（重听）", "message (replay requested)"),
                 (_, false) => ("播报内容", "message"),
             };
@@ -144,12 +144,12 @@ pub fn event_title(body: &EventBody) -> LocalisedText {
             )
         }
         EventBody::ThirdPartyAdded => LocalisedText::new("邀请第三方", "calling a third party"),
-        EventBody::VoiceStarted { what: segment } => {
-            let (zh, en) = describe_segment(*segment);
+        EventBody::VoiceStarted { what: kind } => {
+            let (zh, en) = describe_prompt(*kind);
             LocalisedText::new(format!("播放{zh}"), format!("playing {en}"))
         }
-        EventBody::VoiceMissing { what: segment, .. } => {
-            let (zh, en) = describe_segment(*segment);
+        EventBody::VoiceMissing { what: kind, .. } => {
+            let (zh, en) = describe_prompt(*kind);
             LocalisedText::new(format!("{zh}无法播放"), format!("{en} cannot be played"))
         }
         EventBody::EarlyAudio { .. } => {
@@ -247,25 +247,25 @@ const fn describe_hang_up(reason: HangUpReason) -> (&'static str, &'static str) 
     }
 }
 
-const fn describe_segment(segment: Segment) -> (&'static str, &'static str) {
-    match segment {
-        Segment::Contents => ("播报内容", "message"),
-        Segment::FinishVoice => ("确认语音", "confirmation prompt"),
-        Segment::Greeting => ("欢迎语", "greeting"),
-        Segment::RingbackTone => ("回铃音", "ringback tone"),
-        Segment::RingbackVoice => ("定制回铃音", "custom ringback"),
-        Segment::BusyTone => ("忙音", "busy tone"),
-        Segment::FailVoice => ("呼叫失败音", "call failure prompt"),
-        Segment::CallerVoice => ("主叫提示音", "caller prompt"),
-        Segment::CalleeVoice => ("被叫提示音", "callee prompt"),
-        Segment::Prompt => ("提示音", "prompt"),
-        Segment::QueueMusic => ("排队音乐", "queue music"),
-        Segment::Beep => ("提示声", "beep"),
-        Segment::AgentsBusy => ("坐席全忙提示", "agents busy message"),
-        Segment::Closed => ("非工作时间提示", "after-hours message"),
-        Segment::CallBackPromised => ("回呼确认提示", "call-back confirmation"),
-        Segment::HoldMusic => ("等待音乐", "hold music"),
-        Segment::LastMinute => ("最后一分钟提示音", "one-minute warning"),
+const fn describe_prompt(kind: PromptKind) -> (&'static str, &'static str) {
+    match kind {
+        PromptKind::Contents => ("播报内容", "message"),
+        PromptKind::FinishVoice => ("确认语音", "confirmation prompt"),
+        PromptKind::Greeting => ("欢迎语", "greeting"),
+        PromptKind::RingbackTone => ("回铃音", "ringback tone"),
+        PromptKind::RingbackVoice => ("定制回铃音", "custom ringback"),
+        PromptKind::BusyTone => ("忙音", "busy tone"),
+        PromptKind::FailVoice => ("呼叫失败音", "call failure prompt"),
+        PromptKind::CallerVoice => ("主叫提示音", "caller prompt"),
+        PromptKind::CalleeVoice => ("被叫提示音", "callee prompt"),
+        PromptKind::Prompt => ("提示音", "prompt"),
+        PromptKind::QueueMusic => ("排队音乐", "queue music"),
+        PromptKind::Beep => ("提示声", "beep"),
+        PromptKind::AgentsBusy => ("坐席全忙提示", "agents busy message"),
+        PromptKind::Closed => ("非工作时间提示", "after-hours message"),
+        PromptKind::CallBackPromised => ("回呼确认提示", "call-back confirmation"),
+        PromptKind::HoldMusic => ("等待音乐", "hold music"),
+        PromptKind::LastMinute => ("最后一分钟提示音", "one-minute warning"),
     }
 }
 

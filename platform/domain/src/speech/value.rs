@@ -119,15 +119,15 @@ pub(super) struct Time {
 impl Time {
     pub(super) fn parse(value: &str) -> Result<Self, SpeechError> {
         let value = value.trim();
-        let (day, time_of_day) = match value.split_once([' ', 'T']) {
-            Some((day, time_of_day)) => (Some(day), Some(time_of_day)),
+        let (date, time_of_day) = match value.split_once([' ', 'T']) {
+            Some((date, time_of_day)) => (Some(date), Some(time_of_day)),
             None if value.contains(':') => (None, Some(value)),
             None => (Some(value), None),
         };
         // Seconds are allowed only with a date: `HH:mm:ss` alone is not a supported format.
-        let seconds_allowed = day.is_some();
+        let seconds_allowed = date.is_some();
         Ok(Time {
-            date: day.map(parse_date).transpose()?,
+            date: date.map(parse_date).transpose()?,
             time_of_day: time_of_day
                 .map(|time_of_day| parse_time_of_day(time_of_day, seconds_allowed))
                 .transpose()?,

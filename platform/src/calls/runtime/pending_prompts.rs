@@ -4,11 +4,11 @@ use std::task::Poll;
 
 use futures_util::future::BoxFuture;
 use parking_lot::Mutex;
-use yunling_app::media::render::Piece;
+use yunling_app::media::render::PlaybackItem;
 use yunling_domain::conversation::Party;
 
 /// A prompt's audio, and the reasons why items were omitted or replaced.
-pub(super) type LoadedPrompt = (Vec<Piece>, Vec<String>);
+pub(super) type LoadedPrompt = (Vec<PlaybackItem>, Vec<String>);
 
 /// At most one prompt per leg, with its play number. The mutex is never locked: it only makes the
 /// task `Sync`.

@@ -1,4 +1,4 @@
-//! Turns the state machine's segments into audio for the engine.
+//! Turns the state machine's prompt kinds into audio for the engine.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -6,13 +6,13 @@ use std::time::Instant;
 use futures_util::FutureExt as _;
 use futures_util::future::BoxFuture;
 use yunling_app::config::snapshot::Application;
-use yunling_app::media::render::{Piece, RenderedNotice, render_prompt};
-use yunling_app::media::voices;
+use yunling_app::media::call_prompts;
+use yunling_app::media::render::{PlaybackItem, RenderedNotice, render_prompt};
 use yunling_app::requests::click_to_call_spec::PromptNames;
 use yunling_domain::Micros;
 use yunling_domain::centre::PhoneType;
 use yunling_domain::contents::Content;
-use yunling_domain::conversation::{Input, LegInput, Party, PlayEnd, Segment};
+use yunling_domain::conversation::{Input, LegInput, Party, PlayEnd, PromptKind};
 use yunling_domain::event::EventBody;
 use yunling_switch_contract::{Command, Play, PlayId, PlayItem, PlayMode, Prompt};
 
@@ -32,10 +32,10 @@ pub(super) enum Prompts {
 }
 
 impl Task<'_> {
-    /// Plays a segment to one leg, replacing its current play.
-    pub(super) async fn play(&mut self, at: Micros, party: Party, play: u32, segment: Segment) {
+    /// Plays a prompt to one leg, replacing its current play.
+    pub(super) async fn play(&mut self, at: Micros, party: Party, play: u32, kind: PromptKind) {
         self.pending_prompts.cancel(party);
-        let loaded = match self.take_prompt(segment) {
+        let loaded = match self.take_prompt(kind) {
             None => LoadedPrompt::default(),
             Some((false, loading)) => loading.await,
             Some((true, mut loading)) => match (&mut loading).now_or_never() {
@@ -46,14 +46,14 @@ impl Task<'_> {
                 }
             },
         };
-        self.play_loaded(at, party, play, segment, loaded).await;
+        self.play_loaded(at, party, play, kind, loaded).await;
     }
 
     /// Plays a prompt that had to wait for its texts, unless its leg has ended since.
     pub(super) async fn play_pending(&mut self, party: Party, play: u32, loaded: LoadedPrompt) {
         if !matches!(self.leg(party).stage, LegStage::Ended) {
             let at = self.clock.now();
-            Box::pin(self.play_loaded(at, party, play, Segment::Prompt, loaded)).await;
+            Box::pin(self.play_loaded(at, party, play, PromptKind::Prompt, loaded)).await;
         }
     }
 
@@ -62,16 +62,16 @@ impl Task<'_> {
         at: Micros,
         party: Party,
         play: u32,
-        segment: Segment,
-        (pieces, problems): LoadedPrompt,
+        kind: PromptKind,
+        (playback_items, problems): LoadedPrompt,
     ) {
         for reason in problems {
-            self.emit(at, Some(party), EventBody::VoiceMissing { what: segment, why: reason });
+            self.emit(at, Some(party), EventBody::VoiceMissing { what: kind, why: reason });
         }
-        let mode = if segment.repeats() { PlayMode::Repeated } else { PlayMode::Once };
-        if !self.start_play(at, party, play, segment, mode, pieces).await {
+        let mode = if kind.repeats() { PlayMode::Repeated } else { PlayMode::Once };
+        if !self.start_play(at, party, play, kind, mode, playback_items).await {
             self.stop_play(party, play.saturating_sub(1)).await;
-            if !segment.repeats() {
+            if !kind.repeats() {
                 self.feed(
                     at,
                     Input::Leg(party, LegInput::PlayFinished { play, end: PlayEnd::Refused }),
@@ -88,11 +88,11 @@ impl Task<'_> {
         self.engine.send_or_hang_up(Command::StopPlay { leg, play: PlayId(play) }).await;
     }
 
-    /// Plays a segment on top of the leg's other audio.
-    pub(super) async fn announce(&mut self, at: Micros, party: Party, segment: Segment) {
+    /// Plays a prompt on top of the leg's other audio.
+    pub(super) async fn announce(&mut self, at: Micros, party: Party, kind: PromptKind) {
         self.leg_mut(party).announcements += 1;
         let play = FIRST_ANNOUNCEMENT_ID + self.leg(party).announcements;
-        self.start_play(at, party, play, segment, PlayMode::Overlay, Vec::new()).await;
+        self.start_play(at, party, play, kind, PlayMode::Overlay, Vec::new()).await;
     }
 
     /// Returns false if the audio is missing.
@@ -101,15 +101,15 @@ impl Task<'_> {
         at: Micros,
         party: Party,
         play: u32,
-        segment: Segment,
+        kind: PromptKind,
         mode: PlayMode,
-        loaded: Vec<Piece>,
+        loaded: Vec<PlaybackItem>,
     ) -> bool {
         let app = &self.context.app;
         let mut items: Vec<PlayItem> = match &self.prompts {
             _ if !loaded.is_empty() => loaded.iter().map(to_play_item).collect(),
-            _ if segment == Segment::Prompt => return false,
-            Prompts::Rendered(rendered) if segment == Segment::FinishVoice => {
+            _ if kind == PromptKind::Prompt => return false,
+            Prompts::Rendered(rendered) if kind == PromptKind::FinishVoice => {
                 rendered.finish_voice.iter().map(to_play_item).collect()
             }
             Prompts::Rendered(rendered) => {
@@ -119,35 +119,36 @@ impl Task<'_> {
                 gap.into_iter().chain(rendered.contents.iter().map(to_play_item)).collect()
             }
             Prompts::Named { application, names, last_minute } => {
-                let pieces =
-                    voices::segment_audio(app, application, names, last_minute.as_deref(), segment)
-                        .await;
-                if pieces.is_empty() {
+                let playback_items = call_prompts::prompt_audio(
+                    app,
+                    application,
+                    names,
+                    last_minute.as_deref(),
+                    kind,
+                )
+                .await;
+                if playback_items.is_empty() {
                     let reason =
                         "the file is not in the media library, and there is no default".to_owned();
-                    self.emit(
-                        at,
-                        Some(party),
-                        EventBody::VoiceMissing { what: segment, why: reason },
-                    );
+                    self.emit(at, Some(party), EventBody::VoiceMissing { what: kind, why: reason });
                     return false;
                 }
                 // A long wait would fill the timeline with music.
-                if self.centre.is_none() || !segment.repeats() {
-                    self.emit(at, Some(party), EventBody::VoiceStarted { what: segment });
+                if self.centre.is_none() || !kind.repeats() {
+                    self.emit(at, Some(party), EventBody::VoiceStarted { what: kind });
                 }
-                pieces.iter().map(to_play_item).collect()
+                playback_items.iter().map(to_play_item).collect()
             }
         };
         let music = &mut self.leg_mut(party).music;
-        match (segment, &items[..]) {
-            (Segment::QueueMusic | Segment::HoldMusic, [PlayItem::Prompt(prompt)]) => {
+        match (kind, &items[..]) {
+            (PromptKind::QueueMusic | PromptKind::HoldMusic, [PlayItem::Prompt(prompt)]) => {
                 items = music.resume(prompt, at)
             }
             _ if mode != PlayMode::Overlay => music.pause(at),
             _ => {}
         }
-        let answered_at = self.leg_mut(party).answered_at.take().filter(|_| !segment.repeats());
+        let answered_at = self.leg_mut(party).answered_at.take().filter(|_| !kind.repeats());
         if let ms @ 1.. = self.silence_left_ms(party, answered_at, app.settings().speech.lead_in_ms)
         {
             items.insert(0, PlayItem::Silence { ms });
@@ -177,9 +178,9 @@ impl Task<'_> {
     /// to speech, and the future that renders it.
     fn take_prompt(
         &mut self,
-        segment: Segment,
+        kind: PromptKind,
     ) -> Option<(bool, BoxFuture<'static, LoadedPrompt>)> {
-        let uses_pending_prompt = matches!(segment, Segment::Prompt | Segment::QueueMusic);
+        let uses_pending_prompt = matches!(kind, PromptKind::Prompt | PromptKind::QueueMusic);
         let centre = self.centre.as_mut().filter(|_| uses_pending_prompt)?;
         let mut prompt = std::mem::take(&mut centre.pending.prompt);
         let library = prompt.library.as_ref().and_then(|id| centre.account.applications.get(id));
@@ -187,22 +188,22 @@ impl Task<'_> {
         let (app, account) = (self.context.app.clone(), Arc::clone(&centre.account));
         let has_text = prompt.contents.iter().any(|(item, _)| matches!(item, Content::Text { .. }));
         let loading = async move {
-            let pieces = render_prompt(&app, &account, &library, &mut prompt).await;
-            (pieces, prompt.problems)
+            let playback_items = render_prompt(&app, &account, &library, &mut prompt).await;
+            (playback_items, prompt.problems)
         };
         Some((has_text, Box::pin(loading)))
     }
 }
 
-/// Converts a piece without copying its audio.
-fn to_play_item(piece: &Piece) -> PlayItem {
-    match piece {
-        Piece::Audio(audio) => PlayItem::Prompt(Prompt::new(
+/// Converts a playback item to the engine's type without copying its audio.
+fn to_play_item(item: &PlaybackItem) -> PlayItem {
+    match item {
+        PlaybackItem::Audio(audio) => PlayItem::Prompt(Prompt::new(
             audio.name.clone(),
             audio.alaw.clone(),
             audio.ulaw.clone(),
         )),
-        Piece::Silence { ms } => PlayItem::Silence { ms: *ms },
-        Piece::Mark(mark) => PlayItem::Mark(*mark),
+        PlaybackItem::Silence { ms } => PlayItem::Silence { ms: *ms },
+        PlaybackItem::Mark(mark) => PlayItem::Mark(*mark),
     }
 }

@@ -316,9 +316,9 @@ impl<'a> Task<'a> {
     async fn execute(&mut self, at: Micros, output: Output) -> Result<Option<Outcome>, NotStarted> {
         match output {
             Output::Dial { party, attempt } => self.dial_leg(at, party, attempt).await?,
-            Output::Play { party, play, segment } => self.play(at, party, play, segment).await,
+            Output::Play { party, play, kind } => self.play(at, party, play, kind).await,
             Output::StopPlay { party, play } => self.stop_play(party, play).await,
-            Output::Announce { party, segment } => self.announce(at, party, segment).await,
+            Output::Announce { party, kind } => self.announce(at, party, kind).await,
             Output::SetAudioSources { party, sources: to } => {
                 let sources: Vec<_> = to.iter().map(|other| self.leg(*other).id.clone()).collect();
                 if self.centre.is_some() {

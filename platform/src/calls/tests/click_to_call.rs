@@ -6,7 +6,7 @@ use serde_json::Value;
 use yunling_app::ports::{Busy, CommandError, ConversationPhase};
 use yunling_app::requests::click_to_call_spec::ClickToCallSpec;
 use yunling_domain::ApplicationId;
-use yunling_domain::conversation::{AddRefusal, RecordMode, Ringback, Segment};
+use yunling_domain::conversation::{AddRefusal, PromptKind, RecordMode, Ringback};
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_store::attempts::AttemptState;
 use yunling_store::{WritePriority, attempts, conversations};
@@ -104,13 +104,13 @@ async fn ringback_plays_only_to_the_caller_until_the_answer() {
     let voices: Vec<_> = events
         .iter()
         .filter_map(|event| match &event.body {
-            EventBody::VoiceStarted { what: segment } => {
-                Some((event.party.map(|party| party.0), *segment))
+            EventBody::VoiceStarted { what: kind } => {
+                Some((event.party.map(|party| party.0), *kind))
             }
             _ => None,
         })
         .collect();
-    assert_eq!(voices, [(Some(0), Segment::RingbackVoice)]);
+    assert_eq!(voices, [(Some(0), PromptKind::RingbackVoice)]);
     assert!(matches!(
         events.last().map(|event| &event.body),
         Some(EventBody::ConversationFinished { .. })
@@ -151,7 +151,8 @@ async fn last_minute_warning_plays_to_all_parties() {
             .expect("the event was logged")
     };
     let bridged = at(|body| matches!(body, EventBody::Connected { .. }));
-    let warned = at(|body| matches!(body, EventBody::VoiceStarted { what: Segment::LastMinute }));
+    let warned =
+        at(|body| matches!(body, EventBody::VoiceStarted { what: PromptKind::LastMinute }));
     let after_ms = warned.ms_since(bridged);
     assert!((990..2_000).contains(&after_ms), "warning played {after_ms} ms after the bridge");
 }

@@ -34,9 +34,9 @@ pub async fn interleave(
         "SELECT id FROM attempt WHERE state = 0 AND lane = 2 AND account = ? AND due_at";
     let picked = in_unlocked_rows(tx.get_database_backend(), "id", &format!("{DUE} <= ?"));
     let sql = format!(
-        "UPDATE attempt SET due_at = ? + turn FROM (SELECT id AS turn_id, \
-         ROW_NUMBER() OVER (PARTITION BY request_id ORDER BY due_at, id) AS turn \
-         FROM attempt WHERE {picked}) AS turns WHERE id = turn_id AND EXISTS ({DUE} < ?)"
+        "UPDATE attempt SET due_at = ? + round_no FROM (SELECT id AS attempt_id, \
+         ROW_NUMBER() OVER (PARTITION BY request_id ORDER BY due_at, id) AS round_no \
+         FROM attempt WHERE {picked}) AS rounds WHERE id = attempt_id AND EXISTS ({DUE} < ?)"
     );
     // Rounds are microseconds apart, so all rows stay due.
     let (first, account) = (now.plus_ms(-10), account.as_str());
@@ -63,7 +63,7 @@ pub struct ClaimRequest {
 }
 
 impl ClaimRequest {
-    /// Whether the claim would get any rows. If not, the write can be skipped.
+    /// Whether the claim might get any rows. If not, the write can be skipped.
     pub fn has_work(&self, backlog: &Backlog) -> bool {
         let has_due = |(priority, limit): (DialPriority, u32)| {
             limit > 0 && self.eligible_accounts(priority, backlog).next().is_some()

@@ -287,7 +287,7 @@ pub async fn dialled_to(
         .filter(Column::ToNumber.is_in(numbers.iter().copied()))
         .filter(Column::StartedAt.gte(since.0))
         .filter(Column::Kind.is_in(kinds.iter().map(|kind| kind.as_str())))
-        // A call without a trunk was never dialled.
+        // Only calls dialled over a trunk count.
         .filter(Column::Trunk.is_not_null())
         .into_tuple()
         .all(connection)

@@ -97,7 +97,7 @@ pub fn check_destination(
 }
 
 /// Performs an operation of an authenticated agent. `actor` is their name in the audit log.
-pub async fn operate(
+pub async fn perform_operation(
     app: &App,
     agent: &AgentRef,
     actor: &str,
@@ -138,7 +138,7 @@ pub async fn operate(
 
 /// Performs an operation through the REST API. A user acts as their own agent; a supervisor may
 /// also change another agent's status. An API credential acts as any agent.
-pub async fn operate_as(
+pub async fn perform_operation_as(
     app: &App,
     principal: &Granted<Dial>,
     number: &str,
@@ -164,7 +164,7 @@ pub async fn operate_as(
     }
     app.forward_to_centre(&account.id, Some(number)).await?;
     let agent = agent_ref(app, account, config, params.text("appSid", 64)?)?;
-    let conversation = operate(app, &agent, principal.actor(), None, parsed).await?;
+    let conversation = perform_operation(app, &agent, principal.actor(), None, parsed).await?;
     if is_status && !is_own {
         audit(app, &account.id, principal.actor(), action, number, json!({})).await?;
     }

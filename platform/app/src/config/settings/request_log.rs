@@ -25,7 +25,7 @@ impl RequestLogRule {
     }
 
     /// Returns `body_kib` in bytes.
-    pub fn body_bytes(&self) -> usize {
+    pub fn max_body_bytes(&self) -> usize {
         usize::try_from(self.body_kib).unwrap_or(usize::MAX).saturating_mul(1_024)
     }
 }

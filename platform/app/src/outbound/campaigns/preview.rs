@@ -10,7 +10,7 @@ use yunling_domain::{Lang, RequestId};
 use super::upload_list;
 use crate::auth::{Granted, SendNotices};
 use crate::config::snapshot::Account;
-use crate::media::render::{Piece, render};
+use crate::media::render::{PlaybackItem, render};
 use crate::media::speech;
 use crate::requests::list_text::{ImportPreview, ListFile};
 use crate::{App, AppError};
@@ -75,13 +75,13 @@ pub async fn preview_message(
         .map_err(|error| AppError::field(BAD_PARAMETER, "variables", error.to_string()))?;
     let speech = speech::synthesise_now(app, account, &spec.contents).await?;
     let mut alaw = Vec::new();
-    for piece in render(app, application, &spec, &speech).await?.contents {
-        match piece {
-            Piece::Audio(audio) => alaw.extend_from_slice(&audio.alaw),
-            Piece::Silence { ms } => {
+    for item in render(app, application, &spec, &speech).await?.contents {
+        match item {
+            PlaybackItem::Audio(audio) => alaw.extend_from_slice(&audio.alaw),
+            PlaybackItem::Silence { ms } => {
                 alaw.resize(alaw.len() + ms as usize * BYTES_PER_MS, ALAW_SILENCE);
             }
-            Piece::Mark(_) => {}
+            PlaybackItem::Mark(_) => {}
         }
         alaw.truncate(MAX_BYTES);
     }

@@ -20,14 +20,14 @@ pub(super) fn is_success(exchange: &Exchange) -> bool {
     exchange.status < 400 && code.is_none_or(|code| code.bytes().all(|digit| digit == b'0'))
 }
 
-pub(super) fn to_row(exchange: Exchange, client: ApiClient, body_bytes: usize) -> ApiRequest {
+pub(super) fn to_row(exchange: Exchange, client: ApiClient, max_body_bytes: usize) -> ApiRequest {
     let is_success = is_success(&exchange);
     let response = &exchange.response_body;
     let response_field = |name| string_field(response, name);
     let code =
         response_field("statusCode").or_else(|| response_field("code").filter(|_| !is_success));
     let error_code = response_field("errorCode").filter(|code| !is_success && !code.is_empty());
-    let is_private = SECRET_PATH_PREFIXES.iter().any(|start| exchange.path.starts_with(start))
+    let has_secrets = SECRET_PATH_PREFIXES.iter().any(|start| exchange.path.starts_with(start))
         || SECRET_PATH_SEGMENTS.iter().any(|segment| exchange.path.contains(segment));
     // A successful GET can be repeated, so its response is not logged.
     let logs_response = !is_success || exchange.method != "GET";
@@ -35,14 +35,14 @@ pub(super) fn to_row(exchange: Exchange, client: ApiClient, body_bytes: usize) -
         let text = String::from_utf8_lossy(bytes);
         let text = text.trim_start_matches('\u{feff}').trim();
         // Secrets cannot be located in a body that is not JSON, such as a mislabelled form or YAML.
-        if is_private || !text.starts_with(['{', '[']) {
+        if has_secrets || !text.starts_with(['{', '[']) {
             return None;
         }
         let redacted = redact(text, source);
-        let end = redacted.floor_char_boundary(body_bytes);
+        let end = redacted.floor_char_boundary(max_body_bytes);
         Some(redacted[..end].to_owned()).filter(|text| !text.is_empty())
     };
-    let is_creation = is_success && exchange.method != "GET";
+    let is_successful_write = is_success && exchange.method != "GET";
     let mut path = exchange.path;
     path.truncate(path.floor_char_boundary(MAX_PATH_BYTES));
     ApiRequest {
@@ -57,7 +57,7 @@ pub(super) fn to_row(exchange: Exchange, client: ApiClient, body_bytes: usize) -
         address: exchange.address,
         request_id: response_field("requestid")
             .or_else(|| response_field("conversationSid"))
-            .filter(|id| !id.is_empty() && is_creation)
+            .filter(|id| !id.is_empty() && is_successful_write)
             .map(str::to_owned),
         request_body: body(&exchange.request_body, BodyKind::Request),
         response_body: body(response, BodyKind::Response).filter(|_| logs_response),

@@ -59,7 +59,7 @@ fn admit_row(app: &App, limiter: &mut LogRateLimiter, exchange: Exchange) -> Opt
         count_dropped("pace", 1);
         return None;
     }
-    Some(compose::to_row(exchange, client, settings.body_bytes()))
+    Some(compose::to_row(exchange, client, settings.max_body_bytes()))
 }
 
 /// Deletes rows past the configured retention, in batches, and returns their number.

@@ -10,7 +10,7 @@ use super::members::{Member, MemberRole};
 use super::{Centre, Stage};
 use crate::centre::operation::Supervision;
 use crate::conversation::core::Core;
-use crate::conversation::{Party, Segment};
+use crate::conversation::{Party, PromptKind};
 
 #[derive(Debug, Clone, Copy)]
 struct GroupLine {
@@ -91,8 +91,8 @@ impl Centre {
         groups
     }
 
-    pub(super) fn should_play(&self, party: Party, segment: Segment, core: &Core) -> bool {
-        !core.is_playing(party, segment) && !self.unplayable.contains(&(party, segment))
+    pub(super) fn should_play(&self, party: Party, kind: PromptKind, core: &Core) -> bool {
+        !core.is_playing(party, kind) && !self.unplayable.contains(&(party, kind))
     }
 
     /// Returns the party that is waiting for an answer, and the leg whose early media it may hear.
@@ -122,7 +122,7 @@ impl Centre {
         });
         let customer = self.customer();
         if self.hears_hold_music {
-            self.play_music(customer, Segment::HoldMusic, core);
+            self.play_music(customer, PromptKind::HoldMusic, core);
         } else if self.is_connected() {
             core.stop_play(customer);
         }
@@ -135,10 +135,10 @@ impl Centre {
         let tones = lines.map(|member| {
             let has_failed = member.role == MemberRole::SecondLine { has_failed: true }
                 || matches!(self.stage, Stage::CustomerNotReached);
-            let music = groups.is_left_on_hold(member.party).then_some(Segment::HoldMusic);
-            (member.party, if has_failed { Some(Segment::BusyTone) } else { music })
+            let music = groups.is_left_on_hold(member.party).then_some(PromptKind::HoldMusic);
+            (member.party, if has_failed { Some(PromptKind::BusyTone) } else { music })
         });
-        let ringback = early_media_route.is_none().then_some(Segment::RingbackTone);
+        let ringback = early_media_route.is_none().then_some(PromptKind::RingbackTone);
         for (party, tone) in tones.chain(ringback_legs.map(|(listener, _)| (listener, ringback))) {
             match tone {
                 Some(tone) if self.should_play(party, tone, core) => core.play(party, tone),

@@ -12,7 +12,7 @@ use crate::centre::acd::{AcdRequest, Assignment, Exit};
 use crate::centre::{Destination, Name, PhoneType, Prompt};
 use crate::conversation::core::Core;
 use crate::conversation::leg::LegEvent;
-use crate::conversation::{HangUpReason, Output, Party, Segment, Timer};
+use crate::conversation::{HangUpReason, Output, Party, PromptKind, Timer};
 use crate::event::EventBody;
 
 /// The ring timeout for a transfer, a consultation or a supervisor's phone.
@@ -214,7 +214,7 @@ impl Centre {
             }
             (LegEvent::Answered, MemberRole::Offered) if member.awaits_bridge => {
                 self.report_leg_event(party, "answered", core);
-                core.play(party, Segment::Beep);
+                core.play(party, PromptKind::Beep);
             }
             (LegEvent::Answered, MemberRole::Offered) => self.accept_offer(party, core),
             (LegEvent::Played(..), MemberRole::Offered)
@@ -278,7 +278,7 @@ impl Centre {
                         &self.context.variables,
                     ),
                 ),
-            _ if needs_tone => core.play(party, Segment::Beep),
+            _ if needs_tone => core.play(party, PromptKind::Beep),
             _ => self.connect(party, core),
         }
     }

@@ -13,7 +13,7 @@ use crate::centre::acd::{AcdRequest, Exit, Release};
 use crate::centre::operation::Supervision;
 use crate::conversation::core::Core;
 use crate::conversation::leg::Leg;
-use crate::conversation::{HangUpReason, LegOutcome, Party, Segment, Timer};
+use crate::conversation::{HangUpReason, LegOutcome, Party, PromptKind, Timer};
 use crate::policy::Rule;
 use crate::records::call_cause::CallCause;
 
@@ -129,7 +129,7 @@ impl Centre {
         self.transferred_by = None;
         self.disconnect_other_parties(core);
         if !self.requeue(core) {
-            return self.say_goodbye(Segment::AgentsBusy, core);
+            return self.say_goodbye(PromptKind::AgentsBusy, core);
         }
         if let Some(visit) = &mut self.queue_visit {
             (visit.record.exit, visit.is_requeued) = (None, false);
@@ -208,7 +208,7 @@ impl Centre {
             .map(|queue| self.new_ticket(Arc::clone(queue)));
         match ticket_for_agent_queue {
             Some(ticket) => self.enqueue(ticket, core),
-            None => self.say_goodbye(Segment::AgentsBusy, core),
+            None => self.say_goodbye(PromptKind::AgentsBusy, core),
         }
     }
 

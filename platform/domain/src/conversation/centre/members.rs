@@ -11,7 +11,7 @@ use crate::centre::acd::{AcdRequest, Assignment};
 use crate::centre::operation::Supervision;
 use crate::centre::{Destination, Name, PhoneType};
 use crate::conversation::core::Core;
-use crate::conversation::{Output, Party, Segment};
+use crate::conversation::{Output, Party, PromptKind};
 use crate::{Micros, Number};
 
 /// A member's role in the call.
@@ -127,7 +127,7 @@ impl Member {
     /// Beeps on auto-answer, so that a colleague cannot open an agent's microphone unnoticed.
     pub(super) fn announce_auto_answer(&self, core: &mut Core) {
         if self.answers_silently() {
-            core.effects.push(Output::Announce { party: self.party, segment: Segment::Beep });
+            core.effects.push(Output::Announce { party: self.party, kind: PromptKind::Beep });
         }
     }
 

@@ -96,7 +96,7 @@ pub enum Effect {
     /// Send 180 on an inbound leg.
     Ring(Party),
     Answer(Party),
-    /// Load the audio of the next `Prompt` or `QueueMusic` segment.
+    /// Load the audio of the next `Prompt` or `QueueMusic`.
     LoadPrompt(Prompt),
     Acd(AcdRequest),
     /// POST to an `ask` step's URL, or else to the application's `inbound_url`.

@@ -42,7 +42,7 @@ use crate::conversation::core::{Core, Event};
 use crate::conversation::leg::LegEvent;
 use crate::conversation::{
     AddRefusal, ConversationPhase, DialOptions, EndedBy, Ending, HangUpReason, Output, Party,
-    PlayEnd, Segment, Summary, Timer,
+    PlayEnd, PromptKind, Summary, Timer,
 };
 use crate::event::EventBody;
 use crate::{ApplicationId, Micros};
@@ -91,7 +91,7 @@ pub(super) struct Centre {
     /// The leg being dialled, once its early media flows.
     early_audio_leg: Option<Party>,
     /// Music and tones that could not be played, and are not tried again.
-    unplayable: Vec<(Party, Segment)>,
+    unplayable: Vec<(Party, PromptKind)>,
     /// The role of the agent whom the ACD has been asked to reserve.
     reserving_role: Option<MemberRole>,
     is_reply_pending: bool,
@@ -190,10 +190,10 @@ impl Centre {
             Event::Start => self.start(core),
             // The leg's end event follows.
             Event::Leg(_, LegEvent::Played(_, PlayEnd::Interrupted)) => {}
-            Event::Leg(party, LegEvent::Played(segment, _)) if segment.repeats() => {
-                self.unplayable.push((party, segment));
+            Event::Leg(party, LegEvent::Played(kind, _)) if kind.repeats() => {
+                self.unplayable.push((party, kind));
                 if matches!(self.stage, Stage::Waiting(_)) && party == self.routed_party() {
-                    self.play_music(party, Segment::RingbackTone, core);
+                    self.play_music(party, PromptKind::RingbackTone, core);
                 }
             }
             Event::Leg(party, LegEvent::EarlyAudio) => self.early_audio_leg = Some(party),

@@ -16,7 +16,7 @@ use crate::centre::ivr::Ivr;
 use crate::centre::{Name, Prompt, Queue};
 use crate::contents::Content;
 use crate::conversation::core::Core;
-use crate::conversation::{HangUpReason, Output, Party, Segment, Timer};
+use crate::conversation::{HangUpReason, Output, Party, PromptKind, Timer};
 use crate::event::EventBody;
 use crate::{Lang, Micros, Number};
 
@@ -220,19 +220,19 @@ impl Centre {
             }
             None => {}
         }
-        self.play_music(self.routed_party(), Segment::RingbackTone, core);
+        self.play_music(self.routed_party(), PromptKind::RingbackTone, core);
     }
 
-    pub(super) fn play_music(&self, party: Party, default: Segment, core: &mut Core) {
+    pub(super) fn play_music(&self, party: Party, default: PromptKind, core: &mut Core) {
         let visit = if party == self.customer() {
             self.active_customer_visit()
         } else {
             self.active_visit()
         };
         let music = visit.and_then(|visit| Some((&visit.queue, visit.queue.music.clone()?)));
-        let music = music.filter(|_| !self.unplayable.contains(&(party, Segment::QueueMusic)));
-        let segment = if music.is_some() { Segment::QueueMusic } else { default };
-        if !self.should_play(party, segment, core) {
+        let music = music.filter(|_| !self.unplayable.contains(&(party, PromptKind::QueueMusic)));
+        let kind = if music.is_some() { PromptKind::QueueMusic } else { default };
+        if !self.should_play(party, kind, core) {
             return;
         }
         if let Some((queue, name)) = music {
@@ -243,7 +243,7 @@ impl Centre {
                 problems: Vec::new(),
             }));
         }
-        core.play(party, segment);
+        core.play(party, kind);
     }
 
     pub(super) fn on_position(&mut self, position: usize, wait_min: i64, core: &mut Core) {
@@ -293,7 +293,7 @@ impl Centre {
     pub(super) fn on_call_back_stored(&mut self, is_stored: bool, core: &mut Core) {
         if is_stored {
             self.leave_queue(Exit::CallBack, core);
-            self.say_goodbye(Segment::CallBackPromised, core);
+            self.say_goodbye(PromptKind::CallBackPromised, core);
         }
     }
 
@@ -350,7 +350,7 @@ impl Centre {
         match to {
             Some(to) => self.route_to(to, None, core),
             None => self.say_goodbye(
-                if exit == Exit::Closed { Segment::Closed } else { Segment::AgentsBusy },
+                if exit == Exit::Closed { PromptKind::Closed } else { PromptKind::AgentsBusy },
                 core,
             ),
         }

@@ -8,7 +8,7 @@ use crate::centre::acd::QueueTicket;
 use crate::centre::ivr::{Action, Ivr, MAX_HOPS};
 use crate::centre::{Destination, ivr};
 use crate::conversation::core::Core;
-use crate::conversation::{EndedBy, HangUpReason, Output, Segment, Timer};
+use crate::conversation::{EndedBy, HangUpReason, Output, PromptKind, Timer};
 use crate::event::EventBody;
 
 const ROUTE_REQUEST_TIMEOUT_S: u32 = 5;
@@ -133,7 +133,7 @@ impl Centre {
             Action::Record { max_s } => {
                 self.stage = Stage::Voicemail { max_s };
                 core.stop_recording();
-                core.play(routed_party, Segment::Beep);
+                core.play(routed_party, PromptKind::Beep);
             }
             Action::HangUp => {
                 self.hang_up_routed_party(EndedBy::Platform, HangUpReason::Normal, core)
@@ -155,15 +155,16 @@ impl Centre {
             self.run_flow(ivr::Input::Failed, core);
         } else if core.is_up(self.routed_party()) {
             // Inside a flow, play only a tone: the flow's author chooses the prompts.
-            let segment = if self.ivr.is_some() { Segment::BusyTone } else { Segment::AgentsBusy };
-            self.say_goodbye(segment, core);
+            let kind =
+                if self.ivr.is_some() { PromptKind::BusyTone } else { PromptKind::AgentsBusy };
+            self.say_goodbye(kind, core);
         } else {
             self.hang_up_routed_party(EndedBy::Platform, HangUpReason::Normal, core);
         }
     }
 
-    pub(super) fn say_goodbye(&mut self, segment: Segment, core: &mut Core) {
+    pub(super) fn say_goodbye(&mut self, kind: PromptKind, core: &mut Core) {
         self.stage = Stage::Goodbye;
-        core.play(self.routed_party(), segment);
+        core.play(self.routed_party(), kind);
     }
 }

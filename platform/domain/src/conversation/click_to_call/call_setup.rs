@@ -4,7 +4,7 @@
 use super::{ClickToCallPrompts, RecordMode, Ringback};
 use crate::conversation::core::Core;
 use crate::conversation::leg::LegEvent;
-use crate::conversation::{DialOptions, Party, Segment, Timer};
+use crate::conversation::{DialOptions, Party, PromptKind, Timer};
 
 /// How long to wait for signalled early media before playing the ringback tone. Longer than a
 /// gateway takes to cut through, but short enough not to puzzle the listener.
@@ -56,7 +56,7 @@ impl CallSetup {
     ) -> Self {
         let mut setup = Self { host, party, options, voices, record, stage: Stage::Greeting };
         if voices.greets {
-            core.play(host, Segment::Greeting);
+            core.play(host, PromptKind::Greeting);
         } else {
             setup.dial(core);
         }
@@ -89,15 +89,15 @@ impl CallSetup {
             return SetupProgress::Pending;
         }
         match (&mut self.stage, event) {
-            (Stage::Greeting, LegEvent::Played(Segment::Greeting, _)) => {
+            (Stage::Greeting, LegEvent::Played(PromptKind::Greeting, _)) => {
                 self.dial(core);
                 SetupProgress::Pending
             }
-            (Stage::Prompting { to_host, .. }, LegEvent::Played(Segment::CallerVoice, _)) => {
+            (Stage::Prompting { to_host, .. }, LegEvent::Played(PromptKind::CallerVoice, _)) => {
                 *to_host = false;
                 self.prompt_progress()
             }
-            (Stage::Failing, LegEvent::Played(Segment::BusyTone | Segment::FailVoice, _)) => {
+            (Stage::Failing, LegEvent::Played(PromptKind::BusyTone | PromptKind::FailVoice, _)) => {
                 SetupProgress::Failed
             }
             _ => SetupProgress::Pending,
@@ -140,7 +140,7 @@ impl CallSetup {
                 let heard_announcement = *has_early_audio;
                 self.fail(heard_announcement, core)
             }
-            (Stage::Prompting { to_party, .. }, LegEvent::Played(Segment::CalleeVoice, _)) => {
+            (Stage::Prompting { to_party, .. }, LegEvent::Played(PromptKind::CalleeVoice, _)) => {
                 *to_party = false;
                 self.prompt_progress()
             }
@@ -151,8 +151,8 @@ impl CallSetup {
 
     fn start_ringback(&mut self, early_media: bool, core: &mut Core) {
         let tone = match self.voices.ringback {
-            Ringback::Custom => Segment::RingbackVoice,
-            Ringback::PassThrough => Segment::RingbackTone,
+            Ringback::Custom => PromptKind::RingbackVoice,
+            Ringback::PassThrough => PromptKind::RingbackTone,
         };
         let has_early_audio = matches!(self.stage, Stage::Dialling { has_early_audio: true });
         if has_early_audio || core.is_playing(self.host, tone) {
@@ -169,7 +169,7 @@ impl CallSetup {
     /// Plays the ringback tone when early media has not arrived or has stopped.
     pub(super) fn on_silence(&mut self, core: &mut Core) {
         if matches!(self.stage, Stage::Dialling { has_early_audio: false }) {
-            core.play(self.host, Segment::RingbackTone);
+            core.play(self.host, PromptKind::RingbackTone);
         }
     }
 
@@ -183,12 +183,12 @@ impl CallSetup {
         }
         // A party with no prompt left hears silence, never ringback after the answer.
         if to_host {
-            core.play(self.host, Segment::CallerVoice);
+            core.play(self.host, PromptKind::CallerVoice);
         } else {
             core.stop_play(self.host);
         }
         if to_party {
-            core.play(self.party, Segment::CalleeVoice);
+            core.play(self.party, PromptKind::CalleeVoice);
         }
         self.prompt_progress()
     }
@@ -197,7 +197,7 @@ impl CallSetup {
     /// (docs/spec/RESOLUTIONS.md, greetVoice).
     fn stop_hold_music(&self, core: &mut Core) {
         for party in core.up_parties().into_iter().filter(|party| *party != self.host) {
-            if core.is_playing(party, Segment::HoldMusic) {
+            if core.is_playing(party, PromptKind::HoldMusic) {
                 core.stop_play(party);
             }
         }
@@ -219,8 +219,8 @@ impl CallSetup {
         match self.voices.ringback {
             // The host has already heard the network's announcement.
             Ringback::PassThrough if heard_announcement => return SetupProgress::Failed,
-            Ringback::PassThrough => core.play(self.host, Segment::BusyTone),
-            Ringback::Custom => core.play(self.host, Segment::FailVoice),
+            Ringback::PassThrough => core.play(self.host, PromptKind::BusyTone),
+            Ringback::Custom => core.play(self.host, PromptKind::FailVoice),
         }
         SetupProgress::Pending
     }
@@ -254,10 +254,10 @@ impl CallSetup {
     fn resume_ringback(&self, core: &mut Core) {
         let is_ringing = core.leg(self.party).is_some_and(|leg| leg.is_ringing());
         match self.voices.ringback {
-            Ringback::Custom if is_ringing => core.play(self.host, Segment::RingbackVoice),
+            Ringback::Custom if is_ringing => core.play(self.host, PromptKind::RingbackVoice),
             Ringback::PassThrough if is_ringing => {
                 core.effects.disarm(Timer::EarlyAudio(self.party));
-                core.play(self.host, Segment::RingbackTone);
+                core.play(self.host, PromptKind::RingbackTone);
             }
             Ringback::Custom | Ringback::PassThrough => {}
         }

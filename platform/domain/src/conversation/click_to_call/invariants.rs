@@ -113,11 +113,11 @@ impl Observer {
                 (leg.is_live, leg.hung_up) = (true, false);
                 leg.dials += 1;
             }
-            Output::Play { party, play, segment } => {
+            Output::Play { party, play, kind } => {
                 let leg = self.answered_leg(party)?;
                 prop_assert_eq!(play, leg.last_play + 1);
                 leg.last_play = play;
-                prop_assert!(segment != Segment::LastMinute);
+                prop_assert!(kind != PromptKind::LastMinute);
             }
             Output::StopPlay { party, play } => {
                 prop_assert_eq!(play, self.answered_leg(party)?.last_play)

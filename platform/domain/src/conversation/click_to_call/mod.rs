@@ -12,7 +12,7 @@ use super::core::{Core, Event};
 use super::leg::LegEvent;
 use super::{
     AddRefusal, ByeType, EndedBy, Ending, HangUpReason, LegOutcome, Output, Party, PlayEnd,
-    Segment, Summary, Timer,
+    PromptKind, Summary, Timer,
 };
 use crate::event::EventBody;
 
@@ -117,7 +117,7 @@ impl ClickToCall {
             }
             Event::Timer(Timer::LastMinute) => {
                 for party in core.up_parties() {
-                    core.effects.push(Output::Announce { party, segment: Segment::LastMinute });
+                    core.effects.push(Output::Announce { party, kind: PromptKind::LastMinute });
                 }
             }
             Event::Timer(Timer::MaxDuration) => {
@@ -210,7 +210,7 @@ impl ClickToCall {
         core.effects.emit(third, EventBody::ThirdPartyAdded);
         core.unbridge();
         for party in answered_parties.into_iter().filter(|party| *party != host) {
-            core.play(party, Segment::HoldMusic);
+            core.play(party, PromptKind::HoldMusic);
         }
         let AddCallPlan { options, voices, record } = add_call;
         self.stage = Stage::Adding(CallSetup::start((host, third), options, voices, record, core));

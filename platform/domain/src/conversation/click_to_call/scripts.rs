@@ -396,11 +396,11 @@ fn format_output(output: &Output) -> Option<String> {
     Some(match output {
         Output::Centre(effect) => panic!("unexpected {effect:?}"),
         Output::Dial { party, attempt } => format!("dial {party} {attempt}"),
-        Output::Play { party, play, segment } => {
-            format!("play {party} {play} {}", name_of(segment))
+        Output::Play { party, play, kind } => {
+            format!("play {party} {play} {}", name_of(kind))
         }
         Output::StopPlay { party, play } => format!("stop {party} {play}"),
-        Output::Announce { party, segment } => format!("announce {party} {}", name_of(segment)),
+        Output::Announce { party, kind } => format!("announce {party} {}", name_of(kind)),
         Output::Event(_, EventBody::Unbridged) => "apart".to_owned(),
         Output::Event(Some(from), EventBody::EarlyAudio { heard_by: to }) => {
             format!("{from} heard by {to}")

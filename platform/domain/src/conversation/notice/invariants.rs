@@ -99,11 +99,11 @@ impl Observer {
                 self.leg_up = true;
                 self.hung_up = false;
             }
-            Output::Play { play, segment, .. } => {
+            Output::Play { play, kind, .. } => {
                 self.check_media("Play")?;
                 prop_assert_eq!(play, self.last_play + 1);
                 self.last_play = play;
-                if segment == Segment::Contents {
+                if kind == PromptKind::Contents {
                     self.contents_played += 1;
                     prop_assert!(self.contents_played <= self.plan.max_plays);
                     let counted = self.contents_played - self.replays;

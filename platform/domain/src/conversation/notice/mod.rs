@@ -10,7 +10,7 @@ pub use plan::Plan;
 use super::core::{Core, Event};
 use super::leg::LegEvent;
 use super::{
-    AddRefusal, DialOptions, HangUpReason, Output, Party, PlayEnd, Segment, Summary, Timer,
+    AddRefusal, DialOptions, HangUpReason, Output, Party, PlayEnd, PromptKind, Summary, Timer,
 };
 use crate::contents::{DialStep, dial_step};
 use crate::event::{EventBody, KeyIgnored, KeyMeaning};
@@ -77,9 +77,7 @@ impl Notice {
             LegEvent::Mark(LAST_CONTENT_MARK) if self.input_key.is_none() => {
                 self.accept_keys(self.plan.expects_dtmf(), core);
             }
-            LegEvent::Played(segment, end) => {
-                self.on_played(segment, end == PlayEnd::Completed, core)
-            }
+            LegEvent::Played(kind, end) => self.on_played(kind, end == PlayEnd::Completed, core),
             LegEvent::Dtmf(key) => self.on_dtmf(key, core),
             LegEvent::Left | LegEvent::Failed => core.end(HangUpReason::Normal),
             // A callee who only listens may send no media.
@@ -102,13 +100,13 @@ impl Notice {
         core.effects.arm(Timer::Extension, wait_ms);
     }
 
-    fn on_played(&mut self, segment: Segment, completed: bool, core: &mut Core) {
+    fn on_played(&mut self, kind: PromptKind, completed: bool, core: &mut Core) {
         core.effects.emit(CALLEE, EventBody::PlayFinished { play: self.plays, completed });
         if !completed {
             // Most likely the callee has hung up.
             self.accepts_keys = false;
             core.effects.arm(Timer::LegEnd, LEG_END_TIMEOUT_MS);
-        } else if segment == Segment::FinishVoice {
+        } else if kind == PromptKind::FinishVoice {
             core.end(HangUpReason::Normal);
         } else if self.plan.expects_dtmf() {
             // The window opens even if the mark was lost.
@@ -132,9 +130,9 @@ impl Notice {
         self.accept_keys(false, core);
         self.input_key = (meaning == KeyMeaning::Finish).then_some(key);
         match meaning {
-            KeyMeaning::Repeat => self.play(Segment::Contents, true, core),
+            KeyMeaning::Repeat => self.play(PromptKind::Contents, true, core),
             KeyMeaning::Finish if self.plan.has_finish_voice => {
-                self.play(Segment::FinishVoice, false, core)
+                self.play(PromptKind::FinishVoice, false, core)
             }
             KeyMeaning::Finish => core.end(HangUpReason::Normal),
         }
@@ -163,18 +161,17 @@ impl Notice {
     fn play_or_end(&mut self, core: &mut Core) {
         let Plan { times, max_plays, .. } = self.plan;
         if self.plays - self.replays < u32::from(times) && self.plays < u32::from(max_plays) {
-            self.play(Segment::Contents, false, core);
+            self.play(PromptKind::Contents, false, core);
         } else {
             core.end(HangUpReason::Normal);
         }
     }
 
-    fn play(&mut self, segment: Segment, replay: bool, core: &mut Core) {
+    fn play(&mut self, kind: PromptKind, replay: bool, core: &mut Core) {
         self.plays += 1;
         self.replays += u32::from(replay);
-        core.effects
-            .emit(CALLEE, EventBody::PlayStarted { play: self.plays, what: segment, replay });
-        core.play(CALLEE, segment);
+        core.effects.emit(CALLEE, EventBody::PlayStarted { play: self.plays, what: kind, replay });
+        core.play(CALLEE, kind);
     }
 }
 

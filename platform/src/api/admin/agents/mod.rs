@@ -244,7 +244,7 @@ impl AgentsApi {
         agent_no: Path<String>,
         body: JsonBody<AgentAction>,
     ) -> Result<Json<AgentActionResult>, Problem> {
-        let conversation = agents::operate_as(
+        let conversation = agents::perform_operation_as(
             &app,
             &principal.0,
             &agent_no.0,

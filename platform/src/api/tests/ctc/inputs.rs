@@ -61,8 +61,9 @@ async fn every_bad_field_is_refused_by_its_name() {
     assert_eq!(world.queued_calls().await, 0);
 }
 
+// The accepted forms are specified in `docs/spec/RESOLUTIONS.md`.
 #[tokio::test]
-async fn fields_are_parsed_as_leniently_as_resolutions_require() {
+async fn fields_are_parsed_leniently() {
     let (world, _) = open().await;
     let cases = [
         (json!({}), Ringback::PassThrough, RecordMode::Off, None),

@@ -10,7 +10,7 @@ use super::world::{ACCOUNT, HttpResponse, TOKEN, World, basic};
 
 /// The password of every test user.
 pub(crate) const PASSWORD: &str = "open sesame";
-/// One user per role in the sample account, then an operator and another account's owner.
+// Four users in the sample account, then an operator and another account's owner.
 pub(crate) const OWNER: &str = "owner@example.com";
 pub(crate) const ADMIN: &str = "admin@example.com";
 pub(crate) const ANALYST: &str = "analyst@example.com";

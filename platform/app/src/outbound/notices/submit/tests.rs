@@ -88,8 +88,9 @@ async fn published_sample_becomes_a_request_and_a_queued_attempt() {
     assert_eq!(queued.rule.as_deref(), Some("passed"));
 }
 
+// The accepted forms are specified in `docs/spec/RESOLUTIONS.md`.
 #[tokio::test]
-async fn fields_are_parsed_as_leniently_as_the_resolutions_specify() {
+async fn fields_are_parsed_leniently() {
     let world = World::open().await;
     let many: Vec<Value> = (0..50).map(|_| json!({"type": "digits", "content": 1})).collect();
     let valid = [
@@ -240,7 +241,7 @@ async fn a_route_chooses_the_trunks_or_refuses() {
 }
 
 #[tokio::test]
-async fn an_application_may_have_other_destinations_opened() {
+async fn an_application_may_have_other_destinations_allowed() {
     let world = World::open().await;
     let body = json!({"appid": "22", "to": "0085221234567", "contents": [{"type": "digits", "content": "1"}]});
     let accepted = send(&world, &body).await.unwrap();

@@ -122,12 +122,12 @@ fn a_web_phone_with_auto_answer_connects_after_a_tone() {
 
 #[test]
 fn a_colleague_cannot_open_a_web_phone_without_a_tone() {
-    use crate::conversation::{Output, Segment};
+    use crate::conversation::{Output, PromptKind};
     for (op, heard) in [("consult agentNo=b", "b=a"), ("transfer agentNo=b", "b=c0")] {
         let b = json!({"auto_answer": true, "phone": "browser", "queues": {}});
         let mut rig = Rig::queue(json!({}), json!({"a": {}, "b": b}));
         rig.call("q").answer("a").op("a", op).answer("b").hears(heard);
-        let tone = Output::Announce { party: rig.phone("b").party, segment: Segment::Beep };
+        let tone = Output::Announce { party: rig.phone("b").party, kind: PromptKind::Beep };
         assert!(rig.calls[0].outputs.contains(&tone), "{op}");
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::*;
 use crate::centre::{Name, acd};
 use crate::conversation::centre::{AgentEvent, LegRole, QueueVisit};
-use crate::conversation::{CallStatus, Conversation, Segment, Timer};
+use crate::conversation::{CallStatus, Conversation, PromptKind, Timer};
 
 /// The length of every prompt and beep.
 const PLAY_MS: i64 = 1_000;
@@ -168,13 +168,15 @@ impl Rig {
                 self.leg(call, party).audio_sources = to
             }
             Output::StopPlay { party, .. } => self.leg(call, party).playing = None,
-            Output::Play { party, play, segment } => {
-                let text = match segment {
-                    Segment::Prompt | Segment::QueueMusic => self.loaded_prompt.take().unwrap(),
-                    _ => format!("{segment:?}"),
+            Output::Play { party, play, kind } => {
+                let text = match kind {
+                    PromptKind::Prompt | PromptKind::QueueMusic => {
+                        self.loaded_prompt.take().unwrap()
+                    }
+                    _ => format!("{kind:?}"),
                 };
-                let ms = if segment == Segment::BusyTone { 5_000 } else { PLAY_MS };
-                let end = (!segment.repeats()).then(|| self.now.plus_ms(ms));
+                let ms = if kind == PromptKind::BusyTone { 5_000 } else { PLAY_MS };
+                let end = (!kind.repeats()).then(|| self.now.plus_ms(ms));
                 self.leg(call, party).playing = Some((play, text, end));
             }
             Output::HangUp { party, reason } => {

@@ -65,7 +65,7 @@ fn run(script: &Script) {
                 Input::Leg(CALLEE, LegInput::Ringing { code: 180, early_media: false }),
             );
             machine.handle(Micros(0), Input::Leg(CALLEE, LegInput::Answered));
-            assert!(machine.core.is_playing(CALLEE, Segment::Contents));
+            assert!(machine.core.is_playing(CALLEE, PromptKind::Contents));
             plays = 1;
             continue;
         }
@@ -74,7 +74,7 @@ fn run(script: &Script) {
         let now = Micros(0).plus_ms(ms.parse().unwrap());
         let outputs = machine.handle(now, parse_input(input.trim()));
         let is_play =
-            |output: &&Output| matches!(output, Output::Play { segment: Segment::Contents, .. });
+            |output: &&Output| matches!(output, Output::Play { kind: PromptKind::Contents, .. });
         plays += outputs.iter().filter(is_play).count();
         let actual: Vec<_> =
             outputs.iter().filter_map(|output| format_output(output, plays)).collect();
@@ -137,7 +137,7 @@ fn format_output(output: &Output, plays: usize) -> Option<String> {
     Some(match output {
         Output::Event(..) | Output::Status { .. } => return None,
         Output::Dial { attempt, .. } => format!("dial {attempt}"),
-        Output::Play { play, segment, .. } => format!("play {play} {}", name_of(segment)),
+        Output::Play { play, kind, .. } => format!("play {play} {}", name_of(kind)),
         Output::StopPlay { play, .. } => format!("stop {play}"),
         Output::AwaitDtmf { on, .. } => format!("await {}", if *on { "on" } else { "off" }),
         Output::SendDtmf { digits, .. } => format!("dtmf {digits}"),
