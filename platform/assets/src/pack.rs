@@ -10,7 +10,7 @@ use crate::manifest::{FORMAT, FileEntry, GRAMMAR, Gaps, Manifest, UnitEntry};
 use crate::packs::PackError;
 use crate::phrase;
 use crate::source::Source;
-use crate::unit::{LoadOutcome, load};
+use crate::unit::{LoadOutcome, Recording, load};
 
 /// A unit's position in an utterance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,15 +31,15 @@ pub struct Pack {
     origin: String,
     gaps: Gaps,
     units: BTreeMap<&'static str, Unit>,
-    phrases: BTreeMap<String, EncodedAudio>,
+    phrases: BTreeMap<String, Recording>,
     warnings: Vec<String>,
 }
 
 #[derive(Debug, Clone)]
 struct Unit {
-    base: EncodedAudio,
-    mid: Option<EncodedAudio>,
-    end: Option<EncodedAudio>,
+    base: Recording,
+    mid: Option<Recording>,
+    end: Option<Recording>,
 }
 
 impl Pack {
@@ -64,7 +64,7 @@ impl Pack {
 
     /// Returns a token's recording. Every token of the pack's language has one.
     pub fn unit(&self, token: &str) -> Option<&EncodedAudio> {
-        self.units.get(token).map(|unit| &unit.base)
+        self.units.get(token).map(|unit| unit.base.audio())
     }
 
     /// Returns the variant of a token's recording that best suits its position.
@@ -74,12 +74,12 @@ impl Pack {
             UnitPosition::Mid => unit.mid.as_ref(),
             UnitPosition::End => unit.end.as_ref(),
         };
-        Some(variant.unwrap_or(&unit.base))
+        Some(variant.unwrap_or(&unit.base).audio())
     }
 
     /// Returns a phrase by name. Those in [`phrase::ALL`] always exist.
     pub fn phrase(&self, name: &str) -> Option<&EncodedAudio> {
-        self.phrases.get(name)
+        self.phrases.get(name).map(Recording::audio)
     }
 
     /// Returns the names of its phrases.
@@ -192,7 +192,7 @@ impl<'a> Loader<'a> {
         units
     }
 
-    fn phrases(&mut self, entries: &BTreeMap<String, FileEntry>) -> BTreeMap<String, EncodedAudio> {
+    fn phrases(&mut self, entries: &BTreeMap<String, FileEntry>) -> BTreeMap<String, Recording> {
         let mut phrase_entries: BTreeMap<String, FileEntry> = phrase::ALL
             .iter()
             .map(|&name| (name.to_owned(), default_entry("phrases", name)))
@@ -207,12 +207,15 @@ impl<'a> Loader<'a> {
         phrases
     }
 
-    fn load_file(&mut self, label: &str, entry: &FileEntry) -> Option<EncodedAudio> {
+    fn load_file(&mut self, label: &str, entry: &FileEntry) -> Option<Recording> {
         let name = format!("{}/{label}", self.lang);
+        if let Source::Embedded(lang) = self.source {
+            return Some(Recording::embedded(*lang, name, entry.clone()));
+        }
         match load(self.source, &name, entry) {
-            LoadOutcome::Loaded(recording, warnings) => {
+            LoadOutcome::Loaded(audio, warnings) => {
                 self.warnings.extend(warnings);
-                return Some(recording);
+                return Some(Recording::decoded(audio));
             }
             LoadOutcome::Missing => self.missing.push(label.to_owned()),
             LoadOutcome::Faulty(reason) => self.faults.push(reason),

@@ -1,7 +1,6 @@
 //! The active packs: the operator's if present, otherwise the default.
 
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
 
 use yunling_domain::Lang;
 
@@ -39,13 +38,16 @@ fn format_list(label: &str, items: &[String]) -> String {
 }
 
 /// One pack for each language.
-///
-/// The default value holds the default packs and decodes each on first use, which suits commands
-/// and tests. A node uses [`PromptPacks::load`], so that no call waits for decoding.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub struct PromptPacks {
-    zh: OnceLock<Pack>,
-    en: OnceLock<Pack>,
+    zh: Pack,
+    en: Pack,
+}
+
+impl Default for PromptPacks {
+    fn default() -> Self {
+        Self::load(None).expect("the default packs are valid")
+    }
 }
 
 impl PromptPacks {
@@ -58,17 +60,16 @@ impl PromptPacks {
     /// [`PackError`] if a folder exists but is unusable. An invalid pack is never silently ignored.
     pub fn load(operator_dir: Option<&Path>) -> Result<PromptPacks, PackError> {
         Ok(PromptPacks {
-            zh: load_effective(Lang::Zh, operator_dir)?.into(),
-            en: load_effective(Lang::En, operator_dir)?.into(),
+            zh: load_effective(Lang::Zh, operator_dir)?,
+            en: load_effective(Lang::En, operator_dir)?,
         })
     }
 
     pub fn get(&self, lang: Lang) -> &Pack {
-        let pack = match lang {
+        match lang {
             Lang::Zh => &self.zh,
             Lang::En => &self.en,
-        };
-        pack.get_or_init(|| load_effective(lang, None).expect("the default packs are valid"))
+        }
     }
 }
 

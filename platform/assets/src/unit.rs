@@ -1,6 +1,9 @@
 //! Validates and encodes one recording of a pack.
 
+use std::sync::{Arc, LazyLock};
+
 use aws_lc_rs::digest::{SHA256, digest};
+use yunling_domain::Lang;
 
 use crate::encoded::{EncodedAudio, TELEPHONE_RATE_HZ, to_i16};
 use crate::level::{TARGET_DBFS, TOLERANCE_DB, active_dbfs, clipped_ms, trim_silence};
@@ -10,6 +13,32 @@ use crate::source::Source;
 use crate::wav;
 
 const MAX_DURATION_S: u64 = 60;
+
+/// A pack's recording. Clones share the decoded audio.
+#[derive(Debug, Clone)]
+pub(crate) struct Recording(Arc<LazyLock<EncodedAudio, Decode>>);
+
+type Decode = Box<dyn FnOnce() -> EncodedAudio + Send>;
+
+impl Recording {
+    pub(crate) fn decoded(audio: EncodedAudio) -> Self {
+        Self(Arc::new(LazyLock::new(Box::new(|| audio))))
+    }
+
+    /// A default pack's recording, which is decoded on first use. A test validates these files, so
+    /// start-up does not have to.
+    pub(crate) fn embedded(lang: Lang, name: String, entry: FileEntry) -> Self {
+        let decode = move || match load(&Source::Embedded(lang), &name, &entry) {
+            LoadOutcome::Loaded(audio, _) => audio,
+            LoadOutcome::Missing | LoadOutcome::Faulty(_) => unreachable!("{name} is invalid"),
+        };
+        Self(Arc::new(LazyLock::new(Box::new(decode))))
+    }
+
+    pub(crate) fn audio(&self) -> &EncodedAudio {
+        &self.0
+    }
+}
 
 /// The result of loading a pack's file: missing, faulty with a reason, or loaded with warnings.
 pub(crate) enum LoadOutcome {

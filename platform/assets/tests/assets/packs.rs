@@ -21,6 +21,7 @@ fn default_manifest(lang: Lang) -> Value {
 #[test]
 fn default_packs_are_complete_and_have_no_warnings() {
     let packs = PromptPacks::load(None).unwrap();
+    let from_folders = PromptPacks::load(default_folder(Lang::Zh).parent()).unwrap();
     for lang in Lang::ALL {
         let pack = packs.get(lang);
         assert_eq!(pack.lang(), lang);
@@ -34,7 +35,8 @@ fn default_packs_are_complete_and_have_no_warnings() {
         for name in phrase::ALL {
             assert!(pack.phrase(name).unwrap().duration_ms() > 400, "{lang} {name}");
         }
-        // Loading checks levels, clipping, silence and checksums.
+        // Loading from a folder checks levels, clipping, silence and checksums.
+        assert_eq!(from_folders.get(lang).warnings(), [""; 0], "{lang}");
         assert_eq!(pack.warnings(), [""; 0], "{lang}");
         assert!(pack.credits().iter().all(|credit| !credit.is_empty()), "{lang}");
     }

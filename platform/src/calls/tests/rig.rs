@@ -338,10 +338,7 @@ async fn app(dir: &tempfile::TempDir, limits: &Limits) -> (App, Wakers) {
     );
     let settings = shared_fakes::settings(dir.path(), &database_url(dir.path()).await, &extra);
     let wakers = Wakers::default();
-    // Decoding a pack on first use would stall a call.
-    let packs = yunling_assets::PromptPacks::load(None).expect("the default packs");
-    let parts =
-        AppParts { packs, wake: Arc::new(wakers.clone()), ..ports::test_parts(settings).await };
+    let parts = AppParts { wake: Arc::new(wakers.clone()), ..ports::test_parts(settings).await };
     let app = App::assemble(parts).await.expect("an app");
     apply_text(&app, &tenant(limits).to_string()).await;
     (app, wakers)
