@@ -4,8 +4,14 @@ import { hearEachOther, hears, MUSIC } from "./support/tones.mjs";
 
 scenario("Firefox takes a queue call, holds it and transfers it on the toolbar", async (t) => {
   const a = await t.signIn("1001", { html: SCRIPT_TAGS + IFRAME, isFirefox: true });
-  const toolbar = await (await a.page.$("#pbFrame")).contentFrame();
-  const click = async (id) => (await toolbar.waitForSelector(`#${id}[aria-disabled="false"]`, { visible: true })).click();
+  const frame = await a.page.$("#pbFrame");
+  const toolbar = await frame.contentFrame();
+  // Puppeteer's own click in a frame needs BiDi's `context` locator, which some ESR builds lack.
+  const click = async (id) => {
+    const button = await toolbar.waitForSelector(`#${id}[aria-disabled="false"]`, { visible: true });
+    const box = await button.evaluate((element) => element.getBoundingClientRect().toJSON());
+    await frame.click({ offset: { x: box.x + box.width / 2, y: box.y + box.height / 2 } });
+  };
   const { keyboard } = a.page;
   await t.customer.dial(t.hotline);
   await a.rings(2);
