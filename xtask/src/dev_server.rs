@@ -26,15 +26,15 @@ pub(crate) struct DevServer {
 }
 
 impl DevServer {
-    /// Starts `binary dev` on a port that the system picks, and waits until it is ready.
-    pub(crate) fn start(binary: &Path, suite: &str) -> Result<Self> {
+    /// Starts `yunling dev` on a port that the system picks, and waits until it is ready.
+    pub(crate) fn start(mut yunling: Command, suite: &str) -> Result<Self> {
         let data = scratch::folder().join(format!("yunling-{suite}-{}", std::process::id()));
         let _ = std::fs::remove_dir_all(&data); // left by an earlier process with our PID
         std::fs::create_dir_all(&data)
             .with_context(|| format!("cannot create {}", data.display()))?;
         let output = data.join("output.txt");
         let file = File::create(&output)?;
-        let process = Command::new(binary)
+        let process = yunling
             .arg("dev")
             .arg("--data")
             .arg(data.join("data"))
@@ -43,7 +43,7 @@ impl DevServer {
             .stdout(file.try_clone()?)
             .stderr(file)
             .spawn()
-            .with_context(|| format!("cannot start {}", binary.display()))?;
+            .context("cannot start `yunling dev`")?;
         let mut server = Self { process, data, output, url: String::new() };
         let deadline = Instant::now() + START_TIMEOUT;
         while server.url.is_empty() {

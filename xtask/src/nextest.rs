@@ -15,6 +15,11 @@ pub(crate) const CONFIG: &str = ".config/nextest.toml";
 /// The version to install when the machine has none that `.config/nextest.toml` accepts.
 const VERSION: &str = "0.9.143";
 
+/// The tests that judge timing, which run one or a few at a time.
+pub(crate) const TIMED: &str = "group(timed)";
+/// All other tests.
+pub(crate) const UNTIMED: &str = "!group(timed)";
+
 /// Installs cargo-nextest into the target directory if it is missing or too old.
 pub(crate) fn provision(workspace: &Workspace) -> Result<()> {
     let cargo = || -> Result<Command> {
@@ -32,15 +37,16 @@ pub(crate) fn provision(workspace: &Workspace) -> Result<()> {
         .arg(workspace.target_dir().join("tools")))
 }
 
-/// Returns the command that runs `suites`. It always uses `--workspace`, because selecting a
-/// package would change the features and recompile its dependencies.
-pub(crate) fn command(workspace: &Workspace, suites: &[&Suite]) -> Result<Command> {
+/// Returns the command that runs the tests of `suites` that match the filterset `subset`. It always
+/// uses `--workspace`, because selecting a package would change the features and recompile its
+/// dependencies.
+pub(crate) fn command(workspace: &Workspace, suites: &[&Suite], subset: &str) -> Result<Command> {
     let mut command = workspace.cargo("nextest run");
     command.args(["--workspace", "--color=never"]);
     let targets: BTreeSet<String> = suites.iter().flat_map(|suite| suite.targets()).collect();
     command.args(targets);
     for suite in suites {
-        command.arg("-E").arg(suite.filterset());
+        command.arg("-E").arg(format!("{} & {subset}", suite.filterset()));
     }
     with_tools(workspace, command)
 }

@@ -27,7 +27,12 @@ pub struct Server {
 impl Server {
     /// Creates and starts a server, and waits until it is ready.
     pub fn start() -> Result<Self> {
-        let dir = std::env::temp_dir().join(format!("yunling-postgres-{}", std::process::id()));
+        Self::start_in(&std::env::temp_dir())
+    }
+
+    /// Like [`start`](Self::start), with the server's directory in `parent`.
+    pub(crate) fn start_in(parent: &Path) -> Result<Self> {
+        let dir = parent.join(format!("yunling-postgres-{}", std::process::id()));
         std::fs::create_dir_all(&dir)
             .with_context(|| format!("cannot create {}", dir.display()))?;
         let is_root = provision::is_root();

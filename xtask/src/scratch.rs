@@ -8,14 +8,25 @@ use std::process::Command;
 
 const SHM_DIR: &str = "/dev/shm";
 const MIN_FREE_KIB: u64 = 4 << 20;
+/// A full run leaves about 7 GiB of PostgreSQL databases.
+const MIN_FREE_KIB_WITH_POSTGRES: u64 = 12 << 20;
 
 /// Returns `TMPDIR` if it is set, else a directory in memory, else the system's temporary
 /// directory.
 pub(crate) fn folder() -> PathBuf {
+    folder_with(MIN_FREE_KIB)
+}
+
+/// Like [`folder`], for the tests' PostgreSQL server. Deleting its files from a disk takes a minute.
+pub(crate) fn postgres_folder() -> PathBuf {
+    folder_with(MIN_FREE_KIB_WITH_POSTGRES)
+}
+
+fn folder_with(min_free_kib: u64) -> PathBuf {
     let mounts = std::fs::read_to_string("/proc/mounts").unwrap_or_default();
     let in_memory = std::env::var_os("TMPDIR").is_none()
         && allows_exec(&mounts)
-        && free_kib().is_some_and(|free| free >= MIN_FREE_KIB);
+        && free_kib().is_some_and(|free| free >= min_free_kib);
     if in_memory { SHM_DIR.into() } else { std::env::temp_dir() }
 }
 

@@ -15,7 +15,7 @@
 //! It prints `FAILED NAME` for each failed test and ends with `N passed, N failed`.
 //! `xtask/python/checks.py` does this for Python tests, and `xtask/node/reporter.mjs` for Node.js.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::Write;
 use std::process::Command;
@@ -50,7 +50,7 @@ const BUILD_SDK: &[&str] =
 pub(crate) const SCRIPTS: &[Script] = &[
     Script {
         name: "lint",
-        group: Some(Group::Tools),
+        group: Some(Group::Compilers),
         commands: &[&["python3", "-m", "checks", "xtask/lint"]],
         tools: &[PYTHON, NODE],
         npm: &["xtask/lint", "phonekit"],
@@ -59,7 +59,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "releases",
-        group: Some(Group::Sdk),
+        group: Some(Group::Releases),
         commands: &[&["python3", "-m", "checks", "platform/tests/releases"]],
         tools: &[PYTHON],
         npm: &[],
@@ -104,7 +104,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "clients",
-        group: Some(Group::Tools),
+        group: Some(Group::Compilers),
         commands: &[&["python3", "-m", "checks", "openapi/clients/tests"]],
         tools: &[PYTHON, NODE, JAVA],
         npm: &["openapi/clients", "openapi/sdk/typescript"],
@@ -199,10 +199,12 @@ pub fn python_path(workspace: &Workspace) -> Result<OsString> {
     Ok(std::env::join_paths(PYTHON_PATH.iter().map(|folder| workspace.root().join(folder)))?)
 }
 
-/// Groups run side by side, and the suites of a group in order. They take about equally long.
+/// Groups run side by side, and the suites of a group in order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Group {
     Api,
+    Compilers,
+    Releases,
     /// Includes every suite that runs [`BUILD_SDK`], because they share its output.
     Sdk,
     Tools,
@@ -228,6 +230,19 @@ pub(crate) struct Script {
 }
 
 impl Script {
+    /// Whether it runs beside the timed Rust tests, at the lowest priority. Such a suite is
+    /// CPU-bound and tolerates delays.
+    pub(crate) fn is_background(&self) -> bool {
+        matches!(self.group, Some(Group::Api | Group::Compilers))
+    }
+
+    /// Returns a command for `program` with the suite's CPU priority.
+    pub(crate) fn command(&self, program: impl AsRef<OsStr>) -> Command {
+        let mut command = Command::new("nice");
+        command.args(["-n", if self.is_background() { "19" } else { "0" }]).arg(program);
+        command
+    }
+
     /// Installs the suite's dependencies, so that a missing package is reported before any build.
     pub(crate) fn provision(&self, workspace: &Workspace) -> Result<()> {
         provision::ensure(self.tools)?;
@@ -258,7 +273,7 @@ impl Script {
         }
         for argv in self.commands {
             let (program, arguments) = argv.split_first().context("a command has a program")?;
-            let mut command = Command::new(program);
+            let mut command = self.command(program);
             command
                 .args(arguments)
                 .current_dir(workspace.root())

@@ -1,4 +1,4 @@
-//! `cargo xtask test`: provisions, builds once, runs once per database and prints a summary.
+//! `cargo xtask test`: provisions, builds once, runs the suites and prints a summary.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -34,6 +34,7 @@ pub(crate) struct Test {
     suites: Vec<String>,
 }
 
+#[derive(Default)]
 struct SuiteResult {
     suite: Suite,
     tally: Tally,
@@ -68,18 +69,15 @@ impl Test {
         if !rust.is_empty() {
             nextest::provision(workspace)?;
             let started = Instant::now();
-            run(nextest::command(workspace, &rust)?.arg("--no-run"))?;
+            run(nextest::command(workspace, &rust, "all()")?.arg("--no-run"))?;
             println!("\nbuilt the tests in {}", format_minutes(started.elapsed()));
         }
 
         let started = Instant::now();
         let wants_postgres = suites.iter().any(|suite| suite.on_postgres);
-        let server = if wants_postgres { Some(Server::start()?) } else { None };
-        let (on_postgres, on_sqlite): (Vec<_>, Vec<_>) =
-            rust.into_iter().partition(|suite| suite.on_postgres);
-        let mut ran = self.run_rust(workspace, &on_sqlite, None)?;
-        ran.extend(self.run_rust(workspace, &on_postgres, server.as_ref())?);
-        ran.extend(self.run_scripts(workspace, &suites, server.as_ref())?);
+        let server =
+            wants_postgres.then(|| Server::start_in(&scratch::postgres_folder())).transpose()?;
+        let mut ran = self.run_suites(workspace, &suites, server.as_ref())?;
         println!("\nran the tests in {}", format_minutes(started.elapsed()));
         if let Some(filter) = &self.filter {
             ran.retain(|ran| ran.tally.ran() > 0);
@@ -95,17 +93,54 @@ impl Test {
         print_summary(&ran)
     }
 
-    /// Runs `suites` together, and splits the results by suite.
+    /// Runs the timed Rust tests beside the background scripts, then the other Rust tests, then
+    /// the other scripts.
+    fn run_suites(
+        &self,
+        workspace: &Workspace,
+        suites: &[Suite],
+        postgres: Option<&Server>,
+    ) -> Result<Vec<SuiteResult>> {
+        let (background, foreground): (Vec<_>, Vec<_>) = suites
+            .iter()
+            .filter_map(|suite| Some((suite, suite.script?)))
+            .partition(|(_, script)| script.is_background());
+        if !background.is_empty() || !foreground.is_empty() {
+            workspace.build_yunling()?;
+        }
+        let (mut on_postgres, mut on_sqlite): (Vec<_>, Vec<_>) = suites
+            .iter()
+            .filter(|suite| suite.script.is_none())
+            .map(|suite| SuiteResult { suite: suite.clone(), ..SuiteResult::default() })
+            .partition(|result| result.suite.on_postgres);
+        let mut run_rust = |subset: &str| {
+            self.run_rust(workspace, &mut on_sqlite, subset, None)?;
+            self.run_rust(workspace, &mut on_postgres, subset, postgres)
+        };
+        // Wait for the background scripts, because the other tests would starve them.
+        let background = std::thread::scope(|scope| {
+            let scripts = scope.spawn(|| self.run_scripts(workspace, background, postgres));
+            run_rust(nextest::TIMED)?;
+            scripts.join().expect("no panic")
+        })?;
+        run_rust(nextest::UNTIMED)?;
+        let foreground = self.run_scripts(workspace, foreground, postgres)?;
+        Ok([on_sqlite, on_postgres, background, foreground].into_iter().flatten().collect())
+    }
+
+    /// Runs `subset` of the suites in `results` together, and adds each test to its suite.
     fn run_rust(
         &self,
         workspace: &Workspace,
-        suites: &[&Suite],
+        results: &mut [SuiteResult],
+        subset: &str,
         server: Option<&Server>,
-    ) -> Result<Vec<SuiteResult>> {
-        if suites.is_empty() {
-            return Ok(Vec::new());
+    ) -> Result<()> {
+        if results.is_empty() {
+            return Ok(());
         }
-        let mut command = nextest::command(workspace, suites)?;
+        let suites: Vec<&Suite> = results.iter().map(|result| &result.suite).collect();
+        let mut command = nextest::command(workspace, &suites, subset)?;
         command.arg("--no-tests=pass").args(&self.filter);
         command.env_remove(postgres::URL_ENV_VAR).envs(self.env(server));
         if suites.iter().any(|suite| suite.name == suite::PIPECAT) {
@@ -122,39 +157,33 @@ impl Test {
         }
         let combined =
             test_runner::run(&mut command, self.timeout(), Tally::read_line, std::io::stdout())?;
-        let result_for = |suite: &&Suite| {
-            let mut tally = Tally::default();
+        for SuiteResult { suite, tally, duration } in &mut *results {
             for test in combined.tests.iter().filter(|test| suite.contains(test)) {
                 tally.add_test(test.clone());
-            }
-            let duration = tally.tests.iter().map(|test| test.duration).sum();
-            SuiteResult { suite: (*suite).clone(), tally, duration }
-        };
-        let mut ran: Vec<SuiteResult> = suites.iter().map(result_for).collect();
-        // A failure of the run itself, such as a timeout, belongs to no test.
-        for failure in &combined.failures {
-            if !ran.iter().any(|ran| ran.tally.failures.contains(failure)) {
-                ran[0].tally.fail(format!("nextest: {failure}"));
+                *duration += test.duration;
             }
         }
-        Ok(ran)
+        // A failure of the run itself, such as a timeout, belongs to no test.
+        for failure in &combined.failures {
+            if !results.iter().any(|result| result.tally.failures.contains(failure)) {
+                results[0].tally.fail(format!("nextest: {failure}"));
+            }
+        }
+        Ok(())
     }
 
-    /// Runs the script suites among `suites`: first the groups, side by side, then the others.
+    /// Runs script suites: first the groups, side by side, then the others.
     fn run_scripts(
         &self,
         workspace: &Workspace,
-        suites: &[Suite],
+        scripts: Vec<(&Suite, &Script)>,
         postgres: Option<&Server>,
     ) -> Result<Vec<SuiteResult>> {
-        let (grouped, alone): (Vec<_>, Vec<_>) = suites
-            .iter()
-            .filter_map(|suite| Some((suite, suite.script?)))
-            .partition(|(_, script)| script.group.is_some());
-        if grouped.is_empty() && alone.is_empty() {
-            return Ok(Vec::new());
-        }
-        let binary = workspace.build_yunling()?;
+        let (grouped, alone): (Vec<_>, Vec<_>) =
+            scripts.into_iter().partition(|(_, script)| script.group.is_some());
+        let start_server = |script: &Script| {
+            DevServer::start(script.command(workspace.binary("debug")), script.name)
+        };
         let run_suite = |(suite, script, server): (&Suite, &Script, DevServer)| {
             let started = Instant::now();
             let env = self.env(postgres.filter(|_| suite.on_postgres));
@@ -164,7 +193,7 @@ impl Test {
         // Start the servers one by one, because two that start at once would choose the same ports.
         let mut groups = BTreeMap::<_, Vec<_>>::new();
         for (suite, script) in grouped {
-            let server = DevServer::start(&binary, script.name)?;
+            let server = start_server(script)?;
             groups.entry(script.group).or_default().push((suite, script, server));
         }
         let mut results: Vec<Result<SuiteResult>> = std::thread::scope(|scope| {
@@ -175,7 +204,7 @@ impl Test {
             threads.into_iter().flat_map(|thread| thread.join().expect("no panic")).collect()
         });
         for (suite, script) in alone {
-            results.push(run_suite((suite, script, DevServer::start(&binary, script.name)?)));
+            results.push(run_suite((suite, script, start_server(script)?)));
         }
         results.into_iter().collect()
     }
