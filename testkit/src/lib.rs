@@ -4,3 +4,4 @@
 //! set-up is in `yunling_app::testing::shared_fakes`.
 
 pub mod customer;
+pub mod signal;

@@ -4,6 +4,8 @@
 use std::ops::Range;
 use std::path::Path;
 
+use yunling_testkit::signal::dot;
+
 /// The telephony sample rate.
 pub(crate) const RATE_HZ: usize = 8_000;
 
@@ -130,17 +132,6 @@ pub(crate) fn find(wanted: &[f32], heard: &[f32], starts: Range<usize>) -> Match
         }
     }
     best
-}
-
-/// The dot product. Tests are built without optimisation, where a plain loop is several times
-/// faster than iterators.
-fn dot(a: &[f32], b: &[f32]) -> f32 {
-    let (mut sum, mut at, length) = (0.0, 0, a.len());
-    while at < length {
-        sum += a[at] * b[at];
-        at += 1;
-    }
-    sum
 }
 
 /// Correlates two signals, skipping lost packets, which appear as runs of one value.
