@@ -57,7 +57,7 @@ struct Tracker {
     answered: AtomicU32,
     played: AtomicU32,
     ended: AtomicU32,
-    /// The number of calls that ended without any audio played, by reason.
+    /// The number of rejected commands and of calls that ended without audio, by reason.
     failures: Mutex<BTreeMap<String, u32>>,
     /// The maximum over all legs.
     worst_lateness_us: AtomicU64,
@@ -204,7 +204,7 @@ async fn wait_until(tracker: &Tracker, timeout: Duration, condition: impl Fn(&Tr
     let _ = tokio::time::timeout(timeout, waiting).await;
 }
 
-/// Returns the shipped configuration, except for the port range and the queue size.
+/// Returns the shipped configuration, except for the port range, queue size and silence timeout.
 pub(crate) fn config(address: SocketAddr) -> SwitchConfig {
     let listen = SipListen { transport: Transport::Udp, address, advertised: None };
     let ip = address.ip();

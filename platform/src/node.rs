@@ -119,7 +119,7 @@ impl Node {
         batches::submit::discard_partial_imports(&app)
             .await
             .context("cannot remove a partly imported batch")?;
-        campaigns::reset_unfinished_lists(&app)
+        campaigns::abort_interrupted_imports(&app)
             .await
             .context("cannot remove a partly imported campaign list")?;
         if let Some(settings) = app.settings().recordings.object_store() {

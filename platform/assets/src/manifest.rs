@@ -69,10 +69,10 @@ pub(crate) struct UnitEntry {
 pub struct Gaps {
     /// Inside a number or word group.
     #[serde(rename = "join")]
-    pub join_ms: u32,
-    /// Between the parts of a value.
+    pub word_ms: u32,
+    /// Between the phrases of a value.
     #[serde(rename = "part")]
-    pub part_ms: u32,
+    pub phrase_ms: u32,
     /// Between digits and letters read one by one.
     #[serde(rename = "digit")]
     pub digit_ms: u32,
@@ -83,7 +83,7 @@ pub struct Gaps {
 
 impl Default for Gaps {
     fn default() -> Self {
-        Gaps { join_ms: 0, part_ms: 80, digit_ms: 250, item_ms: 300 }
+        Gaps { word_ms: 0, phrase_ms: 80, digit_ms: 250, item_ms: 300 }
     }
 }
 
@@ -91,8 +91,8 @@ impl Gaps {
     /// Returns the length of one of the grammar's pauses.
     pub fn duration_ms(&self, gap: Gap) -> u32 {
         match gap {
-            Gap::Word => self.join_ms,
-            Gap::Phrase => self.part_ms,
+            Gap::Word => self.word_ms,
+            Gap::Phrase => self.phrase_ms,
             Gap::Digit => self.digit_ms,
         }
     }

@@ -62,8 +62,8 @@ impl TempEngine {
     }
 }
 
-/// Returns `count` consecutive free ports, starting at an even one. If none are found, returns a
-/// range that the engine will refuse.
+/// Returns `count` consecutive free ports, starting at an even one. If none are found, returns an
+/// unchecked range.
 pub(super) fn free_ports(address: IpAddr, count: u16) -> RangeInclusive<u16> {
     const MAX_TRIES: usize = 50;
     let is_free = |first: &u16| {

@@ -30,7 +30,7 @@ const CONNECTION_LOST: u8 = 0x01;
 const PURPOSES: [Purpose; 5] =
     [Purpose::Invite, Purpose::Cancel, Purpose::Bye, Purpose::Refresh, Purpose::BestEffort];
 
-/// Fails to compile if `PURPOSES` misses a variant.
+/// A new variant breaks this match. Add it to `PURPOSES` too.
 const _: () = {
     let mut at = 0;
     while at < PURPOSES.len() {

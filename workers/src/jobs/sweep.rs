@@ -30,7 +30,7 @@ impl Job for Sweep {
         }
         jobs::recover_orphaned_runs(context.app()).await?;
         batches::submit::discard_orphaned(context.app()).await?;
-        campaigns::reset_orphaned_lists(context.app()).await?;
+        campaigns::abort_orphaned_imports(context.app()).await?;
         Ok(())
     }
 }

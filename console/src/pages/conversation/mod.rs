@@ -91,13 +91,13 @@ impl LiveEvents {
         let ended_flag = Rc::clone(&is_ended);
         self.events.set(Vec::new());
         let on_event = move |name: &str, data: &str| {
-            let Ok(on_event) = serde_json::from_str::<ConversationTimelineEvent>(data) else {
+            let Ok(event) = serde_json::from_str::<ConversationTimelineEvent>(data) else {
                 return;
             };
             if name == "end" {
-                ended_flag.set(on_event.detail["reason"] == "ended");
+                ended_flag.set(event.detail["reason"] == "ended");
             } else {
-                self.events.update(|events| events.push(on_event));
+                self.events.update(|events| events.push(event));
             }
         };
         let conversation_id = id.to_owned();
@@ -139,7 +139,7 @@ fn render(
     let recordings = StoredValue::new(recordings);
     let deliveries = StoredValue::new(deliveries);
     let names = StoredValue::new(names);
-    let mut views = vec![("story", t("时间线", "Timeline"))];
+    let mut views = vec![("timeline", t("时间线", "Timeline"))];
     // SIP messages name every party, so the API shows them only to users who may see full numbers.
     let can_read_numbers = session::has_scope("numbers:read");
     let is_ended = conversation.state == "ended";

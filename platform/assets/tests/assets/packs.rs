@@ -119,7 +119,7 @@ fn a_studio_folder_replaces_the_pack_of_its_language() {
     let ms = zh.unit("n7").unwrap().duration_ms();
     assert!((335..=360).contains(&ms), "{ms}");
     assert_eq!(zh.gaps().digit_ms, 123);
-    assert_eq!(zh.gaps().part_ms, 80);
+    assert_eq!(zh.gaps().phrase_ms, 80);
     assert!(zh.phrase("welcome").is_some());
     // Phrases that the studio did not record come from the default pack, with a warning.
     let busy = |pack: &Pack| pack.phrase(phrase::BUSY).unwrap().alaw.clone();

@@ -24,7 +24,7 @@ const MAX_SPARE: u32 = 256;
 pub struct Ledger {
     /// Keyed by process.
     entries: BTreeMap<String, Entry>,
-    /// The token bucket, as in [`super::Gauge`], on the database's clock.
+    /// The token bucket, as in [`super::Limiter`], on the database's clock.
     full_at: Micros,
 }
 

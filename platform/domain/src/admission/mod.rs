@@ -1,6 +1,6 @@
-//! Concurrency and call-rate limits for accounts and trunks. A *gauge* tracks the usage of one
+//! Concurrency and call-rate limits for accounts and trunks. A *limiter* tracks the usage of one
 //! account or trunk, and a *permit* is one call's claim on it: a channel and a call start. The
-//! dispatcher owns the gauges, takes a permit from all that apply in one step, and releases it when
+//! dispatcher owns the limiters, takes a permit from all that apply in one step, and releases it when
 //! the call ends.
 
 mod lease;
@@ -53,7 +53,7 @@ pub enum Wait {
 
 /// The permits of one account or trunk.
 #[derive(Debug, Clone)]
-pub struct Gauge {
+pub struct Limiter {
     limits: Limits,
     in_use: u32,
     /// When the token bucket will be full again. This is the generic cell rate algorithm of ITU-T
@@ -63,13 +63,13 @@ pub struct Gauge {
     sent_full_at: Micros,
 }
 
-impl Gauge {
-    /// Creates a gauge with no permits in use and a full bucket.
+impl Limiter {
+    /// Creates a limiter with no permits in use and a full bucket.
     pub fn new(limits: Limits) -> Self {
         Self::with_in_use(limits, 0)
     }
 
-    /// Creates a gauge that counts calls already in progress.
+    /// Creates a limiter that counts calls already in progress.
     pub fn with_in_use(limits: Limits, in_use: u32) -> Self {
         Self { limits, in_use, full_at: Micros(i64::MIN), sent_full_at: Micros(i64::MIN) }
     }
@@ -159,12 +159,12 @@ fn interval_us(cps: u32) -> i64 {
     (MICROS_PER_S + cps - 1) / cps
 }
 
-/// Takes a permit from every gauge, or from none.
+/// Takes a permit from every limiter, or from none.
 ///
 /// # Errors
-/// [`Wait::ForRelease`] if any gauge returns it, otherwise the latest retry time.
-pub fn try_take_all(gauges: &mut [&mut Gauge], now: Micros) -> Result<(), Wait> {
-    let waits = gauges.iter().filter_map(|gauge| gauge.check(now).err());
+/// [`Wait::ForRelease`] if any limiter returns it, otherwise the latest retry time.
+pub fn try_take_all(limiters: &mut [&mut Limiter], now: Micros) -> Result<(), Wait> {
+    let waits = limiters.iter().filter_map(|limiter| limiter.check(now).err());
     let longest = waits.reduce(|a, b| match (a, b) {
         (Wait::Until(a), Wait::Until(b)) => Wait::Until(a.max(b)),
         _ => Wait::ForRelease,
@@ -172,8 +172,8 @@ pub fn try_take_all(gauges: &mut [&mut Gauge], now: Micros) -> Result<(), Wait> 
     if let Some(wait) = longest {
         return Err(wait);
     }
-    for gauge in gauges {
-        gauge.take(now);
+    for limiter in limiters {
+        limiter.take(now);
     }
     Ok(())
 }

@@ -12,44 +12,44 @@ const fn at_ms(ms: i64) -> Micros {
 
 #[test]
 fn limits_concurrent_calls() {
-    let mut gauge = Gauge::new(limits(Some(2), None));
-    assert_eq!(gauge.try_take(at_ms(0)), Ok(()));
-    assert_eq!(gauge.try_take(at_ms(0)), Ok(()));
-    assert_eq!(gauge.try_take(at_ms(0)), Err(Wait::ForRelease));
-    gauge.release();
-    assert_eq!(gauge.try_take(at_ms(0)), Ok(()));
-    assert_eq!(gauge.in_use(), 2);
+    let mut limiter = Limiter::new(limits(Some(2), None));
+    assert_eq!(limiter.try_take(at_ms(0)), Ok(()));
+    assert_eq!(limiter.try_take(at_ms(0)), Ok(()));
+    assert_eq!(limiter.try_take(at_ms(0)), Err(Wait::ForRelease));
+    limiter.release();
+    assert_eq!(limiter.try_take(at_ms(0)), Ok(()));
+    assert_eq!(limiter.in_use(), 2);
     for _ in 0..5 {
-        gauge.release();
+        limiter.release();
     }
-    assert_eq!(gauge.in_use(), 0);
+    assert_eq!(limiter.in_use(), 0);
 }
 
 #[test]
-fn a_gauge_rebuilt_over_its_limit_waits_for_calls_to_end() {
-    let mut gauge = Gauge::with_in_use(limits(Some(2), None), 3);
-    assert_eq!(gauge.check(at_ms(0)), Err(Wait::ForRelease));
-    gauge.release();
-    assert_eq!(gauge.check(at_ms(0)), Err(Wait::ForRelease));
-    gauge.release();
-    assert_eq!(gauge.check(at_ms(0)), Ok(()));
+fn a_limiter_rebuilt_over_its_limit_waits_for_calls_to_end() {
+    let mut limiter = Limiter::with_in_use(limits(Some(2), None), 3);
+    assert_eq!(limiter.check(at_ms(0)), Err(Wait::ForRelease));
+    limiter.release();
+    assert_eq!(limiter.check(at_ms(0)), Err(Wait::ForRelease));
+    limiter.release();
+    assert_eq!(limiter.check(at_ms(0)), Ok(()));
 }
 
 #[test]
 fn invites_released_by_a_slow_commit_are_paced() {
     for (nodes, interval_ms) in [(1, 200), (2, 400)] {
-        let mut gauge = Gauge::new(limits(None, Some(5)));
+        let mut limiter = Limiter::new(limits(None, Some(5)));
         for call in 0..10 {
-            assert_eq!(gauge.try_take(at_ms(call * 200)), Ok(()));
+            assert_eq!(limiter.try_take(at_ms(call * 200)), Ok(()));
         }
         for call in 0..10 {
-            let at = gauge.send_at(at_ms(2_000));
+            let at = limiter.send_at(at_ms(2_000));
             assert_eq!(at, at_ms(2_000 + call * interval_ms));
-            gauge.count_send(at, nodes);
+            limiter.count_send(at, nodes);
         }
         let caught_up = at_ms(2_000 + 10 * interval_ms - SEND_BACKLOG_MS);
         assert_eq!(
-            gauge.check(at_ms(2_000)),
+            limiter.check(at_ms(2_000)),
             Err(Wait::Until(caught_up)),
             "new calls wait for the send backlog"
         );
@@ -70,46 +70,46 @@ fn limits_calls_per_second() {
         (5_000, Err(Wait::Until(at_ms(5_200)))),
         (5_200, Ok(())),
     ];
-    let mut gauge = Gauge::new(limits(None, Some(5)));
+    let mut limiter = Limiter::new(limits(None, Some(5)));
     for (ms, expected) in script {
-        assert_eq!(gauge.try_take(at_ms(ms)), expected, "at {ms} ms");
+        assert_eq!(limiter.try_take(at_ms(ms)), expected, "at {ms} ms");
     }
 }
 
 #[test]
 fn intervals_are_rounded_up() {
-    let mut gauge = Gauge::new(limits(None, Some(3)));
-    assert_eq!(gauge.try_take(at_ms(0)), Ok(()));
-    assert_eq!(gauge.try_take(at_ms(0)), Err(Wait::Until(Micros(333_334))));
+    let mut limiter = Limiter::new(limits(None, Some(3)));
+    assert_eq!(limiter.try_take(at_ms(0)), Ok(()));
+    assert_eq!(limiter.try_take(at_ms(0)), Err(Wait::Until(Micros(333_334))));
 }
 
 #[test]
 fn burst_is_a_tenth_of_the_rate() {
-    let mut gauge = Gauge::new(limits(None, Some(50)));
-    let burst = (0..50).take_while(|_| gauge.try_take(at_ms(0)).is_ok()).count();
+    let mut limiter = Limiter::new(limits(None, Some(50)));
+    let burst = (0..50).take_while(|_| limiter.try_take(at_ms(0)).is_ok()).count();
     assert_eq!(burst, 5);
-    assert_eq!(gauge.try_take(at_ms(0)), Err(Wait::Until(at_ms(20))));
+    assert_eq!(limiter.try_take(at_ms(0)), Err(Wait::Until(at_ms(20))));
 }
 
 #[test]
 fn limits_can_change_and_0_lets_nothing_through() {
-    let mut gauge = Gauge::new(Limits::default());
+    let mut limiter = Limiter::new(Limits::default());
     for _ in 0..1_000 {
-        assert_eq!(gauge.try_take(at_ms(0)), Ok(()));
+        assert_eq!(limiter.try_take(at_ms(0)), Ok(()));
     }
-    gauge.set_limits(limits(None, Some(0)));
-    assert_eq!(gauge.try_take(at_ms(0)), Err(Wait::ForRelease));
-    gauge.set_limits(limits(Some(1_000), None));
-    assert_eq!(gauge.try_take(at_ms(0)), Err(Wait::ForRelease));
-    assert_eq!(gauge.limits().max_calls, Some(1_000));
-    gauge.set_limits(limits(Some(1_001), Some(1)));
-    assert_eq!(gauge.try_take(at_ms(0)), Ok(()));
+    limiter.set_limits(limits(None, Some(0)));
+    assert_eq!(limiter.try_take(at_ms(0)), Err(Wait::ForRelease));
+    limiter.set_limits(limits(Some(1_000), None));
+    assert_eq!(limiter.try_take(at_ms(0)), Err(Wait::ForRelease));
+    assert_eq!(limiter.limits().max_calls, Some(1_000));
+    limiter.set_limits(limits(Some(1_001), Some(1)));
+    assert_eq!(limiter.try_take(at_ms(0)), Ok(()));
 }
 
 #[test]
 fn takes_all_permits_or_none() {
-    let mut account = Gauge::new(limits(Some(1), None));
-    let mut trunk = Gauge::new(limits(None, Some(1)));
+    let mut account = Limiter::new(limits(Some(1), None));
+    let mut trunk = Limiter::new(limits(None, Some(1)));
     assert_eq!(try_take_all(&mut [&mut account, &mut trunk], at_ms(0)), Ok(()));
     account.release();
     // The trunk refuses, so the account's permit is not taken either.
@@ -117,10 +117,10 @@ fn takes_all_permits_or_none() {
     assert_eq!(try_take_all(&mut [&mut account, &mut trunk], at_ms(1)), wait);
     assert_eq!((account.in_use(), trunk.in_use()), (0, 1));
     // Both refuse, and the time of the next release is unknown.
-    let mut full = Gauge::with_in_use(limits(Some(1), None), 1);
+    let mut full = Limiter::with_in_use(limits(Some(1), None), 1);
     assert_eq!(try_take_all(&mut [&mut trunk, &mut full], at_ms(1)), Err(Wait::ForRelease));
     // Both are rate limited, so the later time applies.
-    let mut slower = Gauge::new(limits(None, Some(1)));
+    let mut slower = Limiter::new(limits(None, Some(1)));
     assert_eq!(slower.try_take(at_ms(500)), Ok(()));
     let wait = Err(Wait::Until(at_ms(1_500)));
     assert_eq!(try_take_all(&mut [&mut trunk, &mut slower], at_ms(600)), wait);
@@ -133,12 +133,12 @@ proptest! {
         cps in 1_u32..200,
         steps in prop::collection::vec(0_i64..30_000, 1..400),
     ) {
-        let mut gauge = Gauge::new(limits(None, Some(cps)));
+        let mut limiter = Limiter::new(limits(None, Some(cps)));
         let mut now = 0;
         let mut taken = Vec::new();
         for step in steps {
             now += step;
-            match gauge.try_take(Micros(now)) {
+            match limiter.try_take(Micros(now)) {
                 Ok(()) => taken.push(now),
                 Err(Wait::Until(until)) => prop_assert!(until.0 > now),
                 Err(Wait::ForRelease) => prop_assert!(false, "no concurrency limit is set"),
@@ -153,12 +153,12 @@ proptest! {
 
     #[test]
     fn retry_at_the_returned_time_succeeds(cps in 1_u32..5_000, calls in 1_usize..200) {
-        let mut gauge = Gauge::new(limits(None, Some(cps)));
+        let mut limiter = Limiter::new(limits(None, Some(cps)));
         let mut now = Micros(0);
         for _ in 0..calls {
-            if let Err(Wait::Until(until)) = gauge.try_take(now) {
+            if let Err(Wait::Until(until)) = limiter.try_take(now) {
                 now = until;
-                prop_assert_eq!(gauge.try_take(now), Ok(()));
+                prop_assert_eq!(limiter.try_take(now), Ok(()));
             }
         }
         // The total wait is no longer than the rate requires, apart from rounding.

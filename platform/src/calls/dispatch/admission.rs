@@ -1,4 +1,4 @@
-//! Admission control: the concurrency and rate limits of accounts and trunks. A gauge tracks the
+//! Admission control: the concurrency and rate limits of accounts and trunks. A limiter tracks the
 //! use of one limit. Dropping a permit releases its capacity. In a cluster, a node uses only the
 //! part of a limit that it has leased.
 
@@ -8,7 +8,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use yunling_app::config::snapshot::{Account, Trunk};
 use yunling_app::ports::TrunkLoads;
-use yunling_domain::admission::{Gauge, Lease, Limits, Shortage, Wait, try_take_all};
+use yunling_domain::admission::{Lease, Limiter, Limits, Shortage, Wait, try_take_all};
 use yunling_domain::policy::Rule;
 use yunling_domain::{AccountId, Fault, Micros};
 use yunling_switch_contract::PortReservation;
@@ -19,7 +19,7 @@ const LEASE_POLL_MS: i64 = 5;
 /// A commit that takes this long has stalled, probably on every node.
 const STALL_MS: i64 = 250;
 
-/// Identifies the limit that a gauge tracks.
+/// Identifies the limit that a limiter tracks.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(crate) enum LimitKey {
     Account(Arc<str>),
@@ -33,7 +33,7 @@ pub(crate) enum LimitKey {
 /// Issues permits within the limits of accounts and trunks.
 #[derive(Default)]
 pub(crate) struct Admission {
-    pub(super) gauges: Mutex<Gauges>,
+    pub(super) limiters: Mutex<Limiters>,
     /// Notified when a lease needs changing immediately.
     pub(crate) needs_lease: tokio::sync::Notify,
     /// Notified whenever a permit is released, so that waiting calls can start.
@@ -41,8 +41,8 @@ pub(crate) struct Admission {
 }
 
 #[derive(Default)]
-pub(super) struct Gauges {
-    pub(super) by_key: HashMap<LimitKey, Gauge>,
+pub(super) struct Limiters {
+    pub(super) by_key: HashMap<LimitKey, Limiter>,
     /// This node's leases, while other nodes share the limits.
     pub(super) leases: Option<HashMap<LimitKey, Lease>>,
     /// The number of other live nodes that dial.
@@ -57,8 +57,8 @@ pub(crate) struct Permit {
     pub(crate) port: Option<PortReservation>,
 }
 
-/// A call's demand on one gauge.
-struct GaugeRequest {
+/// A call's demand on one limiter.
+struct LimiterRequest {
     key: LimitKey,
     limits: Limits,
     /// A call that must leave capacity for others starts only while fewer calls than this, of any
@@ -118,7 +118,7 @@ impl Blocked {
 }
 
 impl Admission {
-    /// Acquires a permit for a call over `trunk`, from every gauge involved or from none.
+    /// Acquires a permit for a call over `trunk`, from every limiter involved or from none.
     /// `accounts` holds the call's account and, for a sub-account, its parent, whose limits cover
     /// all of its sub-accounts together.
     pub(crate) fn acquire(
@@ -131,10 +131,10 @@ impl Admission {
         let mut requests = Vec::new();
         for account in accounts {
             let key = LimitKey::Account(account.id.as_str().into());
-            requests.extend(share.gauge_requests(key, LimitKey::AccountBatches, account.limits));
+            requests.extend(share.limiter_requests(key, LimitKey::AccountBatches, account.limits));
         }
         let key = LimitKey::Trunk(Arc::clone(&trunk.name));
-        requests.extend(share.gauge_requests(key, LimitKey::TrunkBatches, trunk.limits));
+        requests.extend(share.limiter_requests(key, LimitKey::TrunkBatches, trunk.limits));
         self.acquire_all(&requests, now)
     }
 
@@ -146,7 +146,7 @@ impl Admission {
         now: Micros,
     ) -> Result<Permit, Blocked> {
         let key = LimitKey::Trunk(Arc::clone(&trunk.name));
-        let requests = share.gauge_requests(key, LimitKey::TrunkBatches, trunk.limits);
+        let requests = share.limiter_requests(key, LimitKey::TrunkBatches, trunk.limits);
         self.acquire_all(&requests, now)
     }
 
@@ -159,11 +159,12 @@ impl Admission {
         trunk: &str,
     ) -> Permit {
         let held = LimitKey::for_call(account, parent, trunk);
-        let gauges = &mut self.gauges.lock().by_key;
+        let limiters = &mut self.limiters.lock().by_key;
         for key in &held {
-            let gauge = gauges.entry(key.clone()).or_insert_with(|| Gauge::new(Limits::default()));
-            *gauge = Gauge::with_in_use(gauge.limits(), gauge.in_use() + 1);
-            key.export_metric(gauge.in_use());
+            let limiter =
+                limiters.entry(key.clone()).or_insert_with(|| Limiter::new(Limits::default()));
+            *limiter = Limiter::with_in_use(limiter.limits(), limiter.in_use() + 1);
+            key.export_metric(limiter.in_use());
         }
         Permit { admission: Arc::clone(self), held, port: None }
     }
@@ -173,11 +174,11 @@ impl Admission {
     fn check_leases(
         &self,
         leases: &mut HashMap<LimitKey, Lease>,
-        requests: &[GaugeRequest],
+        requests: &[LimiterRequest],
         now: Micros,
     ) -> Result<(), Blocked> {
         let mut blocked: Option<Blocked> = None;
-        for GaugeRequest { key, limits, .. } in requests {
+        for LimiterRequest { key, limits, .. } in requests {
             let lease = leases.entry(key.clone()).or_default();
             if let Err(shortage) = lease.check_channel(*limits, now) {
                 blocked = Some(key.blocked(shortage, now));
@@ -185,7 +186,7 @@ impl Admission {
             }
         }
         let has_channels = blocked.is_none();
-        for GaugeRequest { key, limits, .. } in requests.iter().filter(|_| has_channels) {
+        for LimiterRequest { key, limits, .. } in requests.iter().filter(|_| has_channels) {
             let lease = leases.entry(key.clone()).or_default();
             if let Err(shortage) = lease.check_rate(*limits, now) {
                 blocked = Some(key.blocked(shortage, now));
@@ -202,41 +203,41 @@ impl Admission {
 
     fn acquire_all(
         self: &Arc<Self>,
-        requests: &[GaugeRequest],
+        requests: &[LimiterRequest],
         now: Micros,
     ) -> Result<Permit, Blocked> {
-        let Gauges { by_key: gauges, leases, .. } = &mut *self.gauges.lock();
-        for GaugeRequest { key, limits, .. } in requests {
-            let gauge = gauges.entry(key.clone()).or_insert_with(|| Gauge::new(*limits));
-            if gauge.limits() != *limits {
-                gauge.set_limits(*limits);
+        let Limiters { by_key: limiters, leases, .. } = &mut *self.limiters.lock();
+        for LimiterRequest { key, limits, .. } in requests {
+            let limiter = limiters.entry(key.clone()).or_insert_with(|| Limiter::new(*limits));
+            if limiter.limits() != *limits {
+                limiter.set_limits(*limits);
             }
         }
-        for GaugeRequest { key, threshold, .. } in requests {
-            let Some(gauge) = gauges.get(key) else { continue };
+        for LimiterRequest { key, threshold, .. } in requests {
+            let Some(limiter) = limiters.get(key) else { continue };
             let lease = leases.as_mut().and_then(|leases| leases.get_mut(key));
             let elsewhere = lease.as_ref().map_or(0, |lease| lease.on_other_nodes());
             if threshold
-                .is_some_and(|threshold| gauge.in_use().saturating_add(elsewhere) >= threshold)
+                .is_some_and(|threshold| limiter.in_use().saturating_add(elsewhere) >= threshold)
             {
                 if let Some(lease) = lease {
                     lease.watch(now);
                 }
                 return Err(key.blocked(Shortage::Wait(Wait::ForRelease), now));
             }
-            gauge.check(now).map_err(|wait| key.blocked(Shortage::Wait(wait), now))?;
+            limiter.check(now).map_err(|wait| key.blocked(Shortage::Wait(wait), now))?;
         }
         if let Some(leases) = leases {
             self.check_leases(leases, requests, now)?;
-            for GaugeRequest { key, .. } in requests {
+            for LimiterRequest { key, .. } in requests {
                 leases.entry(key.clone()).or_default().take(now);
             }
         }
-        for GaugeRequest { key, .. } in requests {
-            if let Some(gauge) = gauges.get_mut(key) {
+        for LimiterRequest { key, .. } in requests {
+            if let Some(limiter) = limiters.get_mut(key) {
                 // Checked under the same lock just above.
-                let _ = try_take_all(&mut [gauge], now);
-                key.export_metric(gauge.in_use());
+                let _ = try_take_all(&mut [limiter], now);
+                key.export_metric(limiter.in_use());
             }
         }
         let held = requests.iter().map(|requests| requests.key.clone()).collect();
@@ -245,30 +246,30 @@ impl Admission {
 }
 
 impl Share {
-    /// Returns what a call with this share needs from an account or trunk: its main gauge and, for
-    /// a batch, the gauge that paces batches.
-    fn gauge_requests(
+    /// Returns what a call with this share needs from an account or trunk: its main limiter and, for
+    /// a batch, the limiter that paces batches.
+    fn limiter_requests(
         self,
         key: LimitKey,
         batches: fn(Arc<str>) -> LimitKey,
         limits: Limits,
-    ) -> Vec<GaugeRequest> {
+    ) -> Vec<LimiterRequest> {
         let Self::Reduced { percent } = self else {
-            return vec![GaugeRequest { key, limits, threshold: None }];
+            return vec![LimiterRequest { key, limits, threshold: None }];
         };
         let Limits { max_calls, max_cps } = limits.minus_reserve(percent);
-        let pace = GaugeRequest {
+        let pace = LimiterRequest {
             key: batches(key.id()),
             limits: Limits { max_calls: None, max_cps },
             threshold: None,
         };
-        vec![GaugeRequest { key, limits, threshold: max_calls }, pace]
+        vec![LimiterRequest { key, limits, threshold: max_calls }, pace]
     }
 }
 
 impl TrunkLoads for Admission {
     fn calls(&self, trunk: &str) -> u32 {
-        self.gauges.lock().by_key.get(&LimitKey::Trunk(trunk.into())).map_or(0, Gauge::in_use)
+        self.limiters.lock().by_key.get(&LimitKey::Trunk(trunk.into())).map_or(0, Limiter::in_use)
     }
 }
 
@@ -345,7 +346,7 @@ impl Permit {
     /// Permits are taken at the allowed rate, but one slow commit releases many calls at once. After
     /// a stall, each node takes only its share of the rate.
     pub(crate) fn schedule_invite(&self, committing_at: Micros, now: Micros) -> Micros {
-        let Gauges { by_key, other_nodes, .. } = &mut *self.admission.gauges.lock();
+        let Limiters { by_key, other_nodes, .. } = &mut *self.admission.limiters.lock();
         let nodes = if now.ms_since(committing_at) >= STALL_MS { *other_nodes + 1 } else { 1 };
         let limits = || {
             self.held
@@ -355,8 +356,8 @@ impl Permit {
         let times = limits().filter_map(|key| Some(by_key.get(key)?.send_at(now)));
         let at = times.max().unwrap_or(now);
         for key in limits() {
-            if let Some(gauge) = by_key.get_mut(key) {
-                gauge.count_send(at, nodes);
+            if let Some(limiter) = by_key.get_mut(key) {
+                limiter.count_send(at, nodes);
             }
         }
         at
@@ -375,18 +376,18 @@ impl Permit {
 
 impl Admission {
     fn release(&self, held: &[LimitKey]) {
-        let mut gauges = self.gauges.lock();
+        let mut limiters = self.limiters.lock();
         for key in held {
-            let Some(gauge) = gauges.by_key.get_mut(key) else { continue };
-            gauge.release();
-            key.export_metric(gauge.in_use());
-            let is_limited = gauge.limits().max_calls.is_some();
-            let lease = gauges.leases.as_mut().and_then(|leases| leases.get_mut(key));
+            let Some(limiter) = limiters.by_key.get_mut(key) else { continue };
+            limiter.release();
+            key.export_metric(limiter.in_use());
+            let is_limited = limiter.limits().max_calls.is_some();
+            let lease = limiters.leases.as_mut().and_then(|leases| leases.get_mut(key));
             if is_limited && lease.is_some_and(Lease::release) {
                 self.needs_lease.notify_one();
             }
         }
-        drop(gauges);
+        drop(limiters);
         self.released.notify_one();
     }
 }
@@ -414,7 +415,7 @@ mod tests {
         let mut started = Vec::new();
         for share in shares {
             let requests =
-                share.gauge_requests(LimitKey::Trunk("t".into()), LimitKey::TrunkBatches, LIMITS);
+                share.limiter_requests(LimitKey::Trunk("t".into()), LimitKey::TrunkBatches, LIMITS);
             let taken = admission.acquire_all(&requests, Micros(0));
             started.push(taken.is_ok());
             permits.extend(taken);
@@ -452,7 +453,7 @@ mod tests {
             [(4, BATCH, 4), (7, BATCH, 1), (9, BATCH, 0), (9, Share::Full, 1)]
         {
             let requests =
-                share.gauge_requests(LimitKey::Trunk("t".into()), LimitKey::TrunkBatches, LIMITS);
+                share.limiter_requests(LimitKey::Trunk("t".into()), LimitKey::TrunkBatches, LIMITS);
             let (admission, mut ledger) = (Arc::<Admission>::default(), Ledger::default());
             admission.set_shared(true);
             let mut permits = Vec::new();
@@ -472,7 +473,7 @@ mod tests {
     fn released_permit_unblocks_batch() {
         let (_, admission, mut permits) = start_calls(&[BATCH; 8]);
         let requests =
-            BATCH.gauge_requests(LimitKey::Trunk("t".into()), LimitKey::TrunkBatches, LIMITS);
+            BATCH.limiter_requests(LimitKey::Trunk("t".into()), LimitKey::TrunkBatches, LIMITS);
         let blocked = admission.acquire_all(&requests, Micros(0)).err();
         let waits_for = WaitsFor::Channel("t".into());
         assert_eq!(blocked, Some(Blocked { waits_for, until: None, is_lease_pending: false }));

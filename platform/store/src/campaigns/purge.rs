@@ -68,8 +68,8 @@ pub async fn purge_rows(
     Ok(0)
 }
 
-/// Deletes the campaign itself, its request and its completion callback. Returns false, deleting
-/// nothing, while CDRs or attempts still refer to the request.
+/// Deletes the campaign itself, its request and its completion callback unless that is pending.
+/// Returns false, deleting nothing, while CDRs or attempts still refer to the request.
 pub async fn purge(
     tx: &impl ConnectionTrait,
     account: &AccountId,

@@ -22,7 +22,7 @@ pub const QUARTER_HOUR_US: i64 = 900_000_000;
 pub struct CallCount {
     /// The start of the bucket.
     pub at: Micros,
-    /// The number of CDRs.
+    /// The number of calls. A contact-centre call counts once.
     pub calls: u64,
     pub answered: u64,
     /// Talk time, in seconds.
@@ -32,7 +32,7 @@ pub struct CallCount {
 /// Totals over a set of calls.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Usage {
-    /// The number of CDRs.
+    /// The number of calls. A contact-centre call counts once.
     pub calls: i64,
     pub answered: i64,
     /// Talk time, in seconds.
@@ -241,7 +241,7 @@ pub mod cross_tenant {
         Ok(count)
     }
 
-    /// Deletes up to `limit` buckets older than `before`. Returns the number deleted.
+    /// Deletes up to `limit` buckets older than `before`. Returns the number of rows deleted.
     pub async fn purge(
         tx: &impl ConnectionTrait,
         before: Micros,

@@ -31,7 +31,7 @@ pub mod upload_list;
 mod workday_tests;
 
 pub use definition::{CampaignDefinition, ContentInput, RetryInput, WindowInput};
-pub use upload_list::{reset_orphaned_lists, reset_unfinished_lists};
+pub use upload_list::{abort_interrupted_imports, abort_orphaned_imports};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::NOT_FOUND;
 

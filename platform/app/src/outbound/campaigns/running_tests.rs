@@ -90,7 +90,7 @@ async fn a_partial_addition_is_discarded() {
         )
         .await;
     world.execute("UPDATE campaign SET state = 'loading', node = '10000'").await;
-    assert_eq!(reset_unfinished_lists(&world.app).await.unwrap(), 1);
+    assert_eq!(abort_interrupted_imports(&world.app).await.unwrap(), 1);
     apply_action(&world, &id, CampaignAction::Start).await;
     assert_eq!(run_feed(&world).await.queued, 2, "the original list is intact");
 }

@@ -308,7 +308,7 @@ async fn accepts_a_new_list_after_the_loading_node_died() {
     let id = create_draft(&world, &definition(), &list_of(2)).await;
     world.execute("UPDATE campaign SET state = 'loading', node = '10009'").await;
     assert_eq!(upload(&world, &id, list_of(3).as_bytes()).await.unwrap_err().code, CONFLICT);
-    assert_eq!(reset_orphaned_lists(&world.app).await.unwrap(), 1);
+    assert_eq!(abort_orphaned_imports(&world.app).await.unwrap(), 1);
     assert_eq!(upload(&world, &id, list_of(3).as_bytes()).await.unwrap().total, 3);
 }
 

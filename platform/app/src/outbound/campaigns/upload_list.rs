@@ -277,7 +277,7 @@ async fn abort_import(app: &App, account: &AccountId, id: &RequestId) {
 ///
 /// # Errors
 /// The database cannot be read.
-pub async fn reset_unfinished_lists(app: &App) -> Result<usize, StoreError> {
+pub async fn abort_interrupted_imports(app: &App) -> Result<usize, StoreError> {
     let interrupted =
         cross_tenant::loading_on_node(app.store().reader(), app.settings().node.0).await?;
     for (account, id) in &interrupted {
@@ -291,7 +291,7 @@ pub async fn reset_unfinished_lists(app: &App) -> Result<usize, StoreError> {
 ///
 /// # Errors
 /// The database cannot be read.
-pub async fn reset_orphaned_lists(app: &App) -> Result<usize, StoreError> {
+pub async fn abort_orphaned_imports(app: &App) -> Result<usize, StoreError> {
     let before = app.clock().now().plus_ms(-DEAD_NODE_AFTER_MS);
     let interrupted = cross_tenant::loading_on_dead_nodes(app.store().reader(), before).await?;
     for (account, id) in &interrupted {

@@ -42,7 +42,7 @@ pub(crate) struct IdempotentRequest {
 }
 
 impl IdempotentRequest {
-    /// The same key from another client counts as a different request, because the response may
+    /// The same key from another client is rejected as a conflict, because the response may
     /// hold secrets meant only for the first.
     pub(crate) fn new<S: ScopeKind>(
         app: &App,
