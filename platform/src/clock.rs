@@ -1,4 +1,4 @@
-//! The system clock and random source. Nothing else in the platform reads either directly.
+//! The wall clock and random source. Nothing else in this crate reads either directly.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

@@ -87,7 +87,7 @@ struct Inner {
     refreshed_at: tokio::sync::Mutex<Instant>,
     media: MediaCache,
     synthesis: Synthesis,
-    import_capacity: ImportLimiter,
+    import_limiter: ImportLimiter,
     batch_capacity: BatchCapacity,
     rotation: Rotation,
     queue_capacity: QueueCapacity,
@@ -134,7 +134,7 @@ impl App {
             rebuilding: tokio::sync::Mutex::new(()),
             refreshed_at: tokio::sync::Mutex::new(Instant::now()),
             media,
-            import_capacity: ImportLimiter::default(),
+            import_limiter: ImportLimiter::default(),
             batch_capacity: BatchCapacity::default(),
             rotation: Rotation::default(),
             queue_capacity: QueueCapacity::default(),
@@ -328,8 +328,8 @@ impl App {
     }
 
     /// The capacity for audio imports in progress.
-    pub fn import_capacity(&self) -> &ImportLimiter {
-        &self.0.import_capacity
+    pub fn import_limiter(&self) -> &ImportLimiter {
+        &self.0.import_limiter
     }
 
     /// The capacity for batch uploads in progress.

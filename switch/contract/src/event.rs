@@ -110,7 +110,7 @@ pub enum PlayEnd {
     Interrupted,
     /// The leg ended during playback.
     LegEnded,
-    /// The leg was not answered.
+    /// The leg was not answered, or its command queue was full.
     Refused,
 }
 

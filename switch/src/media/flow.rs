@@ -92,7 +92,7 @@ impl Flow {
 
     /// Whether to send a frame of our own now. Always true after the answer, unless the peer holds
     /// the call.
-    pub(super) fn may_send(&mut self, now: Instant) -> bool {
+    pub(super) fn take_send_slot(&mut self, now: Instant) -> bool {
         if self.is_answered() || !self.params.send {
             return self.params.send;
         }

@@ -326,7 +326,7 @@ impl Leg {
         };
         if sent_dtmf || (is_relay_sending && !is_playing && filled == 0 && !flow.has_dtmf()) {
             // Send no frame: the peer is getting relayed packets or DTMF instead.
-        } else if flow.may_send(due.at) {
+        } else if flow.take_send_slot(due.at) {
             if let Some(taps) = &mut self.taps {
                 taps.on_sent(payload, codec);
             }

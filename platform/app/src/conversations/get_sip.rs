@@ -2,7 +2,7 @@
 //! it ends, if they were stored.
 
 use yunling_domain::ConversationId;
-use yunling_domain::error_code::{NOT_FOUND, SIP_TRACE_NOT_KEPT};
+use yunling_domain::error_code::{NOT_FOUND, SIP_TRACE_NOT_STORED};
 use yunling_domain::sip_trace::{SipTrace, tenant};
 use yunling_store::conversations;
 use yunling_store::conversations::sip_traces;
@@ -24,7 +24,7 @@ pub enum Viewer {
 /// Returns the trace, redacted for this viewer.
 ///
 /// # Errors
-/// `NOT_FOUND` if the account has no such conversation; `SIP_TRACE_NOT_KEPT` if its messages were
+/// `NOT_FOUND` if the account has no such conversation; `SIP_TRACE_NOT_STORED` if its messages were
 /// not stored; `SCOPE_MISSING` if a tenant's client may not see its numbers.
 pub async fn get_sip(
     app: &App,
@@ -51,8 +51,8 @@ pub async fn get_sip(
         });
     }
     match conversations::get(reader, account, id).await? {
-        Some(_) => Err(AppError::new(SIP_TRACE_NOT_KEPT).with_detail(missing_trace_reason(app))),
-        None if is_live => Err(AppError::new(SIP_TRACE_NOT_KEPT)
+        Some(_) => Err(AppError::new(SIP_TRACE_NOT_STORED).with_detail(missing_trace_reason(app))),
+        None if is_live => Err(AppError::new(SIP_TRACE_NOT_STORED)
             .with_detail("the conversation is active and has no SIP messages yet")),
         None if !app.sip_traces().rule().is_enabled() => {
             Err(AppError::new(NOT_FOUND).with_detail(format!(

@@ -117,7 +117,7 @@ fn delivery(app: &App, target: &StatusTarget, leg: &LegStatus, due_at: Micros) -
         true => masked(&leg.number_as_entered),
         false => leg.number_as_entered.clone(),
     };
-    // An agent's keypad leg is inbound too, but its `from` is not a customer.
+    // A call from an agent's phone is inbound too, but its `from` is not a customer.
     let is_customer = target.kind == yunling_store::RequestKind::Inbound && !leg.is_called;
     let from = match target.is_masked && leg.is_inbound && is_customer {
         true => masked(&national(&leg.caller_id)),

@@ -144,7 +144,7 @@ pub(crate) async fn import(
         return Err(ImportError::TooLarge { bytes: bytes.len(), max });
     }
     let options = ImportOptions { max_length_s: settings.max_length_s.into(), level };
-    let decoding = Arc::clone(&app.import_capacity().decoding);
+    let decoding = Arc::clone(&app.import_limiter().decoding);
     let permit = decoding.acquire_owned().await.map_err(|_| ImportError::Internal)?;
     let work = move || {
         let _permit = permit;

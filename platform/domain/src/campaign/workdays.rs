@@ -170,7 +170,7 @@ mod tests {
             ("plain", "10-10T12:00", centre::ScheduleState::Closed),
         ];
         for (name, now, expected) in cases {
-            assert_eq!(routing().opening(name, at(now)), expected, "{name} {now}");
+            assert_eq!(routing().schedule_state(name, at(now)), expected, "{name} {now}");
         }
     }
 }

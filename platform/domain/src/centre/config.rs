@@ -40,7 +40,7 @@ pub struct Routing {
 impl Routing {
     /// Returns a schedule's state. A missing schedule counts as open, so that no caller is turned
     /// away.
-    pub fn opening(&self, schedule: &str, now: Micros) -> ScheduleState {
+    pub fn schedule_state(&self, schedule: &str, now: Micros) -> ScheduleState {
         self.schedules
             .get(schedule)
             .map_or(ScheduleState::Open, |schedule| schedule.at(now, self.zone, &self.calendar))
@@ -48,7 +48,10 @@ impl Routing {
 
     /// Whether a queue takes calls.
     pub fn is_open(&self, queue: &Queue, now: Micros) -> bool {
-        queue.schedule.as_ref().is_none_or(|name| self.opening(name, now) == ScheduleState::Open)
+        queue
+            .schedule
+            .as_ref()
+            .is_none_or(|name| self.schedule_state(name, now) == ScheduleState::Open)
     }
 
     /// Whether a destination exists. A number always does.

@@ -315,7 +315,7 @@ impl Ivr {
             });
             name = match step {
                 Step::Hours { schedule, open, closed, holiday } => {
-                    match context.routing.opening(schedule, context.now) {
+                    match context.routing.schedule_state(schedule, context.now) {
                         ScheduleState::Open => open,
                         ScheduleState::Closed => closed,
                         ScheduleState::Holiday => holiday.as_ref().unwrap_or(closed),

@@ -1,4 +1,4 @@
-//! The error codes of every API (*surface*): voice, click-to-call and our own.
+//! The error codes of every API: voice, click-to-call and our own.
 //!
 //! Numbers, names and meanings are append-only, because customers' programs compare them. A
 //! number's first two digits are its [`Area`].
@@ -69,7 +69,7 @@ pub enum Area {
 
 /// The voice API that returns an error. A missing field has a different status code on each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum VoiceSurface {
+pub enum VoiceEndpoint {
     /// VoiceNotices and BatchVoiceNotices.
     Notice,
     /// VoiceCaptchas.
@@ -79,7 +79,7 @@ pub enum VoiceSurface {
 /// One entry of the error table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ErrorCode {
-    /// The five-digit `errorCode` of every surface.
+    /// The five-digit `errorCode` of every API.
     pub number: u32,
     /// Stable snake_case name.
     pub name: &'static str,
@@ -124,10 +124,10 @@ impl ErrorCode {
     /// Returns the `statusCode` on one of the voice APIs. A missing field is `-4` for a notice and
     /// `-2` for a captcha, as in the published samples (docs/spec/RESOLUTIONS.md, a required field
     /// is missing).
-    pub fn status_code_on(&self, surface: VoiceSurface) -> i8 {
-        match surface {
-            VoiceSurface::Captcha if self.number == MISSING_PARAMETER.number => -2,
-            VoiceSurface::Captcha | VoiceSurface::Notice => self.status_code,
+    pub fn status_code_on(&self, endpoint: VoiceEndpoint) -> i8 {
+        match endpoint {
+            VoiceEndpoint::Captcha if self.number == MISSING_PARAMETER.number => -2,
+            VoiceEndpoint::Captcha | VoiceEndpoint::Notice => self.status_code,
         }
     }
 
@@ -318,7 +318,7 @@ error_codes! {
         "The request conflicts with the current state of the resource"
         "刷新后按错误详情重试"
         "Reload the resource, check the error detail and try again";
-    11010 SIP_TRACE_NOT_KEPT "sip_trace_not_kept" -4 404 Client
+    11010 SIP_TRACE_NOT_STORED "sip_trace_not_kept" -4 404 Client
         "该会话的 SIP 消息未保留"
         "No SIP trace was stored for this conversation"
         "请平台运营方调整 sip_trace 设置，以便今后保留"

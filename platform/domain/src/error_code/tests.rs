@@ -52,10 +52,10 @@ fn areas_agree_with_status_codes() {
 
 #[test]
 fn missing_field_status_code_differs_for_notices_and_captchas() {
-    assert_eq!(MISSING_PARAMETER.status_code_on(VoiceSurface::Notice), -4);
-    assert_eq!(MISSING_PARAMETER.status_code_on(VoiceSurface::Captcha), -2);
-    assert_eq!(BAD_PARAMETER.status_code_on(VoiceSurface::Captcha), -4);
-    assert_eq!(ALL_TRUNKS_DOWN.status_code_on(VoiceSurface::Captcha), -6);
+    assert_eq!(MISSING_PARAMETER.status_code_on(VoiceEndpoint::Notice), -4);
+    assert_eq!(MISSING_PARAMETER.status_code_on(VoiceEndpoint::Captcha), -2);
+    assert_eq!(BAD_PARAMETER.status_code_on(VoiceEndpoint::Captcha), -4);
+    assert_eq!(ALL_TRUNKS_DOWN.status_code_on(VoiceEndpoint::Captcha), -6);
 }
 
 /// Customers' programs compare numbers and names, so changing or removing a row is a breaking

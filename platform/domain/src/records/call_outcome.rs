@@ -27,7 +27,7 @@ pub enum CallOutcome {
 #[derive(Debug, Clone, Copy)]
 pub struct LastLeg<'a> {
     /// The leg was answered, is inbound or is an agent's.
-    pub was_waiting: bool,
+    pub had_party_on_line: bool,
     /// The leg reached a trunk or a phone.
     pub was_dialled: bool,
     /// The published cause.
@@ -52,7 +52,7 @@ impl CallOutcome {
 
     /// Classifies a conversation whose callee did not answer.
     pub fn from_unanswered(leg: &LastLeg<'_>) -> Self {
-        if leg.was_waiting {
+        if leg.had_party_on_line {
             return Self::NotConnected;
         }
         if !leg.was_dialled {
@@ -83,7 +83,7 @@ mod tests {
     #[test]
     fn the_last_leg_decides() {
         let failed = |sip_code, q850| LastLeg {
-            was_waiting: false,
+            had_party_on_line: false,
             was_dialled: true,
             cause: "failed",
             sip_code,
@@ -99,7 +99,10 @@ mod tests {
             (failed(None, None), CallOutcome::Failed),
             (LastLeg { cause: "time-out", ..failed(None, None) }, CallOutcome::NoAnswer),
             (LastLeg { was_dialled: false, ..failed(None, None) }, CallOutcome::NotDialled),
-            (LastLeg { was_waiting: true, ..failed(Some(486), None) }, CallOutcome::NotConnected),
+            (
+                LastLeg { had_party_on_line: true, ..failed(Some(486), None) },
+                CallOutcome::NotConnected,
+            ),
         ] {
             assert_eq!(CallOutcome::from_unanswered(&leg), outcome, "{leg:?}");
         }

@@ -27,11 +27,11 @@ fn render() -> String {
     for code in ALL {
         let [zh, en, advice_zh, advice_en] =
             [code.zh, code.en, code.what_to_do_zh, code.what_to_do_en].map(escape_html);
-        let (number, name, surface, status) =
+        let (number, name, status_code, status) =
             (code.number, code.name, code.status_code, code.http_status);
         let result = write!(
             rows,
-            "<tr id=\"{name}\"><td><b id=\"{number:05}\">{number:05}</b><br><code>{name}</code><td><code>{surface}</code><td>{status}\
+            "<tr id=\"{name}\"><td><b id=\"{number:05}\">{number:05}</b><br><code>{name}</code><td><code>{status_code}</code><td>{status}\
              <td>{zh}<br><small>{en}</small><td>{advice_zh}<br><small>{advice_en}</small>"
         );
         result.expect("writing to a String cannot fail");

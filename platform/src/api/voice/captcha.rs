@@ -9,7 +9,7 @@ use yunling_app::outbound::notices;
 use yunling_app::outbound::notices::captcha::CaptchaRequest;
 use yunling_app::requests::trace_context;
 use yunling_app::{App, AppError};
-use yunling_domain::error_code::{BODY_TOO_LARGE, MISSING_PARAMETER, VoiceSurface};
+use yunling_domain::error_code::{BODY_TOO_LARGE, MISSING_PARAMETER, VoiceEndpoint};
 
 use super::authorization::Authorization;
 use super::envelope::Envelope;
@@ -94,7 +94,7 @@ const ACCEPTED_MESSAGE: &str = "提交成功";
 /// Builds an error response, with an empty request ID (RESOLUTIONS, `requestid` in failures).
 fn error_response(error: &AppError) -> PublishedResponse<Envelope> {
     let envelope = Envelope {
-        status_code: error.code.status_code_on(VoiceSurface::Captcha).to_string(),
+        status_code: error.code.status_code_on(VoiceEndpoint::Captcha).to_string(),
         statusmsg: statusmsg(error).to_owned(),
         requestid: Some(String::new()),
         callid: None,
@@ -113,7 +113,7 @@ fn statusmsg(error: &AppError) -> &'static str {
     if error.code == BODY_TOO_LARGE {
         return error.code.zh;
     }
-    match error.code.status_code_on(VoiceSurface::Captcha) {
+    match error.code.status_code_on(VoiceEndpoint::Captcha) {
         -1 => "鉴权失败",
         -2 => "JSON 解析失败",
         -3 => "appid 错误",

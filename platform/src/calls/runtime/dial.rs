@@ -234,7 +234,7 @@ impl Task<'_> {
     async fn dial_phone(&mut self, at: Micros, party: Party, info: LegInfo) {
         let agent = self.agent_ref(info.agent.unwrap_or_default());
         let is_browser = info.endpoint == PhoneType::Browser;
-        let from = match self.leg(party).colleague.clone() {
+        let from = match self.leg(party).consulting_agent.clone() {
             // A WebPhone page gets the number from its events, masked if necessary.
             _ if is_browser => String::new(),
             Some(colleague) => colleague.to_string(),

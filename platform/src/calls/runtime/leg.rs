@@ -52,7 +52,7 @@ pub(super) struct Leg {
     /// Whether the agent's phone should answer automatically.
     pub(super) auto_answer: bool,
     /// The agent that this leg's phone displays during a consultation.
-    pub(super) colleague: Option<Name>,
+    pub(super) consulting_agent: Option<Name>,
     /// The music playback position.
     pub(super) music: Music,
     /// The agent whose PSTN phone this leg occupies, if the ACD did not choose that agent.
@@ -108,7 +108,7 @@ impl Leg {
             span: Span::none(),
             inbound_trunk: None,
             auto_answer: false,
-            colleague: None,
+            consulting_agent: None,
             music: Music::default(),
             occupied_agent: None,
             audio_sources: Vec::new(),

@@ -13,7 +13,7 @@ pub fn outcome(last: &Cdr) -> CallOutcome {
         return CallOutcome::Answered;
     }
     CallOutcome::from_unanswered(&LastLeg {
-        was_waiting: last.answered_at.is_some()
+        had_party_on_line: last.answered_at.is_some()
             || last.kind == RequestKind::Inbound
             || last.role.as_deref().is_some_and(|role| role != "customer"),
         was_dialled: last.was_dialled(),

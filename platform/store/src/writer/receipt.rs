@@ -1,6 +1,6 @@
 //! Proves a PostgreSQL commit whose response was lost, by a row that the transaction wrote.
 //!
-//! A transaction ID is no proof: a promoted standby issues the IDs that it never received again.
+//! A transaction ID is no proof: a promoted standby reuses the IDs that it never replicated.
 
 use sea_orm::sea_query::{Expr, LockBehavior, LockType};
 use sea_orm::{

@@ -456,7 +456,7 @@ async fn baresip_calls_and_is_called_with_srtp() {
         format!("<sip:{}@127.0.0.1>;regint=0;mediaenc=srtp-mand;answermode=auto", CUSTOMERS[0]);
     let phone = Softphone::baresip(&account, CALLER_HZ).await;
     let ConversationWorld { world, .. } =
-        &centre::start_with(json!({ "agents": [A.off_duty()] }), |document| {
+        &centre::start_with(json!({ "agents": [A.reachable_when_signed_off()] }), |document| {
             let uri = format!("sip:127.0.0.1:{}", phone.port());
             let trunk = json!({ "name": "secure", "uri": uri, "srtp": "required", "probe_s": 0 });
             document["trunks"].as_array_mut().unwrap().push(trunk);

@@ -50,7 +50,7 @@ impl AgentFixture {
     }
 
     /// The document of an agent who takes calls without signing in.
-    pub(crate) fn off_duty(self) -> Value {
+    pub(crate) fn reachable_when_signed_off(self) -> Value {
         self.document(json!({ "reached_off_duty": true }))
     }
 

@@ -119,7 +119,7 @@ impl Latch {
         if may_take_over && self.allows(from.ip()) { Source::Candidate } else { Source::Foreign }
     }
 
-    /// Latches to this source. Only the SDP address can override it.
+    /// Latches to this source. Unless relatching is on, only the SDP address can override it.
     pub(crate) fn latch_to(&mut self, from: SocketAddr) {
         self.destination = from;
         self.latched = true;

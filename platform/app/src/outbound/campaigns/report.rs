@@ -112,7 +112,7 @@ fn to_app_error(error: StoreError, id: &RequestId) -> AppError {
 pub struct CsvChunk {
     /// Whole lines.
     pub text: String,
-    /// The cursor for the next chunk. `None` at the end of the file.
+    /// The cursor for the next chunk. `None` if this chunk has no rows.
     pub after: Option<u32>,
 }
 

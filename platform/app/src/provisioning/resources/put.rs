@@ -209,7 +209,7 @@ async fn load_original(
     if matching.iter().any(|doc| doc.stored_name() == wanted.stored_name()) {
         return Ok(None);
     }
-    let permit = app.import_capacity().try_acquire()?;
+    let permit = app.import_limiter().try_acquire()?;
     let found = media_blobs::get(reader, &first.stored_name()).await?;
     submitted.blob = found.map(|found| found.original.into());
     Ok(Some(permit))

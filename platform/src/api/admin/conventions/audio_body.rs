@@ -45,7 +45,7 @@ impl<'a> ApiExtractor<'a> for AudioBody {
     ) -> Result<Self> {
         let app = request.data::<App>().ok_or_else(|| Problem(AppError::new(INTERNAL)))?;
         let max_bytes = app.settings().media.max_upload_bytes();
-        let permit = app.import_capacity().try_acquire().map_err(Problem)?;
+        let permit = app.import_limiter().try_acquire().map_err(Problem)?;
         let bytes = body::read(body.take()?, max_bytes).await.map_err(|error| {
             Problem(match error.code {
                 BODY_TOO_LARGE => AppError::field(

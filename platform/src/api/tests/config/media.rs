@@ -138,7 +138,7 @@ async fn invalid_upload_is_rejected_with_field_and_detail() {
 async fn upload_over_capacity_gets_retry_after() {
     let world = World::open().await;
     let mut permits = Vec::new();
-    while let Ok(permit) = world.app.import_capacity().try_acquire() {
+    while let Ok(permit) = world.app.import_limiter().try_acquire() {
         permits.push(permit);
     }
     let refused = put(&world, "/x.mp3", &[], MP3).await;

@@ -51,7 +51,7 @@ impl Task<'_> {
         match target {
             Target::Number { .. } => (leg.row.from_number, leg.permit) = (from, permit),
             Target::Phone { auto_answer, colleague } => {
-                (leg.auto_answer, leg.colleague) = (auto_answer, colleague)
+                (leg.auto_answer, leg.consulting_agent) = (auto_answer, colleague)
             }
             Target::Incoming => self.accept(at, party).await,
         }
@@ -143,8 +143,11 @@ impl Task<'_> {
 
     pub(super) async fn switch_display_to_customer(&mut self, party: Party) {
         let leg = self.leg_mut(party);
-        let agent =
-            leg.colleague.take().and(leg.row.info.as_ref()).and_then(|info| info.agent.clone());
+        let agent = leg
+            .consulting_agent
+            .take()
+            .and(leg.row.info.as_ref())
+            .and_then(|info| info.agent.clone());
         if let Some(agent) = agent {
             let (leg, user) = (self.leg(party).id.clone(), self.customer_display_number(&agent));
             self.engine.send_or_hang_up(engine::Command::Identify { leg, user }).await;

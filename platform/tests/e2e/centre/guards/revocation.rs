@@ -103,7 +103,10 @@ async fn a_browser_token_is_revoked_with_its_agents_password() {
 #[tokio::test]
 async fn a_demoted_supervisor_stops_listening() {
     let lead = json!({ "email": "lead@example.com", "password": PASSWORD, "role": "supervisor" });
-    let agents = [A.off_duty(), B.document(json!({ "queues": null, "user": "lead@example.com" }))];
+    let agents = [
+        A.reachable_when_signed_off(),
+        B.document(json!({ "queues": null, "user": "lead@example.com" })),
+    ];
     let ConversationWorld { world, .. } =
         &centre::start(json!({ "users": [lead], "agents": agents })).await;
     let (a, b) = (A.answering_phone(world).await, B.answering_phone(world).await);

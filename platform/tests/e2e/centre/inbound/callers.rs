@@ -25,7 +25,8 @@ async fn three_level_menu() -> ConversationWorld {
         "wait": { "queue": { "queue": "support" } },
         "end": { "hang_up": {} },
     });
-    centre::start(json!({ "flows": [flow(steps)], "agents": [A.off_duty()] })).await
+    centre::start(json!({ "flows": [flow(steps)], "agents": [A.reachable_when_signed_off()] }))
+        .await
 }
 
 /// Presses a key in each menu and talks to the agent, whose phone it returns.

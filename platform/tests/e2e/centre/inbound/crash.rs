@@ -42,7 +42,7 @@ async fn a_restart_ends_each_call_once_and_places_the_promised_call_back() {
         "end": { "hang_up": {} },
     });
     let support = queue(json!({ "call_back": { "after_s": 0, "say": say(PROMPT), "key": "9" } }));
-    let account = json!({ "flows": [flow(steps)], "queues": [support], "agents": [A.off_duty()] });
+    let account = json!({ "flows": [flow(steps)], "queues": [support], "agents": [A.reachable_when_signed_off()] });
     let ConversationWorld { world, .. } = &mut centre::start(account).await;
     let conversations = set_up_calls(world).await;
     world.node.kill_9();

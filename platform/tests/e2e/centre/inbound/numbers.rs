@@ -122,7 +122,8 @@ async fn a_forward_that_is_diverted_back_to_its_hotline_is_refused() {
 
 #[tokio::test]
 async fn a_withheld_caller_with_a_late_offer_is_served() {
-    let ConversationWorld { world, .. } = &centre::start(json!({ "agents": [A.off_duty()] })).await;
+    let ConversationWorld { world, .. } =
+        &centre::start(json!({ "agents": [A.reachable_when_signed_off()] })).await;
     let agent = A.answering_phone(world).await;
     let caller = dial(world, 0, json!({ "withheld": true, "late_offer": true })).await;
     connected((&caller, CALLER_HZ), (&agent, A.hz)).await;
@@ -135,7 +136,7 @@ async fn a_withheld_caller_with_a_late_offer_is_served() {
 async fn mask_numbers_hides_the_caller_in_every_callback() {
     const MASKED: &str = "138****0051";
     let number = hotline(json!({ "to": { "queue": "support" }, "mask_numbers": true }));
-    let account = json!({ "inbound_numbers": [number], "agents": [A.off_duty()] });
+    let account = json!({ "inbound_numbers": [number], "agents": [A.reachable_when_signed_off()] });
     let ConversationWorld { world, .. } = &centre::start(account).await;
     let agent = A.answering_phone(world).await;
     let caller = dial(world, 0, json!({})).await;
@@ -153,7 +154,7 @@ async fn mask_numbers_hides_the_caller_in_every_callback() {
 #[tokio::test]
 async fn the_back_end_steers_a_number_without_a_destination() {
     let back_end = CustomerServer::start().await;
-    let account = json!({ "inbound_numbers": [hotline(json!({}))], "agents": [A.off_duty()] });
+    let account = json!({ "inbound_numbers": [hotline(json!({}))], "agents": [A.reachable_when_signed_off()] });
     let steer = |document: &mut Value| {
         document["accounts"][0]["applications"][0]["inbound_url"] = back_end.url("/route").into();
     };

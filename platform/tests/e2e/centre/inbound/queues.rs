@@ -64,7 +64,7 @@ async fn waiting_callers_hear_music_and_their_position_and_are_reported() {
 #[tokio::test]
 async fn ring_all_cancels_the_other_phones_with_cause_200() {
     let support = queue(json!({ "strategy": "ring_all" }));
-    let account = json!({ "queues": [support], "agents": [A.off_duty(), B.off_duty()] });
+    let account = json!({ "queues": [support], "agents": [A.reachable_when_signed_off(), B.reachable_when_signed_off()] });
     let ConversationWorld { world, .. } = &centre::start(account).await;
     let (a, b) = (A.phone(world).await, B.phone(world).await);
     let (caller, _) = call_in(world, 0).await;
@@ -82,9 +82,10 @@ async fn ring_all_cancels_the_other_phones_with_cause_200() {
 
 #[tokio::test]
 async fn a_customer_who_returns_a_click_to_call_reaches_the_same_agent() {
-    let second_tier = merged(B.off_duty(), &json!({ "queues": { "support": 2 } }));
+    let second_tier = merged(B.reachable_when_signed_off(), &json!({ "queues": { "support": 2 } }));
     let support = queue(json!({ "same_agent_days": 7 }));
-    let account = json!({ "queues": [support], "agents": [A.off_duty(), second_tier] });
+    let account =
+        json!({ "queues": [support], "agents": [A.reachable_when_signed_off(), second_tier] });
     let ConversationWorld { world, .. } = &centre::start(account).await;
     let (agent, callee) = (B.answering_phone(world).await, customer_phone(world, 0).await);
     let click_to_call = Conversation::start(world, &agent, &callee, &json!({})).await;
