@@ -38,7 +38,9 @@ async fn media_request(
 /// Places a notice with this recording and returns the audio that the callee receives.
 async fn received_audio(world: &World, to: &str, recording: &str) -> Vec<i16> {
     let contents = json!([{ "type": "voice", "content": recording }]);
-    world.api.notice(to, &json!({ "contents": contents, "times": 1 })).await;
+    let notice = world.api.notice(to, &json!({ "contents": contents, "times": 1 })).await;
+    // The recording counts as in use until the call's result is stored.
+    world.customer.wait_for_result(&notice.request_id).await;
     Carrier::recording(&world.carrier().wait_for(to, "ended").await)
 }
 
