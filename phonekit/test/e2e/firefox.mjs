@@ -4,6 +4,8 @@ import { hearEachOther, hears, MUSIC } from "./support/tones.mjs";
 
 scenario("Firefox takes a queue call, holds it and transfers it on the toolbar", async (t) => {
   const a = await t.signIn("1001", { html: SCRIPT_TAGS + IFRAME, isFirefox: true });
+  // Some ESR builds have no mock audio device, so the usual Web Audio tap would never start.
+  a.record = async () => JSON.parse(await a.page.evaluate(async () => JSON.stringify(await globalThis.probe.record())));
   const frame = await a.page.$("#pbFrame");
   const toolbar = await frame.contentFrame();
   // Puppeteer's own click in a frame needs BiDi's `context` locator, which some ESR builds lack.

@@ -29,6 +29,7 @@ export function installProbe({ hz, rate }) {
   const list = navigator.mediaDevices.enumerateDevices.bind(navigator.mediaDevices);
   navigator.mediaDevices.enumerateDevices = async () => (await list()).filter(({ kind }) => !isUnplugged || kind !== "audioinput");
 
+  const audible = () => players.find((player) => player.srcObject && !player.paused && !player.muted)?.srcObject;
   const isReceived = (stream) => peers.some((peer) => peer.getReceivers().some(({ track }) => stream?.getTracks().includes(track)));
 
   window.probe = {
@@ -49,7 +50,7 @@ export function installProbe({ hz, rate }) {
     }),
     /** The last half second that the page played. */
     samples() {
-      const stream = players.find((player) => player.srcObject && !player.paused && !player.muted)?.srcObject;
+      const stream = audible();
       if (!stream) return [];
       if (!taps.has(stream)) {
         const source = context().createMediaStreamSource(stream);
@@ -58,6 +59,18 @@ export function installProbe({ hz, rate }) {
       const samples = new Float32Array(4096);
       taps.get(stream).analyser.getFloatTimeDomainData(samples);
       return [...samples];
+    },
+    /** The next half second that the page plays. Unlike Web Audio, this needs no output device. */
+    async record() {
+      const stream = audible();
+      if (!stream) return [];
+      const recorder = new MediaRecorder(stream);
+      const recorded = new Promise((resolve) => (recorder.ondataavailable = resolve));
+      recorder.start();
+      setTimeout(() => recorder.stop(), 500);
+      const file = await (await recorded).data.arrayBuffer();
+      const audio = await new OfflineAudioContext(1, 1, rate).decodeAudioData(file);
+      return [...audio.getChannelData(0)];
     },
   };
 }
