@@ -68,15 +68,16 @@ class Upgrade(unittest.TestCase):
         """Places the README's calls, and finds them beside the old ones."""
         fixtures.load_data(self.installation, self.fixture)
         with self.installation.dev() as api:
+            expected = [("notice", "0"), ("notice", "1"), ("click", "0")]
+            if self.centre:
+                # First, because an inbound call is refused if other calls have used up `max_cps`.
+                self.call_hotline(api)
+                expected.append(("inbound", "0"))
             digits = [{"type": "digits", "content": "123"}]
             prompt = [{"type": "voice", "content": "prompt1.wav"}, *digits]
             send_notice(api, "13800100001", contents=prompt, finishkey="1")
             send_notice(api, "13800100010", contents=digits)
             click_to_call(api)
-            expected = [("notice", "0"), ("notice", "1"), ("click", "0")]
-            if self.centre:
-                self.call_hotline(api)
-                expected.append(("inbound", "0"))
 
             def added(path, key):
                 old = {item[key] for item in responses.items(self.expected["responses"][path])}
