@@ -14,8 +14,8 @@ use serde_json::json;
 use tokio::sync::{Notify, mpsc};
 use yunling_switch::Switch;
 use yunling_switch_contract::{
-    Codec, Command, Dial, Engine as _, Event, EventKind, EventSink, HangUpReason, LegId, Owner,
-    Peer, Recording, RecordingId, TerminationKind, Transport, TrunkEvent,
+    Codec, Command, ConversationHandle, Dial, Engine as _, Event, EventKind, EventSink,
+    HangUpReason, LegId, Peer, Recording, RecordingId, TerminationKind, Transport, TrunkEvent,
 };
 
 use crate::{control, engine};
@@ -90,7 +90,7 @@ impl Tracker {
         if let Some(dir) = &self.record_dir {
             self.send(Command::Record(Box::new(Recording {
                 id: RecordingId(number),
-                owner: Owner(number),
+                owner: ConversationHandle(number),
                 leg: legs[0].clone(),
                 left: legs[..1].to_vec(),
                 right: legs[1..].to_vec(),
@@ -216,7 +216,7 @@ impl Bridge {
                 let address = if party == 0 { self.callers } else { self.callees };
                 tracker.send(Command::Dial(Box::new(Dial {
                     leg: leg(number.into(), party),
-                    owner: Owner(number.into()),
+                    owner: ConversationHandle(number.into()),
                     attempt: 0,
                     peer: Peer {
                         port: Some(address.port()),

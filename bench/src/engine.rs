@@ -13,8 +13,9 @@ use serde_json::json;
 use tokio::sync::Notify;
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
 use yunling_switch_contract::{
-    Codec, Command, Dial, Engine as _, Event, EventKind, EventSink, HangUpReason, LegId, Owner,
-    Peer, Play, PlayEnd, PlayId, PlayItem, PlayMode, Prompt, Transport, TrunkEvent,
+    Codec, Command, ConversationHandle, Dial, Engine as _, Event, EventKind, EventSink,
+    HangUpReason, LegId, Peer, Play, PlayEnd, PlayId, PlayItem, PlayMode, Prompt, Transport,
+    TrunkEvent,
 };
 
 use crate::control;
@@ -180,7 +181,7 @@ impl Engine {
             }
             tracker.send(Command::Dial(Box::new(Dial {
                 leg: LegId::new(format!("CA10000202601011200000000{number:08}")),
-                owner: Owner(number.into()),
+                owner: ConversationHandle(number.into()),
                 attempt: 0,
                 peer: peer.clone(),
                 to: format!("138{number:08}"),

@@ -12,8 +12,8 @@ use yunling_app::config::settings::Settings;
 use yunling_carrier_sim::{Carrier, Options};
 use yunling_switch::SipListen;
 use yunling_switch_contract::{
-    Codec, Command, Dial, Engine as _, EventKind, HangUpReason, LegId, MediaStats, Owner, Peer,
-    Play, PlayId, PlayItem, PlayMode, Transport,
+    Codec, Command, ConversationHandle, Dial, Engine as _, EventKind, HangUpReason, LegId,
+    MediaStats, Peer, Play, PlayId, PlayItem, PlayMode, Transport,
 };
 
 use super::ports::Running;
@@ -110,7 +110,7 @@ async fn dial_and_play(engine: &mut TempEngine, to: SocketAddr) -> anyhow::Resul
     peer.port = Some(to.port());
     let dial = Dial {
         leg: leg.clone(),
-        owner: Owner(0),
+        owner: ConversationHandle(0),
         attempt: 0,
         peer,
         to: TEST_NUMBER.to_owned(),

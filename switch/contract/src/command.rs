@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use crate::{Codec, LegId, Orphan, Owner, Peer, Prompt, Recording, RecordingId, Tap};
+use crate::{Codec, ConversationHandle, LegId, Orphan, Peer, Prompt, Recording, RecordingId, Tap};
 
 /// A command from the platform to the engine.
 #[derive(Debug, Clone)]
@@ -38,7 +38,7 @@ pub enum Command {
     Record(Box<Recording>),
     /// Stop a recording. Does nothing if the ID is unknown.
     StopRecording {
-        owner: Owner,
+        owner: ConversationHandle,
         /// The leg that the recording's event is reported on.
         leg: LegId,
         recording: RecordingId,
@@ -62,7 +62,7 @@ pub enum Command {
         /// The orphaned leg.
         leg: LegId,
         /// Returned with the event.
-        owner: Owner,
+        owner: ConversationHandle,
         /// The stored state of the call.
         orphan: Box<Orphan>,
     },
@@ -142,7 +142,7 @@ impl Command {
 pub struct Dial {
     pub leg: LegId,
     /// Returned with every event of the leg.
-    pub owner: Owner,
+    pub owner: ConversationHandle,
     /// The attempt number, starting at 0. Part of the Call-ID, From tag and branch.
     pub attempt: u8,
     /// The trunk.

@@ -1,13 +1,14 @@
 use std::time::Instant;
 
 use crate::{
-    Codec, DialogState, DtmfSource, LegId, OrphanOutcome, Owner, PlayId, RecordingId, Termination,
+    Codec, ConversationHandle, DialogState, DtmfSource, LegId, OrphanOutcome, PlayId, RecordingId,
+    Termination,
 };
 
 /// An event on a leg.
 #[derive(Debug, Clone)]
 pub struct Event {
-    pub owner: Owner,
+    pub owner: ConversationHandle,
     pub leg: LegId,
     /// When the engine observed the event.
     pub at: Instant,

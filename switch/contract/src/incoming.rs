@@ -4,7 +4,7 @@ use core::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
-use crate::{Codec, DialogState, LegId, Owner, Peer, PhoneId};
+use crate::{Codec, ConversationHandle, DialogState, LegId, Peer, PhoneId};
 
 /// Identifies an INVITE until the platform accepts or refuses it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -93,7 +93,7 @@ pub struct Accept {
     /// The new leg.
     pub leg: LegId,
     /// Returned with every event of the leg.
-    pub owner: Owner,
+    pub owner: ConversationHandle,
     /// The trunk; absent for a phone.
     pub peer: Option<Peer>,
     /// The allowed codecs, best first.

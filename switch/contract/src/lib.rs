@@ -5,7 +5,7 @@
 //! honour the guarantees documented on each command and event.
 //!
 //! A *leg* is one party's call. The engine knows nothing of tenants, conversation rules or the
-//! database. An [`Owner`] is an opaque number that it returns with every event.
+//! database. A [`ConversationHandle`] is an opaque number that it returns with every event.
 
 mod codec;
 mod command;
@@ -77,7 +77,7 @@ impl fmt::Display for LegId {
 
 /// The platform's handle for a leg's owner (a conversation task). Opaque to the engine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct Owner(pub u64);
+pub struct ConversationHandle(pub u64);
 
 /// A call engine.
 pub trait Engine: Send + Sync + 'static {

@@ -3,7 +3,7 @@
 use core::net::SocketAddr;
 use std::sync::Arc;
 
-use crate::{LegId, Owner};
+use crate::{ConversationHandle, LegId};
 
 /// A phone's SIP identity: `user@account`, or `user.account` in any domain.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -57,7 +57,7 @@ const fn reachable() -> bool {
 pub struct DialPhone {
     pub leg: LegId,
     /// Returned with every event of the leg.
-    pub owner: Owner,
+    pub owner: ConversationHandle,
     pub phone: PhoneId,
     /// The WebPhone's page. `None` calls the reachable SIP phones, newest first.
     pub page: Option<String>,

@@ -1,6 +1,6 @@
 use std::path::PathBuf;
 
-use crate::{LegId, Owner};
+use crate::{ConversationHandle, LegId};
 
 /// Identifies a recording. Never reused within a process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -17,7 +17,7 @@ pub struct RecordingId(pub u64);
 pub struct Recording {
     pub id: RecordingId,
     /// Returned with the recording's event.
-    pub owner: Owner,
+    pub owner: ConversationHandle,
     /// The leg that the recording's event is reported on.
     pub leg: LegId,
     /// The legs in the left channel. A leg that does not exist yet is recorded once it does.

@@ -2,12 +2,12 @@ use core::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
-use crate::{LegId, Owner, Transport};
+use crate::{ConversationHandle, LegId, Transport};
 
 /// A leg's SIP message as sent or received, with secrets removed. Used for troubleshooting.
 #[derive(Debug, Clone)]
 pub struct SipTrace {
-    pub owner: Owner,
+    pub owner: ConversationHandle,
     pub leg: LegId,
     /// The leg's dial attempt.
     pub attempt: u8,

@@ -7,7 +7,8 @@ use std::sync::Arc;
 use tokio::sync::{Mutex, mpsc};
 use tracing::Instrument as _;
 use yunling_switch_contract::{
-    Command, EventKind, LegId, MediaStats, Owner, PlayEnd, Recording, Termination, TerminationKind,
+    Command, ConversationHandle, EventKind, LegId, MediaStats, PlayEnd, Recording, Termination,
+    TerminationKind,
 };
 
 use super::leg::Setup;
@@ -99,7 +100,7 @@ fn record(core: &Core, recording: Recording) {
 fn register_leg(
     core: &Arc<Core>,
     leg: &LegId,
-    owner: Owner,
+    owner: ConversationHandle,
 ) -> Option<(LegReceivers, LegReporter)> {
     match core.registry.register(leg, owner) {
         Some(receivers) => {

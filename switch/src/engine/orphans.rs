@@ -7,7 +7,9 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tokio::time::sleep_until;
-use yunling_switch_contract::{LegId, Orphan, OrphanOutcome, Owner, Termination, TerminationKind};
+use yunling_switch_contract::{
+    ConversationHandle, LegId, Orphan, OrphanOutcome, Termination, TerminationKind,
+};
 
 use super::registry::Registry;
 use super::reporter::OrphanReporter;
@@ -19,7 +21,7 @@ use crate::sip::invite::Invite;
 use crate::sip::orphans::{OrphanCleanup, Output};
 use crate::sip::stack::{ConnectedServer, Unreachable};
 
-pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orphan) {
+pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: ConversationHandle, orphan: Orphan) {
     let mut reporter = OrphanReporter::new(Arc::clone(&core), leg.clone(), owner);
     if core.registry.is_live(&leg) {
         // A platform bug: a live leg is not an orphan.

@@ -13,7 +13,9 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use tokio::sync::{Notify, mpsc};
-use yunling_switch_contract::{HangUpReason, LegId, Owner, PlayId, PlayItem, PlayMode};
+use yunling_switch_contract::{
+    ConversationHandle, HangUpReason, LegId, PlayId, PlayItem, PlayMode,
+};
 
 use super::out_of_dialog::{OutOfDialog, OutOfDialogSender};
 use crate::phones::KEEP_ALIVE;
@@ -77,7 +79,7 @@ impl HangUpLatch {
 
 /// The sending side of a live leg's command channels.
 struct LegEntry {
-    owner: Owner,
+    owner: ConversationHandle,
     commands: mpsc::Sender<LegCommand>,
     hang_up: Arc<HangUpLatch>,
 }
@@ -176,7 +178,7 @@ impl Registry {
     }
 
     /// Registers a leg. Returns `None` if its ID is in use.
-    pub(super) fn register(&self, leg: &LegId, owner: Owner) -> Option<LegReceivers> {
+    pub(super) fn register(&self, leg: &LegId, owner: ConversationHandle) -> Option<LegReceivers> {
         let mut legs = self.legs.lock();
         if legs.contains_key(leg) {
             return None;
@@ -210,7 +212,7 @@ impl Registry {
         &self,
         leg: &LegId,
         command: LegCommand,
-    ) -> Result<(), (Owner, LegCommand)> {
+    ) -> Result<(), (ConversationHandle, LegCommand)> {
         // Sent under the lock, so that no command arrives after `close_commands`.
         let legs = self.legs.lock();
         let Some(entry) = legs.get(leg) else { return Ok(()) };
@@ -419,14 +421,14 @@ mod tests {
     async fn leg_id_is_unique_and_live_until_its_last_event() {
         let registry = registry(Duration::ZERO);
         let leg = LegId::new("CA1");
-        let _receivers = registry.register(&leg, Owner(1)).unwrap();
-        assert!(registry.register(&leg, Owner(2)).is_none());
+        let _receivers = registry.register(&leg, ConversationHandle(1)).unwrap();
+        assert!(registry.register(&leg, ConversationHandle(2)).is_none());
         registry.close_commands(&leg);
         assert_eq!(registry.live_legs(), 1);
         assert!(!registry.wait_until_idle(Duration::from_millis(1)).await);
         registry.leg_ended();
         assert!(registry.wait_until_idle(Duration::from_millis(1)).await);
-        assert!(registry.register(&leg, Owner(2)).is_some());
+        assert!(registry.register(&leg, ConversationHandle(2)).is_some());
     }
 
     #[test]

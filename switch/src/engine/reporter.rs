@@ -1,12 +1,11 @@
 //! Guarantees exactly one last event per leg, even if its task is dropped.
-//!
-//! An *owner* is the conversation that a leg belongs to.
 
 use std::sync::Arc;
 use std::time::Instant;
 
 use yunling_switch_contract::{
-    Event, EventKind, LegId, MediaStats, OrphanOutcome, Owner, Termination, TerminationKind,
+    ConversationHandle, Event, EventKind, LegId, MediaStats, OrphanOutcome, Termination,
+    TerminationKind,
 };
 
 use super::{Core, stats};
@@ -16,13 +15,13 @@ use super::{Core, stats};
 pub(super) struct LegReporter {
     core: Arc<Core>,
     pub leg: LegId,
-    pub owner: Owner,
+    pub owner: ConversationHandle,
     ended: bool,
 }
 
 impl LegReporter {
     /// The leg must already be registered.
-    pub(super) fn new(core: Arc<Core>, leg: LegId, owner: Owner) -> Self {
+    pub(super) fn new(core: Arc<Core>, leg: LegId, owner: ConversationHandle) -> Self {
         stats::leg_started();
         Self { core, leg, owner, ended: false }
     }
@@ -67,12 +66,12 @@ impl Drop for LegReporter {
 pub(super) struct OrphanReporter {
     core: Arc<Core>,
     leg: LegId,
-    owner: Owner,
+    owner: ConversationHandle,
     done: bool,
 }
 
 impl OrphanReporter {
-    pub(super) fn new(core: Arc<Core>, leg: LegId, owner: Owner) -> Self {
+    pub(super) fn new(core: Arc<Core>, leg: LegId, owner: ConversationHandle) -> Self {
         Self { core, leg, owner, done: false }
     }
 
@@ -90,6 +89,6 @@ impl Drop for OrphanReporter {
     }
 }
 
-pub(super) fn deliver(core: &Core, leg: &LegId, owner: Owner, kind: EventKind) {
+pub(super) fn deliver(core: &Core, leg: &LegId, owner: ConversationHandle, kind: EventKind) {
     core.sink.deliver(Event { owner, leg: leg.clone(), at: Instant::now(), kind });
 }

@@ -15,7 +15,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, RwLock};
-use yunling_switch_contract::{EventSink, LegId, Owner, SipTrace, TraceDirection, TrunkTrace};
+use yunling_switch_contract::{
+    ConversationHandle, EventSink, LegId, SipTrace, TraceDirection, TrunkTrace,
+};
 
 use crate::sip::stack::{Message, MessageObserver, MessagePath};
 
@@ -55,7 +57,7 @@ struct TracedCall {
 #[derive(Clone)]
 enum TraceTarget {
     Leg {
-        owner: Owner,
+        owner: ConversationHandle,
         leg: LegId,
         attempt: u8,
     },
@@ -97,7 +99,7 @@ impl Tracer {
     pub(super) fn follow(
         self: &Arc<Self>,
         call_id: &str,
-        owner: Owner,
+        owner: ConversationHandle,
         leg: &LegId,
         attempt: u8,
     ) -> Option<TraceGuard> {
@@ -307,7 +309,7 @@ mod tests {
     fn call_messages_are_traced_without_secrets() {
         let sink = Arc::new(CapturingSink::default());
         let tracer = Tracer::new(Arc::clone(&sink) as _, Duration::from_secs(32));
-        let guard = tracer.follow("i", Owner(7), &LegId::new("CA1"), 1).unwrap();
+        let guard = tracer.follow("i", ConversationHandle(7), &LegId::new("CA1"), 1).unwrap();
         tracer.sent(REQUEST.as_bytes(), path(), Instant::now());
         tracer.sent(
             REQUEST.replace("Call-ID: i", "Call-ID: other").as_bytes(),
@@ -323,7 +325,7 @@ mod tests {
         let traced: Vec<_> = messages.iter().map(|item| (item.direction, item.attempt)).collect();
         let (sent, received) = (TraceDirection::Sent, TraceDirection::Received);
         assert_eq!(traced, [(sent, 1), (received, 1), (sent, 1)]);
-        assert_eq!(messages[0].owner, Owner(7));
+        assert_eq!(messages[0].owner, ConversationHandle(7));
         let request = REQUEST.replace("username=\"u\", response=\"0123456789abcdef\"", REDACTED);
         assert_eq!(*messages[0].message, request);
         let response = &messages[1].message;
@@ -360,10 +362,10 @@ mod tests {
         let tracer = Tracer::new(Arc::new(CapturingSink::default()) as _, Duration::ZERO);
         let leg = LegId::new("CA1");
         for _ in 0..3 {
-            drop(tracer.follow("i", Owner(1), &leg, 0));
+            drop(tracer.follow("i", ConversationHandle(1), &leg, 0));
         }
-        let live_guard = tracer.follow("i", Owner(1), &leg, 0);
-        drop(tracer.follow("j", Owner(1), &leg, 0));
+        let live_guard = tracer.follow("i", ConversationHandle(1), &leg, 0);
+        drop(tracer.follow("j", ConversationHandle(1), &leg, 0));
         tracer.calls.write().remove_expired(Instant::now());
         assert_eq!(tracer.calls.read().traced.len(), 1, "only the re-followed call remains");
         drop(live_guard);
@@ -373,7 +375,7 @@ mod tests {
     fn nothing_is_traced_when_tracing_is_off() {
         let sink = Arc::new(CapturingSink { is_disabled: true, ..CapturingSink::default() });
         let tracer = Tracer::new(Arc::clone(&sink) as _, Duration::from_secs(32));
-        assert!(tracer.follow("i", Owner(1), &LegId::new("CA1"), 0).is_none());
+        assert!(tracer.follow("i", ConversationHandle(1), &LegId::new("CA1"), 0).is_none());
         tracer.sent(REQUEST.as_bytes(), path(), Instant::now());
         assert!(sink.messages.lock().is_empty());
     }

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use yunling_switch_contract::{
-    DtmfSource, Event, EventKind, EventSink, LegId, Owner, PlayEnd, PlayId,
+    ConversationHandle, DtmfSource, Event, EventKind, EventSink, LegId, PlayEnd, PlayId,
 };
 
 /// The sink, and the fields common to all of a leg's events.
 pub(crate) struct LegEvents {
-    pub(super) owner: Owner,
+    pub(super) owner: ConversationHandle,
     pub(super) leg: LegId,
     pub(super) sink: Arc<dyn EventSink>,
 }

@@ -10,7 +10,6 @@ use yunling_switch_contract::{
 
 use super::dtmf::queue::{DtmfPacket, DtmfQueue};
 use super::events::LegEvents;
-use super::flow::Flow;
 use super::handle::{EndGuard, LegKey, LegShared};
 use super::mixer::jitter_buffer::JitterBuffer;
 use super::mixer::packet_batch::{ClockPair, PacketBatch, PacketMeta, PayloadKind};
@@ -19,6 +18,7 @@ use super::mixer::timeline::clip;
 use super::playout::Playout;
 use super::rtp::header;
 use super::rtp::silence::Silence;
+use super::session::MediaSession;
 use super::shard::meter::Meter;
 use super::shard::wheel;
 use super::taps::Taps;
@@ -49,7 +49,7 @@ pub(super) struct Leg {
     events: LegEvents,
     sockets: LegSockets,
     /// `None` until the first connect.
-    flow: Option<Flow>,
+    session: Option<MediaSession>,
     playout: Option<Playout>,
     /// A play that is mixed over the leg's other audio.
     overlay: Option<Playout>,
@@ -72,7 +72,7 @@ impl Leg {
             key,
             events,
             sockets,
-            flow: None,
+            session: None,
             playout: None,
             overlay: None,
             dtmf_awaited: false,
@@ -107,15 +107,15 @@ impl Leg {
     ) -> bool {
         let previous = self.sockets.srtp.take();
         self.sockets.srtp = params.srtp.map(|keys| Srtp::new(keys, previous));
-        let is_first = match &mut self.flow {
-            Some(flow) => {
-                flow.update(params, now);
+        let is_first = match &mut self.session {
+            Some(session) => {
+                session.update(params, now);
                 false
             }
             None => {
                 // Earlier packets must not be used for latching.
                 self.sockets.drain(requested_at);
-                self.flow = Some(Flow::new(params, now));
+                self.session = Some(MediaSession::new(params, now));
                 true
             }
         };
@@ -125,12 +125,14 @@ impl Leg {
 
     /// The time between frames, in slots of the wheel.
     pub(super) fn period(&self) -> u64 {
-        wheel::period(self.flow.as_ref().map_or(DEFAULT_FRAME_MS, |flow| flow.params.frame_ms()))
+        wheel::period(
+            self.session.as_ref().map_or(DEFAULT_FRAME_MS, |session| session.params.frame_ms()),
+        )
     }
 
     /// Starts a play, interrupting the current play or overlay. It is refused before the answer.
     pub(super) fn play(&mut self, play: PlayId, items: Vec<PlayItem>, mode: PlayMode) {
-        let Some(flow) = self.flow.as_mut().filter(|flow| flow.is_answered()) else {
+        let Some(session) = self.session.as_mut().filter(|session| session.is_answered()) else {
             self.events.play_finished(play, PlayEnd::Refused);
             return;
         };
@@ -140,7 +142,7 @@ impl Leg {
                 self.overlay = Some(Playout::new(play, items));
             }
             PlayMode::Once | PlayMode::Repeated => {
-                flow.sender.begin_spurt();
+                session.sender.begin_spurt();
                 self.finish_play(PlayEnd::Interrupted);
                 self.playout = Some(match mode {
                     PlayMode::Repeated => Playout::repeated(play, items),
@@ -160,14 +162,15 @@ impl Leg {
 
     /// The number of samples in each frame that the leg sends.
     pub(super) fn frame_samples(&self) -> usize {
-        let ms = self.flow.as_ref().map_or(DEFAULT_FRAME_MS, |flow| flow.params.frame_ms());
+        let ms =
+            self.session.as_ref().map_or(DEFAULT_FRAME_MS, |session| session.params.frame_ms());
         usize::from(ms) * usize::from(SAMPLES_PER_MS)
     }
 
     /// Queues the peer's packets for listeners that mix them.
     pub(super) fn buffer_for_mix(&mut self, batch: &PacketBatch, now: ClockPair) {
-        let Some(flow) = &mut self.flow else { return };
-        let buffer = flow.jitter_buffer.get_or_insert_with(|| Box::new(JitterBuffer::new()));
+        let Some(session) = &mut self.session else { return };
+        let buffer = session.jitter_buffer.get_or_insert_with(|| Box::new(JitterBuffer::new()));
         for (meta, payload) in batch.packets() {
             buffer.write(meta, payload, now.arrival(meta));
         }
@@ -175,7 +178,9 @@ impl Leg {
 
     /// Adds the peer's frame that ends at a position to a mix.
     pub(super) fn add_to(&mut self, position: i64, mix: &mut [i32]) {
-        if let Some(buffer) = self.flow.as_mut().and_then(|flow| flow.jitter_buffer.as_mut()) {
+        if let Some(buffer) =
+            self.session.as_mut().and_then(|session| session.jitter_buffer.as_mut())
+        {
             buffer.add_to(position, mix);
         }
     }
@@ -189,9 +194,9 @@ impl Leg {
         buffer: &mut [u8; DATAGRAM_LEN],
         meter: &mut Meter,
     ) {
-        let can_hear = |flow: &&mut Flow| flow.params.send && flow.is_answered();
-        let Some(flow) = self.flow.as_mut().filter(can_hear) else { return };
-        if self.playout.is_some() || flow.has_dtmf() {
+        let can_hear = |session: &&mut MediaSession| session.params.send && session.is_answered();
+        let Some(session) = self.session.as_mut().filter(can_hear) else { return };
+        if self.playout.is_some() || session.has_dtmf() {
             return;
         }
         if let Some(taps) = self.taps.as_mut().filter(|_| !dtmf_only) {
@@ -200,13 +205,13 @@ impl Leg {
         let now = Instant::now();
         let is_forwarded = |meta: &PacketMeta| !dtmf_only || meta.kind == PayloadKind::Event;
         for packet in batch.packets().filter(|packet| is_forwarded(packet.0)) {
-            if flow.relay.try_acquire(now) {
+            if session.relay.try_acquire(now) {
                 let on_sent = |was_sent| meter.count_relayed(was_sent);
-                flow.with_relay(&mut self.sockets, buffer, on_sent, |relay, output| {
+                session.with_relay(&mut self.sockets, buffer, on_sent, |relay, output| {
                     relay.forward(packet, output, now)
                 });
             } else {
-                flow.sender.omit(packet.0);
+                session.sender.omit(packet.0);
                 meter.count_relayed(false);
             }
         }
@@ -237,14 +242,14 @@ impl Leg {
     }
 
     pub(super) fn send_dtmf(&mut self, digits: &str) {
-        if let Some(flow) = &mut self.flow {
-            flow.queue_dtmf(digits);
+        if let Some(session) = &mut self.session {
+            session.queue_dtmf(digits);
         }
     }
 
     /// Reports and queues a digit received by SIP INFO, unless it also arrived in the media.
     pub(super) fn on_info_dtmf(&mut self, key: char) {
-        if self.flow.as_mut().is_some_and(|flow| !flow.receiver.on_info_dtmf(key)) {
+        if self.session.as_mut().is_some_and(|session| !session.receiver.on_info_dtmf(key)) {
             return;
         }
         self.events.dtmf(key, DtmfSource::Info);
@@ -272,42 +277,42 @@ impl Leg {
         buffer: &mut [u8; DATAGRAM_LEN],
         meter: &mut Meter,
     ) {
-        let Some(flow) = &mut self.flow else { return };
-        if !flow.is_answered() && flow.receiver.poll_early_audio_stopped(due.at) {
+        let Some(session) = &mut self.session else { return };
+        if !session.is_answered() && session.receiver.poll_early_audio_stopped(due.at) {
             self.events.early_audio_stopped();
         }
-        let codec = flow.params.codec;
-        let samples = u16::from(flow.params.frame_ms()) * SAMPLES_PER_MS;
-        let carries_dtmf = flow.has_dtmf() || flow.relay.is_sending_dtmf(due.at);
-        if flow.params.send && (carries_dtmf || due.is_relayed && self.playout.is_none()) {
+        let codec = session.params.codec;
+        let samples = u16::from(session.params.frame_ms()) * SAMPLES_PER_MS;
+        let carries_dtmf = session.has_dtmf() || session.relay.is_sending_dtmf(due.at);
+        if session.params.send && (carries_dtmf || due.is_relayed && self.playout.is_none()) {
             let on_sent = |was_sent| meter.count_relayed(was_sent);
-            flow.with_relay(&mut self.sockets, buffer, on_sent, |relay, output| {
+            session.with_relay(&mut self.sockets, buffer, on_sent, |relay, output| {
                 relay.flush_if_idle(output, due.at);
             });
         } else {
-            flow.relay.discard();
+            session.relay.discard();
         }
-        let sent_dtmf = flow.send_dtmf(samples, &mut self.sockets, buffer, due.at);
+        let sent_dtmf = session.send_dtmf(samples, &mut self.sockets, buffer, due.at);
         let datagram = &mut buffer[..header::HEADER_LEN + usize::from(samples)];
         let (header, payload) = datagram.split_at_mut(header::HEADER_LEN);
 
         let mut filled = 0;
         let mut finished_play = None;
         // On hold, the play is paused and passes no mark.
-        let can_advance = |playout: &&mut Playout| flow.params.send || playout.is_finished();
+        let can_advance = |playout: &&mut Playout| session.params.send || playout.is_finished();
         if let Some(playout) = self.playout.as_mut().filter(can_advance) {
             let play = playout.play();
             filled = playout.fill(payload, codec, |mark| self.events.play_mark(play, mark));
             finished_play = (filled == 0).then_some(play);
         }
         let is_playing = self.playout.is_some() && finished_play.is_none();
-        if let Some(taps) = self.taps.as_mut().filter(|_| !is_playing && flow.params.send) {
+        if let Some(taps) = self.taps.as_mut().filter(|_| !is_playing && session.params.send) {
             filled = taps.fill_frame(payload, codec);
         }
         let mut finished_overlay = None;
         let mut is_mixing = false;
         match background {
-            Some(mix) if !is_playing && flow.is_answered() => {
+            Some(mix) if !is_playing && session.is_answered() => {
                 is_mixing = true;
                 finished_overlay =
                     add_overlay(&mut self.overlay, codec, payload, mix, &self.events);
@@ -318,37 +323,38 @@ impl Leg {
             _ => payload[filled..].fill(codec.silence()),
         }
 
-        flow.skip_slots(due.skipped_slots);
+        session.skip_slots(due.skipped_slots);
         let is_relay_sending = if is_mixing {
-            flow.relay.is_sending_dtmf(due.at)
+            session.relay.is_sending_dtmf(due.at)
         } else {
-            flow.relay.is_active(due.at) || flow.relay.awaits_audio(due.at)
+            session.relay.is_active(due.at) || session.relay.awaits_audio(due.at)
         };
-        if sent_dtmf || (is_relay_sending && !is_playing && filled == 0 && !flow.has_dtmf()) {
+        if sent_dtmf || (is_relay_sending && !is_playing && filled == 0 && !session.has_dtmf()) {
             // Send no frame: the peer is getting relayed packets or DTMF instead.
-        } else if flow.take_send_slot(due.at) {
+        } else if session.take_send_slot(due.at) {
             if let Some(taps) = &mut self.taps {
                 taps.on_sent(payload, codec);
             }
-            let rtp_header = flow.sender.next_header(flow.params.audio_type(), samples, due.at);
+            let rtp_header =
+                session.sender.next_header(session.params.audio_type(), samples, due.at);
             header.copy_from_slice(&rtp_header.to_bytes());
-            let was_sent = self.sockets.send_rtp(datagram, flow.receiver.peer());
+            let was_sent = self.sockets.send_rtp(datagram, session.receiver.peer());
             if was_sent {
-                flow.sender.on_sent(usize::from(samples));
+                session.sender.on_sent(usize::from(samples));
             }
             let lateness = due.at.elapsed();
-            flow.max_lateness = flow.max_lateness.max(lateness);
+            session.max_lateness = session.max_lateness.max(lateness);
             meter.count_frame(was_sent, lateness);
         } else {
-            flow.sender.skip_on_hold(u32::from(samples));
+            session.sender.skip_on_hold(u32::from(samples));
         }
         if let Some(taps) = &mut self.taps {
             taps.tick(usize::from(samples));
         }
         if let Some(webrtc) = &mut self.sockets.webrtc {
             webrtc.on_timer(&self.sockets.rtp, due.at);
-        } else if flow.rtcp.is_due(due.at) {
-            flow.send_report(&mut self.sockets, due.at, false);
+        } else if session.rtcp.is_due(due.at) {
+            session.send_report(&mut self.sockets, due.at, false);
         }
         if let Some(play) = finished_play {
             self.playout = None;
@@ -368,18 +374,18 @@ impl Leg {
         batch: &mut PacketBatch,
         meter: &mut Meter,
     ) {
-        let Some(flow) = &mut self.flow else {
+        let Some(session) = &mut self.session else {
             recv_buffers.receive(self.socket(port), |_| ());
             return;
         };
         if self.taps.is_some() {
             batch.set_wanted();
         }
-        self.sockets.receive(port, recv_buffers, flow.params.remote, |datagram| match port {
+        self.sockets.receive(port, recv_buffers, session.params.remote, |datagram| match port {
             Port::Rtp => {
-                flow.receiver.on_datagram(datagram, &flow.params, &self.events, batch, meter)
+                session.receiver.on_datagram(datagram, &session.params, &self.events, batch, meter)
             }
-            Port::Rtcp => flow.rtcp.on_datagram(datagram, &flow.sender, meter),
+            Port::Rtcp => session.rtcp.on_datagram(datagram, &session.sender, meter),
         });
         if let Some(taps) = &mut self.taps {
             taps.on_packets(TapTrack::Inbound, batch);
@@ -388,8 +394,8 @@ impl Leg {
 
     /// Reports the peer's silence if it has exceeded `timeout`.
     pub(super) fn check_silence(&mut self, timeout: Duration, now: Instant) {
-        let flow = self.flow.as_mut();
-        match flow.and_then(|flow| flow.check_silence(&self.sockets, timeout, now)) {
+        let session = self.session.as_mut();
+        match session.and_then(|session| session.check_silence(&self.sockets, timeout, now)) {
             Some(Silence::Lost(silence)) => self.events.media_lost(silence),
             Some(Silence::OnHold(since)) => self.end_guard.0.report_silent_hold(since),
             None => {}
@@ -398,9 +404,9 @@ impl Leg {
 
     /// Ends the media: stores the statistics, sends an RTCP BYE and finishes the plays.
     pub(super) fn end(&mut self) {
-        if let Some(flow) = &mut self.flow {
-            self.end_guard.set_stats(flow.stats());
-            flow.send_report(&mut self.sockets, Instant::now(), true);
+        if let Some(session) = &mut self.session {
+            self.end_guard.set_stats(session.stats());
+            session.send_report(&mut self.sockets, Instant::now(), true);
         }
         self.finish_play(PlayEnd::LegEnded);
         self.finish_overlay(PlayEnd::LegEnded);
@@ -430,9 +436,9 @@ impl Leg {
     }
 
     fn update_detector(&mut self) {
-        if let Some(flow) = &mut self.flow {
+        if let Some(session) = &mut self.session {
             // Gateways send tones even after negotiating telephone-event.
-            flow.receiver.set_tone_detection(self.dtmf_awaited && flow.is_answered());
+            session.receiver.set_tone_detection(self.dtmf_awaited && session.is_answered());
         }
     }
 }

@@ -35,7 +35,6 @@
 
 mod config;
 mod events;
-mod flow;
 mod g711;
 mod handle;
 mod leg;
@@ -43,6 +42,7 @@ mod params;
 mod plane;
 mod playout;
 mod recordings;
+mod session;
 mod shard;
 mod taps;
 

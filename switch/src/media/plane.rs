@@ -1,6 +1,4 @@
 //! Starts and stops the shards (media threads), and opens legs on them.
-//!
-//! An [`Owner`] is the conversation that a leg belongs to.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr, UdpSocket};
@@ -13,7 +11,9 @@ use std::time::{Duration, Instant};
 use nix::sys::eventfd::{EfdFlags, EventFd};
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
-use yunling_switch_contract::{EventSink, LegId, Owner, PortReservation, Recording, RecordingId};
+use yunling_switch_contract::{
+    ConversationHandle, EventSink, LegId, PortReservation, Recording, RecordingId,
+};
 
 use super::events::LegEvents;
 use super::handle::{Command, EndGuard, LegKey, LegShared, ShardLink};
@@ -117,7 +117,11 @@ impl MediaPlane {
     }
 
     #[cfg(test)]
-    pub(crate) fn open(&self, leg: LegId, owner: Owner) -> Result<MediaLeg, MediaOpenError> {
+    pub(crate) fn open(
+        &self,
+        leg: LegId,
+        owner: ConversationHandle,
+    ) -> Result<MediaLeg, MediaOpenError> {
         self.open_with(leg, owner, None)
     }
 
@@ -129,7 +133,7 @@ impl MediaPlane {
     pub(crate) fn open_with(
         &self,
         leg: LegId,
-        owner: Owner,
+        owner: ConversationHandle,
         reservation: Option<PortReservation>,
     ) -> Result<MediaLeg, MediaOpenError> {
         let lease = self
@@ -170,7 +174,7 @@ impl MediaPlane {
     }
 
     /// Stops a recording if it is running.
-    pub(crate) fn stop_recording(&self, owner: Owner, id: RecordingId) {
+    pub(crate) fn stop_recording(&self, owner: ConversationHandle, id: RecordingId) {
         if let Some(shard) = self.affinity.shard_of(owner)
             && !self.shards[shard].send(Command::StopRecording(id))
         {

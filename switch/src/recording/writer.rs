@@ -11,7 +11,9 @@ use std::thread::JoinHandle;
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use yunling_switch_contract::{Event, EventKind, EventSink, LegId, Owner, RecordingId};
+use yunling_switch_contract::{
+    ConversationHandle, Event, EventKind, EventSink, LegId, RecordingId,
+};
 
 use super::wav_file::{WavFile, duration_ms};
 
@@ -22,7 +24,7 @@ const QUEUE_CAPACITY: usize = 1_024;
 /// The recipient of a recording's final event.
 #[derive(Debug, Clone)]
 pub(crate) struct RecordingOwner {
-    pub(crate) owner: Owner,
+    pub(crate) owner: ConversationHandle,
     pub(crate) leg: LegId,
 }
 
@@ -205,7 +207,7 @@ mod tests {
         let events = Arc::new(EventLog::default());
         let mut files = Files { sink: Arc::clone(&events) as _, open: HashMap::new() };
         let id = RecordingId(1);
-        let owner = RecordingOwner { owner: Owner(7), leg: LegId::new("a") };
+        let owner = RecordingOwner { owner: ConversationHandle(7), leg: LegId::new("a") };
         let file = WavFile::for_test(std::path::Path::new("/dev/full"), &folder.path().join("a"));
         files.open.insert(id, OpenRecording { owner, file });
         files.append(id, |file| file.append(&[1; 16_000], 16_000));
@@ -226,7 +228,7 @@ mod tests {
         let events = Arc::new(EventLog::default());
         let recorder = Recorder::start(Arc::clone(&events) as _).unwrap();
         let link = recorder.link();
-        let owner = RecordingOwner { owner: Owner(7), leg: LegId::new("a") };
+        let owner = RecordingOwner { owner: ConversationHandle(7), leg: LegId::new("a") };
         let path = folder.path().join("deep/a.wav");
         let (id, other) = (RecordingId(1), RecordingId(2));
         for command in [

@@ -105,7 +105,7 @@ impl Operator {
     }
 }
 
-/// Read access, except to masked numbers.
+/// Read access, except to unmasked numbers and the audit log.
 const READ_SCOPES: [Scope; 5] = [
     Scope::ReadCalls,
     Scope::ReadRecordings,

@@ -20,7 +20,7 @@ use crate::calls::context::CallContext;
 use crate::calls::dispatch::admission::Share;
 use crate::calls::runtime::{CentreCall, Invite};
 
-/// A final SIP status. A refused INVITE leaves no record.
+/// A SIP rejection status, or `TRYING`. A refused INVITE leaves no record.
 type Status = u16;
 
 const MAX_CALLER_CHARS: usize = 24;
@@ -33,7 +33,7 @@ const MAX_WAIT: Duration = Duration::from_secs(2);
 pub(super) fn receive(context: &Arc<CallContext>, incoming: Incoming) {
     let accepted = match &incoming.source {
         // A draining node still serves the agents that it has not handed over.
-        Source::Phone(phone) if is_retained_agent(context, phone) => {
+        Source::Phone(phone) if is_agent_awaiting_handover(context, phone) => {
             accept_from_phone(context, phone, incoming.clone())
         }
         _ if context.app.is_draining() => Err(503),
@@ -59,7 +59,7 @@ pub(super) fn receive(context: &Arc<CallContext>, incoming: Incoming) {
     }
 }
 
-fn is_retained_agent(context: &CallContext, phone: &PhoneId) -> bool {
+fn is_agent_awaiting_handover(context: &CallContext, phone: &PhoneId) -> bool {
     let account = AccountId::new(Arc::clone(&phone.account));
     !context.centres.owns_acd(&account) && context.centres.serves_agent(&account, &phone.user)
 }

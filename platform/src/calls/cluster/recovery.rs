@@ -17,7 +17,7 @@ use yunling_store::attempts::cross_tenant::{DeadNode, OrphanScope, orphans, rele
 use yunling_store::attempts::{self, Attempt, AttemptState};
 use yunling_store::{StoreError, WritePriority};
 use yunling_switch_contract::{
-    Command, DialogState, EventKind, LegId, Orphan, OrphanOutcome, Owner,
+    Command, ConversationHandle, DialogState, EventKind, LegId, Orphan, OrphanOutcome,
 };
 
 use crate::calls::context::CallContext;
@@ -279,7 +279,7 @@ async fn end_orphans(
 fn send_end_orphan(
     context: &CallContext,
     attempt: &Attempt,
-    owner: Owner,
+    owner: ConversationHandle,
 ) -> Result<(), Termination> {
     let unreachable = |text: String| Termination { text, ..Termination::new(EndKind::Unreachable) };
     let Some(orphan) = to_orphan(context, attempt) else {

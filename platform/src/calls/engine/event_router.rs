@@ -10,8 +10,8 @@ use yunling_app::App;
 use yunling_app::conversations::sip_trace::SipTraces;
 use yunling_domain::AccountId;
 use yunling_switch_contract::{
-    Binding, Event, EventKind, EventSink, Incoming, Owner, PhoneCredential, PhoneId, RouteDecision,
-    SipTrace, TrunkEvent, TrunkTrace, UnroutedRequest,
+    Binding, ConversationHandle, Event, EventKind, EventSink, Incoming, PhoneCredential, PhoneId,
+    RouteDecision, SipTrace, TrunkEvent, TrunkTrace, UnroutedRequest,
 };
 
 use crate::calls::trunks::TrunkMonitor;
@@ -25,7 +25,7 @@ const MAX_QUEUED_EVENTS: usize = 256;
 #[derive(Debug, Default)]
 pub(crate) struct EventRouter {
     next_owner: AtomicU64,
-    owners: RwLock<HashMap<Owner, Arc<Mailbox>>>,
+    owners: RwLock<HashMap<ConversationHandle, Arc<Mailbox>>>,
     trunk_monitor: OnceLock<TrunkMonitor>,
     traces: OnceLock<Arc<SipTraces>>,
     centres: OnceLock<Arc<ContactCentres>>,
@@ -41,7 +41,7 @@ struct Mailbox {
 /// A conversation's event receiver. Dropping it unregisters the route.
 #[derive(Debug)]
 pub(crate) struct Route {
-    owner: Owner,
+    owner: ConversationHandle,
     mailbox: Arc<Mailbox>,
     receiver: mpsc::UnboundedReceiver<Box<Event>>,
     router: Arc<EventRouter>,
@@ -62,7 +62,7 @@ impl EventRouter {
 
     /// Opens a route under a fresh owner number.
     pub(crate) fn open(self: &Arc<Self>) -> Route {
-        let owner = Owner(self.next_owner.fetch_add(1, Ordering::Relaxed));
+        let owner = ConversationHandle(self.next_owner.fetch_add(1, Ordering::Relaxed));
         let (sender, receiver) = mpsc::unbounded_channel();
         let mailbox = Arc::new(Mailbox { queued: AtomicUsize::new(0), sender });
         self.owners.write().insert(owner, Arc::clone(&mailbox));
@@ -162,7 +162,7 @@ fn is_droppable(kind: &EventKind) -> bool {
 
 impl Route {
     /// Returns the owner ID to put in engine commands.
-    pub(crate) fn owner(&self) -> Owner {
+    pub(crate) fn owner(&self) -> ConversationHandle {
         self.owner
     }
 
@@ -188,7 +188,7 @@ mod tests {
 
     use super::*;
 
-    fn event(owner: Owner, kind: EventKind) -> Event {
+    fn event(owner: ConversationHandle, kind: EventKind) -> Event {
         Event { owner, leg: LegId::new("CA1"), at: Instant::now(), kind }
     }
 

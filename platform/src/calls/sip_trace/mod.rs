@@ -19,7 +19,7 @@ use crate::calls::runtime::clock::ConversationClock;
 /// Starts tracing this owner's legs for the conversation.
 pub(super) fn open(
     traces: &SipTraces,
-    owner: engine::Owner,
+    owner: engine::ConversationHandle,
     attempt: &NewAttempt,
     clock: &ConversationClock,
 ) {

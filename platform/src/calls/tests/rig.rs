@@ -21,8 +21,8 @@ use yunling_store::cdrs::calls::Cdr;
 use yunling_store::db::test_database;
 use yunling_store::{PageRequest, attempts, deliveries};
 use yunling_switch_contract::{
-    Codec, Command, Dial, DialogState, Engine, Event, EventKind, EventSink, LegId, Media,
-    MediaStats, Overloaded, Owner, Termination, TerminationKind, TrunkConfig, TrunkEvent,
+    Codec, Command, ConversationHandle, Dial, DialogState, Engine, Event, EventKind, EventSink,
+    LegId, Media, MediaStats, Overloaded, Termination, TerminationKind, TrunkConfig, TrunkEvent,
     TrunkEventKind,
 };
 
@@ -55,7 +55,7 @@ pub(super) struct Script {
     /// Every trunk list that the engine has received.
     trunk_lists: Mutex<Vec<Vec<TrunkConfig>>>,
     pub(super) peak_calls: AtomicUsize,
-    live_legs: Mutex<std::collections::HashMap<LegId, Owner>>,
+    live_legs: Mutex<std::collections::HashMap<LegId, ConversationHandle>>,
     sink: Mutex<Option<Arc<EventRouter>>>,
     commanded: Notify,
 }
@@ -121,7 +121,7 @@ impl Script {
     }
 
     /// Emits an event for a leg that may have ended.
-    pub(super) fn emit_for_owner(&self, owner: Owner, leg: &LegId, kind: EventKind) {
+    pub(super) fn emit_for_owner(&self, owner: ConversationHandle, leg: &LegId, kind: EventKind) {
         let sink = self.sink.lock().clone().expect("the rig has started");
         sink.deliver(Event { owner, leg: leg.clone(), at: Instant::now(), kind });
     }

@@ -286,7 +286,7 @@ mod tests {
     use std::sync::Arc;
     use std::sync::mpsc::Receiver;
 
-    use yunling_switch_contract::{Codec, Owner};
+    use yunling_switch_contract::{Codec, ConversationHandle};
 
     use super::super::g711;
     use super::*;
@@ -301,9 +301,9 @@ mod tests {
 
     fn start(recordings: &mut Recordings, id: u64, legs: [&str; 2]) {
         let affinity = Arc::<ShardAffinity>::default();
-        let lease = affinity.assign(Owner(1), || Some(0)).expect("a shard was chosen");
+        let lease = affinity.assign(ConversationHandle(1), || Some(0)).expect("a shard was chosen");
         let [left, right] = legs.map(|leg| vec![LegId::new(leg)]);
-        let (owner, leg, file) = (Owner(1), LegId::new("a"), "a.wav".into());
+        let (owner, leg, file) = (ConversationHandle(1), LegId::new("a"), "a.wav".into());
         let recording = Recording { id: RecordingId(id), owner, leg, left, right, file };
         recordings.start(recording, lease, 0);
     }

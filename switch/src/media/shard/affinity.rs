@@ -1,14 +1,14 @@
-//! Assigns all legs of a conversation (an [`Owner`]) to one shard (media thread), so that they can hear each other.
+//! Assigns all legs of a conversation to one shard (media thread), so that they can hear each other.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use yunling_switch_contract::Owner;
+use yunling_switch_contract::ConversationHandle;
 
 /// The shard of each owner that has legs.
 #[derive(Debug, Default)]
-pub(crate) struct ShardAffinity(Mutex<HashMap<Owner, Assignment>>);
+pub(crate) struct ShardAffinity(Mutex<HashMap<ConversationHandle, Assignment>>);
 
 #[derive(Debug)]
 struct Assignment {
@@ -19,7 +19,7 @@ struct Assignment {
 /// Keeps an owner on its shard until dropped.
 #[derive(Debug)]
 pub(crate) struct ShardLease {
-    owner: Owner,
+    owner: ConversationHandle,
     shard: usize,
     affinity: Arc<ShardAffinity>,
 }
@@ -29,7 +29,7 @@ impl ShardAffinity {
     /// `choose` does.
     pub(crate) fn assign(
         self: &Arc<Self>,
-        owner: Owner,
+        owner: ConversationHandle,
         choose: impl FnOnce() -> Option<usize>,
     ) -> Option<ShardLease> {
         let mut assignments = self.0.lock();
@@ -48,7 +48,7 @@ impl ShardAffinity {
     }
 
     /// The owner's shard, if it has any legs.
-    pub(crate) fn shard_of(&self, owner: Owner) -> Option<usize> {
+    pub(crate) fn shard_of(&self, owner: ConversationHandle) -> Option<usize> {
         self.0.lock().get(&owner).map(|assignment| assignment.shard)
     }
 }
@@ -79,16 +79,22 @@ mod tests {
     #[test]
     fn an_owners_legs_stay_together_until_the_last_has_gone() {
         let affinity = Arc::<ShardAffinity>::default();
-        let one = affinity.assign(Owner(1), || Some(3)).unwrap();
-        let two = affinity.assign(Owner(1), || panic!("already assigned")).unwrap();
+        let one = affinity.assign(ConversationHandle(1), || Some(3)).unwrap();
+        let two = affinity.assign(ConversationHandle(1), || panic!("already assigned")).unwrap();
         assert_eq!((one.shard(), two.shard()), (3, 3));
-        assert_eq!(affinity.assign(Owner(2), || Some(5)).unwrap().shard(), 5);
+        assert_eq!(affinity.assign(ConversationHandle(2), || Some(5)).unwrap().shard(), 5);
         drop(one);
-        assert_eq!(affinity.assign(Owner(1), || panic!("one leg remains")).unwrap().shard(), 3);
-        assert_eq!((affinity.shard_of(Owner(1)), affinity.shard_of(Owner(9))), (Some(3), None));
+        assert_eq!(
+            affinity.assign(ConversationHandle(1), || panic!("one leg remains")).unwrap().shard(),
+            3
+        );
+        assert_eq!(
+            (affinity.shard_of(ConversationHandle(1)), affinity.shard_of(ConversationHandle(9))),
+            (Some(3), None)
+        );
         drop(two);
-        assert_eq!(affinity.assign(Owner(1), || Some(7)).unwrap().shard(), 7);
+        assert_eq!(affinity.assign(ConversationHandle(1), || Some(7)).unwrap().shard(), 7);
         assert!(affinity.0.lock().is_empty());
-        assert!(affinity.assign(Owner(1), || None).is_none());
+        assert!(affinity.assign(ConversationHandle(1), || None).is_none());
     }
 }

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
 use yunling_fuzz::{Limits, Target};
-use yunling_switch_contract::{Codec, Event, EventSink, LegId, Owner, TrunkEvent};
+use yunling_switch_contract::{Codec, ConversationHandle, Event, EventSink, LegId, TrunkEvent};
 
 use super::super::events::LegEvents;
 use super::super::{MediaParams, Phase};
@@ -121,7 +121,7 @@ fn survives_arbitrary_packets_in_bounded_memory() {
         let now = Instant::now();
         let sink = Arc::new(EventCounter::default());
         let keys = Arc::clone(&sink);
-        let events = LegEvents { owner: Owner(1), leg: LegId::new("fuzz"), sink };
+        let events = LegEvents { owner: ConversationHandle(1), leg: LegId::new("fuzz"), sink };
         let (mut receiver, mut meter) = (RtpReceiver::new(&params), Meter::new(0, now));
         let mut rtcp_session = RtcpSession::new(&params, 1, now);
         let sender = Sender::new(OUR_SSRC, 1, 1);

@@ -2,7 +2,8 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use yunling_switch_contract::{
-    Codec, EventKind, LegId, Owner, PlayEnd, PlayId, PlayItem, PlayMode, Recording, RecordingId,
+    Codec, ConversationHandle, EventKind, LegId, PlayEnd, PlayId, PlayItem, PlayMode, Recording,
+    RecordingId,
 };
 
 use super::super::g711;
@@ -12,7 +13,7 @@ use super::rig::{BARRIER_MARK, Peer, Rig};
 fn recording(id: u64, file: &Path) -> Recording {
     Recording {
         id: RecordingId(id),
-        owner: Owner(7),
+        owner: ConversationHandle(7),
         leg: LegId::new("a"),
         left: vec![LegId::new("a")],
         right: vec![LegId::new("b"), LegId::new("c")],
@@ -69,7 +70,7 @@ fn channels_are_separate_in_sync_and_gapless() {
     assert!(rig.plane.record(recording(1, &file)));
     send_levels(&mut [(&mut peer_a, 6_000), (&mut peer_b, -9_000)], Duration::from_millis(1_500));
     std::thread::sleep(Duration::from_millis(150));
-    rig.plane.stop_recording(Owner(7), RecordingId(1));
+    rig.plane.stop_recording(ConversationHandle(7), RecordingId(1));
     let EventKind::Recorded { recording, duration_ms, size_bytes, lost_ms, failure } =
         rig.next_event_kind()
     else {
@@ -108,7 +109,7 @@ fn records_audio_that_arrives_during_a_shard_stall() {
         }
         drop(barrier);
         rig.expect_finished(PlayId(1), PlayEnd::Completed);
-        rig.plane.stop_recording(Owner(7), RecordingId(1));
+        rig.plane.stop_recording(ConversationHandle(7), RecordingId(1));
         assert!(matches!(rig.next_event_kind(), EventKind::Recorded { failure: None, .. }));
         if max_lateness < Duration::from_millis(30) && start.elapsed() < Duration::from_secs(1) {
             let (first, last, is_whole) = find_level(&read_channels(&file).0, 6_000);
@@ -133,7 +134,7 @@ fn packets_still_in_the_socket_at_the_end_are_recorded() {
         if ends_with_leg {
             drop(leg);
         } else {
-            rig.plane.stop_recording(Owner(7), RecordingId(1));
+            rig.plane.stop_recording(ConversationHandle(7), RecordingId(1));
         }
         drop(barrier);
         while !matches!(rig.next_event_kind(), EventKind::Recorded { .. }) {}
@@ -155,7 +156,7 @@ fn late_joiners_are_mixed_into_the_right_channel() {
         &mut [(&mut peer_a, 500), (&mut peer_b, 3_000), (&mut peer_c, 4_000)];
     send_levels(all, Duration::from_millis(500));
     std::thread::sleep(Duration::from_millis(150));
-    rig.plane.stop_recording(Owner(7), RecordingId(2));
+    rig.plane.stop_recording(ConversationHandle(7), RecordingId(2));
     assert!(matches!(rig.next_event_kind(), EventKind::Recorded { failure: None, .. }));
     let (_, right) = read_channels(&file);
     find_level(&right, 7_000);
@@ -186,7 +187,7 @@ fn repairs_files_left_by_a_crash() {
     let (_a, mut peer_a) = connected(&rig, "a");
     assert!(rig.plane.record(recording(4, &file)));
     send_levels(&mut [(&mut peer_a, 6_000)], Duration::from_millis(300));
-    rig.plane.stop_recording(Owner(7), RecordingId(4));
+    rig.plane.stop_recording(ConversationHandle(7), RecordingId(4));
     assert!(matches!(rig.next_event_kind(), EventKind::Recorded { failure: None, .. }));
     // As a killed process leaves it: a header without a length, and half a block at the end.
     let mut bytes = std::fs::read(&file).unwrap();
@@ -228,7 +229,7 @@ fn a_recording_ends_with_its_legs_and_includes_their_last_audio() {
     find_level(&left, 6_000);
     let (_, last, _) = find_level(&left, 2_000);
     assert!(left.len() - last <= 1_600 + 8 * paused_ms, "{last} of {}", left.len());
-    rig.plane.stop_recording(Owner(7), RecordingId(5));
+    rig.plane.stop_recording(ConversationHandle(7), RecordingId(5));
     assert!(rig.has_no_events());
 }
 
@@ -240,7 +241,7 @@ fn concurrent_recordings_are_complete_and_in_sync() {
     let rig = Rig::new(count * 2);
     let mut parties = Vec::new();
     for n in 0..count {
-        let owner = Owner(u64::from(n));
+        let owner = ConversationHandle(u64::from(n));
         for side in ["a", "b"] {
             let leg = rig.plane.open(LegId::new(format!("{side}{n}")), owner).unwrap();
             let peer = Peer::new(leg.local_addr());
@@ -270,7 +271,7 @@ fn concurrent_recordings_are_complete_and_in_sync() {
     send_levels(&mut speaking, Duration::from_millis(1_500));
     std::thread::sleep(Duration::from_millis(150));
     for n in 0..count {
-        rig.plane.stop_recording(Owner(n.into()), RecordingId(n.into()));
+        rig.plane.stop_recording(ConversationHandle(n.into()), RecordingId(n.into()));
     }
     for _ in 0..count {
         match rig.next_event_kind() {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use yunling_fuzz::{Limits, Target};
-use yunling_switch_contract::{Codec, DtmfSource, EventKind, LegId, Owner};
+use yunling_switch_contract::{Codec, ConversationHandle, DtmfSource, EventKind, LegId};
 
 use super::super::events::LegEvents;
 use super::super::{MediaParams, Phase};
@@ -65,7 +65,7 @@ fn relayed_output_is_well_formed_for_any_input() {
         let mut at = now;
         let speaker = hostile::hostile_params();
         let events = LegEvents {
-            owner: Owner(1),
+            owner: ConversationHandle(1),
             leg: LegId::new("fuzz"),
             sink: Arc::new(EventCounter::default()),
         };

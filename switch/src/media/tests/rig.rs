@@ -7,7 +7,8 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use yunling_switch_contract::{
-    Codec, Event, EventKind, EventSink, LegId, Owner, PlayEnd, PlayId, PlayItem, Prompt, TrunkEvent,
+    Codec, ConversationHandle, Event, EventKind, EventSink, LegId, PlayEnd, PlayId, PlayItem,
+    Prompt, TrunkEvent,
 };
 
 use super::super::{MediaConfig, MediaLeg, MediaParams, MediaPlane, Phase};
@@ -91,7 +92,7 @@ impl Rig {
     }
 
     pub(super) fn open(&self, name: &str) -> MediaLeg {
-        self.plane.open(LegId::new(name), Owner(7)).unwrap()
+        self.plane.open(LegId::new(name), ConversationHandle(7)).unwrap()
     }
 
     /// A leg that is connected to a peer.

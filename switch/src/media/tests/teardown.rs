@@ -2,7 +2,7 @@ use std::net::UdpSocket;
 use std::time::Duration;
 
 use yunling_switch_contract::{
-    EventKind, LegId, MediaStats, Owner, PlayEnd, PlayId, PlayItem, PlayMode,
+    ConversationHandle, EventKind, LegId, MediaStats, PlayEnd, PlayId, PlayItem, PlayMode,
 };
 
 use super::super::plane::{COMMAND_QUEUE_CAPACITY, MediaOpenError};
@@ -42,7 +42,7 @@ async fn dropping_a_leg_ends_it_and_frees_its_ports() {
     drop(leg);
     rig.expect_finished(PlayId(1), PlayEnd::LegEnded);
     loop {
-        match rig.plane.open(LegId::new("next"), Owner(1)) {
+        match rig.plane.open(LegId::new("next"), ConversationHandle(1)) {
             Ok(_) => break,
             Err(MediaOpenError::AllTaken(_)) => tokio::task::yield_now().await,
             Err(other) => panic!("{other}"),
@@ -59,16 +59,16 @@ async fn exhausted_ports_return_after_quarantine() {
         (one.local_addr().port(), two.local_addr().port()),
         (*ports.start(), *ports.start() + 2)
     );
-    let error = rig.plane.open(LegId::new("three"), Owner(1)).err();
+    let error = rig.plane.open(LegId::new("three"), ConversationHandle(1)).err();
     assert!(matches!(error, Some(MediaOpenError::AllTaken(_))), "{error:?}");
     one.close().await;
-    let quarantined = rig.plane.open(LegId::new("three"), Owner(1)).err();
+    let quarantined = rig.plane.open(LegId::new("three"), ConversationHandle(1)).err();
     assert!(
         matches!(quarantined, Some(MediaOpenError::AllTaken(_))),
         "quarantined ports are not reused: {quarantined:?}"
     );
     let three = loop {
-        match rig.plane.open(LegId::new("three"), Owner(1)) {
+        match rig.plane.open(LegId::new("three"), ConversationHandle(1)) {
             Ok(leg) => break leg,
             Err(_) => tokio::task::yield_now().await,
         }
@@ -124,7 +124,7 @@ async fn closing_the_plane_ends_every_leg() {
             EventKind::PlayFinished { play: PlayId(1), end: PlayEnd::LegEnded }
         ));
     }
-    let error = rig.plane.open(LegId::new("late"), Owner(1)).err();
+    let error = rig.plane.open(LegId::new("late"), ConversationHandle(1)).err();
     assert!(matches!(error, Some(MediaOpenError::Stopped)), "{error:?}");
     for (leg, _) in legs {
         leg.ended().await;
@@ -145,7 +145,7 @@ async fn a_full_queue_ends_the_leg() {
     for _ in 0..COMMAND_QUEUE_CAPACITY {
         leg.stop(PlayId(99));
     }
-    let error = rig.plane.open(LegId::new("late"), Owner(1)).err();
+    let error = rig.plane.open(LegId::new("late"), ConversationHandle(1)).err();
     assert!(matches!(error, Some(MediaOpenError::Overloaded)), "{error:?}");
     leg.play(PlayId(2), vec![], PlayMode::Once);
     drop(barrier);

@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
 use yunling_switch_contract::{
-    Codec, Command, Dial, Engine, Event, EventKind, EventSink, HangUpReason, LegId, MediaStats,
-    Owner, Peer, Play, PlayId, PlayItem, PlayMode, Prompt, Transport, TrunkEvent,
+    Codec, Command, ConversationHandle, Dial, Engine, Event, EventKind, EventSink, HangUpReason,
+    LegId, MediaStats, Peer, Play, PlayId, PlayItem, PlayMode, Prompt, Transport, TrunkEvent,
 };
 
 use super::counters;
@@ -83,7 +83,7 @@ impl Rig {
         let peer = Peer { port: Some(port), ..Peer::new("phone", "127.0.0.1", Transport::Udp) };
         let dial = Dial {
             leg: leg.clone(),
-            owner: Owner(7),
+            owner: ConversationHandle(7),
             attempt: 0,
             peer,
             to: "13800138000".into(),

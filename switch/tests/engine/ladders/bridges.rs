@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use yunling_switch_contract::{
-    Command, Engine as _, HangUpReason, LegId, Owner, Recording, RecordingId,
+    Command, ConversationHandle, Engine as _, HangUpReason, LegId, Recording, RecordingId,
 };
 
 use super::support::phone::{PCMA, PCMU, Phone};
@@ -129,7 +129,7 @@ async fn a_recording_is_reported_when_it_completes_or_fails() {
     let record = |id: u64, name: &str| {
         let command = Command::Record(Box::new(Recording {
             id: RecordingId(id),
-            owner: Owner(7),
+            owner: ConversationHandle(7),
             leg: caller(),
             left: vec![caller()],
             right: vec![callee()],
@@ -156,7 +156,11 @@ async fn a_recording_is_reported_when_it_completes_or_fails() {
     wait_for(|| dir.path().join("2.wav.part").exists().then_some(()));
     let leg = caller();
     rig.switch
-        .send(Command::StopRecording { owner: Owner(7), leg, recording: RecordingId(2) })
+        .send(Command::StopRecording {
+            owner: ConversationHandle(7),
+            leg,
+            recording: RecordingId(2),
+        })
         .unwrap();
     rig.until("Recorded 2 whole").await;
     assert!(std::fs::metadata(dir.path().join("2.wav")).unwrap().len() > 44);

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use yunling_switch_contract::{
-    Command, Engine, HangUpReason, Owner, Recording, RecordingId, Source, TrunkConfig,
+    Command, ConversationHandle, Engine, HangUpReason, Recording, RecordingId, Source, TrunkConfig,
 };
 
 use super::support::rig::{Rig, config, peer, wait_for};
@@ -232,7 +232,7 @@ async fn one_leg_is_recorded_several_times() {
     let (rig, _carrier) = accepted_call("", SDP).await;
     rig.answer();
     rig.until("Answered").await;
-    let (dir, leg, owner) = (tempfile::tempdir().unwrap(), &rig.leg, Owner(7));
+    let (dir, leg, owner) = (tempfile::tempdir().unwrap(), &rig.leg, ConversationHandle(7));
     for number in 1..=2u32 {
         let (id, file) = (RecordingId(number.into()), dir.path().join(format!("{number}.wav")));
         rig.send(Command::Record(Box::new(Recording {

@@ -4,7 +4,7 @@ use std::net::UdpSocket;
 use std::time::Duration;
 
 use yunling_switch::SwitchConfig;
-use yunling_switch_contract::{Command, Engine, Orphan, Owner, Peer, Transport};
+use yunling_switch_contract::{Command, ConversationHandle, Engine, Orphan, Peer, Transport};
 
 use super::support::carrier::Step::{Check, Recv, Respond, RespondSdp};
 use super::support::carrier::{AUDIO, Carrier, Step, free_port};
@@ -23,7 +23,9 @@ fn invited(peer: Peer) -> Orphan {
 
 fn end_orphan(rig: &Rig, orphan: Orphan) {
     let orphan = Box::new(orphan);
-    rig.switch.send(Command::EndOrphan { leg: rig.leg.clone(), owner: Owner(7), orphan }).unwrap();
+    rig.switch
+        .send(Command::EndOrphan { leg: rig.leg.clone(), owner: ConversationHandle(7), orphan })
+        .unwrap();
 }
 
 /// Kills an engine in mid-call: its tasks stop, its sockets close, and nothing more is sent to the

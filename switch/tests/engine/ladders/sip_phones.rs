@@ -3,7 +3,7 @@
 use std::net::UdpSocket;
 
 use yunling_switch_contract::{
-    Command, DialPhone, HangUpReason, LegId, Orphan, Owner, PhoneId, Source,
+    Command, ConversationHandle, DialPhone, HangUpReason, LegId, Orphan, PhoneId, Source,
 };
 
 use super::inbound::carrier;
@@ -18,7 +18,7 @@ pub(crate) fn phone_id() -> PhoneId {
 pub(crate) fn dial(rig: &Rig, page: Option<&str>) {
     rig.send(Command::DialPhone(Box::new(DialPhone {
         leg: rig.leg.clone(),
-        owner: Owner(7),
+        owner: ConversationHandle(7),
         phone: phone_id(),
         page: page.map(str::to_owned),
         from: String::new(),
@@ -257,7 +257,7 @@ async fn an_orphan_gets_its_bye_behind_a_nat() {
     phone.pick_up(&invite, SDP);
     rig.until("Answered").await;
     let orphan = Box::new(Orphan::Phone { dialog: rig.dialog() });
-    rig.send(Command::EndOrphan { leg: LegId::new("CA2"), owner: Owner(7), orphan });
+    rig.send(Command::EndOrphan { leg: LegId::new("CA2"), owner: ConversationHandle(7), orphan });
     phone.respond_ok("BYE");
     rig.until("Reaped Ended").await;
 }

@@ -33,7 +33,7 @@ use crate::api::OperatorToken;
 use crate::clock::{SystemClock, SystemRandom};
 use crate::{ports, server};
 
-/// An application with semantic statuses.
+/// An application with `semantic_status`: its errors have HTTP error statuses instead of 200.
 pub(crate) const SEMANTIC_APPID: &str = "22222222222222222222222222222222";
 /// Another account and its token.
 pub(crate) const OTHER: &str = "other";

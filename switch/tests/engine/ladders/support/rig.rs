@@ -9,9 +9,9 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
 use yunling_switch_contract::{
-    Accept, Binding, Codec, Command, Credentials, Dial, DialogState, Engine, Event, EventKind,
-    EventSink, HangUpReason, Incoming, LegId, Owner, Peer, PhoneCredential, PhoneId, Play, PlayId,
-    PlayItem, PlayMode, Prompt, SipTrace, Source, Transport, TrunkEvent,
+    Accept, Binding, Codec, Command, ConversationHandle, Credentials, Dial, DialogState, Engine,
+    Event, EventKind, EventSink, HangUpReason, Incoming, LegId, Peer, PhoneCredential, PhoneId,
+    Play, PlayId, PlayItem, PlayMode, Prompt, SipTrace, Source, Transport, TrunkEvent,
 };
 
 /// How long a test waits for an expected event.
@@ -165,7 +165,7 @@ impl Rig {
         self.send(Command::Accept(Box::new(Accept {
             incoming: call.id,
             leg,
-            owner: Owner(7),
+            owner: ConversationHandle(7),
             peer,
             codecs,
         })));
@@ -206,7 +206,7 @@ impl Rig {
     pub(crate) fn dial_command(&self, peer: Peer) -> Dial {
         Dial {
             leg: self.leg.clone(),
-            owner: Owner(7),
+            owner: ConversationHandle(7),
             attempt: 0,
             peer,
             to: "13800138000".into(),
@@ -287,7 +287,7 @@ impl Rig {
     pub(crate) fn assert_ladder(&self, expected: &[&str]) {
         assert_eq!(self.lines(), expected);
         for (_, event) in self.events.lines.lock().iter() {
-            assert_eq!((event.owner, &event.leg), (Owner(7), &self.leg));
+            assert_eq!((event.owner, &event.leg), (ConversationHandle(7), &self.leg));
         }
         // The live count drops just after the last event is delivered.
         let started_at = Instant::now();

@@ -30,7 +30,7 @@ const MEDIA_EXPECTED_AFTER: Duration = Duration::from_secs(1);
 const EARLY_PACKETS_IN_FLIGHT: u64 = 10;
 
 /// A leg's media state, which exists from the first SDP exchange.
-pub(super) struct Flow {
+pub(super) struct MediaSession {
     pub(super) params: MediaParams,
     pub(super) sender: Sender,
     pub(super) receiver: RtpReceiver,
@@ -51,7 +51,7 @@ pub(super) struct Flow {
     answered: Option<(Instant, u64)>,
 }
 
-impl Flow {
+impl MediaSession {
     pub(super) fn new(params: MediaParams, now: Instant) -> Self {
         let [s0, s1, s2, s3, q0, q1, t0, t1, t2, t3, seed @ ..] = random::bytes::<18>();
         let ssrc = u32::from_be_bytes([s0, s1, s2, s3]);
