@@ -2,7 +2,15 @@
 import { isRecord, parseJson, type ServerEvent } from "./protocol.js";
 import type { CallEvent, InitialData, Party, StatusEvent, SuperviseEvent } from "./types.js";
 
+/** A queue or flow that the agent can call or transfer to. */
+export interface Destination {
+  kind: "queue" | "flow";
+  name: string;
+  title: string;
+}
+
 export interface AgentState {
+  destinations?: Destination[];
   agentName: string;
   isSupervisor: boolean;
   phoneType: string;
@@ -32,13 +40,15 @@ const NO_CALL = {
   isHeld: false, isMuted: false, isConference: false,
 };
 
-export function initialState(data: InitialData, now: number): AgentState {
+export function initialState(data: InitialData & { destinations?: string }, now: number): AgentState {
   const { agentName, phoneType, pauseCause, lastDisposition } = data;
   const workStatus = ({ 0: "", 1: "ready", 2: "pause" } as const)[data.workStatus];
   const last = parseJson(data.lastCall);
   const lastCall = isRecord(last) ? (last as unknown as CallEvent) : undefined;
   const isSupervisor = data.isSupervisor === "1";
-  return { agentName, phoneType, pauseCause, workStatus, isSupervisor, lastCall, lastDisposition, statusSince: now, ...statusTimers(data, now) };
+  const listed = parseJson(data.destinations);
+  const destinations = Array.isArray(listed) ? (listed as Destination[]) : [];
+  return { agentName, destinations, phoneType, pauseCause, workStatus, isSupervisor, lastCall, lastDisposition, statusSince: now, ...statusTimers(data, now) };
 }
 
 /** The server's timers, if it sends them. */

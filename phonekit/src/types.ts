@@ -92,6 +92,8 @@ export interface CallEvent {
   userData: string;
   timestamp: string;
   queue: string;
+  /** The queue's display name, or else its name. Older servers omit it. */
+  queueTitle?: string;
   dispositions: string[];
   /** What the flow collected, as JSON text. */
   variables: string;

@@ -43,7 +43,7 @@ pub struct Call {
     pub user_number_shown: String,
     pub user_area: String,
     pub user_data: String,
-    pub queue: String,
+    pub queue_title: String,
     /// JSON text.
     pub variables: String,
     #[serde(skip)]
@@ -112,9 +112,9 @@ impl Phone {
         }
     }
 
-    /// Monitors, whispers to or barges in on an agent's call. A supervisor who is signed out is
+    /// Starts a call or a supervision from any page. A supervisor who is signed out is
     /// first signed in as paused, so that queues offer them nothing.
-    pub async fn supervise(self, mode: &str, agent: String) -> Result<Value, Failure> {
+    pub async fn perform(self, operation: &str, params: Value) -> Result<Value, Failure> {
         self.open().await;
         if let Connection::Failed(failure) = self.connection.get_untracked() {
             return Err(*failure);
@@ -123,7 +123,7 @@ impl Phone {
             invoke("login", json!({ "phoneType": self.phone_type.get_value(), "workStatus": "2" }))
                 .await?;
         }
-        invoke(mode, json!({ "agentNo": agent })).await
+        invoke(operation, params).await
     }
 
     fn disconnect(self) {
@@ -206,8 +206,8 @@ pub fn not_linked() -> (&'static str, &'static str) {
     (
         t("您还没有关联坐席", "You are not linked to an agent"),
         t(
-            "请管理员在坐席的“控制台用户”中填写您的邮箱。",
-            "Ask an admin to enter your email address as an agent's console user.",
+            "请管理员在坐席的“关联用户”中选择您。",
+            "Ask an admin to choose you as an agent's linked user.",
         ),
     )
 }
@@ -236,15 +236,17 @@ fn handle_event(name: &str, event: Value) {
 }
 
 /// PhoneKit's toolbar.
-pub fn bar() -> AnyView {
-    view! { <iframe class="phone-bar" title=t("电话条", "Phone bar") src=router::href("/PhoneKit/template/template.html")></iframe> }.into_any()
+#[component]
+pub fn Bar() -> impl IntoView {
+    view! { <iframe class="phone-bar" title=t("电话条", "Phone bar") src=router::href("/PhoneKit/template/template.html")></iframe> }
 }
 
 /// The phone bar on other pages, during a call and its wrap-up.
-pub fn dock() -> AnyView {
+#[component]
+pub fn Dock() -> impl IntoView {
     let phone = phone();
     let is_shown = Memo::new(move |_| {
         (phone.is_busy.get() || phone.is_wrapping_up.get()) && router::path() != "/desk"
     });
-    (move || is_shown.get().then(|| view! { <div class="phone-dock">{bar()}</div> })).into_any()
+    move || is_shown.get().then(|| view! { <div class="phone-dock"><Bar/></div> })
 }

@@ -2,7 +2,7 @@
 // from here; and loses the name again.
 import assert from "node:assert/strict";
 
-export default async ({ url, owner, open, signIn, picture }) => {
+export default async ({ url, owner, go, open, signIn, picture }) => {
   const signedIn = await fetch(`${url}/api/v1/sessions`, {
     method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(owner),
   });
@@ -47,7 +47,7 @@ export default async ({ url, owner, open, signIn, picture }) => {
 
   const office = await open();
   await signIn(office);
-  await office.getByRole("link", { name: "用户", exact: true }).click();
+  await go(office, "用户");
   const mei = office.locator("tr", { hasText: "mei@example.com" });
   await mei.getByText("韩梅梅").waitFor();
   await mei.getByRole("button", { name: "编辑" }).click();

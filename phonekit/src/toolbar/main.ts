@@ -9,7 +9,7 @@ import { ignoreRepeats } from "./guard.js";
 import type { Snapshot, ToHost, ToToolbar } from "./messages.js";
 import { render, renderTimers, type Model } from "./render.js";
 import { translate } from "./text.js";
-import { controls } from "./view.js";
+import { controls, destinations } from "./view.js";
 
 const ERROR_MS = 8000;
 const TICK_MS = 250;
@@ -115,6 +115,13 @@ function onChoice(id: string, action: (value: string) => void): void {
   select.onblur = () => queueMicrotask(() => model.draft === id && choose());
 }
 
+/** A field's text, or the name of the queue or flow with that display name. A dialled number is never replaced. */
+function destinationIn(id: string, kinds: string[]): string {
+  const text = field(id).value.trim();
+  if (id === "number" && !/\p{L}/u.test(text)) return text;
+  return kinds.map((kind) => destinations(model.snapshot?.state, kind).get(text)).find(Boolean) ?? text;
+}
+
 function tick(): void {
   // The greeting carries no data. The host answers it once `initial` has been called.
   if (!model.snapshot) parent.postMessage({ phoneKit: "hello" } satisfies ToHost, hostOrigin ?? "*");
@@ -144,8 +151,8 @@ for (const key of "123456789*0#") {
   element("keys").append(Object.assign(document.createElement("button"), { textContent: key, onclick: () => pressKey(key) }));
 }
 onSubmit("loginForm", () => invoke("login", { phoneType: field("phoneType").value }));
-onSubmit("dialForm", () => invoke("callOut", { userNumber: field("number").value.trim() }));
-onSubmit("targetForm", () => invoke(model.panel, { [field("targetType").value]: field("target").value.trim() }));
+onSubmit("dialForm", () => invoke("callOut", { userNumber: destinationIn("number", ["queue", "flow"]) }));
+onSubmit("targetForm", () => invoke(model.panel, { [field("targetType").value]: destinationIn("target", [field("targetType").value]) }));
 onSubmit("superviseForm", (button) => invoke(button.id, { agentNo: field("supervised").value.trim() }));
 element("redial").onclick = () => invoke("callOut", { userNumber: model.snapshot?.state?.lastCall?.userNumber });
 element("targetType").onchange = () => render(model);

@@ -5,7 +5,7 @@ import { keepingFocus } from "./focus.js";
 import { guarding } from "./guard.js";
 import type { Snapshot } from "./messages.js";
 import { translate } from "./text.js";
-import { callLabel, controls, duration, hint, type Line } from "./view.js";
+import { callLabel, controls, destinations, duration, hint, type Line } from "./view.js";
 
 export interface Model {
   snapshot?: Snapshot;
@@ -61,7 +61,7 @@ function draw(model: Model): void {
     select.classList.toggle("draft", select.id === model.draft);
     if (select.id === model.draft) select.value = draft;
   }
-  renderTarget(panel);
+  renderTarget(panel, state);
   renderLabels();
   renderTimers(state);
   document.body.hidden = false;
@@ -104,13 +104,15 @@ function renderAgent(state: AgentState, audio: Snapshot["audio"]): void {
   setOptions("disposition", t("disposition"), dispositions.map((id) => ({ id, label: id })), call ? state.disposition : state.lastDisposition);
 }
 
-function renderTarget(panel: string): void {
+function renderTarget(panel: string, state?: AgentState): void {
   const type = element<HTMLSelectElement>("targetType");
   for (const option of type.options) {
     option.hidden = option.disabled = panel === "consult" && ["queue", "flow"].includes(option.value);
     if (option.selected && option.disabled) type.value = "agentNo";
   }
   element("target").dataset.label = type.value;
+  const labels = [...destinations(state, type.value).keys()];
+  if (element("targets").textContent !== labels.join("")) element("targets").replaceChildren(...labels.map((label) => new Option(label, label)));
   element("targetSubmit").dataset.sends = panel;
   show("targetSubmit", t(panel));
 }

@@ -114,7 +114,7 @@ function summary(state: AgentState, t: Translate): string {
   if (state.isMuted) return t("hintMuted");
   // Once the list has only the customer, the other agent has left.
   const hasLeft = state.parties && !isIncoming(call);
-  if (isBusy(state)) return join(call?.queue && `${t("queue")} ${call.queue}`, hasLeft ? "" : colleague(call));
+  if (isBusy(state)) return join(call?.queue && `${t("queue")} ${call.queueTitle || call.queue}`, hasLeft ? "" : colleague(call));
   if (!state.workStatus) return t("hintSignedOut");
   if (state.pauseCause === "no_microphone" && !lastCall) return t("hintNoMicrophone");
   if (state.pauseCause === "no_audio" && !lastCall) return t("hintNoAudio");
@@ -126,6 +126,13 @@ function outcome(call: CallEvent): TextKey {
   const wasDialled = !isIncoming({ ...call, callState: "ringing" });
   if (wasDialled && call.failedSide === "agent" && call.failedCause !== "canceled") return "ownPhoneFailed";
   return call.failedCause || "completed";
+}
+
+/** The names of the queues or flows, by the label that the agent picks. */
+export function destinations(state: AgentState | undefined, kind: string): Map<string, string> {
+  const ofKind = state?.destinations?.filter((one) => one.kind === kind) ?? [];
+  const isShared = (title: string): boolean => ofKind.filter((one) => one.title === title || one.name === title).length > 1;
+  return new Map(ofKind.map(({ name, title }) => [isShared(title) ? `${title} (${name})` : title, name]));
 }
 
 export function duration(ms: number): string {

@@ -261,6 +261,16 @@ impl Connection {
             "seq": self.subscription.seq.to_string(),
             "isReplayed": flag(self.subscription.is_replayed),
         }));
+        if let Some(account) = app.config().account(account) {
+            let queues =
+                account.routing.queues.values().map(|queue| ("queue", &queue.name, &queue.title));
+            let flows =
+                account.routing.flows.values().map(|flow| ("flow", &flow.name, &flow.title));
+            let destinations = queues.chain(flows).map(|(kind, name, title)| {
+                json!({ "kind": kind, "name": name, "title": title.as_deref().unwrap_or(name) })
+            });
+            data["destinations"] = json!(destinations.collect::<Value>().to_string());
+        }
         if let Some(until) = wrap_up_until {
             let left_ms = until.ms_since(now).max(0).unsigned_abs();
             data["wrapUpSeconds"] = json!(left_ms.div_ceil(1_000).to_string());

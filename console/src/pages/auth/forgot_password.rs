@@ -4,11 +4,12 @@ use leptos::prelude::*;
 
 use crate::api::operations::request_password_reset;
 use crate::api::types::ForgottenPassword;
-use crate::components::{FormValues, Mutation, form, text};
+use crate::components::{Form, FormValues, Mutation, text};
 use crate::lang::t;
 
 /// Shows the same confirmation whether or not the email address belongs to a user.
-pub fn forgot_password() -> AnyView {
+#[component]
+pub fn ForgotPasswordPage() -> impl IntoView {
     let title = t("忘记密码", "Forgot your password?");
     document().set_title(title);
     let (mutation, is_sent) = (Mutation::new(), RwSignal::new(false));
@@ -20,20 +21,19 @@ pub fn forgot_password() -> AnyView {
             );
             return view! { <p role="status">{text}</p> }.into_any();
         }
-        let email = text("email", t("邮箱", "Email"))
-            .required()
-            .autocomplete("username")
-            .view(Some(mutation));
-        form(
-            mutation,
-            email,
-            t("发送重置链接", "Send reset link"),
-            move |values: FormValues| {
-                let body = ForgottenPassword { email: values.text("email") };
-                let request = request_password_reset(&body).without_credential().send();
-                mutation.run(request, move |()| is_sent.set(true));
-            },
-        )
+        let hint = t(
+            "用工号登录的坐席，请联系管理员重置密码。",
+            "If you sign in by agent number, ask an admin to reset your password.",
+        );
+        let email =
+            text("email", t("邮箱", "Email")).hint(hint).required().autocomplete("username");
+        let on_submit = move |values: FormValues| {
+            let body = ForgottenPassword { email: values.text("email") };
+            let request = request_password_reset(&body).without_credential().send();
+            mutation.run(request, move |()| is_sent.set(true));
+        };
+        view! { <Form mutation submit=t("发送重置链接", "Send reset link") on_submit>{email.view(Some(mutation))}</Form> }
+            .into_any()
     };
     view! {
         <main class="auth-page" id="content">
@@ -42,5 +42,4 @@ pub fn forgot_password() -> AnyView {
             <div class="alternatives"><a href=crate::router::href("/")>{t("返回登录", "Back to sign-in")}</a></div>
         </main>
     }
-    .into_any()
 }

@@ -5,23 +5,35 @@ use leptos::prelude::*;
 use crate::api::Failure;
 use crate::api::operations::get_sign_in_options;
 use crate::api::types::{Choices, Credentials};
-use crate::components::{self, Mutation, choice, error_view, form, load, nothing, secret, text};
+use crate::components::{self, Form, Mutation, choice, error_view, load, nothing, secret, text};
 use crate::lang::t;
 use crate::theme::{load_pref, save_pref};
 use crate::{router, session};
 
 /// Stores the AccountSid entered for single sign-on, so that the user types it only once.
 const PROVIDER_ACCOUNT_KEY: &str = "yunling.provider-account";
+/// Stores the account of the last sign-in by agent number.
+const COMPANY_KEY: &str = "yunling.company";
 
-/// Prompts for email and password, and for a code or an account only if the server requires it.
-pub fn sign_in() -> AnyView {
+/// Prompts for an email address or agent number and a password, and for a code or an account only
+/// if the server requires it.
+#[component]
+pub fn SignInPage() -> impl IntoView {
     document().set_title(t("登录 · 云铃", "Sign in · Yunling"));
     let mutation = Mutation::new();
     // Once shown, a field stays, because the next attempt needs it too.
     let (needs_code, accounts) =
         (RwSignal::new(false), RwSignal::new(Vec::<(String, String)>::new()));
+    let (is_number, asks_company) = (RwSignal::new(false), RwSignal::new(false));
+    let company = Some(router::query_param("company")).filter(|company| !company.is_empty());
+    let company = StoredValue::new(company.or_else(|| load_pref(COMPANY_KEY)));
     Effect::new(move |_| {
         let Some(failure) = mutation.failure() else { return };
+        // The remembered account can be the reason for a refusal.
+        let is_in_doubt = failure.has_code("sign_in_refused") && company.read_value().is_some();
+        if is_in_doubt || failure.field_message("account").is_some() {
+            asks_company.set(true);
+        }
         if failure.has_code("second_factor_required") {
             needs_code.set(true);
         }
@@ -42,20 +54,50 @@ pub fn sign_in() -> AnyView {
         }
         .into_any()
     };
+    mutation.explain_with(Callback::new(move |failure: Failure| {
+        Some(match failure.field_message("account") {
+            Some(advice) => Failure::new(t("请填写所属企业", "Enter your company"), &advice),
+            None if is_number.get_untracked()
+                && failure.has_code("sign_in_refused")
+                && !needs_code.get_untracked() =>
+            {
+                Failure::new(
+                    t("坐席工号或密码不正确", "Incorrect agent number or password"),
+                    t("忘记密码请联系管理员重置。", "An admin can reset your password."),
+                )
+            }
+            None => failure,
+        })
+    }));
+    let shows_company = Memo::new(move |_| is_number.get() && asks_company.get());
+    let company_field = move || {
+        let hint =
+            t("企业名称或 AccountSid，可向管理员获取。", "Its name or AccountSid. Ask your admin.");
+        let field = text("company", t("所属企业", "Company")).hint(hint);
+        shows_company
+            .get()
+            .then(|| field.value(&company.get_value().unwrap_or_default()).view(None))
+    };
     let fields = view! {
-        {text("email", t("邮箱", "Email")).required().autocomplete("username").view(Some(mutation))}
+        {text("email", t("邮箱或坐席工号", "Email or agent number")).required().autocomplete("username").view(Some(mutation))}
         {secret("password", t("密码", "Password")).required().view(Some(mutation))}
-        {extra_fields}
+        {company_field}{extra_fields}
     };
     let send = move |values: components::FormValues| {
-        let credentials = Credentials {
-            email: values.text("email"),
-            password: values.raw("password"),
-            code: values.optional("code"),
+        let email = values.text("email");
+        let by_number = email.chars().all(char::is_numeric);
+        let account = match by_number {
+            true if shows_company.get_untracked() => values.optional("company"),
+            true => company.get_value(),
             // The option for platform operators has an empty SID.
-            account: (!accounts.read_untracked().is_empty()).then(|| values.text("account")),
+            false => (!accounts.read_untracked().is_empty()).then(|| values.text("account")),
         };
-        mutation.run(session::sign_in(credentials), |()| {
+        is_number.set(by_number);
+        let (password, code) = (values.raw("password"), values.optional("code"));
+        mutation.run(session::sign_in(Credentials { email, password, code, account }), move |()| {
+            if by_number && let Some(account) = untrack(session::home_account) {
+                save_pref(COMPANY_KEY, &account);
+            }
             // Otherwise the error would reappear after signing out.
             if !sso_error_code().is_empty() {
                 router::set_query(&[("signInError", "")]);
@@ -66,11 +108,10 @@ pub fn sign_in() -> AnyView {
         <main class="auth-page" id="content">
             <h1>{t("登录云铃", "Sign in to Yunling")}</h1>
             {sso_error()}
-            {form(mutation, fields.into_any(), t("登录", "Sign in"), send)}
-            {other_methods()}
+            <Form mutation submit=t("登录", "Sign in") on_submit=send>{fields}</Form>
+            <OtherMethods/>
         </main>
     }
-    .into_any()
 }
 
 fn second_factor(mutation: Mutation) -> AnyView {
@@ -125,7 +166,8 @@ fn sso_error() -> AnyView {
 }
 
 /// The single sign-on and password reset links.
-fn other_methods() -> AnyView {
+#[component]
+fn OtherMethods() -> impl IntoView {
     let options = load(|| get_sign_in_options().without_credential());
     let needs_account = sso_error_code() == "choose_account";
     let saved = if needs_account {
@@ -167,5 +209,4 @@ fn other_methods() -> AnyView {
         })
     };
     view! { <div class="alternatives">{account_field}{links}{forgot_password_link}</div> }
-        .into_any()
 }

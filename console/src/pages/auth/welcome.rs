@@ -4,12 +4,13 @@ use leptos::prelude::*;
 
 use crate::api::operations::{accept_link, look_at_link};
 use crate::api::types::{Acceptance, LinkPurpose, LinkToken};
-use crate::components::{FormValues, Mutation, form, load, secret, text};
+use crate::components::{Form, FormValues, Mutation, load, secret, text};
 use crate::lang::t;
 use crate::{router, session};
 
 /// The token is in the URL fragment, so that it appears in no log.
-pub fn welcome() -> AnyView {
+#[component]
+pub fn WelcomePage() -> impl IntoView {
     let hash = window().location().hash().unwrap_or_default();
     let token = hash.trim_start_matches("#token=").to_owned();
     let link_token = LinkToken { token: token.clone() };
@@ -41,8 +42,12 @@ pub fn welcome() -> AnyView {
                     .view(Some(mutation))
             })
         };
+        let username = match yunling_console_pure::login::agent_number(&link.email) {
+            Some(number) => text("email", t("坐席工号", "Agent number")).value(number),
+            None => text("email", t("邮箱", "Email")).value(&link.email),
+        };
         let fields = view! {
-            {text("email", t("邮箱", "Email")).value(&link.email).read_only().autocomplete("username").view(None)}
+            {username.read_only().autocomplete("username").view(None)}
             {is_new.then(|| text("name", t("姓名", "Name")).autocomplete("name").view(Some(mutation)))}
             {secret("password", t("密码", "Password")).hint(t("至少 8 个字符，不能是连续、重复的字符或常见密码。", "At least 8 characters. Not a sequence, a repetition or a common password.")).required().autocomplete("new-password").view(Some(mutation))}
             {code}
@@ -62,7 +67,7 @@ pub fn welcome() -> AnyView {
                 session::establish(signed_in);
             });
         };
-        view! { <h1>{title}</h1>{account}{form(mutation, fields.into_any(), t("继续", "Continue"), send)} }.into_any()
+        view! { <h1>{title}</h1>{account}<Form mutation submit=t("继续", "Continue") on_submit=send>{fields}</Form> }.into_any()
     };
     // A used or expired link offers only a return to sign-in.
     let back = move || {

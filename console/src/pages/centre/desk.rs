@@ -6,14 +6,15 @@ use leptos::prelude::*;
 use serde_json::json;
 
 use crate::components::{
-    Column, Tone, badge, button, column, description_list, empty_state, error_view, id_chip, link,
-    nothing, page_header, section, skeleton, table,
+    ActionButton, ButtonLink, Column, EmptyState, Mutation, PageHeader, Section, Tone, badge,
+    column, description_list, error_view, id_chip, nothing, skeleton, table,
 };
 use crate::lang::t;
 use crate::phone::{self, Call, Connection, phone};
 use crate::{labels, session, time};
 
-pub fn page() -> AnyView {
+#[component]
+pub fn DeskPage() -> impl IntoView {
     let phone = phone();
     phone.connect();
     let content = move || match phone.connection.get() {
@@ -23,29 +24,24 @@ pub fn page() -> AnyView {
             error_view(&failure, Some(Box::new(move || phone.connect())))
         }
         Connection::Connected(_) => {
-            view! { {phone::bar()}{move || calls(&phone.calls.read())} }.into_any()
+            view! { <phone::Bar/>{move || calls(&phone.calls.read())} }.into_any()
         }
     };
     let subtitle = t(
         "接听和拨打电话。切换到其他页面不会中断通话。",
         "Take and make calls. A call continues when you open another page.",
     );
-    view! { {page_header(t("工作台", "Agent desk"), subtitle, crate::pages::try_it::inbound_link())}{content} }
+    view! { <PageHeader title=t("工作台", "Agent desk") subtitle>{crate::pages::try_it::inbound_link()}</PageHeader>{content} }
         .into_any()
 }
 
 fn no_agent() -> AnyView {
     let can_edit = session::has_scope("settings:write");
     let (title, advice) = phone::not_linked();
-    empty_state(
-        title,
-        advice,
-        if can_edit {
-            link("/agents", "agent", t("管理坐席", "Manage agents"))
-        } else {
-            nothing()
-        },
-    )
+    let manage = can_edit.then(
+        || view! { <ButtonLink to="/agents" icon="agent" label=t("管理坐席", "Manage agents")/> },
+    );
+    view! { <EmptyState title advice>{manage}</EmptyState> }.into_any()
 }
 
 fn calls(calls: &[Call]) -> AnyView {
@@ -54,7 +50,7 @@ fn calls(calls: &[Call]) -> AnyView {
             "在电话条上签入。来电或外呼时，这里会显示客户信息。",
             "Sign in on the phone bar. The customer's details appear here when a call starts.",
         );
-        return empty_state(t("还没有通话", "No calls yet"), advice, nothing());
+        return view! { <EmptyState title=t("还没有通话", "No calls yet") advice/> }.into_any();
     };
     let title = if latest.call_state == "idle" {
         t("上一通电话", "Last call")
@@ -62,9 +58,11 @@ fn calls(calls: &[Call]) -> AnyView {
         t("当前通话", "Current call")
     };
     let open: fn(&Call) -> String = |call| format!("/conversations/{}", call.conversation_sid);
+    let rows = table(calls, &columns(), session::has_scope("calls:read").then_some(open));
+    let details = details(latest);
     view! {
-        {section(title, details(latest))}
-        {section(t("最近通话", "Recent calls"), table(calls, &columns(), session::has_scope("calls:read").then_some(open)))}
+        <Section title>{details}</Section>
+        <Section title=t("最近通话", "Recent calls")>{rows}</Section>
     }
     .into_any()
 }
@@ -77,7 +75,7 @@ fn details(call: &Call) -> AnyView {
     let texts = [
         (t("客户号码", "Customer"), number(call)),
         (t("归属地", "Area"), call.user_area.clone()),
-        (t("队列", "Queue"), call.queue.clone()),
+        (t("队列", "Queue"), call.queue_title.clone()),
         (t("语音导航变量", "Flow variables"), variables.join(", ")),
         (t("用户数据", "User data"), call.user_data.clone()),
     ];
@@ -110,7 +108,7 @@ fn columns() -> Vec<Column<Call>> {
             labels::call_type(kind).into_any()
         }),
         column(t("客户号码", "Customer"), "num", |call| number(call).into_any()),
-        column(t("队列", "Queue"), "", |call| call.queue.clone().into_any()),
+        column(t("队列", "Queue"), "", |call| call.queue_title.clone().into_any()),
         column(t("状态", "Status"), "", |call| match call.call_state.as_str() {
             "ringing" => badge(Tone::Busy, t("振铃中", "Ringing")),
             "connected" => badge(Tone::Busy, t("通话中", "Talking")),
@@ -122,9 +120,10 @@ fn columns() -> Vec<Column<Call>> {
                 return nothing();
             }
             let params = json!({ "userNumber": call.user_number });
-            button("phone", t("回拨", "Call back"), move |mutation| {
+            let on_click = move |mutation: Mutation| {
                 mutation.run(phone::invoke("callOut", params.clone()), drop)
-            })
+            };
+            view! { <ActionButton icon="phone" label=t("回拨", "Call back") on_click/> }.into_any()
         }),
     ]
 }

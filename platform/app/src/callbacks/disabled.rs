@@ -51,5 +51,6 @@ fn administrators(config: &ConfigSnapshot, account: &AccountId) -> Vec<String> {
     let users = config.users_in(account).into_iter();
     let users =
         users.filter(|user| !user.disabled && matches!(user.role, Role::Owner | Role::Admin));
+    let users = users.filter(|user| crate::accounts::users::login_number(&user.email).is_none());
     users.map(|user| user.email.to_string()).collect()
 }

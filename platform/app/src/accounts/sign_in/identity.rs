@@ -33,7 +33,9 @@ impl UserClaims {
     }
 
     fn address(&self) -> Option<String> {
-        Some(self.email.as_deref()?.parse::<Email>().ok()?.to_string())
+        let address = self.email.as_deref()?.parse::<Email>().ok()?.to_string();
+        // No provider can vouch for an agent number.
+        crate::accounts::users::login_number(&address).is_none().then_some(address)
     }
 }
 

@@ -1,10 +1,11 @@
-//! Sign-in with email and password.
+//! Sign-in with a password, by email address or agent number.
 
 use std::net::IpAddr;
 use std::sync::Arc;
 
 use serde_json::json;
 use yunling_domain::AccountId;
+use yunling_domain::csv::fold;
 use yunling_domain::error_code::{INTERNAL, SIGN_IN_REFUSED, TOO_MANY_SIGN_INS};
 use yunling_store::WritePriority;
 use yunling_store::accounts::audit;
@@ -13,17 +14,24 @@ use yunling_store::accounts::audit::AuditEntry;
 use super::open::open_session;
 use super::throttle::{PER_MAILBOX, PER_NETWORK, PER_USER, ThrottleRule};
 use super::{ClientInfo, SessionTokens, verify_second_factor};
+use crate::accounts::users::{login_address, login_number};
 use crate::auth::AuthFailure;
-use crate::config::documents::Email;
-use crate::config::snapshot::User;
+use crate::config::documents::{AgentNumber, Email};
+use crate::config::snapshot::{ConfigSnapshot, User};
+use crate::requests::fields::bad_field;
 use crate::secrets::{PasswordHash, PlainSecret};
 use crate::{App, AppError};
 
 /// The maximum length of an email address.
 const MAX_EMAIL_CHARS: usize = 254;
 
+/// A whole shift signs in from one address at once, so agents' attempts wait here before the
+/// throttle counts them.
+static IN_PROGRESS: tokio::sync::Semaphore = tokio::sync::Semaphore::const_new(2);
+
 #[derive(Debug)]
 pub struct SignInRequest {
+    /// An email address or an agent number.
     pub email: String,
     pub password: PlainSecret,
     /// A second-factor code or a recovery code.
@@ -51,26 +59,44 @@ pub enum SignInOutcome {
 ///
 /// # Errors
 /// `SIGN_IN_REFUSED`, which does not reveal, even by timing, whether the address or the password is
-/// wrong; `SECOND_FACTOR_REQUIRED`; `TOO_MANY_SIGN_INS`; `ACCOUNT_SUSPENDED`.
+/// wrong; `SECOND_FACTOR_REQUIRED`; `TOO_MANY_SIGN_INS`; `ACCOUNT_SUSPENDED`; `BAD_PARAMETER`
+/// if an agent number needs its account.
 pub async fn with_password(
     app: &App,
     request: &SignInRequest,
     client: &ClientInfo,
 ) -> Result<SignInOutcome, AppError> {
     let config = app.config();
-    let email = match request.email.parse::<Email>() {
-        Ok(email) => email.to_string(),
-        Err(_) => request.email.chars().take(MAX_EMAIL_CHARS).collect(),
+    let number = fold(&request.email).trim().parse::<AgentNumber>();
+    let email = match (number, request.email.parse::<Email>()) {
+        (Ok(number), _) => login_address(number.as_str()),
+        (_, Ok(email)) => email.to_string(),
+        _ => request.email.chars().take(MAX_EMAIL_CHARS).collect(),
     };
-    let keys = throttle_keys(&email, client);
+    let is_login = login_number(&email).is_some();
+    let named = if is_login {
+        find_logins(&config, &email, request.account.as_deref())
+    } else {
+        config.users(&email).to_vec()
+    };
+    if is_login && named.len() > 1 {
+        // The same number is a different person in each account, so no password is tried on all.
+        let detail =
+            "several accounts have this agent number: enter the account's name or AccountSid";
+        return Err(bad_field("account", detail));
+    }
+    let name = named.first().map_or_else(|| email.clone(), |user| throttle_name(user));
+    let _permit = if is_login { IN_PROGRESS.acquire().await.ok() } else { None };
+    let keys = throttle_keys(&name, client);
     count_attempt(app, &keys)?;
     let is_chosen = |user: &&Arc<User>| {
-        request.account.as_deref().is_none_or(|account| account == user.account.as_str())
+        is_login
+            || request.account.as_deref().is_none_or(|account| account == user.account.as_str())
     };
-    let users: Vec<_> = config.users(&email).iter().filter(is_chosen).cloned().collect();
+    let users: Vec<_> = named.iter().filter(is_chosen).cloned().collect();
     let users = users_with_password(app, users, request.password.clone()).await?;
     if users.is_empty() {
-        return Err(audit_rejection(app, &email, client).await);
+        return Err(audit_rejection(app, &email, &named, client).await);
     }
     // The password is right, so this attempt does not count, whatever follows: consoles ask for the
     // code only afterwards. Code attempts are throttled separately.
@@ -89,9 +115,36 @@ pub async fn with_password(
     }
     if let Err(error) = verify_second_factor(app, user, request.code.as_deref()).await {
         let is_wrong = error.code == SIGN_IN_REFUSED;
-        return Err(if is_wrong { audit_rejection(app, &email, client).await } else { error });
+        return Err(if is_wrong {
+            audit_rejection(app, &email, &named, client).await
+        } else {
+            error
+        });
     }
     Ok(SignInOutcome::SignedIn(Box::new(open_session(app, user, client, "password").await?)))
+}
+
+/// Returns the logins with this address in the account with this AccountSid or, failing that, name.
+fn find_logins(config: &ConfigSnapshot, address: &str, account: Option<&str>) -> Vec<Arc<User>> {
+    let logins = config.users(address);
+    let Some(wanted) = account.map(str::trim) else { return logins.to_vec() };
+    if let Some(account) = config.account(&AccountId::new(wanted)) {
+        return config.user(&account.id, address).cloned().into_iter().collect();
+    }
+    let wanted = fold(wanted);
+    let has_name = |user: &&Arc<User>| {
+        let account = config.account(&user.account);
+        account.is_some_and(|account| fold(&account.name).eq_ignore_ascii_case(&wanted))
+    };
+    logins.iter().filter(has_name).cloned().collect()
+}
+
+/// Logins are throttled per account, so that a success in one resets no count in another.
+fn throttle_name(user: &User) -> String {
+    match login_number(&user.email) {
+        Some(_) => format!("{}\n{}", user.email, user.account),
+        None => user.email.to_string(),
+    }
 }
 
 /// Checks a signed-in user's password again.
@@ -105,7 +158,7 @@ pub(crate) async fn confirm_password(
     client: &ClientInfo,
     field: &'static str,
 ) -> Result<(), AppError> {
-    let keys = throttle_keys(&user.email, client);
+    let keys = throttle_keys(&throttle_name(user), client);
     count_attempt(app, &keys)?;
     if users_with_password(app, vec![Arc::clone(user)], password).await?.is_empty() {
         return Err(AppError::field(SIGN_IN_REFUSED, field, "incorrect password"));
@@ -148,10 +201,14 @@ fn count_attempt(app: &App, keys: &[(String, ThrottleRule)]) -> Result<(), AppEr
 
 /// Audits a rejected sign-in in each account that has this user. An unknown address is audited for
 /// the platform, so that it takes as long.
-async fn audit_rejection(app: &App, email: &str, client: &ClientInfo) -> AppError {
-    let (config, now) = (app.config(), app.clock().now());
-    let mut accounts: Vec<_> =
-        config.users(email).iter().map(|user| user.account.clone()).collect();
+async fn audit_rejection(
+    app: &App,
+    email: &str,
+    users: &[Arc<User>],
+    client: &ClientInfo,
+) -> AppError {
+    let now = app.clock().now();
+    let mut accounts: Vec<_> = users.iter().map(|user| user.account.clone()).collect();
     if accounts.is_empty() {
         accounts.push(AccountId::new(""));
     }
@@ -229,9 +286,6 @@ pub(crate) async fn check_agent_password(
     password: PlainSecret,
     client: &ClientInfo,
 ) -> Result<(), AppError> {
-    // A whole shift signs in from one address at once, so attempts wait here before the throttle
-    // counts them.
-    static IN_PROGRESS: tokio::sync::Semaphore = tokio::sync::Semaphore::const_new(2);
     let _permit = IN_PROGRESS.acquire().await;
     let keys = throttle_keys(name, client);
     count_attempt(app, &keys)?;

@@ -44,11 +44,10 @@ pub(crate) async fn authorise_put(
     ensure_admin_remains(&before, &after)
 }
 
-/// Checks that these scopes may detach a user: move them from the configuration files that manage
-/// them to the console.
+/// Checks that these scopes may change a stored user.
 ///
 /// # Errors
 /// `SCOPE_MISSING` if the user has more permissions.
-pub(crate) fn ensure_can_detach(scopes: &Scopes, doc: &StoredDoc) -> Result<(), AppError> {
+pub(crate) fn ensure_can_change_stored(scopes: &Scopes, doc: &StoredDoc) -> Result<(), AppError> {
     ensure_can_change(scopes, user_doc(doc).ok_or_else(user_not_found)?.role)
 }

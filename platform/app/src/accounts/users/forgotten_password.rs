@@ -33,6 +33,10 @@ pub fn send_reset_links(
     }
     let email = email.parse::<Email>().map_err(|problem| bad_field("email", problem))?.to_string();
     throttle_link_request(app, &email, client)?;
+    // A login has no mailbox, and a new link would replace the one from its administrator.
+    if super::login_number(&email).is_some() {
+        return Ok(());
+    }
     let config = app.config();
     let accounts = config.users(&email).iter().map(|user| user.account.clone());
     let accounts: Vec<AccountId> =

@@ -1,14 +1,16 @@
 //! Invitation and password reset links that an administrator creates.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 use yunling_domain::{AccountId, Micros};
-use yunling_store::WritePriority;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::invitations::{Invitation, InvitationPurpose};
 use yunling_store::accounts::{audit, invitations};
 use yunling_store::config::resources;
+use yunling_store::{StoreError, WritePriority};
 
 use super::edit::user_not_found;
 use super::link::build_link;
@@ -111,6 +113,16 @@ pub async fn list_invitations(
     let links =
         invitations::list(app.store().reader(), principal.account(), app.clock().now()).await?;
     Ok(links.into_iter().filter(|link| link.purpose == InvitationPurpose::Invitation).collect())
+}
+
+/// Returns the addresses that have a pending invitation.
+pub(crate) async fn invited_addresses(
+    app: &App,
+    account: &AccountId,
+) -> Result<BTreeSet<String>, StoreError> {
+    let links = invitations::list(app.store().reader(), account, app.clock().now()).await?;
+    let pending = links.into_iter().filter(|link| link.purpose == InvitationPurpose::Invitation);
+    Ok(pending.map(|link| link.email).collect())
 }
 
 /// Withdraws an invitation.

@@ -35,6 +35,9 @@ pub(super) async fn send_link(
     link: &IssuedLink,
     lang: Lang,
 ) {
+    if super::login_number(&link.email).is_some() {
+        return;
+    }
     let Some(account) = app.config().account(account).cloned() else { return };
     let email = compose_email(&account, creator, purpose, link, lang);
     mail::enqueue(app, &email, link.expires_at).await;

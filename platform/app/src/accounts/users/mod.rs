@@ -2,6 +2,7 @@
 //! and an account always keeps a user who can manage users.
 
 mod accept;
+mod agent_login;
 mod change;
 mod document;
 mod edit;
@@ -20,9 +21,11 @@ mod weak_passwords;
 
 pub(crate) use accept::join_invited;
 pub use accept::{AcceptRequest, LinkInfo, accept, inspect_link};
+pub(crate) use agent_login::{ensure_can_create_logins, login_address, login_number};
 pub use change::{UserUpdate, change, change_password};
-pub(crate) use document::{authorise_put, ensure_can_detach};
+pub(crate) use document::{authorise_put, ensure_can_change_stored};
 pub use forgotten_password::send_reset_links;
+pub(crate) use invite::invited_addresses;
 pub use invite::{IssuedLink, invite, list_invitations, reset_password, withdraw};
 pub use list::{UserState, UserView, list};
 pub use mail_link::mail_link;

@@ -9,7 +9,8 @@ use super::merge::merge;
 use super::plan::{Action, Plan, Problem, Put, SecretChange, SecretEffect, Step, Write};
 use super::secret_rule::{Fingerprints, SecretAction, decide_secret, secrets_of};
 use super::{consistency, references};
-use crate::config::documents::{DocumentFile, Fields, Resource, ResourceKind, SecretName};
+use crate::accounts::users;
+use crate::config::documents::{DocumentFile, Fields, Origin, Resource, ResourceKind, SecretName};
 use crate::config::stored::{Applied, CONSOLE, Owner, StoredDoc};
 use crate::secrets::{Fingerprint, PlainSecret};
 
@@ -83,6 +84,7 @@ pub(super) fn compute_removal(
                 && row.account == account
                 && row.key.split_once('/').is_some_and(|(appid, _)| appid == key)
         }
+        ResourceKind::Agent => row.account == account && is_login_of(row, key),
         _ => false,
     };
     let is_target = |row: &&StoredDoc| (row.kind, row.account.as_str(), row.key.as_str()) == id;
@@ -92,6 +94,34 @@ pub(super) fn compute_removal(
     let steps: Vec<Step> = to_delete.into_iter().map(|row| delete_step(CONSOLE, row)).collect();
     let problems = references::newly_dangling(stored, &[], &steps);
     Plan { config_version, steps, problems }
+}
+
+/// Whether the row is a login that goes with its agent. A login that was given another role can be
+/// removed only by the rules for users.
+fn is_login_of(row: &StoredDoc, number: &str) -> bool {
+    row.kind == ResourceKind::User
+        && row.owner == Owner::Console
+        && users::login_number(&row.key) == Some(number)
+        && row.fields.get("role").is_some_and(|role| role == "agent")
+}
+
+/// Replaces a user's password, which a document can only set initially.
+pub(crate) fn password_reset_step(user: StoredDoc, password: PlainSecret) -> Step {
+    let (name, step) = (SecretName::Password, delete_step(CONSOLE, &user));
+    let new_secrets = vec![(name, Some(password))];
+    let put = Put { row: user, new_secrets, blob: None, media: None, origin: Origin::default() };
+    Step {
+        action: Action::Change,
+        secrets: vec![SecretChange { name, effect: SecretEffect::Generate, fingerprint: None }],
+        write: Some(Write::Put(Box::new(put))),
+        ..step
+    }
+}
+
+fn display_name(kind: ResourceKind, fields: &Fields) -> Option<String> {
+    use ResourceKind::{Account, Agent, Application, User};
+    let field = if matches!(kind, Account | Agent | Application | User) { "name" } else { "title" };
+    Some(fields.get(field)?.as_str()?.to_owned())
 }
 
 fn delete_step(set: &str, row: &StoredDoc) -> Step {
@@ -105,6 +135,7 @@ fn delete_step(set: &str, row: &StoredDoc) -> Step {
         conflicts: Vec::new(),
         secrets: Vec::new(),
         notes: Vec::new(),
+        display_name: display_name(row.kind, &row.fields),
         write: Some(Write::Delete),
     }
 }
@@ -126,6 +157,7 @@ fn compute_step(
         conflicts: Vec::new(),
         secrets: Vec::new(),
         notes: Vec::new(),
+        display_name: display_name(resource.kind, &resource.doc),
         write: None,
     };
     let source = ChangeSource::from_set(set);

@@ -19,6 +19,7 @@ use crate::accounts::users;
 use crate::auth::Operator;
 use crate::config::documents::{DocumentFile, MediaDoc, ResourceKind, SecretName};
 use crate::config::snapshot::current_rows;
+use crate::config::snapshot::reference_tables::schedule_warning;
 use crate::config::stored::{SealedSecret, StoredSecret, seal_context};
 use crate::secrets::{ApiKey, PasswordHash, PlainSecret, WebhookSecret};
 use crate::{App, AppError, media};
@@ -70,6 +71,12 @@ pub async fn plan(
     let fingerprint_of = |secret: &PlainSecret| app.keyring().fingerprint(secret);
     let mut plan = compute(version, &rows, files, options, &fingerprint_of);
     plan.problems.extend(super::texts::check_changed_texts(app, &plan.steps));
+    super::references::allow_pending_users(app, &rows, files, &mut plan.problems).await?;
+    for step in &mut plan.steps {
+        if let Some(Write::Put(put)) = &step.write {
+            step.notes.extend(schedule_warning(app, &put.row.fields));
+        }
+    }
     encode_media(app, &mut plan).await?;
     Ok(plan)
 }
@@ -298,7 +305,12 @@ fn audit_entry(step: &Step, actor: &str, now: Micros) -> AuditEntry {
         actor: actor.to_owned(),
         action: action.to_owned(),
         object: format!("{}/{}", step.kind, step.key),
-        detail: serde_json::json!({ "set": step.set, "changes": step.changes, "secrets": step.secrets }),
+        detail: serde_json::json!({
+            "set": step.set,
+            "name": step.display_name,
+            "changes": step.changes,
+            "secrets": step.secrets,
+        }),
     }
 }
 

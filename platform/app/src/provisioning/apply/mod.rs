@@ -17,11 +17,13 @@ mod secret_rule;
 mod texts;
 
 pub use compute::PlanOptions;
+pub(crate) use compute::password_reset_step;
 pub(crate) use consistency::{check_flow, warn_of_inconsistencies};
 pub use execute::{ApplyError, apply, plan};
 pub(crate) use execute::{execute_plan, plan_removal};
 pub use merge::{FieldChange, FieldConflict, MergeResult, merge};
 pub(crate) use plan::Write;
 pub use plan::{Action, Plan, Problem, SecretChange, SecretEffect, Step};
+pub(crate) use references::not_found_message;
 pub use report::{ApplyReport, GeneratedSecret};
 pub(crate) use texts::check_texts;

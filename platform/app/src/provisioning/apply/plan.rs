@@ -42,6 +42,9 @@ pub struct Step {
     pub secrets: Vec<SecretChange>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
+    /// For the audit log, which outlives the resource.
+    #[serde(skip)]
+    pub(crate) display_name: Option<String>,
     /// `None` if nothing is written.
     #[serde(skip)]
     pub(crate) write: Option<Write>,

@@ -1,9 +1,15 @@
 //! Finds references that would dangle once a plan is executed.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+use yunling_domain::AccountId;
+use yunling_store::StoreError;
 
 use super::compute::ResourceId;
 use super::plan::{Problem, Step, Write};
+use crate::App;
+use crate::accounts::users;
+use crate::config::documents::centre::skill::used_skills;
 use crate::config::documents::{DocumentFile, ResourceKind, references};
 use crate::config::stored::StoredDoc;
 
@@ -52,6 +58,8 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
             )
         })
         .collect();
+    let skills = stored.iter().filter(|row| row.kind == ResourceKind::Skill);
+    let skills: HashSet<_> = skills.map(|row| (row.account.as_str(), row.key.as_str())).collect();
     let mut problems = Vec::new();
     let origin_of = |id: &(ResourceKind, &str, &str)| {
         origins.get(id).cloned().unwrap_or_else(|| format!("stored {} {}", id.0, id.2))
@@ -77,6 +85,10 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
             let owner = if wanted == ResourceKind::Trunk { "" } else { account };
             require(wanted, owner, &name);
         }
+        // A skill needs no document, but keeps the one that it has while it is in use.
+        for skill in used_skills(fields).filter(|skill| skills.contains(&(*account, *skill))) {
+            require(ResourceKind::Skill, account, skill);
+        }
         if *kind == ResourceKind::Account
             && let Some(parent) = fields.get("parent").and_then(serde_json::Value::as_str)
         {
@@ -96,7 +108,42 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
     problems
 }
 
-pub(super) fn not_found_message(kind: ResourceKind, name: &str) -> String {
+/// Lets an agent refer to a user who is only invited. A link to a user who was already missing, as
+/// after an invitation expires, does not block other changes to the agent.
+pub(super) async fn allow_pending_users(
+    app: &App,
+    stored: &[StoredDoc],
+    files: &[DocumentFile],
+    problems: &mut Vec<Problem>,
+) -> Result<(), StoreError> {
+    let resources = files.iter().flat_map(|file| &file.resources);
+    for agent in resources.filter(|resource| resource.kind == ResourceKind::Agent) {
+        let Some(user) = agent.doc.get("user").and_then(serde_json::Value::as_str) else {
+            continue;
+        };
+        let problem = Problem {
+            at: agent.origin.to_string(),
+            field: None,
+            problem: not_found_message(ResourceKind::User, user),
+        };
+        let Some(index) = problems.iter().position(|other| *other == problem) else { continue };
+        let find = |kind, key: &str| {
+            stored
+                .iter()
+                .find(|row| row.kind == kind && row.account == agent.account && row.key == key)
+        };
+        let was_dangling = find(ResourceKind::User, user).is_none()
+            && find(ResourceKind::Agent, &agent.key)
+                .is_some_and(|row| row.fields.get("user") == agent.doc.get("user"));
+        let account = AccountId::new(agent.account.as_str());
+        if was_dangling || users::invited_addresses(app, &account).await?.contains(user) {
+            problems.remove(index);
+        }
+    }
+    Ok(())
+}
+
+pub(crate) fn not_found_message(kind: ResourceKind, name: &str) -> String {
     match kind {
         ResourceKind::Trunk => {
             format!("trunk {name:?} not found: add it, or correct the name")

@@ -33,7 +33,7 @@ pub async fn detach(
     let version = row.version;
     let doc = parse_stored(row)?;
     if kind == ResourceKind::User {
-        users::ensure_can_detach(&editor.scopes, &doc)?;
+        users::ensure_can_change_stored(&editor.scopes, &doc)?;
     }
     if doc.owner == Owner::Console {
         return get(app, &editor.reader, kind, key).await;

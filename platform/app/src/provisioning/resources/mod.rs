@@ -4,6 +4,7 @@
 //! that file's next `apply` merges three ways: the change stays, unless the file changed the same
 //! field, which is a conflict.
 
+pub mod agents;
 mod create;
 mod delete;
 mod detach;
@@ -22,6 +23,7 @@ pub use detach::detach;
 pub use put::{PutOutcome, plan, put};
 pub use query::{ResourceView, get, list};
 pub use submitted::SubmittedDocument;
+pub(crate) use yaml::to_file;
 use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 use yunling_store::config::resources::Resource;
 

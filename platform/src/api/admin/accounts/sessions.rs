@@ -28,14 +28,15 @@ const CURRENT: &str = "current";
 /// Sign-in credentials.
 #[derive(Debug, Object)]
 struct Credentials {
-    /// The user's email address.
+    /// The user's email address, or the agent number of a login.
     email: String,
     /// The user's password.
     password: String,
     /// The six-digit two-factor code, or a recovery code.
     code: Option<String>,
     /// The AccountSid, if the email address belongs to several accounts. The 409 response lists them.
-    /// Empty for the platform itself.
+    /// Empty for the platform itself. An agent number that several accounts have needs the AccountSid
+    /// or the account's name.
     account: Option<String>,
 }
 

@@ -2,6 +2,7 @@
 
 pub(super) mod flow_calls;
 pub(super) mod queue_calls;
+pub(super) mod roster;
 pub(super) mod streams;
 
 use poem::web::Data;
@@ -12,6 +13,7 @@ use poem_openapi::{Object, OpenApi};
 use yunling_app::App;
 use yunling_app::auth::{Dial, ReadCalls};
 use yunling_app::centre::agents;
+use yunling_app::centre::reports::waiting;
 use yunling_domain::centre::acd::{AgentView, QueueView};
 use yunling_domain::centre::operation::Params;
 
@@ -70,6 +72,21 @@ struct QueueState {
     on_duty: u64,
     /// Agents who can take a call now.
     free: u64,
+    /// The first 20 waiting callers, in queue order.
+    callers: Vec<WaitingCaller>,
+}
+
+/// A caller who is waiting in a queue.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct WaitingCaller {
+    conversation_id: String,
+    /// Empty if withheld. A masked number is shown in full only with the scope `numbers:read`.
+    number: String,
+    /// When the wait began, RFC 3339.
+    since: String,
+    /// Whether an agent's phone is ringing for the caller.
+    is_ringing: bool,
 }
 
 /// The live state of the contact centre.
@@ -161,6 +178,12 @@ impl From<AgentView> for AgentState {
 
 impl From<QueueView> for QueueState {
     fn from(view: QueueView) -> Self {
+        let callers = view.callers.into_iter().map(|caller| WaitingCaller {
+            conversation_id: caller.conversation.to_string(),
+            number: caller.number.unwrap_or_default(),
+            since: format_time(caller.since),
+            is_ringing: caller.is_ringing,
+        });
         Self {
             name: view.queue.name.to_string(),
             title: view.queue.title.clone(),
@@ -170,6 +193,7 @@ impl From<QueueView> for QueueState {
             to_dial: view.to_dial as u64,
             on_duty: view.on_duty as u64,
             free: view.free as u64,
+            callers: callers.collect(),
         }
     }
 }
@@ -197,7 +221,8 @@ impl AgentsApi {
         principal: ScopedPrincipal<ReadCalls>,
         app: Data<&App>,
     ) -> Result<Json<Wallboard>, Problem> {
-        let (queues, agents) = agents::get_wallboard(&app, &principal.0).await?;
+        let (mut queues, agents) = agents::get_wallboard(&app, &principal.0).await?;
+        waiting::mask_callers(&app, &principal.0, &mut queues).await?;
         Ok(Json(Wallboard {
             queues: queues.into_iter().map(Into::into).collect(),
             agents: agents.into_iter().map(Into::into).collect(),

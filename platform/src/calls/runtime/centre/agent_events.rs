@@ -120,6 +120,7 @@ impl Task<'_> {
         let number_type = number
             .as_ref()
             .map_or("", |number| if number.class() == NumberClass::Mobile { "2" } else { "1" });
+        let area = number.as_ref().and_then(|number| self.context.app.config().area_name(number));
         let cause = |name| if call.name == name { call.cause } else { "" };
         json!({
             "eventName": call.name,
@@ -132,11 +133,12 @@ impl Task<'_> {
             "callSubtype": (call.subtype as u8).to_string(),
             "callState": call.state,
             "userNumberType": number_type,
-            "userArea": number.as_ref().and_then(yunling_assets::area::name_of).unwrap_or_default(),
+            "userArea": area.unwrap_or_default(),
             "isBridged": if call.name == "answered" { flag(call.is_bridged) } else { json!("") },
             "coAgentNo": call.co_agent.as_deref().unwrap_or_default(),
             "userData": self.user_data.as_deref().unwrap_or_default(),
             "queue": queue.unwrap_or_default(),
+            "queueTitle": queue.and_then(|name| routing.queues.get(name)?.title.as_deref()).or(queue).unwrap_or_default(),
             "dispositions": routing.dispositions(&agent.number, queue),
             "variables": json!(self.collected_variables()).to_string(),
             "canControl": flag(call.can_control),
