@@ -164,7 +164,7 @@ calls:
   # automatically. Verification codes and single notifications are not affected. Default: all day.
   # batch_hours: { from: "08:00", to: "21:00" }
   # Public holidays and make-up workdays, for all accounts. Campaigns (nationalCalendar) and schedules
-  # (national_calendar) opt in. Add each year's dates on every node, and restart it.
+  # (national_calendar) opt in. A year that is entered in the console replaces that year here.
   # national_calendar:
   #   holidays: [{ from: "2026-10-01", to: "2026-10-07" }, { from: "2027-01-01" }]
   #   workdays: ["2026-09-20", "2026-10-10"]
@@ -172,7 +172,7 @@ calls:
   drain_s: 30
   # Whether this node may run queues and agents. A cluster assigns each account to one such node.
   contact_centre: true
-  # Area codes by mobile prefix, for trunks with `home_area`. They override the built-in table.
+  # Area codes by mobile prefix. They override the built-in table. You can also add them in the console.
   # mobile_areas: { "1921000": "010" }
 
 speech:

@@ -299,6 +299,11 @@ impl App {
         &*self.0.parts.clock
     }
 
+    /// The date in the platform's time zone.
+    pub fn today(&self) -> chrono::NaiveDate {
+        self.clock().now().date(self.settings().zone.0)
+    }
+
     pub fn ids(&self) -> &dyn Ids {
         &*self.0.parts.ids
     }

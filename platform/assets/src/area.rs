@@ -40,9 +40,16 @@ impl Areas {
     }
 }
 
-/// Returns the Chinese place name of a mobile or landline number, such as `浙江省杭州市`.
-pub fn name_of(number: &Number) -> Option<&'static str> {
-    find_area(number).map(|area| area.name.as_str())
+/// Returns the Chinese name of an area code, such as `浙江省杭州市`. Some cities share a code, and a
+/// mobile number's digits then choose among them.
+pub fn place(digits: &str, code: &str) -> Option<&'static str> {
+    let mut areas = mobile_block(digits).into_iter().chain(&AREAS.areas);
+    areas.find(|area| area.code == code).map(|area| area.name.as_str())
+}
+
+/// Returns the area code for the first seven or more digits of a mobile number.
+pub fn mobile_code(digits: &str) -> Option<&'static str> {
+    mobile_block(digits).map(|area| area.code.as_str())
 }
 
 /// Returns a mobile or landline number's area code, such as `0571`.
@@ -54,13 +61,15 @@ fn find_area(number: &Number) -> Option<&'static Area> {
     let national = number.national();
     match number.class() {
         NumberClass::Landline => AREAS.areas.iter().find(|area| national.starts_with(&area.code)),
-        NumberClass::Mobile => {
-            let block = national.get(..7)?.parse::<usize>().ok()?.checked_sub(BLOCKS.start)?;
-            let position = u16::from_le_bytes(*AREAS.blocks.get(block * 2..)?.first_chunk()?);
-            AREAS.areas.get(usize::from(position).checked_sub(1)?)
-        }
+        NumberClass::Mobile => mobile_block(national),
         _ => None,
     }
+}
+
+fn mobile_block(digits: &str) -> Option<&'static Area> {
+    let block = digits.get(..7)?.parse::<usize>().ok()?.checked_sub(BLOCKS.start)?;
+    let position = u16::from_le_bytes(*AREAS.blocks.get(block * 2..)?.first_chunk()?);
+    AREAS.areas.get(usize::from(position).checked_sub(1)?)
 }
 
 #[cfg(test)]
@@ -79,7 +88,8 @@ mod tests {
             ("+14155550100", None),
         ] {
             let number = Number::parse_dialable(text).expect(text);
-            assert_eq!(name_of(&number).zip(code_of(&number)), expected, "{text}");
+            let name = code_of(&number).and_then(|code| place(number.national(), code));
+            assert_eq!(name.zip(code_of(&number)), expected, "{text}");
         }
     }
 }

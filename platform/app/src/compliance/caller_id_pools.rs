@@ -3,7 +3,6 @@
 use std::collections::{HashMap, HashSet};
 
 use parking_lot::Mutex;
-use yunling_assets::area;
 use yunling_domain::campaign::{CallerIdChoice, CallerIdRules, PastCall, PoolCallerId};
 use yunling_domain::error_code::CALLER_ID_NOT_FOR_APPLICATION;
 use yunling_domain::{AccountId, Micros, Number};
@@ -52,8 +51,8 @@ pub async fn choose(
         )
         .await?;
     }
-    let area = rules.local_presence.then(|| area::code_of(to)).flatten();
-    let call = PoolCall { account, pool, rules, to, area, last_call, now };
+    let area = rules.local_presence.then(|| app.config().area_code(to)).flatten();
+    let call = PoolCall { account, pool, rules, to, area: area.as_deref(), last_call, now };
     // Only the chosen number's history is read, so the usual cost is one query for any pool size.
     let chosen = loop {
         let Some(index) = app.rotation().next(&call, &mut candidates) else {

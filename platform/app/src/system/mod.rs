@@ -5,6 +5,7 @@ pub mod backup;
 pub mod dead_letters;
 pub mod orphans;
 pub mod overview;
+pub mod reference_tables;
 pub mod request_log;
 pub mod status;
 

@@ -33,7 +33,7 @@ pub struct Routing {
     pub queues: BTreeMap<Name, Arc<Queue>>,
     pub agents: BTreeMap<Name, Arc<Agent>>,
     pub schedules: BTreeMap<Name, Arc<Schedule>>,
-    /// The node's national calendar; empty if it has none.
+    /// The platform's national calendar; empty if it has none.
     pub calendar: Arc<Calendar>,
 }
 

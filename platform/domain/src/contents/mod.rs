@@ -2,7 +2,7 @@
 
 mod extension;
 mod key_rule;
-mod normalise;
+pub(crate) mod normalise;
 mod notice_spec;
 mod spoken;
 

@@ -6,7 +6,7 @@ use crate::speech::Kind;
 
 const CURRENCY_SIGNS: [&str; 4] = ["¥", "￥", "RMB", "CNY"];
 
-pub(super) fn normalise(kind: Kind, text: &str) -> String {
+pub(crate) fn normalise(kind: Kind, text: &str) -> String {
     let folded: String = text.chars().filter(|c| !is_invisible(*c)).map(fold_to_ascii).collect();
     let text = folded.trim();
     let normalised = match kind {

@@ -51,7 +51,7 @@ pub(crate) fn number_column(cells: &[impl AsRef<str>]) -> Option<usize> {
 }
 
 /// Reduces a header such as `*手机号1（必填）` to `手机号`.
-fn strip_decoration(name: &str) -> String {
+pub(super) fn strip_decoration(name: &str) -> String {
     let name = name.split(['(', '（']).next().unwrap_or(name);
     let name = name.trim_matches(['*', '.', ':', '：', '#']);
     name.strip_suffix('1').unwrap_or(name).to_owned()
@@ -63,7 +63,7 @@ pub(crate) fn is_number(cell: &str) -> bool {
 }
 
 /// Parses a cell's number. Scripts that read the column as decimals write `13800100001.0`.
-pub(crate) fn phone_number(cell: &str) -> Result<Number, NumberError> {
+pub fn phone_number(cell: &str) -> Result<Number, NumberError> {
     Number::parse_voice(cell.strip_suffix(".0").or(cell.strip_suffix(".00")).unwrap_or(cell))
 }
 

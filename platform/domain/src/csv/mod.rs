@@ -1,12 +1,16 @@
 //! Lists of numbers as delimited text. Campaign and do-not-call uploads share the reader.
 
+pub mod calendar;
 mod cells;
 pub mod do_not_call;
+pub mod mobile_areas;
 mod records;
+mod table;
 
-pub use cells::strip_text_marker;
-pub(crate) use cells::{is_note_header, is_number, number_column, phone_number};
+pub(crate) use cells::{is_note_header, is_number, number_column};
+pub use cells::{phone_number, strip_text_marker};
 pub use records::Records;
+pub use table::{RowCounts, Table, fold};
 
 pub const MAX_FIELD_BYTES: usize = 4 * 1_024;
 /// The maximum number of fields in a record.

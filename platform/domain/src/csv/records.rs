@@ -10,9 +10,9 @@ use super::{CsvError, CsvProblem, MAX_ERROR_TEXT_CHARS, MAX_FIELD_BYTES, MAX_FIE
 
 const LINE_ENDS: [char; 2] = ['\r', '\n'];
 /// In order of preference.
-const DELIMITERS: [char; 4] = [',', '\t', ';', '|'];
+pub(super) const DELIMITERS: [char; 4] = [',', '\t', ';', '|'];
 /// The number of lines searched for the delimiter.
-const SAMPLE_LINES: usize = 50;
+pub(super) const SAMPLE_LINES: usize = 50;
 /// More digits than a date has.
 const MIN_NUMBER_DIGITS: usize = 9;
 /// The maximum number of fields per record with [`Records::lenient`]. A whole batch on one line
@@ -37,12 +37,17 @@ pub struct Records<'a> {
 impl<'a> Records<'a> {
     /// Creates a reader and detects the delimiter: comma, tab, semicolon or bar.
     pub fn new(text: &'a str) -> Self {
+        Self::with_delimiter(text, detect_delimiter)
+    }
+
+    /// `choose` gives the delimiter of a text that declares none.
+    pub(super) fn with_delimiter(text: &'a str, choose: impl FnOnce(&str) -> char) -> Self {
         let text = text.trim_start_matches('\u{feff}');
         // Excel's `sep=` line declares the delimiter.
         let declared = DELIMITERS.into_iter().find_map(|delimiter| {
             Some((delimiter, text.strip_prefix("sep=")?.strip_prefix(delimiter)?))
         });
-        let (delimiter, rest) = declared.unwrap_or_else(|| (detect_delimiter(text), text));
+        let (delimiter, rest) = declared.unwrap_or_else(|| (choose(text), text));
         let mut builder = ReaderBuilder::new();
         builder.has_headers(false).flexible(true).delimiter(delimiter as u8).buffer_capacity(256);
         Self {

@@ -6,6 +6,7 @@
 mod error;
 mod grammar;
 mod masked;
+pub mod mobile_areas;
 mod normalise;
 mod prefix;
 mod trunk_format;

@@ -308,8 +308,7 @@ fn to_orphan_ended(outcome: OrphanOutcome) -> OrphanEnded {
 }
 
 fn to_orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
-    let (config, settings) = (context.app.config(), &context.app.settings().calls);
-
+    let config = context.app.config();
     let dialog =
         attempt.dialog.clone().and_then(|value| serde_json::from_value::<DialogState>(value).ok());
     let Some(name) = attempt.trunk.as_deref() else {
@@ -324,7 +323,7 @@ fn to_orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
     Some(Orphan::Invited {
         peer,
         attempt: attempt.try_no.saturating_sub(1),
-        to: trunk::called_number(&number(&attempt.queued.to_number)?, trunk, settings),
+        to: trunk::called_number(&number(&attempt.queued.to_number)?, trunk, &config),
         from: trunk::caller_id(&number(attempt.queued.from_number.as_deref()?)?, trunk),
     })
 }

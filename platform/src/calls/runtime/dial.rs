@@ -216,7 +216,7 @@ impl Task<'_> {
             owner: self.route.owner(),
             attempt,
             peer: trunk::peer(&trunk),
-            to: trunk::called_number(&route.to, &trunk, &self.context.app.settings().calls),
+            to: trunk::called_number(&route.to, &trunk, &self.context.app.config()),
             from: trunk::caller_id(&route.from, &trunk),
             codecs: trunk::codecs(&trunk),
             max_forwards: self.max_forwards,

@@ -7,8 +7,7 @@ use yunling_app::config::documents::{
     CodecName, IdentityName, RefresherName, ReliableName, SessionTimerDoc, SrtpName, TlsDoc,
     TrunkTransport,
 };
-use yunling_app::config::settings::Calls;
-use yunling_app::config::snapshot::Trunk;
+use yunling_app::config::snapshot::{ConfigSnapshot, Trunk};
 use yunling_domain::Number;
 use yunling_domain::numbers::{for_trunk, for_trunk_with_area};
 use yunling_switch_contract::{
@@ -93,15 +92,10 @@ pub(crate) fn trunk_config(trunk: &Trunk) -> TrunkConfig {
 }
 
 /// Formats the called number by the trunk's dialling rules.
-pub(crate) fn called_number(number: &Number, trunk: &Trunk, settings: &Calls) -> String {
+pub(crate) fn called_number(number: &Number, trunk: &Trunk, config: &ConfigSnapshot) -> String {
     let home_area = trunk.home_area.as_deref();
-    let area = home_area.and_then(|_| {
-        // Sorted, so the last match is the longest prefix.
-        let mut listed = settings.mobile_areas.iter();
-        let listed = listed.rfind(|(prefix, _)| number.national().starts_with(*prefix));
-        listed.map(|(_, area)| area.as_str()).or_else(|| yunling_assets::area::code_of(number))
-    });
-    for_trunk_with_area(number, &trunk.number_format, home_area, area)
+    let area = home_area.and_then(|_| config.area_code(number));
+    for_trunk_with_area(number, &trunk.number_format, home_area, area.as_deref())
 }
 
 /// Formats a caller ID for the trunk. Dialling rules do not apply.

@@ -16,6 +16,7 @@ pub(crate) mod jobs;
 pub(crate) mod media_blob;
 pub(crate) mod meta;
 pub(crate) mod node_lease;
+pub(crate) mod reference_table;
 pub(crate) mod requests;
 pub(crate) mod resource;
 pub(crate) mod trunk_state;

@@ -48,7 +48,7 @@ pub struct Calls {
     pub drain_s: u32,
     /// Whether this node may run accounts' contact centres.
     pub contact_centre: bool,
-    /// Area codes by mobile prefix, for trunks with `home_area`. They override the built-in table.
+    /// Area codes by mobile prefix. They override the built-in table.
     pub mobile_areas: BTreeMap<String, Parsed<AreaCode>>,
 }
 

@@ -8,6 +8,7 @@ mod centre;
 mod media_cache;
 mod model;
 mod read;
+pub mod reference_tables;
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -36,6 +37,7 @@ pub struct ConfigSnapshot {
     trunks: BTreeMap<Arc<str>, Arc<Trunk>>,
     draining: BTreeMap<Arc<str>, DrainingTrunk>,
     routes: RouteTable,
+    tables: reference_tables::ReferenceTables,
     inbound_numbers: HashMap<Number, (AccountId, InboundNumber)>,
     application_owners: HashMap<String, AccountId>,
 }

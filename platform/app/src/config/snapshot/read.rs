@@ -9,6 +9,7 @@ use yunling_store::config::resources;
 
 use super::build::{BuildInputs, build};
 use super::centre::Revisions;
+use super::reference_tables::ReferenceTables;
 use super::{AllowedAddresses, ConfigSnapshot, Credential, CredentialKind};
 use crate::App;
 use crate::config::scope::Scope;
@@ -53,6 +54,7 @@ pub(crate) async fn read(app: &App) -> Result<ConfigSnapshot, StoreError> {
     let (version, docs, revisions) = rows(app).await?;
     let credentials = credentials::cross_tenant::load_valid(app.store().reader()).await?;
     let draining = trunk_states::list_draining(app.store().reader()).await?;
+    let tables = Box::pin(ReferenceTables::read(app)).await?;
     let inputs = BuildInputs {
         version,
         draining,
@@ -62,9 +64,10 @@ pub(crate) async fn read(app: &App) -> Result<ConfigSnapshot, StoreError> {
         zone: app.settings().zone.0,
         queue_max_len: app.settings().calls.queue_max_len,
         speech_chars_per_min: app.settings().speech.chars_per_min,
-        calendar: &app.settings().calls.national_calendar,
+        calendar: &tables.calendar,
     };
-    Ok(build(&docs, inputs))
+    let config = build(&docs, inputs);
+    Ok(ConfigSnapshot { tables, ..config })
 }
 
 fn credential(row: &credentials::Credential) -> Option<(TokenHash, Credential)> {

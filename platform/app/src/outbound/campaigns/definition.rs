@@ -143,10 +143,7 @@ pub(super) fn validate(
     application: &Application,
     definition: &CampaignDefinition,
 ) -> Result<ValidDefinition, AppError> {
-    let name = definition.name.trim();
-    if !(1..=MAX_NAME_CHARS).contains(&name.chars().count()) || name.contains('\0') {
-        return Err(bad_field("name", format!("expected 1 to {MAX_NAME_CHARS} characters")));
-    }
+    let name = validate_name(&definition.name)?;
     let contents = contents(app, account, application, definition)?;
     let rules = rules(app, account, application, definition, contents.finish_key.is_some())?;
     let hours = &app.settings().calls.campaign_hours;
@@ -171,6 +168,14 @@ pub(super) fn validate(
         finished_url: parse_url("finishedUrl", &definition.finished_url)?,
         cron: parse_optional_field("cron", definition.cron.as_deref())?,
     })
+}
+
+pub(super) fn validate_name(name: &str) -> Result<&str, AppError> {
+    let name = name.trim();
+    if !(1..=MAX_NAME_CHARS).contains(&name.chars().count()) || name.contains('\0') {
+        return Err(bad_field("name", format!("expected 1 to {MAX_NAME_CHARS} characters")));
+    }
+    Ok(name)
 }
 
 fn parse_field<T: FromStr<Err: Display>>(
@@ -357,7 +362,7 @@ fn workdays(account: &Account, definition: &CampaignDefinition) -> Result<Workda
         return Err(bad_field("schedule", "schedule not found"));
     }
     if definition.national_calendar && account.routing.calendar.is_empty() {
-        let problem = "the operator has not set a national calendar (calls.national_calendar)";
+        let problem = "the operator has not set a national calendar";
         return Err(bad_field("nationalCalendar", problem));
     }
     Ok(Workdays::new(name.map(Name::from), definition.national_calendar))

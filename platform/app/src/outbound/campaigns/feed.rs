@@ -4,7 +4,6 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use yunling_assets::area;
 use yunling_domain::batch::{self, Backlog};
 use yunling_domain::campaign::{
     ALLOWED_RULE, CANCELLED_RULE, Caps, Decision, DecisionInput, NumberResult, PAUSED_RULE,
@@ -250,16 +249,18 @@ impl DecisionInputs {
     /// Decides whether and when to call a number.
     pub(super) fn decide(
         &self,
+        app: &App,
         rules: &Rules,
         to: &Number,
         number: &DueNumber,
         now: Micros,
     ) -> Decision {
         let past_calls = self.past_calls.get(&number.to_number).map_or(&[][..], Vec::as_slice);
-        let area_code = rules.caller_ids.local_presence.then(|| area::code_of(to)).flatten();
+        let area_code =
+            rules.caller_ids.local_presence.then(|| app.config().area_code(to)).flatten();
         let input = DecisionInput {
             to,
-            area: number.area.as_deref().or(area_code),
+            area: number.area.as_deref().or(area_code.as_deref()),
             do_not_call: self.do_not_call_numbers.contains(&number.to_number),
             not_before: number.due_at,
             avoid: number.avoid_caller_id.as_deref(),
@@ -337,7 +338,7 @@ async fn apply_decisions(
             }
             continue;
         };
-        match inputs.decide(&rules, &to, &number, now) {
+        match inputs.decide(app, &rules, &to, &number, now) {
             Decision::Call { from, until } => {
                 if rows.len() >= capacity || !mark_dispatched(tx, id, number.n).await? {
                     continue;

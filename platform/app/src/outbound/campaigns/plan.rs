@@ -129,7 +129,7 @@ fn plan_number(
     if rules.schedule.is_waiting_for_calling_hours(now) {
         return DryRunOutcome::Never { rule: Rule::CallingWindow };
     }
-    let from = match inputs.decide(rules, to, number, now) {
+    let from = match inputs.decide(app, rules, to, number, now) {
         Decision::Later { at, rule } => return DryRunOutcome::Later { at, rule },
         Decision::Never { rule } => return DryRunOutcome::Never { rule },
         Decision::Call { from, .. } => from,

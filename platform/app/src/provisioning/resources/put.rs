@@ -176,10 +176,11 @@ fn require_stored_secrets(
 }
 
 /// Rejects a new value for a secret that is an initial value only. A file just gets a note, but an
-/// API user would assume that the value was accepted. Notes on an audio file are audio warnings,
-/// and are ignored.
+/// API user would assume that the value was accepted. Notes on an audio file or a schedule are
+/// warnings, and are ignored.
 fn reject_rotation(step: &Step) -> Result<(), AppError> {
-    match step.notes.first().filter(|_| step.kind != ResourceKind::Media) {
+    let is_warning = matches!(step.kind, ResourceKind::Media | ResourceKind::Schedule);
+    match step.notes.first().filter(|_| !is_warning) {
         Some(note) => {
             let (field, detail) = note.split_once(": ").unwrap_or(("", note));
             Err(AppError::field(BAD_PARAMETER, field, detail))

@@ -16,6 +16,9 @@ use yunling_domain::error_code::BAD_PARAMETER;
 use super::multipart;
 use crate::AppError;
 
+/// A workbook can repeat a shared string in every cell, so its text has a limit of its own.
+const MAX_TEXT_MIB: usize = 32;
+
 /// An uploaded list.
 #[derive(Debug, Clone)]
 pub struct ListFile {
@@ -40,9 +43,14 @@ impl From<Vec<u8>> for ListFile {
 impl ListFile {
     /// Returns the decoded text; see [`decode`].
     pub(crate) fn text(&self) -> Result<Cow<'_, str>, AppError> {
+        self.text_within(MAX_TEXT_MIB)
+    }
+
+    /// Like [`Self::text`], with another limit on a workbook's text.
+    pub(crate) fn text_within(&self, max_mib: usize) -> Result<Cow<'_, str>, AppError> {
         let file = multipart::extract_file(&self.bytes)?;
         let declared = self.charset.as_deref().and_then(|charset| decode_declared(file, charset));
-        declared.map_or_else(|| decode(file), Ok)
+        declared.map_or_else(|| decode(file, max_mib), Ok)
     }
 }
 
@@ -78,10 +86,10 @@ fn detect_utf16(file: &[u8]) -> Option<&'static Encoding> {
 ///
 /// # Errors
 /// `BAD_PARAMETER` if the bytes are invalid in every supported encoding.
-fn decode(file: &[u8]) -> Result<Cow<'_, str>, AppError> {
+fn decode(file: &[u8], max_mib: usize) -> Result<Cow<'_, str>, AppError> {
     let invalid = |problem: &str| AppError::field(BAD_PARAMETER, "body", problem);
     if file.starts_with(b"PK\x03\x04") {
-        let mut text = workbook::to_csv(file).map_err(|problem| invalid(&problem))?;
+        let mut text = workbook::to_csv(file, max_mib).map_err(|problem| invalid(&problem))?;
         // Declares the separator, so that the CSV reader need not detect it. The prefix adds no
         // line, so line numbers remain row numbers.
         text.insert_str(0, "sep=,");
@@ -168,10 +176,10 @@ mod tests {
             ("UTF-16BE", utf16(u16::to_be_bytes)),
         ];
         for (name, file) in cases {
-            assert_eq!(decode(&file).unwrap(), text, "{name}");
+            assert_eq!(decode(&file, MAX_TEXT_MIB).unwrap(), text, "{name}");
         }
         // A four-byte character, which GBK lacks.
-        assert_eq!(decode(b"\x95\x32\x82\x36,1").unwrap(), "\u{20000},1");
+        assert_eq!(decode(b"\x95\x32\x82\x36,1", MAX_TEXT_MIB).unwrap(), "\u{20000},1");
     }
 
     #[test]
@@ -194,7 +202,7 @@ mod tests {
         let cases =
             [&b"number\n\xff\n"[..], b"number\n\xba", b"\xef\xbb\xbf\xba\xc5", b"\xff\xfea"];
         for file in cases {
-            let error = decode(file).unwrap_err();
+            let error = decode(file, MAX_TEXT_MIB).unwrap_err();
             assert_eq!((error.code, error.field.as_deref()), (BAD_PARAMETER, Some("body")));
         }
     }

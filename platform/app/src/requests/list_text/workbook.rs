@@ -6,9 +6,8 @@ use std::io::{self, Cursor, Read};
 use calamine::{DataRef, Reader, Xlsx, XlsxError};
 use yunling_domain::csv::push_record;
 
-const MAX_UNPACKED_MIB: u64 = 128;
-/// A shared string can be repeated in every cell, so the text has a limit of its own.
-const MAX_TEXT_MIB: usize = 32;
+/// The XML of a workbook may be this many times its text limit.
+const UNPACKED_FACTOR: u64 = 4;
 /// Excel's own limits.
 const MAX_ROWS: u32 = 1 << 20;
 const MAX_COLUMNS: u32 = 1 << 14;
@@ -18,8 +17,8 @@ type Workbook<'a> = Xlsx<Cursor<&'a [u8]>>;
 
 /// Converts the only worksheet that has data. Choosing among several could drop numbers or call the
 /// wrong ones.
-pub(super) fn to_csv(file: &[u8]) -> Result<String, String> {
-    check_unpacked_size(file)?;
+pub(super) fn to_csv(file: &[u8], max_mib: usize) -> Result<String, String> {
+    check_unpacked_size(file, max_mib as u64 * UNPACKED_FACTOR)?;
     let mut workbook = Workbook::new(Cursor::new(file)).map_err(unreadable)?;
     let names = workbook.sheet_names();
     if names.len() > MAX_SHEETS {
@@ -27,7 +26,7 @@ pub(super) fn to_csv(file: &[u8]) -> Result<String, String> {
     }
     let mut data_sheet: Option<(String, String)> = None;
     for name in names {
-        let text = sheet_to_csv(&mut workbook, &name)?;
+        let text = sheet_to_csv(&mut workbook, &name, max_mib)?;
         if let (Some((first, _)), false) = (&data_sheet, text.is_empty()) {
             return Err(format!(
                 "the sheets {first:?} and {name:?} both have data: upload each as its own file"
@@ -43,20 +42,20 @@ fn unreadable(error: impl Display) -> String {
 }
 
 /// Unpacks every part, because the sizes that an archive declares may be false.
-fn check_unpacked_size(file: &[u8]) -> Result<(), String> {
+fn check_unpacked_size(file: &[u8], max_mib: u64) -> Result<(), String> {
     let mut archive = zip::ZipArchive::new(Cursor::new(file)).map_err(unreadable)?;
-    let mut remaining_bytes = MAX_UNPACKED_MIB << 20;
+    let mut remaining_bytes = max_mib << 20;
     for index in 0..archive.len() {
         let mut part = archive.by_index(index).map_err(unreadable)?.take(remaining_bytes + 1);
         let bytes = io::copy(&mut part, &mut io::sink()).map_err(unreadable)?;
         remaining_bytes = remaining_bytes
             .checked_sub(bytes)
-            .ok_or_else(|| format!("the workbook unpacks to more than {MAX_UNPACKED_MIB} MiB"))?;
+            .ok_or_else(|| format!("the workbook unpacks to more than {max_mib} MiB"))?;
     }
     Ok(())
 }
 
-fn sheet_to_csv(workbook: &mut Workbook<'_>, name: &str) -> Result<String, String> {
+fn sheet_to_csv(workbook: &mut Workbook<'_>, name: &str, max_mib: usize) -> Result<String, String> {
     let mut cells = match workbook.worksheet_cells_reader(name) {
         Err(XlsxError::NotAWorksheet(_)) => return Ok(String::new()),
         cells => cells.map_err(unreadable)?,
@@ -77,8 +76,8 @@ fn sheet_to_csv(workbook: &mut Workbook<'_>, name: &str) -> Result<String, Strin
         text += &",".repeat(commas as usize);
         push_record(&mut text, [value.as_str()]);
         text.truncate(text.len() - "\r\n".len());
-        if text.len() > MAX_TEXT_MIB << 20 {
-            return Err(format!("the workbook has more than {MAX_TEXT_MIB} MiB of text"));
+        if text.len() > max_mib << 20 {
+            return Err(format!("the workbook has more than {max_mib} MiB of text"));
         }
     }
     Ok(text)
@@ -118,6 +117,10 @@ pub(super) mod tests {
     use yunling_fuzz::{Limits, Target};
 
     use super::*;
+
+    fn to_csv(file: &[u8]) -> Result<String, String> {
+        super::to_csv(file, crate::requests::list_text::MAX_TEXT_MIB)
+    }
 
     pub(in crate::requests::list_text) fn workbook(sheets: &[&[u8]]) -> Vec<u8> {
         let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));

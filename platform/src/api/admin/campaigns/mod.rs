@@ -3,6 +3,7 @@
 //! Long because one `impl` holds all operations with their descriptions.
 
 mod definition;
+mod results;
 mod view;
 
 use std::collections::BTreeMap;
@@ -18,6 +19,7 @@ use yunling_app::outbound::campaigns::change::CampaignAction;
 use yunling_app::outbound::campaigns::{
     change, create, plan, preview, query, redefine, report, upload_list,
 };
+use yunling_app::system::reference_tables::calendar::campaign_warning;
 use yunling_app::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::BAD_PARAMETER;
@@ -25,6 +27,7 @@ use yunling_store::MAX_PAGE_SIZE;
 use yunling_store::campaigns::{ListMode, NumberFilter};
 
 use self::definition::NewCampaign;
+pub(super) use self::results::CampaignResultsApi;
 use self::view::{
     Campaign, CampaignNumber, CampaignNumberPage, CampaignNumberStatus, CampaignPage, CampaignPlan,
     CampaignReport, CampaignSummary, UploadedList,
@@ -42,6 +45,7 @@ use super::conventions::spelling::SpellChecked;
 use super::conventions::url_warnings;
 use super::media::AudioResponse;
 use crate::api::idempotency_key::IdempotencyKey;
+use crate::api::language::localized;
 use crate::api::language::request_language;
 use crate::api::tags::Tags;
 
@@ -89,10 +93,11 @@ impl CampaignsApi {
     ) -> Result<IdempotentResponse<CreateResponse>, Problem> {
         let key = request_key(&idempotency_key, "", &body.value)?;
         let document = body.value.to_json().unwrap_or_default();
-        let created =
-            create::create_campaign(&app, &principal.0, &body.value.into_definition()?, key)
-                .await?;
-        let warnings = [body.warnings, url_warnings::for_document(&app, &document).await].concat();
+        let definition = body.value.into_definition()?;
+        let created = create::create_campaign(&app, &principal.0, &definition, key).await?;
+        let mut warnings = body.warnings;
+        warnings.extend(url_warnings::for_document(&app, &document).await);
+        warnings.extend(campaign_warning(&app, principal.0.account(), &definition).map(localized));
         Ok(IdempotentResponse::new(created, |view| {
             CreateResponse::Created(Json(Campaign::with_warnings(view, warnings)))
         }))
@@ -155,8 +160,9 @@ impl CampaignsApi {
     ///
     /// Send the complete definition, as returned by `getCampaign`. In a draft or paused campaign you
     /// can change the name, start, end, calling hours, holidays, time zones, retries, caps, caller IDs
-    /// and `cdrUrl`. The message, the other callback settings and `cron` cannot change; the error names
-    /// the field. The new rules apply to pending numbers only. Requires the `notices:send` scope.
+    /// and `cdrUrl`. In a draft you can also change the message and its keys, if it can be played for
+    /// every row of the list. Other fields cannot change; the error names the field. The new rules apply
+    /// to pending numbers only. Requires the `notices:send` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId",
         method = "put",
@@ -175,7 +181,9 @@ impl CampaignsApi {
         let document = body.value.to_json().unwrap_or_default();
         let (id, definition) = (RequestId::new(campaign_id.0), body.value.into_definition()?);
         let view = redefine::redefine_campaign(&app, &principal.0, &id, &definition).await?;
-        let warnings = [body.warnings, url_warnings::for_document(&app, &document).await].concat();
+        let mut warnings = body.warnings;
+        warnings.extend(url_warnings::for_document(&app, &document).await);
+        warnings.extend(campaign_warning(&app, principal.0.account(), &definition).map(localized));
         Ok(Json(Campaign::with_warnings(view, warnings)))
     }
 
@@ -250,7 +258,10 @@ impl CampaignsApi {
     ) -> Result<Json<ListPreview>, Problem> {
         let id = RequestId::new(campaign_id.0);
         let (file, _permit) = body.read(&app, principal.0.account()).await?;
-        Ok(Json(preview::preview_list(&app, &principal.0, &id, file).await?.into()))
+        let (preview, stored) = preview::preview_list(&app, &principal.0, &id, file).await?;
+        let mut preview = ListPreview::from(preview);
+        preview.stored = Some(stored);
+        Ok(Json(preview))
     }
 
     /// Play a campaign's message
@@ -299,7 +310,7 @@ impl CampaignsApi {
         limit: Query<Option<u32>>,
         /// The `nextAfter` of the previous page.
         after: Query<Option<u32>>,
-        /// Only rows whose number or user data contains this text.
+        /// Only rows whose number, user data or stored columns contain this text.
         search: Query<Option<String>>,
         /// Only rows with this state or outcome.
         status: Query<Option<CampaignNumberStatus>>,
@@ -310,15 +321,14 @@ impl CampaignsApi {
             return Err(AppError::field(BAD_PARAMETER, "limit", expected).into());
         }
         let id = RequestId::new(campaign_id.0);
-        let filter = NumberFilter {
-            search: validate_search_text("search", search.0)?,
-            status: status.0.map(CampaignNumberStatus::to_stored),
-        };
+        let filter = number_filter(search.0, status.0)?;
+        let columns = query::get_campaign(&app, &principal.0, &id).await?.progress.campaign.columns;
         let rows = report::list_numbers(&app, &principal.0, &id, &filter, after.0, limit).await?;
         let is_full = rows.len() == limit as usize;
         Ok(Json(CampaignNumberPage {
             next_after: rows.last().map(|row| row.n).filter(|_| is_full),
-            numbers: rows.into_iter().map(CampaignNumber::from).collect(),
+            numbers: rows.into_iter().map(|row| CampaignNumber::new(row, &columns)).collect(),
+            columns: Some(columns.iter().map(str::to_owned).collect()),
         }))
     }
 
@@ -531,6 +541,14 @@ impl CampaignsApi {
     ) -> Result<Json<Campaign>, Problem> {
         change_state(&app, &principal, campaign_id.0, CampaignAction::Cancel).await
     }
+}
+
+fn number_filter(
+    search: Option<String>,
+    status: Option<CampaignNumberStatus>,
+) -> Result<NumberFilter, Problem> {
+    let search = validate_search_text("search", search)?;
+    Ok(NumberFilter { search, status: status.map(CampaignNumberStatus::to_stored) })
 }
 
 async fn store_list(

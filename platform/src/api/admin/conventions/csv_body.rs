@@ -33,11 +33,21 @@ impl CsvBody {
         app: &App,
         account: &AccountId,
     ) -> Result<(ListFile, BatchPermit), AppError> {
-        if self.declared_bytes.is_some_and(|bytes| bytes > MAX_LIST_BYTES) {
-            return Err(body::too_large(MAX_LIST_BYTES));
+        self.read_within(app, account, MAX_LIST_BYTES).await
+    }
+
+    /// Like [`Self::read`], with another size limit.
+    pub(crate) async fn read_within(
+        self,
+        app: &App,
+        account: &AccountId,
+        max_bytes: usize,
+    ) -> Result<(ListFile, BatchPermit), AppError> {
+        if self.declared_bytes.is_some_and(|bytes| bytes > max_bytes) {
+            return Err(body::too_large(max_bytes));
         }
         let permit = app.batch_capacity().acquire(account)?;
-        let bytes = body::read(self.body, MAX_LIST_BYTES).await?;
+        let bytes = body::read(self.body, max_bytes).await?;
         Ok((ListFile { bytes: bytes.into(), charset: self.charset }, permit))
     }
 }

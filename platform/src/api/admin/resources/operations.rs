@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 use yunling_app::auth::{
     ManageAccounts, ManageUsers, ReadMedia, ReadSettings, WriteMedia, WriteSettings,
 };
+use yunling_app::config::snapshot::reference_tables::schedule_warning;
 use yunling_app::provisioning::resources;
 use yunling_app::provisioning::resources::{
     PutOutcome, ResourceEditor, ResourceReader, SubmittedDocument,
@@ -27,6 +28,7 @@ use crate::api::admin::conventions::query::parse_page;
 use crate::api::admin::conventions::url_warnings;
 use crate::api::body;
 use crate::api::idempotency_key::IdempotencyKey;
+use crate::api::language::localized;
 use crate::api::response::REPLAYED_HEADER;
 
 /// Several times the size of a flow with a hundred steps.
@@ -158,10 +160,7 @@ pub(super) async fn put(
             .filter_map(|change| Some((change.field.clone(), change.new.clone()?)))
             .collect();
         let mut reply = plan_json(&plan);
-        add_warnings(
-            &mut reply,
-            url_warnings::for_document(app, &Value::Object(changed_fields)).await,
-        );
+        add_warnings(&mut reply, document_warnings(app, &Value::Object(changed_fields)).await);
         return Ok(json_response(StatusCode::OK, &reply, None));
     }
     let outcome =
@@ -171,10 +170,17 @@ pub(super) async fn put(
     Ok(json_response(status, &written_with_warnings(app, outcome).await, Some(version)))
 }
 
-/// Returns the written resource, with warnings about its URLs.
+async fn document_warnings(app: &App, document: &Value) -> Vec<String> {
+    let mut warnings = url_warnings::for_document(app, document).await;
+    let calendar = document.as_object().and_then(|fields| schedule_warning(app, fields));
+    warnings.extend(calendar.map(localized));
+    warnings
+}
+
+/// Returns the written resource, with its warnings.
 async fn written_with_warnings(app: &App, outcome: PutOutcome) -> Value {
     let mut reply = written_json(outcome);
-    let warnings = url_warnings::for_document(app, &reply["resource"]["document"]).await;
+    let warnings = document_warnings(app, &reply["resource"]["document"]).await;
     add_warnings(&mut reply, warnings);
     reply
 }

@@ -1,7 +1,9 @@
 //! The platform's status, for the operator.
 
 pub(crate) mod audit;
+pub(crate) mod calendar;
 pub(crate) mod jobs;
+pub(crate) mod mobile_areas;
 pub(crate) mod overview;
 pub(crate) mod requests;
 
