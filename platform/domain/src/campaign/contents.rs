@@ -102,7 +102,7 @@ fn parse_template(template: &str) -> Option<Vec<Segment<'_>>> {
 
 impl ContentTemplate {
     /// Returns the placeholder names, or `None` if the braces do not match.
-    fn placeholders(&self) -> Option<BTreeSet<&str>> {
+    pub(super) fn placeholders(&self) -> Option<BTreeSet<&str>> {
         let names =
             parse_template(&self.content)?.into_iter().filter_map(|segment| match segment {
                 Segment::Placeholder(name) => Some(name),

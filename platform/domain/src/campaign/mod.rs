@@ -27,8 +27,8 @@ pub use contents::{CampaignContents, ContentTemplate, FillError, Variables};
 pub use decide::{Decision, DecisionInput, Rule, decide};
 pub use finished::{FinishedCallback, FinishedCallbackInput};
 pub use number_list::{
-    Columns, Entry, NumberList, NumberListError, REJECTED_HEADERS, RejectedRow,
-    read as read_number_list,
+    Cells, Columns, Entry, NumberList, NumberListError, REJECTED_HEADERS, REJECTED_LABELS,
+    RejectedRow, check_row, read as read_number_list,
 };
 pub use result::{CallDetails, CallResult, NumberResult};
 pub use retry::{Retry, RetryCounts, RetryOn, RetryRule};

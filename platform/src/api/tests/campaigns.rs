@@ -36,6 +36,11 @@ pub(super) async fn create_draft(world: &World) -> String {
     response.body["progress"]["campaignId"].as_str().unwrap().to_owned()
 }
 
+/// Runs the job that gives the numbers of a cancelled campaign their result.
+pub(super) async fn close_cancelled_numbers(world: &World) {
+    yunling_app::outbound::campaigns::feed::feed_campaigns(&world.app, None).await.unwrap();
+}
+
 #[tokio::test]
 async fn campaign_is_created_loaded_dry_run_and_started() {
     let world = World::open().await;
@@ -147,6 +152,12 @@ async fn a_campaign_is_changed_by_sending_what_was_read() {
         response.text
     );
     definition["times"] = json!(3);
+    assert_eq!(put(&definition).await.body["definition"], definition);
+    upload(&world, Method::PUT, &format!("{path}/numbers"), "number,amount\n13800100001,1").await;
+    for verb in ["start", "pause"] {
+        post(&world, &format!("{path}/{verb}"), Value::Null).await;
+    }
+    definition["times"] = json!(1);
     let response = put(&definition).await;
     assert_eq!((response.status, &response.body["field"]), (StatusCode::CONFLICT, &json!("times")));
 }
@@ -258,4 +269,20 @@ async fn do_not_call_numbers_are_added_listed_and_removed() {
         assert_eq!(response.status, status, "{}", response.text);
     }
     assert_eq!(world.get(path).await.body["numbers"].as_array().unwrap().len(), 1);
+}
+
+#[tokio::test]
+async fn numbers_carry_the_columns_of_every_upload_until_the_list_is_replaced() {
+    let world = World::open().await;
+    let path = format!("{CAMPAIGNS}/{}/numbers", create_draft(&world).await);
+    upload(&world, Method::PUT, &path, "姓名,号码,amount\n客户甲,13800100001,1\n").await;
+    upload(&world, Method::POST, &path, "号码,门店,amount,姓名\n13800100002,北店,2,客户乙\n").await;
+    let page = world.get(&path).await.body;
+    assert_eq!(page["columns"], json!(["姓名", "amount", "门店"]));
+    assert_eq!(page["numbers"][0]["values"], json!(["客户甲", "1", ""]));
+    assert_eq!(page["numbers"][1]["values"], json!(["客户乙", "2", "北店"]));
+    let found = world.get(&format!("{path}?search=%E4%B9%99")).await.body;
+    assert_eq!(found["numbers"], json!([page["numbers"][1]]), "乙 is found");
+    upload(&world, Method::PUT, &path, "号码,amount\n13800100003,3\n").await;
+    assert_eq!(world.get(&path).await.body["columns"], json!(["amount"]));
 }

@@ -49,6 +49,8 @@ pub(super) fn row(
         next_fire_at: Set(None),
         skipped_at: Set(None),
         rules: Set(rules_to_json(&new.rules)?),
+        list_columns: Set(None),
+        list_version: Set(0),
         total: Set(0),
         rejected: Set(0),
         duplicates: Set(0),

@@ -9,6 +9,7 @@ use sea_orm::{
     QuerySelect,
 };
 use serde_json::Value;
+use yunling_domain::campaign::Cells;
 use yunling_domain::{AccountId, Micros, NodeNumber, RequestId};
 
 use super::number_state;
@@ -31,6 +32,8 @@ pub struct NewEntry {
     pub userdata: Option<String>,
     /// The callee's area code.
     pub area: Option<String>,
+    /// The values of the campaign's stored columns.
+    pub cells: Cells,
 }
 
 /// The totals of a loaded list.
@@ -74,13 +77,14 @@ pub async fn begin_list(
     mode: ListMode,
     node: NodeNumber,
 ) -> Result<bool, StoreError> {
-    let total = match mode {
-        ListMode::Replace => "0",
-        ListMode::Append => "total",
+    let reset = match mode {
+        ListMode::Replace => "total = 0, list_columns = NULL,",
+        ListMode::Append => "",
     };
     let sql = format!(
-        "UPDATE campaign SET state = 'loading', node = ?, total = {total}, rejected = 0, \
-         duplicates = 0 WHERE request_id = ? AND account = ? AND parent IS NULL AND {} \
+        "UPDATE campaign SET state = 'loading', node = ?, {reset} rejected = 0, duplicates = 0, \
+         list_version = list_version + 1 \
+         WHERE request_id = ? AND account = ? AND parent IS NULL AND {} \
          AND NOT EXISTS (SELECT 1 FROM campaign AS run \
          WHERE run.parent = campaign.request_id AND run.state = 'loading')",
         mode.state_condition()
@@ -170,7 +174,13 @@ pub async fn add_entries(
     id: &RequestId,
     entries: &[NewEntry],
 ) -> Result<(), StoreError> {
-    let rows = entries.iter().map(|entry| campaign_number::ActiveModel {
+    let rows = entries.iter().map(|entry| entry_row(id, entry));
+    campaign_number::Entity::insert_many(rows).exec_without_returning(tx).await?;
+    Ok(())
+}
+
+pub(super) fn entry_row(id: &RequestId, entry: &NewEntry) -> campaign_number::ActiveModel {
+    campaign_number::ActiveModel {
         request_id: Set(id.to_string()),
         n: Set(saturating_i32(entry.n)),
         to_number: Set(entry.to_number.clone()),
@@ -178,6 +188,7 @@ pub async fn add_entries(
         variables: Set(entry.variables.clone()),
         userdata: Set(entry.userdata.clone()),
         area: Set(entry.area.clone()),
+        cells: Set(entry.cells.to_stored()),
         state: Set(number_state::WAITING),
         due_at: Set(0),
         rule: Set(None),
@@ -188,8 +199,19 @@ pub async fn add_entries(
         unconfirmed: Set(0),
         calls: Set(0),
         avoid: Set(None),
-    });
-    campaign_number::Entity::insert_many(rows).exec_without_returning(tx).await?;
+    }
+}
+
+/// Sets the names of the list's stored columns.
+pub async fn set_columns(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RequestId,
+    columns: &Cells,
+) -> Result<(), StoreError> {
+    let sql = "UPDATE campaign SET list_columns = ? WHERE request_id = ? AND account = ?";
+    let values = vec![columns.to_stored().into(), id.as_str().into(), account.as_str().into()];
+    tx.execute_raw(backend::statement(tx.get_database_backend(), sql, values)).await?;
     Ok(())
 }
 

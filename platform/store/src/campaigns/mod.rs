@@ -11,6 +11,7 @@ mod control;
 mod define;
 mod feed;
 mod lists;
+mod message;
 mod purge;
 mod redefine;
 mod report;
@@ -22,8 +23,9 @@ pub use define::{NewCampaign, insert};
 pub use feed::{DueNumber, upcoming};
 pub use lists::{
     ListCounts, ListMode, NewEntry, abort_list, add_entries, add_rejected, begin_list,
-    complete_list, count_stored_after, drop_entries, listed_numbers,
+    complete_list, count_stored_after, drop_entries, listed_numbers, set_columns,
 };
+pub use message::{DraftList, ensure_message};
 pub use redefine::{Redefinition, redefine, reset_deferred};
 pub use report::{
     HourlyStats, NumberFilter, NumberRow, NumberStatus, OutcomeCounts, hourly_stats, numbers,
@@ -35,7 +37,7 @@ use sea_orm::{
     QueryTrait, Select,
 };
 use strum::{EnumString, IntoStaticStr};
-use yunling_domain::campaign::{CallResult, NumberResult, Rules};
+use yunling_domain::campaign::{CallResult, Cells, NumberResult, Rules};
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
 
 use crate::db::backend;
@@ -117,6 +119,10 @@ pub struct Campaign {
     /// The last occurrence that was skipped because the previous run had not finished.
     pub skipped_at: Option<Micros>,
     pub rules: Rules,
+    /// The names of the list's stored columns.
+    pub columns: Cells,
+    /// See [`DraftList`].
+    pub list_version: i32,
     /// The count of numbers.
     pub total: u32,
     /// The count of rejected list rows.
@@ -181,6 +187,8 @@ impl TryFrom<Model> for Campaign {
             next_fire_at: row.next_fire_at.map(Micros),
             skipped_at: row.skipped_at.map(Micros),
             rules,
+            columns: Cells::from_stored(row.list_columns),
+            list_version: row.list_version,
             total: row.total.unsigned_abs(),
             rejected: row.rejected.unsigned_abs(),
             duplicates: row.duplicates.unsigned_abs(),

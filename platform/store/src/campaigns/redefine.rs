@@ -5,7 +5,7 @@ use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
 use yunling_domain::campaign::{Rule, Rules};
 use yunling_domain::{AccountId, Micros, RequestId};
 
-use super::{CampaignState, CampaignTransition, define};
+use super::{CampaignState, CampaignTransition, define, message};
 use crate::StoreError;
 use crate::db::backend;
 use crate::entity::campaigns::campaign::{ActiveModel, Column, Entity};
@@ -55,8 +55,7 @@ pub async fn redefine(
         .exec(tx)
         .await?;
     if changed.rows_affected == 0 {
-        let detail = format!("campaign {id} is being changed by another request");
-        return Err(StoreError::Conflict(detail));
+        return Err(message::concurrent_change(id));
     }
     request::Entity::update_many()
         .set(request::ActiveModel { urls: Set(new.urls.clone()), ..Default::default() })

@@ -7,7 +7,7 @@ use sea_orm::{
     QuerySelect,
 };
 use serde_json::Value;
-use yunling_domain::campaign::{CallResult, NumberResult};
+use yunling_domain::campaign::{CallResult, Cells, NumberResult};
 use yunling_domain::{AccountId, CallId, Micros, RequestId};
 
 use super::{number_state, undialled_results_sql};
@@ -108,12 +108,18 @@ pub async fn outcomes(
 pub struct NumberRow {
     /// The position in the list.
     pub n: u32,
+    /// The callee in stored form.
+    pub to_number: String,
     /// The callee as callbacks echo it.
     pub to_as_entered: String,
     /// User data echoed in callbacks.
     pub userdata: Option<String>,
     /// The list row's values for the placeholders in the contents.
     pub variables: Value,
+    /// The callee's area code.
+    pub area: Option<String>,
+    /// The values of the campaign's stored columns.
+    pub cells: Cells,
     /// The number of calls dialled.
     pub calls: u32,
     /// The final result; `None` until the number is done.
@@ -135,6 +141,9 @@ impl From<campaign_number::Model> for NumberRow {
             to_as_entered: row.to_shown,
             userdata: row.userdata,
             variables: row.variables,
+            to_number: row.to_number,
+            area: row.area,
+            cells: Cells::from_stored(row.cells),
             calls: u32::from(row.calls.unsigned_abs()),
             result: result.filter(|_| row.state == number_state::DONE),
             is_dispatched: row.state == number_state::DISPATCHED,
@@ -154,7 +163,7 @@ pub enum NumberStatus {
 
 #[derive(Debug, Clone, Default)]
 pub struct NumberFilter {
-    /// Matches entries whose number or user data contains this text.
+    /// Matches entries whose number, user data or stored columns contain this text.
     pub search: Option<String>,
     pub status: Option<NumberStatus>,
 }
@@ -180,9 +189,8 @@ pub async fn numbers(
     }
     if let Some(text) = &filter.search {
         let contains = |column| compare::contains(connection.get_database_backend(), column, text);
-        let either =
-            Condition::any().add(contains(Column::ToShown)).add(contains(Column::Userdata));
-        find = find.filter(either);
+        let matches = [Column::ToShown, Column::Userdata, Column::Cells].map(contains);
+        find = find.filter(matches.into_iter().fold(Condition::any(), Condition::add));
     }
     let find = match filter.status {
         None => find,

@@ -98,6 +98,7 @@ pub async fn begin_run(
     };
     let row = campaign::ActiveModel {
         parent: Set(Some(parent.id.to_string())),
+        list_columns: Set(parent.columns.to_stored()),
         fires_at: Set(Some(run.fires_at.0)),
         started_at: Set(Some(run.created_at.0)),
         ..define::row(&new, CampaignState::Loading)?
@@ -141,8 +142,8 @@ pub async fn copy_entries(
     // The run's ID is a parameter in the select list, so PostgreSQL needs the cast to infer its
     // type.
     let sql = "INSERT INTO campaign_number (request_id, n, to_number, to_shown, variables, \
-               userdata, area, state, due_at, busy, no_answer, failed, unconfirmed, calls) \
-               SELECT CAST(? AS VARCHAR), n, to_number, to_shown, variables, userdata, area, \
+               userdata, area, cells, state, due_at, busy, no_answer, failed, unconfirmed, calls) \
+               SELECT CAST(? AS VARCHAR), n, to_number, to_shown, variables, userdata, area, cells, \
                0, 0, 0, 0, 0, 0, 0 FROM campaign_number WHERE request_id = ? AND n > ? \
                AND EXISTS (SELECT 1 FROM campaign WHERE request_id = ? AND state = 'loading') \
                ORDER BY n LIMIT ?";

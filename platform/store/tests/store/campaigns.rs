@@ -87,6 +87,7 @@ fn entries(count: u32) -> Vec<NewEntry> {
         variables: json!({ "amount": n.to_string() }),
         userdata: (n == 0).then(|| "mine".to_owned()),
         area: None,
+        cells: [format!("customer {n}")].into_iter().collect(),
     };
     (0..count).map(entry).collect()
 }

@@ -3,14 +3,16 @@
 pub mod upload;
 
 use yunling_domain::error_code::NOT_FOUND;
+use yunling_domain::{Lang, Number};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::compliance::do_not_call;
 use yunling_store::compliance::do_not_call::DoNotCallEntry;
-use yunling_store::{Page, PageRequest, StoreError, WritePriority};
+use yunling_store::{MAX_PAGE_SIZE, Page, PageRequest, StoreError, WritePriority};
 
 use crate::auth::{Granted, ReadCalls, SendNotices};
 use crate::requests::fields::parse_dialable_number;
+use crate::requests::xlsx::{Cell, Spreadsheet, XlsxDocument};
 use crate::{App, AppError};
 
 const MAX_NOTE_CHARS: usize = 200;
@@ -41,6 +43,35 @@ pub async fn list_numbers(
     let number = number.map(|text| parse_number("number", text)).transpose()?;
     let reader = app.store().reader();
     Ok(do_not_call::list(reader, principal.account(), number.as_deref(), page).await?)
+}
+
+/// Returns the whole list as a workbook that can be uploaded again, newest first.
+///
+/// # Errors
+/// The database cannot be read.
+pub async fn export_numbers(
+    app: &App,
+    principal: &Granted<ReadCalls>,
+    lang: Lang,
+) -> Result<XlsxDocument, AppError> {
+    let zone = app.config().account(principal.account()).map(|account| account.zone);
+    let zone = zone.ok_or_else(|| AppError::new(NOT_FOUND))?;
+    let (mut book, title) = (Spreadsheet::new(lang, zone), ("免打扰名单", "Do not call"));
+    let name = format!("{}_{}", book.t(title.0, title.1), app.clock().now().date(zone));
+    book.sheet(title, &[("号码", "Number"), ("备注", "Note"), ("添加时间", "Added")]);
+    let mut request = PageRequest { after: None, limit: MAX_PAGE_SIZE };
+    loop {
+        let page = list_numbers(app, principal, None, &request).await?;
+        for entry in page.rows {
+            let number = Number::parse_dialable(&entry.number);
+            let number = number.map_or(entry.number, |number| number.national().to_owned());
+            book.row([Cell::from(number), entry.note.into(), entry.added_at.into()]);
+        }
+        if page.next.is_none() {
+            return Ok(book.finish(&name));
+        }
+        request.after = page.next;
+    }
 }
 
 /// Adds a number and returns whether it is new. An existing entry is unchanged. Once this returns,

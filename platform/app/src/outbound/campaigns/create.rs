@@ -58,7 +58,18 @@ async fn validate_and_store(
     let appid = FieldText::Text(definition.appid.clone());
     let application = notices::submit::find_application(account, &appid)?;
     let validated = definition::validate(app, account, application, definition)?;
-    let (unfinished, _) = campaigns::count_unfinished(app.store().reader(), &account.id).await?;
+    store_draft(app, principal, application, validated, idempotent_request).await
+}
+
+pub(super) async fn store_draft(
+    app: &App,
+    principal: &Granted<SendNotices>,
+    application: &Application,
+    validated: definition::ValidDefinition,
+    idempotent_request: IdempotentRequest,
+) -> Result<IdempotentOutcome<RequestId>, AppError> {
+    let account = principal.account();
+    let (unfinished, _) = campaigns::count_unfinished(app.store().reader(), account).await?;
     if unfinished >= MAX_UNFINISHED {
         let detail = format!(
             "the account has {unfinished} unfinished campaigns: the limit is {MAX_UNFINISHED}"
@@ -70,7 +81,7 @@ async fn validate_and_store(
     let stored_urls = callback_urls(&validated, application);
     let request = NewRequest {
         id: id.clone(),
-        account: account.id.clone(),
+        account: account.clone(),
         application: application.id.clone(),
         kind: RequestKind::Campaign,
         spec: serde_json::to_value(&validated.contents).expect("contents always serialise to JSON"),
@@ -83,7 +94,7 @@ async fn validate_and_store(
     };
     let new = NewCampaign {
         id: id.clone(),
-        account: account.id.clone(),
+        account: account.clone(),
         application: application.id.clone(),
         name: validated.name,
         rules: validated.rules,
@@ -92,7 +103,7 @@ async fn validate_and_store(
     };
     let entry = AuditEntry {
         at: now,
-        account: account.id.clone(),
+        account: account.clone(),
         actor: principal.actor().to_owned(),
         action: "campaign.create".to_owned(),
         object: format!("campaign/{id}"),

@@ -21,6 +21,7 @@ mod recur;
 pub mod redefine;
 #[cfg(test)]
 mod redefine_tests;
+pub mod redial;
 pub mod report;
 #[cfg(test)]
 mod running_tests;
@@ -29,6 +30,7 @@ mod tests;
 pub mod upload_list;
 #[cfg(test)]
 mod workday_tests;
+pub mod xlsx;
 
 pub use definition::{CampaignDefinition, ContentInput, RetryInput, WindowInput};
 pub use upload_list::{abort_interrupted_imports, abort_orphaned_imports};

@@ -16,6 +16,7 @@ use crate::requests::list_text::{ImportPreview, ListFile};
 use crate::{App, AppError};
 
 /// Previews what uploading the file would import, with the first rows as they would be spoken.
+/// Also returns the names of the columns that would be stored.
 ///
 /// # Errors
 /// `NOT_FOUND`, also for another account's campaign; `BAD_PARAMETER` for a file that an upload
@@ -25,14 +26,16 @@ pub async fn preview_list(
     principal: &Granted<SendNotices>,
     id: &RequestId,
     file: ListFile,
-) -> Result<ImportPreview, AppError> {
+) -> Result<(ImportPreview, Vec<String>), AppError> {
     let (number_list, contents) = upload_list::parse_list(app, principal, id, file).await?;
     let config = app.config();
     let account = config.account(principal.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
-    Ok(ImportPreview::from_number_list(number_list, |entry: &Entry| {
+    let stored = number_list.stored.iter().map(str::to_owned).collect();
+    let preview = ImportPreview::from_number_list(number_list, |entry: &Entry| {
         let items = contents.fill(&entry.variables).map(|spec| spec.contents).unwrap_or_default();
         items.iter().map(|(content, lang)| content_text(app, account, content, *lang)).collect()
-    }))
+    });
+    Ok((preview, stored))
 }
 
 /// Returns the spoken form of a value or text, or the name of a voice file.

@@ -1,11 +1,14 @@
-//! Changes the name and rules of a draft or paused campaign. Its message cannot change, because the
-//! list was validated against it.
+//! Changes the name and rules of a draft or paused campaign, and the message of a draft.
 
 use yunling_domain::RequestId;
+use yunling_domain::campaign::{CampaignContents, Cells, Variables, check_row};
 use yunling_domain::error_code::{CONFLICT, UNKNOWN_APPLICATION};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
-use yunling_store::campaigns::{self, CampaignState, CampaignTransition, Redefinition};
+use yunling_store::campaigns::{
+    self, Campaign, CampaignState, CampaignTransition, DraftList, NewEntry, NumberFilter,
+    NumberRow, Redefinition,
+};
 use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use super::change::first_fire;
@@ -22,8 +25,8 @@ use crate::{App, AppError};
 ///
 /// # Errors
 /// `NOT_FOUND`, also for another account's campaign; `CONFLICT` if its state does not allow
-/// changes, or for the first immutable field that differs; otherwise as
-/// [`create_campaign`](super::create::create_campaign).
+/// changes, for the first immutable field that differs, or for a message that does not fit the
+/// list; otherwise as [`create_campaign`](super::create::create_campaign).
 pub async fn redefine_campaign(
     app: &App,
     principal: &Granted<SendNotices>,
@@ -48,6 +51,12 @@ pub async fn redefine_campaign(
     (updated.name, updated.rules) = (validated.name, validated.rules);
     let next_fire_at = first_fire(&updated, now)?;
     let new = Redefinition { name: updated.name, rules: updated.rules, next_fire_at, urls };
+    let (old_message, message) = (current.contents.clone(), validated.contents);
+    let list = if message.contents == old_message.contents {
+        draft_list(campaign)
+    } else {
+        adapt_list(app, campaign, &message).await?
+    };
     // Runs first, in separate transactions: a crash in between only causes numbers to be evaluated
     // again.
     reset_deferrals(app, id).await?;
@@ -59,6 +68,10 @@ pub async fn redefine_campaign(
             Box::pin(async move {
                 let transition = campaigns::redefine(tx, &account, &request, &new).await?;
                 if transition == Some(CampaignTransition::Applied) {
+                    campaigns::ensure_message(tx, &account, &request, &old_message).await?;
+                    if message != old_message {
+                        list.set_message(tx, &message).await?;
+                    }
                     audit::append(tx, &entry).await?;
                 }
                 Ok(transition)
@@ -72,6 +85,82 @@ pub async fn redefine_campaign(
             CampaignTransition::Applied | CampaignTransition::Unchanged | CampaignTransition::Empty,
         ) => view(app, principal, id).await,
     }
+}
+
+fn draft_list(campaign: &Campaign) -> DraftList {
+    let (account, id) = (campaign.account.clone(), campaign.id.clone());
+    DraftList { account, id, version: campaign.list_version }
+}
+
+/// Checks every number against a new message, and gives it the variables that it lacks. Variables are
+/// only added, so the old message still works if this stops halfway.
+async fn adapt_list(
+    app: &App,
+    campaign: &Campaign,
+    message: &CampaignContents,
+) -> Result<DraftList, AppError> {
+    let (config, reader) = (app.config(), app.store().reader());
+    let application = config.application(&campaign.account, &campaign.application);
+    let has_media = |name: &str| application.is_some_and(|found| found.media.contains_key(name));
+    let placeholders = message.placeholders().unwrap_or_default();
+    let (all, limit) = (NumberFilter::default(), BULK_ROWS as u64);
+    let (mut list, mut after) = (draft_list(campaign), None);
+    loop {
+        let rows = campaigns::numbers(reader, &list.account, &list.id, &all, after, limit).await?;
+        let Some(last) = rows.last() else { return Ok(list) };
+        after = Some(last.n);
+        let mut changed = Vec::new();
+        for row in rows {
+            let mut variables: Variables =
+                serde_json::from_value(row.variables.clone()).unwrap_or_default();
+            let count = variables.len();
+            for name in &placeholders {
+                if !variables.contains_key(*name) {
+                    let value = stored_value(&campaign.columns, &row, name)?;
+                    variables.insert((*name).to_owned(), value.to_owned());
+                }
+            }
+            check_row(message, &variables, has_media).map_err(|reason| bad_row(&row, &reason))?;
+            if variables.len() > count {
+                let NumberRow { n, to_number, to_as_entered, userdata, area, cells, .. } = row;
+                let variables = serde_json::json!(variables);
+                changed.push(NewEntry {
+                    n,
+                    to_number,
+                    to_as_entered,
+                    variables,
+                    userdata,
+                    area,
+                    cells,
+                });
+            }
+        }
+        if !changed.is_empty() {
+            list = app
+                .store()
+                .writer()
+                .write_with_backpressure(WritePriority::Bulk, move |tx| {
+                    Box::pin(async move { list.set_variables(tx, &changed).await })
+                })
+                .await?;
+        }
+    }
+}
+
+fn stored_value<'a>(columns: &Cells, row: &'a NumberRow, name: &str) -> Result<&'a str, AppError> {
+    let Some(column) = columns.position(name) else {
+        let detail = format!(
+            "the list has no stored column {name:?}: upload a list with it first, or create another campaign"
+        );
+        return Err(AppError::field(CONFLICT, "contents", detail));
+    };
+    let incomplete = || bad_row(row, &format!("{name}: the stored value may be incomplete"));
+    row.cells.complete_value(column).ok_or_else(incomplete)
+}
+
+fn bad_row(row: &NumberRow, reason: &str) -> AppError {
+    let number = &row.to_as_entered;
+    AppError::field(CONFLICT, "contents", format!("cannot be played to {number}: {reason}"))
 }
 
 fn wrong_state(state: CampaignState) -> AppError {
@@ -117,21 +206,33 @@ fn changed_immutable_field(
     current: &CampaignView,
     requested: &ValidDefinition,
 ) -> Option<&'static str> {
-    let (old, new) = (&current.contents, &requested.contents);
     let cron = requested.cron.clone().map(String::from);
     let fields = [
         ("queue", current.progress.campaign.rules.queue == requested.rules.queue),
         ("flow", current.progress.campaign.rules.flow == requested.rules.flow),
-        ("contents", old.contents == new.contents),
-        ("times", old.times == new.times),
-        ("finishkey", old.finish_key == new.finish_key),
-        ("repeatkey", old.repeat_key == new.repeat_key),
-        ("finishvoice", old.finish_voice == new.finish_voice),
         ("userdata", current.userdata == requested.userdata),
         ("finishedUrl", current.finished_url == requested.finished_url),
         ("cron", current.progress.campaign.cron == cron),
     ];
-    fields.into_iter().find(|(_, is_same)| !is_same).map(|(field, _)| field)
+    let is_draft = current.progress.campaign.state == CampaignState::Draft;
+    let message = message_changes(current, requested).into_iter().filter(|_| !is_draft);
+    let fields = fields.into_iter().map(|(field, is_same)| (field, !is_same));
+    fields.chain(message).find(|(_, is_changed)| *is_changed).map(|(field, _)| field)
+}
+
+/// Returns each field of the message, and whether it differs.
+fn message_changes(
+    current: &CampaignView,
+    requested: &ValidDefinition,
+) -> [(&'static str, bool); 5] {
+    let (old, new) = (&current.contents, &requested.contents);
+    [
+        ("contents", old.contents != new.contents),
+        ("times", old.times != new.times),
+        ("finishkey", old.finish_key != new.finish_key),
+        ("repeatkey", old.repeat_key != new.repeat_key),
+        ("finishvoice", old.finish_voice != new.finish_voice),
+    ]
 }
 
 /// Lists the changed fields for the audit log.
@@ -155,7 +256,8 @@ fn changed_fields(current: &CampaignView, requested: &ValidDefinition) -> Vec<&'
         ("caps", old.caps != new.caps),
         ("callerIds", old.caller_ids != new.caller_ids),
     ];
-    fields.into_iter().filter(|(_, is_changed)| *is_changed).map(|(field, _)| field).collect()
+    let fields = fields.into_iter().chain(message_changes(current, requested));
+    fields.filter(|(_, is_changed)| *is_changed).map(|(field, _)| field).collect()
 }
 
 async fn reset_deferrals(app: &App, id: &RequestId) -> Result<(), StoreError> {

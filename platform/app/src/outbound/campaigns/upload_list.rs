@@ -42,20 +42,27 @@ pub async fn upload_list(
     permit: BatchPermit,
 ) -> Result<ImportedList, AppError> {
     app.ensure_accepting_requests()?;
-    let (number_list, _) = parse_list(app, principal, id, file).await?;
-    check_pending_limit(
-        app,
-        principal.account(),
-        id,
-        mode,
-        saturating_u32(number_list.entries.len()),
-    )
-    .await?;
+    let parsed = parse_list(app, principal, id, file).await?;
+    check_pending_limit(app, principal.account(), id, mode, parsed.0.entries.len()).await?;
+    store_list(app, principal.account(), id, mode, parsed, permit).await
+}
+
+/// A list, and the message that it was validated against.
+pub(super) type ParsedList = (NumberList, CampaignContents);
+
+pub(super) async fn store_list(
+    app: &App,
+    account: &AccountId,
+    id: &RequestId,
+    mode: ListMode,
+    parsed: ParsedList,
+    permit: BatchPermit,
+) -> Result<ImportedList, AppError> {
     // Spawned, so that the import completes even if the client disconnects.
-    let (app, account, id) = (app.clone(), principal.account().clone(), id.clone());
+    let (app, account, id) = (app.clone(), account.clone(), id.clone());
     let storing = tokio::spawn(async move {
         let _permit = permit;
-        store(&app, &account, &id, mode, number_list).await
+        store(&app, &account, &id, mode, parsed).await
     });
     storing.await.unwrap_or_else(|error| {
         tracing::error!(%error, "failed to store a campaign's list");
@@ -73,7 +80,7 @@ pub(super) async fn parse_list(
     principal: &Granted<SendNotices>,
     id: &RequestId,
     file: ListFile,
-) -> Result<(NumberList, CampaignContents), AppError> {
+) -> Result<ParsedList, AppError> {
     let view = super::query::view(app, principal, id).await?;
     let config = app.config();
     let application = config
@@ -96,12 +103,12 @@ pub(super) async fn parse_list(
     })
 }
 
-async fn check_pending_limit(
+pub(super) async fn check_pending_limit(
     app: &App,
     account: &AccountId,
     id: &RequestId,
     mode: ListMode,
-    total: u32,
+    total: usize,
 ) -> Result<(), AppError> {
     let (reader, limit) = (app.store().reader(), app.settings().calls.batch_max_waiting);
     let (_, mut waiting) = campaigns::count_unfinished(reader, account).await?;
@@ -110,7 +117,7 @@ async fn check_pending_limit(
         let replaced = replaced.map_or(0, |found| u64::from(found.campaign.total));
         waiting = waiting.saturating_sub(replaced);
     }
-    if waiting + u64::from(total) > u64::from(limit) {
+    if waiting + total as u64 > u64::from(limit) {
         let detail = format!(
             "the account's campaigns have {waiting} pending numbers and this list adds {total}: the limit is {limit}"
         );
@@ -124,14 +131,20 @@ async fn store(
     account: &AccountId,
     id: &RequestId,
     mode: ListMode,
-    number_list: NumberList,
+    (number_list, contents): ParsedList,
 ) -> Result<ImportedList, AppError> {
     let (tenant, campaign, node) = (account.clone(), id.clone(), app.settings().node.0);
     let opened = app
         .store()
         .writer()
         .write(WritePriority::Live, move |tx| {
-            Box::pin(async move { campaigns::begin_list(tx, &tenant, &campaign, mode, node).await })
+            Box::pin(async move {
+                let opened = campaigns::begin_list(tx, &tenant, &campaign, mode, node).await?;
+                if opened {
+                    campaigns::ensure_message(tx, &tenant, &campaign, &contents).await?;
+                }
+                Ok(opened)
+            })
         })
         .await?;
     if !opened {
@@ -205,6 +218,8 @@ async fn import(
     drop_stale_rows(app, id).await?;
     // Nothing else changes the list while it loads. A replaced list has been deleted by now.
     let listed = campaigns::listed_numbers(app.store().reader(), id).await?;
+    let found = campaigns::get(app.store().reader(), account, id).await?;
+    number_list.align_to(&found.ok_or(StoreError::NotFound("campaign"))?.campaign.columns);
     let parsed_count = number_list.entries.len();
     number_list.entries.retain(|entry| !listed.contains(&entry.number.stored()));
     let (before, added) = (saturating_u32(listed.len()), saturating_u32(number_list.entries.len()));
@@ -223,6 +238,7 @@ async fn import(
         variables: serde_json::json!(entry.variables),
         userdata: entry.userdata,
         area: entry.area,
+        cells: entry.cells,
     });
     let campaign = id.clone();
     writer
@@ -243,10 +259,11 @@ async fn import(
         })
         .await
         .map_err(|stopped| stopped.error)?;
-    let (tenant, campaign) = (account.clone(), id.clone());
+    let (tenant, campaign, columns) = (account.clone(), id.clone(), number_list.stored);
     writer
         .write_with_backpressure(WritePriority::Live, move |tx| {
             Box::pin(async move {
+                campaigns::set_columns(tx, &tenant, &campaign, &columns).await?;
                 campaigns::complete_list(tx, &tenant, &campaign, imported.counts).await
             })
         })

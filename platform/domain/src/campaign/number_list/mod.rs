@@ -1,9 +1,14 @@
 //! Parses a campaign's uploaded list: a CSV file with a header, a phone number column and a column
 //! for each placeholder. Each row is either accepted or returned with a reason.
 
+mod cells;
+
+use std::borrow::Cow;
 use std::collections::{BTreeSet, HashSet};
 use std::iter::{once, repeat_n};
 
+pub use self::cells::Cells;
+use self::cells::{INCOMPLETE, MAX_STORED_COLUMNS};
 use super::contents::{CampaignContents, Variables};
 use super::split_amount::{SplitAmountDetector, is_amount_header};
 use crate::Number;
@@ -24,6 +29,9 @@ const AREA_HEADER: &str = "area";
 /// The columns added to rejected rows: the reason and the line number. They are ignored on upload,
 /// so that corrected rows can be uploaded as they are.
 pub const REJECTED_HEADERS: [&str; 2] = ["rejectedReason", "rejectedLine"];
+/// The same columns in a workbook, in Chinese and English.
+pub const REJECTED_LABELS: [(&str, &str); 2] =
+    [("导入失败原因", "Import error"), ("原文件行号", "Line in the original file")];
 
 /// One number of a campaign.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,6 +44,8 @@ pub struct Entry {
     pub userdata: Option<String>,
     /// The callee's area code.
     pub area: Option<String>,
+    /// The values of [`NumberList::stored`].
+    pub cells: Cells,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,12 +66,32 @@ pub struct NumberList {
     pub header: String,
     /// The same columns and their roles.
     pub columns: Vec<Column>,
+    /// The names of the columns that are stored with each number.
+    pub stored: Cells,
     /// In file order, without duplicates.
     pub entries: Vec<Entry>,
     /// In file order.
     pub rejected: Vec<RejectedRow>,
     /// The count of rows dropped because an earlier row has the same number.
     pub duplicates: u32,
+}
+
+impl NumberList {
+    /// Rearranges the stored columns to continue a list that has `existing` ones. New columns go last.
+    pub fn align_to(&mut self, existing: &Cells) {
+        let is_new = |name: &&str| existing.iter().all(|other| other != *name);
+        let merged: Cells = existing.iter().chain(self.stored.iter().filter(is_new)).collect();
+        if merged == self.stored {
+            return;
+        }
+        let source = |name: &str| self.stored.iter().position(|own| own == name);
+        let sources: Vec<Option<usize>> = merged.iter().map(source).collect();
+        for entry in &mut self.entries {
+            let values: Vec<&str> = entry.cells.values(&self.stored).collect();
+            entry.cells = sources.iter().map(|at| at.map_or("", |at| values[at])).collect();
+        }
+        self.stored = merged;
+    }
 }
 
 /// An error that rejects the whole list (a client error).
@@ -97,7 +127,7 @@ pub struct Columns {
     placeholders: Vec<(String, usize)>,
     /// Further columns that become variables. Their cells may be empty.
     extra: Vec<(String, usize)>,
-    /// All columns except [`REJECTED_HEADERS`].
+    /// All columns except [`REJECTED_HEADERS`] and [`REJECTED_LABELS`].
     list_columns: Vec<usize>,
     count: usize,
 }
@@ -124,7 +154,11 @@ impl Columns {
             Some(column) => Ok(((*placeholder).to_owned(), column)),
             None => Err(NumberListError::NoColumn((*placeholder).to_owned())),
         });
-        let is_list_column = |column: &usize| !REJECTED_HEADERS.contains(&names[*column].as_str());
+        let is_list_column = |column: &usize| {
+            let name = names[*column].as_str();
+            !REJECTED_HEADERS.contains(&name)
+                && REJECTED_LABELS.iter().all(|(zh, en)| name != *zh && name != *en)
+        };
         Ok(Self {
             list_columns: (0..names.len()).filter(is_list_column).collect(),
             number: number_column(&names).ok_or(NumberListError::NoNumbers)?,
@@ -145,6 +179,21 @@ impl Columns {
         let named = others.map(|column| (header.fields[*column].trim().to_owned(), *column));
         let usable = named.filter(|(name, _)| (1..=MAX_NAME_BYTES).contains(&name.len()));
         self.extra = usable.take(MAX_VARIABLES).collect();
+    }
+
+    /// Returns the named columns that have no field of their own in an [`Entry`].
+    fn stored(&self, header: &Record) -> Vec<usize> {
+        let is_stored = |column: &usize| {
+            ![Some(self.number), self.userdata, self.area].contains(&Some(*column))
+                && !header.fields[*column].trim().is_empty()
+        };
+        self.list_columns.iter().copied().filter(is_stored).take(MAX_STORED_COLUMNS).collect()
+    }
+
+    /// Returns the columns whose values are validated.
+    fn used(&self) -> Vec<usize> {
+        let placeholder_columns = self.placeholders.iter().map(|(_, column)| *column);
+        placeholder_columns.chain([self.number]).chain(self.area).collect()
     }
 
     /// Trailing empty fields are ignored.
@@ -181,9 +230,7 @@ impl Columns {
         contents: &CampaignContents,
     ) -> Vec<SplitAmountDetector<'a>> {
         let amounts = contents.amount_placeholders();
-        let placeholder_columns = self.placeholders.iter().map(|(_, column)| *column);
-        let used_columns: Vec<usize> =
-            placeholder_columns.chain([self.number]).chain(self.area).collect();
+        let used_columns = self.used();
         let placeholders = self
             .placeholders
             .iter()
@@ -217,25 +264,15 @@ impl Columns {
             .iter()
             .map(|(placeholder, column)| (placeholder.clone(), field(*column).to_owned()))
             .collect();
-        if let Some((name, _)) = variables.iter().find(|(_, text)| text.is_empty()) {
-            return Err(format!("{name}: the value is empty"));
+        if contains_nul(fields) {
+            return Err("a field contains NUL".to_owned());
         }
+        check_row(contents, &variables, has_media)?;
         for (name, column) in &self.extra {
             if field(*column).len() > MAX_VALUE_BYTES {
                 return Err(format!("{name}: expected at most {MAX_VALUE_BYTES} bytes"));
             }
             variables.insert(name.clone(), field(*column).to_owned());
-        }
-        if contains_nul(fields) {
-            return Err("a field contains NUL".to_owned());
-        }
-        let spec = contents.fill(&variables).map_err(|error| error.to_string())?;
-        for (content, _) in &spec.contents {
-            if let Content::Voice { name } = content
-                && !has_media(name)
-            {
-                return Err(format!("the application's media library has no file {name:?}"));
-            }
         }
         let row_userdata = non_empty(self.userdata);
         if let Some(text) = &row_userdata {
@@ -248,7 +285,7 @@ impl Columns {
         {
             return Err(format!("area: expected an area code such as 010 or 0571, found {area:?}"));
         }
-        Ok(Entry { number, variables, userdata: row_userdata, area })
+        Ok(Entry { number, variables, userdata: row_userdata, area, cells: Cells::default() })
     }
 
     /// Formats a record with only the list's own columns.
@@ -265,6 +302,48 @@ impl Columns {
     fn malformed_row(&self, text: &str) -> String {
         to_csv_row(once(text).chain(repeat_n("", self.list_columns.len().saturating_sub(1))))
     }
+}
+
+/// Checks that the message can be played with a row's values.
+///
+/// # Errors
+/// The reason to reject the row, which names its column.
+pub fn check_row(
+    contents: &CampaignContents,
+    variables: &Variables,
+    has_media: impl Fn(&str) -> bool,
+) -> Result<(), String> {
+    let names = |index: usize| contents.contents[index].placeholders().unwrap_or_default();
+    let is_empty = |name: &&str| variables.get(*name).is_none_or(String::is_empty);
+    if let Some(name) = (0..contents.contents.len()).flat_map(names).find(is_empty) {
+        return Err(format!("{name}: the value is empty"));
+    }
+    let spec = contents.fill(variables).map_err(|error| {
+        let (index, problem) = error.into_index_and_message();
+        let columns = Vec::from_iter(names(index)).join("/");
+        if columns.is_empty() { problem } else { format!("{columns}: {problem}") }
+    })?;
+    for (content, _) in &spec.contents {
+        if let Content::Voice { name } = content
+            && !has_media(name)
+        {
+            return Err(format!("the application's media library has no file {name:?}"));
+        }
+    }
+    Ok(())
+}
+
+/// Returns a row's stored cells. An amount that a comma may have split is marked as incomplete,
+/// because a later message could speak it.
+fn stored_cells(fields: &[String], columns: &[(usize, Option<SplitAmountDetector<'_>>)]) -> Cells {
+    let cells = columns.iter().map(|(column, amount)| {
+        let value = fields.get(*column).map_or("", |field| strip_text_marker(field).trim());
+        match amount.as_ref().and_then(|amount| amount.problem(fields)) {
+            Some(_) => Cow::Owned(format!("{value}{INCOMPLETE}")),
+            None => Cow::Borrowed(value),
+        }
+    });
+    cells.collect()
 }
 
 /// Formats a CSV record without a line ending. Replaces NUL, which PostgreSQL text cannot store.
@@ -339,7 +418,14 @@ pub fn read(
     if contents.keeps_columns {
         columns.include_extra_columns(&header);
     }
+    let with_detector = |column: usize| {
+        let is_amount = may_split_amounts && is_amount_header(&header.fields[column]);
+        let detector = || SplitAmountDetector::new(text, &header.fields, column, &columns.used());
+        (column, is_amount.then(detector))
+    };
+    let stored: Vec<_> = columns.stored(&header).into_iter().map(with_detector).collect();
     let mut list = NumberList {
+        stored: stored.iter().map(|(column, _)| header.fields[*column].trim()).collect(),
         header: columns.row(&header.fields),
         columns: columns.describe(&header),
         ..NumberList::default()
@@ -361,7 +447,9 @@ pub fn read(
         };
         let split = amounts.iter().find_map(|amount| amount.problem(&record.fields));
         match split.map_or_else(|| columns.entry(&record, contents, &has_media), Err) {
-            Ok(entry) if seen.insert(entry.number.stored()) => list.entries.push(entry),
+            Ok(entry) if seen.insert(entry.number.stored()) => {
+                list.entries.push(Entry { cells: stored_cells(&record.fields, &stored), ..entry });
+            }
             Ok(_) => list.duplicates += 1,
             Err(reason) => {
                 let row = columns.row(&record.fields);

@@ -51,7 +51,7 @@ fn every_row_is_accepted_or_rejected_with_a_reason() {
     let expected = [
         (5, "service"),
         (6, "no file \"goodbye.wav\""),
-        (7, "contents[1]"),
+        (7, "金额: "),
         (8, "金额: the value is empty"),
         (9, "area code"),
         (10, "expected 6 fields, found 7"),
@@ -164,4 +164,28 @@ fn a_flow_gets_no_split_amount() {
     let amounts: Vec<_> = list.entries.iter().map(|entry| &entry.variables["金额"]).collect();
     assert_eq!(amounts, ["1,234.50", "8"]);
     assert!(list.rejected[0].reason.starts_with("金额: the comma in 1,234.50 is ambiguous"));
+}
+
+fn read_plain(text: &str) -> NumberList {
+    read(text, &CampaignContents { contents: Vec::new(), ..contents() }, |_| false, 20).unwrap()
+}
+
+#[test]
+fn stored_columns_are_limited_without_rejecting_a_row() {
+    let more = (0..30).map(|n| format!("c{n}")).collect::<Vec<_>>().join(",");
+    let (fits, long) = ("长".repeat(200), "长".repeat(201));
+    let list = read_plain(&format!(
+        "姓名,号码,,userdata,地址,备注,{more}\n\"甲\t乙\",13800100001,x,u,{fits},{long},{more}\n"
+    ));
+    let (names, cells) = (Vec::from_iter(list.stored.iter()), &list.entries[0].cells);
+    assert_eq!((&names[..3], names.len()), (&["姓名", "地址", "备注"][..], 20));
+    assert_eq!(Vec::from_iter(cells.iter().take(3)), ["甲 乙", &fits, &format!("{fits}…")]);
+    assert_eq!((cells.complete_value(1), cells.complete_value(2)), (Some(&*fits), None));
+}
+
+#[test]
+fn an_unspoken_split_amount_is_stored_as_incomplete() {
+    let list = read_plain("号码,金额,备注\n13801004121,1,234.50\n13801004122,8,急\n");
+    let amounts: Vec<_> = list.entries.iter().map(|entry| entry.cells.complete_value(0)).collect();
+    assert_eq!(amounts, [None, Some("8")]);
 }

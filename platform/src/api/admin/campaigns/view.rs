@@ -6,7 +6,7 @@ use poem_openapi::{Enum, Object};
 use yunling_app::outbound::campaigns::plan::{DryRun, DryRunNumber, DryRunOutcome};
 use yunling_app::outbound::campaigns::query::CampaignView;
 use yunling_app::outbound::campaigns::report::{CampaignResults, state_name};
-use yunling_domain::campaign::{CallResult, NumberResult};
+use yunling_domain::campaign::{CallResult, Cells, NumberResult};
 use yunling_domain::i18n;
 use yunling_store::campaigns::{CampaignProgress, CampaignState, NumberRow, NumberStatus};
 
@@ -179,11 +179,14 @@ pub(super) struct CampaignNumber {
     calls: u32,
     /// When the number is next evaluated.
     next_at: Option<String>,
+    /// The row's value for each of the page's `columns`.
+    values: Option<Vec<String>>,
 }
 
-impl From<NumberRow> for CampaignNumber {
-    fn from(row: NumberRow) -> Self {
+impl CampaignNumber {
+    pub(super) fn new(row: NumberRow, columns: &Cells) -> Self {
         Self {
+            values: Some(row.cells.values(columns).map(str::to_owned).collect()),
             state: state_name(&row).to_owned(),
             result: row.result.map(|result| result.name().to_owned()),
             number: row.to_as_entered,
@@ -238,6 +241,8 @@ pub(super) struct CampaignNumberPage {
     pub(super) numbers: Vec<CampaignNumber>,
     /// The `after` value for the next page. Absent on the last page.
     pub(super) next_after: Option<u32>,
+    /// The names of the contact list's own columns, at most 20.
+    pub(super) columns: Option<Vec<String>>,
 }
 
 /// The result of a contact list upload.

@@ -17,6 +17,7 @@ use crate::api::admin::conventions::csv_body::CsvBody;
 use crate::api::admin::conventions::list_preview::{ListPreview, RejectedLine};
 use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::query::{format_time, parse_page};
+use crate::api::admin::conventions::xlsx_file::{FileLanguage, XlsxFile};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 
@@ -140,6 +141,27 @@ impl DoNotCallApi {
             numbers: entries.rows.into_iter().map(DoNotCall::from).collect(),
             next_cursor: entries.next.map(|cursor| cursor.encode()),
         }))
+    }
+
+    /// Download the do-not-call list as XLSX
+    ///
+    /// Returns a workbook with every number, its note and when it was added. Requires the `calls:read`
+    /// scope.
+    #[oai(
+        path = "/api/v1/do-not-call.xlsx",
+        method = "get",
+        operation_id = "downloadDoNotCallXlsx",
+        tag = "Tags::Campaigns"
+    )]
+    async fn download_do_not_call_xlsx(
+        &self,
+        principal: ScopedPrincipal<ReadCalls>,
+        app: Data<&App>,
+        /// The language of the file. Default: `zh`.
+        language: Query<Option<FileLanguage>>,
+    ) -> Result<XlsxFile, Problem> {
+        let lang = FileLanguage::or_default(language.0);
+        Ok(do_not_call::export_numbers(&app, &principal.0, lang).await?.into())
     }
 
     /// Add a do-not-call number

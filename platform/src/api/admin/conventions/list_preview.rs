@@ -23,6 +23,9 @@ pub(crate) struct ListPreview {
     /// For a batch only: all valid numbers, separated by commas, to send as its `to`.
     #[oai(skip_serializing_if_is_none)]
     pub(crate) to: Option<String>,
+    /// For a campaign only: the columns that are stored and shown with the results.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) stored: Option<Vec<String>>,
 }
 
 /// A column of a file.
@@ -65,6 +68,7 @@ impl From<ImportPreview> for ListPreview {
             duplicates,
             rejected,
             to: None,
+            stored: None,
             reasons: reasons
                 .into_iter()
                 .map(|(line, reason)| RejectedLine { line, reason: localized(reason) })

@@ -27,6 +27,11 @@ pub(crate) struct Model {
     pub(crate) skipped_at: Option<i64>,
     /// A serialised `campaign::Rules`.
     pub(crate) rules: Json,
+    /// The names of the list's stored columns, as `campaign::Cells`.
+    #[sea_orm(column_type = "Text", nullable)]
+    pub(crate) list_columns: Option<String>,
+    /// Increases with every change to the list or the message.
+    pub(crate) list_version: i32,
     /// The count of numbers.
     pub(crate) total: i32,
     /// The count of list rows that failed validation (see `campaign_rejected`).

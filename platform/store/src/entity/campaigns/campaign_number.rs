@@ -21,6 +21,9 @@ pub(crate) struct Model {
     pub(crate) userdata: Option<String>,
     /// The callee's area code.
     pub(crate) area: Option<String>,
+    /// The values of `campaign.list_columns`.
+    #[sea_orm(column_type = "Text", nullable)]
+    pub(crate) cells: Option<String>,
     /// 0 is waiting, 1 is dispatched, 2 is done.
     pub(crate) state: i16,
     pub(crate) due_at: i64,
