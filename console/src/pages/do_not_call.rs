@@ -1,20 +1,24 @@
-//! The do-not-call list: numbers that campaigns never call.
+//! The do-not-call list: numbers that campaigns, batches and notices never call.
 
 use leptos::prelude::*;
 
-use super::import::{self, Import};
+use super::account::audit::actor;
+use super::import::{self, Import, NumbersField};
+use super::reports::XlsxButton;
 use crate::api::operations::{
-    add_do_not_call, list_do_not_call, preview_do_not_call, remove_do_not_call, upload_do_not_call,
+    add_do_not_call, download_do_not_call_xlsx, list_do_not_call, preview_do_not_call,
+    remove_do_not_call, upload_do_not_call,
 };
-use crate::api::types::{DoNotCall, DoNotCallPage, NewDoNotCall, UploadedDoNotCall};
+use crate::api::types::{DoNotCall, DoNotCallPage as Entries, NewDoNotCall, UploadedDoNotCall};
 use crate::components::{
-    Column, FormValues, Load, Mutation, button, column, column_with, cursor, dialog, empty_state,
-    filters, form, icon, listing, load, nothing, page_header, text, toast,
+    ActionButton, Column, Dialog, EmptyState, Filters, Form, FormValues, Listing, Load, Mutation,
+    PageHeader, column, column_with, cursor, icon, load, nothing, text, toast,
 };
 use crate::lang::t;
-use crate::{session, time};
+use crate::{router, session, time};
 
-pub fn page() -> AnyView {
+#[component]
+pub fn DoNotCallPage() -> impl IntoView {
     let list = load(|| {
         list_do_not_call()
             .param("limit", "50")
@@ -25,83 +29,102 @@ pub fn page() -> AnyView {
     let (is_add_open, is_upload_open) = (RwSignal::new(false), RwSignal::new(false));
     let actions = can_edit.then(|| {
         view! {
-            <button type="button" on:click=move |_| is_upload_open.set(true)>{icon("export")}{t("导入号码", "Import numbers")}</button>
+            <button type="button" on:click=move |_| is_upload_open.set(true)>{icon("upload")}{t("导入号码", "Import numbers")}</button>
             <button type="button" class="main" on:click=move |_| is_add_open.set(true)>{icon("plus")}{t("添加号码", "Add a number")}</button>
-            {dialog(is_add_open, t("添加号码", "Add a number"), move || add_form(is_add_open, list))}
-            {dialog(is_upload_open, t("导入号码", "Import numbers"), move || upload_form(list))}
+            <Dialog open=is_add_open title=t("添加号码", "Add a number")><AddForm open=is_add_open list/></Dialog>
+            <Dialog open=is_upload_open title=t("导入号码", "Import numbers")><UploadForm list/></Dialog>
         }
     });
-    let empty_view = || {
-        empty_state(
-            t("名单为空", "The list is empty"),
-            t(
-                "添加拒绝来电的号码，所有外呼任务都会跳过这些号码。",
-                "Add the numbers of people who opted out. All campaigns skip them.",
-            ),
-            nothing(),
-        )
+    let empty = || {
+        if !router::query_param("number").is_empty() {
+            return view! { <EmptyState title=t("该号码不在名单中", "This number is not on the list")/> }.into_any();
+        }
+        let advice = t("添加拒绝来电的客户号码。", "Add the numbers of people who opted out.");
+        view! { <EmptyState title=t("名单为空", "The list is empty") advice/> }.into_any()
     };
-    let subtitle = t("外呼任务不会呼叫名单中的号码。", "Campaigns never call these numbers.");
+    let subtitle = t(
+        "外呼任务、批量通知和语音通知都不会呼叫名单中的号码。",
+        "Campaigns, batches and voice notifications never call these numbers.",
+    );
     view! {
-        {page_header(t("免打扰名单", "Do not call"), subtitle, actions.into_any())}
-        {filters(vec![text("number", t("号码", "Number"))])}
-        {listing(list, |page| (page.numbers, page.next_cursor), move || columns(can_edit, list), None, empty_view)}
+        <PageHeader title=t("免打扰名单", "Do not call") subtitle>
+            <XlsxButton request=download_do_not_call_xlsx/>
+            {actions}
+        </PageHeader>
+        <Filters fields=vec![text("number", t("号码", "Number"))]/>
+        <Listing data=list rows=|page: Entries| (page.numbers, page.next_cursor) columns=move || columns(can_edit, list)>
+            {empty}
+        </Listing>
     }
-    .into_any()
 }
 
-fn columns(can_edit: bool, list: Load<DoNotCallPage>) -> Vec<Column<DoNotCall>> {
+fn columns(can_edit: bool, list: Load<Entries>) -> Vec<Column<DoNotCall>> {
     vec![
         column(t("号码", "Number"), "num", |entry: &DoNotCall| entry.number.clone().into_any()),
         column(t("备注", "Note"), "wide", |entry| entry.note.clone().into_any()),
         column(t("添加时间", "Added"), "num", |entry| time::timestamp(&entry.added_at)),
-        column(t("添加人", "Added by"), "", |entry| entry.added_by.clone().into_any()),
+        column(t("添加人", "Added by"), "", |entry| actor(&entry.added_by, None).into_any()),
         column_with("", "", move |entry: &DoNotCall| {
             let number = entry.number.clone();
             let remove = move |mutation: Mutation| {
                 mutation.run(remove_do_not_call(&number).send(), move |()| list.reload());
             };
-            if can_edit { button("cross", t("移除", "Remove"), remove) } else { nothing() }
+            if can_edit {
+                view! { <ActionButton icon="cross" label=t("移除", "Remove") on_click=remove/> }
+                    .into_any()
+            } else {
+                nothing()
+            }
         }),
     ]
 }
 
-fn add_form(open: RwSignal<bool>, list: Load<DoNotCallPage>) -> AnyView {
+#[component]
+fn AddForm(open: RwSignal<bool>, list: Load<Entries>) -> impl IntoView {
     let mutation = Mutation::new();
-    let fields = view! {
-        {text("number", t("号码", "Number")).placeholder("13800100001").required().view(Some(mutation))}
-        {text("note", t("备注", "Note")).view(Some(mutation))}
-    };
-    form(mutation, fields.into_any(), t("添加", "Add"), move |values: FormValues| {
+    let add = move |values: FormValues| {
         let number = NewDoNotCall { number: values.text("number"), note: values.optional("note") };
-        mutation.run(add_do_not_call(&number).send(), move |_| {
+        mutation.run(add_do_not_call(&number).send(), move |response| {
             open.set(false);
             list.reload();
+            if !response.added {
+                toast(t("该号码已在名单中", "This number is already on the list"));
+            }
         });
-    })
+    };
+    view! {
+        <Form mutation submit=t("添加", "Add") on_submit=add>
+            {text("number", t("号码", "Number")).placeholder("13800100001").required().view(Some(mutation))}
+            {text("note", t("备注", "Note")).view(Some(mutation))}
+        </Form>
+    }
 }
 
-fn upload_form(list: Load<DoNotCallPage>) -> AnyView {
-    let (mutation, summary) = (Mutation::new(), RwSignal::new(None::<UploadedDoNotCall>));
-    (move || match summary.get() {
+#[component]
+fn UploadForm(list: Load<Entries>) -> impl IntoView {
+    let (mutation, import) = (Mutation::new(), Import::for_numbers());
+    let summary = RwSignal::new(None::<UploadedDoNotCall>);
+    let upload = move |_| {
+        let Some(request) = import.attach(upload_do_not_call()) else { return };
+        mutation.run(request.send(), move |uploaded| {
+            toast(t("已上传", "Uploaded"));
+            summary.set(Some(uploaded));
+            list.reload();
+        });
+    };
+    move || {
+        match summary.get() {
         Some(summary) => upload_summary(&summary),
-        None => {
-            let import = Import::new();
-            let fields = view! {
-                {import.view(mutation, t("号码表", "Number list"), vec![t("备注", "note").to_owned()], t("备注", "Note"), preview_do_not_call)}
+        None => view! {
+            <Form mutation submit=t("上传", "Upload") on_submit=upload>
+                <NumbersField import mutation label=t("号码表", "Number list") columns=vec![t("备注", "note").to_owned()]
+                    texts_title=t("备注", "Note") preview=preview_do_not_call/>
                 {move || mutation.is_busy().then(|| import.progress(|| None))}
-            };
-            form(mutation, fields.into_any(), t("上传", "Upload"), move |_| {
-                let Some(request) = import.attach(upload_do_not_call()) else { return };
-                mutation.run(request.send(), move |uploaded| {
-                    toast(t("已上传", "Uploaded"));
-                    summary.set(Some(uploaded));
-                    list.reload();
-                });
-            })
+            </Form>
         }
-    })
-    .into_any()
+        .into_any(),
+    }
+    }
 }
 
 fn upload_summary(summary: &UploadedDoNotCall) -> AnyView {

@@ -1,22 +1,23 @@
-//! Importing a list of numbers: a file or pasted text, the template, the preview and the progress bar.
+//! Importing a list: a file or pasted text, the template, the preview and the progress bar.
 
 use std::time::Duration;
 
 use leptos::prelude::*;
+use serde::de::DeserializeOwned;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::HtmlInputElement;
 use yunling_console_pure::lists;
 
-use crate::api::Request;
 use crate::api::types::{ListPreview, PreviewColumn, PreviewRow, RejectedLine};
+use crate::api::{Raw, Request};
 use crate::components::{
-    Mutation, Tone, badge, column, column_with, description_list, file, icon, load, nothing,
-    save_file, table,
+    Download, Load, Mutation, Tone, badge, column, column_with, description_list, file, icon, load,
+    nothing, save_file, table,
 };
 use crate::lang::t;
 
 /// The server's limit for a list.
-const MAX_BYTES: f64 = 16.0 * 1024.0 * 1024.0;
+const MAX_MIB: u32 = 16;
 
 /// How long typing must pause before pasted text is previewed.
 const DEBOUNCE: Duration = Duration::from_millis(400);
@@ -27,122 +28,83 @@ pub struct Import {
     /// The file field, once a file is chosen.
     input: RwSignal<Option<HtmlInputElement>, LocalStorage>,
     pasted: RwSignal<String>,
-    /// The preview of the current list, once it has loaded.
+    /// `pasted`, once typing has paused.
+    debounced: RwSignal<String>,
+    /// The preview of a [`NumbersField`], once it has loaded.
     preview: RwSignal<Option<ListPreview>>,
+    max_mib: u32,
+    /// Whether pasted text may be a run of numbers instead of a table.
+    is_numbers: bool,
 }
 
 impl Import {
+    /// Any table, for a [`ListField`].
     pub fn new() -> Self {
-        let (pasted, preview) = (RwSignal::default(), RwSignal::default());
-        Self { input: RwSignal::new_local(None), pasted, preview }
+        Self::with_max_mib(MAX_MIB)
     }
 
-    /// The list's field and preview. `columns` are those of the template besides the number, and
-    /// `texts_title` heads the preview's column beside the numbers.
-    pub fn view(
+    pub fn with_max_mib(max_mib: u32) -> Self {
+        let (pasted, debounced, preview) = Default::default();
+        Self {
+            input: RwSignal::new_local(None),
+            pasted,
+            debounced,
+            preview,
+            max_mib,
+            is_numbers: false,
+        }
+    }
+
+    /// Phone numbers, for a [`NumbersField`].
+    pub fn for_numbers() -> Self {
+        Self { is_numbers: true, ..Self::new() }
+    }
+
+    /// Sends the list with `request` whenever either changes, and shows the response.
+    pub fn show_preview<T: DeserializeOwned + Clone + PartialEq + Send + Sync + 'static>(
         self,
-        mutation: Mutation,
-        label: &'static str,
-        columns: Vec<String>,
-        texts_title: &'static str,
-        preview_request: impl Fn() -> Request<ListPreview> + Send + Sync + 'static,
+        request: impl Fn() -> Request<T> + Send + Sync + 'static,
+        show: impl Fn(T) -> AnyView + Send + Sync + 'static,
     ) -> AnyView {
-        let is_pasting = RwSignal::new(false);
-        let modes =
-            [(false, t("选择文件", "Choose a file")), (true, t("粘贴号码", "Paste numbers"))];
-        let modes = modes.map(|(mode, mode_label)| {
-            let choose = move |_| {
-                if is_pasting.get_untracked() != mode {
-                    self.clear();
-                    is_pasting.set(mode);
-                }
-            };
-            view! { <button type="button" class="ghost" aria-pressed=move || (is_pasting.get() == mode).to_string() on:click=choose>{mode_label}</button> }
-        });
-        let columns = [vec![t("号码", "number").to_owned()], columns].concat();
-        let download_template = move |_| {
-            let name = t("号码表模板.csv", "contact-list-template.csv");
-            save_file(name, lists::template(&columns).as_bytes(), "text/csv");
-        };
-        let field = move || {
-            if is_pasting.get() { self.text_field(label) } else { self.file_field(mutation, label) }
-        };
-        let debounced = RwSignal::new(String::new());
-        Effect::new(move |_| {
-            let text = self.pasted.get();
-            let delay = if text.is_empty() { Duration::ZERO } else { DEBOUNCE };
-            if let Ok(timer) = set_timeout_with_handle(move || debounced.set(text), delay) {
-                on_cleanup(move || timer.clear());
-            }
-        });
-        let preview = move || {
-            let file = self.input.get().as_ref().and_then(file_of);
-            if file.as_ref().is_some_and(|file| file.size() > MAX_BYTES) {
-                return view! { <small class="wrong" role="alert">{too_large()}</small> }
-                    .into_any();
-            }
-            let text = debounced.get();
-            let Some(body) = body(file, &text) else { return nothing() };
-            let request = preview_request().body(&body, "text/csv");
-            let list_preview = load(move || request.clone());
-            Effect::new(move |_| {
-                self.preview.set(list_preview.get().filter(|_| *self.pasted.read() == text))
-            });
-            list_preview.show(move |list_preview| render(&list_preview, texts_title))
-        };
-        view! {
-            <div class="sources">
-                {modes.collect_view()}
-                <button type="button" class="ghost" on:click=download_template>{icon("export")}{t("下载模板", "Download template")}</button>
-            </div>
-            {field}{preview}
-        }
-        .into_any()
+        let show = Callback::new(show);
+        (move || Some(self.load_preview(request())?.show(move |preview| show.run(preview))))
+            .into_any()
     }
 
-    fn file_field(self, mutation: Mutation, label: &'static str) -> AnyView {
-        let choose = move |event: web_sys::Event| {
-            let Some(input) = input_of(&event) else { return };
-            let is_large = file_of(&input).is_some_and(|file| file.size() > MAX_BYTES);
-            // The browser does not submit an invalid form.
-            input.set_custom_validity(if is_large { too_large() } else { "" });
-            self.preview.set(None);
-            self.input.set(Some(input));
-        };
-        // Choosing the same file again, after correcting it, fires no change otherwise.
-        let reopen = move |event: web_sys::MouseEvent| {
-            if input_of(&event).is_some() {
-                self.clear();
-            }
-        };
-        let hint = t(
-            "支持 CSV、文本和 Excel（.xlsx），最大 16 MiB。",
-            "CSV, text or Excel (.xlsx), up to 16 MiB.",
-        );
-        let field = file("file", label).hint(hint).required().view(Some(mutation));
-        view! { <div on:change=choose on:click=reopen>{field}</div> }.into_any()
+    /// Tracks the list. Returns `None` if there is none to send.
+    fn load_preview<T: DeserializeOwned + Clone + PartialEq + Send + Sync + 'static>(
+        self,
+        request: Request<T>,
+    ) -> Option<Load<T>> {
+        let file = self.file().filter(|_| self.size_error().is_none());
+        let request = request.body(&self.body(file, &self.debounced.get())?, "text/csv");
+        Some(load(move || request.clone()))
     }
 
-    fn text_field(self, label: &'static str) -> AnyView {
-        let hint = t(
-            "每行一个号码或用逗号分隔，也可以从 Excel 连同表头一起复制。",
-            "One number per line or separated by commas. You can also paste cells from Excel, with their header.",
-        );
-        view! {
-            <div class="field">
-                <label for="pasted">{label}</label>
-                <textarea id="pasted" rows="6" required spellcheck="false" prop:value=move || self.pasted.get()
-                    on:input=move |event| self.pasted.set(event_target_value(&event))></textarea>
-                <small>{hint}</small>
-            </div>
+    fn file(self) -> Option<web_sys::File> {
+        self.input.get()?.files()?.get(0)
+    }
+
+    fn size_error(self) -> Option<String> {
+        let (limit, start) = (self.max_mib, t("文件超过", "The file is larger than"));
+        let advice = t("，请拆分后再上传。", ". Split it into smaller files.");
+        (self.file()?.size() > f64::from(limit << 20))
+            .then(|| format!("{start} {limit} MiB{advice}"))
+    }
+
+    fn body(self, file: Option<web_sys::File>, pasted: &str) -> Option<JsValue> {
+        match file {
+            Some(file) => Some(file.into()),
+            None if pasted.is_empty() => None,
+            None if self.is_numbers => Some(lists::normalise_pasted(pasted).into()),
+            None => Some(pasted.into()),
         }
-        .into_any()
     }
 
     /// A request with the list as its body, if there is a list.
     pub fn attach<T>(self, request: Request<T>) -> Option<Request<T>> {
-        let file = self.input.get_untracked().as_ref().and_then(file_of);
-        Some(request.body(&body(file, &self.pasted.get_untracked())?, "text/csv"))
+        let body = untrack(|| self.body(self.file(), &self.pasted.get()))?;
+        Some(request.body(&body, "text/csv"))
     }
 
     /// The preview of the current list, untracked.
@@ -177,62 +139,190 @@ impl Import {
     }
 }
 
-fn body(file: Option<web_sys::File>, pasted: &str) -> Option<JsValue> {
-    file.map(JsValue::from)
-        .or_else(|| (!pasted.is_empty()).then(|| lists::normalise_pasted(pasted).into()))
+/// A file or pasted text, with a template to download.
+#[component]
+pub fn ListField(
+    import: Import,
+    mutation: Mutation,
+    label: &'static str,
+    /// The file name of a CSV template with `columns` as its header.
+    #[prop(optional)]
+    template_name: &'static str,
+    #[prop(optional)] columns: Vec<String>,
+    /// Fetches the template from the server instead.
+    #[prop(optional, into)]
+    template: Option<Callback<(), Request<Raw>>>,
+) -> impl IntoView {
+    let is_pasting = RwSignal::new(false);
+    let paste = if import.is_numbers {
+        t("粘贴号码", "Paste numbers")
+    } else {
+        t("粘贴表格", "Paste a table")
+    };
+    let modes = [(false, t("选择文件", "Choose a file")), (true, paste)].map(|(mode, mode_label)| {
+        let choose = move |_| {
+            if is_pasting.get_untracked() != mode {
+                import.clear();
+                is_pasting.set(mode);
+            }
+        };
+        view! { <button type="button" class="ghost" aria-pressed=move || (is_pasting.get() == mode).to_string() on:click=choose>{mode_label}</button> }
+    });
+    let save = move |_| save_file(template_name, lists::template(&columns).as_bytes(), "text/csv");
+    let download = t("下载模板", "Download template");
+    let download = match template {
+        Some(template) => {
+            view! { <Download label=download request=move || template.run(())/> }.into_any()
+        }
+        None => view! { <button type="button" on:click=save>{icon("export")}{download}</button> }
+            .into_any(),
+    };
+    Effect::new(move |_| {
+        let text = import.pasted.get();
+        let delay = if text.is_empty() { Duration::ZERO } else { DEBOUNCE };
+        if let Ok(timer) = set_timeout_with_handle(move || import.debounced.set(text), delay) {
+            on_cleanup(move || timer.clear());
+        }
+    });
+    view! {
+        <div class="sources">{modes.collect_view()}{download}</div>
+        <Show when=move || is_pasting.get() fallback=move || view! { <FileField import mutation label/> }>
+            <PasteField import label/>
+        </Show>
+    }
 }
 
-fn too_large() -> &'static str {
-    t(
-        "文件超过 16 MiB，请拆分后再上传。",
-        "The file is larger than 16 MiB. Split it into smaller files.",
-    )
+#[component]
+fn FileField(import: Import, mutation: Mutation, label: &'static str) -> impl IntoView {
+    let choose = move |event: web_sys::Event| {
+        let Some(input) = input_of(&event) else { return };
+        import.preview.set(None);
+        import.input.set(Some(input.clone()));
+        // The browser does not submit an invalid form.
+        input.set_custom_validity(&import.size_error().unwrap_or_default());
+    };
+    // Choosing the same file again, after correcting it, fires no change otherwise.
+    let reopen = move |event: web_sys::MouseEvent| {
+        if input_of(&event).is_some() {
+            import.clear();
+        }
+    };
+    let formats = t("支持 CSV、文本和 Excel（.xlsx），最大", "CSV, text or Excel (.xlsx), up to");
+    let help = move || {
+        match import.size_error() {
+        Some(error) => view! { <small class="wrong" role="alert">{error}</small> }.into_any(),
+        None => view! { <small class="soft">{format!("{formats} {} MiB{}", import.max_mib, t("。", "."))}</small> }.into_any(),
+    }
+    };
+    view! { <div on:change=choose on:click=reopen>{file("file", label).required().view(Some(mutation))}{help}</div> }
+}
+
+#[component]
+fn PasteField(import: Import, label: &'static str) -> impl IntoView {
+    let hint = if import.is_numbers {
+        t(
+            "每行一个号码或用逗号分隔，也可以从 Excel 连同表头一起复制。",
+            "One number per line or separated by commas. You can also paste cells from Excel, with their header.",
+        )
+    } else {
+        t("从 Excel 连同表头一起复制。", "Paste cells from Excel, with their header.")
+    };
+    view! {
+        <div class="field">
+            <label for="pasted" class="required">{label}</label>
+            <textarea id="pasted" rows="6" required spellcheck="false" prop:value=move || import.pasted.get()
+                on:input=move |event| import.pasted.set(event_target_value(&event))></textarea>
+            <small>{hint}</small>
+        </div>
+    }
 }
 
 fn input_of(event: &web_sys::Event) -> Option<HtmlInputElement> {
     event.target()?.dyn_into().ok()
 }
 
-fn file_of(input: &HtmlInputElement) -> Option<web_sys::File> {
-    input.files()?.get(0)
-}
-
-fn render(preview: &ListPreview, texts_title: &'static str) -> AnyView {
-    let count = |count: u64| view! { <span class="num">{count}</span> }.into_any();
-    let counts = description_list(vec![
-        (t("有效号码", "Valid numbers"), count(preview.numbers)),
-        (t("重复", "Duplicates"), count(preview.duplicates)),
-        (t("导入失败的行", "Rejected rows"), count(preview.rejected)),
-    ]);
-    let column_badges = preview
-        .columns
-        .iter()
-        .filter(|column_info| !column_info.name.is_empty())
-        .map(role_badge)
-        .collect_view();
-    let columns = vec![
-        column(t("号码", "Number"), "num", |row: &PreviewRow| row.number.clone().into_any()),
-        column_with(texts_title, "wide", |row: &PreviewRow| row.texts.join(" · ").into_any()),
-    ];
-    let rows = (!preview.rows.is_empty()).then(|| table(&preview.rows, &columns, None));
-    let truncated = (preview.rejected > preview.reasons.len() as u64).then(|| {
-        view! { <p class="soft">{t("仅显示前 100 行。", "Only the first 100 are shown.")}</p> }
+/// What an import would do: its counts, the children, and the rejected rows.
+#[component]
+pub fn ImportPreview(
+    counts: Vec<(&'static str, u64)>,
+    rejected: u64,
+    reasons: Vec<RejectedLine>,
+    #[prop(optional)] children: Option<Children>,
+) -> impl IntoView {
+    let counts = counts.into_iter().chain([(t("导入失败的行", "Rejected rows"), rejected)]);
+    let counts =
+        counts.map(|(name, count)| (name, view! { <span class="num">{count}</span> }.into_any()));
+    let truncated = (rejected > reasons.len() as u64).then(|| {
+        view! { <p class="soft">{t("仅显示前 ", "Only the first ")}{reasons.len()}{t(" 行。", " are shown.")}</p> }
     });
     view! {
         <section class="import" aria-label=t("导入预览", "Import preview")>
-            {counts}<p class="list-summary">{column_badges}</p>{rows}{rejected_table(&preview.reasons)}{truncated}
+            {description_list(counts.collect())}
+            {children.map(|children| children())}
+            {rejected_table(&reasons)}
+            {truncated}
         </section>
+    }
+}
+
+/// A list of phone numbers with its preview.
+#[component]
+pub fn NumbersField(
+    import: Import,
+    mutation: Mutation,
+    label: &'static str,
+    /// The template's columns besides the number.
+    #[prop(optional)]
+    columns: Vec<String>,
+    /// Heads the preview's column beside the numbers.
+    #[prop(optional)]
+    texts_title: &'static str,
+    #[prop(into)] preview: Callback<(), Request<ListPreview>>,
+) -> impl IntoView {
+    let columns = [vec![t("号码", "number").to_owned()], columns].concat();
+    let preview = move || {
+        let (loaded, text) = (import.load_preview(preview.run(()))?, import.debounced.get());
+        Effect::new(move |_| {
+            import.preview.set(loaded.get().filter(|_| *import.pasted.read() == text))
+        });
+        Some(loaded.show(move |preview| numbers_preview(preview, texts_title)))
+    };
+    let template_name = t("号码表模板.csv", "contact-list-template.csv");
+    view! { <ListField import mutation label template_name columns/>{preview} }
+}
+
+fn numbers_preview(preview: ListPreview, texts_title: &'static str) -> AnyView {
+    let counts = vec![
+        (t("有效号码", "Valid numbers"), preview.numbers),
+        (t("重复", "Duplicates"), preview.duplicates),
+    ];
+    let stored = preview.stored.unwrap_or_default();
+    let named = preview.columns.iter().filter(|column| !column.name.is_empty());
+    let roles =
+        named.map(|column| role_badge(column, stored.contains(&column.name))).collect_view();
+    let mut columns = vec![
+        column(t("号码", "Number"), "num", |row: &PreviewRow| row.number.clone().into_any()),
+        column_with(texts_title, "wide", |row: &PreviewRow| row.texts.join(" · ").into_any()),
+    ];
+    columns.retain(|column| !column.title.is_empty());
+    let rows = (!preview.rows.is_empty()).then(|| table(&preview.rows, &columns, None));
+    view! {
+        <ImportPreview counts rejected=preview.rejected reasons=preview.reasons>
+            <p class="list-summary">{roles}</p>
+            {rows}
+        </ImportPreview>
     }
     .into_any()
 }
 
-fn role_badge(column_info: &PreviewColumn) -> AnyView {
+fn role_badge(column_info: &PreviewColumn, is_stored: bool) -> AnyView {
     let (tone, label) = match column_info.role.as_str() {
         "number" => (Tone::Good, t("号码", "numbers")),
         "content" => (Tone::Good, t("播报内容", "message")),
         "userdata" => (Tone::Good, t("用户数据", "user data")),
         "area" => (Tone::Good, t("区号", "area code")),
         "note" => (Tone::Good, t("备注", "note")),
+        _ if is_stored => (Tone::Good, t("随结果显示", "shown with results")),
         _ => (Tone::Neutral, t("忽略", "ignored")),
     };
     badge(tone, &format!("{} → {label}", column_info.name))

@@ -1,13 +1,15 @@
 // A batch is created from a workbook and pasted numbers. Its calls are hung up from the list and from their details.
+// Its results and the do-not-call list are downloaded.
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
+import { downloadXlsx } from "../xlsx.mjs";
 
 const WORKBOOK = fileURLToPath(new URL("../../../platform/app/fixtures/list-workbook.xlsx", import.meta.url));
 
-export default async ({ account, application, api, open, signIn, until, picture }) => {
+export default async ({ account, application, api, go, open, signIn, until, picture }) => {
   const page = await open({ lang: "en-GB", width: 1366, height: 800 });
   await signIn(page);
-  await page.getByRole("link", { name: "Batches" }).click();
+  await go(page, "Batches");
   await page.getByRole("link", { name: "New batch" }).first().click();
   await page.locator("[name=appid]").selectOption(application);
   await page.locator('[name="contents[0].type"]').selectOption("digits");
@@ -29,15 +31,16 @@ export default async ({ account, application, api, open, signIn, until, picture 
   await dialog.getByText("Numbers in the list: 2").waitFor();
   await dialog.getByRole("button", { name: "Start batch" }).click();
   await page.getByRole("heading", { name: "Batch", exact: true }).waitFor();
+  const batch = page.url();
 
   const live = async () => (await api("/api/v1/live-conversations")).conversations;
   const talk = { action: "click2call", caller: "13800100050", callee: "13800100051" };
   await api(`/v1/Accounts/${account}/Applications/${application}/ctc/Conversations`, { method: "POST", body: talk });
   await until("four lines are in use", async () => (await api("/api/v1/overview")).live.calls === 4);
-  await page.getByRole("link", { name: "Overview" }).click();
+  await go(page, "Overview");
   assert.equal(await page.locator(".figures a", { hasText: "Live calls" }).locator("strong").innerText(), "3");
 
-  await page.getByRole("navigation").getByRole("link", { name: "Live calls" }).click();
+  await go(page, "Live calls");
   const row = (number) => page.getByRole("row").filter({ hasText: number });
   const confirm = async (number) => {
     const { conversationId } = (await live()).find((one) => one.to.endsWith(number));
@@ -59,4 +62,16 @@ export default async ({ account, application, api, open, signIn, until, picture 
   await confirm("13800100051");
   await button.waitFor({ state: "detached" });
   assert.equal((await api("/api/v1/audit?action=conversation.hang_up")).entries.length, 2);
+
+  await page.goto(batch);
+  await page.getByRole("button", { name: "Export results" }).click();
+  const results = Object.values((await downloadXlsx(page.getByRole("button", { name: "Download" }))).sheets).flat(2);
+  assert.ok(results.includes("13800100000") && !results.includes("13800100051"), `${results}`);
+
+  await api("/api/v1/do-not-call", { method: "POST", body: { number: "010-80001234", note: "=opted out" } });
+  await page.goto("/do-not-call");
+  await row("01080001234").getByText("Account token").waitFor();
+  const list = await downloadXlsx(page.getByRole("button", { name: "Download Excel" }));
+  assert.match(list.name, /^Do not call_\d{4}-\d\d-\d\d\.xlsx$/);
+  assert.deepEqual(list.sheets["Do not call"][1].slice(0, 2), ["01080001234", "=opted out"]);
 };

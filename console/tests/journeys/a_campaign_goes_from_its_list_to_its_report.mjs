@@ -1,16 +1,11 @@
 // A campaign is written as a form, gets its list of numbers, is tried without a call, started, watched
-// to its end, and read as a chart and as a file. Another like it is cancelled on its way, a third dropped.
+// to its end, and read as a chart and as a file. Its unanswered numbers go into a new draft.
+// Another like it is cancelled on its way, a third dropped.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { downloadXlsx } from "../xlsx.mjs";
 
-const LIST = "number,amount\n13800100001,12.50\n13800100010,3\n13800100013,4\nno number,5\n";
-
-/** One second of a tone as a WAV file: 8 kHz, mono, 16 bits. */
-const tone = () => {
-  const header = Buffer.from("52494646a43e000057415645666d74201000000001000100401f0000803e00000200100064617461803e0000", "hex");
-  const samples = Int16Array.from({ length: 8000 }, (_, n) => 8000 * Math.sin(n / 3));
-  return Buffer.concat([header, Buffer.from(samples.buffer)]);
-};
+const LIST = "姓名,number,amount\n客户甲,13800100001,12.50\n客户乙,13800100010,3\n客户丙,13800100013,4\n客户丁,no number,5\n";
 
 /** The message is heard in the browser and in a call, with a sample value. */
 const rehearse = async (page, picture) => {
@@ -39,7 +34,7 @@ const edit = async (page, picture) => {
   await page.getByRole("button", { name: "编辑" }).click();
   await page.getByLabel("每天").fill("50");
   const address = page.url();
-  for (const leave of [() => page.getByRole("link", { name: "话单" }).click(), () => page.evaluate(() => history.back())]) {
+  for (const leave of [() => page.getByRole("link", { name: "批量通知" }).click(), () => page.evaluate(() => history.back())]) {
     await Promise.all([page.waitForEvent("dialog").then((question) => question.dismiss()), leave()]);
     await page.waitForURL(address);
   }
@@ -48,21 +43,46 @@ const edit = async (page, picture) => {
   await page.locator(".settings").getByText("每天：50").waitFor();
 };
 
-export default async ({ open, signIn, until, picture }) => {
+/** The busy number goes into a draft, whose message can use any column that every row can speak. */
+const redial = async (page, picture) => {
+  await page.getByRole("button", { name: "重呼未接通" }).click();
+  assert.ok(await page.getByLabel("占线（1 个）").isChecked());
+  await picture(page, "campaign-redial");
+  await page.getByRole("button", { name: "创建重呼任务" }).click();
+  await page.getByRole("heading", { name: "春季提醒（重呼）" }).waitFor();
+  await page.getByRole("cell", { name: "13800100010" }).waitFor();
+  await page.getByText("1 个号码", { exact: true }).waitFor();
+  await page.getByRole("button", { name: "编辑" }).click();
+  const say = async (content) => {
+    await page.getByLabel("内容", { exact: true }).fill(content);
+    await page.getByRole("button", { name: "保存" }).click();
+  };
+  await say("{余额}");
+  await page.getByText(/号码表中没有.*余额/).waitFor();
+  await say("{姓名}");
+  await page.getByText("无法向 13800100010 播报。姓名：").waitFor();
+  await picture(page, "campaign-edit-refused");
+  await page.getByLabel("类型").selectOption("number");
+  await say("{amount}");
+  await page.getByRole("row", { name: "数值 {amount}" }).waitFor();
+};
+
+export default async ({ go, open, signIn, until, picture }) => {
   const page = await open({ refusals: [409] });
   await signIn(page);
-  await page.getByRole("link", { name: "外呼任务" }).first().click();
+  await go(page, "外呼任务");
   await page.getByRole("link", { name: "新建任务" }).first().click();
   await page.getByLabel("名称").fill("春季提醒");
   await page.getByLabel("应用").selectOption({ index: 1 });
   await page.getByLabel("类型").selectOption({ label: "金额" });
   await page.getByLabel("内容", { exact: true }).fill("{amount}");
   await page.getByLabel("确认键").fill("1");
+  await page.getByText("播到最后一项内容时按键才有效").waitFor();
   await picture(page, "campaign-new");
   await page.getByRole("button", { name: "保存" }).click();
 
   await page.getByRole("heading", { name: "春季提醒" }).waitFor();
-  await page.getByText("number,amount").waitFor();
+  await page.getByText("号码、amount").waitFor();
   await rehearse(page, picture);
   await edit(page, picture);
   const template = page.waitForEvent("download");
@@ -89,7 +109,7 @@ export default async ({ open, signIn, until, picture }) => {
   await choose("1".repeat(16 * 1024 * 1024 + 1));
   await page.getByText("文件超过 16 MiB").waitFor();
   await choose('姓名,手机号码,Amount\r\n甲,137-0013-8000,"¥1,234.50"\r\n乙,1.38E+10,8\r\n');
-  const shown = ["姓名 → 忽略", "手机号码 → 号码", "Amount → 播报内容", "13700138000", "一千二百三十四元五角", "科学计数法"];
+  const shown = ["姓名 → 随结果显示", "手机号码 → 号码", "Amount → 播报内容", "13700138000", "一千二百三十四元五角", "科学计数法"];
   for (const text of shown) await preview.getByText(text).waitFor();
   await picture(page, "campaign-import");
   // The upload is held back until its progress bar has been seen.
@@ -115,12 +135,11 @@ export default async ({ open, signIn, until, picture }) => {
   await upload(LIST, "替换现有号码表");
   await page.getByText("13800100013").waitFor();
   await page.getByText("3 个号码").waitFor();
-  const rejected = page.waitForEvent("download");
-  await page.getByRole("button", { name: "下载导入失败的行" }).click();
-  const back = readFileSync(await (await rejected).path(), "utf8");
-  assert.match(back, /no number/);
+  const back = (await downloadXlsx(page.getByRole("button", { name: "下载导入失败的行" }))).sheets["导入失败的行"];
+  assert.deepEqual(back[0], ["姓名", "number", "amount", "导入失败原因", "原文件行号"]);
+  assert.deepEqual(back[1].slice(0, 3), ["客户丁", "no number", "5"]);
   // Corrected, the rows that came back are added to the others.
-  await upload(back.replace("no number", "13800100012"), "追加到现有号码表");
+  await upload(back.map((row) => row.join("\t")).join("\n").replace("no number", "13800100012"), "追加到现有号码表");
   await page.getByText("4 个号码").waitFor();
 
   await page.getByText("前 200 个号码").waitFor();
@@ -132,23 +151,27 @@ export default async ({ open, signIn, until, picture }) => {
   assert.ok(colours.length > 2);
   assert.equal(new Set(colours).size, colours.length, "each result has its own colour");
   await picture(page, "campaign-report");
-  const report = page.waitForEvent("download");
-  await page.getByRole("button", { name: "下载 CSV" }).click();
-  assert.ok(readFileSync(await (await report).path(), "utf8").includes("\n"));
+  const report = await downloadXlsx(page.getByRole("button", { name: "下载 Excel" }));
+  assert.match(report.name, /^春季提醒_任务报表_\d{4}-\d\d-\d\d\.xlsx$/);
+  assert.deepEqual(report.sheets["汇总"][1].slice(3, 8), [4, 4, 1, 0.25, 1]);
 
   await page.getByRole("tab", { name: "号码" }).click();
   await page.getByText("13800100010").waitFor();
   const listed = (title, wanted) => until(wanted, async () => `${await page.locator(`td[data-title=${title}]`).allInnerTexts()}` === wanted);
   await page.getByRole("combobox", { name: "结果" }).selectOption({ label: "空号" });
   await listed("号码", "13800100013");
+  await listed("姓名", "客户丙");
+  const results = (await downloadXlsx(page.getByRole("button", { name: "下载 Excel" }))).sheets["呼叫结果"].map((row) => row.slice(0, 4).join(" "));
+  assert.deepEqual(results, ["号码 姓名 amount 呼叫结果", "13800100013 客户丙 4 空号"]);
   await page.getByRole("button", { name: "清除" }).click();
-  await page.getByLabel("号码或用户数据").fill("00010");
+  await page.getByLabel("号码或客户信息").fill("00010");
   await page.keyboard.press("Enter");
   await listed("号码", "13800100010");
   await picture(page, "campaign-numbers");
   await page.getByRole("link", { name: "查看通话" }).click();
-  await listed("被叫", "13800100010");
+  await listed("客户号码", "13800100010");
   await page.goBack();
+  await redial(page, picture);
 
   const another = async () => {
     await page.getByRole("link", { name: "复制任务" }).click();
@@ -177,21 +200,4 @@ export default async ({ open, signIn, until, picture }) => {
   await another();
   await page.getByRole("button", { name: "放弃草稿" }).click();
   await stop("放弃草稿");
-
-  // An audio file is replaced only on request.
-  await page.goto("/media");
-  const dialog = page.getByRole("dialog");
-  const save = () => dialog.getByRole("button", { name: "保存" }).click();
-  const addTone = async () => {
-    await page.getByRole("button", { name: "添加" }).click();
-    await dialog.locator("[name=file]").setInputFiles({ name: "tone.wav", mimeType: "audio/wav", buffer: tone() });
-    await save();
-  };
-  await addTone();
-  await dialog.waitFor({ state: "hidden" });
-  await addTone();
-  await dialog.getByText("同名语音文件已存在").waitFor();
-  await dialog.getByLabel("替换同名文件").check();
-  await save();
-  await dialog.waitFor({ state: "hidden" });
 };

@@ -1,4 +1,5 @@
 // A text is typed, heard, saved as a file and as a template, and used in a notice and a queue.
+// Several audio files are uploaded to the application that the page remembers.
 // TEXTS is the file in which the provider notes what it was sent.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -6,8 +7,48 @@ import { readFileSync } from "node:fs";
 const BILL = "{name}您好，尾号8001的账单为{amount}元。";
 const lastText = () => readFileSync(process.env.TEXTS, "utf8").trim().split("\n").at(-1);
 
-export default async ({ api, application, open, signIn, until, picture }) => {
-  const page = await open({ refusals: [400] });
+/** One second of a tone as a WAV file: 8 kHz, mono, 16 bits. */
+const tone = () => {
+  const header = Buffer.from("52494646a43e000057415645666d74201000000001000100401f0000803e00000200100064617461803e0000", "hex");
+  const samples = Int16Array.from({ length: 8000 }, (_, n) => 8000 * Math.sin(n / 3));
+  return Buffer.concat([header, Buffer.from(samples.buffer)]);
+};
+
+const uploadFiles = async (page, { api, application, picture, axe }) => {
+  // The new application sorts first.
+  await api("/api/v1/applications/00", { method: "PUT", body: { appid: "00", name: "售后热线" } });
+  const picker = page.getByRole("combobox", { name: "应用" });
+  await page.goto("/media");
+  assert.equal(await picker.inputValue(), application);
+  await picker.selectOption({ label: "售后热线" });
+  await page.goto("/campaigns/~new");
+  await page.waitForFunction(() => document.querySelector("[name=appid]")?.value === "00");
+  await page.goto("/media");
+  await page.getByRole("button", { name: "上传" }).click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByText("保存到应用：售后热线").waitFor();
+  const file = (name, buffer = tone()) => ({ name, mimeType: "audio/wav", buffer });
+  const shows = (name, text) => dialog.getByRole("listitem").filter({ hasText: name }).getByText(text).waitFor();
+  const stored = async () => (await api("/api/v1/applications/00/media")).media.map(({ name, version }) => `${name} ${version}`).sort();
+  await dialog.getByLabel("选择语音文件").setInputFiles([file("欢迎语.wav"), file("话术.pdf", Buffer.from("%PDF-1.7 ".repeat(20))), file("主菜单 #1（100%）.wav")]);
+  await shows("话术", "不支持此文件");
+  await shows("主菜单", "已上传");
+
+  // An audio file is replaced only on request.
+  await dialog.getByLabel("选择语音文件").setInputFiles(file("欢迎语.wav", tone().fill(0, 100, 200)));
+  await shows("欢迎语", "同名语音文件已存在");
+  assert.deepEqual(await stored(), ["主菜单 #1（100%）.wav 1", "欢迎语.wav 1"]);
+  await picture(page, "audio-upload");
+  await axe(page, "the upload dialog");
+  await dialog.getByRole("button", { name: "替换" }).click();
+  await shows("欢迎语", "已上传");
+  assert.equal((await stored())[1], "欢迎语.wav 2");
+  await dialog.getByRole("button", { name: "完成" }).click();
+  await page.getByRole("cell", { name: "欢迎语.wav" }).waitFor();
+};
+
+export default async ({ api, application, axe, go, open, signIn, until, picture }) => {
+  const page = await open({ refusals: [400, 409, 422] });
   await signIn(page);
   const field = (name) => page.locator(`[name="${name}"]`);
   const press = (name, within = page) => within.getByRole("button", { name, exact: true }).first().click();
@@ -26,7 +67,7 @@ export default async ({ api, application, open, signIn, until, picture }) => {
   await submit();
   await page.getByRole("heading", { name: "单先生" }).waitFor();
 
-  await page.getByRole("link", { name: "语音文件" }).first().click();
+  await go(page, "语音文件");
   await press("语音合成");
   await field("text").fill("欢迎致电，营业时间为9:00-18:00。");
   await hears("欢迎致电，营业时间为九点整到十八点整。");
@@ -70,7 +111,7 @@ export default async ({ api, application, open, signIn, until, picture }) => {
   await picture(page, "speech-notice");
 
   await page.goto("/queues/~new?tab=form");
-  await field("name").fill("spoken");
+  await field("title").fill("spoken");
   await field("application").selectOption(application);
   await press("添加", page.locator("[data-field=welcome]"));
   assert.equal(await field("welcome[0].fallback").count(), 0);
@@ -83,4 +124,6 @@ export default async ({ api, application, open, signIn, until, picture }) => {
   await page.getByRole("heading", { name: "spoken" }).waitFor();
   const { welcome } = (await api("/api/v1/queues/spoken")).document;
   assert.deepEqual(welcome, [{ type: "text", content: "请稍候", fallback: "hours.wav" }]);
+
+  await uploadFiles(page, { api, application, picture, axe });
 };

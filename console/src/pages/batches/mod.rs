@@ -3,41 +3,46 @@
 mod new;
 
 use leptos::prelude::*;
-pub use new::page as new;
+pub use new::NewBatchPage;
 
+use super::calls::ExportProgress;
 use super::campaigns::{pause_reason, progress, state_badge};
-use crate::api::operations::{cancel_batch, get_batch, list_batches, pause_batch, resume_batch};
-use crate::api::types::{Batch, BatchCounts};
-use crate::components::{
-    Column, Load, Slice, Tone, breakdown_bar, button, column, confirm, cursor, description_list,
-    empty_state, id_chip, link, listing, load, nothing, page_header,
+use crate::api::operations::{
+    cancel_batch, create_cdr_export, get_batch, list_batches, pause_batch, resume_batch,
 };
-use crate::lang::t;
-use crate::{session, time};
+use crate::api::types::{
+    Batch, BatchCounts, CdrConditions, CdrExport, CdrExportLanguage, CdrExportOrder, CdrFileFormat,
+};
+use crate::components::{
+    ActionButton, ButtonLink, Column, Confirm, Dialog, EmptyState, Listing, Load, Mutation,
+    PageHeader, Slice, Tone, breakdown_bar, column, cursor, description_list, id_chip, load,
+};
+use crate::lang::{is_english, t};
+use crate::{names, session, time};
 
-pub fn page() -> AnyView {
+#[component]
+pub fn BatchesPage() -> impl IntoView {
     let batches = load(|| list_batches().param("limit", "50").param("cursor", &cursor())).poll(5);
     let new_link = || {
-        let link = || link("/batches/~new", "plus", t("新建批量通知", "New batch"));
-        session::has_scope("notices:send").then(link).into_any()
+        session::has_scope("notices:send").then(|| {
+            view! { <ButtonLink to="/batches/~new" icon="plus" primary=true label=t("新建批量通知", "New batch")/> }
+        })
     };
-    let empty_view = move || {
-        empty_state(
-            t("还没有批量通知", "No batches yet"),
-            t(
-                "在这里新建，或通过 BatchVoiceNotices 接口提交。",
-                "Create one here, or submit one through BatchVoiceNotices.",
-            ),
-            new_link(),
-        )
-    };
+    let advice =
+        t("在这里新建，或通过接口提交。", "Create one here, or submit one through the API.");
     let subtitle =
         t("向多个号码发送的相同语音通知。", "The same voice notification, sent to many numbers.");
     view! {
-        {page_header(t("批量通知", "Batches"), subtitle, new_link())}
-        {listing(batches, |page| (page.batches, page.next_cursor), columns, Some(|batch| format!("/batches/{}", batch.request_id)), empty_view)}
+        <PageHeader title=t("批量通知", "Batches") subtitle>{new_link()}</PageHeader>
+        <Listing
+            data=batches
+            rows=|page| (page.batches, page.next_cursor)
+            columns
+            open=|batch| format!("/batches/{}", batch.request_id)
+        >
+            <EmptyState title=t("还没有批量通知", "No batches yet") advice>{new_link()}</EmptyState>
+        </Listing>
     }
-    .into_any()
 }
 
 fn columns() -> Vec<Column<Batch>> {
@@ -49,7 +54,7 @@ fn columns() -> Vec<Column<Batch>> {
         column(t("进度", "Progress"), "", |batch| progress(batch.total, done_count(batch))),
         column(t("号码", "Numbers"), "num", |batch| batch.total.into_any()),
         column(t("接听", "Answered"), "num", |batch| batch.counts.answered.into_any()),
-        column(t("请求 ID", "Request ID"), "mono", |batch| id_chip(&batch.request_id)),
+        column(t("应用", "Application"), "", application),
     ]
 }
 
@@ -58,25 +63,59 @@ fn state(batch: &Batch) -> AnyView {
     view! { <span class="stack">{state_badge(&batch.state)}{reason}</span> }.into_any()
 }
 
+fn application(batch: &Batch) -> AnyView {
+    names::view(names::Kind::Application, &batch.application)
+}
+
 fn done_count(batch: &Batch) -> u32 {
     batch.total.saturating_sub(batch.counts.waiting + batch.counts.in_progress)
 }
 
-pub fn detail_page(batch_id: &str) -> AnyView {
-    let id = batch_id.to_owned();
-    let batch_id = id.clone();
+#[component]
+pub fn BatchPage(id: String) -> impl IntoView {
+    let calls = format!("/calls?requestId={id}");
+    let id = StoredValue::new(id);
     let batch =
-        load(move || get_batch(&batch_id)).poll_while(2, |batch| batch.finished_at.is_none());
-    // The header depends only on the state. Re-rendering it for every count would close an open
-    // confirmation dialog.
-    let state = Memo::new(move |_| batch.get().map(|current| current.state));
-    let header = move || {
-        let can_edit = session::has_scope("notices:send");
-        let controls = state.get().filter(|_| can_edit).map(|state| actions(&id, &state, batch));
-        let calls = link(&format!("/calls?requestId={id}"), "list", t("话单", "Call records"));
-        page_header(t("批量通知", "Batch"), "", view! { {controls}{calls} }.into_any())
+        load(move || get_batch(&id.get_value())).poll_while(2, |batch| batch.finished_at.is_none());
+    view! {
+        <PageHeader title=t("批量通知", "Batch")>
+            {session::has_scope("notices:send").then(|| view! { <Controls id batch/> })}
+            <ButtonLink to=calls icon="list" label=t("话单", "Call records")/>
+            <ExportButton id/>
+        </PageHeader>
+        {batch.show(render)}
+    }
+}
+
+/// A batch's results are its call records.
+#[component]
+fn ExportButton(id: StoredValue<String>) -> impl IntoView {
+    let (open, export) = (RwSignal::new(false), RwSignal::new(None::<CdrExport>));
+    let start = move |mutation: Mutation| {
+        let order = CdrExportOrder {
+            conditions: Some(CdrConditions {
+                request_id: Some(id.get_value()),
+                ..CdrConditions::default()
+            }),
+            format: Some(CdrFileFormat::Xlsx),
+            language: Some(if is_english() {
+                CdrExportLanguage::En
+            } else {
+                CdrExportLanguage::Zh
+            }),
+            date_cells: Some(true),
+            ..CdrExportOrder::default()
+        };
+        mutation.run(create_cdr_export(&order).send(), move |created| {
+            export.set(Some(created));
+            open.set(true);
+        });
     };
-    view! { {header}{batch.show(render)} }.into_any()
+    let title = t("导出结果", "Export results");
+    view! {
+        <ActionButton icon="export" label=title on_click=start/>
+        <Dialog open title>{export.get_untracked().map(|export| view! { <ExportProgress export/> })}</Dialog>
+    }
 }
 
 fn render(batch: Batch) -> AnyView {
@@ -89,36 +128,40 @@ fn render(batch: Batch) -> AnyView {
         (t("提交时间", "Submitted"), time::timestamp(&batch.created_at)),
         (t("预计完成", "ETA"), time::timestamp_opt(batch.estimated_end_at.as_ref())),
         (t("结束时间", "End time"), time::timestamp_opt(batch.finished_at.as_ref())),
+        (t("应用", "Application"), application(&batch)),
         (t("请求 ID", "Request ID"), id_chip(&batch.request_id)),
     ];
     view! { <div class="panel summary">{description_list(entries)}{breakdown_bar(slices(&batch.counts))}</div> }.into_any()
 }
 
-fn actions(id: &str, state: &str, batch: Load<Batch>) -> AnyView {
-    let (id, cancel_id) = (id.to_owned(), id.to_owned());
-    let cancel = confirm(
-        t("取消批次", "Cancel batch"),
-        t(
-            "剩余号码将不再呼叫。此操作无法撤销。",
-            "The remaining numbers will not be called. This cannot be undone.",
-        ),
-        move |mutation, open| {
-            mutation.run(cancel_batch(&cancel_id).send(), move |updated| {
-                open.set(false);
-                batch.set(updated);
-            });
-        },
-    );
-    let toggle = match state {
-        "running" => button("pause", t("暂停", "Pause"), move |mutation| {
-            mutation.run(pause_batch(&id).send(), move |updated| batch.set(updated));
-        }),
-        "paused" => button("try", t("继续", "Resume"), move |mutation| {
-            mutation.run(resume_batch(&id).send(), move |updated| batch.set(updated));
-        }),
-        _ => return nothing(),
+#[component]
+fn Controls(id: StoredValue<String>, batch: Load<Batch>) -> impl IntoView {
+    // Re-rendering for every count would close an open confirmation dialog.
+    let state = Memo::new(move |_| batch.get().map(|current| current.state));
+    let cancel = move |mutation: Mutation, open: RwSignal<bool>| {
+        mutation.run(cancel_batch(&id.get_value()).send(), move |updated| {
+            open.set(false);
+            batch.set(updated);
+        });
     };
-    view! { {toggle}{cancel} }.into_any()
+    let message = t(
+        "剩余号码将不再呼叫。此操作无法撤销。",
+        "The remaining numbers will not be called. This cannot be undone.",
+    );
+    move || {
+        let (icon, label, request) = match state.get()?.as_str() {
+            "running" => ("pause", t("暂停", "Pause"), pause_batch(&id.get_value())),
+            "paused" => ("try", t("继续", "Resume"), resume_batch(&id.get_value())),
+            _ => return None,
+        };
+        let toggle = move |mutation: Mutation| {
+            mutation.run(request.clone().send(), move |updated| batch.set(updated))
+        };
+        Some(view! {
+            <ActionButton icon label on_click=toggle/>
+            <Confirm label=t("取消批次", "Cancel batch") message on_confirm=cancel/>
+        })
+    }
 }
 
 fn slices(counts: &BatchCounts) -> Vec<Slice> {

@@ -2,57 +2,58 @@
 
 use leptos::prelude::*;
 
-use super::{SCOPE, contact_list, draft, plan, report, runs, settings, slices, state};
+use super::contact_list::ContactList;
+use super::draft::Draft;
+use super::numbers::Numbers;
+use super::plan::DryRun;
+use super::redial::RedialButton;
+use super::report::Report;
+use super::runs::{Runs, is_recurring};
+use super::settings::{SettingsForm, SettingsSummary};
+use super::{CampaignId, SCOPE, slices, state};
 use crate::api::operations::{cancel_campaign, get_campaign, pause_campaign, resume_campaign};
 use crate::api::types::Campaign;
 use crate::components::{
-    Load, breakdown_bar, button, column, confirm, description_list, link, load, nothing,
-    page_header, table, tabs,
+    ActionButton, ButtonLink, Confirm, Load, Mutation, PageHeader, Tabs, breakdown_bar, column,
+    description_list, load, table,
 };
 use crate::lang::t;
 use crate::{session, time};
 
-pub fn page(id: &str) -> AnyView {
-    let id = id.to_owned();
-    let campaign_id = id.clone();
-    let campaign = load(move || get_campaign(&campaign_id)).poll_while(2, |current| {
+#[component]
+pub fn CampaignPage(id: String) -> impl IntoView {
+    let id = StoredValue::new(id);
+    let campaign = load(move || get_campaign(&id.get_value())).poll_while(2, |current| {
         current.progress.state != "draft" && current.progress.finished_at.is_none()
     });
-    // The header depends only on these. Re-rendering it for every count would close an open
-    // confirmation dialog.
-    let name_and_state = Memo::new(move |_| {
-        campaign.get().map(|current| (current.progress.name, current.progress.state))
-    });
-    let is_draft = Memo::new(move |_| name_and_state.get().map(|(_, state)| state == "draft"));
-    let action_id = id.clone();
+    let name = Memo::new(move |_| campaign.get().map(|current| current.progress.name));
+    let is_draft =
+        Memo::new(move |_| campaign.get().map(|current| current.progress.state == "draft"));
     let header = move || {
-        name_and_state
-            .get()
-            .map(|(name, state)| page_header(&name, "", actions(&action_id, &state, campaign)))
+        let title = name.get()?;
+        let actions = session::has_scope(SCOPE).then(|| view! { <Actions id campaign/> });
+        Some(view! { <PageHeader title>{actions}</PageHeader> })
+    };
+    let show = move |tab: &str| match tab {
+        "numbers" => view! { <NumbersTab id campaign/> }.into_any(),
+        "plan" => view! { <DryRun id/> }.into_any(),
+        "settings" => view! { <SettingsTab campaign/> }.into_any(),
+        _ if is_recurring(campaign) => view! { <Runs id/> }.into_any(),
+        _ => view! { <Report id campaign/> }.into_any(),
     };
     let content = move || {
-        let id = id.clone();
-        match is_draft.get() {
-            None => nothing(),
-            Some(true) => draft::view(id, campaign),
-            Some(false) => tabs(
-                vec![
-                    ("report", t("结果", "Result")),
-                    ("numbers", t("号码", "Numbers")),
-                    ("plan", t("预检", "Dry run")),
-                    ("settings", t("设置", "Settings")),
-                ],
-                move |tab| match tab {
-                    "numbers" => numbers(id.clone(), campaign),
-                    "plan" => plan::view(id.clone()),
-                    "settings" => settings_tab(id.clone(), campaign),
-                    _ if runs::is_recurring(campaign) => runs::view(id.clone()),
-                    _ => report::view(id.clone(), campaign),
-                },
-            ),
+        if is_draft.get()? {
+            return Some(view! { <Draft id campaign/> }.into_any());
         }
+        let tabs = vec![
+            ("report", t("结果", "Result")),
+            ("numbers", t("号码", "Numbers")),
+            ("plan", t("预检", "Dry run")),
+            ("settings", t("设置", "Settings")),
+        ];
+        Some(view! { <Tabs tabs show/> }.into_any())
     };
-    view! { {header}{campaign.show(progress_panel)}{content} }.into_any()
+    view! { {header}{campaign.show(progress_panel)}{content} }
 }
 
 fn progress_panel(current: Campaign) -> AnyView {
@@ -69,97 +70,89 @@ fn progress_panel(current: Campaign) -> AnyView {
 }
 
 /// The actions available in the campaign's current state.
-fn actions(id: &str, state: &str, campaign: Load<Campaign>) -> AnyView {
-    if !session::has_scope(SCOPE) {
-        return nothing();
-    }
-    let controls = match state {
-        "draft" => {
-            let message = t(
-                "放弃后任务无法再启动，也不会呼叫任何号码。此操作无法撤销。",
-                "The campaign can no longer be started, and no number will be called. This cannot be undone.",
-            );
-            cancel_button(t("放弃草稿", "Discard draft"), message, id, campaign)
-        }
-        "running" | "paused" => {
-            let campaign_id = id.to_owned();
-            let toggle = if state == "running" {
-                button("pause", t("暂停", "Pause"), move |mutation| {
-                    mutation.run(pause_campaign(&campaign_id).send(), move |updated| {
-                        campaign.set(updated)
-                    });
-                })
-            } else {
-                button("try", t("继续", "Resume"), move |mutation| {
-                    mutation.run(resume_campaign(&campaign_id).send(), move |updated| {
-                        campaign.set(updated)
-                    });
-                })
-            };
-            let message = t(
-                "剩余号码将不再呼叫，进行中的通话不受影响。此操作无法撤销。",
-                "The remaining numbers will not be called. Calls in progress continue. This cannot be undone.",
-            );
-            view! { {toggle}{cancel_button(t("取消任务", "Cancel campaign"), message, id, campaign)} }
-                .into_any()
-        }
-        _ => nothing(),
+#[component]
+fn Actions(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
+    // Re-rendering for every count would close an open confirmation dialog.
+    let state = Memo::new(move |_| campaign.get().map(|current| current.progress.state));
+    let toggle = move || {
+        let (icon, label, request) = match state.get()?.as_str() {
+            "running" => ("pause", t("暂停", "Pause"), pause_campaign(&id.get_value())),
+            "paused" => ("try", t("继续", "Resume"), resume_campaign(&id.get_value())),
+            _ => return None,
+        };
+        let on_click = move |mutation: Mutation| {
+            mutation.run(request.clone().send(), move |updated| campaign.set(updated))
+        };
+        Some(view! { <ActionButton icon label on_click/> })
     };
-    let address = format!("/campaigns/~new?from={id}");
-    view! { {controls}{link(&address, "copy", t("复制任务", "Duplicate"))} }.into_any()
-}
-
-fn cancel_button(
-    text: &'static str,
-    message: &'static str,
-    id: &str,
-    campaign: Load<Campaign>,
-) -> AnyView {
-    let id = id.to_owned();
-    confirm(text, message, move |mutation, open| {
-        mutation.run(cancel_campaign(&id).send(), move |updated| {
+    let on_confirm = move |mutation: Mutation, open: RwSignal<bool>| {
+        mutation.run(cancel_campaign(&id.get_value()).send(), move |updated| {
             open.set(false);
             campaign.set(updated);
         });
-    })
+    };
+    let cancel = move || {
+        let (label, message) = match state.get()?.as_str() {
+            "draft" => (
+                t("放弃草稿", "Discard draft"),
+                t(
+                    "放弃后任务无法再启动，也不会呼叫任何号码。此操作无法撤销。",
+                    "The campaign can no longer be started, and no number will be called. This cannot be undone.",
+                ),
+            ),
+            "running" | "paused" => (
+                t("取消任务", "Cancel campaign"),
+                t(
+                    "剩余号码将不再呼叫，进行中的通话不受影响。此操作无法撤销。",
+                    "The remaining numbers will not be called. Calls in progress continue. This cannot be undone.",
+                ),
+            ),
+            _ => return None,
+        };
+        Some(view! { <Confirm label message on_confirm/> })
+    };
+    view! {
+        {toggle}
+        {cancel}
+        <ButtonLink to=format!("/campaigns/~new?from={}", id.get_value()) icon="copy" label=t("复制任务", "Duplicate")/>
+        <RedialButton campaign/>
+    }
 }
 
 /// The numbers with their results, and an upload form while the campaign is paused.
-fn numbers(id: String, campaign: Load<Campaign>) -> AnyView {
-    let accepts_upload = Memo::new(move |_| {
+#[component]
+fn NumbersTab(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
+    let accepts_upload = move || {
         let Some(Campaign { progress, .. }) = campaign.get() else { return false };
         // The form stays during an import, because it shows any failure.
         let is_open = matches!(progress.state.as_str(), "paused" | "loading");
         session::has_scope(SCOPE) && is_open && progress.run_of.is_none()
-    });
+    };
     let revision = RwSignal::new(0_u32);
-    let campaign_id = id.clone();
-    let upload = move || {
-        accepts_upload.get().then(|| {
-            let form = contact_list::view(campaign_id.clone(), campaign, revision);
-            view! { <details class="more"><summary>{t("号码表", "Contact list")}</summary>{form}</details> }
-        })
-    };
-    let numbers_table = move || {
+    let numbers = move || {
         revision.track();
-        super::numbers::view(id.clone())
+        view! { <Numbers id/> }
     };
-    view! { {upload}{numbers_table} }.into_any()
+    view! {
+        <Show when=accepts_upload>
+            <details class="more"><summary>{t("号码表", "Contact list")}</summary><ContactList id campaign revision/></details>
+        </Show>
+        {numbers}
+    }
 }
 
 /// The settings, editable while the campaign is paused.
-fn settings_tab(id: String, campaign: Load<Campaign>) -> AnyView {
-    let is_paused = Memo::new(move |_| {
-        campaign.get().is_some_and(|current| current.progress.state == "paused")
-    });
-    (move || {
-        if is_paused.get() && session::has_scope(SCOPE) {
-            settings::view(id.clone(), campaign, || ())
-        } else {
-            settings::summary(campaign, "name")
-        }
-    })
-    .into_any()
+#[component]
+fn SettingsTab(campaign: Load<Campaign>) -> impl IntoView {
+    let is_editable = move || {
+        session::has_scope(SCOPE)
+            && campaign.get().is_some_and(|current| current.progress.state == "paused")
+    };
+    view! {
+        <Show when=is_editable fallback=move || view! { <SettingsSummary campaign hidden="name"/> }>
+            <SettingsForm campaign on_save=Callback::new(|()| ())/>
+        </Show>
+    }
 }
 
 /// A table of rules with the count of numbers that each excludes.

@@ -2,39 +2,44 @@
 
 use leptos::prelude::*;
 
-use super::{SCOPE, contact_list, plan, preview, settings};
+use super::contact_list::ContactList;
+use super::plan::DryRun;
+use super::preview::Rehearsal;
+use super::settings::{SettingsForm, SettingsSummary};
+use super::{CampaignId, SCOPE};
 use crate::api::operations::start_campaign;
 use crate::api::types::{Campaign, CampaignContent};
-use crate::components::{Load, Mutation, column, dialog, form, icon, section, table, toast};
+use crate::components::{Dialog, Form, Load, Mutation, Section, column, icon, table, toast};
 use crate::forms::content_label;
 use crate::lang::t;
+use crate::names::{self, Kind};
 use crate::{router, session};
 
-pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
+#[component]
+pub fn Draft(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
     let has_list =
         Memo::new(move |_| campaign.get().is_some_and(|current| current.progress.total > 0));
-    let revision = RwSignal::new(0_u32);
-    let plan_id = id.clone();
+    let (revision, is_editing) = (RwSignal::new(0_u32), RwSignal::new(false));
     let plan_and_start = move || {
         revision.track();
         has_list.get().then(|| {
-            let id = plan_id.clone();
-            let start = session::has_scope(SCOPE).then(|| start_button(id.clone(), campaign));
-            view! { {section(t("2. 预检", "2. Dry run"), plan::view(id))}{start} }
+            view! {
+                <Section title=t("2. 预检", "2. Dry run")><DryRun id/></Section>
+                {session::has_scope(SCOPE).then(|| view! { <StartButton id campaign/> })}
+            }
         })
     };
-    view! {
-        {section(t("播报内容", "Message"), contents(campaign))}
-        {settings(id.clone(), campaign, revision)}
-        {section(t("1. 号码表", "1. Contact list"), contact_list::view(id, campaign, revision))}
-        {plan_and_start}
-    }
-    .into_any()
-}
-
-/// The settings summary or its edit form. Saving increments `revision`, which repeats the dry run.
-fn settings(id: String, campaign: Load<Campaign>, revision: RwSignal<u32>) -> AnyView {
-    let is_editing = RwSignal::new(false);
+    // Only the form is shown while editing, so that the campaign cannot start with unsaved changes.
+    let overview = move || {
+        view! {
+            <div class="draft-message">
+                <Message campaign/>
+                <SettingsSummary campaign hidden="name contents queue flow"/>
+            </div>
+            <Section title=t("1. 号码表", "1. Contact list")><ContactList id campaign revision/></Section>
+            {plan_and_start}
+        }
+    };
     let toggle = move |_| {
         if router::confirm_leave() {
             is_editing.update(|is_editing| *is_editing = !*is_editing);
@@ -43,71 +48,64 @@ fn settings(id: String, campaign: Load<Campaign>, revision: RwSignal<u32>) -> An
     let label = move || {
         if is_editing.get() { t("取消编辑", "Cancel editing") } else { t("编辑", "Edit") }
     };
-    let toggle = session::has_scope(SCOPE)
-        .then(|| view! { <button type="button" on:click=toggle>{label}</button> });
-    let on_save = move || {
-        is_editing.set(false);
-        revision.update(|count| *count += 1);
-    };
-    let content = move || match is_editing.get() {
-        true => settings::view(id.clone(), campaign, on_save),
-        false => settings::summary(campaign, "name contents queue flow"),
-    };
-    view! { <section class="part"><header class="spaced"><h2>{t("设置", "Settings")}</h2>{toggle}</header>{content}</section> }
-        .into_any()
+    let on_save = Callback::new(move |()| is_editing.set(false));
+    view! {
+        <section class="part">
+            <header class="spaced">
+                <h2>{t("播报内容和设置", "Message and settings")}</h2>
+                {session::has_scope(SCOPE).then(|| view! { <button type="button" on:click=toggle>{label}</button> })}
+            </header>
+            <Show when=move || is_editing.get() fallback=overview><SettingsForm campaign on_save/></Show>
+        </section>
+    }
 }
 
 /// Starts the campaign after a confirmation that shows the size of its list.
-fn start_button(id: String, campaign: Load<Campaign>) -> AnyView {
-    let open = RwSignal::new(false);
-    let title = t("开始呼叫", "Start campaign");
-    let content = move || {
-        let (mutation, id) = (Mutation::new(), id.clone());
-        let total = campaign.get_untracked().map_or(0, |current| current.progress.total);
-        let message = format!(
-            "{}{total}",
-            t("确认开始外呼？号码总数：", "Start calling? Numbers in the contact list: ")
-        );
-        form(mutation, view! { <p>{message}</p> }.into_any(), title, move |_| {
-            mutation.run(start_campaign(&id).send(), move |started| {
-                open.set(false);
-                toast(t("任务已开始", "Campaign started"));
-                campaign.set(started);
-            });
-        })
+#[component]
+fn StartButton(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
+    let (open, mutation) = (RwSignal::new(false), Mutation::new());
+    let start = move |_| {
+        mutation.run(start_campaign(&id.get_value()).send(), move |started| {
+            open.set(false);
+            toast(t("任务已开始", "Campaign started"));
+            campaign.set(started);
+        });
     };
+    let title = t("开始呼叫", "Start campaign");
+    let question = t("确认开始外呼？号码总数：", "Start calling? Numbers in the contact list: ");
     view! {
         <div class="call-to-action"><button type="button" on:click=move |_| open.set(true)>{icon("try")}{title}</button></div>
-        {dialog(open, title, content)}
+        <Dialog open title>
+            <Form mutation submit=title on_submit=start>
+                <p>{question}{move || campaign.get().map(|current| current.progress.total)}</p>
+            </Form>
+        </Dialog>
     }
-    .into_any()
 }
 
 /// The campaign's message, with its preview and test call.
-fn contents(campaign: Load<Campaign>) -> AnyView {
-    let items = Memo::new(move |_| campaign.get().and_then(|current| current.definition.contents));
-    let destination = move || {
-        let definition = campaign.get()?.definition;
-        let (label, name) = match definition.flow {
-            Some(flow) => (t("客户接听后进入流程 ", "Answered calls start in the flow "), flow),
-            None => {
-                (t("客户接听后转入队列 ", "Answered calls go to the queue "), definition.queue?)
-            }
-        };
-        Some(view! { <p>{label}<code>{name}</code></p> })
-    };
-    let lines = move || {
-        let columns = vec![
-            column(t("类型", "Type"), "", |current: &CampaignContent| {
-                content_label(&current.r#type).to_owned().into_any()
-            }),
-            column(t("内容", "Content"), "wide", |current| current.content.clone().into_any()),
-        ];
-        items.get().filter(|items| !items.is_empty()).map(|items| table(&items, &columns, None))
-    };
-    let has_message = items.get_untracked().is_some_and(|items| !items.is_empty());
-    let preview = (has_message && session::has_scope(SCOPE)).then(|| {
-        view! { <details class="more"><summary>{t("试听和测试呼叫", "Preview and test call")}</summary>{preview::view(campaign)}</details> }
+#[component]
+fn Message(campaign: Load<Campaign>) -> impl IntoView {
+    let definition = campaign.get_untracked()?.definition;
+    let flow = definition.flow.map(|flow| {
+        (t("客户接听后进入语音导航：", "Answered calls start in the flow "), Kind::Flow, flow)
     });
-    view! { {destination}{lines}{preview} }.into_any()
+    let queue = definition.queue.map(|queue| {
+        (t("客户接听后转入队列：", "Answered calls go to the queue "), Kind::Queue, queue)
+    });
+    let destination = flow.or(queue).map(|(label, kind, key)| {
+        view! { <p>{label}<strong>{names::view(kind, &key)}</strong></p> }
+    });
+    let columns = [
+        column(t("类型", "Type"), "", |item: &CampaignContent| {
+            content_label(&item.r#type).to_owned().into_any()
+        }),
+        column(t("内容", "Content"), "wide", |item| item.content.clone().into_any()),
+    ];
+    let items = definition.contents.filter(|items| !items.is_empty());
+    let items = items.map(|items| table(&items, &columns, None));
+    let rehearsal = (items.is_some() && session::has_scope(SCOPE)).then(|| {
+        view! { <details class="more"><summary>{t("试听和测试呼叫", "Preview and test call")}</summary><Rehearsal campaign/></details> }
+    });
+    Some(view! { {destination}{items}{rehearsal} })
 }

@@ -7,19 +7,19 @@ mod new;
 mod numbers;
 mod plan;
 mod preview;
+mod redial;
 mod report;
 mod runs;
 mod settings;
 
-pub use detail::page as detail_page;
+pub use detail::CampaignPage;
 use leptos::prelude::*;
-pub use new::page as new;
+pub use new::NewCampaignPage;
 
 use crate::api::operations::list_campaigns;
 use crate::api::types::{Campaign, CampaignCounts, CampaignSummary};
 use crate::components::{
-    Column, Slice, Tone, badge, column, cursor, empty_state, link, listing, load, nothing,
-    page_header,
+    ButtonLink, Column, EmptyState, Listing, PageHeader, Slice, Tone, badge, column, cursor, load,
 };
 use crate::lang::t;
 use crate::router::encode_component;
@@ -28,32 +28,33 @@ use crate::{session, time};
 /// The scope required to create and control campaigns.
 const SCOPE: &str = "notices:send";
 
-pub fn page() -> AnyView {
+type CampaignId = StoredValue<String>;
+
+#[component]
+pub fn CampaignsPage() -> impl IntoView {
     let campaigns =
         load(|| list_campaigns().param("limit", "50").param("cursor", &cursor())).poll(5);
     let new_link = || {
-        if session::has_scope(SCOPE) {
-            link("/campaigns/~new", "plus", t("新建任务", "New campaign"))
-        } else {
-            nothing()
-        }
+        session::has_scope(SCOPE).then(|| {
+            view! { <ButtonLink to="/campaigns/~new" icon="plus" primary=true label=t("新建任务", "New campaign")/> }
+        })
     };
-    let empty_view = move || {
-        empty_state(
-            t("还没有外呼任务", "No campaigns yet"),
-            t(
-                "上传号码表，设置呼叫时段和重拨规则，系统将按计划自动外呼。",
-                "Upload a contact list and set calling hours and retry rules. The numbers are then dialled automatically.",
-            ),
-            new_link(),
-        )
-    };
+    let advice = t(
+        "上传号码表，设置呼叫时段和重拨规则，系统将按计划自动外呼。",
+        "Upload a contact list and set calling hours and retry rules. The numbers are then dialled automatically.",
+    );
     let subtitle = t("按计划对号码表自动外呼。", "Scheduled outbound calls to a contact list.");
     view! {
-        {page_header(t("外呼任务", "Campaigns"), subtitle, new_link())}
-        {listing(campaigns, |page| (page.campaigns, page.next_cursor), columns, Some(|campaign| format!("/campaigns/{}", campaign.campaign_id)), empty_view)}
+        <PageHeader title=t("外呼任务", "Campaigns") subtitle>{new_link()}</PageHeader>
+        <Listing
+            data=campaigns
+            rows=|page| (page.campaigns, page.next_cursor)
+            columns
+            open=|campaign| format!("/campaigns/{}", campaign.campaign_id)
+        >
+            <EmptyState title=t("还没有外呼任务", "No campaigns yet") advice>{new_link()}</EmptyState>
+        </Listing>
     }
-    .into_any()
 }
 
 fn columns() -> Vec<Column<CampaignSummary>> {

@@ -8,12 +8,13 @@ use serde_json::{Value, json};
 use crate::api::Request;
 use crate::api::operations::get_campaign;
 use crate::api::types::Campaign;
-use crate::components::{Mutation, form, load, nothing, page_header, unsaved};
+use crate::components::{Form, Mutation, PageHeader, Unsaved, load};
 use crate::forms::{self, ApiDescription, SchemaForm};
 use crate::lang::t;
 use crate::router;
 
-pub fn page() -> AnyView {
+#[component]
+pub fn NewCampaignPage() -> impl IntoView {
     let from = router::query_param("from");
     let source = (!from.is_empty()).then(|| load(move || get_campaign(&from)));
     let subtitle = t(
@@ -21,23 +22,23 @@ pub fn page() -> AnyView {
         "Save the campaign, upload a contact list, review the dry run, then start it.",
     );
     view! {
-        {page_header(t("新建外呼任务", "New campaign"), subtitle, nothing())}
+        <PageHeader title=t("新建外呼任务", "New campaign") subtitle/>
         {forms::with_description(move |description| match source {
-            None => campaign_form(description, json!({ "contents": [{}] })),
+            None => view! { <CampaignForm description definition=json!({ "contents": [{}] })/> }.into_any(),
             Some(source) => source.show(move |source| {
                 let mut definition = super::settings::editable(&source);
                 // The original's dates do not apply to the copy.
                 for instant in ["startsAt", "endsAt"] {
                     definition[instant] = Value::Null;
                 }
-                campaign_form(description.clone(), definition)
+                view! { <CampaignForm description=description.clone() definition/> }.into_any()
             }),
         })}
     }
-    .into_any()
 }
 
-fn campaign_form(description: Arc<ApiDescription>, mut definition: Value) -> AnyView {
+#[component]
+fn CampaignForm(description: Arc<ApiDescription>, mut definition: Value) -> impl IntoView {
     if let Value::Object(fields) = &mut definition {
         fields.retain(|_, value| !value.is_null());
     }
@@ -54,13 +55,17 @@ fn campaign_form(description: Arc<ApiDescription>, mut definition: Value) -> Any
             });
         }
     });
-    let form = form(mutation, schema_form.view("NewCampaign"), t("保存", "Save"), move |_| {
+    let save = move |_| {
         let request =
             Request::<Campaign>::to("POST", "/api/v1/campaigns").json(&schema_form.document());
         mutation.run(request.send(), |created| {
             crate::components::toast_warnings(&created.warnings.unwrap_or_default());
             router::navigate(&format!("/campaigns/{}", created.progress.campaign_id));
         });
-    });
-    unsaved(RwSignal::new(false), form)
+    };
+    view! {
+        <Unsaved changed=RwSignal::new(false)>
+            <Form mutation submit=t("保存", "Save") on_submit=save>{schema_form.view("NewCampaign")}</Form>
+        </Unsaved>
+    }
 }

@@ -2,24 +2,24 @@
 
 use leptos::prelude::*;
 
+use super::CampaignId;
 use super::detail::rules_table;
 use crate::api::operations::plan_campaign;
 use crate::api::types::{CampaignPlan, PlannedNumber};
-use crate::components::{
-    Bar, Tone, badge, bar_chart, column, empty_state, load, nothing, section, table,
-};
+use crate::components::{Bar, EmptyState, Section, Tone, badge, bar_chart, column, load, table};
 use crate::lang::t;
 use crate::time;
 
-pub fn view(id: String) -> AnyView {
-    load(move || plan_campaign(&id)).show(render)
+#[component]
+pub fn DryRun(id: CampaignId) -> impl IntoView {
+    load(move || plan_campaign(&id.get_value())).show(render)
 }
 
 fn render(plan: CampaignPlan) -> AnyView {
     let CampaignPlan { at, later, never, now, numbers, refused, waiting } = plan;
     if waiting == 0 {
         let title = t("没有待呼叫的号码", "No numbers left to call");
-        return empty_state(title, "", nothing());
+        return view! { <EmptyState title/> }.into_any();
     }
     let later_sum: u32 = later.iter().map(|hour| hour.numbers).sum();
     let excluded: u32 = never.values().chain(refused.values()).sum();
@@ -46,14 +46,16 @@ fn render(plan: CampaignPlan) -> AnyView {
         .map(|(at, bar)| if at % step == 0 { bar } else { Bar { label: String::new(), ..bar } })
         .collect();
     let chart = (!data.is_empty()).then(|| {
-        section(
-            t("每小时计划呼叫量", "Scheduled calls per hour"),
-            view! { <div class="panel">{bar_chart(&caption, data)}</div> }.into_any(),
-        )
+        let chart = bar_chart(&caption, data);
+        view! {
+            <Section title=t("每小时计划呼叫量", "Scheduled calls per hour")>
+                <div class="panel">{chart}</div>
+            </Section>
+        }
     });
     let excluded: Vec<(String, u32)> = refused.into_iter().chain(never).collect();
     let excluded = (!excluded.is_empty())
-        .then(|| section(t("不呼叫的号码", "Excluded numbers"), rules_table(excluded)));
+        .then(|| view! { <Section title=t("不呼叫的号码", "Excluded numbers")>{rules_table(excluded)}</Section> });
     let columns = vec![
         column(t("号码", "Number"), "num", |planned: &PlannedNumber| {
             planned.number.clone().into_any()
@@ -65,9 +67,10 @@ fn render(plan: CampaignPlan) -> AnyView {
         }),
         column(t("原因", "Reason"), "wide", |planned| planned.because.clone().into_any()),
     ];
+    let numbers = table(&numbers, &columns, None);
     view! {
         <p class="num">{caption}</p>{chart}{excluded}
-        {section(t("前 200 个号码", "First 200 numbers"), table(&numbers, &columns, None))}
+        <Section title=t("前 200 个号码", "First 200 numbers")>{numbers}</Section>
     }
     .into_any()
 }

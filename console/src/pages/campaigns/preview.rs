@@ -7,17 +7,18 @@ use yunling_console_pure::lists;
 use crate::api::types::{Campaign, Envelope};
 use crate::api::{Failure, Raw, Request};
 use crate::components::{
-    FormValues, Load, Mutation, form, icon, nothing, object_url, revoke_object_url, text,
+    Form, FormValues, Load, Mutation, icon, nothing, object_url, revoke_object_url, text,
 };
 use crate::lang::t;
-use crate::pages::conversation::timeline_view;
+use crate::pages::conversation::Timeline;
 use crate::router::encode_component;
 use crate::session;
 
 /// Sample values by column.
 type Sample = RwSignal<Map<String, Value>>;
 
-pub fn view(campaign: Load<Campaign>) -> AnyView {
+#[component]
+pub fn Rehearsal(campaign: Load<Campaign>) -> impl IntoView {
     let Some(current) = campaign.get_untracked() else { return nothing() };
     let columns = super::list_columns(&current);
     let sample: Sample =
@@ -72,8 +73,8 @@ pub fn view(campaign: Load<Campaign>) -> AnyView {
     };
     view! {
         <div class="try rehearsal">
-            {form(mutation, fields.into_any(), t("测试呼叫", "Test call"), send)}
-            <div>{move || request_id.get().map(|id| timeline_view(&id))}</div>
+            <Form mutation submit=t("测试呼叫", "Test call") on_submit=send>{fields}</Form>
+            <div>{move || request_id.get().map(|id| view! { <Timeline id/> })}</div>
         </div>
     }
     .into_any()

@@ -2,17 +2,17 @@
 
 use leptos::prelude::*;
 
-use crate::api::operations::{download_campaign_report, get_campaign_report};
+use super::CampaignId;
+use crate::api::operations::{download_campaign_report_xlsx, get_campaign_report};
 use crate::api::types::{Campaign, CampaignReport};
-use crate::components::{
-    Bar, Load, bar_chart, description_list, download, empty_state, load, nothing,
-};
+use crate::components::{Bar, EmptyState, Load, bar_chart, description_list, load};
 use crate::lang::t;
+use crate::pages::reports::XlsxButton;
 use crate::time;
 
-pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
-    let campaign_id = id.clone();
-    let report = load(move || get_campaign_report(&campaign_id));
+#[component]
+pub fn Report(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
+    let report = load(move || get_campaign_report(&id.get_value()));
     // Reload when the campaign's call count changes.
     Effect::new(move |before: Option<u32>| {
         let calls = campaign.get().map_or(0, |current| current.progress.calls);
@@ -21,16 +21,14 @@ pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
         }
         calls
     });
-    report.show(move |report| render(&id, report))
+    report.show(move |report| render(id, report))
 }
 
-fn render(id: &str, report: CampaignReport) -> AnyView {
+fn render(id: CampaignId, report: CampaignReport) -> AnyView {
     if report.hours.is_empty() {
-        return empty_state(
-            t("还没有通话", "No calls yet"),
-            t("第一通电话结束后即可查看报表。", "The report appears after the first call ends."),
-            nothing(),
-        );
+        return view! {
+            <EmptyState title=t("还没有通话", "No calls yet") advice=t("第一通电话结束后即可查看报表。", "The report appears after the first call ends.")/>
+        }.into_any();
     }
     let percent = format!("{:.1} %", report.answer_rate * 100.0);
     let entries = vec![
@@ -65,14 +63,10 @@ fn render(id: &str, report: CampaignReport) -> AnyView {
         let label = if at % step == 0 { start.replace(' ', "\u{a0}") } else { String::new() };
         Bar { label, tooltip, total: f64::from(hour.calls), filled: f64::from(hour.answered) }
     });
-    let campaign_id = id.to_owned();
-    let download_button =
-        download("report.csv", t("下载 CSV", "Download CSV"), "text/csv", move || {
-            download_campaign_report(&campaign_id)
-        });
+    let request = move || download_campaign_report_xlsx(&id.get_value());
     view! {
         <div class="panel">{description_list(entries)}</div>
-        <section class="part"><header class="spaced"><h2>{t("每小时通话", "Calls per hour")}</h2>{download_button}</header>
+        <section class="part"><header class="spaced"><h2>{t("每小时通话", "Calls per hour")}</h2><XlsxButton request/></header>
         <div class="panel">{bar_chart(&caption, data.collect())}</div></section>
     }
     .into_any()

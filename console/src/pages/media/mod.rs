@@ -1,111 +1,139 @@
 //! An application's media library: the recordings that notices, campaigns and queues play.
 
+pub mod application;
 mod recorder;
 mod speech;
+mod upload;
 mod voices;
 
-use js_sys::Uint8Array;
 use leptos::prelude::*;
-use wasm_bindgen::JsValue;
+pub use recorder::Recorder;
+pub use upload::AudioUpload;
 
+use self::speech::SpeechForm;
+use self::upload::RecordingForm;
+use self::voices::BuiltInVoices;
 use crate::api::Failure;
 use crate::api::operations::{
-    delete_media, download_media, list_applications, list_media, preview_media, upload_media,
+    delete_media, download_media, list_applications, list_media, preview_media,
 };
-use crate::api::types::{Media, MediaPage};
+use crate::api::types::{Media, MediaPage as Files};
 use crate::components::{
-    Column, FormValues, Load, Mutation, Tone, badge, checkbox, choice, column, column_with,
-    confirm, cursor, dialog, download, empty_state, file, filters, form, icon, link, listen,
-    listing, load, nothing, page_header, text, toast,
+    ButtonLink, Column, Confirm, Dialog, Download, EmptyState, Listing, Load, Mutation, PageHeader,
+    Tone, badge, choice, column, column_with, cursor, icon, listen, load,
 };
 use crate::lang::t;
-use crate::router::query_param;
-use crate::{session, time};
+use crate::{names, router, session, time};
 
-pub fn page() -> AnyView {
-    let applications = load(|| list_applications().param("limit", "100"));
+#[component]
+pub fn MediaPage() -> impl IntoView {
+    let applications = load(|| list_applications().param("limit", "500"));
     let subtitle = t(
-        "用于语音通知、外呼任务和队列的语音文件。",
-        "Audio for voice notifications, campaigns and queues.",
+        "用于语音导航、队列、语音通知和外呼任务的语音文件。",
+        "Audio for flows, queues, voice notifications and campaigns.",
     );
-    let speech = session::has_scope("settings:read").then(|| {
-        view! {
-            {link("/message-templates", "list", t("播报模板", "Message templates"))}
-            {link("/pronunciations", "settings", t("读音纠正", "Pronunciations"))}
+    let library = applications.show(|list| {
+        let applications = list.resources.into_iter().map(|resource| {
+            let name = resource.document.name.filter(|name| !name.is_empty());
+            (resource.key.clone(), name.unwrap_or(resource.key))
+        });
+        let applications: Vec<_> = applications.collect();
+        if !applications.is_empty() {
+            return view! { <Library applications/> }.into_any();
         }
+        let advice = t("语音文件属于应用。", "Each audio file belongs to an application.");
+        view! {
+            <EmptyState title=t("请先创建应用", "Create an application first") advice>
+                <ButtonLink to="/applications" icon="app" label=t("应用", "Applications")/>
+            </EmptyState>
+        }
+        .into_any()
     });
-    let links = view! { {speech}{link("/media-documents", "docs", "YAML")} };
+    let can_read_settings = || session::has_scope("settings:read");
     view! {
-        {page_header(t("语音文件", "Audio files"), subtitle, links.into_any())}
-        {applications.show(|list| {
-            let id_name_pairs: Vec<(String, String)> = list.resources.into_iter().map(|resource| {
-                let name = resource.document.name.filter(|name| !name.is_empty());
-                (resource.key.clone(), name.unwrap_or(resource.key))
-            }).collect();
-            let Some((first, _)) = id_name_pairs.first().cloned() else {
-                return empty_state(
-                    t("请先创建应用", "Create an application first"),
-                    t("语音文件属于应用。", "Each audio file belongs to an application."),
-                    link("/applications", "app", t("应用", "Applications")),
-                );
-            };
-            let application = Signal::derive(move || {
-                Some(query_param("application")).filter(|param| !param.is_empty()).unwrap_or_else(|| first.clone())
-            });
-            library(&id_name_pairs, application)
-        })}
-        {voices::view()}
+        <PageHeader title=t("语音文件", "Audio files") subtitle>
+            <Show when=can_read_settings>
+                <ButtonLink to="/message-templates" icon="list" label=t("播报模板", "Message templates")/>
+                <ButtonLink to="/pronunciations" icon="settings" label=t("读音纠正", "Pronunciations")/>
+            </Show>
+            <ButtonLink to="/media-documents" icon="docs" label="YAML"/>
+        </PageHeader>
+        {library}
+        <Show when=can_read_settings><BuiltInVoices/></Show>
     }
-    .into_any()
 }
 
-fn library(applications: &[(String, String)], application: Signal<String>) -> AnyView {
-    let options: Vec<(&str, &str)> =
-        applications.iter().map(|(sid, name)| (sid.as_str(), name.as_str())).collect();
-    let files = load(move || {
-        list_media(&application.get()).param("limit", "50").param("cursor", &cursor())
+/// `applications` are IDs with their names.
+#[component]
+fn Library(applications: Vec<(String, String)>) -> impl IntoView {
+    let ids: Vec<String> = applications.iter().map(|(id, _)| id.clone()).collect();
+    let initial = application::preferred(&ids).unwrap_or_default();
+    let selected = Memo::new(move |_| {
+        let requested = router::query_param("application");
+        if ids.contains(&requested) { requested } else { initial.clone() }
     });
+    let files =
+        load(move || list_media(&selected.get()).param("limit", "50").param("cursor", &cursor()));
+    let choose = move |event| {
+        let id = event_target_value(&event);
+        application::remember(&id);
+        router::set_query(&[("application", &id), ("page", "")]);
+    };
+    let picker = move || {
+        let options: Vec<_> = applications.iter().map(|(id, name)| (&**id, &**name)).collect();
+        choice("application", t("应用", "Application"), &options).value(&selected.get()).view(None)
+    };
     let can_edit = session::has_scope("media:write");
-    let (open, speech_open) = (RwSignal::new(false), RwSignal::new(false));
-    let title = t("语音合成", "Text to speech");
-    let on_save = move || {
-        speech_open.set(false);
-        files.reload();
-    };
-    let add = can_edit.then(|| {
-        view! {
-            <span class="stack">
-                <button type="button" on:click=move |_| speech_open.set(true)>{icon("media")}{title}</button>
-                <button type="button" class="main" on:click=move |_| open.set(true)>{icon("plus")}{t("添加", "Add")}</button>
-            </span>
-            {dialog(speech_open, title, move || speech::view(application, on_save))}
-            {dialog(open, t("添加语音文件", "Add audio file"), move || upload_form(application, open, files))}
-        }
-    });
-    let empty_view = || {
-        empty_state(
-            t("还没有语音文件", "No audio files yet"),
-            t(
-                "上传 WAV、MP3、M4A（AAC）、Ogg 或 FLAC 文件，或使用麦克风录制。",
-                "Upload WAV, MP3, M4A (AAC), Ogg or FLAC, or record with the microphone.",
-            ),
-            nothing(),
-        )
-    };
-    let application_filter =
-        filters(vec![choice("application", t("应用", "Application"), &options)]);
+    let advice = t(
+        "上传 WAV、MP3、M4A（AAC）、Ogg 或 FLAC 文件，或使用麦克风录制。",
+        "Upload WAV, MP3, M4A (AAC), Ogg or FLAC, or record with the microphone.",
+    );
     view! {
-        <div class="spaced">{application_filter}{add}</div>
-        {listing(files, |page| (page.media, page.next_cursor), move || columns(can_edit, files), None, empty_view)}
+        <div class="spaced">
+            <div class="filters" on:change=choose>{picker}</div>
+            {can_edit.then(|| view! { <AddButtons application=selected.into() files/> })}
+        </div>
+        <Listing data=files rows=|page: Files| (page.media, page.next_cursor) columns=move || columns(can_edit, files)>
+            <EmptyState title=t("该应用还没有语音文件", "This application has no audio files yet") advice/>
+        </Listing>
     }
-    .into_any()
 }
 
-fn columns(can_edit: bool, files: Load<MediaPage>) -> Vec<Column<Media>> {
+#[component]
+fn AddButtons(application: Signal<String>, files: Load<Files>) -> impl IntoView {
+    let [is_speaking, is_recording, is_uploading] = [false; 3].map(RwSignal::new);
+    let (speak, record) = (t("语音合成", "Text to speech"), t("录制", "Record"));
+    let on_upload = Callback::new(move |_: String| files.reload());
+    let on_save = Callback::new(move |()| {
+        is_speaking.set(false);
+        is_recording.set(false);
+        files.reload();
+    });
+    view! {
+        <span class="stack">
+            <button type="button" on:click=move |_| is_speaking.set(true)>{icon("media")}{speak}</button>
+            <button type="button" on:click=move |_| is_recording.set(true)>{icon("record")}{record}</button>
+            <button type="button" class="main" on:click=move |_| is_uploading.set(true)>{icon("upload")}{t("上传", "Upload")}</button>
+        </span>
+        <Dialog open=is_speaking title=speak><SpeechForm application on_save/></Dialog>
+        <Dialog open=is_recording title=record><RecordingForm application on_save/></Dialog>
+        <Dialog open=is_uploading title=t("上传语音文件", "Upload audio files")>
+            <AudioUpload application on_upload with_options=true/>
+            <footer><button type="button" on:click=move |_| is_uploading.set(false)>{t("完成", "Done")}</button></footer>
+        </Dialog>
+    }
+}
+
+/// Names the application that new audio goes to.
+fn destination(application: Signal<String>) -> AnyView {
+    let name = move || names::of(names::Kind::Application, &application.get());
+    view! { <p>{t("保存到应用：", "Saves to the application: ")}<strong>{name}</strong></p> }
+        .into_any()
+}
+
+fn columns(can_edit: bool, files: Load<Files>) -> Vec<Column<Media>> {
     vec![
-        column(t("名称", "Name"), "", |media: &Media| {
-            view! { <code>{media.name.clone()}</code> }.into_any()
-        }),
+        column(t("名称", "Name"), "", |media: &Media| media.name.clone().into_any()),
         column(t("时长", "Duration"), "num", |media| {
             time::format_duration(f64::from(media.length_ms) / 1_000.0).into_any()
         }),
@@ -116,105 +144,44 @@ fn columns(can_edit: bool, files: Load<MediaPage>) -> Vec<Column<Media>> {
                 .map(|loudness| format!("{:.0} LUFS", loudness.after_lufs))
                 .into_any()
         }),
-        column(t("警告", "Warnings"), "wide", |media| {
-            let notes = media.warnings.iter().map(|warning| {
-                view! { <span title=warning.text.clone()>{badge(Tone::Warn, warning_label(&warning.code))}</span> }
-            });
-            view! { <span class="stack">{notes.collect_view()}</span> }.into_any()
-        }),
+        column(t("警告", "Warnings"), "wide", warnings),
         column(t("更新时间", "Updated"), "num", |media| time::timestamp(&media.updated_at)),
         column_with("", "", move |media: &Media| {
-            let play_key = (media.appid.clone(), media.name.clone());
-            let (download_key, delete_key) = (play_key.clone(), play_key.clone());
-            let message = t(
-                "将删除该语音文件。仍被外呼任务或队列使用的文件无法删除。",
-                "This deletes the audio file. A file that a campaign or queue still uses cannot be deleted.",
-            );
-            let delete = can_edit.then(|| {
-                confirm(t("删除", "Delete"), message, move |mutation, open| {
-                    mutation.run(delete_media(&delete_key.0, &delete_key.1).send(), move |()| {
-                        open.set(false);
-                        files.reload();
-                    });
-                })
-            });
-            view! {
-                <span class="stack">{listen(move || preview_media(&play_key.0, &play_key.1))}
-                {download(download_key.1.clone(), t("下载", "Download"), "application/octet-stream", move || download_media(&download_key.0, &download_key.1))}{delete}</span>
-            }
-            .into_any()
+            view! { <FileActions media=media.clone() can_edit files/> }.into_any()
         }),
     ]
 }
 
-fn upload_form(
-    application: Signal<String>,
-    open: RwSignal<bool>,
-    files: Load<MediaPage>,
-) -> AnyView {
-    let (mutation, recorded) = (Mutation::new(), RwSignal::new(None::<Vec<u8>>));
-    let is_taken = RwSignal::new(false);
-    let replace = move || {
-        is_taken
-            .get()
-            .then(|| checkbox("replace", t("替换同名文件", "Replace the existing file")).view(None))
-    };
-    let file_field = move || {
-        recorded.get().is_none().then(|| {
-            file("file", t("文件", "File"))
-                .hint(t(
-                    "WAV、MP3、M4A（AAC）、Ogg Vorbis 或 FLAC。",
-                    "WAV, MP3, M4A (AAC), Ogg Vorbis or FLAC.",
-                ))
-                .view(Some(mutation))
-        })
-    };
-    let fields = view! {
-        {file_field}
-        {recorder::recorder(recorded)}
-        {text("name", t("名称", "Name")).hint(t("在 contents 中引用的名称，默认为文件名。", "The name used in contents. Default: the file name.")).placeholder("prompt1.wav").view(Some(mutation))}
-        {checkbox("normalise", t("响度标准化", "Normalise loudness")).value("true").view(Some(mutation))}
-        {replace}
-    };
-    form(mutation, fields.into_any(), t("保存", "Save"), move |values: FormValues| {
-        let file = values.file("file");
-        let (body, default_name): (JsValue, String) = match (recorded.get_untracked(), file) {
-            (Some(bytes), _) => {
-                let now = time::format_datetime(time::now()).replace([' ', ':'], "-");
-                (Uint8Array::from(bytes.as_slice()).into(), format!("{now}.wav"))
-            }
-            (None, Some(file)) => (file.clone().into(), file.name()),
-            (None, None) => {
-                return toast(t("请选择文件或录音", "Choose a file or record audio"));
-            }
-        };
-        let name = values.optional("name").unwrap_or(default_name);
-        let normalise = if values.is_checked("normalise") { "" } else { "false" };
-        let request =
-            upload_media(&application.get_untracked(), &name).param("normalise", normalise);
-        let request = if values.is_checked("replace") {
-            request
-        } else {
-            request.header("If-None-Match", "*")
-        };
-        let request = request.body(&body, "application/octet-stream");
-        let submission = async move {
-            match request.send().await {
-                Err(failure) if failure.has_code("media_exists") => {
-                    let _ = is_taken.try_set(true);
-                    Err(name_taken(t(
-                        "请更换名称，或勾选“替换同名文件”。",
-                        "Enter another name, or select Replace the existing file.",
-                    )))
-                }
-                other => other,
-            }
-        };
-        mutation.run(submission, move |_| {
+#[component]
+fn FileActions(media: Media, can_edit: bool, files: Load<Files>) -> impl IntoView {
+    let (application, name) = (StoredValue::new(media.appid), StoredValue::new(media.name));
+    let play = move || preview_media(&application.get_value(), &name.get_value());
+    let request = move || download_media(&application.get_value(), &name.get_value());
+    let delete = move |mutation: Mutation, open: RwSignal<bool>| {
+        mutation.run(delete_media(&application.get_value(), &name.get_value()).send(), move |()| {
             open.set(false);
             files.reload();
         });
-    })
+    };
+    let consequence = t(
+        "”。仍被外呼任务或队列使用的文件无法删除。",
+        "”. A file that a campaign or queue still uses cannot be deleted.",
+    );
+    let message = [t("将删除“", "This deletes “"), &name.get_value(), consequence].concat();
+    view! {
+        <span class="stack">
+            {listen(play)}
+            <Download file_name=name.get_value() label=t("下载", "Download") request/>
+            {can_edit.then(|| view! { <Confirm label=t("删除", "Delete") message on_confirm=delete/> })}
+        </span>
+    }
+}
+
+fn warnings(media: &Media) -> AnyView {
+    let notes = media.warnings.iter().map(|warning| {
+        view! { <span title=warning.text.clone()>{badge(Tone::Warn, warning_label(&warning.code))}</span> }
+    });
+    view! { <span class="stack">{notes.collect_view()}</span> }.into_any()
 }
 
 fn name_taken(advice: &'static str) -> Failure {

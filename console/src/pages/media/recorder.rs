@@ -26,7 +26,8 @@ enum Stage {
 }
 
 /// The recorder. It stores the finished WAV in `recorded`.
-pub fn recorder(recorded: RwSignal<Option<Vec<u8>>>) -> AnyView {
+#[component]
+pub fn Recorder(recorded: RwSignal<Option<Vec<u8>>>) -> impl IntoView {
     let stage = RwSignal::new(Stage::Idle);
     let active_recorder = StoredValue::new_local(None::<MediaRecorder>);
     let start = move |_| {

@@ -4,16 +4,17 @@ use js_sys::Uint8Array;
 use leptos::prelude::*;
 use serde_json::{Value, json};
 
-use super::name_taken;
+use super::{destination, name_taken};
 use crate::api::operations::upload_media;
 use crate::api::{Failure, Request};
-use crate::components::{FormValues, Mutation, Speech, choice, form, text, textarea};
+use crate::components::{Form, FormValues, Mutation, Speech, choice, text, textarea};
 use crate::lang::t;
 use crate::router::{self, encode_component};
 use crate::session;
 
 /// Calls `on_save` once an audio file is stored. A template opens its own page.
-pub fn view(application: Signal<String>, on_save: impl Fn() + Copy + 'static) -> AnyView {
+#[component]
+pub fn SpeechForm(application: Signal<String>, on_save: Callback<()>) -> impl IntoView {
     let (typed_text, lang) = (RwSignal::new(String::new()), RwSignal::new("zh".to_owned()));
     let (mutation, is_template) = (Mutation::new(), RwSignal::new(false));
     let speech = Speech::new(typed_text.into(), lang.into());
@@ -29,12 +30,12 @@ pub fn view(application: Signal<String>, on_save: impl Fn() + Copy + 'static) ->
     let name = move || {
         let name = text("name", t("名称", "Name")).required();
         let name = if is_template.get() {
-            name.placeholder("bill").hint(t(
-                "字母、数字、点、下划线或连字符。模板保留变量，每次呼叫时合成。",
-                "Letters, digits, dots, underscores or hyphens. A template keeps its variables and is synthesised for each call.",
+            name.placeholder(t("账单提醒", "Bill reminder")).hint(t(
+                "模板保留变量，每次呼叫时合成。",
+                "A template keeps its variables and is synthesised for each call.",
             ))
         } else {
-            name.placeholder("welcome.wav").hint(t(
+            name.placeholder(t("欢迎语.wav", "welcome.wav")).hint(t(
                 "语音文件保存试听到的内容，变量取示例值。",
                 "An audio file holds what you hear now, with the sample values.",
             ))
@@ -49,13 +50,14 @@ pub fn view(application: Signal<String>, on_save: impl Fn() + Copy + 'static) ->
             <div on:change=move |event| is_template.set(event_target_value(&event) == "template")>{choice("kind", t("保存为", "Save as"), &kinds).view(None)}</div>
         </div>
         {name}
+        {move || (!is_template.get()).then(|| destination(application))}
     };
-    form(mutation, fields.into_any(), t("保存", "Save"), move |values: FormValues| {
+    let save = move |values: FormValues| {
         let name = values.text("name");
         if is_template.get_untracked() {
-            let page = format!("/message-templates/{}", encode_component(&name));
-            let template =
-                json!({ "name": name, "text": values.text("text"), "lang": values.text("lang") });
+            let key = yunling_console_pure::identifier(&name, "template", &|_| false);
+            let page = format!("/message-templates/{}", encode_component(&key));
+            let template = json!({ "name": key, "title": name, "text": values.text("text"), "lang": values.text("lang") });
             let request = Request::<Value>::to("PUT", &format!("/api/v1{page}"));
             let request = request.header("If-None-Match", "*").json(&template);
             return mutation.run(request.send(), move |_| router::navigate(&page));
@@ -71,6 +73,7 @@ pub fn view(application: Signal<String>, on_save: impl Fn() + Copy + 'static) ->
             };
             sent.map_err(explain_conflict)
         };
-        mutation.run(sent, move |_| on_save());
-    })
+        mutation.run(sent, move |_| on_save.try_run(()).unwrap_or_default());
+    };
+    view! { <Form mutation submit=t("保存", "Save") on_submit=save>{fields}</Form> }
 }

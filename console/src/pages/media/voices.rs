@@ -4,14 +4,11 @@ use leptos::prelude::*;
 
 use crate::api::operations::list_prompt_packs;
 use crate::api::types::PromptPack;
-use crate::components::{Tone, badge, column, load, nothing, section, table};
+use crate::components::{Section, Tone, badge, column, load, nothing, table};
 use crate::lang::t;
-use crate::session;
 
-pub fn view() -> AnyView {
-    if !session::has_scope("settings:read") {
-        return nothing();
-    }
+#[component]
+pub fn BuiltInVoices() -> impl IntoView {
     let columns = || {
         vec![
             column(t("语言", "Language"), "", |pack: &PromptPack| match pack.lang.as_str() {
@@ -38,8 +35,8 @@ pub fn view() -> AnyView {
         "Built-in voices read out digits, numbers, amounts and times. No audio files are needed.",
     );
     let no_provider = t(
-        "平台未启用语音合成。如需播报任意文本，请平台运营方设置 speech.url 或 speech.command。",
-        "Text to speech is not configured. To speak any text, ask the platform operator to set speech.url or speech.command.",
+        "平台未启用语音合成。如需播报任意文本，请联系平台运营方开通。",
+        "Text to speech is not configured. To speak any text, ask the platform operator to set it up.",
     );
     let content = view! {
         <p class="soft">{subtitle}</p>
@@ -48,7 +45,7 @@ pub fn view() -> AnyView {
             view! { {no_provider_note}{table(&list.prompt_packs, &columns(), None)} }.into_any()
         })}
     };
-    section(t("内置语音", "Built-in voices"), content.into_any())
+    view! { <Section title=t("内置语音", "Built-in voices")>{content}</Section> }
 }
 
 fn or_none(text: &str) -> AnyView {
