@@ -3,56 +3,71 @@
 use leptos::prelude::*;
 
 use super::conversation::localised;
+use super::reports::percent;
 use super::try_it::test_call_link;
 use crate::api::operations::get_overview;
 use crate::api::types::{
     CallDay, CallHour, CallbackHealth, FailedConversation, LiveLoad, Overview,
 };
 use crate::components::{
-    Bar, Tone, badge, bar_chart, column, empty_state, link, load, nothing, page_header, section,
-    stat_card, table,
+    Bar, ButtonLink, EmptyState, PageHeader, Section, StatCard, Tone, badge, bar_chart, column,
+    load, nothing, table,
 };
 use crate::lang::t;
-use crate::{labels, router, time};
+use crate::{labels, router, session, time};
 
 /// The spans that the chart can show, in hours.
 const SPANS: &[(&str, &str, &str)] = &[("", "24 小时", "24 hours"), ("168", "7 天", "7 days")];
 
-pub fn page() -> AnyView {
+#[component]
+pub fn OverviewPage() -> impl IntoView {
     let overview = load(|| get_overview().router_params(&["hours"])).poll(5);
     let try_it = test_call_link(t("发起测试呼叫", "Make a test call"));
+    let guide = session::has_scope("settings:write").then(|| view! { <ButtonLink to="/hotline" icon="guide" label=t("开通热线", "Set up a hotline")/> });
     view! {
-        {page_header(t("概览", "Overview"), "", try_it)}
+        <PageHeader title=t("概览", "Overview")>{guide}{try_it}</PageHeader>
         {overview.show(render)}
         {super::account::credentials::card(None)}
     }
-    .into_any()
 }
 
 fn render(overview: Overview) -> AnyView {
-    let Overview { live, hours, today, callbacks, lately: recent_failures } = overview;
-    let has_no_calls = hours.iter().all(|hour| hour.calls == 0) && live.conversations == 0;
-    if has_no_calls && recent_failures.is_empty() {
-        return empty_state(
-            t("暂无通话数据", "No calls yet"),
-            t(
-                "发起一次测试呼叫，即可查看通话过程和统计数据。",
-                "Make a test call to see its timeline and statistics.",
-            ),
-            test_call_link(t("发起测试呼叫", "Make a test call")),
-        );
-    }
+    let Overview { live, inbound, outbound, callbacks, lately: mut recent_failures, .. } = overview;
+    // Inbound calls have their own list.
+    recent_failures.retain(|failed| failed.kind != "inbound");
+    let has_calls = |hours: &[CallHour]| hours.iter().any(|hour| hour.calls > 0);
+    let (has_inbound, has_outbound) = (has_calls(&inbound.hours), has_calls(&outbound.hours));
     let has_failing_receivers = !callbacks.failing.is_empty();
+    let spans = SPANS.iter().map(|(hours, zh, en)| {
+        let is_selected = move || (router::query_param("hours") == *hours).to_string();
+        view! { <button type="button" class="preset" aria-pressed=is_selected on:click=move |_| router::set_query(&[("hours", hours)])>{t(zh, en)}</button> }
+    });
+    let no_calls = (!has_inbound && !has_outbound).then(|| {
+        let advice = t("发起一次测试呼叫，即可查看通话过程和统计数据。", "Make a test call to see its timeline and statistics.");
+        view! {
+            <EmptyState title=t("暂无通话数据", "No calls yet") advice>{test_call_link(t("发起测试呼叫", "Make a test call"))}</EmptyState>
+        }
+    });
     view! {
-        {stats(&live, &today, &callbacks)}
+        {stats(&live, &inbound.today, &outbound.today, &callbacks)}
         {has_failing_receivers.then(|| failing_receivers(callbacks))}
-        {chart(hours)}
+        <section class="part traffic">
+            <header class="spaced"><h2>{t("每小时通话量", "Calls per hour")}</h2><span class="stack">{spans.collect_view()}</span></header>
+            {has_inbound.then(|| chart(&inbound.hours, t("呼入", "Inbound"), t("人工接听", "Answered by a person")))}
+            {has_outbound.then(|| chart(&outbound.hours, t("呼出", "Outbound"), t("接通", "Answered")))}
+            {no_calls}
+        </section>
         {failures(recent_failures)}
     }
     .into_any()
 }
 
-fn stats(live: &LiveLoad, today: &CallDay, callbacks: &CallbackHealth) -> AnyView {
+fn stats(
+    live: &LiveLoad,
+    inbound: &CallDay,
+    outbound: &CallDay,
+    callbacks: &CallbackHealth,
+) -> AnyView {
     let load_meter = live.max_calls.filter(|max_calls| *max_calls > 0).map(|max_calls| {
         let share = (live.calls as f64 / f64::from(max_calls)).min(1.0);
         let meter_label = format!("{} / {max_calls}", live.calls);
@@ -61,12 +76,14 @@ fn stats(live: &LiveLoad, today: &CallDay, callbacks: &CallbackHealth) -> AnyVie
     // A click-to-call is one call that uses two channels.
     let limit = live.max_calls.map(|max_calls| format!(" / {max_calls}")).unwrap_or_default();
     let limit = format!("{}{}{limit}", t("占用并发 ", "Lines in use: "), live.calls);
-    let queued = (live.queued > 0).then(|| format!("{}{}", live.queued, t(" 个排队中", " queued")));
-    let rate =
-        today.answer_rate.map_or_else(|| "—".to_owned(), |rate| format!("{:.1} %", rate * 100.0));
-    let answered = format!("{} / {}", today.answered, today.calls);
-    let mean = if today.answered == 0 { 0.0 } else { today.talk_s as f64 / today.answered as f64 };
-    let talk_time = time::format_duration(today.talk_s as f64);
+    let queued =
+        (live.queued > 0).then(|| format!("{}{}", live.queued, t(" 个等待拨出", " to dial")));
+    let rate = |name, day: &CallDay, unit: &str, to: &'static str| {
+        let note = format!("{} / {} {unit}", day.answered, day.calls);
+        view! { <StatCard name value=percent(day.answer_rate) to>{note}</StatCard> }.into_any()
+    };
+    let talk_s = (inbound.talk_s + outbound.talk_s) as f64;
+    let mean = talk_s / (inbound.answered + outbound.answered).max(1) as f64;
     let mean = format!("{}{}", t("平均 ", "average "), time::format_duration(mean));
     let pending = callbacks.pending.map(|pending| {
         let note = if callbacks.failing.is_empty() {
@@ -74,18 +91,14 @@ fn stats(live: &LiveLoad, today: &CallDay, callbacks: &CallbackHealth) -> AnyVie
         } else {
             format!("{}{}", callbacks.failing.len(), t(" 个地址推送失败", " failing"))
         };
-        stat_card(
-            Some("/callbacks"),
-            t("待送达回调", "Pending callbacks"),
-            pending.to_string(),
-            note.into_any(),
-        )
+        view! { <StatCard name=t("待送达回调", "Pending callbacks") value=pending.to_string() to="/callbacks">{note}</StatCard> }
     });
     view! {
-        <div class="figures">
-            {stat_card(Some("/live"), t("正在通话", "Live calls"), live.conversations.to_string(), view! { {load_meter}{limit}" "{queued} }.into_any())}
-            {stat_card(Some("/calls"), t("今日接通率", "Answer rate today"), rate, view! { {answered}{t(" 已接听", " answered")} }.into_any())}
-            {stat_card(Some("/calls?result=0"), t("今日通话时长", "Talk time today"), talk_time, mean.into_any())}
+        <div class="figures five">
+            <StatCard name=t("正在通话", "Live calls") value=live.conversations.to_string() to="/live">{load_meter}{limit}" "{queued}</StatCard>
+            {rate(t("今日呼入接听率", "Inbound answered today"), inbound, t("人工接听", "answered"), "/calls?period=today&callType=inbound")}
+            {rate(t("今日呼出接通率", "Outbound answered today"), outbound, t("已接通", "answered"), "/calls?period=today&direction=outbound")}
+            <StatCard name=t("今日通话时长", "Talk time today") value=time::format_duration(talk_s) to="/calls?period=today&result=answered">{mean}</StatCard>
             {pending}
         </div>
     }
@@ -103,15 +116,18 @@ fn failing_receivers(callbacks: CallbackHealth) -> AnyView {
         }
         .into_any()
     });
-    let view_all_link =
-        link("/callbacks?state=failing", "", t("查看失败的回调", "View failed callbacks"));
-    section(
-        t("回调推送失败", "Callback delivery failures"),
-        view! { <ul class="panel lines">{lines.collect_view()}</ul>{view_all_link} }.into_any(),
-    )
+    let lines = lines.collect_view();
+    view! {
+        <Section title=t("回调推送失败", "Callback delivery failures")>
+            <ul class="panel lines">{lines}</ul>
+            <ButtonLink to="/callbacks?state=failing" label=t("查看失败的回调", "View failed callbacks")/>
+        </Section>
+    }
+    .into_any()
 }
 
-fn chart(hours: Vec<CallHour>) -> AnyView {
+fn chart(hours: &[CallHour], direction: &'static str, answered_label: &'static str) -> AnyView {
+    let describe = |calls, answered| format!("{direction} {calls} · {answered_label} {answered}");
     let (calls, answered) = hours
         .iter()
         .fold((0, 0), |(calls, answered), hour| (calls + hour.calls, answered + hour.answered));
@@ -127,33 +143,20 @@ fn chart(hours: Vec<CallHour>) -> AnyView {
         };
         Bar {
             label: label.to_owned(),
-            tooltip: format!(
-                "{day} {clock}:00  {}{}{}{}",
-                hour.calls,
-                t(" 通，", " calls, "),
-                hour.answered,
-                t(" 接听", " answered")
-            ),
+            tooltip: format!("{day} {clock}:00  {}", describe(hour.calls, hour.answered)),
             total: hour.calls as f64,
             filled: hour.answered as f64,
         }
     });
-    let caption =
-        format!("{calls}{}{answered}{}", t(" 通电话，", " calls, "), t(" 通接听", " answered"));
-    let spans = SPANS.iter().map(|(hours, zh, en)| {
-        let is_selected = move || (router::query_param("hours") == *hours).to_string();
-        view! { <button type="button" class="ghost" aria-pressed=is_selected on:click=move |_| router::set_query(&[("hours", hours)])>{t(zh, en)}</button> }.into_any()
-    });
-    let legend = view! { <span class="key"><i></i>{t("呼叫", "calls")}<i class="part"></i>{t("接听", "answered")}</span> };
-    let content = view! {
+    view! {
         <div class="panel">
             <header class="chart">
-                <span class="num">{caption.clone()}</span>{legend}<span class="spans">{spans.collect_view()}</span>
+                <span class="key num"><i></i>{direction}" "{calls}<i class="part"></i>{answered_label}" "{answered}</span>
             </header>
-            {bar_chart(&caption, data.collect())}
+            {bar_chart(&describe(calls, answered), data.collect())}
         </div>
-    };
-    section(t("每小时通话量", "Calls per hour"), content.into_any())
+    }
+    .into_any()
 }
 
 fn failures(recent_failures: Vec<FailedConversation>) -> AnyView {
@@ -172,8 +175,6 @@ fn failures(recent_failures: Vec<FailedConversation>) -> AnyView {
     ];
     let open: fn(&FailedConversation) -> String =
         |failed| format!("/conversations/{}", failed.conversation_id);
-    section(
-        t("最近未接通", "Recent unanswered calls"),
-        table(&recent_failures, &columns, Some(open)),
-    )
+    let rows = table(&recent_failures, &columns, Some(open));
+    view! { <Section title=t("最近未接通的呼出", "Recent unanswered outbound calls")>{rows}</Section> }.into_any()
 }

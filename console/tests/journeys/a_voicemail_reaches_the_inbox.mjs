@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 const CALLER = "13800100077";
 
-export default async ({ api, open, signIn, until, picture }) => {
+export default async ({ api, open, signIn, go, until, picture }) => {
   const page = await open({ lang: "en-GB" });
   await signIn(page);
   await page.goto("/try?call=inbound");
@@ -16,13 +16,14 @@ export default async ({ api, open, signIn, until, picture }) => {
   await picture(page, "try-inbound");
 
   const row = page.getByRole("row", { name: CALLER });
-  await page.getByRole("link", { name: "Call records" }).click();
+  await go(page, "Call records");
+  await page.getByRole("button", { name: "More filters" }).click();
   await page.locator("[name=callType]").selectOption("agent");
   await page.locator(".empty").waitFor();
   await page.locator("[name=callType]").selectOption("inbound");
   await row.getByText("Inbound").waitFor();
 
-  await page.getByRole("link", { name: "Voicemail" }).click();
+  await go(page, "Voicemail");
   await page.getByText("1 unheard").waitFor();
   await row.getByRole("button", { name: "Play" }).click();
   await page.getByText("0 unheard").waitFor();

@@ -1,8 +1,8 @@
 // Agent 1001 keeps a browser call across pages, then supervises and signs out agent 1002. Reports count both calls.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { columns, downloadXlsx } from "../xlsx.mjs";
 
-export default async ({ api, open, signIn, until, picture }) => {
+export default async ({ api, open, signIn, go, until, picture }) => {
   const act = (agent, action) => api(`/api/v1/agent-states/${agent}/actions`, { method: "POST", body: { action } });
   const callIn = (from) => api("/dev/call-in", { method: "POST", body: { from, keys: "1" } });
   const is = (agent, activity) => until(`${agent} is ${activity}`, async () => (await api(`/api/v1/agent-states/${agent}`)).activity === activity);
@@ -11,11 +11,10 @@ export default async ({ api, open, signIn, until, picture }) => {
     window.RTCPeerConnection = new Proxy(RTCPeerConnection, { construct: (Class, args) => (window.peer = new Class(...args)) });
   });
   const packets = () => page.evaluate(async () => [...(await window.peer.getStats()).values()].find(({ type }) => type === "inbound-rtp")?.packetsReceived ?? 0);
-  const go = (name) => page.getByRole("link", { name, exact: true }).click();
   const row = (name) => page.getByRole("row", { name });
   const bar = page.frameLocator(".phone-bar");
   await signIn(page);
-  await go("工作台");
+  await go(page, "工作台");
   await bar.locator("#login").click();
   await is("1001", "ready");
   await callIn("13800100077");
@@ -23,7 +22,7 @@ export default async ({ api, open, signIn, until, picture }) => {
   await row("13800100077").getByText("通话中").waitFor();
   await picture(page, "desk");
 
-  await go("实时监控");
+  await go(page, "监控大屏");
   await row("1001").getByText("通话中").waitFor();
   const before = await packets();
   await until("audio keeps arriving", async () => (await packets()) > before + 25);
@@ -49,16 +48,15 @@ export default async ({ api, open, signIn, until, picture }) => {
   await row("1002").getByText("离线值班").waitFor();
 
   await until("both calls are counted", async () => (await api("/api/v1/reports/queues?since=" + new Date(Date.now() - 3_600_000).toISOString())).total.answered === 2);
-  await go("报表");
+  await go(page, "报表");
   await page.getByRole("button", { name: "近 7 天" }).click();
   await page.getByText("2 通已接听").waitFor();
-  const download = page.waitForEvent("download");
-  await page.getByRole("button", { name: "下载 CSV" }).click();
-  assert.match(readFileSync(await (await download).path(), "utf8"), /sales/);
+  const { sheets } = await downloadXlsx(page.getByRole("button", { name: "下载 Excel" }));
+  assert.deepEqual(columns(sheets["按队列"], "队列", "接听"), [["sales", 2]]);
   await picture(page, "report-queues");
   await page.getByRole("tab", { name: "坐席" }).click();
   assert.equal(await row("1002").locator("[data-title=队列通话]").innerText(), "1");
   await picture(page, "report-agents");
-  await go("1002");
+  await page.getByRole("link", { name: "1002" }).click();
   await row("通话中").waitFor();
 };

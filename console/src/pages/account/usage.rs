@@ -2,13 +2,14 @@
 
 use leptos::prelude::*;
 
-use crate::api::operations::get_usage;
+use crate::api::operations::{download_usage_workbook, get_usage};
 use crate::api::types::{MonthlyUsage, UsageCounts};
 use crate::components::{
-    Bar, bar_chart, button, choice, column, description_list, empty_state, filters, load, nothing,
-    page_header, save_file, section, table,
+    Bar, EmptyState, Filters, PageHeader, Section, bar_chart, choice, column, description_list,
+    load, table,
 };
 use crate::lang::t;
+use crate::pages::reports::XlsxButton;
 use crate::router::query_param;
 use crate::{labels, time};
 
@@ -18,7 +19,8 @@ const MONTHS: u32 = 13;
 /// A label with its usage counts.
 type Row = (String, UsageCounts);
 
-pub fn page() -> AnyView {
+#[component]
+pub fn UsagePage() -> impl IntoView {
     let unfiltered_usage = load(|| get_usage().router_params(&["month"]));
     let usage = load(|| get_usage().router_params(&["month", "application"]));
     // The applications that had calls, deleted ones included. A memo keeps the filters in place.
@@ -43,17 +45,21 @@ pub fn page() -> AnyView {
             choice(name, label, &std::iter::once(("", first)).chain(others).collect::<Vec<_>>())
         };
         let earlier = earlier_months().into_iter().map(|month| (month.clone(), month)).collect();
-        filters(vec![
+        let fields = vec![
             options(t("本月", "This month"), earlier, "month", t("月份", "Month")),
             options(t("全部", "All"), applications.get(), "application", t("应用", "Application")),
-        ])
+        ];
+        view! { <Filters fields/> }
     };
     let subtitle = t(
-        "计费分钟数：每路通话的时长向上取整到分钟。",
-        "Billable minutes round each call leg up to a whole minute.",
+        "每路通话的时长向上取整到分钟。呼入从平台应答起计费，含语音导航和排队时间。",
+        "Each call leg is rounded up to a whole minute. Inbound calls are billable from pick-up, including IVR and queue time.",
     );
-    view! { {page_header(t("用量", "Usage"), subtitle, nothing())}{fields}{usage.show(render)} }
-        .into_any()
+    let request = || download_usage_workbook().router_params(&["month", "application"]);
+    view! {
+        <PageHeader title=t("用量", "Usage") subtitle><XlsxButton request/></PageHeader>
+        {fields}{usage.show(render)}
+    }
 }
 
 /// The months before this one, newest first.
@@ -67,15 +73,16 @@ fn earlier_months() -> Vec<String> {
 
 fn render(month: MonthlyUsage) -> AnyView {
     let total = &month.total;
-    if total.calls == 0 {
+    if *total == UsageCounts::default() {
         let advice = t("请选择其他月份或应用。", "Select another month or application.");
-        return empty_state(t("该月没有通话", "No calls in this month"), advice, nothing());
+        return view! { <EmptyState title=t("该月没有通话", "No calls in this month") advice/> }
+            .into_any();
     }
     let stat_value = |value: String| view! { <strong class="num">{value}</strong> }.into_any();
     let entries = vec![
-        (t("呼叫", "Calls"), stat_value(total.calls.to_string())),
-        (t("接听", "Answered"), stat_value(total.answered.to_string())),
-        (t("通话时长", "Talk time"), stat_value(time::format_duration(total.talk_s as f64))),
+        (t("呼叫数", "Calls"), stat_value(total.calls.to_string())),
+        (t("计费通话数", "Billable calls"), stat_value(total.answered.to_string())),
+        (t("接通时长", "Connected time"), stat_value(time::format_duration(total.talk_s as f64))),
         (t("计费分钟数", "Billable minutes"), stat_value(total.billable_minutes.to_string())),
     ];
     let caption = format!("{}{}", total.calls, t(" 通呼叫，按天统计", " calls, by day"));
@@ -93,17 +100,12 @@ fn render(month: MonthlyUsage) -> AnyView {
     let kinds = month.call_types.into_iter();
     let kinds = kinds.map(|item| (labels::call_type(&item.call_type).to_owned(), item.usage));
     let days: Vec<Row> = month.days.into_iter().map(|day| (day.date, day.usage)).collect();
-    let (name, file) = (format!("{}_{}.csv", t("用量", "usage"), month.month), csv(&days));
-    let download_button = button("export", t("下载 CSV", "Download CSV"), move |_| {
-        save_file(&name, file.as_bytes(), "text/csv");
-    });
     let days = days.into_iter().rev().filter(|(_, usage)| *usage != UsageCounts::default());
     view! {
         <div class="panel summary">{description_list(entries)}{chart}</div>
-        {section(t("按应用", "By application"), usage_table(t("应用", "Application"), applications.collect()))}
-        {section(t("按通话类型", "By call type"), usage_table(t("类型", "Type"), kinds.collect()))}
-        <section class="part"><header class="spaced"><h2>{t("每日用量", "Daily usage")}</h2>{download_button}</header>
-        {usage_table(t("日期", "Date"), days.collect())}</section>
+        <Section title=t("按应用", "By application")>{usage_table(t("应用", "Application"), applications.collect())}</Section>
+        <Section title=t("按通话类型", "By call type")>{usage_table(t("类型", "Type"), kinds.collect())}</Section>
+        <Section title=t("每日用量", "Daily usage")>{usage_table(t("日期", "Date"), days.collect())}</Section>
     }
     .into_any()
 }
@@ -111,9 +113,11 @@ fn render(month: MonthlyUsage) -> AnyView {
 fn usage_table(title: &'static str, rows: Vec<Row>) -> AnyView {
     let columns = vec![
         column(title, "", |(label, _): &Row| label.clone().into_any()),
-        column(t("呼叫", "Calls"), "num", |(_, usage)| usage.calls.into_any()),
-        column(t("接听", "Answered"), "num", |(_, usage)| usage.answered.into_any()),
-        column(t("通话时长", "Talk time"), "num", |(_, usage)| {
+        column(t("呼叫数", "Calls"), "num", |(_, usage)| usage.calls.into_any()),
+        column(t("计费通话数", "Billable calls"), "num", |(_, usage)| {
+            usage.answered.into_any()
+        }),
+        column(t("接通时长", "Connected time"), "num", |(_, usage)| {
             time::format_duration(usage.talk_s as f64).into_any()
         }),
         column(t("计费分钟数", "Billable minutes"), "num", |(_, usage)| {
@@ -121,17 +125,4 @@ fn usage_table(title: &'static str, rows: Vec<Row>) -> AnyView {
         }),
     ];
     view! { <div class="usage">{table(&rows, &columns, None)}</div> }.into_any()
-}
-
-/// The byte order mark makes Excel read it as UTF-8.
-fn csv(days: &[Row]) -> String {
-    let header = t(
-        "\u{feff}日期,呼叫,接听,通话时长（秒）,计费分钟数\r\n",
-        "\u{feff}Date,Calls,Answered,Talk time (s),Billable minutes\r\n",
-    );
-    let lines = days.iter().map(|(date, usage)| {
-        let UsageCounts { answered, billable_minutes, calls, talk_s } = usage;
-        format!("{date},{calls},{answered},{talk_s},{billable_minutes}\r\n")
-    });
-    std::iter::once(header.to_owned()).chain(lines).collect()
 }

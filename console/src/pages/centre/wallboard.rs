@@ -1,17 +1,28 @@
 //! Live queues and agents, with a supervisor's actions.
 
+use leptos::html;
 use leptos::prelude::*;
+use serde_json::json;
 
-use crate::api::operations::{get_queue_report, get_wallboard, perform_agent_action};
-use crate::api::types::{AgentAction, AgentState, QueueMetrics, QueueState, Role, Wallboard};
+use crate::api::operations::{
+    get_inbound_report, get_queue_report, get_wallboard, perform_agent_action,
+};
+use crate::api::types::{AgentAction, AgentState, QueueState, Role, WaitingCaller, Wallboard};
 use crate::components::{
-    Column, Load, Mutation, Tone, badge, choice, column, column_with, dialog, empty_state, filters,
-    form, link, load, nothing, page_header, section, stat_card, table, toast,
+    Column, Dialog, Filters, Form, FormValues, Load, Mutation, PageHeader, Section, StatCard, Tone,
+    badge, choice, choice_of, column, column_with, icon, load, nothing, table, toast,
 };
 use crate::lang::t;
-use crate::pages::reports::percent;
+use crate::names::{self, Kind};
+use crate::pages::reports::today::{AnswerRateCard, ServiceLevelCard, queue_table, queue_title};
+use crate::pages::reports::{caller_link, duration};
 use crate::phone::phone;
 use crate::{labels, router, session, time};
+
+/// More would push the agents off the screen.
+const MAX_CALLERS: usize = 10;
+/// Older data is marked as out of date, because nobody reloads a wall.
+const STALE_MS: f64 = 10_000.0;
 
 /// State that outlives the rows, which are redrawn on every change.
 #[derive(Clone, Copy)]
@@ -21,95 +32,146 @@ struct Actions {
     agent_to_sign_out: RwSignal<String>,
 }
 
-pub fn page() -> AnyView {
+#[component]
+pub fn WallboardPage() -> impl IntoView {
     let board = load(get_wallboard).poll(2);
     let report =
-        load(|| get_queue_report().param("interval", "day").router_params(&["queue"])).poll(15);
+        load(|| get_queue_report().param("interval", "day").router_params(&["queue"])).poll(10);
+    let inbound = load(|| get_inbound_report().param("interval", "day")).poll(10);
     let actions = Actions {
         supervising: Mutation::new(),
         is_confirming: RwSignal::new(false),
         agent_to_sign_out: RwSignal::default(),
     };
-    let names = Memo::new(move |_| {
-        let queues = board.get().unwrap_or_default().queues;
-        queues.iter().map(|item| (item.name.clone(), title(item))).collect::<Vec<_>>()
-    });
-    let filter = move || {
-        let names = names.get();
-        let mut options = vec![("", t("全部", "All"))];
-        options.extend(names.iter().map(|(name, title)| (name.as_str(), title.as_str())));
-        filters(vec![choice("queue", t("队列", "Queue"), &options)])
-    };
+    let shown = [("", t("全部", "All")), ("on_duty", t("隐藏未签入", "Hide signed out"))];
+    let fields = vec![
+        choice_of("queue", t("队列", "Queue"), Kind::Queue),
+        choice("agents", t("坐席", "Agents"), &shown),
+    ];
     let render = move |mut board: Wallboard| {
         if board.queues.is_empty() && board.agents.is_empty() {
-            let advice = t(
-                "创建队列和坐席后，这里会显示它们的实时状态。",
-                "Create queues and agents to see their live state.",
-            );
-            return empty_state(
-                t("还没有队列和坐席", "No queues or agents yet"),
-                advice,
-                link("/queues", "queue", t("管理队列", "Manage queues")),
-            );
+            return queue_table(&[], None);
         }
         let queue = router::query_param("queue");
         if !queue.is_empty() {
             board.queues.retain(|item| item.name == queue);
             board.agents.retain(|item| item.queues.contains(&queue));
         }
+        if router::query_param("agents") == "on_duty" {
+            board.agents.retain(|agent| agent.activity != "signed_off");
+        }
+        // A call that ends in the IVR belongs to no queue.
+        let answer_rate = queue
+            .is_empty()
+            .then(|| view! { <AnswerRateCard today=inbound.get().map(|report| report.total)/> });
+        let queues = queue_table(&board.queues, report.get());
+        let agents = table(&board.agents, &agent_columns(actions), None);
+        let is_unlinked = can_supervise() && own_agent().is_none();
+        let advice = is_unlinked.then_some(t(
+            "监听、耳语和强插需要您自己的坐席。请管理员将一名坐席关联到您的用户。",
+            "To monitor, whisper or barge, you need an agent of your own. Ask an admin to link one to your user.",
+        ));
         view! {
-            {stats(&board, &report.get().unwrap_or_default().total)}
-            {section(t("队列", "Queues"), table(&board.queues, &queue_columns(), None))}
-            {section(t("坐席", "Agents"), (actions.supervising.error_view(), table(&board.agents, &agent_columns(actions), None)).into_any())}
+            <div class="figures five">
+                {live_figures(&board)}{answer_rate}
+                <ServiceLevelCard today=report.get().map(|report| report.total)/>
+            </div>
+            <Section title=t("队列", "Queues")>{queues}</Section>
+            {callers(&board.queues)}
+            <Section title=t("坐席", "Agents")>
+                {actions.supervising.error_view()}<div class="wall-agents">{agents}</div><p class="table-note">{advice}</p>
+            </Section>
         }
         .into_any()
     };
+    let wall = NodeRef::<html::Div>::new();
+    let enlarge = move |_| drop(wall.get_untracked().map(|wall| wall.request_fullscreen()));
     view! {
-        {page_header(t("实时监控", "Wallboard"), t("队列和坐席的实时状态，每 2 秒刷新。", "Live queues and agents, updated every 2 seconds."), nothing())}
-        {filter}{board.show(render)}
-        {dialog(actions.is_confirming, t("强制签出", "Force sign-out"), move || sign_out_form(actions, board))}
+        <PageHeader title=t("监控大屏", "Wallboard") subtitle=t("队列和坐席的实时状态，每 2 秒刷新。", "Live queues and agents, updated every 2 seconds.")>
+            <button type="button" on:click=enlarge>{icon("expand")}{t("全屏", "Full screen")}</button>
+        </PageHeader>
+        <Filters fields/>
+        <div class="wall" node_ref=wall><WallHeader board/>{board.show(render)}</div>
+        <Dialog open=actions.is_confirming title=t("强制签出", "Force sign-out")><SignOutForm actions board/></Dialog>
     }
-    .into_any()
 }
 
-fn title(queue: &QueueState) -> String {
-    queue.title.clone().unwrap_or_else(|| queue.name.clone())
-}
-
-fn stats(board: &Wallboard, today: &QueueMetrics) -> AnyView {
-    let waiting: u64 = board.queues.iter().map(|item| item.waiting).sum();
-    let max_wait_s = board.queues.iter().map(|item| item.longest_wait_s).max().unwrap_or(0);
-    let count = |activity: &str| {
-        board.agents.iter().filter(|item| item.activity == activity).count().to_string()
+/// The clock and the connection state, shown in full screen.
+#[component]
+fn WallHeader(board: Load<Wallboard>) -> impl IntoView {
+    let now = RwSignal::new(time::now());
+    time::on_interval(1, move || now.set(time::now()));
+    let busy_since = Memo::new(move |_| board.is_busy().then(time::now));
+    let warning = move || {
+        let is_stale = busy_since.get().is_some_and(|since| now.get() - since > STALE_MS);
+        is_stale.then(|| {
+            badge(Tone::Bad, t("连接中断，数据未更新", "Disconnected: figures are out of date"))
+        })
     };
     view! {
-        <div class="figures">
-            {stat_card(None, t("排队人数", "Callers waiting"), waiting.to_string(), (t("最长等待 ", "longest wait "), time::format_duration(max_wait_s as f64)).into_any())}
-            {stat_card(None, t("就绪坐席", "Agents ready"), count("ready"), (count("paused"), t(" 人暂停", " paused")).into_any())}
-            {stat_card(Some("/live"), t("通话坐席", "Agents talking"), count("talking"), (count("wrap_up"), t(" 人话后整理", " in wrap-up")).into_any())}
-            {stat_card(Some("/reports"), t("今日服务水平", "Service level today"), percent(today.service_level), (today.answered, " / ", today.offered, t(" 已接听", " answered")).into_any())}
-        </div>
+        <header>
+            <strong class="num">{move || time::format_datetime(now.get())}</strong>{warning}
+            <button type="button" class="ghost" on:click=|_| document().exit_fullscreen()>{t("退出全屏", "Exit full screen")}</button>
+        </header>
+    }
+}
+
+/// The number of the user's agent in the current account, tracked.
+pub fn own_agent() -> Option<String> {
+    let me = session::me().filter(|_| session::account() == session::home_account())?;
+    let agents = names::documents(Kind::Agent);
+    let own = agents.iter().find(|(_, agent)| {
+        agent["user"].as_str().is_some_and(|user| user.eq_ignore_ascii_case(&me.email))
+    });
+    own.map(|(number, _)| number.clone())
+}
+
+fn can_supervise() -> bool {
+    session::me().is_some_and(|me| matches!(me.role, Role::Owner | Role::Admin | Role::Supervisor))
+}
+
+fn live_figures(board: &Wallboard) -> AnyView {
+    let waiting: u64 = board.queues.iter().map(|item| item.waiting).sum();
+    let max_wait_s = board.queues.iter().map(|item| item.longest_wait_s).max().unwrap_or(0);
+    let [ready, paused, talking, wrap_up] =
+        ["ready", "paused", "talking", "wrap_up"].map(|activity| {
+            board.agents.iter().filter(|item| item.activity == activity).count().to_string()
+        });
+    view! {
+        <StatCard name=t("排队人数", "Callers waiting") value=waiting.to_string()>{t("最长等待 ", "longest wait ")}{duration(max_wait_s * 1_000)}</StatCard>
+        <StatCard name=t("空闲坐席", "Agents available") value=ready>{paused}{t(" 人暂停", " paused")}</StatCard>
+        <StatCard name=t("通话坐席", "Agents talking") value=talking to="/live">{wrap_up}{t(" 人话后整理", " in wrap-up")}</StatCard>
     }
     .into_any()
 }
 
-fn queue_columns() -> Vec<Column<QueueState>> {
-    vec![
-        column(t("队列", "Queue"), "", |queue| title(queue).into_any()),
-        column(t("状态", "Status"), "", |queue| match queue {
-            QueueState { is_open: false, .. } => badge(Tone::Neutral, t("非工作时间", "Closed")),
-            QueueState { on_duty: 0, .. } => badge(Tone::Bad, t("无人值班", "No agents")),
-            QueueState { free: 0, .. } => badge(Tone::Warn, t("坐席全忙", "All busy")),
-            _ => badge(Tone::Good, t("正常", "Open")),
-        }),
-        column(t("排队", "Waiting"), "num", |queue| queue.waiting.into_any()),
-        column(t("最长等待", "Longest wait"), "num", |queue| {
-            time::format_duration(queue.longest_wait_s as f64).into_any()
-        }),
-        column(t("待外呼", "To dial"), "num", |queue| queue.to_dial.into_any()),
-        column(t("空闲坐席", "Available agents"), "num", |queue| queue.free.into_any()),
-        column(t("值班坐席", "On duty"), "num", |queue| queue.on_duty.into_any()),
-    ]
+fn callers(queues: &[QueueState]) -> AnyView {
+    let mut callers: Vec<(&WaitingCaller, &QueueState)> = Vec::new();
+    for queue in queues {
+        callers.extend(queue.callers.iter().map(|caller| (caller, queue)));
+    }
+    callers.sort_by_key(|(caller, _)| &caller.since);
+    callers.truncate(MAX_CALLERS);
+    let others = queues.iter().map(|queue| queue.waiting).sum::<u64>() - callers.len() as u64;
+    let note = match others {
+        0 if callers.is_empty() => t("当前无人排队", "Nobody is waiting").to_owned(),
+        0 => String::new(),
+        _ => format!("{}{others}{}", t("另有 ", "and "), t(" 人排队", " more")),
+    };
+    let tiles = callers.into_iter().map(|(caller, queue)| {
+        view! {
+            <li class="num">
+                {caller_link(&caller.number, &caller.conversation_id)}<strong>{time::elapsed(&caller.since)}</strong>
+                <span class="soft">{queue_title(queue)}</span>
+                <span class="soft">{if caller.is_ringing { t("振铃中", "Ringing") } else { t("排队中", "Waiting") }}</span>
+            </li>
+        }
+    });
+    let tiles = tiles.collect_view();
+    view! {
+        <Section title=t("正在排队", "Waiting callers")><ul class="callers">{tiles}</ul><p class="soft">{note}</p></Section>
+    }
+    .into_any()
 }
 
 fn agent_columns(actions: Actions) -> Vec<Column<AgentState>> {
@@ -139,22 +201,25 @@ fn agent_columns(actions: Actions) -> Vec<Column<AgentState>> {
                 Some(_) if !agent.is_signed_in => t("离线值班", "PSTN, on duty"),
                 Some("1") => t("SIP 话机", "SIP phone"),
                 Some("2") => t("普通电话", "PSTN"),
-                Some(_) => t("浏览器", "Browser"),
+                Some(_) => t("网页电话", "WebPhone"),
             };
             phone.into_any()
         }),
-        column(t("队列", "Queues"), "brief", |agent| agent.queues.join(", ").into_any()),
+        column(t("队列", "Queues"), "brief", |agent| {
+            let titles: Vec<_> =
+                agent.queues.iter().map(|queue| names::of(Kind::Queue, queue)).collect();
+            titles.join(t("、", ", ")).into_any()
+        }),
         column(t("今日通话", "Calls today"), "num", |agent| agent.calls_today.into_any()),
     ];
-    if session::me()
-        .is_some_and(|me| matches!(me.role, Role::Owner | Role::Admin | Role::Supervisor))
-    {
-        columns.push(column_with("", "", move |agent| buttons(agent, actions)));
+    if can_supervise() {
+        let own = own_agent();
+        columns.push(column_with("", "", move |agent| buttons(agent, own.as_deref(), actions)));
     }
     columns
 }
 
-fn buttons(state: &AgentState, actions: Actions) -> AnyView {
+fn buttons(state: &AgentState, own_agent: Option<&str>, actions: Actions) -> AnyView {
     let (agent, mutation) = (state.agent_no.clone(), actions.supervising);
     if state.is_signed_in && state.conversation_id.is_none() {
         let open_confirmation = move |_| {
@@ -163,11 +228,7 @@ fn buttons(state: &AgentState, actions: Actions) -> AnyView {
         };
         return view! { <button type="button" class="danger" on:click=open_confirmation>{t("强制签出", "Force sign-out")}</button> }.into_any();
     }
-    // The user's agent is in their own account, where this number would name someone else.
-    if state.activity != "talking"
-        || session::account() != session::home_account()
-        || phone().agent().as_ref() == Some(&agent)
-    {
+    if state.activity != "talking" || own_agent.is_none_or(|own| own == agent) {
         return nothing();
     }
     let modes = [
@@ -177,20 +238,22 @@ fn buttons(state: &AgentState, actions: Actions) -> AnyView {
     ];
     let buttons = modes.map(|(mode, label, hint)| {
         let agent = agent.clone();
-        view! { <button type="button" title=hint disabled=move || mutation.is_busy() on:click=move |_| mutation.run(phone().supervise(mode, agent.clone()), drop)>{label}</button> }
+        view! { <button type="button" title=hint disabled=move || mutation.is_busy() on:click=move |_| mutation.run(phone().perform(mode, json!({ "agentNo": agent })), drop)>{label}</button> }
     });
     view! { <span class="stack">{buttons}</span> }.into_any()
 }
 
-fn sign_out_form(actions: Actions, board: Load<Wallboard>) -> AnyView {
+#[component]
+fn SignOutForm(actions: Actions, board: Load<Wallboard>) -> impl IntoView {
     let (mutation, agent) = (Mutation::new(), actions.agent_to_sign_out.get_untracked());
-    let message = view! { <p>{t("将签出坐席 ", "This signs out agent ")}{agent.clone()}{t("，并记入审计日志。", " and is recorded in the audit log.")}</p> };
-    form(mutation, message.into_any(), t("强制签出", "Force sign-out"), move |_| {
+    let message = view! { <p>{t("将签出坐席 ", "This signs out agent ")}{names::view(Kind::Agent, &agent)}{t("，并记入审计日志。", " and is recorded in the audit log.")}</p> };
+    let on_submit = move |_: FormValues| {
         let action = AgentAction { action: "logout".to_owned(), ..AgentAction::default() };
         mutation.run(perform_agent_action(&agent, &action).send(), move |_| {
             actions.is_confirming.set(false);
             toast(t("坐席已签出", "Agent signed out"));
             board.reload();
         });
-    })
+    };
+    view! { <Form mutation submit=t("强制签出", "Force sign-out") on_submit>{message}</Form> }
 }

@@ -2,37 +2,44 @@
 
 use leptos::prelude::*;
 
-use super::{duration, in_period, no_data, toolbar};
-use crate::api::operations::{download_agent_report, get_agent_report, list_agent_history};
-use crate::api::types::{AgentPeriod, AgentReport, AgentSummary};
-use crate::components::{Bar, Column, bar_chart, column, cursor, listing, load, section, table};
+use super::links::{Calls, link};
+use super::{Toolbar, duration, in_period, no_data};
+use crate::api::operations::{download_agent_workbook, get_agent_report, list_agent_history};
+use crate::api::types::{AgentHistory, AgentPeriod, AgentReport, AgentSummary};
+use crate::components::{
+    Bar, Column, Listing, Section, bar_chart, column, column_with, cursor, load, table,
+};
 use crate::lang::t;
+use crate::names::{self, Kind};
 use crate::router::{self, query_param};
 use crate::{labels, theme, time};
 
-pub fn view() -> AnyView {
+#[component]
+pub fn AgentsTab() -> impl IntoView {
     let report = load(|| in_period(get_agent_report()));
-    let tools = toolbar(Vec::new(), "agents.csv", || in_period(download_agent_report()));
-    view! { {tools}{report.show(render)} }.into_any()
+    let agent = Memo::new(|_| query_param("agent"));
+    view! {
+        <Toolbar extra_fields=Vec::new() workbook=|| in_period(download_agent_workbook())/>
+        {report.show(move |report| render(report, agent.get()))}
+    }
 }
 
-fn render(report: AgentReport) -> AnyView {
-    if report.agents.is_empty() {
+fn render(report: AgentReport, agent: String) -> AnyView {
+    let AgentReport { agents, since, until, .. } = report;
+    if agents.is_empty() {
         return no_data();
     }
-    let open: fn(&AgentSummary) -> String = |summary| {
-        let mut query = router::query_untracked();
-        query.retain(|(name, _)| name != "agent" && name != "page");
-        query.push(("agent".to_owned(), summary.agent_no.clone()));
-        router::with_query("/reports", &query)
-    };
-    let agent = Memo::new(|_| Some(query_param("agent")).filter(|agent| !agent.is_empty()));
-    let AgentReport { agents, since, until, .. } = report;
+    if !agent.is_empty() {
+        return view! { <History agent since until/> }.into_any();
+    }
+    let rows = table(&agents, &columns(&Calls::since(&since)), None);
+    let note = t(
+        "通话数和通话时长含外呼与转接；保持和平均处理时长只统计队列通话。",
+        "Calls and time on calls include outbound and transferred calls. Hold and handle time cover queue calls only.",
+    );
     view! {
-        {move || match agent.get() {
-            Some(agent) => history(agent, since.clone(), until.clone()),
-            None => view! { {chart(agents.clone())}{section(t("按坐席", "By agent"), table(&agents, &columns(), Some(open)))} }.into_any(),
-        }}
+        {chart(agents)}
+        <Section title=t("按坐席", "By agent")>{rows}<p class="table-note">{note}</p></Section>
     }
     .into_any()
 }
@@ -41,12 +48,14 @@ fn chart(mut agents: Vec<AgentSummary>) -> AnyView {
     agents.sort_by_key(|summary| std::cmp::Reverse(summary.calls));
     agents.truncate(if theme::is_narrow() { 5 } else { 12 });
     let data = agents.iter().map(|summary| Bar {
-        label: format!("{} ({})", summary.agent_no, summary.calls),
+        label: summary.name.as_ref().unwrap_or(&summary.agent_no).chars().take(10).collect(),
         tooltip: format!(
-            "{}  {} / {}",
+            "{}  {} {} · {} {}",
             summary.agent_no,
+            t("通话", "calls"),
             summary.calls,
-            summary.calls + summary.missed
+            t("漏接", "missed"),
+            summary.missed
         ),
         total: (summary.calls + summary.missed) as f64,
         filled: summary.calls as f64,
@@ -61,26 +70,31 @@ fn chart(mut agents: Vec<AgentSummary>) -> AnyView {
     .into_any()
 }
 
-fn columns() -> Vec<Column<AgentSummary>> {
+fn columns(calls: &Calls) -> Vec<Column<AgentSummary>> {
+    let count = |title, outcome, count: fn(&AgentSummary) -> i64| {
+        let calls = calls.with("agentOutcome", outcome);
+        column_with(title, "num", move |summary: &AgentSummary| {
+            calls.with("agent", &summary.agent_no).count(count(summary))
+        })
+    };
     vec![
         column(t("坐席工号", "Agent"), "num", |summary: &AgentSummary| {
-            summary.agent_no.clone().into_any()
+            let mut query = router::query_untracked();
+            query.retain(|(name, _)| name != "agent" && name != "page");
+            query.push(("agent".to_owned(), summary.agent_no.clone()));
+            link(&router::with_query("/reports", &query), summary.agent_no.clone().into_any())
         }),
         column(t("姓名", "Name"), "", |summary| summary.name.clone().into_any()),
-        column(t("通话数", "Calls"), "num", |summary| summary.calls.into_any()),
+        count(t("通话数", "Calls"), "handled", |summary| summary.calls),
+        count(t("漏接", "Missed"), "missed", |summary| summary.missed),
+        column(t("通话时长", "Time on calls"), "num", |summary| time_in(summary, "talking")),
         column(t("队列通话", "Queue calls"), "num", |summary| summary.queue_calls.into_any()),
-        column(t("漏接", "Missed"), "num", |summary| summary.missed.into_any()),
-        column(t("通话时长", "Talk time"), "num", |summary| {
-            duration(summary.talk_ms).into_any()
-        }),
         column(t("保持", "Hold"), "num", |summary| duration(summary.hold_ms).into_any()),
-        column(t("话后整理", "Wrap-up"), "num", |summary| {
-            duration(summary.wrap_up_ms).into_any()
-        }),
+        column(t("话后整理", "Wrap-up"), "num", |summary| time_in(summary, "wrap_up")),
         column(t("平均处理时长", "Avg. handle"), "num", |summary| {
             duration(summary.average_handle_ms).into_any()
         }),
-        column(t("就绪", "Ready"), "num", |summary| time_in(summary, "ready")),
+        column(t("空闲", "Available"), "num", |summary| time_in(summary, "ready")),
         column(t("暂停", "Paused"), "num", |summary| time_in(summary, "paused")),
     ]
 }
@@ -89,8 +103,9 @@ fn time_in(agent: &AgentSummary, activity: &str) -> AnyView {
     duration(agent.activity_ms.get(activity).copied().unwrap_or(0)).into_any()
 }
 
-fn history(agent: String, since: String, until: String) -> AnyView {
-    let title = format!("{}{agent}", t("状态记录：", "State history: "));
+#[component]
+fn History(agent: String, since: String, until: String) -> impl IntoView {
+    let title = (t("状态记录：", "State history: "), names::view(Kind::Agent, &agent));
     let periods = load(move || {
         let request = list_agent_history(&agent).param("since", &since).param("until", &until);
         request.param("limit", "50").param("cursor", &cursor())
@@ -111,7 +126,6 @@ fn history(agent: String, since: String, until: String) -> AnyView {
     };
     view! {
         <div class="spaced"><h2>{title}</h2><button type="button" on:click=|_| router::set_query(&[("agent", ""), ("page", "")])>{t("全部坐席", "All agents")}</button></div>
-        {listing(periods, |page| (page.periods, page.next_cursor), columns, None, no_data)}
+        <Listing data=periods rows=|page: AgentHistory| (page.periods, page.next_cursor) columns>{no_data()}</Listing>
     }
-    .into_any()
 }

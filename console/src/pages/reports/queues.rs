@@ -1,49 +1,64 @@
 //! The queue report.
 
-use std::collections::BTreeMap;
-
 use leptos::prelude::*;
 
-use super::{DAY_MS, duration, in_period, no_data, percent, toolbar};
+use super::links::Calls;
+use super::volume::{VolumeChart, interval_label};
+use super::{Toolbar, duration, in_period, interval_field, no_data, percent};
 use crate::api::Request;
-use crate::api::operations::{download_queue_report, get_queue_report, list_queues};
+use crate::api::operations::{download_queue_workbook, get_queue_report};
 use crate::api::types::{QueueMetrics, QueueReport, QueueSummary};
 use crate::components::{
-    Bar, Column, Slice, Tone, badge, bar_chart, breakdown_bar, choice, column, load, section,
-    stat_card, table,
+    Column, Section, Slice, StatCard, Tone, badge, choice_of, column, load, table,
 };
 use crate::lang::t;
-use crate::{router, theme, time};
+use crate::names::Kind;
+use crate::time;
 
-/// A label, its metrics and the service-level target in percent.
-type Row = (String, QueueMetrics, Option<u32>);
+/// A queue or one of its intervals.
+pub(super) struct Row {
+    pub label: String,
+    pub metrics: QueueMetrics,
+    pub target_percent: Option<u32>,
+    pub calls: Calls,
+}
+
+impl Row {
+    pub fn new(queue: &QueueSummary, calls: &Calls) -> Self {
+        Self {
+            label: title(queue),
+            metrics: queue.total.clone(),
+            target_percent: queue.target_percent,
+            calls: calls.with("queue", &queue.queue),
+        }
+    }
+
+    pub fn count(&self, outcome: &str, count: i64) -> AnyView {
+        self.calls.with("queueExit", outcome).count(count)
+    }
+
+    pub fn service_level(&self) -> AnyView {
+        let text = percent(self.metrics.service_level);
+        match self.metrics.service_level.zip(self.target_percent) {
+            Some((level, target)) if level < f64::from(target) / 100.0 => badge(Tone::Warn, &text),
+            Some(_) => badge(Tone::Good, &text),
+            None => text.into_any(),
+        }
+    }
+}
 
 fn with_filters<T>(request: Request<T>) -> Request<T> {
     in_period(request).router_params(&["interval", "queue"])
 }
 
-pub fn view() -> AnyView {
+#[component]
+pub fn QueuesTab() -> impl IntoView {
     let report = load(|| with_filters(get_queue_report()));
-    let queues = load(|| list_queues().param("limit", "500"));
-    let tools =
-        move || {
-            let queues = queues.get().unwrap_or_default().resources;
-            let mut options = vec![("", t("全部", "All"))];
-            options.extend(queues.iter().map(|item| {
-                (item.key.as_str(), item.document.title.as_deref().unwrap_or(&item.key))
-            }));
-            let intervals = [
-                ("", t("每小时", "Hour")),
-                ("half_hour", t("每半小时", "Half hour")),
-                ("day", t("每天", "Day")),
-            ];
-            let fields = vec![
-                choice("queue", t("队列", "Queue"), &options),
-                choice("interval", t("统计粒度", "Interval"), &intervals),
-            ];
-            toolbar(fields, "queues.csv", || with_filters(download_queue_report()))
-        };
-    view! { {tools}{report.show(render)} }.into_any()
+    let extra_fields = vec![choice_of("queue", t("队列", "Queue"), Kind::Queue), interval_field()];
+    view! {
+        <Toolbar extra_fields workbook=|| with_filters(download_queue_workbook())/>
+        {report.show(render)}
+    }
 }
 
 fn title(queue: &QueueSummary) -> String {
@@ -54,130 +69,88 @@ fn render(report: QueueReport) -> AnyView {
     if report.queues.is_empty() {
         return no_data();
     }
-    let total = &report.total;
-    let rows: Vec<Row> = report
-        .queues
-        .iter()
-        .map(|item| (title(item), item.total.clone(), item.target_percent))
-        .collect();
-    let intervals = match &report.queues[..] {
-        [queue] => {
-            let rows = queue.intervals.iter().map(|item| {
-                (
-                    format_minute(time::parse_ms(&item.start)),
-                    item.metrics.clone(),
-                    queue.target_percent,
-                )
-            });
-            Some(section(
-                t("分时段", "By interval"),
-                table(&rows.collect::<Vec<Row>>(), &columns(t("时段", "Interval")), None),
-            ))
-        }
+    let calls = Calls::since(&report.since).with_page_filter("queue");
+    let rows: Vec<Row> = report.queues.iter().map(|queue| Row::new(queue, &calls)).collect();
+    let by_queue = table(&rows, &columns(t("队列", "Queue")), None);
+    let by_interval = match &report.queues[..] {
+        [queue] => Some(intervals(queue, &rows[0].calls)),
         _ => None,
     };
-    let count = |count: i64, unit: &str| format!("{count} {unit}").into_any();
+    let (chart, total) = (chart(&report), report.total);
+    let to = |outcome| calls.with("queueExit", outcome).url();
+    let note = t(
+        "通话每进入一次队列计一次进线。未进入队列的来电见“呼入与语音导航”。",
+        "A call is offered each time it enters a queue. For calls that entered none, see Inbound and IVR.",
+    );
     view! {
         <div class="figures">
-            {stat_card(None, t("进线量", "Offered"), total.offered.to_string(), count(total.answered, t("通已接听", "answered")))}
-            {stat_card(None, t("服务水平", "Service level"), percent(total.service_level), count(total.answered_in_target, t("通在目标时间内接听", "answered within target")))}
-            {stat_card(None, t("放弃率", "Abandon rate"), percent(total.abandon_rate), t("不含 5 秒内挂断", "excludes hang-ups within 5 s").into_any())}
-            {stat_card(None, t("平均应答速度", "Speed of answer"), duration(total.average_speed_of_answer_ms), (t("最长等待 ", "longest wait "), duration(total.max_wait_ms)).into_any())}
+            <StatCard name=t("进线量", "Offered") value=total.offered.to_string() to=to("any")>
+                {total.answered}{t(" 通已接听", " answered")}
+            </StatCard>
+            <StatCard name=t("服务水平", "Service level") value=percent(total.service_level) to=to("answered")>
+                {total.answered_in_target}{t(" 通在目标时间内接听", " answered within target")}
+            </StatCard>
+            <StatCard name=t("放弃率", "Abandon rate") value=percent(total.abandon_rate) to=to("abandoned")>
+                {t("不含 5 秒内挂断的 ", "excludes ")}{total.short_abandoned}{t(" 通", " within 5 s")}
+            </StatCard>
+            <StatCard name=t("平均应答速度", "Speed of answer") value=duration(total.average_speed_of_answer_ms) to=to("answered")>
+                {t("最长等待 ", "longest wait ")}{duration(total.max_wait_ms)}
+            </StatCard>
         </div>
-        {section(t("话务量", "Call volume"), chart(&report))}
-        {section(t("按队列", "By queue"), table(&rows, &columns(t("队列", "Queue")), None))}
-        {intervals}{dispositions(&report.queues)}
+        <Section title=t("按队列", "By queue")>{by_queue}<p class="table-note">{note}</p></Section>
+        <Section title=t("话务量", "Call volume")>{chart}</Section>
+        {by_interval}{dispositions(&report.queues)}
     }
     .into_any()
 }
 
-/// `2026-11-24 14:00`
-fn format_minute(ms: f64) -> String {
-    time::format_datetime(ms).chars().take(16).collect()
-}
-
-/// Offered and answered calls by local start time, including the empty intervals that the API omits.
-fn volumes(report: &QueueReport, interval: &str) -> BTreeMap<String, (i64, i64)> {
-    let slot = |ms: f64| {
-        let time = format_minute(ms);
-        let (hour, minutes) = time.split_once(':').unwrap_or_default();
-        match interval {
-            "day" => time.chars().take(10).collect(),
-            "half_hour" if minutes >= "30" => format!("{hour}:30"),
-            _ => format!("{hour}:00"),
-        }
-    };
-    // Shorter than an interval, so that a daylight-saving change skips none.
-    let step = DAY_MS / if interval == "day" { 2.0 } else { 48.0 };
-    let (since, until) = (time::parse_ms(&report.since), time::parse_ms(&report.until));
-    let times = (0..).map(|n| since + f64::from(n) * step).take_while(|at| *at < until);
-    let mut volumes: BTreeMap<_, _> = times.map(|at| (slot(at), (0, 0))).collect();
-    for item in report.queues.iter().flat_map(|queue| &queue.intervals) {
-        let sum = volumes.entry(slot(time::parse_ms(&item.start))).or_default();
-        *sum = (sum.0 + item.metrics.offered, sum.1 + item.metrics.answered);
-    }
-    volumes
+fn intervals(queue: &QueueSummary, calls: &Calls) -> AnyView {
+    let rows = queue.intervals.iter().enumerate().map(|(at, item)| Row {
+        label: interval_label(time::parse_ms(&item.start)),
+        metrics: item.metrics.clone(),
+        target_percent: queue.target_percent,
+        calls: calls.in_interval(&item.start, queue.intervals.get(at + 1).map(|next| &next.start)),
+    });
+    let rows = table(&rows.collect::<Vec<_>>(), &columns(t("时段", "Interval")), None);
+    view! { <Section title=t("分时段", "By interval")>{rows}</Section> }.into_any()
 }
 
 fn chart(report: &QueueReport) -> AnyView {
-    let interval = untrack(|| router::query_param("interval"));
-    let volumes = volumes(report, &interval);
-    let is_one_day = interval != "day"
-        && time::parse_ms(&report.until) - time::parse_ms(&report.since) <= DAY_MS;
-    let label_step = volumes.len().div_ceil(if theme::is_narrow() { 4 } else { 10 });
-    let data = volumes.iter().enumerate().map(|(index, (start, (offered, answered)))| {
-        let label = start
-            .get(if is_one_day { 11.. } else { 5.. })
-            .filter(|_| index % label_step == label_step / 2);
-        Bar {
-            label: label.unwrap_or_default().to_owned(),
-            tooltip: format!("{start}  {answered} / {offered}"),
-            total: *offered as f64,
-            filled: *answered as f64,
-        }
-    });
-    let peak = volumes.values().map(|(offered, _)| *offered).max();
-    let total = &report.total;
+    let intervals = report.queues.iter().flat_map(|queue| &queue.intervals);
+    let counts =
+        intervals.map(|item| (item.start.clone(), item.metrics.offered, item.metrics.answered));
     let outcomes = [
-        (Tone::Good, t("接听", "Answered"), total.answered),
-        (Tone::Bad, t("放弃", "Abandoned"), total.abandoned),
-        (Tone::Warn, t("溢出", "Overflowed"), total.diverted),
-        (Tone::Busy, t("预约回拨", "Call-backs"), total.call_backs),
+        (Tone::Good, t("接听", "Answered"), report.total.answered),
+        (Tone::Bad, t("放弃", "Abandoned"), report.total.abandoned),
+        (Tone::Warn, t("溢出", "Overflowed"), report.total.diverted),
+        (Tone::Busy, t("预约回呼", "Call-backs"), report.total.call_backs),
     ];
-    view! {
-        <div class="panel">
-            <header class="chart"><span class="num">{t("峰值 ", "Peak ")}{peak}</span><span class="key"><i></i>{t("进线", "offered")}<i class="part"></i>{t("接听", "answered")}</span></header>
-            {bar_chart(t("各时段进线量和接听量", "Offered and answered calls by interval"), data.collect())}
-            {breakdown_bar(outcomes.map(|(tone, label, count)| Slice { tone, label, count: count as u32 }).into())}
-        </div>
-    }
-    .into_any()
+    let outcomes = outcomes.map(|(tone, label, count)| Slice { tone, label, count: count as u32 });
+    let period = [report.since.clone(), report.until.clone()];
+    view! { <VolumeChart period counts=counts.collect() unit=t("进线", "Offered") outcomes=outcomes.into()/> }.into_any()
 }
 
 fn columns(first_title: &'static str) -> Vec<Column<Row>> {
     vec![
-        column(first_title, "num", |row: &Row| row.0.clone().into_any()),
-        column(t("进线", "Offered"), "num", |row| row.1.offered.into_any()),
-        column(t("接听", "Answered"), "num", |row| row.1.answered.into_any()),
-        column(t("放弃", "Abandoned"), "num", |row| row.1.abandoned.into_any()),
-        column(t("溢出", "Overflowed"), "num", |row| row.1.diverted.into_any()),
-        column(t("预约回拨", "Call-backs"), "num", |row| row.1.call_backs.into_any()),
-        column(t("服务水平", "Service level"), "num", |(_, metrics, target)| {
-            let level_text = percent(metrics.service_level);
-            match metrics.service_level.zip(*target) {
-                Some((level, target)) if level < f64::from(target) / 100.0 => {
-                    badge(Tone::Warn, &level_text)
-                }
-                Some(_) => badge(Tone::Good, &level_text),
-                None => level_text.into_any(),
-            }
+        column(first_title, "num", |row: &Row| row.label.clone().into_any()),
+        column(t("进线", "Offered"), "num", |row| row.count("any", row.metrics.offered)),
+        column(t("接听", "Answered"), "num", |row| row.count("answered", row.metrics.answered)),
+        column(t("放弃", "Abandoned"), "num", |row| {
+            row.count("abandoned", row.metrics.abandoned)
         }),
-        column(t("放弃率", "Abandon rate"), "num", |row| percent(row.1.abandon_rate).into_any()),
+        column(t("溢出", "Overflowed"), "num", |row| row.count("diverted", row.metrics.diverted)),
+        column(t("预约回呼", "Call-backs"), "num", |row| {
+            row.count("call_back", row.metrics.call_backs)
+        }),
+        column(t("服务水平", "Service level"), "num", Row::service_level),
+        column(t("放弃率", "Abandon rate"), "num", |row| {
+            percent(row.metrics.abandon_rate).into_any()
+        }),
         column(t("平均应答速度", "Avg. wait"), "num", |row| {
-            duration(row.1.average_speed_of_answer_ms).into_any()
+            duration(row.metrics.average_speed_of_answer_ms).into_any()
         }),
         column(t("平均处理时长", "Avg. handle"), "num", |row| {
-            duration(row.1.average_handle_ms).into_any()
+            duration(row.metrics.average_handle_ms).into_any()
         }),
     ]
 }
@@ -193,7 +166,8 @@ fn dispositions(queues: &[QueueSummary]) -> Option<AnyView> {
     let columns = [
         column(t("队列", "Queue"), "", |row: &[String; 3]| row[0].clone().into_any()),
         column(t("小结", "Disposition"), "", |row| row[1].clone().into_any()),
-        column(t("通话数", "Calls"), "num", |row| row[2].clone().into_any()),
+        column(t("次数", "Count"), "num", |row| row[2].clone().into_any()),
     ];
-    (!rows.is_empty()).then(|| section(t("通话小结", "Dispositions"), table(&rows, &columns, None)))
+    let rows = (!rows.is_empty()).then(|| table(&rows, &columns, None))?;
+    Some(view! { <Section title=t("通话小结", "Dispositions")>{rows}</Section> }.into_any())
 }

@@ -13,5 +13,6 @@ pub mod multipart;
 pub mod policy_check;
 pub(crate) mod store_call;
 pub mod trace_context;
+pub mod xlsx;
 
 pub(crate) use store_call::store_call;

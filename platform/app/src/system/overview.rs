@@ -1,5 +1,5 @@
-//! An account's dashboard: live calls, calls by hour, failing callbacks and recent failures. None
-//! of it counts CDRs.
+//! An account's dashboard: live calls, calls by hour, failing callbacks and recent failures.
+//! Automated calls come from stored counts, so a large batch does not slow it.
 
 use std::collections::HashSet;
 
@@ -9,6 +9,7 @@ use yunling_store::attempts::{self, AccountLoad};
 use yunling_store::cdrs::call_counts;
 use yunling_store::cdrs::call_counts::CallCount;
 use yunling_store::cdrs::calls::{CallFilter, Cdr};
+use yunling_store::centre::traffic;
 use yunling_store::deliveries::FailingUrl;
 use yunling_store::{PageRequest, RequestKind, TimeRange, deliveries};
 
@@ -30,17 +31,25 @@ pub struct Overview {
     pub live: AccountLoad,
     /// The account's concurrent call limit.
     pub max_calls: Option<u32>,
-    /// The requested hours, oldest first and ending with the current one. They are aligned to whole
-    /// hours in the account's zone.
-    pub hours: Vec<CallCount>,
-    /// Today so far, in the account's zone.
-    pub today: CallCount,
+    /// Every call, counted as for billing.
+    pub all: Traffic,
+    pub inbound: Traffic,
+    pub outbound: Traffic,
     /// Callbacks awaiting delivery; `None` without the scope to read them.
     pub pending: Option<u64>,
     /// URLs that have failing callbacks.
     pub failing: Vec<FailingUrl>,
     /// Newest first.
     pub recent_failures: Vec<RecentFailure>,
+}
+
+#[derive(Debug, Clone)]
+pub struct Traffic {
+    /// The requested hours, oldest first and ending with the current one. They are aligned to whole
+    /// hours in the account's zone.
+    pub hours: Vec<CallCount>,
+    /// Today so far, in the account's zone.
+    pub today: CallCount,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -71,8 +80,12 @@ pub async fn get_overview(
     let now = app.clock().now();
     let back_ms = i64::from(hours.clamp(1, MAX_HOURS) - 1) * HOUR_MS;
     let (first_hour, today) = (now.plus_ms(-back_ms).hour_start(zone), now.day_start(zone));
-    let range = TimeRange { from: Some(first_hour.min(today)), to: None };
-    let counts = call_counts::list(reader, account, range).await?;
+    let since = first_hour.min(today);
+    let range = TimeRange { from: Some(since), to: None };
+    let summarise = |counts: Vec<CallCount>| Traffic {
+        hours: by_hour(&counts, first_hour, now, zone),
+        today: sum(today, counts.iter().filter(|count| count.at >= today)),
+    };
     let (pending, failing) = match principal.scopes().includes(Scope::ReadDeliveries) {
         true => {
             let pending = deliveries::count_pending(reader, account, MAX_PENDING).await?;
@@ -86,8 +99,9 @@ pub async fn get_overview(
     Ok(Overview {
         live: attempts::account_load(reader, account).await?,
         max_calls: account_config.and_then(|account| account.limits.max_calls),
-        hours: by_hour(&counts, first_hour, now, zone),
-        today: sum(today, counts.iter().filter(|count| count.at >= today)),
+        all: summarise(call_counts::list(reader, account, range).await?),
+        inbound: summarise(traffic::inbound(reader, account, since).await?),
+        outbound: summarise(traffic::outbound(reader, account, since).await?),
         pending,
         failing,
         recent_failures: recent_failures(app, principal).await?,

@@ -40,21 +40,26 @@ impl FileHeaders<'_> {
             let range = format!("bytes {first}-{last}/{}", self.total_bytes);
             headers.insert(CONTENT_RANGE, HeaderValue::try_from(range).expect("digits are ASCII"));
         }
-        let ascii_name: String = self.name.chars().filter(char::is_ascii).collect();
-        let mut disposition =
-            format!("{}; filename=\"{}\"", self.disposition, ascii_name.trim_start_matches('_'));
-        if ascii_name != self.name {
-            // RFC 6266 §4.3
-            let encoded_name: String =
-                url::form_urlencoded::byte_serialize(self.name.as_bytes()).collect();
-            disposition
-                .push_str(&format!("; filename*=UTF-8''{}", encoded_name.replace('+', "%20")));
-        }
-        if let Ok(disposition) = HeaderValue::try_from(disposition) {
+        if let Ok(disposition) =
+            HeaderValue::try_from(content_disposition(self.disposition, self.name))
+        {
             headers.insert(CONTENT_DISPOSITION, disposition);
         }
         response
     }
+}
+
+/// Returns a `Content-Disposition` value for a file name in any script.
+pub(crate) fn content_disposition(kind: &str, name: &str) -> String {
+    let ascii_name: String =
+        name.chars().filter(|ch| matches!(ch, ' '..='~') && !matches!(ch, '"' | '\\')).collect();
+    let mut disposition = format!("{kind}; filename=\"{}\"", ascii_name.trim_start_matches('_'));
+    if ascii_name != name {
+        // RFC 6266 §4.3
+        let encoded_name: String = url::form_urlencoded::byte_serialize(name.as_bytes()).collect();
+        disposition.push_str(&format!("; filename*=UTF-8''{}", encoded_name.replace('+', "%20")));
+    }
+    disposition
 }
 
 /// Returns the OpenAPI descriptions of the 200 and 206 responses.

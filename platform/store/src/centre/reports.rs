@@ -14,6 +14,14 @@ use crate::db::{backend, compare};
 use crate::entity::centre::agent_period;
 use crate::{Cursor, Page, PageRequest, StoreError, TimeRange};
 
+/// The agent of leg `c` took or placed the call. Click-to-call legs have no role.
+pub(crate) const HANDLED_LEG: &str =
+    "c.answered_at IS NOT NULL AND COALESCE(c.role, 'handler') = 'handler'";
+/// The agent of leg `c` declined the call or let it ring out.
+pub(crate) const MISSED_LEG: &str = "c.role = 'offered' AND (c.cause IN ('no-answer', 'time-out') \
+    OR c.hangup_reason = 'requested' AND c.answered_at IS NULL AND c.queue IS NOT NULL \
+    OR c.sip_code = 603 OR c.ring_at IS NOT NULL AND c.sip_code >= 400 AND c.sip_code <> 487)";
+
 const SHORT_WAIT_MS: i64 = 5_000;
 const HANDLE_SUMS: &str = "CAST(SUM(talk_ms) AS BIGINT) AS talk_ms, \
     CAST(SUM(hold_ms) AS BIGINT) AS hold_ms, CAST(SUM(wrap_up_ms) AS BIGINT) AS wrap_up_ms";
@@ -99,16 +107,13 @@ pub async fn agents(
     let (account, since, until) = (account.as_str(), range.start.0, range.end.0);
     let mut agents = BTreeMap::<String, AgentTotals>::new();
 
-    // Click-to-call legs have no role.
-    let sql = "SELECT agent, \
-        COUNT(*) FILTER (WHERE answered_at IS NOT NULL AND COALESCE(role, 'handler') = 'handler'), \
-        COUNT(*) FILTER (WHERE role = 'offered' AND (cause IN ('no-answer', 'time-out') \
-            OR hangup_reason = 'requested' AND answered_at IS NULL AND queue IS NOT NULL \
-            OR sip_code = 603 OR ring_at IS NOT NULL AND sip_code >= 400 AND sip_code <> 487)) \
-        FROM \"call\" WHERE account = ? AND started_at >= ? AND started_at < ? \
-        AND agent IS NOT NULL GROUP BY agent";
+    let sql = format!(
+        "SELECT agent, COUNT(*) FILTER (WHERE {HANDLED_LEG}), COUNT(*) FILTER (WHERE {MISSED_LEG}) \
+         FROM \"call\" AS c WHERE account = ? AND started_at >= ? AND started_at < ? \
+         AND agent IS NOT NULL GROUP BY agent"
+    );
     for (agent, calls, missed) in
-        backend::query(connection, sql, values![account, since, until]).await?
+        backend::query(connection, &sql, values![account, since, until]).await?
     {
         agents.insert(agent, AgentTotals { calls, missed, ..AgentTotals::default() });
     }

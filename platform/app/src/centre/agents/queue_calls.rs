@@ -15,6 +15,7 @@ use crate::auth::{Dial, ReadCalls};
 use crate::compliance::{callee_caps, number_privacy};
 use crate::config::snapshot::{Account, Application};
 use crate::conversations::ownership;
+use crate::ports::Centre;
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::requests::policy_check;
 use crate::{App, AppError, Granted};
@@ -66,6 +67,25 @@ pub async fn submit(
     if let Some(earlier) = idempotent_request.find_replay().await? {
         return Ok(earlier);
     }
+    let (centre, call) = prepare(app, principal, params).await?;
+    let (account_id, stored) = (principal.account().clone(), call.clone());
+    let response = idempotent_request
+        .write(call.id.clone(), move |tx| {
+            Box::pin(async move { queue_calls::insert(tx, &account_id, &stored).await })
+        })
+        .await?;
+    if !response.replayed {
+        centre.add_queue_call(principal.account(), call);
+    }
+    Ok(response)
+}
+
+/// Validates a call. Once it is stored, it must be added to the returned centre.
+pub(crate) async fn prepare<'a>(
+    app: &'a App,
+    principal: &Granted<Dial>,
+    params: Params<'_>,
+) -> Result<(&'a dyn Centre, QueueCall), AppError> {
     app.ensure_accepting_requests()?;
     let (config, now) = (app.config(), app.clock().now());
     let account =
@@ -111,16 +131,7 @@ pub async fn submit(
         tries: 0,
         due_at: now,
     };
-    let (account_id, stored) = (account.id.clone(), call.clone());
-    let response = idempotent_request
-        .write(call.id.clone(), move |tx| {
-            Box::pin(async move { queue_calls::insert(tx, &account_id, &stored).await })
-        })
-        .await?;
-    if !response.replayed {
-        centre.add_queue_call(&account.id, call);
-    }
-    Ok(response)
+    Ok((centre, call))
 }
 
 /// Checks the do-not-call list and the caps, at submission and again before dialling.

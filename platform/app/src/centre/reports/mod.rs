@@ -1,10 +1,14 @@
-//! Historical queue, agent and usage reports.
+//! Inbound, queue, agent and usage reports, and the lists of waiting and missed callers.
 
 pub mod agents;
+pub mod inbound;
 mod metrics;
+pub mod missed_calls;
 pub mod queues;
 pub mod usage;
+pub mod waiting;
 mod window;
+mod workbooks;
 
 pub use metrics::QueueStats;
 pub use window::{Interval, Window};

@@ -24,6 +24,13 @@ pub struct MonthlyUsage {
     pub kinds: Vec<(String, Usage)>,
 }
 
+impl MonthlyUsage {
+    /// Such as `2026-11`.
+    pub fn month(&self) -> String {
+        format!("{}-{:02}", self.first_day.year(), self.first_day.month())
+    }
+}
+
 /// The usage of a month (`2026-11`; by default the current one) in the account's time zone.
 ///
 /// # Errors

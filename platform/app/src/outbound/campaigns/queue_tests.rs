@@ -75,6 +75,7 @@ async fn open(free: usize, waiting: usize) -> (World, Arc<OneQueue>) {
         queue,
         is_open: true,
         waiting,
+        callers: Vec::new(),
         longest_wait_ms: 0,
         to_dial: 0,
         on_duty: free,

@@ -269,9 +269,25 @@ pub struct QueueView {
     pub is_open: bool,
     /// Callers waiting on the phone.
     pub waiting: usize,
+    /// The first [`CallerView::MAX_PER_QUEUE`] of them, in queue order.
+    pub callers: Vec<CallerView>,
     pub longest_wait_ms: i64,
     /// Call-backs and other customers still to be dialled.
     pub to_dial: usize,
     pub on_duty: usize,
     pub free: usize,
+}
+
+/// A caller who is waiting in a queue.
+#[derive(Debug, Clone)]
+pub struct CallerView {
+    pub conversation: ConversationId,
+    /// In national form.
+    pub number: Option<String>,
+    pub since: Micros,
+    pub is_ringing: bool,
+}
+
+impl CallerView {
+    pub const MAX_PER_QUEUE: usize = 20;
 }

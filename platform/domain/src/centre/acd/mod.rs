@@ -18,8 +18,8 @@ use std::sync::Arc;
 
 use self::agent::AgentState;
 pub use self::messages::{
-    AcdEvent, AcdRequest, Activity, AgentView, Assignment, Decision, DialConditions, Effect, Exit,
-    QueueTicket, QueueView, Reason, Release, SignIn, StatusEvent,
+    AcdEvent, AcdRequest, Activity, AgentView, Assignment, CallerView, Decision, DialConditions,
+    Effect, Exit, QueueTicket, QueueView, Reason, Release, SignIn, StatusEvent,
 };
 use self::queue::{Match, QueueState};
 use crate::centre::operation::{Refused, StatusChange};
@@ -383,10 +383,17 @@ impl Acd {
                 queue.members.iter().filter(|(index, _)| predicate(&self.agents[*index])).count()
             };
             let waiting = queue.callers().count();
+            let callers = queue.callers().take(CallerView::MAX_PER_QUEUE).map(|entry| CallerView {
+                conversation: entry.id.clone(),
+                number: entry.ticket.caller.as_ref().map(|number| number.national().to_owned()),
+                since: entry.waiting_since,
+                is_ringing: !entry.offered_agents.is_empty(),
+            });
             QueueView {
                 queue: Arc::clone(&queue.config),
                 is_open: self.routing.is_open(&queue.config, now),
                 waiting,
+                callers: callers.collect(),
                 longest_wait_ms: queue
                     .callers()
                     .map(|entry| now.ms_since(entry.waiting_since))

@@ -14,3 +14,4 @@ pub(crate) mod query;
 pub(crate) mod schema_mismatch;
 pub(crate) mod spelling;
 pub(crate) mod url_warnings;
+pub(crate) mod xlsx_file;

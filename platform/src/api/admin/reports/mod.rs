@@ -1,5 +1,7 @@
-//! Queue and agent reports.
+//! Inbound, queue and agent reports.
 
+mod inbound;
+pub(crate) mod missed_calls;
 pub(crate) mod usage;
 mod view;
 
@@ -9,13 +11,15 @@ use poem_openapi::payload::Json;
 use poem_openapi::{Enum, OpenApi};
 use yunling_app::App;
 use yunling_app::auth::ReadCalls;
-use yunling_app::centre::reports::{Interval, agents, queues};
+use yunling_app::centre::reports::{self, Interval, agents, queues};
 
+use self::inbound::InboundReport;
 use self::view::{AgentHistory, AgentReport, QueueReport};
 use super::Problem;
 use super::conventions::csv_file::CsvFile;
 use super::conventions::principal::ScopedPrincipal;
 use super::conventions::query::{parse_page, parse_time_range};
+use super::conventions::xlsx_file::{FileLanguage, XlsxFile};
 use crate::api::tags::Tags;
 
 /// The length of a report's intervals, in the account's zone.
@@ -108,6 +112,102 @@ impl ReportsApi {
         Ok(CsvFile::from_text("queues.csv", &report.to_csv()))
     }
 
+    /// Download the queue report for Excel
+    ///
+    /// A localised workbook, with the report's limits. Requires the `calls:read` scope.
+    #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
+    #[oai(
+        path = "/api/v1/reports/queues.xlsx",
+        method = "get",
+        operation_id = "downloadQueueWorkbook",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn download_queue_workbook(
+        &self,
+        principal: ScopedPrincipal<ReadCalls>,
+        app: Data<&App>,
+        /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        since: Query<Option<String>>,
+        /// The exclusive end (RFC 3339). Default: now.
+        until: Query<Option<String>>,
+        /// Default: `hour`.
+        interval: Query<Option<ReportInterval>>,
+        /// Only this queue.
+        queue: Query<Option<String>>,
+        /// Default: `zh`.
+        language: Query<Option<FileLanguage>>,
+    ) -> Result<XlsxFile, Problem> {
+        let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
+        let interval = interval_or_default(interval.0);
+        let report =
+            queues::report(&app, &principal.0, range, interval, queue.0.as_deref()).await?;
+        Ok(report.to_xlsx(FileLanguage::or_default(language.0), interval).into())
+    }
+
+    /// Get the inbound report
+    ///
+    /// Outcomes of inbound calls by interval, hotline and last IVR step. Covers up to 366 days by
+    /// day, and 31 days otherwise. Requires the `calls:read` scope.
+    #[oai(
+        path = "/api/v1/reports/inbound",
+        method = "get",
+        operation_id = "getInboundReport",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn get_inbound_report(
+        &self,
+        principal: ScopedPrincipal<ReadCalls>,
+        app: Data<&App>,
+        /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        since: Query<Option<String>>,
+        /// The exclusive end (RFC 3339). Default: now.
+        until: Query<Option<String>>,
+        /// Default: `hour`.
+        interval: Query<Option<ReportInterval>>,
+        /// Only this flow.
+        flow: Query<Option<String>>,
+    ) -> Result<Json<InboundReport>, Problem> {
+        let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
+        let interval = interval_or_default(interval.0);
+        let report =
+            reports::inbound::report(&app, &principal.0, range, interval, flow.0.as_deref())
+                .await?;
+        Ok(Json(report.into()))
+    }
+
+    /// Download the inbound report for Excel
+    ///
+    /// A localised workbook, with the report's limits. Requires the `calls:read` scope.
+    #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
+    #[oai(
+        path = "/api/v1/reports/inbound.xlsx",
+        method = "get",
+        operation_id = "downloadInboundWorkbook",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn download_inbound_workbook(
+        &self,
+        principal: ScopedPrincipal<ReadCalls>,
+        app: Data<&App>,
+        /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        since: Query<Option<String>>,
+        /// The exclusive end (RFC 3339). Default: now.
+        until: Query<Option<String>>,
+        /// Default: `hour`.
+        interval: Query<Option<ReportInterval>>,
+        /// Only this flow.
+        flow: Query<Option<String>>,
+        /// Default: `zh`.
+        language: Query<Option<FileLanguage>>,
+    ) -> Result<XlsxFile, Problem> {
+        let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
+        let interval = interval_or_default(interval.0);
+        let report =
+            reports::inbound::report(&app, &principal.0, range, interval, flow.0.as_deref())
+                .await?;
+        Ok(report.to_xlsx(FileLanguage::or_default(language.0), interval).into())
+    }
+
     /// Get the agent report
     ///
     /// Calls, handle time and time in each activity, for up to 366 days. Requires the `calls:read`
@@ -154,6 +254,31 @@ impl ReportsApi {
             "agents.csv",
             &agents::report(&app, &principal.0, range).await?.to_csv(),
         ))
+    }
+
+    /// Download the agent report for Excel
+    ///
+    /// A localised workbook, with the report's limits. Requires the `calls:read` scope.
+    #[oai(
+        path = "/api/v1/reports/agents.xlsx",
+        method = "get",
+        operation_id = "downloadAgentWorkbook",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn download_agent_workbook(
+        &self,
+        principal: ScopedPrincipal<ReadCalls>,
+        app: Data<&App>,
+        /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        since: Query<Option<String>>,
+        /// The exclusive end (RFC 3339). Default: now.
+        until: Query<Option<String>>,
+        /// Default: `zh`.
+        language: Query<Option<FileLanguage>>,
+    ) -> Result<XlsxFile, Problem> {
+        let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
+        let report = agents::report(&app, &principal.0, range).await?;
+        Ok(report.to_xlsx(FileLanguage::or_default(language.0)).into())
     }
 
     /// List an agent's state history

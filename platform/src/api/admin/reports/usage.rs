@@ -12,6 +12,7 @@ use yunling_store::cdrs::call_counts::Usage;
 
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::principal::ScopedPrincipal;
+use crate::api::admin::conventions::xlsx_file::{FileLanguage, XlsxFile};
 use crate::api::tags::Tags;
 
 /// An account's usage in one calendar month.
@@ -128,12 +129,37 @@ impl UsageApi {
         let by_call_type =
             |(call_type, usage): (String, Usage)| CallTypeUsage { call_type, usage: usage.into() };
         Ok(Json(MonthlyUsage {
-            month: report.first_day.to_string().chars().take("2026-11".len()).collect(),
+            month: report.month(),
             zone: report.zone.name().to_owned(),
             total: report.total.into(),
             days: report.days.into_iter().map(by_day).collect(),
             applications: report.applications.into_iter().map(by_application).collect(),
             call_types: report.kinds.into_iter().map(by_call_type).collect(),
         }))
+    }
+
+    /// Download monthly usage for Excel
+    ///
+    /// A localised workbook, with the report's limits. Requires the `calls:read` scope.
+    #[oai(
+        path = "/api/v1/usage.xlsx",
+        method = "get",
+        operation_id = "downloadUsageWorkbook",
+        tag = "Tags::CallRecords"
+    )]
+    async fn download_usage_workbook(
+        &self,
+        principal: ScopedPrincipal<ReadCalls>,
+        app: Data<&App>,
+        /// A month in the account's time zone, such as `2026-11`. Default: the current month.
+        month: Query<Option<String>>,
+        /// Filter by application.
+        application: Query<Option<String>>,
+        /// Default: `zh`.
+        language: Query<Option<FileLanguage>>,
+    ) -> Result<XlsxFile, Problem> {
+        let (month, application) = (month.0.as_deref(), application.0.as_deref());
+        let report = usage::get_monthly_usage(&app, &principal.0, month, application).await?;
+        Ok(report.to_xlsx(&app, principal.0.account(), FileLanguage::or_default(language.0)).into())
     }
 }

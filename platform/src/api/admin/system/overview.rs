@@ -5,7 +5,7 @@ use poem_openapi::param::Query;
 use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
 use yunling_app::auth::ReadCalls;
-use yunling_app::system::overview::{MAX_HOURS, RecentFailure};
+use yunling_app::system::overview::{MAX_HOURS, RecentFailure, Traffic};
 use yunling_app::{App, AppError, system};
 use yunling_domain::Micros;
 use yunling_domain::error_code::BAD_PARAMETER;
@@ -31,6 +31,22 @@ struct Overview {
     callbacks: CallbackHealth,
     /// Recently failed conversations, newest first.
     lately: Vec<FailedConversation>,
+    inbound: CallTraffic,
+    outbound: CallTraffic,
+}
+
+/// The ended calls of one direction. Each conversation counts once. An inbound call is answered
+/// only if a person talked to the caller.
+#[derive(Debug, Object)]
+struct CallTraffic {
+    hours: Vec<CallHour>,
+    today: CallDay,
+}
+
+impl From<Traffic> for CallTraffic {
+    fn from(Traffic { hours, today }: Traffic) -> Self {
+        Self { hours: hours.into_iter().map(CallHour::from).collect(), today: today.into() }
+    }
 }
 
 /// Current call activity.
@@ -51,7 +67,7 @@ struct LiveLoad {
 struct CallHour {
     /// The start of the hour.
     at: String,
-    /// The number of call records. Each click-to-call leg counts as one.
+    /// Each click-to-call leg counts as one call, except under `outbound`.
     calls: u64,
     answered: u64,
     /// Total talk time, in seconds.
@@ -151,7 +167,7 @@ impl OverviewApi {
     /// Get the account overview
     ///
     /// Returns active calls, calls per hour, failing callbacks and recent failures with their reasons.
-    /// The response time does not depend on call volume. Requires the `calls:read` scope. Callbacks are
+    /// Use `inbound` and `outbound` for answer rates. Requires the `calls:read` scope. Callbacks are
     /// included only if the credential can read them.
     #[oai(
         path = "/api/v1/overview",
@@ -172,6 +188,7 @@ impl OverviewApi {
             return Err(AppError::field(BAD_PARAMETER, "hours", expected).into());
         }
         let overview = system::get_overview(&app, &principal.0, hours).await?;
+        let CallTraffic { hours, today } = overview.all.into();
         Ok(Json(Overview {
             live: LiveLoad {
                 conversations: overview.live.conversations,
@@ -179,8 +196,10 @@ impl OverviewApi {
                 max_calls: overview.max_calls,
                 queued: overview.live.queued,
             },
-            hours: overview.hours.into_iter().map(CallHour::from).collect(),
-            today: overview.today.into(),
+            hours,
+            today,
+            inbound: overview.inbound.into(),
+            outbound: overview.outbound.into(),
             callbacks: CallbackHealth {
                 pending: overview.pending,
                 failing: overview.failing.into_iter().map(FailingReceiver::from).collect(),
