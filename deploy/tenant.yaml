@@ -17,6 +17,7 @@ set: demo
 
 trunks:
   - name: carrier-a
+    # title: 北京联通                            # the name that the console shows
     # The carrier's address, with transport udp, tcp or tls (or sips:). A host name without a port is
     # resolved by SRV record, then with the transport's default port.
     uri: "sip:198.51.100.7:5060;transport=udp"
@@ -142,7 +143,7 @@ accounts:
     # schedules:
     #   - name: office
     #     hours: [{ days: [mon, tue, wed, thu, fri], from: "09:00", to: "18:00" }]
-    #     national_calendar: true                # also follow the operator's calls.national_calendar
+    #     national_calendar: true                # also follow the operator's national calendar
     #     special_days:
     #       - { from: "2027-02-05", to: "2027-02-11", title: 春节 }
     #       - { from: "2027-02-14", title: 调休, hours: [{ from: "09:00", to: "18:00" }] }
@@ -166,6 +167,9 @@ accounts:
     #     phone: browser                         # | sip (needs sip_password) | pstn (needs pstn_number)
     #     queues: { support: 1 }                 # first tier
     #     skills: { billing: 7 }
+    #
+    # skills:                                    # display names; a skill works without one
+    #   - { name: billing, title: 账单 }
     #
     # flows:
     #   - name: main

@@ -43,6 +43,8 @@ enum TrunkState {
 #[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct Trunk {
     name: String,
+    /// A display name.
+    title: Option<String>,
     /// The host and port, or only the host if the port comes from SRV records.
     address: String,
     /// `udp`, `tcp` or `tls`.
@@ -170,6 +172,7 @@ impl Trunk {
         let now = app.clock().now();
         Self {
             name: trunk.name.to_string(),
+            title: trunk.title.clone(),
             address: address(&trunk),
             transport: trunk.transport.as_str().to_owned(),
             enabled: trunk.enabled,

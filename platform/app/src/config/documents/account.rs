@@ -4,7 +4,7 @@ use super::schema::document;
 use super::secret_source::{SecretField, SecretSource};
 use super::{
     AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, FlowDoc, InboundNumberDoc,
-    MessageTemplateDoc, Positive, PronunciationDoc, QueueDoc, ScheduleDoc, Sid, UserDoc,
+    MessageTemplateDoc, Positive, PronunciationDoc, QueueDoc, ScheduleDoc, Sid, SkillDoc, UserDoc,
 };
 use crate::config::yaml::{Parsed, Text, Zone};
 use crate::secrets::PlainSecret;
@@ -74,6 +74,9 @@ document! {
         /// Its IVR flows.
         #[serde(default, skip_serializing)]
         pub flows: Vec<FlowDoc>,
+        /// The display names of its skills.
+        #[serde(default, skip_serializing)]
+        pub skills: Vec<SkillDoc>,
     }
 }
 

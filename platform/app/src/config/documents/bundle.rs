@@ -19,7 +19,7 @@ use super::{
     AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, DocumentFile,
     Fields, FlowDoc, InboundNumberDoc, MediaDoc, MediaName, MessageTemplateDoc, Name, Origin,
     PronunciationDoc, QueueDoc, Resource, ResourceKind, Role, RouteDoc, ScheduleDoc, SecretName,
-    Sid, TrunkDoc, UserDoc,
+    Sid, SkillDoc, TrunkDoc, UserDoc,
 };
 use crate::secrets::{PlainSecret, WebhookSecret};
 
@@ -228,6 +228,7 @@ fn identify(
             identified_as(&caller_id.number, &caller_id)
         }
         ResourceKind::CallerIdPool => identify_as::<CallerIdPoolDoc>(doc)?,
+        ResourceKind::Skill => identify_as::<SkillDoc>(doc)?,
         ResourceKind::Pronunciation => identify_as::<PronunciationDoc>(doc)?,
         ResourceKind::MessageTemplate => identify_as::<MessageTemplateDoc>(doc)?,
         ResourceKind::Schedule => identify_as::<ScheduleDoc>(doc)?,

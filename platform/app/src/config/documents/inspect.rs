@@ -5,7 +5,7 @@ use serde_yaml::{Mapping, Value};
 use super::{
     AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, Fields, FlowDoc,
     InboundNumberDoc, MediaDoc, MessageTemplateDoc, PronunciationDoc, QueueDoc, Reference,
-    ResourceKind, RouteDoc, ScheduleDoc, TrunkDoc, UserDoc,
+    ResourceKind, RouteDoc, ScheduleDoc, SkillDoc, TrunkDoc, UserDoc,
 };
 
 /// Returns a stored document's references. An unreadable document has none.
@@ -29,6 +29,7 @@ pub(crate) fn references(kind: ResourceKind, fields: &Fields) -> Vec<Reference> 
         | ResourceKind::Account
         | ResourceKind::User
         | ResourceKind::Application
+        | ResourceKind::Skill
         | ResourceKind::Pronunciation
         | ResourceKind::MessageTemplate
         | ResourceKind::Media => Vec::new(),
@@ -74,6 +75,7 @@ pub(crate) fn to_ordered_mapping(kind: ResourceKind, fields: &Fields) -> Result<
         ResourceKind::Agent => for_type::<AgentDoc>(fields),
         ResourceKind::Flow => for_type::<FlowDoc>(fields),
         ResourceKind::InboundNumber => for_type::<InboundNumberDoc>(fields),
+        ResourceKind::Skill => for_type::<SkillDoc>(fields),
         ResourceKind::Pronunciation => for_type::<PronunciationDoc>(fields),
         ResourceKind::MessageTemplate => for_type::<MessageTemplateDoc>(fields),
         ResourceKind::Media => for_type::<MediaDoc>(fields),

@@ -37,6 +37,7 @@ pub use centre::queue::{
 };
 pub use centre::say::SayDoc;
 pub use centre::schedule::{Hours, OpenHours, ScheduleDoc, SpecialDays, Weekday};
+pub use centre::skill::SkillDoc;
 pub(crate) use document::{Document, Reference};
 pub(crate) use inspect::{immediate_hops, references, to_ordered_mapping};
 pub(crate) use load::fields;

@@ -33,6 +33,8 @@ pub enum ResourceKind {
     MessageTemplate,
     /// Business hours.
     Schedule,
+    /// A skill's display name.
+    Skill,
     /// A contact centre queue.
     Queue,
     /// A contact centre agent.
@@ -64,6 +66,7 @@ impl ResourceKind {
             Self::Pronunciation => "pronunciations",
             Self::MessageTemplate => "message_templates",
             Self::Schedule => "schedules",
+            Self::Skill => "skills",
             Self::Queue => "queues",
             Self::Agent => "agents",
             Self::Flow => "flows",

@@ -15,7 +15,7 @@ use super::{
     CallerIdDoc, CallerIdPoolDoc, CertificateFingerprint, DestinationClass, DtmfKey, Email,
     FlowDoc, FromDomain, InboundNumberDoc, MediaDoc, MediaName, MessageTemplateDoc, Name,
     PhoneNumber, Positive, PronunciationDoc, QueueDoc, RegisterUser, RouteDoc, ScheduleDoc,
-    SecretField, Sid, StreamUrl, TrunkDoc, TrunkUri, UserDoc, WebOrigin, Within,
+    SecretField, Sid, SkillDoc, StreamUrl, TrunkDoc, TrunkUri, UserDoc, WebOrigin, Within,
 };
 use crate::config::settings::Cidr;
 use crate::config::yaml::{Parsed, Text, Zone};
@@ -38,6 +38,7 @@ pub fn schemas() -> Schemas {
         PronunciationDoc::schema,
         MessageTemplateDoc::schema,
         ScheduleDoc::schema,
+        SkillDoc::schema,
         QueueDoc::schema,
         AgentDoc::schema,
         FlowDoc::schema,

@@ -195,6 +195,7 @@ impl<'a> Children<'a> {
                 | ResourceKind::Account
                 | ResourceKind::User
                 | ResourceKind::Schedule
+                | ResourceKind::Skill
                 | ResourceKind::Queue
                 | ResourceKind::Flow
                 | ResourceKind::InboundNumber => {}
@@ -330,6 +331,7 @@ fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
     let register = register_as(&doc);
     Some(Trunk {
         name: doc.name.as_str().into(),
+        title: doc.title.as_ref().map(|title| title.as_str().to_owned()),
         host: doc.uri.host.clone(),
         port: doc.uri.port,
         transport: doc.uri.transport,

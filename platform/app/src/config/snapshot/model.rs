@@ -160,6 +160,7 @@ pub enum CredentialKind {
 #[derive(Debug, Clone)]
 pub struct Trunk {
     pub name: Arc<str>,
+    pub title: Option<String>,
     /// Host name or address, IPv6 without brackets.
     pub host: String,
     /// `None` uses the host's SRV records.

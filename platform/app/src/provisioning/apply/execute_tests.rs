@@ -225,6 +225,7 @@ async fn example_contact_centre_applies_unchanged() {
     let report = world.apply(&example_tenant()).await.unwrap();
     for kind in [
         ResourceKind::CallerIdPool,
+        ResourceKind::Skill,
         ResourceKind::Pronunciation,
         ResourceKind::MessageTemplate,
         ResourceKind::InboundNumber,

@@ -33,6 +33,7 @@ pub(super) const fn secrets_of(kind: ResourceKind) -> &'static [(SecretName, Sec
         ResourceKind::Route
         | ResourceKind::CallerId
         | ResourceKind::CallerIdPool
+        | ResourceKind::Skill
         | ResourceKind::Pronunciation
         | ResourceKind::MessageTemplate
         | ResourceKind::Schedule

@@ -25,6 +25,7 @@ const fn operator_only_fields(kind: ResourceKind) -> &'static [&'static str] {
         | ResourceKind::User
         | ResourceKind::Application
         | ResourceKind::CallerIdPool
+        | ResourceKind::Skill
         | ResourceKind::Pronunciation
         | ResourceKind::MessageTemplate
         | ResourceKind::Schedule

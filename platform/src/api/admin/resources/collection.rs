@@ -162,6 +162,9 @@ collections! {
     "/api/v1/queues" "queue" Account Queue ContactCentre false
         "Queue" "Queues" "a queue" "queues"
         "A queue holds callers until an agent is free. It defines the routing strategy, hold audio, maximum wait and overflow destinations.";
+    "/api/v1/skills" "skill" Account Skill ContactCentre false
+        "Skill" "Skills" "a skill" "skills"
+        "A skill's display name. Agents, queues and flows can also use a skill that has none.";
     "/api/v1/flows" "flow" Account Flow ContactCentre false
         "Flow" "Flows" "a flow" "flows"
         "A flow is an IVR made of linked steps that play messages and collect input. Unreachable steps and endless loops are rejected.";

@@ -1,7 +1,9 @@
 //! Tests of resource documents, media and text to speech.
 
 mod accounts;
+mod display_names;
 pub(crate) mod media;
+mod reference_tables;
 pub(crate) mod resource_limits;
 pub(crate) mod resources;
 pub(crate) mod speech;

@@ -8,3 +8,4 @@ pub(crate) mod inbound_number;
 pub(crate) mod queue;
 pub(crate) mod say;
 pub(crate) mod schedule;
+pub(crate) mod skill;

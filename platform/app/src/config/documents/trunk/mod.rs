@@ -19,6 +19,8 @@ document! {
     pub struct TrunkDoc {
         /// The name that caller IDs refer to.
         pub name: Parsed<Name>,
+        /// A display name.
+        pub title: Option<Parsed<Text<128>>>,
         /// The carrier's SIP URI.
         pub uri: Parsed<TrunkUri>,
         /// Maximum concurrent calls. Default: no limit.
