@@ -1,4 +1,4 @@
-// Fills in a document form (src/sheet/) by its schema, and reads back what it shows.
+// Fills in a document form (src/forms/) by its schema, and reads back what it shows.
 
 /** Every text, number and `true` in a document, by field name. */
 export const leaves = (value, path = "") => {
@@ -9,7 +9,7 @@ export const leaves = (value, path = "") => {
 
 /** What the controls hold, in the form of `leaves`. The type of a step or destination is not a value. */
 export const shown = (page) => page.locator(".sheet").evaluate((form) => {
-  const named = [...form.querySelectorAll("[name]")].filter((one) => one.name && one.ariaLabel === null && one.value !== "custom");
+  const named = [...form.querySelectorAll("[name]")].filter((one) => one.name && !one.closest(".one-of") && one.value !== "custom");
   const values = named.map((one) => [one.name, one.type === "checkbox" ? (one.checked ? "true" : "") : one.value]);
   const ticks = [...form.querySelectorAll(".field[data-field]")].flatMap((one) =>
     [...one.querySelectorAll(":checked")].map((box, n) => [`${one.dataset.field}[${n}]`, box.value]));
@@ -46,7 +46,7 @@ const enterDocument = async (given) => {
   const group = (path) => `[data-field="${path}"]`;
   const row = (path, n) => `${group(path)} > .items > li:nth-child(${n + 1})`;
   const addButton = (path) => `${group(path)} > header > button:not(.away)`;
-  const KEY = "> .bare :is(input, select)";
+  const KEY = "> .key :is(input, select)";
   const redraw = () => new Promise((done) => setTimeout(done));
   const find = async (selector, isReady = () => true) => {
     for (const end = Date.now() + 20_000; Date.now() < end; await redraw()) {
@@ -75,18 +75,25 @@ const enterDocument = async (given) => {
     await press(`${row(path, 0)} > .away`);
     await set(`${path}[${rows.length - 1}]`, item, rows.at(-1));
   };
+  // Steps are numbered as they are added. They name each other, so their fields wait until all exist.
+  const steps = async (path, item, named) => {
+    for (let count = 0; count <= Object.keys(named).length; count++) await press(addButton(path));
+    await set(`${path}.step-1`, item, Object.values(named).at(-1), false);
+    await press(`${row(path, 0)} > .away`);
+    for (const [key, value] of Object.entries(named)) await set(join(path, key), item, value);
+  };
   const map = async (path, item, named) => {
     const rows = Object.entries(named);
     // The last row's first name is that of a demo queue, because some maps take only queues.
-    for (const [n, [key, value]] of [rows.at(-1), ...rows.slice(0, -1), ["sales", rows[0][1]]].entries()) {
+    const spare = path.endsWith(".keys") ? "9" : "sales";
+    for (const [n, [key, value]] of [rows.at(-1), ...rows.slice(0, -1), [spare, rows[0][1]]].entries()) {
       await press(addButton(path));
       await enter(`${row(path, n)} ${KEY}`, key);
       await set(join(path, key), item, value, false);
     }
     await press(`${row(path, 0)} > .away`);
     await enter(`${row(path, rows.length - 1)} ${KEY}`, rows.at(-1)[0]);
-    // Steps name each other, so their fields wait until all have their names.
-    for (const [key, value] of path === "steps" ? rows : rows.slice(-1)) await set(join(path, key), item, value);
+    await set(join(path, rows.at(-1)[0]), item, rows.at(-1)[1]);
     const keys = all(`${group(path)} > .items > li ${KEY}`).map((one) => one.value);
     if (keys.join() !== Object.keys(named).join()) throw new Error(`${path} shows the names ${keys}`);
   };
@@ -113,7 +120,7 @@ const enterDocument = async (given) => {
       } else if (typeof item !== "object") {
         await set(at, property, inner, isDeep);
       } else if (isDeep) {
-        await (property.items ? list : map)(at, item, inner);
+        await (property.items ? list : at === "steps" ? steps : map)(at, item, inner);
         exercised.push(`${schema.name}.${name}`);
       }
     }

@@ -8,9 +8,11 @@ use serde_json::{Value, json};
 use yunling_console_pure as pure;
 
 use super::SchemaForm;
-use super::group::FieldProps;
+use super::group::{FieldProps, group_error};
+use super::references::ReferencePicker;
 use super::specs::{self, Widget};
 use crate::lang::t;
+use crate::pages::platform::calendar_switch::CalendarNote;
 use crate::time;
 
 /// The control that fits a schema.
@@ -25,15 +27,23 @@ pub(super) fn control(form: SchemaForm, schema: &Value, props: FieldProps) -> An
     let is_group = matches!(widget, Widget::Days) || kind == "array";
     let input = match widget {
         Widget::Days => checkboxes(form, &at, &value, specs::days()),
-        Widget::Reference(collection) => reference(form, &at, collection, required, default),
+        Widget::Reference(collection) => {
+            let at = at.clone();
+            view! { <ReferencePicker form at collection required default/> }.into_any()
+        }
         Widget::Audio => super::audio::picker(form, &at, required, default),
         Widget::Speech => super::speech::editor(form, &at, required),
         Widget::StepName => {
-            let steps = form.read("/steps").unwrap_or_default();
-            let steps = steps.as_object().into_iter().flat_map(|steps| steps.keys());
-            let steps = steps.map(|key| pure::row_name(key)).filter(|step| !step.is_empty());
-            let steps = steps.map(|step| (step.to_owned(), step.to_owned())).collect();
-            choice(form, &at, &value, steps, required, default)
+            let at = at.clone();
+            let steps = Memo::new(move |_| {
+                form.document.track();
+                form.steps()
+            });
+            (move || {
+                let value = form.read(&at).unwrap_or_default();
+                choice(form, &at, &value, steps.get(), required, default)
+            })
+            .into_any()
         }
         Widget::Choice(values) => {
             choice(form, &at, &value, localised_options(values), required, default)
@@ -48,16 +58,26 @@ pub(super) fn control(form: SchemaForm, schema: &Value, props: FieldProps) -> An
             let values = items["enum"].as_array().into_iter().flatten();
             checkboxes(form, &at, &value, values.filter_map(enum_option).collect())
         }
-        _ if kind == "boolean" => {
-            let switch = switch(form, &at, &value, default == "true");
-            return labelled(form, at, label, hint, true, switch);
+        _ if matches!(at.as_str(), "/national_calendar" | "/nationalCalendar") => {
+            return view! { <CalendarSwitch form at label hint/> }.into_any();
         }
+        _ if kind == "boolean" => switch(form, &at, default == "true", false.into()),
         _ => text_input(form, schema, &at, &value, widget, required, default),
     };
     if is_group {
-        return view! { <div class="field" role="group" data-field=pure::field_path(&at) aria-label=label.clone()><span class="label">{label.clone()}</span>{input}<small>{note}</small></div> }.into_any();
+        return view! { <div class="field" role="group" data-field=pure::field_path(&at) aria-label=label.clone()><span class="label">{label.clone()}</span>{input}<small>{note}{group_error(form, at.clone())}</small></div> }.into_any();
     }
-    labelled(form, at, label, hint, required, input)
+    labelled(form, at, label, hint, required && kind != "boolean", input)
+}
+
+/// Cannot be switched on while the platform has no national calendar.
+#[component]
+fn CalendarSwitch(form: SchemaForm, at: String, label: String, hint: String) -> impl IntoView {
+    let (pointer, missing) = (at.clone(), RwSignal::new(false));
+    let is_on =
+        Signal::derive(move || form.document.read().pointer(&pointer) == Some(&json!(true)));
+    let switch = switch(form, &at, false, Signal::derive(move || missing.get() && !is_on.get()));
+    view! { <div class="calendar-switch">{labelled(form, at, label, hint, false, switch)}<CalendarNote on=is_on missing/></div> }
 }
 
 /// "Default: …", or nothing if there is none.
@@ -69,13 +89,14 @@ pub(super) fn default_text(default: &str) -> String {
 }
 
 /// Switching back to the default leaves the field out of the document.
-fn switch(form: SchemaForm, at: &str, value: &Value, default: bool) -> AnyView {
+fn switch(form: SchemaForm, at: &str, default: bool, disabled: Signal<bool>) -> AnyView {
+    let value = form.read(at).unwrap_or_default();
     let (pointer, is_on) = (at.to_owned(), value.as_bool().unwrap_or(default));
     let toggle = move |event| {
         let is_on = event_target_checked(&event);
         form.put(&pointer, (is_on != default).then_some(json!(is_on)));
     };
-    view! { <input type="checkbox" role="switch" name=pure::field_path(at) prop:checked=is_on on:change=toggle/> }
+    view! { <input type="checkbox" role="switch" name=pure::field_path(at) prop:checked=is_on disabled=move || disabled.get() on:change=toggle/> }
         .into_any()
 }
 
@@ -100,13 +121,12 @@ pub(super) fn labelled(
     required: bool,
     control: AnyView,
 ) -> AnyView {
-    let optional = (!required).then(|| view! { <i>{t("可选", "optional")}</i> });
     let help = move || match form.field_error(&at) {
         Some(error) => view! { <small class="wrong" role="alert">{error}</small> }.into_any(),
         None => view! { <small>{hint.clone()}</small> }.into_any(),
     };
     // The label wraps the control, because a JSON pointer is not a good element ID.
-    view! { <div class="field"><label><span>{label}{optional}</span>{control}</label>{help}</div> }
+    view! { <div class="field"><label><span class:required=required>{label}</span>{control}</label>{help}</div> }
         .into_any()
 }
 
@@ -142,6 +162,8 @@ pub(super) fn text_input(
         let value = match widget {
             _ if text.is_empty() => None,
             Widget::DateTime => time::from_input(text).map(Value::String),
+            Widget::SipUri => Some(json!(pure::fields::sip_uri(text))),
+            Widget::Time => Some(json!(format!("{:0>5}", text.replace('：', ":")))),
             _ if is_number => Some(serde_json::from_str(text).unwrap_or_else(|_| json!(text))),
             _ => Some(json!(text)),
         };
@@ -154,12 +176,14 @@ pub(super) fn text_input(
     let example = match widget {
         Widget::Example(example) => example,
         Widget::Time => "09:00",
+        Widget::SipUri => "198.51.100.7:5060",
+        Widget::Identifier => t("留空则自动生成", "Generated if empty"),
         Widget::TimeZone => "Asia/Shanghai",
         _ if is_secret && !form.is_new => t("留空则不修改", "Leave empty to keep"),
         _ => "",
     };
     let class =
-        if example.starts_with("http") || example.starts_with("sip:") { "long" } else { "" };
+        if example.starts_with("http") || matches!(widget, Widget::SipUri) { "long" } else { "" };
     let example = if default.is_empty() { example.to_owned() } else { default_text(default) };
     let suggested = suggestions(widget);
     let list = (!suggested.is_empty()).then(|| format!("values-{name}"));
@@ -167,7 +191,11 @@ pub(super) fn text_input(
         let options = suggested.into_iter().map(|value| view! { <option value=value></option> });
         view! { <datalist id=id>{options.collect_view()}</datalist> }
     });
-    let pattern = matches!(widget, Widget::Time).then_some("([01][0-9]|2[0-4]):[0-5][0-9]");
+    let pattern = match widget {
+        Widget::Time => Some("([01]?[0-9]|2[0-4])[:：][0-5][0-9]"),
+        // Spaces alone would be saved as nothing.
+        _ => required.then_some(r".*\S.*"),
+    };
     let autofill = if is_secret { "new-password" } else { "off" };
     view! {
         <input type=kind class=class list=list name=name prop:value=displayed_value required=required placeholder=example pattern=pattern
@@ -178,7 +206,7 @@ pub(super) fn text_input(
     .into_any()
 }
 
-fn choice(
+pub(super) fn choice(
     form: SchemaForm,
     at: &str,
     value: &Value,
@@ -227,76 +255,6 @@ pub(super) fn select(
     .into_any()
 }
 
-/// A drop-down of a collection's resources, or a text field if the user cannot list them.
-fn reference(
-    form: SchemaForm,
-    at: &str,
-    collection: &'static str,
-    required: bool,
-    default: &'static str,
-) -> AnyView {
-    let (at, resources) = (at.to_owned(), form.reference_list(collection));
-    (move || {
-        // Preserve a value that was set while the list was loading.
-        let mut value = form.read(&at).unwrap_or_default();
-        if resources.failure().is_some() {
-            let schema = json!({ "type": "string" });
-            return text_input(form, &schema, &at, &value, Widget::Auto, required, default);
-        }
-        let options = reference_options(resources.get());
-        let preselects = required && matches!(collection, "trunk-documents" | "applications");
-        if let ([(only, _)], true) = (options.as_slice(), preselects && value.is_null()) {
-            value = json!(only);
-            form.put(&at, Some(value.clone()));
-        }
-        choice(form, &at, &value, options, required, default)
-    })
-    .into_any()
-}
-
-pub(super) fn reference_options(resources: Option<super::ReferenceList>) -> Vec<(String, String)> {
-    let resources = resources.unwrap_or_default().resources.into_iter();
-    let options = resources.map(|resource| {
-        let name =
-            ["name", "title"].iter().filter_map(|field| resource.document.get(*field)?.as_str());
-        let name = name.filter(|name| *name != resource.key).last().map(str::to_owned);
-        let label = match name {
-            Some(name) if resource.key.len() > 20 => name,
-            Some(name) => format!("{name} · {}", resource.key),
-            None => resource.key.clone(),
-        };
-        (resource.key, label)
-    });
-    options.collect()
-}
-
-/// The input for a map row's name. `taken_names` holds the names of the other rows.
-pub(super) fn key_input(
-    form: SchemaForm,
-    key: String,
-    taken_names: Vec<String>,
-    widget: Widget,
-    label: &'static str,
-    rename: impl Fn(String) + Clone + Send + Sync + 'static,
-) -> AnyView {
-    if let Widget::Reference(collection) = widget {
-        let resources = form.reference_list(collection);
-        let dropdown = move || {
-            let rename = rename.clone();
-            let mut unused_options = reference_options(resources.get());
-            unused_options.retain(|(name, _)| !taken_names.contains(name));
-            select(String::new(), &json!(key), unused_options, true, "", rename)
-        };
-        return view! { <label><span class="sr-only">{label}</span>{dropdown}</label> }.into_any();
-    }
-    let error =
-        (!key.is_empty() && taken_names.contains(&key)).then(|| t("名称重复", "Duplicate name"));
-    let message = error.map(|error| view! { <small class="wrong" role="alert">{error}</small> });
-    // A pattern that never matches prevents the form from being submitted.
-    view! { <label><span class="sr-only">{label}</span><input type="text" required prop:value=key pattern=error.map(|_| "(?!)") title=error placeholder=label autocomplete="off" spellcheck="false" on:change=move |event| rename(event_target_value(&event))/></label>{message} }
-        .into_any()
-}
-
 /// A checkbox for each option of a multi-value field.
 fn checkboxes(
     form: SchemaForm,
@@ -329,7 +287,7 @@ fn checkboxes(
     view! { <span class="ticks">{boxes.collect_view()}</span> }.into_any()
 }
 
-fn localised_options(
+pub(super) fn localised_options(
     values: &[(&'static str, &'static str, &'static str)],
 ) -> Vec<(String, String)> {
     values.iter().map(|(value, zh, en)| ((*value).to_owned(), t(zh, en).to_owned())).collect()

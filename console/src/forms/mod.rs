@@ -3,7 +3,11 @@
 
 mod audio;
 mod control;
+mod errors;
 mod group;
+mod map;
+mod references;
+mod sections;
 mod specs;
 mod speech;
 mod summary;
@@ -11,9 +15,11 @@ mod summary;
 use std::sync::{Arc, OnceLock};
 
 use leptos::prelude::*;
+use references::ReferenceList;
 use serde::Deserialize;
 use serde_json::{Map, Value};
-pub use specs::{content_label, default, labels, value_label};
+pub use specs::{content_label, field_label, labels, value_label};
+pub use summary::ChangeTable;
 use yunling_console_pure as pure;
 
 use crate::api::Request;
@@ -55,18 +61,14 @@ impl ApiDescription {
             None => ("", schema),
         }
     }
-}
 
-/// The resources that a reference field can choose from.
-#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
-struct ReferenceList {
-    resources: Vec<ReferenceItem>,
-}
-
-#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
-struct ReferenceItem {
-    key: String,
-    document: Map<String, Value>,
+    /// The object of a field that is either a preset or an object.
+    fn custom_variant<'a>(&'a self, schema: &'a Value) -> Option<(&'a str, &'a Value)> {
+        schema["oneOf"][0]["enum"].is_array().then(|| match self.resolve(&schema["oneOf"][1]) {
+            ("", inline) => ("DialPrefix", inline),
+            named => named,
+        })
+    }
 }
 
 /// A form and the document that it edits.
@@ -78,6 +80,8 @@ pub struct SchemaForm {
     description: StoredValue<Arc<ApiDescription>>,
     reference_lists: StoredValue<Vec<(&'static str, Load<ReferenceList>)>>,
     owner: StoredValue<Owner>,
+    /// The document's schema, once the form is rendered.
+    schema: StoredValue<&'static str>,
     mutation: Mutation,
     /// Results of live validation: field and message.
     problems: RwSignal<Vec<(String, String)>>,
@@ -99,7 +103,8 @@ impl SchemaForm {
         hidden: &'static str,
         is_new: bool,
     ) -> Self {
-        Self {
+        let form = Self {
+            schema: StoredValue::new(""),
             document: RwSignal::new(document),
             revision: RwSignal::new(0),
             description: StoredValue::new(description),
@@ -110,16 +115,20 @@ impl SchemaForm {
             hidden,
             is_new,
             shows_advanced: StoredValue::new(false),
-        }
+        };
+        form.handle_failures();
+        form
     }
 
     /// Renders the fields of a schema.
     pub fn view(self, schema: &'static str) -> AnyView {
+        self.schema.set_value(schema);
         self.view_at(serde_json::json!({ "$ref": schema }), String::new())
     }
 
     /// Renders only the given space-separated fields of a schema.
     pub fn view_fields(self, name: &'static str, fields: &'static str) -> AnyView {
+        self.schema.set_value(name);
         let description = self.description.get_value();
         let mut schema = description.components.schemas.get(name).cloned().unwrap_or_default();
         if let Some(Value::Object(properties)) = schema.get_mut("properties") {
@@ -128,13 +137,14 @@ impl SchemaForm {
         }
         let fields = move || {
             self.revision.track();
-            group::fields(self, name, &schema, "")
+            sections::fields(self, name, &schema, "")
         };
         view! { <div class="sheet">{fields}</div> }.into_any()
     }
 
-    /// The fields of one property of a schema, whose value is at `at` in the document.
+    /// The fields of one property of a schema, whose value is at `at` in a flow.
     pub fn view_property(self, schema: &str, property: &str, at: String) -> AnyView {
+        self.schema.set_value("FlowDocument");
         let description = self.description.get_value();
         let schema = description.components.schemas.get(schema).unwrap_or(&Value::Null);
         self.view_at(schema["properties"][property].clone(), at)
@@ -145,7 +155,7 @@ impl SchemaForm {
             self.revision.track();
             let description = self.description.get_value();
             let (name, resolved) = description.resolve(&schema);
-            group::fields(self, name, resolved, &at)
+            sections::fields(self, name, resolved, &at)
         };
         view! { <div class="sheet">{fields}</div> }.into_any()
     }
@@ -184,7 +194,8 @@ impl SchemaForm {
         self.document.with_untracked(|document| document.pointer(at).cloned())
     }
 
-    fn put(self, at: &str, value: Option<Value>) {
+    /// Sets a field without re-rendering the form.
+    pub fn put(self, at: &str, value: Option<Value>) {
         self.document.update(|document| pure::set_input(document, at, value));
     }
 
@@ -192,29 +203,5 @@ impl SchemaForm {
     pub fn reshape(self, change: impl FnOnce(&mut Value)) {
         self.document.update(change);
         self.revision.update(|count| *count += 1);
-    }
-
-    /// The validation or API error for the field at a pointer, tracked.
-    fn field_error(self, at: &str) -> Option<String> {
-        let field = pure::field_path(at);
-        if let Some((_, message)) = self.problems.read().iter().find(|(at, _)| *at == field) {
-            return Some(message.clone());
-        }
-        let failure = self.mutation.failure()?;
-        (failure.problem.field.as_deref() == Some(&field)).then(|| failure.message())
-    }
-
-    /// The resources of a collection, loaded once per form.
-    fn reference_list(self, collection: &'static str) -> Load<ReferenceList> {
-        let cached = self.reference_lists.with_value(|lists| {
-            lists.iter().find(|(name, _)| *name == collection).map(|(_, list)| *list)
-        });
-        cached.unwrap_or_else(|| {
-            let make_request =
-                move || Request::to("GET", &format!("/api/v1/{collection}")).param("limit", "500");
-            let list = self.owner.get_value().with(|| load(make_request));
-            self.reference_lists.update_value(|lists| lists.push((collection, list)));
-            list
-        })
     }
 }

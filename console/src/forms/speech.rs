@@ -51,7 +51,7 @@ fn templates(form: SchemaForm, at: &str) -> AnyView {
         });
     };
     (move || {
-        let template_options = super::control::reference_options(list.get());
+        let template_options = form.options("message-templates");
         let label = t("从模板复制…", "Copy from a template…");
         (!template_options.is_empty()).then(|| {
             let options = template_options.into_iter().map(|(name, title)| view! { <option value=name>{title}</option> });

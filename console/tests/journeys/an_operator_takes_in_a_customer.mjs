@@ -2,10 +2,10 @@
 // customer, and lends it a number.
 import assert from "node:assert/strict";
 
-export default async ({ operator, open, signIn, picture }) => {
-  const page = await open({ width: 1366, height: 800 });
+export default async ({ go, operator, open, signIn, picture }) => {
+  const page = await open();
   await signIn(page, operator);
-  await page.getByRole("link", { name: "线路", exact: true }).click();
+  await go(page, "线路");
   const trunk = page.getByRole("row").filter({ hasText: "carrier-a" });
   await trunk.getByText("正常").waitFor();
   await trunk.getByRole("button", { name: "停止新呼叫" }).click();
@@ -13,11 +13,16 @@ export default async ({ operator, open, signIn, picture }) => {
   await trunk.getByText("正常").waitFor();
   await picture(page, "operator-trunks");
 
-  await page.getByRole("link", { name: "账号管理" }).click();
+  await go(page, "账号管理");
   await page.getByRole("link", { name: "新建" }).first().click();
+  for (const blank of ["", "  "]) {
+    await page.getByLabel("名称").fill(blank);
+    assert.equal(await page.locator(".form").evaluate((form) => form.checkValidity()), false, "an account needs a name");
+  }
   await page.getByLabel("名称").fill("新客户");
   await page.getByRole("button", { name: "新建" }).click();
   // Its token is shown this once.
+  assert.match(await page.locator(".one-time-secret dt").innerText(), /账号令牌/);
   await picture(page, "operator-account-made");
   await page.getByRole("link", { name: "继续" }).click();
   await page.getByRole("heading", { name: "新客户" }).waitFor();
@@ -30,7 +35,7 @@ export default async ({ operator, open, signIn, picture }) => {
   assert.equal(await nav.getByRole("heading").first().innerText(), "平台");
   assert.ok(await nav.evaluate((list) => list.scrollHeight <= list.clientHeight), "the navigation needs no scrolling");
 
-  await page.getByRole("link", { name: "显示号码", exact: true }).click();
+  await go(page, "显示号码");
   await page.getByRole("link", { name: "新建" }).first().click();
   await page.getByRole("tab", { name: "YAML" }).click();
   const file = page.getByLabel("文件");

@@ -2,10 +2,10 @@
 // finds the way back out.
 import assert from "node:assert/strict";
 
-export default async ({ open, signIn, picture }) => {
+export default async ({ go, open, signIn, picture }) => {
   const page = await open();
   await signIn(page);
-  await page.getByRole("link", { name: "子账号" }).click();
+  await go(page, "子账号");
   await page.getByRole("link", { name: "新建" }).first().click();
   await page.getByLabel("名称").fill("分店");
   await page.getByLabel("时区").fill("Asia/Urumqi");
@@ -19,10 +19,10 @@ export default async ({ open, signIn, picture }) => {
   await place.getByText("分店").waitFor();
   await page.getByRole("heading", { name: "概览" }).waitFor();
   await picture(page, "sub-account");
-  await page.getByRole("link", { name: "应用", exact: true }).click();
+  await go(page, "应用");
   await page.getByText("暂无数据").waitFor();
 
-  await page.getByRole("link", { name: "用户", exact: true }).click();
+  await go(page, "用户");
   await page.getByRole("button", { name: "邀请" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByLabel("邮箱").fill("shop@example.com");
@@ -38,6 +38,6 @@ export default async ({ open, signIn, picture }) => {
   await place.getByRole("button", { name: "离开" }).click();
   await page.getByRole("heading", { name: "子账号", level: 1 }).waitFor();
   assert.equal(await place.count(), 0);
-  await page.getByRole("link", { name: "应用", exact: true }).click();
+  await go(page, "应用");
   await page.locator("a.row").first().waitFor();
 };

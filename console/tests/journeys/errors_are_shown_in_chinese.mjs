@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 // Two English words in a row. Identifiers, lists of them and commands do not match.
 const ENGLISH = /(?<![\w./-])(?!yunling )[A-Za-z][a-z]+ [a-z]{2,}(?![\w./-])|If-(None-)?Match|\/api\/v1/;
 
-export default async ({ api, application, open, owner, signIn, reveal, picture }) => {
+export default async ({ go, api, application, open, owner, signIn, reveal, picture }) => {
   const page = await open({ refusals: [400, 401, 409, 412, 422] });
   const button = (name, within = page) => within.getByRole("button", { name, exact: true });
   const field = (name) => page.locator(`[name="${name}"]`);
@@ -23,7 +23,7 @@ export default async ({ api, application, open, owner, signIn, reveal, picture }
   await shows("password", /密码.*(错误|不正确)/);
   await signIn(page);
 
-  await page.getByRole("link", { name: "试一试" }).click();
+  await go(page, "试一试");
   const dial = async (number) => {
     await page.getByLabel("被叫号码").fill(number);
     await button("拨打").click();
@@ -47,15 +47,29 @@ export default async ({ api, application, open, owner, signIn, reveal, picture }
   await shows("url", "应为以 http:// 或 https:// 开头的地址");
 
   await page.goto("/media");
-  await button("添加").first().click();
-  await field("file").setInputFiles(file("hello.wav", "%PDF-1.7\n".repeat(20)));
-  await button("保存", page.getByRole("dialog")).click();
+  await button("上传").click();
+  await page.getByLabel("选择语音文件").setInputFiles(file("hello.wav", "%PDF-1.7\n".repeat(20)));
   await shows("upload", "不支持此文件（PDF 文档）");
 
   await page.goto("/queues/~new");
-  await field("name").fill("support");
+  await field("title").fill((await api("/api/v1/queues/support")).document.title);
   await button("新建").click();
   await shows("duplicate", "该名称已被使用");
+  await field("title").fill("投诉");
+  await page.getByText("高级设置").click();
+  await field("name").fill("support");
+  await button("新建").click();
+  await shows("duplicate-identifier", "“support”已被使用");
+  await field("name").fill("");
+  await button("添加", page.getByRole("group", { name: "排队播报" })).click();
+  await button("新建").click();
+  await shows("missing-field", /^排队播报 1：请填写“播放”$/);
+
+  await page.goto("/agents/1003");
+  await field("phone").selectOption("普通电话");
+  await field("pstn_number").fill("");
+  await button("预览并保存").click();
+  await shows("dependent-field", /^使用普通电话需要设置电话号码$/);
 
   await page.goto("/queues/support");
   await page.getByRole("tab", { name: "YAML" }).click();
@@ -71,7 +85,7 @@ export default async ({ api, application, open, owner, signIn, reveal, picture }
   }
 
   await page.goto("/flows/hotline");
-  await button("menu").click();
+  await page.locator(".node", { hasText: "主菜单" }).click();
   await field("steps.menu.menu.times").fill("99");
   await shows("flow", /应为 1 到 \d+ 的整数/);
 

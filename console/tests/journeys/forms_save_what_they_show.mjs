@@ -2,6 +2,9 @@
 import assert from "node:assert/strict";
 import { fill, leaves, repeated, shown } from "../sheet.mjs";
 
+// Previews, live validation and new skills are not the form's own request.
+const isSubmission = (answer) => answer.request().method() !== "GET" && !/preview$|flow-validations|\/skills\//.test(answer.url());
+const submitButton = (page) => page.locator(".form button[type=submit], .flow-tools .main");
 const values = (inputs) => inputs.evaluateAll((all) => all.map((input) => input.value));
 const add = (group) => group.getByRole("button", { name: "添加" }).first().click();
 const removeFirst = (group) => group.getByRole("button", { name: "移除" }).first().click();
@@ -11,20 +14,20 @@ export default async (world) => {
   await everyForm(world);
 };
 
-const byHand = async ({ api, open, signIn, picture }) => {
+const byHand = async ({ api, go, open, signIn, picture }) => {
   const page = await open();
   await signIn(page);
   const group = (name) => page.getByRole("group", { name, exact: true });
   const field = (name) => page.locator(`[name="${name}"]`);
   const submit = async () => {
-    const sent = page.waitForResponse((answer) => answer.request().method() !== "GET");
-    await page.locator(".form button[type=submit]").click();
+    const sent = page.waitForResponse(isSubmission);
+    await submitButton(page).click();
     const answer = await sent;
     assert.ok(answer.ok(), await answer.text());
     return answer.json();
   };
 
-  await page.getByRole("link", { name: "外呼任务" }).first().click();
+  await go(page, "外呼任务");
   await page.getByRole("link", { name: "新建任务" }).first().click();
   await field("name").fill("rows");
   await field("appid").selectOption({ index: 1 });
@@ -48,55 +51,52 @@ const byHand = async ({ api, open, signIn, picture }) => {
   assert.deepEqual(definition.contents.map(({ type, content }) => [type, content]), [["money", "222"]]);
   assert.deepEqual(definition.windows, [{ days: ["tue"], from: "18:00", to: "20:00" }]);
 
-  await page.goto("/agents");
-  await page.getByRole("link", { name: "新建" }).first().click();
+  await page.goto("/agents/~new");
   await field("number").fill("2001");
-  const skills = group("技能").locator("input");
-  for (const [n, [name, level]] of [["support", "1"], ["sales", "3"], ["sales", "7"]].entries()) {
+  const [skills, levels] = [group("技能").locator(".key :is(select, input)"), group("技能").getByLabel("熟练度")];
+  for (const [n, [name, level]] of [["support", "2"], ["sales", "3"], ["sales", "7"]].entries()) {
     await add(group("技能"));
-    assert.deepEqual((await values(skills)).slice(2 * n), ["", ""]);
-    await skills.nth(2 * n).fill(name);
-    await skills.nth(2 * n + 1).fill(level);
+    assert.deepEqual([await skills.nth(n).inputValue(), await levels.nth(n).inputValue()], ["", "1"]);
+    await skills.nth(n).selectOption("新建技能…");
+    await page.getByPlaceholder("新技能的名称").fill(name);
+    await levels.nth(n).fill(level);
   }
   await page.getByText("名称重复").first().waitFor();
   assert.equal(await page.locator(".form").evaluate((form) => form.checkValidity()), false);
   await picture(page, "form-duplicate-row");
-  await skills.nth(4).fill("billing");
+  await skills.nth(2).fill("billing");
   await page.keyboard.press("Tab");
   await page.keyboard.type("7");
-  await skills.nth(3).fill("");
+  await levels.nth(1).fill("");
   await removeFirst(group("技能"));
-  assert.deepEqual(await values(skills), ["sales", "", "billing", "7"]);
-  await skills.nth(1).fill("3");
+  assert.deepEqual(await values(group("技能").locator("select, input")), ["sales", "", "billing", "7"]);
+  await levels.first().fill("3");
   await submit();
   assert.deepEqual((await api("/api/v1/agents/2001")).document.skills, { billing: 7, sales: 3 });
 
   await page.goto("/flows/~new?tab=form");
-  await field("name").fill("rows");
-  const steps = group("步骤").locator("> ul > li > .bare input");
-  for (const [n, [name, kind]] of [["menu", "menu"], ["bye", "hang_up"]].entries()) {
+  await field("title").fill("rows");
+  for (const [step, title, kind] of [["step-1", "菜单", "menu"], ["step-2", "再见", "hang_up"]]) {
     await add(group("步骤"));
-    await steps.nth(n).fill(name);
-    await steps.nth(n).blur();
-    await page.locator("select[aria-label=类型]").nth(n).selectOption(kind);
+    await field(`steps.${step}.title`).fill(title);
+    await field(`steps.${step}`).selectOption(kind);
   }
-  await add(group("播放").first());
-  await field("steps.menu.menu.say[0].type").selectOption("digits");
-  await field("steps.menu.menu.say[0].content").fill("1");
-  await field("steps.menu.menu.otherwise").selectOption("bye");
-  await add(group("按键"));
-  await group("按键").locator("select").selectOption("bye");
-  await group("按键").locator("input").fill("1");
-  await page.keyboard.press("Tab");
-  await steps.first().fill("q");
-  await steps.first().blur();
-  await field("start").selectOption("q");
-  assert.deepEqual(await values(steps), ["q", "bye"]);
+  const part = (name) => page.locator(`[data-field="steps.step-1.menu.${name}"]`);
+  if (!(await part("say").getByRole("listitem").count())) await add(part("say"));
+  await field("steps.step-1.menu.say[0].type").selectOption("digits");
+  await field("steps.step-1.menu.say[0].content").fill("1");
+  await field("steps.step-1.menu.otherwise").selectOption("再见");
+  await add(part("keys"));
+  await part("keys").getByLabel("转到").selectOption("再见");
+  await part("keys").getByLabel("按键").selectOption("1");
+  await field("steps.step-1.title").fill("主菜单");
+  await field("start").selectOption("主菜单");
+  assert.deepEqual(await values(group("步骤").locator("[name$=title]")), ["主菜单", "再见"]);
   await picture(page, "form-flow");
   await submit();
   assert.deepEqual((await api("/api/v1/flows/rows")).document.steps, {
-    q: { menu: { say: [{ type: "digits", content: "1" }], keys: { 1: "bye" }, otherwise: "bye" } },
-    bye: { hang_up: {} },
+    "step-1": { title: "主菜单", menu: { say: [{ type: "digits", content: "1" }], keys: { 1: "step-2" }, otherwise: "step-2" } },
+    "step-2": { title: "再见", hang_up: {} },
   });
 };
 
@@ -106,7 +106,7 @@ const [MORNING, EVENING] = [{ from: "09:00", to: "12:00" }, { from: "18:00", to:
 const WEEK = [{ days: ["mon"], ...MORNING }, { days: ["tue", "wed"], ...EVENING }];
 
 // Each list and map of each form. The schemas say which there are, so a new one fails until it is added here.
-const everyForm = async ({ url, api, application, operator, open, signIn, picture }) => {
+const everyForm = async ({ url, api, application, go, operator, open, signIn, picture }) => {
   const page = await open();
   await signIn(page, operator);
   const { schemas } = (await api("/openapi.json")).components;
@@ -127,8 +127,8 @@ const everyForm = async ({ url, api, application, operator, open, signIn, pictur
     const onScreen = ours(await shown(page));
     assert.deepEqual(onScreen, Object.fromEntries(leaves(wanted)), `${schema} on the screen`);
     await picture(page, `form-${schema}`);
-    const sent = page.waitForResponse((answer) => answer.request().method() !== "GET" && !answer.url().endsWith("preview"));
-    await page.locator(".form button[type=submit]").click();
+    const sent = page.waitForResponse(isSubmission);
+    await submitButton(page).click();
     await confirm();
     const answer = await sent;
     const body = await answer.json();
@@ -148,13 +148,13 @@ const everyForm = async ({ url, api, application, operator, open, signIn, pictur
   const { uri } = (await (await carrier).json()).document;
   await page.locator(".sheet").waitFor();
   const trunk = await create("trunk-documents", "TrunkDocument", {
-    name: "rows", uri, enabled: false, number_format: { prefix: "9" }, session_timer: { interval_s: 600, min_s: 120 },
+    name: "rows", title: "多行", uri, enabled: false, number_format: { prefix: "9" }, session_timer: { interval_s: 600, min_s: 120 },
     accept_from: ["198.51.100.0/24", "203.0.113.0/24"], media_from: ["198.51.100.0/25", "203.0.113.0/25"], codecs: ["pcmu"],
   });
   assert.equal(trunk.document.enabled, false);
   const trunks = ["rows", "carrier-a"];
   await create("routes", "RouteDocument", { prefix: "+86139", trunks });
-  await page.getByRole("link", { name: "账号管理" }).click();
+  await go(page, "账号管理");
   await page.getByRole("row").filter({ hasText: "正常" }).getByRole("button", { name: "进入" }).click();
   await page.getByRole("heading", { name: "概览" }).waitFor();
 
@@ -162,31 +162,33 @@ const everyForm = async ({ url, api, application, operator, open, signIn, pictur
   const applications = [(await create("applications", "ApplicationDocument", { name: "rows", origins })).key, application];
   await create("caller-ids", "CallerIdDocument", { number: "01080001009", applications, trunks });
   const numbers = ["01080001009", "01080001001"];
-  await create("caller-id-pools", "CallerIdPoolDocument", { name: "rows", numbers, sticky: true });
+  await create("caller-id-pools", "CallerIdPoolDocument", { name: "rows", title: "多行", numbers, sticky: true });
   await create("schedules", "ScheduleDocument", {
-    name: "rows", hours: WEEK, special_days: [{ from: "2031-10-01", hours: [MORNING, EVENING] }, { from: "2031-10-08" }],
+    name: "rows", title: "多行", hours: WEEK, special_days: [{ from: "2031-10-01", hours: [MORNING, EVENING] }, { from: "2031-10-08" }],
   });
-  const skills = { billing: 7, english: 3 };
+  const skills = { billing: 7, support: 3 };
   await create("queues", "QueueDocument", {
-    name: "rows", application, skills, welcome: SAY, announcements: [{ after_s: 10, say: SAY }, { after_s: 40, say: SHORT }],
+    name: "rows", title: "多行", application, skills, welcome: SAY, announcements: [{ after_s: 10, say: SAY }, { after_s: 40, say: SHORT }],
     agent_hears: SAY, call_back: { after_s: 60, key: "1", say: SAY }, dispositions: ["成交", "再联系"],
   });
   await create("agents", "AgentDocument", { number: "2002", queues: { support: 1, rows: 2 }, skills, applications });
   await create("inbound-numbers", "InboundNumberDocument", { number: "01080002009", application, to: { queue: "rows" }, trunks });
+  // `fill` adds and removes step-1.
+  const [hello, menu, code, bot, sort, ask, wait, mail, bye] = Array.from({ length: 9 }, (_, n) => `step-${n + 2}`);
   await create("flows", "FlowDocument", {
-    name: "every-step", application,
+    name: "every-step", title: "全部步骤", application,
     steps: {
-      hello: { play: { say: SAY, next: "menu" } },
-      menu: { menu: { say: SHORT, keys: { 1: "code", 2: "wait" }, wrong_key: SHORT, otherwise: "bye" } },
-      code: { collect: { say: SHORT, keep_as: "code", next: "sort", otherwise: "bot" } },
-      bot: { stream: { url: `${url.replace("http", "ws")}/bot`, parameters: { lang: "zh", line: "1" }, next: ["wait", "mail"], otherwise: "bye" } },
-      sort: { choose: { by: "code", cases: { "1*": "ask", "2*": "wait" }, otherwise: "bye" } },
-      ask: { ask: { url: `${url}/dev/inbox/ask`, next: ["wait", "mail"], otherwise: "bye" } },
-      wait: { queue: { queue: "rows", skills } },
-      mail: { voicemail: { say: SHORT } },
-      bye: { hang_up: { say: SHORT } },
+      [hello]: { play: { say: SAY, next: menu }, title: "hello" },
+      [menu]: { menu: { say: SHORT, keys: { 1: code, 2: wait }, wrong_key: SHORT, otherwise: bye }, title: "menu" },
+      [code]: { collect: { say: SHORT, keep_as: "code", next: sort, otherwise: bot }, title: "code" },
+      [bot]: { stream: { url: `${url.replace("http", "ws")}/bot`, parameters: { lang: "zh", line: "1" }, next: [wait, mail], otherwise: bye }, title: "bot" },
+      [sort]: { choose: { by: "code", cases: { "1*": ask, "2*": wait }, otherwise: bye }, title: "sort" },
+      [ask]: { ask: { url: `${url}/dev/inbox/ask`, next: [wait, mail], otherwise: bye }, title: "ask" },
+      [wait]: { queue: { queue: "rows", skills }, title: "wait" },
+      [mail]: { voicemail: { say: SHORT }, title: "mail" },
+      [bye]: { hang_up: { say: SHORT }, title: "bye" },
     },
-    start: "hello",
+    start: hello,
   });
 
   await visit("/campaigns/~new");

@@ -1,10 +1,10 @@
 // An agent is made as a form, changed, and shown the change before it is made; its file says the same.
 import assert from "node:assert/strict";
 
-export default async ({ application, open, signIn, until, picture }) => {
+export default async ({ go, application, open, signIn, until, picture }) => {
   const page = await open();
   await signIn(page);
-  await page.getByRole("link", { name: "坐席", exact: true }).click();
+  await go(page, "坐席");
   await page.getByRole("link", { name: "新建" }).first().click();
   await page.getByLabel("坐席工号").fill("2001");
   await page.getByLabel("姓名").fill("李雷");

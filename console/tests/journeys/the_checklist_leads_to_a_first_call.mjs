@@ -17,12 +17,13 @@ export default async ({ open, signIn, picture }) => {
   const isComplete = () => page.locator(".form").evaluate((form) => form.checkValidity());
 
   await next(0);
-  await page.getByLabel("标识").fill("carrier");
-  await page.getByLabel("地址", { exact: true }).fill(TRUNK);
+  await page.getByLabel("名称").fill("北京联通");
+  await page.getByLabel("地址", { exact: true }).fill(TRUNK.replace("sip:", ""));
   assert.ok(await page.getByRole("switch", { name: "启用" }).isChecked());
   await picture(page, "setup-trunk");
   await create();
 
+  await page.locator(".checklist").getByText("北京联通").waitFor();
   await next(1);
   await page.getByLabel("名称").fill("第一位客户");
   await create();
@@ -31,11 +32,11 @@ export default async ({ open, signIn, picture }) => {
   await next(2);
   await page.getByLabel("号码", { exact: true }).fill("01080001001");
   const trunk = page.locator('[name="trunks[0]"]');
-  await trunk.locator("option", { hasText: "carrier" }).waitFor({ state: "attached" });
-  assert.equal(await trunk.inputValue(), "carrier", "the only trunk is preselected");
+  await trunk.locator("option", { hasText: "北京联通" }).waitFor({ state: "attached" });
+  assert.equal(await trunk.locator(":checked").innerText(), "北京联通", "the only trunk is preselected");
   await trunk.selectOption("");
   assert.equal(await isComplete(), false, "a caller ID needs a trunk");
-  await trunk.selectOption("carrier");
+  await trunk.selectOption("北京联通");
   await picture(page, "setup-caller-id");
   await create();
 
@@ -59,6 +60,7 @@ export default async ({ open, signIn, picture }) => {
   // Progress comes from the server, so another browser sees it too.
   const other = await open({ lang: "en-GB", width: 1366, height: 800 });
   await signIn(other, operator);
+  await other.goto("/setup");
   await other.getByText("5 / 5").waitFor();
   await picture(other, "setup-done-en");
 };

@@ -1,6 +1,6 @@
 //! Field specs for accounts, users, applications and numbers.
 
-use super::{FieldSpec, Widget, field};
+use super::{FieldSpec, GENERAL, IDENTIFIER, TITLE, Widget, field, section};
 
 const URL: Widget = Widget::Example("https://");
 pub(super) const ROLES: Widget = Widget::Choice(&[
@@ -16,53 +16,66 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
         "ApplicationDocument" => {
             const {
                 &[
+                GENERAL,
                 field("sid", "APPID", "APPID"),
                 field("name", "名称", "Name").required(),
+                section("回调", "Callbacks").hint("不对接业务系统时可留空。", "Leave empty unless you integrate your own system."),
                 field("notice_url", "通知结果回调地址", "Result callback URL").widget(URL),
                 field("cdr_url", "话单回调地址", "CDR callback URL").widget(URL),
                 field("status_url", "状态回调地址", "Status callback URL").widget(URL),
                 field("recording_url", "录音回调地址", "Recording callback URL").widget(URL),
                 field("inbound_url", "呼入路由地址", "Inbound routing URL").hint("呼入号码未设置去向时，由该地址决定。", "Routes calls to inbound numbers that have no destination.").widget(URL),
                 field("agent_url", "坐席事件回调地址", "Agent events URL").hint("接收坐席的状态和通话事件。", "Receives agents' status and call events.").widget(URL),
+                section("通话", "Calls"),
                 field("record_agent_calls", "坐席通话录音", "Record agent calls").hint("适用于呼叫转移和不经队列的坐席通话，默认录音。", "For forwarded calls and agent calls outside queues. Default: yes."),
                 field("origins", "允许的网页来源", "Allowed origins")
                     .hint("使用浏览器令牌拨号的网页来源，例如 https://crm.example.com。", "Origins of pages that dial with browser tokens, such as https://crm.example.com.")
                     .widget(URL),
                 field("destinations", "允许呼叫的号码类型", "Allowed destinations").hint("默认为手机和固话。", "Default: mobile and landline numbers."),
+                section("录音", "Recordings"),
                 field("recording_keep_days", "录音保留天数", "Recording retention (days)").advanced(),
                 field("recording_link_s", "录音链接有效期（秒）", "Recording link expiry (seconds)").advanced(),
+                section("接口", "API"),
                 field("semantic_status", "失败时返回 HTTP 错误状态码", "Use HTTP error status codes").hint("默认与接口文档一致，始终返回 200。", "Default: always 200, as in the interface specification.").advanced(),
                 field("answerime", "回调中包含 answerime", "Include answerime in callbacks").hint("兼容文档示例中的拼写。", "For compatibility with the spelling in the specification's example.").advanced(),
-                field("webhook_secret", "签名密钥", "Signing secret").hint("留空则自动生成，之后可轮换。", "Leave empty to generate one. You can rotate it later.").create_only(),
+                field("webhook_secret", "签名密钥", "Signing secret").hint("留空则自动生成，之后可轮换。", "Leave empty to generate one. You can rotate it later.").create_only().advanced(),
             ]
             }
         }
         "CallerIdDocument" => {
             const {
                 &[
-                    field("number", "号码", "Number"),
-                    field("applications", "可用的应用", "Allowed applications")
-                        .hint("默认为全部应用。", "Default: all applications.")
-                        .widget(Widget::Reference("applications")),
+                    GENERAL,
+                    field("number", "号码", "Number")
+                        .hint("固话请带区号。", "Include a landline's area code."),
                     field("position", "优先级", "Priority").hint(
                         "从 0 开始，数值最小的是应用的默认显示号码。",
                         "Starts at 0. The lowest value is the application's default caller ID.",
                     ),
+                    section("使用范围", "Where it is used"),
                     field("trunks", "线路", "Trunks")
-                        .hint("按顺序尝试。", "Tried in this order.")
+                        .hint("外呼时按顺序尝试。", "Outbound calls try them in this order.")
                         .required()
                         .widget(Widget::Reference("trunk-documents")),
+                    field("applications", "可用的应用", "Allowed applications")
+                        .hint("默认为全部应用。", "Default: all applications.")
+                        .widget(Widget::Reference("applications")),
                 ]
             }
         }
         "CallerIdPoolDocument" => {
             const {
                 &[
-                    field("name", "标识", "Name"),
-                    field("title", "名称", "Display name"),
-                    field("numbers", "号码", "Numbers").widget(Widget::Reference("caller-ids")),
+                    GENERAL,
+                    TITLE,
+                    IDENTIFIER,
+                    field("numbers", "号码", "Numbers")
+                        .widget(Widget::Reference("caller-ids"))
+                        .required(),
+                    section("选号规则", "Selection"),
                     field("rotate", "轮换使用", "Rotate numbers"),
-                    field("sticky", "同一被叫固定显示", "Sticky caller ID"),
+                    field("sticky", "同一被叫固定显示", "Sticky caller ID")
+                        .hint("客户每次看到同一个号码。", "A callee always sees the same number."),
                     field("local_presence", "优先使用被叫归属地号码", "Local presence"),
                     field("rest", "接通率过低时暂停使用", "Pause on low answer rate"),
                 ]
@@ -80,7 +93,9 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
         "InboundNumberDocument" => {
             const {
                 &[
-                    field("number", "号码", "Number"),
+                    GENERAL,
+                    field("number", "号码", "Number")
+                        .hint("固话请带区号。", "Include a landline's area code."),
                     field("name", "名称", "Name"),
                     field("application", "应用", "Application")
                         .hint(
@@ -88,32 +103,42 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                             "Receives the callbacks and call records of inbound calls.",
                         )
                         .widget(Widget::Reference("applications")),
+                    section("来电处理", "Incoming calls"),
                     field("to", "来电去向", "Destination").hint(
-                        "未设置时，由应用的呼入路由地址决定。",
-                        "If not set, the application's inbound routing URL decides.",
+                        "未选择时，询问应用的呼入路由地址。",
+                        "If not set, the application's inbound routing URL is asked.",
                     ),
+                    field("trunks", "线路", "Trunks")
+                        .hint(
+                            "只接受这些线路的来电，默认为全部线路。",
+                            "Accepts calls only from these trunks. Default: all.",
+                        )
+                        .widget(Widget::Reference("trunk-documents")),
+                    section("号码显示", "Number display"),
                     field("caller_id_pool", "外呼号码池", "Caller ID pool")
                         .hint(
                             "转接外线时使用，默认显示本号码。",
-                            "For outgoing legs. Default: this number.",
+                            "For transfers to outside numbers. Default: this number.",
                         )
                         .widget(Widget::Reference("caller-id-pools")),
-                    field("mask_numbers", "主叫号码脱敏", "Mask caller numbers").hint(
-                        "用于回调、事件和话单，默认不脱敏。",
-                        "In callbacks, events and records. Default: no.",
-                    ),
-                    field("trunks", "线路", "Trunks").widget(Widget::Reference("trunk-documents")),
+                    field("mask_numbers", "主叫号码脱敏", "Mask caller numbers")
+                        .hint("用于回调、事件和话单。", "In callbacks, events and call records."),
                 ]
             }
         }
         "AccountDocument" => {
             const {
                 &[
+                    GENERAL,
                     field("sid", "AccountSid", "AccountSid"),
-                    field("name", "名称", "Name"),
+                    field("name", "名称", "Name").required(),
                     field("zone", "时区", "Time zone").widget(Widget::TimeZone),
                     field("status", "状态", "Status"),
+                    section("用量与数据", "Usage and data"),
+                    field("cdr_keep_days", "话单保留天数", "Call record retention (days)")
+                        .hint("留空则永久保留。", "Leave empty to keep them indefinitely."),
                     field("limits", "限额", "Limits"),
+                    section("访问权限", "Access"),
                     field("parent", "上级账号", "Parent account")
                         .hint(
                             "上级账号的所有者也可管理本账号。",
@@ -121,11 +146,10 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                         )
                         .widget(Widget::Reference("accounts"))
                         .advanced(),
-                    field("cdr_keep_days", "话单保留天数", "Call record retention (days)")
-                        .hint("留空则永久保留。", "Leave empty to keep them indefinitely."),
-                    field("token", "AccountToken", "AccountToken")
+                    field("token", "账号令牌（AccountToken）", "AccountToken")
                         .hint("留空则自动生成。", "Leave empty to generate one.")
-                        .create_only(),
+                        .create_only()
+                        .advanced(),
                 ]
             }
         }

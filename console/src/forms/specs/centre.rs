@@ -1,79 +1,125 @@
 //! Field specs for agents, queues, business hours and prompts.
 
-use super::{CONTENT_TYPES, FieldSpec, LANGUAGES, Widget, field};
+use super::{
+    CONTENT_TYPES, FieldSpec, GENERAL, IDENTIFIER, LANGUAGES, REQUIRED_SKILLS, SKILL, TITLE,
+    Widget, field, section,
+};
+
+const QUEUE_TIERS: Widget = Widget::Map(&[
+    field("", "队列", "Queue").widget(Widget::Reference("queues")),
+    field("", "梯队", "Tier"),
+]);
+const SKILL_LEVELS: Widget = Widget::Map(&[SKILL, field("", "熟练度", "Level")]);
 
 pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
     match schema {
         "AgentDocument" => {
             const {
                 &[
-                field("number", "坐席工号", "Agent number"),
-                field("name", "姓名", "Name"),
-                field("queues", "队列", "Queues").hint("数字表示梯队，越小越优先。第 1 梯队无人空闲时才分配给第 2 梯队。", "The number is the agent's tier. Tier 2 gets calls only when no tier 1 agent is available."),
-                field("skills", "技能", "Skills").hint("1 到 10，10 最熟练。", "Proficiency from 1 (lowest) to 10 (highest)."),
-                field("phone", "接听方式", "Phone type"),
-                field("pstn_number", "普通电话号码", "PSTN phone number"),
-                field("reached_off_duty", "签出后转接到普通电话", "Forward to PSTN phone when signed out"),
-                field("auto_answer", "自动接听", "Auto-answer").advanced(),
-                field("caller_id", "外呼显示号码", "Outbound caller ID").widget(Widget::Reference("caller-ids")).advanced(),
-                field("caller_id_pool", "外呼号码池", "Caller ID pool").hint("优先于外呼显示号码。", "Takes precedence over the caller ID.").widget(Widget::Reference("caller-id-pools")).advanced(),
-                field("applications", "应用", "Applications").widget(Widget::Reference("applications")).advanced(),
-                field("user", "控制台用户", "Console user").widget(Widget::Example("name@example.com")).advanced(),
-                field("password", "电话条密码", "Phone bar password").advanced(),
-                field("sip_password", "SIP 话机密码", "SIP phone password").advanced(),
-            ]
+                    GENERAL,
+                    field("number", "坐席工号", "Agent number").hint(
+                        "2 到 12 位数字，用于登录和内线呼叫。",
+                        "2 to 12 digits, for sign-in and internal calls.",
+                    ),
+                    field("name", "姓名", "Name"),
+                    field("user", "关联用户", "Linked user")
+                        .hint(
+                            "该用户以此坐席的身份使用工作台。",
+                            "This user works as the agent at the desk.",
+                        )
+                        .widget(Widget::Reference("users")),
+                    section("来电分配", "Routing"),
+                    field("queues", "所属队列", "Queues")
+                        .hint(
+                            "第 1 梯队无人空闲时，才分配给第 2 梯队。",
+                            "Tier 2 gets calls only when no tier 1 agent is available.",
+                        )
+                        .widget(QUEUE_TIERS),
+                    field("skills", "技能", "Skills")
+                        .hint(
+                            "熟练度为 1 到 10，10 最熟练。",
+                            "Levels go from 1 (lowest) to 10 (highest).",
+                        )
+                        .widget(SKILL_LEVELS),
+                    section("接听电话", "Phone"),
+                    field("phone", "接听方式", "Phone type")
+                        .hint("网页电话只需电脑和耳麦。", "The web phone needs only a headset."),
+                    field("sip_password", "SIP 话机密码", "SIP phone password")
+                        .hint("使用 SIP 话机时必填。", "Required for a SIP phone."),
+                    field("pstn_number", "普通电话号码", "PSTN phone number").hint(
+                        "手机或固话，使用普通电话时必填。",
+                        "A mobile or landline. Required for a PSTN phone.",
+                    ),
+                    field("auto_answer", "自动接听", "Auto-answer")
+                        .hint("提示音后直接接通。", "Connects after a tone."),
+                    field(
+                        "reached_off_duty",
+                        "签出后转接到普通电话",
+                        "Use PSTN phone when signed out",
+                    ),
+                    section("外呼", "Outbound calls"),
+                    field("caller_id", "外呼显示号码", "Outbound caller ID")
+                        .widget(Widget::Reference("caller-ids"))
+                        .advanced(),
+                    field("caller_id_pool", "外呼号码池", "Caller ID pool")
+                        .hint("优先于外呼显示号码。", "Takes precedence over the caller ID.")
+                        .widget(Widget::Reference("caller-id-pools"))
+                        .advanced(),
+                    section("业务系统集成", "Integration"),
+                    field("password", "电话条密码", "Phone bar password")
+                        .hint(
+                            "仅用于嵌入业务系统的电话条。",
+                            "Only for a phone bar in your own system.",
+                        )
+                        .advanced(),
+                    field("applications", "应用", "Applications")
+                        .widget(Widget::Reference("applications"))
+                        .advanced(),
+                ]
             }
         }
         "QueueDocument" => {
             const {
                 &[
-                    field("name", "标识", "Name"),
-                    field("title", "名称", "Display name"),
-                    field("strategy", "分配策略", "Routing strategy"),
-                    field("priority", "优先级", "Priority")
-                        .hint(
-                            "1 到 10，数值越大越优先。",
-                            "1 to 10. Higher values are served first.",
-                        )
-                        .advanced(),
-                    field("schedule", "工作时间", "Business hours")
-                        .widget(Widget::Reference("schedules")),
-                    field("ring_s", "振铃超时（秒）", "Ring timeout (seconds)"),
-                    field("wrap_up_s", "话后整理时长（秒）", "Wrap-up time (seconds)"),
-                    field(
-                        "pause_after_missed",
-                        "自动置忙的漏接次数",
-                        "Missed calls before auto-pause",
-                    )
-                    .advanced(),
-                    field("same_agent_days", "优先上次坐席（天）", "Last-agent routing (days)")
-                        .advanced(),
-                    field("skills", "所需技能", "Required skills"),
-                    field(
-                        "any_skill_after_s",
-                        "放宽技能要求的等待时长（秒）",
-                        "Ignore skills after (seconds)",
-                    )
-                    .advanced(),
-                    field("application", "语音文件所属应用", "Application for audio files")
-                        .widget(Widget::Reference("applications")),
-                    field("welcome", "欢迎语", "Greeting"),
+                    GENERAL,
+                    TITLE,
+                    field("record", "通话录音", "Record calls"),
+                    section("来电分配", "Routing"),
+                    field("strategy", "分配策略", "Routing strategy").hint("多名坐席空闲时，先分配给谁。", "Who gets the call when several agents are available."),
+                    field("ring_s", "振铃超时（秒）", "Ring timeout (seconds)").hint("超时未接则改呼下一名坐席。", "The next agent is tried after this."),
+                    field("wrap_up_s", "话后整理时长（秒）", "Wrap-up time (seconds)").hint("挂机后这段时间内不分配来电。", "An agent gets no calls for this long after each one."),
+                    section("非工作时间", "Closed hours"),
+                    field("schedule", "工作时间", "Business hours").widget(Widget::Reference("schedules")),
+                    field("when_closed", "非工作时间转到", "Outside business hours"),
+                    section("排队语音", "What callers hear"),
+                    field("application", "语音文件所属应用", "Application for audio files").hint("从该应用的语音文件中选择。", "Audio files come from its library.").widget(Widget::Reference("applications")),
                     field("music", "等待音乐", "Hold music").widget(Widget::Audio),
-                    field("announcements", "排队播报", "Queue announcements"),
-                    field("agent_hears", "坐席接听提示音", "Agent whisper").advanced(),
+                    field("welcome", "欢迎语", "Greeting").hint("进入队列时播放一次。", "Played once, on entering the queue."),
+                    field("announcements", "排队播报", "Queue announcements").hint("等待期间播放。可用 {position} 播报排位，用 {wait_min} 播报预计等待的分钟数。", "Played during the wait. {position} is the caller's place, and {wait_min} the expected wait in minutes."),
+                    section("溢出处理", "Overflow").hint("如需留言，请转到含留言步骤的语音导航。", "For voicemail, choose a flow with a voicemail step."),
                     field("max_waiting", "最大排队人数", "Max queue length"),
                     field("when_full", "队列已满时转到", "When the queue is full"),
-                    field("max_wait_s", "最长等待时间（秒）", "Max wait (seconds)"),
+                    field("max_wait_s", "最长等待时间（秒）", "Max wait (seconds)").on_new_line(),
                     field("when_late", "排队超时后转到", "On queue timeout"),
-                    field("when_nobody", "无人值班时转到", "When no agents are on duty").advanced(),
-                    field("when_closed", "非工作时间转到", "Outside business hours"),
-                    field("call_back", "预约回拨", "Call-back offer").advanced(),
+                    field("when_nobody", "无人值班时转到", "When no agents are on duty").on_new_line(),
+                    section("技能与优先级", "Skills and priority"),
+                    REQUIRED_SKILLS.advanced(),
+                    field("any_skill_after_s", "放宽技能要求的等待时长（秒）", "Ignore skills after (seconds)").advanced(),
+                    field("priority", "优先级", "Priority").hint("1 到 10。坐席属于多个队列时，先接数值大的。", "1 to 10. Agents in several queues serve the highest first.").advanced(),
+                    field("same_agent_days", "优先上次坐席（天）", "Last-agent routing (days)").hint("这些天内再次来电，优先找上次接听的坐席。", "Prefers the agent who served the caller within this period.").advanced(),
+                    section("坐席接听", "Agents"),
+                    field("pause_after_missed", "自动置忙的漏接次数", "Missed calls before auto-pause").advanced(),
+                    field("agent_hears", "坐席接听提示音", "Agent whisper").hint("接通前只播放给坐席。", "Only the agent hears it, before the call connects.").advanced(),
+                    field("dispositions", "通话小结选项", "Dispositions").hint("供坐席在通话后选择。", "Agents choose one after a call.").advanced(),
+                    section("服务质量", "Service"),
+                    field("call_back", "预约回拨", "Call-back offer").hint("客户按键后可挂机，轮到时自动回拨。", "Callers can hang up and are called when it is their turn.").advanced(),
                     field("service_level", "服务水平", "Service level").advanced(),
-                    field("dispositions", "通话小结选项", "Dispositions").advanced(),
-                    field("record", "录音", "Record calls").advanced(),
+                    section("业务系统集成", "Integration"),
+                    IDENTIFIER,
                 ]
             }
         }
+        "SkillDocument" => const { &[TITLE, IDENTIFIER] },
         "AnnouncementDocument" => {
             const {
                 &[
@@ -115,16 +161,15 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
         "ScheduleDocument" => {
             const {
                 &[
-                    field("name", "标识", "Name"),
-                    field("title", "名称", "Display name"),
+                    GENERAL,
+                    TITLE,
                     field("zone", "时区", "Time zone").widget(Widget::TimeZone),
-                    field("hours", "每周工作时段", "Weekly hours")
-                        .hint("未设置时段的日期视为休息。", "Days without hours are closed."),
-                    field("special_days", "节假日和调休", "Special days"),
-                    field("national_calendar", "遵循法定节假日", "Follow the national calendar").hint(
-                        "使用平台统一的节假日和调休安排；上面单独设置的日期优先。",
-                        "Uses the platform's holidays and make-up workdays. Special days take precedence.",
-                    ),
+                    IDENTIFIER,
+                    section("每周安排", "Every week"),
+                    field("hours", "每周工作时段", "Weekly hours").hint("其余时间视为休息。如有午休，请分成两个时段。", "All other times are closed. For a lunch break, add two periods."),
+                    section("节假日", "Holidays"),
+                    field("national_calendar", "遵循法定节假日", "Follow the national calendar").hint("法定节假日休息，调休上班日照常工作。", "Closed on public holidays, and open on make-up workdays."),
+                    field("special_days", "特殊日期", "Special days").hint("本单位的放假或加班安排，优先于每周安排和法定节假日。", "Your own closures and extra days. They override the week and the national calendar."),
                 ]
             }
         }
@@ -140,11 +185,13 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
         "SpecialDaysDocument" => {
             const {
                 &[
+                    field("title", "名称", "Name"),
                     field("from", "开始日期", "From").widget(Widget::Date),
-                    field("to", "结束日期", "To").widget(Widget::Date),
-                    field("title", "名称", "Display name"),
-                    field("hours", "营业时段", "Hours")
-                        .hint("留空表示全天休息。", "Leave empty to close all day."),
+                    field("to", "结束日期", "To")
+                        .hint("只有一天时可留空。", "Leave empty for one day.")
+                        .widget(Widget::Date),
+                    field("hours", "工作时段", "Hours")
+                        .hint("不添加则全天休息。", "Add none to close all day."),
                 ]
             }
         }

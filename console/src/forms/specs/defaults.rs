@@ -39,6 +39,7 @@ pub fn default(schema: &str, field: &str) -> &'static str {
         | ("QueueDocument", "max_waiting" | "max_wait_s") => t("不限", "No limit"),
         ("CallerIdDocument" | "AgentDocument", "applications")
         | ("InboundNumberDocument", "trunks") => t("全部", "All"),
+        ("InboundNumberDocument", "to") => t("由应用决定", "The application decides"),
         ("CallerIdDocument", "position") => t("排在最后", "Last"),
 
         ("AgentDocument", "phone") => "browser",
@@ -55,7 +56,7 @@ pub fn default(schema: &str, field: &str) -> &'static str {
         ("QueueDocument", "service_level") => t("20 秒内接听 80%", "80% within 20 seconds"),
         ("QueueDocument", "when_nobody") => t("继续等待", "Keep waiting"),
         ("QueueDocument", "when_full" | "when_late" | "when_closed") => {
-            t("播放提示后挂断", "Play a message and hang up")
+            t("播放提示后挂断", "Announce, hang up")
         }
         ("AnnouncementDocument", "after_s") | ("TransferStepDocument", "ring_s") => "30",
         ("AnnouncementDocument", "every_s") => t("只播一次", "Play once"),

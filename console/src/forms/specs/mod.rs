@@ -11,7 +11,7 @@ pub use defaults::default;
 
 use crate::lang::t;
 
-/// The presentation of one field.
+/// The presentation of one field, or the heading of a [`section`].
 pub struct FieldSpec {
     /// The field's name in the document.
     pub field: &'static str,
@@ -25,13 +25,23 @@ pub struct FieldSpec {
     pub is_create_only: bool,
     /// Whether the console requires it although the API does not.
     pub is_required: bool,
+    /// Whether the field starts a line, to stay beside the related fields that follow it.
+    pub starts_line: bool,
 }
 
 /// The input for a field, where its schema is not specific enough.
-#[derive(Debug, Clone, Copy)]
+#[derive(Clone, Copy)]
 pub enum Widget {
     Auto,
     TextArea,
+    /// A resource's identifier, which is derived from its display name if left empty.
+    Identifier,
+    /// A SIP URI, whose scheme may be left out.
+    SipUri,
+    /// The columns of a map: its key and its value.
+    Map(&'static [FieldSpec; 2]),
+    /// A map's key that is an existing or new skill.
+    Skill,
     /// A text field with this placeholder.
     Example(&'static str),
     /// `HH:MM`
@@ -66,10 +76,42 @@ const fn field(field: &'static str, zh: &'static str, en: &'static str) -> Field
         is_advanced: false,
         is_create_only: false,
         is_required: false,
+        starts_line: false,
     }
 }
 
+/// A heading for the fields that follow it.
+const fn section(zh: &'static str, en: &'static str) -> FieldSpec {
+    field("", zh, en)
+}
+
+const GENERAL: FieldSpec = section("基本信息", "General");
+const TITLE: FieldSpec = field("title", "名称", "Name").required();
+const IDENTIFIER: FieldSpec = field("name", "标识", "Identifier")
+    .hint(
+        "供接口和 YAML 使用，创建后不能修改。只能包含英文字母、数字、点、下划线和连字符。",
+        "Permanent, for the API and YAML. Use A to Z, digits, dots, underscores and hyphens.",
+    )
+    .widget(Widget::Identifier)
+    .advanced();
+const SKILL: FieldSpec = field("", "技能", "Skill").widget(Widget::Skill);
+const REQUIRED_SKILLS: FieldSpec = field("skills", "所需技能", "Required skills")
+    .hint("只分配给具备全部技能的坐席。", "Only agents with all of these skills get the call.")
+    .widget(Widget::Map(&[SKILL, field("", "最低熟练度", "Minimum level")]));
+
 impl FieldSpec {
+    pub fn label(&self) -> &'static str {
+        t(self.zh, self.en)
+    }
+
+    pub fn is_section(&self) -> bool {
+        self.field.is_empty()
+    }
+
+    const fn on_new_line(self) -> Self {
+        Self { starts_line: true, ..self }
+    }
+
     const fn hint(self, zh: &'static str, en: &'static str) -> Self {
         Self { hint: (zh, en), ..self }
     }
@@ -97,9 +139,19 @@ pub fn for_schema(schema: &str) -> &'static [FieldSpec] {
     tables.iter().map(|table| table(schema)).find(|table| !table.is_empty()).unwrap_or_default()
 }
 
-/// A schema's fields with their labels.
+pub fn find(schema: &str, field: &str) -> Option<&'static FieldSpec> {
+    for_schema(schema).iter().find(|spec| !spec.is_section() && spec.field == field)
+}
+
+/// A field's label, or else its API name.
+pub fn field_label<'a>(schema: &str, field: &'a str) -> &'a str {
+    find(schema, field).map_or(field, |spec| spec.label())
+}
+
+/// The alternatives of a one-of schema, with their labels.
 pub fn labels(schema: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
-    for_schema(schema).iter().map(|spec| (spec.field, t(spec.zh, spec.en)))
+    let specs = for_schema(schema).iter().filter(|spec| spec.field != "title");
+    specs.map(|spec| (spec.field, spec.label()))
 }
 
 /// Whether a document holds exactly one of a schema's fields.
@@ -107,12 +159,11 @@ pub fn is_one_of(schema: &str) -> bool {
     matches!(schema, "DestinationDocument" | "StepDocument")
 }
 
-/// The widgets for a map's keys and values.
-pub fn map_widgets(at: &str) -> (Widget, Widget) {
-    match at.rsplit('/').next().unwrap_or_default() {
-        "queues" => (Widget::Reference("queues"), Widget::Auto),
-        "keys" | "cases" => (Widget::Auto, Widget::StepName),
-        _ => (Widget::Auto, Widget::Auto),
+/// The specs of a map's keys and values.
+pub fn map_columns(widget: Widget) -> &'static [FieldSpec; 2] {
+    match widget {
+        Widget::Map(columns) => columns,
+        _ => const { &[field("", "名称", "Name"), field("", "值", "Value")] },
     }
 }
 
@@ -154,6 +205,7 @@ pub fn value_label(value: &str) -> &str {
         "fri" => t("周五", "Fri"),
         "sat" => t("周六", "Sat"),
         "sun" => t("周日", "Sun"),
+        "true" => t("开启", "On"),
         "zh" => t("中文", "Chinese"),
         "en" => t("英文", "English"),
         "active" => t("正常", "Active"),
@@ -162,7 +214,7 @@ pub fn value_label(value: &str) -> &str {
         "no_answer" => t("无人接听", "No answer"),
         "failed" => t("接续失败", "Connection failed"),
         "unconfirmed" => t("接听但未按键确认", "Answered, not confirmed"),
-        "browser" => t("浏览器", "Browser"),
+        "browser" => t("网页电话", "Web phone"),
         "sip" => t("SIP 话机", "SIP phone"),
         "pstn" => t("普通电话", "PSTN phone"),
         "longest_idle" => t("最长空闲优先", "Longest idle"),

@@ -1,67 +1,49 @@
 //! Field specs for trunks and routes.
 
-use super::{FieldSpec, Widget, field};
+use super::{FieldSpec, GENERAL, IDENTIFIER, TITLE, Widget, field, section};
 
 pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
     match schema {
         "TrunkDocument" => {
             const {
                 &[
-                    field("name", "标识", "Name"),
-                    field("uri", "地址", "Address")
-                        .widget(Widget::Example("sip:198.51.100.7:5060;transport=udp")),
+                    GENERAL,
+                    TITLE,
                     field("enabled", "启用", "Enabled"),
-                    field("max_calls", "最大并发数", "Max concurrent calls"),
-                    field("max_cps", "每秒呼叫上限（CPS）", "CPS limit"),
-                    field("number_format", "号码格式", "Number format"),
-                    field("caller_format", "主叫号码格式", "Caller ID format").advanced(),
-                    field("home_area", "本地区号", "Local area code")
-                        .hint(
-                            "呼叫外地手机时加拨 0。",
-                            "Adds a leading 0 to out-of-area mobile numbers.",
-                        )
-                        .widget(Widget::Example("010"))
-                        .advanced(),
+                    field("uri", "地址", "Address").hint("运营商提供的 IP 或域名，可带端口。默认使用 UDP；如需 TCP 或 TLS，在末尾加 ;transport=tcp 或 ;transport=tls。", "The carrier's IP address or host name, with an optional port. For TCP or TLS instead of UDP, add ;transport=tcp or ;transport=tls.").widget(Widget::SipUri),
+                    section("认证", "Authentication").hint("运营商按 IP 认证时无需填写。", "Leave empty if the carrier trusts your IP address."),
                     field("username", "用户名", "Username"),
                     field("password", "密码", "Password"),
-                    field("register", "SIP 注册", "SIP registration"),
+                    field("register", "SIP 注册", "SIP registration").hint("运营商要求注册时开启。", "Turn on if the carrier requires it."),
+                    section("容量", "Capacity").hint("按与运营商的约定填写。", "As agreed with the carrier."),
+                    field("max_calls", "最大并发数", "Max concurrent calls"),
+                    field("max_cps", "每秒呼叫上限（CPS）", "CPS limit"),
+                    section("拨号规则", "Dialling"),
+                    field("number_format", "号码格式", "Number format").hint("运营商要求的被叫号码写法。", "How the carrier expects called numbers."),
+                    field("caller_format", "主叫号码格式", "Caller ID format"),
+                    field("home_area", "本地区号", "Local area code").hint("呼叫外地手机时加拨 0。","Adds a leading 0 to out-of-area mobile numbers.",).widget(Widget::Example("010")),
+                    section("注册与探测", "Registration and probes"),
                     field("register_user", "注册用户名", "Registration user").advanced(),
-                    field(
-                        "register_expires_s",
-                        "注册有效期（秒）",
-                        "Registration expiry (seconds)",
-                    )
-                    .advanced(),
-                    field("probe_s", "OPTIONS 探测间隔（秒）", "OPTIONS interval (seconds)")
-                        .advanced(),
-                    field("accept_from", "呼入来源白名单", "Accept inbound calls from")
-                        .hint(
-                            "线路地址以外的 IP 或 CIDR 网段。",
-                            "IP addresses or CIDR ranges besides the trunk's address.",
-                        )
-                        .widget(Widget::Example("198.51.100.0/24"))
-                        .advanced(),
-                    field("codecs", "编解码", "Codecs").advanced(),
+                    field("register_expires_s","注册有效期（秒）","Registration expiry (seconds)",).advanced(),
+                    field("probe_s", "OPTIONS 探测间隔（秒）", "OPTIONS interval (seconds)").advanced(),
+                    section("SIP 信令", "SIP signalling"),
                     field("identity", "主叫号码头域", "Caller ID header").advanced(),
-                    field("domain", "SIP 域", "SIP domain")
-                        .hint(
-                            "IMS 线路的域名，不做 DNS 解析。",
-                            "The domain of an IMS line. It is never resolved.",
-                        )
-                        .widget(Widget::Example("ims.carrier.example"))
-                        .advanced(),
+                    field("domain", "SIP 域", "SIP domain").hint("IMS 线路的域名，不做 DNS 解析。","The domain of an IMS line. It is never resolved.",).widget(Widget::Example("ims.carrier.example")).advanced(),
                     field("from_domain", "From 域名", "From domain").advanced(),
                     field("from_user", "From 用户名", "From user").advanced(),
                     field("user_phone", "添加 user=phone", "Add user=phone").advanced(),
-                    field("media_from", "媒体来源白名单", "Accept media from")
-                        .widget(Widget::Example("198.51.100.0/24"))
-                        .advanced(),
-                    field("relatch", "跟随媒体源地址变化", "Follow a changed media source")
-                        .advanced(),
-                    field("srtp", "媒体加密（SRTP）", "Media encryption (SRTP)").advanced(),
-                    field("session_timer", "会话定时器", "Session timer").advanced(),
                     field("reliable", "可靠临时响应", "Reliable provisional responses").advanced(),
+                    field("session_timer", "会话定时器", "Session timer").advanced().on_new_line(),
+                    section("媒体", "Media"),
+                    field("codecs", "编解码", "Codecs").advanced(),
+                    field("srtp", "媒体加密（SRTP）", "Media encryption (SRTP)").advanced(),
+                    field("relatch", "跟随媒体源地址变化", "Follow a changed media source").advanced(),
+                    section("安全", "Security"),
+                    field("accept_from", "呼入来源白名单", "Accept inbound calls from").hint("线路地址以外的 IP 或 CIDR 网段。","IP addresses or CIDR ranges besides the trunk's address.",).widget(Widget::Example("198.51.100.0/24")).advanced(),
+                    field("media_from", "媒体来源白名单", "Accept media from").widget(Widget::Example("198.51.100.0/24")).advanced(),
                     field("tls", "受信任的证书", "Trusted certificates").advanced(),
+                    section("业务系统集成", "Integration"),
+                    IDENTIFIER,
                 ]
             }
         }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::components::{copy, description_list, nothing, section};
+use crate::components::{Section, copy, description_list, nothing};
 use crate::lang::t;
 use crate::{router, session};
 
@@ -15,7 +15,7 @@ pub fn card(appid: Option<&str>) -> AnyView {
     ];
     entries.extend(appid.map(|appid| ("APPID", copyable(appid))));
     let content = view! { <div class="panel credentials">{description_list(entries)}</div> };
-    section(t("接入信息", "API credentials"), content.into_any())
+    view! { <Section title=t("接入信息", "API credentials")>{content}</Section> }.into_any()
 }
 
 fn copyable(text: &str) -> AnyView {

@@ -5,22 +5,24 @@ use leptos::prelude::*;
 use crate::api::operations::{get_policy, list_accounts};
 use crate::api::types::{AccountResource, LimitsDocument, PolicyRule, PolicySource};
 use crate::components::{
-    Column, Tone, badge, column, cursor, empty_state, link, listing, load, nothing, page_header,
-    section, table,
+    ButtonLink, Column, EmptyState, Listing, PageHeader, Section, column, cursor, load, nothing,
+    table,
 };
 use crate::lang::t;
 use crate::router::encode_component;
 use crate::{labels, session};
 
 /// The account's effective rules, each with its source.
-pub fn page() -> AnyView {
+#[component]
+pub fn LimitsPage() -> impl IntoView {
     let rules = load(get_policy);
-    let empty_view = || empty_state(t("暂无规则", "No rules"), "", nothing());
+    let empty_view = || view! { <EmptyState title=t("暂无规则", "No rules")/> }.into_any();
     view! {
-        {page_header(t("限额", "Limits"), t("当前账号生效的限额和默认值。", "The limits and defaults that apply to this account."), edit_link())}
-        {listing(rules, |policy| (policy.rules, None), columns, None, empty_view)}
+        <PageHeader title=t("限额", "Limits") subtitle=t("当前账号生效的限额和默认值。", "The limits and defaults that apply to this account.")>
+            {edit_link()}
+        </PageHeader>
+        <Listing data=rules rows=|policy| (policy.rules, None) columns>{empty_view()}</Listing>
     }
-    .into_any()
 }
 
 /// A link to the account's settings, for an operator or parent who has switched to it.
@@ -28,14 +30,14 @@ fn edit_link() -> AnyView {
     let collection = if session::is_operator() { "accounts" } else { "sub-accounts" };
     session::acting_account().map_or_else(nothing, |account| {
         let to = format!("/{collection}/{}", encode_component(&account));
-        link(&to, "settings", t("修改限额", "Edit limits"))
+        view! { <ButtonLink to icon="settings" label=t("修改限额", "Edit limits")/> }.into_any()
     })
 }
 
 fn columns() -> Vec<Column<PolicyRule>> {
     vec![
         column(t("规则", "Rule"), "", |rule: &PolicyRule| {
-            view! { <span class="two-lines">{labels::policy_rule(&rule.name).to_owned()}<small class="mono faint">{rule.name.clone()}</small></span> }.into_any()
+            labels::policy_rule(&rule.name).to_owned().into_any()
         }),
         column(t("值", "Value"), "num", |rule| match &rule.value {
             Some(serde_json::Value::String(text)) => text.clone().into_any(),
@@ -43,15 +45,16 @@ fn columns() -> Vec<Column<PolicyRule>> {
             None => t("不限", "Unlimited").into_any(),
         }),
         column(t("来源", "Source"), "", |rule| match rule.set_by {
-            PolicySource::Account => badge(Tone::Good, t("账号", "Account")),
-            PolicySource::Node => badge(Tone::Neutral, t("平台", "Platform")),
-            PolicySource::Nobody => badge(Tone::Neutral, t("未设置", "Not set")),
+            PolicySource::Account => t("本账号设置", "This account").into_any(),
+            PolicySource::Node => t("平台默认", "Platform default").into_any(),
+            PolicySource::Nobody => "—".into_any(),
         }),
     ]
 }
 
 /// The platform's defaults and each account's custom limits.
-pub fn defaults_page() -> AnyView {
+#[component]
+pub fn DefaultLimitsPage() -> impl IntoView {
     let accounts = load(|| list_accounts().param("limit", "50").param("cursor", &cursor()));
     // The API reports policy only per account, so read the defaults from one without custom limits.
     let default_account = Memo::new(move |_| {
@@ -71,29 +74,34 @@ pub fn defaults_page() -> AnyView {
             "创建账号后即可查看生效的默认值。",
             "Create an account to see the defaults that apply to it.",
         );
-        empty_state(
-            t("还没有账号", "No accounts yet"),
-            advice,
-            link("/accounts", "account", t("账号", "Accounts")),
-        )
+        view! {
+            <EmptyState title=t("还没有账号", "No accounts yet") advice>
+                <ButtonLink to="/accounts" icon="account" label=t("账号", "Accounts")/>
+            </EmptyState>
+        }
+        .into_any()
     };
-    let by_account = listing(
-        accounts,
-        |page| (page.resources, page.next_cursor),
-        limit_columns,
-        Some(|account: &AccountResource| format!("/accounts/{}", encode_component(&account.key))),
-        empty_view,
-    );
-    view! {
-        {page_header(t("默认限额", "Default limits"), subtitle, nothing())}
-        {move || default_account.get().map(platform_defaults)}
-        {section(t("各账号的限额", "Limits by account"), by_account)}
+    let by_account = view! {
+        <Listing
+            data=accounts
+            rows=|page| (page.resources, page.next_cursor)
+            columns=limit_columns
+            open=|account: &AccountResource| format!("/accounts/{}", encode_component(&account.key))
+        >
+            {empty_view()}
+        </Listing>
     }
-    .into_any()
+    .into_any();
+    view! {
+        <PageHeader title=t("默认限额", "Default limits") subtitle/>
+        {move || default_account.get().map(|account| view! { <PlatformDefaults account/> })}
+        <Section title=t("各账号的限额", "Limits by account")>{by_account}</Section>
+    }
 }
 
 /// The platform's defaults, read from an account's policy without the rules that it overrides.
-fn platform_defaults(account: String) -> AnyView {
+#[component]
+fn PlatformDefaults(account: String) -> impl IntoView {
     let rules = load(move || get_policy().in_account(&account));
     rules.show(|policy| {
         let rules = policy.rules.into_iter();

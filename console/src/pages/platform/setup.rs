@@ -7,9 +7,11 @@ use crate::api::operations::{
     list_accounts, list_applications, list_caller_ids, list_cdrs, list_trunks,
 };
 use crate::api::types::{AccountResources, TrunkList, TrunkState};
-use crate::components::{Tone, badge, error_view, link, load, nothing, page_header, skeleton};
+use crate::components::{
+    ButtonLink, Load, PageHeader, Tone, badge, error_view, load, nothing, skeleton,
+};
 use crate::lang::t;
-use crate::pages::resources::switch_to;
+use crate::pages::resources::SwitchAccount;
 use crate::{router, session};
 
 /// Makes a form return to this page.
@@ -23,19 +25,10 @@ pub fn return_path() -> Option<&'static str> {
         .then_some("/setup")
 }
 
-pub fn page() -> AnyView {
-    load(|| list_accounts().param("limit", "500")).show(checklist)
-}
-
-/// The home page of an operator who has not chosen an account.
-pub fn home() -> AnyView {
-    load(|| list_accounts().param("limit", "2")).show(|accounts| {
-        if accounts.resources.len() > 1 {
-            crate::pages::errors::no_account()
-        } else {
-            checklist(accounts)
-        }
-    })
+#[component]
+pub fn SetupPage() -> impl IntoView {
+    load(|| list_accounts().param("limit", "500"))
+        .show(|accounts| view! { <Checklist accounts/> }.into_any())
 }
 
 /// The setup steps that an account has completed.
@@ -47,7 +40,8 @@ struct Progress {
 }
 
 /// Shows the progress of the current account, or else of the first one.
-fn checklist(accounts: AccountResources) -> AnyView {
+#[component]
+fn Checklist(accounts: AccountResources) -> impl IntoView {
     let mut accounts = accounts.resources.into_iter().map(|resource| {
         (
             resource.key.clone(),
@@ -59,16 +53,17 @@ fn checklist(accounts: AccountResources) -> AnyView {
     let trunks = load(list_trunks).poll(5);
     let content = match account {
         None => trunks.show(|trunks| steps(&trunks, None, &Progress::default())),
-        Some(account) => with_account(trunks, account),
+        Some(account) => view! { <AccountSteps trunks account/> }.into_any(),
     };
     let subtitle = t(
         "完成以下五步，即可拨出第一通电话。",
         "Complete these five steps to place your first call.",
     );
-    view! { {page_header(t("初始设置", "Setup"), subtitle, nothing())}{content} }.into_any()
+    view! { <PageHeader title=t("初始设置", "Setup") subtitle/>{content} }.into_any()
 }
 
-fn with_account(trunks: crate::components::Load<TrunkList>, account: (String, String)) -> AnyView {
+#[component]
+fn AccountSteps(trunks: Load<TrunkList>, account: (String, String)) -> impl IntoView {
     let sid = StoredValue::new(account.0.clone());
     let numbers =
         load(move || list_caller_ids().param("limit", "500").in_account(&sid.get_value()));
@@ -107,10 +102,13 @@ struct Step {
 }
 
 fn steps(trunks: &TrunkList, account: Option<&(String, String)>, progress: &Progress) -> AnyView {
-    let open = |path: &str, text| link(&format!("{path}{RETURN_QUERY}"), "right", text);
+    let open = |path: &str, text| {
+        view! { <ButtonLink to=format!("{path}{RETURN_QUERY}") icon="right" label=text/> }
+            .into_any()
+    };
     let open_in_account = |path: &str, text| {
         account.map_or_else(nothing, |(sid, name)| {
-            switch_to(text, sid, name, format!("{path}{RETURN_QUERY}"))
+            view! { <SwitchAccount label=text account=sid.clone() name=name.clone() page=format!("{path}{RETURN_QUERY}")/> }.into_any()
         })
     };
     let name_view = |name: &String| name.clone().into_any();
@@ -161,7 +159,7 @@ fn steps(trunks: &TrunkList, account: Option<&(String, String)>, progress: &Prog
             action: open_in_account("/try", t("发起测试呼叫", "Make a test call")),
         },
     ];
-    render(steps.into())
+    render(steps.into(), open_in_account("/hotline", t("开通热线", "Set up a hotline")))
 }
 
 /// The first enabled trunk, with a link to its diagnosis if it is down.
@@ -171,10 +169,10 @@ fn trunk(trunks: &TrunkList) -> Option<AnyView> {
         let to = router::href(&format!("/trunks/{}", router::encode_component(&trunk.name)));
         view! { <a href=to>{badge(Tone::Bad, t("线路故障，查看原因", "Trunk down: see why"))}</a> }
     });
-    Some(view! { {trunk.name.clone()}{down_link} }.into_any())
+    Some(view! { {super::trunks::title(trunk)}{down_link} }.into_any())
 }
 
-fn render(steps: Vec<Step>) -> AnyView {
+fn render(steps: Vec<Step>, next_action: AnyView) -> AnyView {
     let (total, done) = (steps.len(), steps.iter().filter(|step| step.done.is_some()).count());
     let next = steps.iter().position(|step| step.done.is_none());
     let items = steps.into_iter().enumerate().map(|(index, step)| {
@@ -195,8 +193,9 @@ fn render(steps: Vec<Step>) -> AnyView {
     let completion_note = next.is_none().then(|| {
         view! {
             <p class="call-to-action" role="status">
-                {t("设置已完成。接下来可以邀请用户，或接入业务系统。", "Setup is complete. Next, invite users or integrate your system.")}
-                {link("/accounts", "account", t("账号管理", "Accounts"))}
+                {t("设置已完成。接下来可以开通热线、邀请用户，或接入业务系统。", "Setup is complete. Next, set up a hotline, invite users or integrate your system.")}
+                {next_action}
+                <ButtonLink to="/accounts" icon="account" label=t("账号管理", "Accounts")/>
             </p>
         }
     });

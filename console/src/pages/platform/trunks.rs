@@ -5,35 +5,46 @@ use leptos::prelude::*;
 use crate::api::operations::{drain_trunk, get_trunk, list_trunks, resume_trunk};
 use crate::api::types::{Trunk, TrunkList, TrunkState};
 use crate::components::{
-    Column, Load, Tone, badge, button, column, column_with, description_list, empty_state, link,
-    listing, load, nothing, page_header, section, table,
+    ActionButton, ButtonLink, Column, EmptyState, Listing, Load, Mutation, PageHeader, Section,
+    Tone, badge, column, column_with, description_list, load, nothing, table,
 };
 use crate::lang::t;
 
-pub fn page() -> AnyView {
+#[component]
+pub fn TrunksPage() -> impl IntoView {
     let trunks = load(list_trunks).poll(3);
-    let new_link = || link("/trunk-documents/~new", "plus", t("新增线路", "New trunk"));
-    let empty_view = move || {
-        empty_state(
-            t("还没有线路", "No trunks yet"),
-            t(
-                "线路用于对接运营商，至少需要一条线路才能外呼。",
-                "A trunk connects to a carrier. Outbound calls need at least one.",
-            ),
-            new_link(),
-        )
+    let new_link = || {
+        view! { <ButtonLink to="/trunk-documents/~new" icon="plus" label=t("新建线路", "New trunk") primary=true/> }.into_any()
     };
-    let actions = view! { {link("/routes", "flow", t("路由", "Routes"))}{new_link()} };
+    let advice = t(
+        "线路用于对接运营商，至少需要一条线路才能外呼。",
+        "A trunk connects to a carrier. Outbound calls need at least one.",
+    );
+    let actions =
+        view! { <ButtonLink to="/routes" icon="flow" label=t("路由", "Routes")/>{new_link()} };
     view! {
-        {page_header(t("线路", "Trunks"), t("运营商线路的状态和实时负载。", "Status and current load of carrier trunks."), actions.into_any())}
-        {listing(trunks, |list| (list.trunks, None), move || columns(trunks), Some(|trunk: &Trunk| format!("/trunks/{}", trunk.name)), empty_view)}
+        <PageHeader title=t("线路", "Trunks") subtitle=t("运营商线路的状态和实时负载。", "Status and current load of carrier trunks.")>
+            {actions}
+        </PageHeader>
+        <Listing
+            data=trunks
+            rows=|list| (list.trunks, None)
+            columns=move || columns(trunks)
+            open=|trunk: &Trunk| format!("/trunks/{}", trunk.name)
+        >
+            <EmptyState title=t("还没有线路", "No trunks yet") advice>{new_link()}</EmptyState>
+        </Listing>
     }
-    .into_any()
 }
 
-fn columns(trunks: Load<TrunkList>) -> Vec<Column<Trunk>> {
+pub(super) fn title(trunk: &Trunk) -> String {
+    trunk.title.clone().unwrap_or_else(|| trunk.name.clone())
+}
+
+pub(super) fn columns(trunks: Load<TrunkList>) -> Vec<Column<Trunk>> {
     vec![
-        column(t("线路", "Trunk"), "", |trunk: &Trunk| trunk.name.clone().into_any()),
+        column(t("线路", "Trunk"), "", |trunk: &Trunk| title(trunk).into_any()),
+        column(t("地址", "Address"), "mono", |trunk| trunk.address.clone().into_any()),
         column(t("状态", "Status"), "", state),
         column(t("通话", "Calls"), "num", |trunk| {
             load_meter(trunk.load.calls, trunk.load.max_calls)
@@ -49,7 +60,7 @@ fn columns(trunks: Load<TrunkList>) -> Vec<Column<Trunk>> {
 
 fn load_meter(current: u32, limit: Option<u32>) -> AnyView {
     let Some(limit) = limit else { return current.into_any() };
-    view! { <span class="progress-row"><meter min="0" max=limit high=f64::from(limit) * 0.9 optimum="0" value=current></meter>{current}" / "{limit}</span> }
+    view! { <span class="progress-row"><meter aria-label=t("负载", "Load") min="0" max=limit high=f64::from(limit) * 0.9 optimum="0" value=current></meter>{current}" / "{limit}</span> }
         .into_any()
 }
 
@@ -76,26 +87,29 @@ fn state(trunk: &Trunk) -> AnyView {
 
 /// A button that drains the trunk or resumes it.
 fn drain_button(trunk: &Trunk, on_success: impl Fn(Trunk) + Copy + 'static) -> AnyView {
-    let name = trunk.name.clone();
-    if trunk.draining {
-        return button("try", t("恢复", "Resume"), move |mutation| {
-            mutation.run(resume_trunk(&name).send(), on_success);
-        });
-    }
-    button("pause", t("停止新呼叫", "Drain"), move |mutation| {
-        mutation.run(drain_trunk(&name).send(), on_success);
-    })
+    let (name, is_draining) = (trunk.name.clone(), trunk.draining);
+    let (icon, label) = if is_draining {
+        ("try", t("恢复", "Resume"))
+    } else {
+        ("pause", t("停止新呼叫", "Drain"))
+    };
+    let on_click = move |mutation: Mutation| {
+        let request = if is_draining { resume_trunk(&name) } else { drain_trunk(&name) };
+        mutation.run(request.send(), on_success);
+    };
+    view! { <ActionButton icon label on_click/> }.into_any()
 }
 
-pub fn detail_page(name: &str) -> AnyView {
-    let name = name.to_owned();
-    let trunk_load = load(move || get_trunk(&name)).poll(3);
+#[component]
+pub fn TrunkPage(id: String) -> impl IntoView {
+    let trunk_load = load(move || get_trunk(&id)).poll(3);
     trunk_load.show(move |trunk| render(trunk, trunk_load))
 }
 
 fn render(trunk: Trunk, trunk_load: Load<Trunk>) -> AnyView {
+    let heading = title(&trunk);
     let settings_link =
-        link(&format!("/trunk-documents/{}", trunk.name), "settings", t("设置", "Settings"));
+        view! { <ButtonLink to=format!("/trunk-documents/{}", trunk.name) icon="settings" label=t("设置", "Settings")/> }.into_any();
     let actions =
         view! { {drain_button(&trunk, move |updated| trunk_load.set(updated))}{settings_link} };
     let reason = trunk.why.as_deref().map(|reason| match reason {
@@ -108,12 +122,12 @@ fn render(trunk: Trunk, trunk_load: Load<Trunk>) -> AnyView {
     let reason = reason.map(str::to_owned).or_else(|| trunk.detail.clone());
     let registration_view = trunk.registration.clone().map(|registration| {
         let text = registration.text.unwrap_or_default();
-        let tone = match registration.state.as_str() {
-            "registered" => Tone::Good,
-            "pending" => Tone::Busy,
-            _ => Tone::Bad,
+        let state = match registration.state.as_str() {
+            "registered" => badge(Tone::Good, t("已注册", "Registered")),
+            "pending" => badge(Tone::Busy, t("注册中", "Registering")),
+            _ => badge(Tone::Bad, t("未注册", "Not registered")),
         };
-        view! { <span class="stack">{badge(tone, &registration.state)}{text}</span> }.into_any()
+        view! { <span class="stack">{state}{text}</span> }.into_any()
     });
     let entries = vec![
         (
@@ -143,8 +157,9 @@ fn render(trunk: Trunk, trunk_load: Load<Trunk>) -> AnyView {
     let failures = if failures.is_empty() {
         nothing()
     } else {
-        section(t("未接通原因", "Failure reasons"), table(&failures, &columns, None))
+        let rows = table(&failures, &columns, None);
+        view! { <Section title=t("未接通原因", "Failure reasons")>{rows}</Section> }.into_any()
     };
-    view! { {page_header(&trunk.name, "", actions.into_any())}<div class="panel">{description_list(entries)}</div>{failures} }
+    view! { <PageHeader title=heading>{actions}</PageHeader><div class="panel">{description_list(entries)}</div>{failures} }
         .into_any()
 }

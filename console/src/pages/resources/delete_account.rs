@@ -3,24 +3,28 @@
 use leptos::prelude::*;
 
 use super::kinds::ResourceKind;
-use crate::components::{Mutation, dialog, text};
+use crate::components::{Dialog, Mutation, text};
 use crate::lang::t;
 use crate::{router, session};
 
 /// The button and its dialog. `name` is the SID if the account has no name.
-pub fn view(kind: ResourceKind, sid: &str, name: &str) -> AnyView {
+#[component]
+pub fn DeleteAccount(kind: ResourceKind, sid: String, name: String) -> impl IntoView {
     let open = RwSignal::new(false);
     let title = t("删除账号", "Delete account");
-    let (sid, name) = (sid.to_owned(), name.trim().to_owned());
-    let content = move || confirmation(kind, sid.clone(), name.clone(), open);
     view! {
         <button type="button" class="danger" on:click=move |_| open.set(true)>{title}</button>
-        {dialog(open, title, content)}
+        <Dialog open title><Confirmation kind sid=sid.clone() name=name.clone() open/></Dialog>
     }
-    .into_any()
 }
 
-fn confirmation(kind: ResourceKind, sid: String, name: String, open: RwSignal<bool>) -> AnyView {
+#[component]
+fn Confirmation(
+    kind: ResourceKind,
+    sid: String,
+    name: String,
+    open: RwSignal<bool>,
+) -> impl IntoView {
     let (mutation, is_confirmed) = (Mutation::new(), RwSignal::new(false));
     let (expected, displayed_sid) = (name.clone(), sid.clone());
     let compare = move |event: web_sys::Event| {
@@ -54,5 +58,4 @@ fn confirmation(kind: ResourceKind, sid: String, name: String, open: RwSignal<bo
             <button type="button" class="danger" disabled=is_blocked on:click=delete>{t("删除账号", "Delete account")}</button>
         </footer>
     }
-    .into_any()
 }

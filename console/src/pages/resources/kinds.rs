@@ -17,8 +17,8 @@ pub struct ResourceKind {
     pub plural: &'static str,
     pub singular: &'static str,
     pub description: &'static str,
-    /// The document fields that the list shows, each with its Chinese and English title.
-    pub list_fields: &'static [(&'static str, &'static str, &'static str)],
+    /// The document fields that the list shows.
+    pub list_fields: &'static [&'static str],
 }
 
 const SETTINGS_SCOPE: &str = "settings:write";
@@ -38,10 +38,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "每个应用有独立的回调地址、签名密钥和语音文件。",
                 "Each application has its own callback URLs, signing secret and audio files.",
             ),
-            list_fields: &[
-                ("name", "名称", "Name"),
-                ("notice_url", "结果回调地址", "Result callback URL"),
-            ],
+            list_fields: &["name", "sid", "notice_url"],
         },
         "caller-ids" => ResourceKind {
             path: "caller-ids",
@@ -55,7 +52,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "被叫看到的号码，由平台运营方分配。",
                 "Numbers shown to callees, assigned by the platform operator.",
             ),
-            list_fields: &[("applications", "应用", "Applications"), ("trunks", "线路", "Trunks")],
+            list_fields: &["number", "applications", "trunks"],
         },
         "caller-id-pools" => ResourceKind {
             path: "caller-id-pools",
@@ -69,7 +66,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "按规则轮换的一组显示号码，可用于外呼任务。",
                 "Groups of caller IDs with a selection rule, for use in campaigns.",
             ),
-            list_fields: &[("title", "名称", "Display name"), ("numbers", "号码", "Numbers")],
+            list_fields: &["title", "numbers"],
         },
         "message-templates" => ResourceKind {
             path: "message-templates",
@@ -83,7 +80,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "可含变量的常用文本，通过语音合成播报。",
                 "Saved texts with variables, spoken by text to speech.",
             ),
-            list_fields: &[("title", "名称", "Display name"), ("text", "文本", "Text")],
+            list_fields: &["title", "text", "name"],
         },
         "pronunciations" => ResourceKind {
             path: "pronunciations",
@@ -97,7 +94,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "语音合成前替换容易读错的词，如多音字姓氏。",
                 "Words that are replaced before synthesis, such as names that are misread.",
             ),
-            list_fields: &[("say_as", "读作", "Read as")],
+            list_fields: &["text", "say_as"],
         },
         "inbound-numbers" => ResourceKind {
             path: "inbound-numbers",
@@ -111,7 +108,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "客户拨打的号码及其来电去向，由平台运营方分配。",
                 "Numbers that customers call, and their destinations. The platform operator assigns them.",
             ),
-            list_fields: &[("name", "名称", "Name"), ("to", "来电去向", "Destination")],
+            list_fields: &["number", "name", "to", "application"],
         },
         "agents" => ResourceKind {
             path: "agents",
@@ -125,11 +122,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "坐席及其接听方式、队列和技能。",
                 "Agents and their phones, queues and skills.",
             ),
-            list_fields: &[
-                ("name", "姓名", "Name"),
-                ("queues", "队列", "Queues"),
-                ("phone", "接听方式", "Phone type"),
-            ],
+            list_fields: &["number", "name"],
         },
         "queues" => ResourceKind {
             path: "queues",
@@ -143,11 +136,21 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "来电在队列中等待坐席接听。",
                 "Queues hold calls until an agent is available.",
             ),
-            list_fields: &[
-                ("title", "名称", "Display name"),
-                ("strategy", "分配策略", "Routing strategy"),
-                ("schedule", "工作时间", "Business hours"),
-            ],
+            list_fields: &["title", "strategy", "schedule", "max_wait_s"],
+        },
+        "skills" => ResourceKind {
+            path: "skills",
+            schema: "SkillDocument",
+            key_field: "name",
+            generates_key: false,
+            scope: SETTINGS_SCOPE,
+            plural: t("技能", "Skills"),
+            singular: t("技能", "Skill"),
+            description: t(
+                "坐席的专长，如粤语、理赔。队列可按技能分配来电。",
+                "What agents are good at, such as a language. Queues can route calls by skill.",
+            ),
+            list_fields: &["title"],
         },
         "flows" => ResourceKind {
             path: "flows",
@@ -158,14 +161,10 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
             plural: t("语音导航", "IVR flows"),
             singular: t("语音导航", "Flow"),
             description: t(
-                "来电的语音菜单和路由流程（IVR）。",
+                "来电听到的语音菜单及各按键的去向（IVR）。",
                 "IVR menus and routing for inbound calls.",
             ),
-            list_fields: &[
-                ("title", "名称", "Display name"),
-                ("start", "第一步", "First step"),
-                ("steps", "步骤", "Steps"),
-            ],
+            list_fields: &["title", "steps"],
         },
         "schedules" => ResourceKind {
             path: "schedules",
@@ -179,7 +178,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "每周工作时段、节假日和调休安排。",
                 "Weekly business hours, holidays and make-up workdays.",
             ),
-            list_fields: &[("title", "名称", "Display name"), ("zone", "时区", "Time zone")],
+            list_fields: &["title", "hours", "national_calendar"],
         },
         "accounts" => ResourceKind {
             path: "accounts",
@@ -193,11 +192,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "平台上的客户账号，进入账号即可管理。",
                 "Customer accounts. Switch to an account to manage it.",
             ),
-            list_fields: &[
-                ("name", "名称", "Name"),
-                ("status", "状态", "Status"),
-                ("zone", "时区", "Time zone"),
-            ],
+            list_fields: &["name", "sid", "status", "zone"],
         },
         "sub-accounts" => ResourceKind {
             path: "sub-accounts",
@@ -211,7 +206,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "每个子账号有独立的应用、密钥和话单，共用您账号的限额。",
                 "Each sub-account has its own applications, keys and call records. All share your account's limits.",
             ),
-            list_fields: &[("name", "名称", "Name"), ("status", "状态", "Status")],
+            list_fields: &["name", "sid", "status"],
         },
         "user-documents" => ResourceKind {
             path: "user-documents",
@@ -225,7 +220,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "用户的配置内容及其管理方式。",
                 "User definitions, and whether a file or the console manages them.",
             ),
-            list_fields: &[("name", "姓名", "Name"), ("role", "角色", "Role")],
+            list_fields: &["email", "name", "role"],
         },
         "media-documents" => ResourceKind {
             path: "media-documents",
@@ -239,7 +234,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "语音文件的配置内容及其管理方式。",
                 "Audio file definitions, and whether a file or the console manages them.",
             ),
-            list_fields: &[("name", "名称", "Name")],
+            list_fields: &["name"],
         },
         "trunk-documents" => ResourceKind {
             path: "trunk-documents",
@@ -250,10 +245,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
             plural: t("线路设置", "Trunk settings"),
             singular: t("线路", "Trunk"),
             description: t("与运营商对接的 SIP 线路。", "SIP connections to carriers."),
-            list_fields: &[
-                ("uri", "地址", "Address"),
-                ("max_calls", "最大并发数", "Max concurrent calls"),
-            ],
+            list_fields: &["title", "uri", "max_calls"],
         },
         "routes" => ResourceKind {
             path: "routes",
@@ -267,7 +259,7 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
                 "按被叫号码前缀选择线路。",
                 "Routes select trunks by the prefix of the called number.",
             ),
-            list_fields: &[("trunks", "线路", "Trunks")],
+            list_fields: &["prefix", "trunks"],
         },
         _ => return None,
     };

@@ -2,15 +2,14 @@
 
 use leptos::prelude::*;
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Value, json};
+use yunling_console_pure::fields::apply_change;
 use yunling_console_pure::{DiffLineKind, diff_lines};
 
-use super::{Resource, WriteResult};
+use super::{Resource, ResourceKind, WriteResult};
 use crate::api::Request;
-use crate::components::{
-    Load, Mutation, Tone, badge, column, copy, dialog as modal_dialog, icon, link, nothing, table,
-    toast,
-};
+use crate::components::{ButtonLink, Callout, Dialog, Load, Mutation, Tone, copy, toast};
+use crate::forms::{self, ChangeTable, SchemaForm, field_label};
 use crate::lang::t;
 
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
@@ -25,7 +24,6 @@ pub struct Changes {
 #[serde(default)]
 struct Change {
     path: String,
-    from: Option<Value>,
     to: Option<Value>,
     secret: Option<String>,
 }
@@ -63,63 +61,81 @@ pub fn request_plan(
 }
 
 /// The dialog that shows the changes and saves them.
-pub fn dialog(pending_change: PendingSignal, resource: Load<Resource>) -> AnyView {
+#[component]
+pub fn ReviewDialog(
+    kind: ResourceKind,
+    pending: PendingSignal,
+    resource: Load<Resource>,
+) -> impl IntoView {
     let open = RwSignal::new(false);
-    Effect::new(move |_| open.set(pending_change.read().is_some()));
+    Effect::new(move |_| open.set(pending.read().is_some()));
     Effect::new(move |_| {
-        if !open.get() && pending_change.read_untracked().is_some() {
-            pending_change.set(None);
+        if !open.get() && pending.read_untracked().is_some() {
+            pending.set(None);
         }
     });
     let content = move || {
-        let Some(PendingChange { changes, files, request }) = pending_change.get() else {
-            return nothing();
-        };
+        let PendingChange { changes, files, request } = pending.get()?;
+        let (Changes { changes, problems, warnings }, stored) =
+            (changes, resource.get_untracked()?);
+        let (before, after) = before_and_after(&stored, changes);
+        let new_title =
+            if after["title"] == before["title"] { Value::Null } else { after["title"].clone() };
         let mutation = Mutation::new();
         let save = move |_| {
-            mutation.run(request.clone().send(), move |result| {
+            let (request, key, title) = (request.clone(), stored.key.clone(), new_title.clone());
+            let saving = async move {
+                // Without its field, the failure shows in the dialog and not behind it.
+                kind.check_title(&key, &title).await.map_err(|mut failure| {
+                    failure.problem.field = None;
+                    failure
+                })?;
+                request.send().await
+            };
+            mutation.run(saving, move |result| {
                 toast(t("已保存", "Saved"));
-                pending_change.set(None);
+                pending.set(None);
                 resource.set(result.resource);
             });
         };
-        let has_problems = !changes.problems.is_empty();
-        let problems = changes
-            .problems
-            .iter()
-            .map(|problem| view! { <li class="error-panel">{problem.clone()}</li> }.into_any());
-        let columns = vec![
-            column(t("字段", "Field"), "", |change: &Change| {
-                view! { <code>{change.path.clone()}</code> }.into_any()
-            }),
-            column(t("原值", "Old value"), "wide", |change| {
-                value_cell(change, change.from.as_ref())
-            }),
-            column(t("新值", "New value"), "wide", |change| {
-                value_cell(change, change.to.as_ref())
-            }),
-        ];
-        view! {
-            <ul class="problems">{problems.collect_view()}</ul>
-            {warnings(&changes.warnings)}
-            {table(&changes.changes, &columns, None)}
+        let (has_problems, document) = (!problems.is_empty(), after.clone());
+        let messages = forms::with_description(move |description| {
+            let form = SchemaForm::read_only(description, document.clone());
+            let explain = |lines: &[String]| {
+                lines.iter().map(|line| form.explain(kind.schema, "", line)).collect()
+            };
+            view! { {callouts(Tone::Bad, explain(&problems))}{callouts(Tone::Warn, explain(&warnings))} }.into_any()
+        });
+        Some(view! {
+            {messages}
+            <ChangeTable schema=kind.schema before after/>
             {files.map(|(old, new)| diff_view(&old, &new))}
             {mutation.error_view()}
             <footer>
-                <button type="button" on:click=move |_| pending_change.set(None)>{t("返回", "Back")}</button>
+                <button type="button" on:click=move |_| pending.set(None)>{t("返回", "Back")}</button>
                 <button type="button" class="main" disabled=move || has_problems || mutation.is_busy() on:click=save>{t("保存", "Save")}</button>
             </footer>
-        }
-        .into_any()
+        }.into_any())
     };
-    modal_dialog(open, t("确认更改", "Review changes"), content)
+    view! { <Dialog open title=t("确认更改", "Review changes") wide=true>{content}</Dialog> }
 }
 
-fn warnings(warnings: &[String]) -> AnyView {
-    let items = warnings.iter().map(|text| {
-        view! { <li class="error-panel warning">{icon("warn")}{text.clone()}</li> }.into_any()
-    });
-    view! { <ul class="problems">{items.collect_view()}</ul> }.into_any()
+/// The stored document and the planned one. Secrets are only marked as set.
+fn before_and_after(stored: &Resource, changes: Vec<Change>) -> (Value, Value) {
+    let mut before = stored.document.clone();
+    for (name, mark) in &stored.secrets {
+        before[name] = mark.clone();
+    }
+    let mut after = before.clone();
+    for Change { path, to, secret } in changes {
+        let mark = secret.filter(|effect| effect != "remove").map(|_| json!({ "set": true }));
+        apply_change(&mut after, &path, to.or(mark));
+    }
+    (before, after)
+}
+
+fn callouts(tone: Tone, lines: Vec<String>) -> AnyView {
+    lines.into_iter().map(|line| view! { <Callout tone>{line}</Callout> }).collect_view().into_any()
 }
 
 /// Renders a unified diff.
@@ -137,27 +153,22 @@ pub fn diff_view(old: &str, new: &str) -> AnyView {
         .into_any()
 }
 
-fn value_cell(change: &Change, value: Option<&Value>) -> AnyView {
-    match (&change.secret, value) {
-        (Some(_), _) => badge(Tone::Neutral, t("密钥", "secret")),
-        (None, None) => view! { <span class="faint">"—"</span> }.into_any(),
-        (None, Some(Value::String(text))) => view! { <code>{text.clone()}</code> }.into_any(),
-        (None, Some(value)) => view! { <code>{value.to_string()}</code> }.into_any(),
-    }
-}
-
 /// Shows newly generated secrets once, with a link to continue.
-pub fn generated_secrets(result: &WriteResult, next_url: &str) -> AnyView {
+#[component]
+pub fn GeneratedSecrets(
+    kind: ResourceKind,
+    next_url: String,
+    result: WriteResult,
+) -> impl IntoView {
     let secrets = result.minted.iter().map(|generated| {
-        view! { <div><dt>{generated.name.clone()}</dt><dd><code>{generated.secret.clone()}</code>{copy(&generated.secret)}</dd></div> }.into_any()
+        view! { <div><dt>{field_label(kind.schema, &generated.name).to_owned()}</dt><dd><code>{generated.secret.clone()}</code>{copy(&generated.secret)}</dd></div> }.into_any()
     });
     view! {
-        {warnings(&result.warnings)}
+        {callouts(Tone::Warn, result.warnings)}
         <section class="panel one-time-secret" role="status">
             <p>{t("请立即复制并妥善保存以下内容，之后不再显示。", "Copy these values now. They will not be shown again.")}</p>
             <dl>{secrets.collect_view()}</dl>
-            {link(next_url, "right", t("继续", "Continue"))}
+            <ButtonLink to=next_url icon="right" label=t("继续", "Continue")/>
         </section>
     }
-    .into_any()
 }
