@@ -4,10 +4,11 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-use crate::centre::Name;
 use crate::centre::acd::{Decision, Exit};
+use crate::centre::{Name, ScheduleState};
 use crate::conversation::{ByeType, EndedBy, HangUpReason, Party, PromptKind};
 use crate::records::call_cause::CallCause;
+use crate::records::inbound_outcome::InboundOutcome;
 use crate::{Fault, Micros, Number, Termination};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -173,6 +174,8 @@ pub enum EventBody {
         /// The public API's `byeType`.
         bye_type: ByeType,
         by: EndedBy,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        inbound_outcome: Option<InboundOutcome>,
     },
     /// The call ended with this result.
     Finished {
@@ -199,6 +202,9 @@ pub enum EventBody {
         /// The flow's version.
         version: i64,
         step: Name,
+        /// Only the flow's last message remains, so a caller who hangs up has not abandoned it.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_final: bool,
     },
     /// The caller pressed a key in a menu. Collected digits are not logged.
     MenuKey {
@@ -253,6 +259,23 @@ pub enum EventBody {
     },
     /// The call reached its limit of hops or legs.
     RoutingStopped,
+    /// A flow's `hours` step chose its branch, or a queue was closed.
+    HoursChecked {
+        schedule: Name,
+        state: ScheduleState,
+        /// The name of the special day or national holiday.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        day: Option<String>,
+    },
+    /// A `menu` or `collect` step ran out of tries.
+    NoValidInput,
+    /// The call was sent straight to an agent, or else to an outside number.
+    Transferring {
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        agent: Option<Name>,
+    },
+    /// The caller began to leave a message.
+    VoicemailStarted,
 }
 
 impl EventBody {
@@ -295,6 +318,10 @@ impl EventBody {
             | Self::QueueLeft { .. }
             | Self::AgentAction { .. }
             | Self::RoutingStopped
+            | Self::HoursChecked { .. }
+            | Self::NoValidInput
+            | Self::Transferring { .. }
+            | Self::VoicemailStarted
             | Self::RecordingStarted { .. }
             | Self::NotRecorded { .. }
             | Self::RecordingEnded { .. }

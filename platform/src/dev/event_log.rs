@@ -30,8 +30,10 @@ pub(crate) async fn print_events(watchers: EventBroadcaster, lang: Lang, zone: c
                 let callee = callees.get(&conversation).map_or("?", String::as_str);
                 let at = format_time(event.at, zone);
                 let label = party_label(event.party, lang);
-                let (symbol, title) =
-                    (i18n::event_symbol(&event.body), i18n::event_title(&event.body));
+                let (symbol, title) = (
+                    i18n::event_symbol(&event.body),
+                    i18n::event_title(&event.body, &Default::default()),
+                );
                 println!("{at} {callee:<12} {label}{symbol} {}", title.into_lang(lang));
                 if matches!(
                     event.body,

@@ -79,6 +79,8 @@ def differences(old: Any, new: Any, path: str = "") -> Iterator[str]:
     """Compares two JSON values. Only added object fields and listed rewordings are allowed."""
     if isinstance(old, str) and DISPLAY_TEXT.search(path):
         old = REWORDED.get(old, old)
+        if isinstance(old, list):  # The text was split into more precise ones.
+            old = new if new in old else old[0]
     if isinstance(old, dict) and isinstance(new, dict):
         for key, value in old.items():
             if key in new:

@@ -8,11 +8,13 @@ use yunling_domain::records::cdr::{CdrEnding, CdrInput, CdrLegInput, CdrObject};
 use yunling_domain::{AccountId, CallId, ConversationId, RequestId};
 use yunling_store::cdrs::calls;
 use yunling_store::cdrs::calls::Cdr;
+use yunling_store::cdrs::inbound_calls::{self, InboundCall};
 use yunling_store::centre::dispositions::{self, Dispositions};
 use yunling_store::conversations::recordings::Recording;
 use yunling_store::conversations::{conversation_ends, conversation_starts};
 use yunling_store::{RequestKind, StoreError, campaigns, requests};
 
+use super::summary;
 use crate::auth::{Granted, ReadCalls, Scope, Scopes};
 use crate::compliance::number_privacy;
 use crate::compliance::number_privacy::national;
@@ -25,6 +27,8 @@ pub(crate) struct Visibility {
     pub(crate) numbers: bool,
     /// Links to recordings.
     pub(crate) recordings: bool,
+    /// The one-row summary, which bulk exports would only be slowed by.
+    pub(crate) summary: bool,
 }
 
 impl Visibility {
@@ -36,11 +40,12 @@ impl Visibility {
         Self {
             numbers: scopes.includes(Scope::ReadNumbers),
             recordings: scopes.includes(Scope::ReadRecordings),
+            summary: true,
         }
     }
 
     /// Callbacks include the recording link, but not masked numbers.
-    pub(crate) const CALLBACK: Self = Self { numbers: false, recordings: true };
+    pub(crate) const CALLBACK: Self = Self { numbers: false, recordings: true, summary: false };
 }
 
 /// The data that records need in addition to their rows.
@@ -57,6 +62,10 @@ pub(crate) struct CdrDetails {
     /// The user data of campaign calls whose list rows have their own.
     own_user_data: HashMap<CallId, String>,
     dispositions: HashMap<ConversationId, Dispositions>,
+    inbound: HashMap<ConversationId, InboundCall>,
+    has_summaries: bool,
+    /// The customers of calls that ended before they were dialled.
+    undialled: HashMap<RequestId, String>,
 }
 
 /// Returns the record of each row's conversation, in order.
@@ -81,6 +90,7 @@ pub(crate) fn build_records(
 ) -> Vec<CdrObject> {
     let config = app.config();
     let zone = config.account(account).map_or(app.settings().zone.0, |account| account.zone);
+    let routing = config.routing_of(account);
     let compose = |row: &Cdr| {
         let conversation = &row.conversation_id;
         let legs = details.legs.get(conversation).map_or(std::slice::from_ref(row), Vec::as_slice);
@@ -138,7 +148,18 @@ pub(crate) fn build_records(
                 .collect(),
             zone,
         });
-        CdrObject { outcome: legs.last().map(yunling_store::cdrs::outcome), ..record }
+        let inbound = details.inbound.get(conversation);
+        let summary = details.has_summaries.then(|| {
+            let show = if unmasked_call.is_some() { number_privacy::mask_stored } else { national };
+            let undialled = details.undialled.get(&row.request_id).map(|number| show(number));
+            Box::new(summary::summarise(&record, legs, inbound, undialled.as_deref(), &routing))
+        });
+        CdrObject {
+            outcome: legs.last().map(yunling_store::cdrs::outcome),
+            inbound_outcome: inbound.map(|call| call.outcome),
+            summary,
+            ..record
+        }
     };
     rows.iter().map(compose).collect()
 }
@@ -195,6 +216,7 @@ pub(crate) async fn load_details(
     let mut details = CdrDetails {
         user_data: requests::user_data(reader, account, &request_ids).await?.into_iter().collect(),
         own_user_data: campaigns::user_data(reader, account, &campaigns).await?,
+        has_summaries: visibility.summary,
         ..CdrDetails::default()
     };
     let multi_leg: BTreeSet<ConversationId> = rows
@@ -225,6 +247,16 @@ pub(crate) async fn load_details(
         details.legs.iter().filter(|(_, legs)| legs.iter().any(|leg| leg.agent.is_some()));
     let with_agents: Vec<&ConversationId> = with_agents.map(|(id, _)| id).collect();
     details.dispositions = dispositions::for_conversations(reader, account, &with_agents).await?;
+    let inbound = rows.iter().filter(|row| row.kind == RequestKind::Inbound);
+    let inbound: Vec<&ConversationId> = inbound.map(|row| &row.conversation_id).collect();
+    details.inbound = inbound_calls::for_conversations(reader, account, &inbound).await?;
+    if visibility.summary {
+        let undialled = details.legs.values().filter(|legs| !legs.iter().any(summary::is_customer));
+        let undialled: Vec<RequestId> = undialled.map(|legs| legs[0].request_id.clone()).collect();
+        for request in requests::get_many(reader, account, &undialled).await? {
+            details.undialled.insert(request.accepted.id, request.accepted.to_raw);
+        }
+    }
     let reasons = conversation_ends::reasons(reader, account, &ids).await?;
     details.reasons = reasons.into_iter().map(|(id, by, reason)| (id, (by, reason))).collect();
     if visibility.recordings {

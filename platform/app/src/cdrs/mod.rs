@@ -7,6 +7,7 @@ pub mod push;
 mod query;
 pub mod retention;
 pub mod search;
+pub mod summary;
 
 pub(crate) use compose::compose;
 pub use count::roll_up_counts;

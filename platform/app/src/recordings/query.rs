@@ -1,12 +1,12 @@
 //! Reads recordings, by account or by signed link.
 
 use yunling_domain::RecordingId;
-use yunling_domain::error_code::NOT_FOUND;
+use yunling_domain::error_code::{NOT_FOUND, SCOPE_MISSING};
 use yunling_store::conversations::recordings;
 use yunling_store::conversations::recordings::{Recording, RecordingFilter};
 use yunling_store::{Page, PageRequest};
 
-use crate::auth::{Granted, ReadRecordings};
+use crate::auth::{Granted, ReadRecordings, Scope};
 use crate::{App, AppError};
 
 /// Returns the account's recording with this ID.
@@ -39,12 +39,20 @@ fn not_found(id: &RecordingId) -> AppError {
 /// Returns one page of the recordings that match the filter, newest first.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for an invalid cursor.
+/// `BAD_PARAMETER` for an invalid cursor; `SCOPE_MISSING` for a search by party without
+/// `calls:read`.
 pub async fn list(
     app: &App,
     principal: &Granted<ReadRecordings>,
     filter: &RecordingFilter,
     page: &PageRequest,
 ) -> Result<Page<Recording>, AppError> {
-    Ok(recordings::list(app.store().reader(), principal.account(), filter, page).await?)
+    let scopes = principal.scopes();
+    if (filter.number.is_some() || filter.agent.is_some()) && !scopes.includes(Scope::ReadCalls) {
+        let detail = "a search by number or agent needs the scope calls:read";
+        return Err(AppError::new(SCOPE_MISSING).with_detail(detail));
+    }
+    let filter =
+        RecordingFilter { masked_numbers: !scopes.includes(Scope::ReadNumbers), ..filter.clone() };
+    Ok(recordings::list(app.store().reader(), principal.account(), &filter, page).await?)
 }

@@ -177,6 +177,7 @@ impl Ivr {
                 return None;
             }
             (Step::Menu { times, otherwise, .. }, Input::Played) if self.failed_tries >= *times => {
+                context.events.push(EventBody::NoValidInput);
                 Some(otherwise)
             }
             (Step::Menu { wait_s, .. } | Step::Collect { wait_s, .. }, Input::Played) => {
@@ -193,6 +194,7 @@ impl Ivr {
                     if self.failed_tries == *times && !wrong_key.is_empty() {
                         return Some(self.say_action(wrong_key, context));
                     }
+                    context.events.push(EventBody::NoValidInput);
                 }
                 keys.get(&key).or(Some(otherwise))
             }
@@ -288,6 +290,7 @@ impl Ivr {
         if self.failed_tries < times {
             self.say_action(say, context)
         } else {
+            context.events.push(EventBody::NoValidInput);
             self.enter(Some(otherwise), context)
         }
     }
@@ -308,13 +311,16 @@ impl Ivr {
             let Some(step) = self.flow.steps.get(name) else { break };
             self.step = Arc::clone(name);
             let (flow, step_name) = self.position();
+            let last = if let Step::Play { next, .. } = step { next } else { name };
             context.events.push(EventBody::FlowStep {
                 flow,
                 version: self.flow.version,
                 step: step_name,
+                is_final: matches!(self.flow.steps.get(last), Some(Step::HangUp { .. })),
             });
             name = match step {
                 Step::Hours { schedule, open, closed, holiday } => {
+                    context.events.push(context.routing.hours_event(schedule, context.now));
                     match context.routing.schedule_state(schedule, context.now) {
                         ScheduleState::Open => open,
                         ScheduleState::Closed => closed,

@@ -6,6 +6,7 @@ pub mod acd;
 mod config;
 mod flow;
 pub mod ivr;
+mod names;
 pub mod operation;
 mod prompts;
 pub(crate) mod reply;

@@ -2,15 +2,18 @@
 
 use chrono::{Datelike, NaiveDate, Timelike, Weekday};
 use chrono_tz::Tz;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
+use super::{Name, Routing};
 use crate::Micros;
 use crate::campaign::TimeOfDay;
+use crate::event::EventBody;
 use crate::time::calendar::{Calendar, make_up_weekday};
 
 /// A stored schedule document.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct Schedule {
+    pub(super) title: Option<String>,
     zone: Option<String>,
     hours: Vec<Hours>,
     #[serde(default)]
@@ -30,12 +33,14 @@ struct Hours {
 struct SpecialDays {
     from: NaiveDate,
     to: Option<NaiveDate>,
+    title: Option<String>,
     #[serde(default)]
     hours: Vec<Hours>,
 }
 
 /// The state of a schedule at an instant.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum ScheduleState {
     Open,
     Closed,
@@ -46,6 +51,24 @@ pub enum ScheduleState {
 impl Hours {
     fn is_on(&self, day: Weekday) -> bool {
         self.days.as_ref().is_none_or(|days| days.contains(&day))
+    }
+}
+
+impl Routing {
+    /// Returns the timeline event that explains a schedule's state.
+    pub(crate) fn hours_event(&self, name: &Name, now: Micros) -> EventBody {
+        let day = self.schedules.get(name).and_then(|schedule| {
+            let date = now.local(schedule.zone(self.zone)).date_naive();
+            match schedule.special_days_on(date) {
+                Some(days) => days.title.as_deref(),
+                None => self.calendar.holiday_name(date).filter(|_| schedule.national_calendar),
+            }
+        });
+        EventBody::HoursChecked {
+            schedule: name.clone(),
+            state: self.schedule_state(name, now),
+            day: day.map(str::to_owned),
+        }
     }
 }
 
@@ -67,7 +90,8 @@ impl Schedule {
         self.zone.as_ref().and_then(|zone| zone.parse().ok()).unwrap_or(account_zone)
     }
 
-    pub(crate) fn uses_calendar(&self) -> bool {
+    /// Whether it follows the national calendar.
+    pub fn uses_calendar(&self) -> bool {
         self.national_calendar
     }
 

@@ -45,7 +45,7 @@ impl Summary {
                 EventBody::Finished { result, reason: cause.reason(), cause, fault, input_key }
             }
             Self::MultiLeg { ending: Ending { bye_type, by }, .. } => {
-                EventBody::ConversationFinished { bye_type, by }
+                EventBody::ConversationFinished { bye_type, by, inbound_outcome: None }
             }
         }
     }

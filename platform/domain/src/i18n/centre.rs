@@ -1,10 +1,28 @@
 //! Timeline text for queue and agent events.
 
 use super::LocalisedText;
-use crate::centre::Strategy;
 use crate::centre::acd::{Decision, Exit, Reason};
+use crate::centre::{Routing, ScheduleState, Strategy};
 
-pub(super) fn describe_decision(decision: &Decision) -> LocalisedText {
+pub(super) fn describe_hours(
+    schedule: &str,
+    state: ScheduleState,
+    day: Option<&str>,
+) -> LocalisedText {
+    let (zh, en) = match state {
+        ScheduleState::Open => ("工作时间", "open"),
+        ScheduleState::Closed => ("非工作时间", "closed"),
+        ScheduleState::Holiday => ("节假日", "holiday"),
+    };
+    let (day_zh, day_en) =
+        day.map(|day| (format!("（{day}）"), format!(" ({day})"))).unwrap_or_default();
+    LocalisedText::new(
+        format!("按“{schedule}”判断为{zh}{day_zh}"),
+        format!("schedule {schedule}: {en}{day_en}"),
+    )
+}
+
+pub(super) fn describe_decision(decision: &Decision, names: &Routing) -> LocalisedText {
     let Decision { tier, members, free, qualified, .. } = decision;
     let (zh, en) = match (decision.reason, decision.strategy) {
         (Reason::LastCall, _) => ("上次通话的坐席", "last agent"),
@@ -20,7 +38,9 @@ pub(super) fn describe_decision(decision: &Decision) -> LocalisedText {
     } else {
         ("", "")
     };
-    let agents = decision.agents.join(", ");
+    let agents: Vec<String> =
+        decision.agents.iter().map(|agent| names.agent_label(agent)).collect();
+    let agents = agents.join(", ");
     LocalisedText::new(
         format!(
             "分配给坐席 {agents}：{zh}，第 {tier} 梯队（共 {members} 人，{free} 人空闲，{qualified} 人符合条件{waived_zh}）"
@@ -49,23 +69,23 @@ pub(super) fn describe_exit(queue: &str, exit: Exit, wait_ms: i64) -> LocalisedT
 }
 
 pub(super) fn describe_action(agent: &str, action: &str) -> LocalisedText {
-    let zh = match action {
-        "hangup" => "挂机",
-        "bridge" => "桥接",
-        "holdCall" => "保持",
-        "retrieveCall" => "取回",
-        "mute" => "静音",
-        "unmute" => "取消静音",
-        "transfer" => "转接",
-        "consult" => "咨询",
-        "consultCancel" => "取消咨询",
-        "consultComplete" => "咨询后转接",
-        "conference" => "三方通话",
-        "sendDtmf" => "发送按键",
-        "monitor" => "监听",
-        "whisper" => "耳语",
-        "barge" => "强插",
-        other => other,
+    let (zh, en) = match action {
+        "hangup" => ("挂机", "hung up"),
+        "bridge" => ("桥接", "took the call"),
+        "holdCall" => ("保持", "held the call"),
+        "retrieveCall" => ("取回", "resumed the call"),
+        "mute" => ("静音", "muted"),
+        "unmute" => ("取消静音", "unmuted"),
+        "transfer" => ("转接", "transferred the call"),
+        "consult" => ("咨询", "began a consultation"),
+        "consultCancel" => ("取消咨询", "cancelled the consultation"),
+        "consultComplete" => ("咨询后转接", "completed the transfer"),
+        "conference" => ("三方通话", "began a conference"),
+        "sendDtmf" => ("发送按键", "sent keys"),
+        "monitor" => ("监听", "listened in"),
+        "whisper" => ("耳语", "whispered"),
+        "barge" => ("强插", "barged in"),
+        other => (other, other),
     };
-    LocalisedText::new(format!("坐席 {agent}：{zh}"), format!("agent {agent}: {action}"))
+    LocalisedText::new(format!("坐席 {agent}：{zh}"), format!("agent {agent}: {en}"))
 }

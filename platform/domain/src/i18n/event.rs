@@ -1,11 +1,13 @@
 use super::{LocalisedText, describe_rule, describe_termination};
-use crate::Fault;
+use crate::centre::Routing;
 use crate::conversation::{ByeType, EndedBy, HangUpReason, PromptKind};
 use crate::event::{EventBody, KeyIgnored, KeyMeaning};
 use crate::records::call_cause::CallCause;
+use crate::records::inbound_outcome::InboundOutcome;
+use crate::{Fault, Lang};
 
-/// Describes an event in a short sentence.
-pub fn event_title(body: &EventBody) -> LocalisedText {
+/// Describes an event in a short sentence, with the display names in `names`.
+pub fn event_title(body: &EventBody, names: &Routing) -> LocalisedText {
     match body {
         EventBody::Accepted { to } => {
             LocalisedText::new(format!("已受理，呼叫 {to}"), format!("accepted: call to {to}"))
@@ -40,10 +42,30 @@ pub fn event_title(body: &EventBody) -> LocalisedText {
         EventBody::Received { to } => {
             LocalisedText::new(format!("来电，被叫 {to}"), format!("inbound call to {to}"))
         }
-        EventBody::FlowStep { flow, version, step } => LocalisedText::new(
-            format!("流程 {flow}（版本 {version}）：步骤 {step}"),
-            format!("flow {flow} (version {version}): step {step}"),
-        ),
+        EventBody::FlowStep { flow, version, step, .. } => {
+            let (flow, step) = (names.flow_label(flow), names.step_label(flow, step));
+            LocalisedText::new(
+                format!("语音导航 {flow}（版本 {version}）：{step}"),
+                format!("flow {flow} (version {version}): step {step}"),
+            )
+        }
+        EventBody::HoursChecked { schedule, state, day } => {
+            super::centre::describe_hours(names.schedule_label(schedule), *state, day.as_deref())
+        }
+        EventBody::NoValidInput => {
+            LocalisedText::new("超时或按错，不再重试", "no valid input after the last try")
+        }
+        EventBody::Transferring { agent: Some(agent) } => {
+            let agent = names.agent_label(agent);
+            LocalisedText::new(
+                format!("转给坐席 {agent}"),
+                format!("transferring to agent {agent}"),
+            )
+        }
+        EventBody::Transferring { agent: None } => {
+            LocalisedText::new("转到外线号码", "transferring to an outside number")
+        }
+        EventBody::VoicemailStarted => LocalisedText::new("开始留言", "voicemail started"),
         EventBody::MenuKey { key, is_valid: true } => {
             LocalisedText::new(format!("按键 {key}"), format!("key {key}"))
         }
@@ -72,14 +94,16 @@ pub fn event_title(body: &EventBody) -> LocalisedText {
             format!("media stream failed: {reason}"),
         ),
         EventBody::QueueEntered { queue, priority } => LocalisedText::new(
-            format!("进入队列 {queue}，优先级 {priority}"),
-            format!("entered queue {queue} with priority {priority}"),
+            format!("进入队列 {}，优先级 {priority}", names.queue_label(queue)),
+            format!("entered queue {} with priority {priority}", names.queue_label(queue)),
         ),
-        EventBody::Routed(decision) => super::centre::describe_decision(decision),
+        EventBody::Routed(decision) => super::centre::describe_decision(decision, names),
         EventBody::QueueLeft { queue, exit, wait_ms } => {
-            super::centre::describe_exit(queue, *exit, *wait_ms)
+            super::centre::describe_exit(names.queue_label(queue), *exit, *wait_ms)
         }
-        EventBody::AgentAction { agent, action } => super::centre::describe_action(agent, action),
+        EventBody::AgentAction { agent, action } => {
+            super::centre::describe_action(&names.agent_label(agent), action)
+        }
         EventBody::RoutingStopped => {
             LocalisedText::new("跳转或呼叫次数超过上限", "too many routing hops or legs")
         }
@@ -177,7 +201,10 @@ pub fn event_title(body: &EventBody) -> LocalisedText {
             format!("录音结束，{duration_ms} 毫秒"),
             format!("recorded {duration_ms} ms"),
         ),
-        EventBody::ConversationFinished { bye_type, by } => {
+        EventBody::ConversationFinished { by, inbound_outcome: Some(outcome), .. } => {
+            describe_inbound_end(*outcome, *by)
+        }
+        EventBody::ConversationFinished { bye_type, by, .. } => {
             describe_conversation_end(*bye_type, *by)
         }
         EventBody::Finished { result: 0, input_key, .. } => match input_key {
@@ -214,6 +241,10 @@ pub const fn event_symbol(body: &EventBody) -> char {
         EventBody::Received { .. } => '☎',
         EventBody::MenuKey { .. } | EventBody::AgentAction { .. } => '⌨',
         EventBody::FlowStep { .. }
+        | EventBody::HoursChecked { .. }
+        | EventBody::NoValidInput
+        | EventBody::Transferring { .. }
+        | EventBody::VoicemailStarted
         | EventBody::QueueEntered { .. }
         | EventBody::QueueLeft { .. }
         | EventBody::Routed(_) => '·',
@@ -267,6 +298,19 @@ const fn describe_prompt(kind: PromptKind) -> (&'static str, &'static str) {
         PromptKind::HoldMusic => ("等待音乐", "hold music"),
         PromptKind::LastMinute => ("最后一分钟提示音", "one-minute warning"),
     }
+}
+
+fn describe_inbound_end(outcome: InboundOutcome, by: EndedBy) -> LocalisedText {
+    let (zh, en) = match by {
+        EndedBy::Caller => ("客户挂机", "the customer hung up"),
+        EndedBy::Callee | EndedBy::ThirdParty => ("坐席挂机", "the agent hung up"),
+        EndedBy::Api => ("按请求挂机", "ended on request"),
+        EndedBy::TimeLimit | EndedBy::Platform => ("系统挂机", "ended by the platform"),
+    };
+    LocalisedText::new(
+        format!("完成：{}（{zh}）", outcome.label(Lang::Zh)),
+        format!("finished: {} ({en})", outcome.label(Lang::En)),
+    )
 }
 
 fn describe_conversation_end(bye_type: ByeType, by: EndedBy) -> LocalisedText {

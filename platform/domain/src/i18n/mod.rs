@@ -1,6 +1,7 @@
 //! Chinese and English text for events and errors, shared by the terminal, the timeline and the
 //! overview.
 
+mod call_type;
 mod catalogue;
 mod centre;
 mod ending;
@@ -8,6 +9,7 @@ mod event;
 pub mod lang;
 mod rule;
 
+pub use call_type::call_type_label;
 pub use catalogue::translate;
 pub use ending::{FailedCall, describe_failure, describe_termination};
 pub use event::{event_symbol, event_title};

@@ -13,6 +13,7 @@ use crate::callback::duration_s;
 use crate::conversation::Ending;
 use crate::records::call_outcome::CallOutcome;
 use crate::records::call_quality::Mos;
+use crate::records::inbound_outcome::InboundOutcome;
 
 /// The inputs to a finished conversation's CDR.
 #[derive(Debug, Clone)]
@@ -125,6 +126,32 @@ pub struct CdrObject {
     /// Known for stored records; left out of a call's own callback.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outcome: Option<CallOutcome>,
+    /// Known for the stored records of inbound calls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub inbound_outcome: Option<InboundOutcome>,
+    /// For people, so it is not pushed.
+    #[serde(skip)]
+    pub summary: Option<Box<CdrSummary>>,
+}
+
+/// A conversation as one row of a table, with display names.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct CdrSummary {
+    pub call_type: String,
+    pub start_time: String,
+    pub customer: String,
+    /// The number that the customer dialled or saw.
+    pub hotline: String,
+    pub queues: String,
+    /// Those who placed the call or talked to the customer.
+    pub agents: String,
+    /// In seconds, without the time before a person answered.
+    pub talk_duration: String,
+    /// An inbound call's seconds in queues.
+    pub wait_duration: String,
+    /// An inbound call's last flow step.
+    pub last_step: String,
+    pub dispositions: String,
 }
 
 /// One leg of a call detail record.
@@ -189,6 +216,8 @@ impl CdrObject {
             reason: string_or_empty(input.reason),
             input_key: input.input_key.unwrap_or_default().to_owned(),
             outcome: None,
+            inbound_outcome: None,
+            summary: None,
         }
     }
 

@@ -4,4 +4,5 @@ pub mod call_cause;
 pub mod call_outcome;
 pub mod call_quality;
 pub mod cdr;
+pub mod inbound_outcome;
 pub mod termination;

@@ -33,7 +33,17 @@ async fn records_are_searched_by_every_condition() {
     let notices = vec![last.clone(), first.clone()];
     let everything = vec![last.clone(), click.clone(), first.clone()];
     let only_click_to_call = vec![click.clone()];
-    let cases: [(&str, &[String]); 28] = [
+    let cases: [(&str, &[String]); 38] = [
+        ("direction=outbound", &everything),
+        ("direction=inbound", &[]),
+        ("number=0002", &only_click_to_call),
+        ("number=00100002", &only_click_to_call),
+        ("number=%2B86%20138-0010-0002", &only_click_to_call),
+        ("number=13900100002", &[]),
+        ("number=010-80001001", &everything),
+        ("number=1001&pageNo=2&pageSize=2", &everything[2..]),
+        ("inboundOutcome=answered", &[]),
+        ("missed=false", &[]),
         ("", &everything),
         ("callType=click", &only_click_to_call),
         ("callType=notice", &notices),
@@ -78,6 +88,9 @@ async fn records_are_searched_by_every_condition() {
         ("result=2", "result"),
         ("byeType=9", "byeType"),
         ("to=x", "to"),
+        ("number=123", "number"),
+        ("number=12%254", "number"),
+        ("agentOutcome=handled", "agentOutcome"),
         ("toSuffix=12", "toSuffix"),
         ("fromSuffix=12%254", "fromSuffix"),
         (too_long.as_str(), "userData"),
@@ -116,6 +129,33 @@ async fn records_are_searched_by_every_condition() {
     }
     let response = world.get("/api/v1/cdrs/CV0").await;
     assert_eq!(response.status, StatusCode::NOT_FOUND);
+}
+
+#[tokio::test]
+async fn summaries_are_an_option_and_respect_masking() {
+    let (world, _conversations) = open().await;
+    let click = start_click_to_call(&world, &json!({ "maskedCallee": true })).await;
+    finish_click_to_call(&world, &click).await;
+    assert_eq!(world.get("/api/v1/cdrs").await.body["cdrs"][0].get("summary"), None);
+    let path = "/api/v1/cdrs?summary=true";
+    let summary = &world.get(path).await.body["cdrs"][0]["summary"];
+    assert_eq!([&summary["customer"], &summary["agents"]], ["13800100002", "13800100001"]);
+
+    let get_with = async |scope: &str, path: &str| {
+        let (_, key) = world.create_key(&[scope]).await;
+        world.request(Method::GET, path, &basic(ACCOUNT, &key), Value::Null).await
+    };
+    let masked = get_with("calls:read", path).await;
+    assert_eq!(masked.body["cdrs"][0]["summary"]["customer"], "138****0002");
+    assert!(conversation_ids(&get_with("calls:read", "/api/v1/cdrs?number=0002").await).is_empty());
+    let refused = get_with("recordings:read", "/api/v1/recordings?number=0002").await;
+    assert_eq!(refused.status, StatusCode::FORBIDDEN);
+    let recordings = world.get("/api/v1/recordings?number=0002&agent=1001&summary=true").await;
+    assert_eq!(recordings.body["recordings"], json!([]), "{}", recordings.text);
+
+    let order = json!({ "format": "csv", "language": "zh", "perConversation": true });
+    let refused = send(&world, Method::POST, "/api/v1/cdr-exports", order).await;
+    assert_eq!(refused.body["field"], "perConversation");
 }
 
 /// Search by agent and queue (docs/spec/RESOLUTIONS.md, CDR push, re-push, batch push, query).

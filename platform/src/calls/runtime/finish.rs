@@ -9,6 +9,7 @@ use yunling_domain::conversation::centre::LegRole;
 use yunling_domain::conversation::{
     ByeType, EndedBy, Ending, HangUpReason, Outcome, Party, Summary,
 };
+use yunling_domain::event::EventBody;
 use yunling_domain::records::call_quality::{Measurements, Mos};
 use yunling_domain::{Fault, RecordingId};
 use yunling_store::attempts::{Attempt, DialPriority};
@@ -159,8 +160,14 @@ pub(super) fn summary_from_rows(
 
 /// Writes the end, retrying until it is stored or the node stops.
 pub(super) async fn write(context: &CallContext, mut input: ConversationDetails, log: &EventLog) {
+    let mut last_event = input.summary.event(input.legs[0].cause, input.legs[0].fault);
+    if let EventBody::ConversationFinished { inbound_outcome, .. } = &mut last_event
+        && input.is_inbound()
+    {
+        *inbound_outcome = input.inbound_call(&log.events()).map(|call| call.outcome);
+    }
     let (ended_at, first) = (input.ended_at(), &mut input.legs[0]);
-    log.emit(ended_at, None, input.summary.event(first.cause, first.fault));
+    log.emit(ended_at, None, last_event);
     let (result, cause) = match input.summary {
         Summary::Notice { .. } => {
             // A notice's published record always has media stats.

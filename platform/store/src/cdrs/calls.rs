@@ -8,7 +8,7 @@ use yunling_domain::conversation::ByeType;
 use yunling_domain::records::call_quality::Mos;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
-use crate::cdrs::{call_counts, columns};
+use crate::cdrs::{call_counts, columns, number};
 use crate::db::{backend, compare};
 use crate::entity::cdrs::call::{ActiveModel, Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange};
@@ -91,6 +91,15 @@ pub(crate) fn caller_is_visible(alias: &str) -> String {
     format!(
         "({alias}.kind <> 'inbound' OR {alias}.leg <> 0 OR COALESCE((SELECT click.masked FROM click \
          WHERE click.conversation_id = {alias}.conversation_id), 0) = 0)"
+    )
+}
+
+/// Returns an SQL condition that the leg `alias` has no masked callee in `to_number`. It costs a
+/// primary-key lookup in `click`.
+pub(crate) fn callee_is_visible(alias: &str) -> String {
+    format!(
+        "NOT EXISTS (SELECT 1 FROM click WHERE click.conversation_id = {alias}.conversation_id \
+         AND click.masked <> 0 AND click.caller_call_id <> {alias}.call_id)"
     )
 }
 
@@ -284,7 +293,7 @@ pub async fn dialled_to(
         .select_only()
         .columns([Column::CallId, Column::ToNumber, Column::FromNumber, Column::StartedAt])
         .filter(Column::Account.eq(account.as_str()))
-        .filter(Column::ToNumber.is_in(numbers.iter().copied()))
+        .filter(number::is_among("to_number", numbers))
         .filter(Column::StartedAt.gte(since.0))
         .filter(Column::Kind.is_in(kinds.iter().map(|kind| kind.as_str())))
         // Only calls dialled over a trunk count.
@@ -310,17 +319,13 @@ pub async fn list(
         .filter(Column::Account.eq(account.as_str()))
         .filter(compare::within(Column::StartedAt, filter.started));
     if let Some(number) = &filter.to_number {
-        find = find.filter(Column::ToNumber.eq(number.as_str()));
+        find = find.filter(number::is_among("to_number", &[number.as_str()]));
         if filter.masked_numbers {
-            // Costs one primary-key lookup in `click` per call to the number.
-            find = find.filter(Expr::cust(
-                "NOT EXISTS (SELECT 1 FROM click WHERE click.conversation_id = \"call\".conversation_id \
-                 AND click.masked <> 0 AND click.caller_call_id <> \"call\".call_id)",
-            ));
+            find = find.filter(Expr::cust(callee_is_visible("\"call\"")));
         }
     }
     if let Some(number) = &filter.from_number {
-        find = find.filter(Column::FromNumber.eq(number.as_str()));
+        find = find.filter(number::is_among("from_number", &[number.as_str()]));
         if filter.masked_numbers {
             find = find.filter(Expr::cust(caller_is_visible("\"call\"")));
         }

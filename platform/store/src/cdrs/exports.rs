@@ -69,6 +69,12 @@ pub enum ExportFormat {
     /// XLSX in English, with date cells.
     #[strum(serialize = "xlsx_en")]
     WorkbookEn,
+    /// XLSX in Chinese, with one row per conversation.
+    #[strum(serialize = "xlsx_summary_zh")]
+    SummaryZh,
+    /// XLSX in English, with one row per conversation.
+    #[strum(serialize = "xlsx_summary_en")]
+    SummaryEn,
     /// No file: callbacks of up to 500 records each.
     Push,
 }
@@ -84,9 +90,12 @@ impl ExportFormat {
         match self {
             Self::Csv | Self::CsvZh | Self::CsvEn => BaseFormat::Csv,
             Self::Lines => BaseFormat::Lines,
-            Self::Workbook | Self::DatedWorkbook | Self::WorkbookZh | Self::WorkbookEn => {
-                BaseFormat::Workbook
-            }
+            Self::Workbook
+            | Self::DatedWorkbook
+            | Self::WorkbookZh
+            | Self::WorkbookEn
+            | Self::SummaryZh
+            | Self::SummaryEn => BaseFormat::Workbook,
             Self::Push => BaseFormat::Push,
         }
     }
@@ -94,8 +103,8 @@ impl ExportFormat {
     /// Returns the language of a localised format.
     pub const fn language(self) -> Option<Lang> {
         match self {
-            Self::CsvZh | Self::WorkbookZh => Some(Lang::Zh),
-            Self::CsvEn | Self::WorkbookEn => Some(Lang::En),
+            Self::CsvZh | Self::WorkbookZh | Self::SummaryZh => Some(Lang::Zh),
+            Self::CsvEn | Self::WorkbookEn | Self::SummaryEn => Some(Lang::En),
             Self::Csv | Self::Lines | Self::Workbook | Self::DatedWorkbook | Self::Push => None,
         }
     }
@@ -103,6 +112,12 @@ impl ExportFormat {
     /// Whether times are date cells.
     pub const fn has_date_cells(self) -> bool {
         matches!(self, Self::DatedWorkbook | Self::WorkbookZh | Self::WorkbookEn)
+            || self.is_per_conversation()
+    }
+
+    /// Whether a table has one row per conversation instead of one per leg.
+    pub const fn is_per_conversation(self) -> bool {
+        matches!(self, Self::SummaryZh | Self::SummaryEn)
     }
 
     /// Returns the name used in the API and in callbacks.

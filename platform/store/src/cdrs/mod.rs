@@ -11,22 +11,24 @@ pub mod calls;
 pub(crate) mod columns;
 pub mod export_schedules;
 pub mod exports;
+mod filter;
+pub mod inbound_calls;
+pub(crate) mod number;
 mod outcome;
 mod purge;
 mod sql_builder;
 mod user_data;
 
+pub use filter::{AgentOutcome, CdrFilter, QueueExit};
 pub use outcome::outcome;
 use sea_orm::{ConnectionTrait, DbBackend, FromQueryResult, Value};
-use serde::{Deserialize, Serialize};
 use sql_builder::SqlBuilder;
-use yunling_domain::conversation::ByeType;
-use yunling_domain::records::call_outcome::CallOutcome;
-use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
+use yunling_domain::{AccountId, Micros};
 
 use self::calls::Cdr;
 use self::columns::COLUMNS;
-use crate::{Cursor, RequestKind, StoreError, TimeRange};
+use self::filter::{LegGroup, SearchIndex};
+use crate::{Cursor, StoreError};
 
 /// Retention operations.
 pub mod cross_tenant {
@@ -35,62 +37,6 @@ pub mod cross_tenant {
 
 /// The scan limit per page when a condition has no index.
 pub const MAX_SCANNED_ROWS: u64 = 50_000;
-
-/// A CDR search filter. All conditions must match. Exports store it, so its serialised form must
-/// stay compatible.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct CdrFilter {
-    /// The callee of any leg, in stored form.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to_number: Option<String>,
-    /// Whether the reader sees masked numbers only in part. If so, [`Self::to_number`] does not
-    /// match them.
-    pub masked_numbers: bool,
-    /// The caller ID of any leg.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub from_number: Option<String>,
-    /// The number (`agentNo`) of the agent that any leg called.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub agent: Option<String>,
-    /// The name of the queue that any leg came through.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub queue: Option<String>,
-    /// The last trunk of any leg.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub trunk: Option<String>,
-    /// The `callCause` of any leg, as the public API reports it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub cause: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub application: Option<ApplicationId>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub request_id: Option<RequestId>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub kind: Option<RequestKind>,
-    /// 0 if and only if the callee answered.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub result: Option<u8>,
-    /// How a multi-leg conversation ended.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub bye_type: Option<ByeType>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub outcome: Option<CallOutcome>,
-    /// Matched exactly.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub user_data: Option<String>,
-    /// The last digits of any leg's callee. Masked like [`Self::to_number`].
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to_suffix: Option<String>,
-    /// The last digits of any leg's calling number.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub from_suffix: Option<String>,
-    /// Whether to require a leg with poor audio.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub poor_quality: bool,
-    /// The range in which the representative leg started.
-    pub started: TimeRange,
-}
 
 /// The slice of the results to return.
 #[derive(Debug, Clone)]
@@ -114,96 +60,6 @@ pub struct SearchPage {
     pub scanned_until: Option<Micros>,
 }
 
-/// The index that drives a search: the first one, in this order, whose condition is set.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum SearchIndex {
-    Request,
-    To,
-    Agent,
-    Queue,
-    Quality,
-    From,
-    Application,
-    /// No indexed condition: all of the account's calls, in order.
-    Account,
-}
-
-/// A group of conditions that a single leg must meet. The groups are separate because an agent's
-/// leg is not the customer's.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum LegGroup {
-    /// Callee, caller ID, trunk and cause.
-    Dialled,
-    Agent,
-    Queue,
-    Quality,
-}
-
-impl CdrFilter {
-    fn search_index(&self) -> SearchIndex {
-        if self.request_id.is_some() {
-            SearchIndex::Request
-        } else if self.to_number.is_some() {
-            SearchIndex::To
-        } else if self.agent.is_some() {
-            SearchIndex::Agent
-        } else if self.queue.is_some() {
-            SearchIndex::Queue
-        } else if self.poor_quality {
-            SearchIndex::Quality
-        } else if self.from_number.is_some() {
-            SearchIndex::From
-        } else if self.application.is_some() {
-            SearchIndex::Application
-        } else {
-            SearchIndex::Account
-        }
-    }
-
-    /// Returns the column and required value of each condition that is set in `group`.
-    fn leg_conditions(&self, group: LegGroup) -> impl Iterator<Item = (&'static str, &str)> {
-        let all = [
-            (LegGroup::Dialled, "to_number", &self.to_number),
-            (LegGroup::Dialled, "from_number", &self.from_number),
-            (LegGroup::Dialled, "trunk", &self.trunk),
-            (LegGroup::Dialled, "cause", &self.cause),
-            (LegGroup::Agent, "agent", &self.agent),
-            (LegGroup::Queue, "queue", &self.queue),
-        ];
-        all.into_iter()
-            .filter(move |(own_group, ..)| *own_group == group)
-            .filter_map(|(_, column, value)| Some((column, value.as_deref()?)))
-    }
-
-    /// Returns the column and digits of each suffix condition that is set in `group`.
-    fn suffixes(&self, group: LegGroup) -> impl Iterator<Item = (&'static str, &str)> {
-        [("to_number", &self.to_suffix), ("from_number", &self.from_suffix)]
-            .into_iter()
-            .filter(move |_| group == LegGroup::Dialled)
-            .filter_map(|(column, digits)| Some((column, digits.as_deref()?)))
-    }
-
-    fn has_conditions(&self, group: LegGroup) -> bool {
-        (group == LegGroup::Quality && self.poor_quality)
-            || self.leg_conditions(group).chain(self.suffixes(group)).next().is_some()
-    }
-
-    /// Returns the indexed column and its required value.
-    fn index_condition(&self, index: SearchIndex) -> Option<(&'static str, &str)> {
-        match index {
-            SearchIndex::Request => self.request_id.as_ref().map(|id| ("request_id", id.as_str())),
-            SearchIndex::To => self.to_number.as_deref().map(|number| ("to_number", number)),
-            SearchIndex::Agent => self.agent.as_deref().map(|agent| ("agent", agent)),
-            SearchIndex::Queue => self.queue.as_deref().map(|queue| ("queue", queue)),
-            SearchIndex::From => self.from_number.as_deref().map(|number| ("from_number", number)),
-            SearchIndex::Application => {
-                self.application.as_ref().map(|id| ("application", id.as_str()))
-            }
-            SearchIndex::Quality | SearchIndex::Account => None,
-        }
-    }
-}
-
 #[derive(FromQueryResult)]
 struct PositionRow {
     started_at: i64,
@@ -217,9 +73,48 @@ pub async fn find(
     filter: &CdrFilter,
     window: &SearchWindow<'_>,
 ) -> Result<SearchPage, StoreError> {
+    let indexes = filter.search_indexes();
+    if let [index] = indexes[..] {
+        return find_by(connection, account, filter, index, window).await;
+    }
+    let from_start = SearchWindow { limit: window.limit + window.skip, skip: 0, ..window.clone() };
+    let mut pages = Vec::new();
+    for index in indexes {
+        pages.push(find_by(connection, account, filter, index, &from_start).await?);
+    }
+    Ok(merge(pages, window))
+}
+
+/// Merges pages that start at the same position, as far back as all of them reach.
+fn merge(pages: Vec<SearchPage>, window: &SearchWindow<'_>) -> SearchPage {
+    let position = |row: &Cdr| (row.started_at, row.call_id.to_string());
+    let ends = pages.iter().filter_map(|page| page.next.clone());
+    let mut end = ends.map(|cursor| (cursor.at, cursor.id)).max();
+    let mut rows: Vec<Cdr> = pages.into_iter().flat_map(|page| page.rows).collect();
+    rows.retain(|row| Some(position(row)) >= end);
+    rows.sort_by_cached_key(|row| std::cmp::Reverse(position(row)));
+    rows.dedup_by(|one, other| one.call_id == other.call_id);
+    let [skip, limit] =
+        [window.skip, window.limit].map(|n| usize::try_from(n).unwrap_or(usize::MAX));
+    rows.drain(..skip.min(rows.len()));
+    if rows.len() > limit {
+        rows.truncate(limit);
+        end = rows.last().map(position);
+    }
+    let scanned_until = end.as_ref().filter(|_| rows.len() < limit).map(|(at, _)| *at);
+    SearchPage { rows, next: end.map(|(at, id)| Cursor { at, id }), scanned_until }
+}
+
+async fn find_by(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    filter: &CdrFilter,
+    index: SearchIndex,
+    window: &SearchWindow<'_>,
+) -> Result<SearchPage, StoreError> {
     let backend = connection.get_database_backend();
-    let extent = scan_bound(connection, account, filter, window).await?;
-    let query = page_query(account, filter, window, &extent);
+    let extent = scan_bound(connection, account, filter, index, window).await?;
+    let query = page_query(account, filter, index, window, &extent);
     let mut rows = columns::read(connection, query.statement(backend)).await?;
     let limit = usize::try_from(window.limit).unwrap_or(usize::MAX);
     if rows.len() > limit {
@@ -250,6 +145,7 @@ async fn scan_bound(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     filter: &CdrFilter,
+    index: SearchIndex,
     window: &SearchWindow<'_>,
 ) -> Result<ScanBound, StoreError> {
     if let Some(text) = &filter.user_data
@@ -257,7 +153,9 @@ async fn scan_bound(
     {
         return Ok(ScanBound::Among(conversations));
     }
-    let Some(query) = scan_limit_query(account, filter, window) else { return Ok(ScanBound::All) };
+    let Some(query) = scan_limit_query(account, filter, index, window) else {
+        return Ok(ScanBound::All);
+    };
     let query = query.statement(connection.get_database_backend());
     Ok(PositionRow::find_by_statement(query)
         .one(connection)
@@ -270,9 +168,9 @@ async fn scan_bound(
 fn scan_limit_query(
     account: &AccountId,
     filter: &CdrFilter,
+    index: SearchIndex,
     window: &SearchWindow<'_>,
 ) -> Option<SqlBuilder> {
-    let index = filter.search_index();
     let mut residual = SqlBuilder::default();
     residual.push_residual(filter, index);
     if !residual.is_scanned() {
@@ -289,10 +187,10 @@ fn scan_limit_query(
 fn page_query(
     account: &AccountId,
     filter: &CdrFilter,
+    index: SearchIndex,
     window: &SearchWindow<'_>,
     extent: &ScanBound,
 ) -> SqlBuilder {
-    let index = filter.search_index();
     let mut query = SqlBuilder::new(&format!("SELECT {COLUMNS} FROM \"call\" AS c"));
     match extent {
         ScanBound::Among(conversations) => {
@@ -327,13 +225,16 @@ pub async fn plan(
         DbBackend::Postgres => ("EXPLAIN", "QUERY PLAN"),
         _ => ("EXPLAIN QUERY PLAN", "detail"),
     };
-    let extent = scan_bound(connection, account, filter, window).await?;
-    let lookup = filter.user_data.as_deref().map(|text| user_data::lookup(account, text));
-    let scan = scan_limit_query(account, filter, window)
-        .filter(|_| !matches!(extent, ScanBound::Among(_)));
+    let mut queries =
+        Vec::from_iter(filter.user_data.as_deref().map(|text| user_data::lookup(account, text)));
+    for index in filter.search_indexes() {
+        let extent = scan_bound(connection, account, filter, index, window).await?;
+        let scan = scan_limit_query(account, filter, index, window);
+        queries.extend(scan.filter(|_| !matches!(extent, ScanBound::Among(_))));
+        queries.push(page_query(account, filter, index, window, &extent));
+    }
     let mut lines = Vec::new();
-    for query in [lookup, scan, Some(page_query(account, filter, window, &extent))] {
-        let Some(query) = query else { continue };
+    for query in queries {
         let mut statement = query.statement(backend);
         statement.sql = format!("{explain} {}", statement.sql);
         for row in connection.query_all_raw(statement).await? {

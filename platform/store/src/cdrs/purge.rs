@@ -4,7 +4,7 @@ use yunling_domain::{AccountId, ConversationId, Micros, RequestId};
 
 use crate::db::{backend, compare};
 use crate::deliveries::DeliveryState;
-use crate::entity::cdrs::call;
+use crate::entity::cdrs::{call, inbound_call};
 use crate::entity::conversations::{click, conversation, sip_trace, talk};
 use crate::entity::deliveries::delivery;
 use crate::{Cursor, StoreError};
@@ -89,6 +89,15 @@ pub async fn purge(
             conversation::Column::Id,
             conversations(),
             conversation::Column::Account,
+            account,
+        ))
+        .exec(tx)
+        .await?;
+    inbound_call::Entity::delete_many()
+        .filter(compare::keys_in_account(
+            inbound_call::Column::ConversationId,
+            conversations(),
+            inbound_call::Column::Account,
             account,
         ))
         .exec(tx)

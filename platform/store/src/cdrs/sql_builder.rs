@@ -5,8 +5,11 @@
 use sea_orm::{DbBackend, Statement, Value};
 use yunling_domain::AccountId;
 use yunling_domain::records::call_quality::Mos;
+use yunling_domain::records::inbound_outcome::InboundOutcome;
 
-use super::{CdrFilter, LegGroup, SearchIndex, outcome, user_data};
+use super::number::{Side, tail, tail_sql};
+use super::{AgentOutcome, CdrFilter, LegGroup, QueueExit, SearchIndex, calls, outcome, user_data};
+use crate::centre::reports::{HANDLED_LEG, MISSED_LEG};
 use crate::db::backend;
 use crate::{Cursor, TimeRange};
 
@@ -61,6 +64,13 @@ impl SqlBuilder {
         after: Option<&Cursor>,
     ) {
         self.push(" WHERE c.account = ?", [account.as_str().into()]);
+        if let Some((column, digits)) = filter.indexed_digits(index) {
+            let indexed = tail_sql(&format!("c.{column}"));
+            self.push(&format!(" AND {indexed} = ?"), [tail(digits).into()]);
+        }
+        if index == SearchIndex::Centre {
+            self.push(" AND c.role IS NOT NULL", []);
+        }
         if let Some((column, value)) = filter.index_condition(index) {
             self.push(&format!(" AND c.{column} = ?"), [value.into()]);
         }
@@ -113,17 +123,27 @@ impl SqlBuilder {
     /// Appends the conditions that are checked row by row.
     pub(super) fn push_residual(&mut self, filter: &CdrFilter, index: SearchIndex) {
         self.push_conversation_conditions(filter, index);
+        self.push_inbound_conditions(filter);
+        self.push_queue_visit(filter);
         let main_group = match index {
+            SearchIndex::Number(_) => LegGroup::Number,
             SearchIndex::Agent => LegGroup::Agent,
             SearchIndex::Queue => LegGroup::Queue,
             SearchIndex::Quality => LegGroup::Quality,
             SearchIndex::Request
             | SearchIndex::To
             | SearchIndex::From
+            | SearchIndex::Centre
             | SearchIndex::Application
             | SearchIndex::Account => LegGroup::Dialled,
         };
-        for group in [LegGroup::Dialled, LegGroup::Agent, LegGroup::Queue, LegGroup::Quality] {
+        for group in [
+            LegGroup::Dialled,
+            LegGroup::Number,
+            LegGroup::Agent,
+            LegGroup::Queue,
+            LegGroup::Quality,
+        ] {
             if group != main_group && filter.has_conditions(group) {
                 self.push_any_leg_conditions(filter, group);
             }
@@ -156,6 +176,10 @@ impl SqlBuilder {
         if let Some(kind) = filter.kind {
             self.push_scanned(" AND c.kind = ?", [kind.as_str().into()]);
         }
+        if let Some(is_inbound) = filter.inbound {
+            let operator = if is_inbound { "=" } else { "<>" };
+            self.push_scanned(&format!(" AND c.kind {operator} 'inbound'"), []);
+        }
         if let Some(bye_type) = filter.bye_type {
             self.push_scanned(" AND c.bye_type = ?", [i16::from(bye_type.number()).into()]);
         }
@@ -177,6 +201,52 @@ impl SqlBuilder {
             ),
             None => {}
         }
+    }
+
+    fn push_inbound_conditions(&mut self, filter: &CdrFilter) {
+        if !filter.has_inbound_conditions() {
+            return;
+        }
+        self.push_scanned(
+            " AND (SELECT 1 FROM inbound_call AS i WHERE i.conversation_id = c.conversation_id",
+            [],
+        );
+        for (column, value) in [
+            ("outcome", filter.inbound_outcome.map(InboundOutcome::as_str)),
+            ("flow", filter.flow.as_deref()),
+            ("step", filter.step.as_deref()),
+        ] {
+            if let Some(value) = value {
+                self.push(&format!(" AND i.{column} = ?"), [value.into()]);
+            }
+        }
+        if let Some(is_missed) = filter.missed {
+            let outcomes =
+                InboundOutcome::ALL.into_iter().filter(|one| one.is_missed() == is_missed);
+            let names: Vec<&str> = outcomes.map(InboundOutcome::as_str).collect();
+            self.push(&format!(" AND i.outcome IN ('{}')", names.join("', '")), []);
+        }
+        self.push(") IS NOT NULL", []);
+    }
+
+    fn push_queue_visit(&mut self, filter: &CdrFilter) {
+        let Some(exit) = filter.queue_exit else { return };
+        let outcome = match exit {
+            QueueExit::Any => "IS NOT NULL",
+            QueueExit::Answered => "= 'answered'",
+            QueueExit::Abandoned => "= 'abandoned'",
+            QueueExit::CallBack => "= 'call_back'",
+            QueueExit::Diverted => "NOT IN ('answered', 'abandoned', 'call_back')",
+        };
+        let visit = format!(
+            " AND (SELECT 1 FROM queue_visit AS v WHERE v.conversation_id = c.conversation_id \
+             AND v.outcome {outcome}"
+        );
+        self.push_scanned(&visit, []);
+        if let Some(queue) = &filter.visited_queue {
+            self.push(" AND v.queue = ?", [queue.as_str().into()]);
+        }
+        self.push(" LIMIT 1) IS NOT NULL", []);
     }
 
     /// Requires some leg of the conversation to meet the group's conditions. Avoids `EXISTS`, which
@@ -210,21 +280,36 @@ impl SqlBuilder {
                 [format!("%{digits}").into()],
             );
         }
+        if let Some(digits) = filter.number.as_deref().filter(|_| group == LegGroup::Number) {
+            let sides = match index {
+                Some(SearchIndex::Number(side)) => vec![side],
+                _ => Side::BOTH.to_vec(),
+            };
+            let (sides, values): (Vec<_>, Vec<_>) = sides
+                .into_iter()
+                .map(|side| side.ends_in(alias, digits, filter.masked_numbers))
+                .unzip();
+            self.push_scanned(&format!(" AND ({})", sides.join(" OR ")), values);
+        }
+        if let Some(outcome) = filter.agent_outcome.filter(|_| group == LegGroup::Agent) {
+            let condition = match outcome {
+                AgentOutcome::Handled => HANDLED_LEG,
+                AgentOutcome::Missed => MISSED_LEG,
+            };
+            self.push_scanned(
+                &format!(" AND {}", condition.replace("c.", &format!("{alias}."))),
+                [],
+            );
+        }
         if group == LegGroup::Quality && index != Some(SearchIndex::Quality) {
             self.push_poor_quality(alias);
         }
         let is_masked = group == LegGroup::Dialled && filter.masked_numbers;
         if is_masked && (filter.from_number.is_some() || filter.from_suffix.is_some()) {
-            self.push(&format!(" AND {}", crate::cdrs::calls::caller_is_visible(alias)), []);
+            self.push(&format!(" AND {}", calls::caller_is_visible(alias)), []);
         }
         if is_masked && (filter.to_number.is_some() || filter.to_suffix.is_some()) {
-            // A primary-key lookup in `click`.
-            let unmasked = format!(
-                " AND NOT EXISTS (SELECT 1 FROM click \
-                 WHERE click.conversation_id = {alias}.conversation_id \
-                 AND click.masked <> 0 AND click.caller_call_id <> {alias}.call_id)"
-            );
-            self.push_scanned(&unmasked, []);
+            self.push_scanned(&format!(" AND {}", calls::callee_is_visible(alias)), []);
         }
     }
 }

@@ -78,9 +78,12 @@ pub async fn last_agent_for(
     since: Micros,
 ) -> Result<Option<String>, StoreError> {
     let mut last: Option<(i64, String)> = None;
-    for customer_condition in
-        ["c.to_number = ?", "c.from_number = ? AND c.kind = 'inbound' AND c.leg = 0"]
+    let tail = crate::cdrs::number::tail(number);
+    for (column, leg) in
+        [("c.to_number", ""), ("c.from_number", " AND c.kind = 'inbound' AND c.leg = 0")]
     {
+        let customer_condition =
+            format!("{} = ? AND {column} = ?{leg}", crate::cdrs::number::tail_sql(column));
         let sql = format!(
             "SELECT a.started_at, a.agent FROM \"call\" AS c JOIN \"call\" AS a \
              ON a.conversation_id = c.conversation_id AND a.leg <> c.leg \
@@ -89,7 +92,7 @@ pub async fn last_agent_for(
              ORDER BY c.started_at DESC, a.leg DESC LIMIT 1"
         );
         last = last.max(
-            backend::query(connection, &sql, values![account.as_str(), number, since.0])
+            backend::query(connection, &sql, values![account.as_str(), &*tail, number, since.0])
                 .await?
                 .pop(),
         );

@@ -111,6 +111,26 @@ pub async fn add_wrap_up(
         .map(drop)
 }
 
+/// Returns those of the conversations that are waiting in a queue.
+pub async fn waiting(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    conversations: &[&ConversationId],
+) -> Result<Vec<ConversationId>, StoreError> {
+    if conversations.is_empty() {
+        return Ok(Vec::new());
+    }
+    let ids = conversations.iter().map(|id| [sea_orm::Value::from(id.as_str())]);
+    let (placeholders, mut values) = backend::values_list(ids, &["".into()]);
+    values.push(account.as_str().into());
+    let sql = format!(
+        "SELECT conversation_id FROM queue_visit WHERE conversation_id IN ({placeholders}) \
+         AND account || '' = ? AND outcome IS NULL"
+    );
+    let rows: Vec<(String,)> = backend::query(connection, &sql, values).await?;
+    Ok(rows.into_iter().map(|(id,)| ConversationId::new(id)).collect())
+}
+
 /// Counts a visit that a crash left open as abandoned.
 pub async fn close(
     tx: &impl ConnectionTrait,

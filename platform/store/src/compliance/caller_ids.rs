@@ -8,6 +8,7 @@ use yunling_domain::campaign::{CallerIdCall, PastCall};
 use yunling_domain::{AccountId, Micros};
 
 use crate::StoreError;
+use crate::cdrs::number;
 use crate::entity::cdrs::call::{Column, Entity};
 
 /// How many of a callee's calls are searched for a caller ID of the pool.
@@ -33,7 +34,7 @@ pub async fn last_call_from_any(
 ) -> Result<Option<PastCall>, StoreError> {
     let rows: Vec<(i64, String)> = dialled_legs(account)
         .columns([Column::StartedAt, Column::FromNumber])
-        .filter(Column::ToNumber.eq(to))
+        .filter(number::is_among("to_number", &[to]))
         .filter(Column::StartedAt.gte(since.0))
         .limit(RECENT_CALLS)
         .into_tuple()
@@ -54,7 +55,7 @@ pub async fn latest_calls(
 ) -> Result<Vec<CallerIdCall>, StoreError> {
     let rows: Vec<(i64, Option<i64>)> = dialled_legs(account)
         .columns([Column::StartedAt, Column::AnsweredAt])
-        .filter(Column::FromNumber.eq(from))
+        .filter(number::is_among("from_number", &[from]))
         .filter(Expr::cust("(agent IS NULL OR role = 'customer')"))
         .limit(u64::from(limit))
         .into_tuple()

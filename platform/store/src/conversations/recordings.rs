@@ -6,6 +6,9 @@ use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder
 use strum::{EnumString, IntoStaticStr};
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros, RecordingId};
 
+use crate::cdrs::number::{Side, tail, tail_sql};
+use crate::centre::reports::HANDLED_LEG;
+use crate::db::backend::{self, values};
 use crate::db::compare;
 use crate::db::error::parse_stored;
 use crate::entity::conversations::recording::{ActiveModel, Column, Entity, Model};
@@ -94,6 +97,12 @@ pub struct RecordingFilter {
     pub application: Option<ApplicationId>,
     pub conversation: Option<ConversationId>,
     pub created: TimeRange,
+    /// As [`CdrFilter::number`](crate::cdrs::CdrFilter).
+    pub number: Option<String>,
+    /// Whether masked numbers do not match.
+    pub masked_numbers: bool,
+    /// An agent who placed the call or talked to the customer.
+    pub agent: Option<String>,
 }
 
 impl TryFrom<Model> for Recording {
@@ -321,6 +330,25 @@ pub async fn list(
     }
     if let Some(conversation) = &filter.conversation {
         find = find.filter(Column::ConversationId.eq(conversation.as_str()));
+    }
+    let legs = "SELECT c.conversation_id FROM \"call\" AS c WHERE c.account = ?";
+    let among = |legs: String, values: Vec<sea_orm::Value>| {
+        let sql = format!("conversation_id IN ({legs})");
+        let numbered = backend::statement(connection.get_database_backend(), &sql, Vec::new());
+        Expr::cust_with_values(numbered.sql, values)
+    };
+    if let Some(digits) = &filter.number {
+        let mut values = Vec::new();
+        let sides = Side::BOTH.map(|side| {
+            let (matches, pattern) = side.ends_in("c", digits, filter.masked_numbers);
+            values.extend([account.as_str().into(), tail(digits).into(), pattern]);
+            format!("{legs} AND {} = ? AND {matches}", tail_sql(side.column()))
+        });
+        find = find.filter(among(sides.join(" UNION ALL "), values));
+    }
+    if let Some(agent) = &filter.agent {
+        let legs = format!("{legs} AND c.agent = ? AND {HANDLED_LEG}");
+        find = find.filter(among(legs, values![account.as_str(), agent.as_str()]));
     }
     let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     Ok(Page::from_rows(from_rows(rows)?, page, |row| Cursor {

@@ -216,7 +216,7 @@ async fn queue_queries_use_indexes() {
         "SELECT id FROM attempt WHERE state IN (1, 2, 3) AND node = '10000'",
         "SELECT COUNT(*) FROM attempt WHERE state = 0 AND account = 'a'",
         "SELECT id FROM delivery WHERE state = 0 AND endpoint_id = 1 AND next_at <= 5 ORDER BY next_at LIMIT 3",
-        "SELECT * FROM \"call\" WHERE account = 'a' AND to_number = '1' AND (started_at, call_id) < (5, 'x') ORDER BY started_at DESC, call_id DESC LIMIT 3",
+        "SELECT * FROM \"call\" WHERE account = 'a' AND substr('    ' || to_number, length(to_number) + 1) = '   1' AND to_number = '1' AND (started_at, call_id) < (5, 'x') ORDER BY started_at DESC, call_id DESC LIMIT 3",
     ] {
         use sea_orm::{ConnectionTrait, DbBackend, Statement};
         let rows = store

@@ -127,6 +127,8 @@ pub(crate) fn assert_unchanged() {
             (ExportFormat::CsvEn, "csv_en"),
             (ExportFormat::WorkbookZh, "xlsx_zh"),
             (ExportFormat::WorkbookEn, "xlsx_en"),
+            (ExportFormat::SummaryZh, "xlsx_summary_zh"),
+            (ExportFormat::SummaryEn, "xlsx_summary_en"),
             (ExportFormat::Push, "push"),
         ],
     );

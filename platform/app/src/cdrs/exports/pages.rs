@@ -81,8 +81,11 @@ async fn add_details(
     mut found_rx: mpsc::Receiver<Result<SearchPage, StoreError>>,
     pages_tx: mpsc::Sender<Result<RecordPage, StoreError>>,
 ) {
-    let visibility =
-        Visibility { numbers: export.sees_numbers, recordings: export.sees_recordings };
+    let visibility = Visibility {
+        numbers: export.sees_numbers,
+        recordings: export.sees_recordings,
+        summary: export.format.is_per_conversation(),
+    };
     while let Some(found) = found_rx.recv().await {
         let page = async {
             let SearchPage { rows, next, scanned_until } = found?;

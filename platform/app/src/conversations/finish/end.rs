@@ -1,6 +1,7 @@
 //! Writes conversation ends, merging many into each statement.
 
 use yunling_store::attempts::{AttemptEnding, NewAttempt, finish_attempts};
+use yunling_store::cdrs::inbound_calls::{self, InboundCall};
 use yunling_store::centre::visits;
 use yunling_store::conversations::conversation_ends;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
@@ -16,6 +17,7 @@ pub(super) struct EndWrite {
     pub(super) row: NewAttempt,
     pub(super) ending: AttemptEnding,
     pub(super) conversation_end: Option<ConversationEnd>,
+    pub(super) inbound: Option<Box<InboundCall>>,
     pub(super) result: RequestResult,
     pub(super) traceparent: Option<String>,
 }
@@ -27,7 +29,7 @@ impl MergeableWrite for EndWrite {
         let endings: Vec<_> = ends.iter().map(|end| (&end.row.account, &end.ending)).collect();
         let is_new = finish_attempts(tx, &endings).await?;
         let (mut single_requests, mut batch_results) = (Vec::new(), Vec::new());
-        for (Self { row, ending, conversation_end, result, traceparent }, is_first) in
+        for (Self { row, ending, conversation_end, inbound, result, traceparent }, is_first) in
             ends.iter().zip(&is_new)
         {
             if !is_first {
@@ -42,6 +44,9 @@ impl MergeableWrite for EndWrite {
             }
             if let Some(conversation_end) = conversation_end {
                 conversation_ends::finish(tx, &row.account, conversation_end).await?;
+            }
+            if let Some(inbound) = inbound {
+                inbound_calls::insert(tx, &row.account, inbound).await?;
             }
             match result {
                 RequestResult::Single => single_requests.push((&row.account, &row.request_id)),

@@ -4,6 +4,7 @@
 
 mod details;
 mod end;
+mod inbound;
 mod multi_leg;
 mod notice;
 
@@ -79,7 +80,8 @@ pub async fn finish(
     let urgency = if row.is_multi_leg() { Urgency::Now } else { Urgency::NextTick };
     let (conversation_end, traceparent) =
         (conversation_end.filter(|_| counts_as_call), trace_context::current());
-    let end = EndWrite { row, ending, conversation_end, result, traceparent };
+    let inbound = details.inbound_call(events).map(Box::new);
+    let end = EndWrite { row, ending, conversation_end, inbound, result, traceparent };
     let is_first = app.store().writer().merge(WritePriority::Normal, urgency, end).await?;
     if kind != RequestKind::Batch {
         app.request_cache().forget(&details.attempt.queued);

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 use yunling_domain::Micros;
+use yunling_domain::centre::Routing;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::i18n::{self, LocalisedText};
 use yunling_store::deliveries::Delivery;
@@ -58,7 +59,11 @@ impl Entry {
     }
 
     /// Creates the entry for an event.
-    pub(super) fn from_event(event: &ConversationEvent, is_multi_leg: bool) -> Self {
+    pub(super) fn from_event(
+        event: &ConversationEvent,
+        is_multi_leg: bool,
+        names: &Routing,
+    ) -> Self {
         // The body is an enum of text and numbers, so serialising cannot fail.
         let mut detail = serde_json::to_value(&event.body).unwrap_or_default();
         if let Some(fields) = detail.as_object_mut() {
@@ -71,7 +76,7 @@ impl Entry {
             at: event.at,
             kind: event.kind(),
             leg: event.party.map(|party| party.0).or(only_leg),
-            title: i18n::event_title(&event.body),
+            title: i18n::event_title(&event.body, names),
             detail,
         }
     }

@@ -71,7 +71,8 @@ impl TimelineFollower {
             match self.stage {
                 Stage::Events => match self.events.next().await {
                     Some(FollowEvent::Event(event)) => {
-                        return Some(Entry::from_event(&event, self.is_multi_leg));
+                        let names = self.app.config().routing_of(self.events.principal().account());
+                        return Some(Entry::from_event(&event, self.is_multi_leg, &names));
                     }
                     Some(FollowEvent::Stopped(reason, at)) => {
                         self.stage = Stage::Closed;

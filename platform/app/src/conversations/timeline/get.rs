@@ -1,9 +1,12 @@
 //! Reads the whole timeline of a waiting, live or ended conversation.
 
+use yunling_domain::event::EventBody;
 use yunling_domain::i18n::LocalisedText;
+use yunling_domain::records::cdr::CdrObject;
 use yunling_domain::{ApplicationId, ConversationId, Micros, RequestId};
 use yunling_store::attempts::{self, Attempt};
 use yunling_store::cdrs::calls::Cdr;
+use yunling_store::centre::visits;
 use yunling_store::conversations::recordings::Recording;
 use yunling_store::deliveries::Delivery;
 use yunling_store::deliveries::cross_tenant::DeliveryAttempt;
@@ -14,9 +17,10 @@ use super::entry::Entry;
 use super::event_log::read_event_log;
 use super::find::{find, not_found};
 use super::leg::Leg;
+use super::position::CallPosition;
 use super::post_call::PostCall;
 use crate::auth::{Granted, ReadCalls};
-use crate::cdrs::compose::callee_answered;
+use crate::cdrs::compose::{Visibility, callee_answered, compose};
 use crate::compliance::number_privacy;
 use crate::requests::click_to_call_spec::ClickToCallSpec;
 use crate::{App, AppError};
@@ -43,6 +47,10 @@ pub struct Timeline {
     pub is_answered: Option<bool>,
     /// The reason why the call was not answered.
     pub failure_reason: Option<LocalisedText>,
+    /// The call record, once the conversation has ended.
+    pub record: Option<CdrObject>,
+    /// Set while a contact-centre call is live.
+    pub position: Option<CallPosition>,
     /// In time order.
     pub entries: Vec<Entry>,
     /// In `callSeq` order.
@@ -91,10 +99,28 @@ pub async fn get(
     }
     let is_ended = !post_call.records.is_empty();
     let (is_answered, failure_reason) = outcome(&legs, &post_call.records);
+    let first_leg = post_call.records.get(..1).unwrap_or_default();
+    let record =
+        compose(app, account, Visibility::for_principal(principal), first_leg).await?.pop();
+    for event in &mut event_log.events {
+        // Older logs lack the outcome.
+        if let EventBody::ConversationFinished { inbound_outcome, .. } = &mut event.body
+            && let Some(record) = &record
+        {
+            *inbound_outcome = record.inbound_outcome;
+        }
+    }
+    let names = app.config().routing_of(account);
+    let position = if is_ended {
+        None
+    } else {
+        let waiting = visits::waiting(reader, account, &[&conversation]).await?;
+        CallPosition::new(&legs, !waiting.is_empty(), &names)
+    };
     let mut entries: Vec<Entry> = event_log
         .events
         .iter()
-        .map(|event| Entry::from_event(event, kind.is_multi_leg()))
+        .map(|event| Entry::from_event(event, kind.is_multi_leg(), &names))
         .collect();
     entries.extend(post_call.entries());
     entries.sort_by_key(|entry| (entry.at, entry.seq));
@@ -111,6 +137,8 @@ pub async fn get(
         ended_at: legs.iter().filter_map(|leg| leg.ended_at).max().filter(|_| is_ended),
         is_answered: is_ended.then_some(is_answered),
         failure_reason,
+        record,
+        position,
         entries,
         legs,
         recordings: post_call.recordings,

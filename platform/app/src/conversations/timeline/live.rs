@@ -2,13 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use yunling_domain::centre::Routing;
 use yunling_domain::{ApplicationId, ConversationId, Micros, RequestId};
 use yunling_store::RequestKind;
 use yunling_store::attempts::{self, Attempt};
+use yunling_store::centre::visits;
 use yunling_store::requests::{self, Request};
 
 use super::get::{furthest_state, parties};
 use super::leg::Leg;
+use super::position::CallPosition;
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
 use crate::{App, AppError};
@@ -28,6 +31,8 @@ pub struct LiveConversation {
     pub started_at: Micros,
     /// The node that runs the conversation.
     pub node: Option<String>,
+    /// Set for a contact-centre call.
+    pub position: Option<CallPosition>,
 }
 
 /// Returns up to `limit` of the account's claimed, unfinished conversations, newest first.
@@ -57,12 +62,17 @@ pub async fn list_live(
     for row in rows.into_iter().rev() {
         by_conversation.entry(row.queued.conversation_id.clone()).or_default().push(row);
     }
+    let in_centre = by_conversation.iter().filter(|(_, rows)| rows[0].queued.info.is_some());
+    let in_centre: Vec<&ConversationId> = in_centre.map(|(id, _)| id).collect();
+    let waiting = visits::waiting(reader, account, &in_centre).await?;
+    let names = app.config().routing_of(account);
     let mut live: Vec<LiveConversation> = by_conversation
         .into_iter()
         .filter_map(|(conversation, rows)| {
             let request = requests.get(&rows.first()?.queued.request_id)?;
             let is_masked = masked.contains(&conversation);
-            Some(summary(conversation, request, &rows, is_masked))
+            let is_waiting = waiting.contains(&conversation);
+            Some(summary(conversation, request, &rows, is_masked, is_waiting, &names))
         })
         .collect();
     live.sort_by(|a, b| (b.started_at, &b.conversation).cmp(&(a.started_at, &a.conversation)));
@@ -75,6 +85,8 @@ fn summary(
     request: &Request,
     rows: &[Attempt],
     is_masked: bool,
+    is_waiting: bool,
+    names: &Routing,
 ) -> LiveConversation {
     let request = &request.accepted;
     let legs: Vec<Leg> =
@@ -93,5 +105,6 @@ fn summary(
             .min()
             .unwrap_or(request.created_at),
         node: rows.iter().find_map(|row| row.node.clone()),
+        position: CallPosition::new(&legs, is_waiting, names),
     }
 }

@@ -8,6 +8,7 @@ mod follow;
 mod get;
 mod leg;
 mod live;
+mod position;
 mod post_call;
 
 pub use entry::Entry;
@@ -16,3 +17,4 @@ pub use follow::{TimelineFollower, follow};
 pub use get::{Timeline, get};
 pub use leg::{Leg, Quality};
 pub use live::{LiveConversation, list_live};
+pub use position::CallPosition;

@@ -102,6 +102,9 @@ impl Centre {
             }
             self.play_welcome(ticket, prompt, core);
         } else {
+            if let Some(schedule) = &queue.schedule {
+                core.log_event(self.context.routing.hours_event(schedule, self.context.now));
+            }
             self.open_visit(queue, ticket, core);
             self.divert(Exit::Closed, core);
         }

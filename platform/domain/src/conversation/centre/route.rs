@@ -35,6 +35,8 @@ impl Centre {
             }
             Destination::Queue(name) => self.enter_queue(self.new_ticket(name), core),
             Destination::Agent(_) | Destination::Number(_) => {
+                let agent = if let Destination::Agent(agent) = &to { Some(agent) } else { None };
+                core.log_event(EventBody::Transferring { agent: agent.cloned() });
                 self.stage = self.ringing_direct_stage(ring_s);
                 if !core.is_up(routed_party) {
                     core.push_effect(Effect::Ring(routed_party));
@@ -144,6 +146,7 @@ impl Centre {
     pub(super) fn record_voicemail(&self, max_s: u32, core: &mut Core) {
         let Some((flow, step)) = self.ivr.as_ref().map(Ivr::position) else { return };
         core.push_effect(Effect::MarkVoicemail(flow, step));
+        core.log_event(EventBody::VoicemailStarted);
         core.start_recording();
         core.effects.arm(Timer::KeyWindow, max_s * 1_000);
     }

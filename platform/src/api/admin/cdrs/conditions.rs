@@ -7,10 +7,11 @@ use yunling_domain::conversation::ByeType;
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
 use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::records::call_outcome::CallOutcome;
+use yunling_domain::records::inbound_outcome::InboundOutcome;
 use yunling_domain::requests::parameter::MAX_USERDATA_BYTES;
 use yunling_domain::{ApplicationId, Number, RequestId};
 use yunling_store::RequestKind;
-use yunling_store::cdrs::CdrFilter;
+use yunling_store::cdrs::{AgentOutcome, CdrFilter, QueueExit};
 
 use crate::api::admin::conventions::query::{format_time, parse_time_range};
 
@@ -61,6 +62,30 @@ pub(crate) struct Conditions {
     /// Filter by any leg's audio quality.
     #[oai(skip_serializing_if_is_none)]
     pub(crate) quality: Option<Quality>,
+    /// Filter by either party: a whole number in any format, or its last 4 or more digits.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) number: Option<String>,
+    /// Filter by an inbound call's outcome.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) inbound_outcome: Option<InboundResult>,
+    /// Only inbound calls that were missed, or only those that were not.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) missed: Option<bool>,
+    /// Filter by an inbound call's last flow.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) flow: Option<String>,
+    /// Filter by an inbound call's last flow step.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) step: Option<String>,
+    /// With `agent`: filter by what that agent did with the call.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) agent_outcome: Option<AgentResult>,
+    /// Filter by direction.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) direction: Option<Direction>,
+    /// Filter by how a wait in a queue ended. `queue` then names the queue of that wait.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) queue_exit: Option<VisitEnd>,
 }
 
 /// Audio quality. `poor` means a low `mos`, including an answered leg without media.
@@ -83,6 +108,51 @@ pub(crate) enum Outcome {
     Failed,
     NotDialled,
     NotConnected,
+}
+
+/// What became of an inbound call. `answered` means that a person talked to the caller. All but
+/// `answered`, `self_service` and `call_back` count as missed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
+#[oai(rename = "InboundOutcome", rename_all = "snake_case", remote = "InboundOutcome")]
+pub(crate) enum InboundResult {
+    Answered,
+    SelfService,
+    IvrAbandoned,
+    QueueAbandoned,
+    Voicemail,
+    CallBack,
+    Closed,
+    Unanswered,
+    Failed,
+}
+
+/// How a wait in a queue ended. `diverted` means that the queue was full, closed or unstaffed, or
+/// that the wait was too long.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
+#[oai(rename = "CdrQueueExit", rename_all = "snake_case", remote = "QueueExit")]
+pub(crate) enum VisitEnd {
+    Any,
+    Answered,
+    Abandoned,
+    CallBack,
+    Diverted,
+}
+
+/// `handled` means that the agent took or placed the call, and `missed` that they declined it or let
+/// it ring out.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
+#[oai(rename = "CdrAgentOutcome", rename_all = "snake_case", remote = "AgentOutcome")]
+pub(crate) enum AgentResult {
+    Handled,
+    Missed,
+}
+
+/// `outbound` means every call type but `inbound`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
+#[oai(rename = "CdrDirection", rename_all = "snake_case")]
+pub(crate) enum Direction {
+    Inbound,
+    Outbound,
 }
 
 /// The call type.
@@ -138,7 +208,21 @@ impl Conditions {
             .map(ByeType::try_from)
             .transpose()
             .map_err(|error| AppError::field(BAD_PARAMETER, "byeType", error))?;
+        if self.agent_outcome.is_some() && self.agent.is_none() {
+            return Err(AppError::field(BAD_PARAMETER, "agentOutcome", "allowed only with agent"));
+        }
+        let (queue, visited_queue) =
+            if self.queue_exit.is_some() { (None, self.queue) } else { (self.queue, None) };
         Ok(CdrFilter {
+            number: parse_party(self.number)?,
+            inbound_outcome: self.inbound_outcome.map(InboundOutcome::from),
+            missed: self.missed,
+            flow: self.flow,
+            step: self.step,
+            agent_outcome: self.agent_outcome.map(AgentOutcome::from),
+            inbound: self.direction.map(|direction| direction == Direction::Inbound),
+            queue_exit: self.queue_exit.map(QueueExit::from),
+            visited_queue,
             outcome: self.outcome.map(CallOutcome::from),
             user_data: validate_search_text("userData", self.user_data)?,
             to_suffix: validate_suffix("toSuffix", self.to_suffix)?,
@@ -148,7 +232,7 @@ impl Conditions {
             masked_numbers: false,
             from_number: parse_number("from", self.from)?,
             agent: self.agent,
-            queue: self.queue,
+            queue,
             trunk: self.trunk,
             cause: self.cause.map(|cause| CallCause::from(cause).as_str().to_owned()),
             application: self.application.map(ApplicationId::new),
@@ -170,7 +254,15 @@ pub(crate) fn filter_to_json(filter: &CdrFilter) -> serde_json::Value {
         "to": filter.to_number,
         "from": filter.from_number,
         "agent": filter.agent,
-        "queue": filter.queue,
+        "agentOutcome": filter.agent_outcome,
+        "direction": filter.inbound.map(|is_inbound| if is_inbound { "inbound" } else { "outbound" }),
+        "queue": filter.queue.as_ref().or(filter.visited_queue.as_ref()),
+        "number": filter.number,
+        "inboundOutcome": filter.inbound_outcome,
+        "missed": filter.missed,
+        "flow": filter.flow,
+        "step": filter.step,
+        "queueExit": filter.queue_exit,
         "trunk": filter.trunk,
         "cause": filter.cause,
         "result": filter.result,
@@ -195,6 +287,25 @@ pub(super) fn parse_number(field: &str, text: Option<String>) -> Result<Option<S
     text.map(parse)
         .transpose()
         .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string()))
+}
+
+/// Parses a whole number or its last digits into the text that a stored number ends with.
+pub(crate) fn parse_party(text: Option<String>) -> Result<Option<String>, AppError> {
+    let Some(text) = text else { return Ok(None) };
+    // Chinese input methods type full-width digits.
+    let narrow = |c: char| match c {
+        '０'..='９' => char::from_digit(u32::from(c) - u32::from('０'), 10),
+        _ => Some(c).filter(|c| !c.is_whitespace() && *c != '-'),
+    };
+    let digits: String = text.chars().filter_map(narrow).collect();
+    match Number::parse_dialable(&text) {
+        // Fewer digits are an ending, even if they start like a foreign number.
+        Ok(number) if digits.len() >= 10 => Ok(Some(number.stored())),
+        _ => validate_suffix("number", Some(digits)).map_err(|_| {
+            let expected = "expected a phone number or at least its last 4 digits";
+            AppError::field(BAD_PARAMETER, "number", expected)
+        }),
+    }
 }
 
 fn validate_suffix(field: &str, digits: Option<String>) -> Result<Option<String>, AppError> {

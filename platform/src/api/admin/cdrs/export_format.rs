@@ -71,9 +71,11 @@ impl Format {
         self,
         date_cells: Option<bool>,
         language: Option<Language>,
+        per_conversation: Option<bool>,
     ) -> Result<ExportFormat, AppError> {
         let invalid =
             |field: &str, reason: &str| Err(AppError::field(BAD_PARAMETER, field, reason));
+        let is_summary = per_conversation == Some(true);
         match (self, date_cells, language) {
             (Self::Csv | Self::Jsonl | Self::Push, Some(true), _) => {
                 invalid("dateCells", "allowed only with format xlsx")
@@ -83,6 +85,11 @@ impl Format {
             }
             (Self::Xlsx, Some(false), Some(_)) => {
                 invalid("dateCells", "a localised workbook always has date cells")
+            }
+            (Self::Xlsx, _, Some(Language::Zh)) if is_summary => Ok(ExportFormat::SummaryZh),
+            (Self::Xlsx, _, Some(Language::En)) if is_summary => Ok(ExportFormat::SummaryEn),
+            _ if is_summary => {
+                invalid("perConversation", "allowed only with format xlsx and a language")
             }
             (Self::Csv, _, None) => Ok(ExportFormat::Csv),
             (Self::Csv, _, Some(Language::Zh)) => Ok(ExportFormat::CsvZh),

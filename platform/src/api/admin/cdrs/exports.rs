@@ -59,6 +59,9 @@ pub(crate) struct CdrExport {
     /// A new, expiring download link that needs no credentials. Absent if the file is not ready or
     /// contains data that the credential cannot read.
     url: Option<String>,
+    /// With `xlsx` and a `language`: one row per conversation instead of one per leg.
+    #[oai(skip_serializing_if_is_none)]
+    per_conversation: Option<bool>,
 }
 
 impl CdrExport {
@@ -68,6 +71,7 @@ impl CdrExport {
             format: export.request.format.into(),
             date_cells: export.request.format.has_date_cells().then_some(true),
             language: export.request.format.language().map(Language::from),
+            per_conversation: export.request.format.is_per_conversation().then_some(true),
             state: export.state_at(app.clock().now()).as_str().to_owned(),
             conditions: Any(filter_to_json(&export.request.filter)),
             schedule_id: export.request.schedule,
@@ -112,6 +116,9 @@ struct NewExport {
     /// The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when the
     /// file is ready or fails. Also requires the `deliveries:resend` scope.
     notify_application: Option<String>,
+    /// With `xlsx` and a `language`: one row per conversation instead of one per leg.
+    #[oai(skip_serializing_if_is_none)]
+    per_conversation: Option<bool>,
 }
 
 /// A recurring export.
@@ -136,6 +143,9 @@ struct CdrExportSchedule {
     next_at: String,
     /// The application whose `cdr_url` is notified of each export.
     notify_application: Option<String>,
+    /// With `xlsx` and a `language`: one row per conversation instead of one per leg.
+    #[oai(skip_serializing_if_is_none)]
+    per_conversation: Option<bool>,
 }
 
 impl From<ExportSchedule> for CdrExportSchedule {
@@ -148,6 +158,7 @@ impl From<ExportSchedule> for CdrExportSchedule {
             format: schedule.format.into(),
             date_cells: schedule.format.has_date_cells().then_some(true),
             language: schedule.format.language().map(Language::from),
+            per_conversation: schedule.format.is_per_conversation().then_some(true),
             created_at: format_time(schedule.created_at),
             covered_to: format_time(schedule.covered_to),
             next_at: format_time(schedule.next_at),
@@ -187,6 +198,9 @@ struct ScheduleRequest {
     /// The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when an
     /// export is ready or fails. Also requires the `deliveries:resend` scope.
     notify_application: Option<String>,
+    /// With `xlsx` and a `language`: one row per conversation instead of one per leg.
+    #[oai(skip_serializing_if_is_none)]
+    per_conversation: Option<bool>,
 }
 
 #[derive(ApiResponse)]
@@ -236,8 +250,22 @@ impl CdrExportsApi {
         body: JsonBody<NewExport>,
     ) -> Result<IdempotentResponse<CreateExportResponse>, Problem> {
         let key = request_key(&idempotency_key, "", &body.0)?;
-        let NewExport { format, date_cells, language, conditions, notify_application } = body.0;
-        let request = export_request(format, date_cells, language, conditions, notify_application)?;
+        let NewExport {
+            format,
+            date_cells,
+            language,
+            per_conversation,
+            conditions,
+            notify_application,
+        } = body.0;
+        let request = export_request(
+            format,
+            date_cells,
+            language,
+            per_conversation,
+            conditions,
+            notify_application,
+        )?;
         let outcome = exports::create(&app, &principal.0, request, key).await?;
         Ok(IdempotentResponse::new(outcome, |export| {
             CreateExportResponse::Accepted(Json(CdrExport::new(&app, &principal.0, export)))
@@ -371,13 +399,21 @@ impl CdrExportsApi {
             format,
             date_cells,
             language,
+            per_conversation,
             conditions,
             notify_application,
         } = body.0;
         let request = ExportScheduleRequest {
             cron: cron.ok_or_else(|| missing_field("cron"))?,
             zone,
-            export: export_request(format, date_cells, language, conditions, notify_application)?,
+            export: export_request(
+                format,
+                date_cells,
+                language,
+                per_conversation,
+                conditions,
+                notify_application,
+            )?,
         };
         let outcome = exports::add_schedule(&app, &principal.0, request, key).await?;
         Ok(IdempotentResponse::new(outcome, |schedule| {
@@ -430,12 +466,13 @@ fn export_request(
     format: Option<impl Into<Format>>,
     date_cells: Option<bool>,
     language: Option<Language>,
+    per_conversation: Option<bool>,
     conditions: Option<Conditions>,
     notify_application: Option<String>,
 ) -> Result<ExportRequest, AppError> {
     let format: Format = format.ok_or_else(|| missing_field("format"))?.into();
     Ok(ExportRequest {
-        format: format.with_options(date_cells, language)?,
+        format: format.with_options(date_cells, language, per_conversation)?,
         filter: conditions.unwrap_or_default().into_filter()?,
         notify_application: notify_application.map(ApplicationId::new),
     })

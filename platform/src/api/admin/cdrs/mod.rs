@@ -5,7 +5,9 @@ pub(crate) mod conditions;
 pub(crate) mod export_format;
 pub(crate) mod exports;
 
-use conditions::{CallType, Cause, Conditions, Outcome, Quality};
+use conditions::{
+    AgentResult, CallType, Cause, Conditions, Direction, InboundResult, Outcome, Quality, VisitEnd,
+};
 use exports::CdrExport;
 use poem::web::Data;
 use poem_openapi::param::{Path, Query};
@@ -15,7 +17,7 @@ use yunling_app::auth::{ReadCalls, ResendDeliveries};
 use yunling_app::cdrs::exports::ExportRequest;
 use yunling_app::{App, AppError, cdrs};
 use yunling_domain::error_code::{BAD_PARAMETER, MISSING_PARAMETER};
-use yunling_domain::records::cdr::{CdrLegObject, CdrObject};
+use yunling_domain::records::cdr::{CdrLegObject, CdrObject, CdrSummary};
 use yunling_store::PageRequest;
 use yunling_store::cdrs::exports::ExportFormat;
 
@@ -59,6 +61,33 @@ struct CallDetailRecord {
     input_key: String,
     /// Absent from the callback that is sent when a call ends.
     outcome: Option<Outcome>,
+    /// For inbound calls. Absent from the callback that is sent when a call ends.
+    inbound_outcome: Option<InboundResult>,
+    /// Only in a search with `summary=true`.
+    summary: Option<CallSummary>,
+}
+
+/// A conversation as one row, for display. Several names are joined by arrows, in order.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase", remote = "CdrSummary")]
+pub(crate) struct CallSummary {
+    call_type: String,
+    start_time: String,
+    /// Empty if the number was withheld. In an internal call, what the agent dialled.
+    customer: String,
+    /// The number that the customer dialled or saw.
+    hotline: String,
+    /// The display names of the queues that connected the call, and of its last queue.
+    queues: String,
+    /// The names and numbers of those who placed the call or talked to the customer.
+    agents: String,
+    /// Talk time in seconds, without the time in flows and queues before a person answered.
+    talk_duration: String,
+    /// An inbound call's time in queues, in seconds.
+    wait_duration: String,
+    /// The display name of an inbound call's last flow step.
+    last_step: String,
+    dispositions: String,
 }
 
 /// A leg of a call detail record.
@@ -115,6 +144,8 @@ impl From<CdrObject> for CallDetailRecord {
             reason: record.reason,
             input_key: record.input_key,
             outcome: record.outcome.map(Outcome::from),
+            inbound_outcome: record.inbound_outcome.map(InboundResult::from),
+            summary: None,
         }
     }
 }
@@ -164,8 +195,8 @@ impl CdrsApi {
     /// Search CDRs
     ///
     /// Returns a page of the account's ended conversations of all types, newest first. Each appears
-    /// once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
-    /// `queue`, `quality`, `from`, `application`, `userData` and the time range use an index. Other
+    /// once, at its first matching leg. Filters are combined with AND. `requestId`, numbers, `agent`,
+    /// `queue`, `quality`, `application`, `userData` and the time range use an index. Other
     /// filters scan up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and
     /// `nextCursor` continues it. No total is returned. Requires the `calls:read` scope.
     #[oai(
@@ -232,6 +263,27 @@ impl CdrsApi {
         from_suffix: Query<Option<String>>,
         /// Filter by any leg's audio quality.
         quality: Query<Option<Quality>>,
+        /// Filter by either party: a whole number in any format, or its last 4 or more digits.
+        number: Query<Option<String>>,
+        /// Filter by an inbound call's outcome.
+        #[oai(name = "inboundOutcome")]
+        inbound_outcome: Query<Option<InboundResult>>,
+        /// Only inbound calls that were missed, or only those that were not.
+        missed: Query<Option<bool>>,
+        /// Filter by an inbound call's last flow.
+        flow: Query<Option<String>>,
+        /// Filter by an inbound call's last flow step.
+        step: Query<Option<String>>,
+        /// With `agent`: filter by what that agent did with the call.
+        #[oai(name = "agentOutcome")]
+        agent_outcome: Query<Option<AgentResult>>,
+        /// Filter by direction.
+        direction: Query<Option<Direction>>,
+        /// Filter by how a wait in a queue ended. `queue` then names the queue of that wait.
+        #[oai(name = "queueExit")]
+        queue_exit: Query<Option<VisitEnd>>,
+        /// Adds `summary` to each record.
+        summary: Query<Option<bool>>,
     ) -> Result<Json<CdrPage>, Problem> {
         let conditions = Conditions {
             application: application.0,
@@ -252,12 +304,24 @@ impl CdrsApi {
             to_suffix: to_suffix.0,
             from_suffix: from_suffix.0,
             quality: quality.0,
+            number: number.0,
+            inbound_outcome: inbound_outcome.0,
+            missed: missed.0,
+            flow: flow.0,
+            step: step.0,
+            agent_outcome: agent_outcome.0,
+            direction: direction.0,
+            queue_exit: queue_exit.0,
         };
         let filter = conditions.into_filter()?;
         let (page, skip) = page_and_offset(limit.0, cursor.0.as_deref(), page_no.0, page_size.0)?;
         let results = cdrs::search(&app, &principal.0, &filter, &page, skip).await?;
+        let present = |mut record: CdrObject| {
+            let summary = record.summary.take().filter(|_| summary.0 == Some(true));
+            CallDetailRecord { summary: summary.map(|summary| (*summary).into()), ..record.into() }
+        };
         Ok(Json(CdrPage {
-            cdrs: results.records.into_iter().map(CallDetailRecord::from).collect(),
+            cdrs: results.records.into_iter().map(present).collect(),
             next_cursor: results.next.map(|cursor| cursor.encode()),
             scanned_until: results.scanned_until.map(format_time),
         }))

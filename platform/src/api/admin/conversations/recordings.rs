@@ -5,13 +5,15 @@ use poem_openapi::param::{Header, Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
 use yunling_app::auth::ReadRecordings;
-use yunling_app::{App, recordings};
+use yunling_app::{App, AppError, cdrs, recordings};
 use yunling_domain::{ApplicationId, ConversationId, RecordingId};
 use yunling_store::conversations::recordings::{
     Recording as Stored, RecordingFilter, RecordingState,
 };
 
 use crate::api::admin::Problem;
+use crate::api::admin::cdrs::CallSummary;
+use crate::api::admin::cdrs::conditions::parse_party;
 use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::query::{format_time, parse_page, parse_time_range};
 use crate::api::files::recording_response::RecordingResponse;
@@ -40,6 +42,8 @@ pub(crate) struct Recording {
     failure: Option<String>,
     /// A new, expiring download link that needs no credentials.
     url: Option<String>,
+    /// Only in a list with `summary=true`, for a call that has a record.
+    summary: Option<CallSummary>,
 }
 
 impl Recording {
@@ -58,6 +62,7 @@ impl Recording {
             lost_ms: stored.lost_ms,
             url: is_ready.then(|| recordings::signed_url(app, &stored)),
             failure: stored.failure.map(localized),
+            summary: None,
         }
     }
 }
@@ -79,7 +84,7 @@ impl RecordingsApi {
     /// List recordings
     ///
     /// Returns a page of the account's call recordings, newest first. Filters are combined with AND.
-    /// Requires the `recordings:read` scope.
+    /// `number`, `agent` and `summary` also need `calls:read`. Requires the `recordings:read` scope.
     #[oai(
         path = "/api/v1/recordings",
         method = "get",
@@ -104,20 +109,35 @@ impl RecordingsApi {
         limit: Query<Option<u32>>,
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
+        /// Filter by either party: a whole number in any format, or its last 4 or more digits.
+        number: Query<Option<String>>,
+        /// Filter by the number of an agent who placed the call or talked to the customer.
+        agent: Query<Option<String>>,
+        /// Adds `summary` to each record.
+        summary: Query<Option<bool>>,
     ) -> Result<Json<RecordingPage>, Problem> {
         let filter = RecordingFilter {
             application: application.0.map(ApplicationId::new),
             conversation: conversation_id.0.map(ConversationId::new),
             created: parse_time_range(since.0.as_deref(), until.0.as_deref())?,
+            number: parse_party(number.0)?,
+            masked_numbers: false,
+            agent: agent.0,
         };
         let page = parse_page(limit.0, cursor.0.as_deref())?;
         let recording_page = recordings::list(&app, &principal.0, &filter, &page).await?;
+        let summarised = recording_page.rows.iter().filter(|_| summary.0 == Some(true));
+        let ids: Vec<_> = summarised.map(|stored| stored.initial.conversation.clone()).collect();
+        let (account, scopes) = (principal.0.account(), principal.0.scopes());
+        let summaries = cdrs::summary::for_conversations(&app, account, scopes, &ids)
+            .await
+            .map_err(AppError::from)?;
+        let present = |stored: Stored| Recording {
+            summary: summaries.get(stored.initial.conversation.as_str()).cloned().map(Into::into),
+            ..Recording::new(&app, stored)
+        };
         Ok(Json(RecordingPage {
-            recordings: recording_page
-                .rows
-                .into_iter()
-                .map(|stored| Recording::new(&app, stored))
-                .collect(),
+            recordings: recording_page.rows.into_iter().map(present).collect(),
             next_cursor: recording_page.next.map(|cursor| cursor.encode()),
         }))
     }

@@ -220,6 +220,7 @@ async fn event_stream_runs_until_conversation_ends() {
                     EventBody::ConversationFinished {
                         bye_type: ByeType::CalleeHungUp,
                         by: EndedBy::Callee,
+                        inbound_outcome: None,
                     },
                 ),
             ] {

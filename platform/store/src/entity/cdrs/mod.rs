@@ -5,3 +5,4 @@ pub(crate) mod call_count;
 pub(crate) mod call_tally;
 pub(crate) mod cdr_export;
 pub(crate) mod cdr_export_schedule;
+pub(crate) mod inbound_call;

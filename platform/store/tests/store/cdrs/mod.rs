@@ -49,6 +49,7 @@ async fn insert_conversations(store: &Store) {
         let template = Cdr {
             application: ApplicationId::new(if n % 5 == 0 { "other" } else { "app" }),
             trunk: Some(if n == 3 { "rare" } else { "usual" }.to_owned()),
+            from_number: if n % 7 < 2 { "+862" } else { "01080001001" }.to_owned(),
             ..end.calls[0].clone()
         };
         end.calls = if n % 2 == 0 {
@@ -96,6 +97,7 @@ fn expected(legs: &[Cdr], filter: &CdrFilter) -> Vec<String> {
         want.as_deref().is_none_or(|want| found == Some(want))
     };
     let filters_legs = filter.to_number.is_some()
+        || filter.number.is_some()
         || filter.from_number.is_some()
         || filter.agent.is_some()
         || filter.queue.is_some()
@@ -108,6 +110,11 @@ fn expected(legs: &[Cdr], filter: &CdrFilter) -> Vec<String> {
             && matches_if_set(&filter.trunk, leg.trunk.as_deref())
             && matches_if_set(&filter.cause, Some(&leg.cause))
     };
+    let matches_number = |leg: &Cdr| {
+        filter.number.as_ref().is_none_or(|digits| {
+            leg.to_number.ends_with(digits) || leg.from_number.ends_with(digits)
+        })
+    };
     let matches_agent = |leg: &Cdr| matches_if_set(&filter.agent, leg.agent.as_deref());
     let matches_queue = |leg: &Cdr| matches_if_set(&filter.queue, leg.queue.as_deref());
     let matches_quality = |leg: &Cdr| !filter.poor_quality || leg.mos.is_some_and(Mos::is_poor);
@@ -115,6 +122,7 @@ fn expected(legs: &[Cdr], filter: &CdrFilter) -> Vec<String> {
         let answered = leg.bye_type.map_or(leg.result == 0, |bye_type| bye_type.number() >= 3);
         let all = || legs.iter().filter(|other| other.conversation_id == leg.conversation_id);
         let is_listed_leg = match (&filter.to_number, &filter.agent, &filter.queue) {
+            _ if filter.number.is_some() => matches_number(leg),
             (None, Some(_), _) => matches_agent(leg),
             (None, None, Some(_)) => matches_queue(leg),
             (None, None, None) if filter.poor_quality => matches_quality(leg),
@@ -153,6 +161,10 @@ fn filters() -> Vec<CdrFilter> {
     vec![
         any(),
         CdrFilter { to_number: some("+861"), ..any() },
+        CdrFilter { number: some("+862"), ..any() },
+        CdrFilter { number: some("1001"), started: early, ..any() },
+        CdrFilter { number: some("+862"), agent: some("1001"), ..any() },
+        CdrFilter { number: some("+862"), to_number: some("+861"), ..any() },
         CdrFilter { to_number: some("+869"), ..any() },
         CdrFilter { from_number: some("01080001001"), ..any() },
         CdrFilter { application: Some(ApplicationId::new("other")), ..any() },
@@ -296,6 +308,10 @@ async fn masked_numbers_are_not_found_by_guessing() {
         };
         assert!(is_found(false).await, "{}", leg.call_id);
         assert_eq!(is_found(true).await, leg.leg == 0, "{}", leg.call_id);
+        let number = Some(leg.to_number.clone());
+        let by_number = CdrFilter { to_number: None, number, ..filter(true) };
+        let rows = search(store, &by_number, &window).await.rows;
+        assert_eq!(rows.iter().any(|row| row.conversation_id.as_str() == "CV5"), leg.leg == 0);
         let to_suffix = Some(leg.to_number[1..].to_owned());
         let by_suffix = CdrFilter { to_number: None, to_suffix, ..filter(true) };
         let rows = search(store, &by_suffix, &window).await.rows;

@@ -35,18 +35,9 @@ fn indexed_searches() -> Vec<(CdrFilter, &'static str)> {
         (CdrFilter { agent: some("1010"), ..any() }, "account_agent_started_at_call_id"),
         (CdrFilter { queue: some("q2"), ..any() }, "account_queue_started_at_call_id"),
         (CdrFilter { poor_quality: true, ..any() }, "account_poor_started_at_call_id"),
-        (
-            CdrFilter { to_number: to_number.clone(), ..any() },
-            "account_to_number_started_at_call_id",
-        ),
-        (
-            CdrFilter { to_number, masked_numbers: true, ..any() },
-            "account_to_number_started_at_call_id",
-        ),
-        (
-            CdrFilter { from_number: some("+86105"), ..any() },
-            "account_from_number_started_at_call_id",
-        ),
+        (CdrFilter { to_number: to_number.clone(), ..any() }, "account_to_number_tail"),
+        (CdrFilter { to_number, masked_numbers: true, ..any() }, "account_to_number_tail"),
+        (CdrFilter { from_number: some("+86105"), ..any() }, "account_from_number_tail"),
         (
             CdrFilter { application: Some(ApplicationId::new("app")), ..any() },
             "account_application_started_at_call_id",
@@ -64,6 +55,13 @@ fn scanning_searches() -> Vec<(CdrFilter, &'static str)> {
     let any = CdrFilter::default;
     let application = Some(ApplicationId::new("app"));
     vec![
+        (CdrFilter { number: some("8500"), ..any() }, "account_to_number_tail"),
+        (
+            CdrFilter { number: some("8500"), masked_numbers: true, ..any() },
+            "account_from_number_tail",
+        ),
+        (CdrFilter { to_suffix: some("38500"), ..any() }, "account_to_number_tail"),
+        (CdrFilter { missed: Some(true), ..any() }, "account_centre_started_at_call_id"),
         (CdrFilter { trunk: some("nowhere"), ..any() }, "account_started_at_call_id"),
         (CdrFilter { cause: some("failed"), ..any() }, "account_started_at_call_id"),
         (
@@ -77,7 +75,7 @@ fn scanning_searches() -> Vec<(CdrFilter, &'static str)> {
         ),
         (
             CdrFilter { from_number: some("+86105"), application, ..any() },
-            "account_from_number_started_at_call_id",
+            "account_from_number_tail",
         ),
     ]
 }

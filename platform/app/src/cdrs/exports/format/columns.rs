@@ -1,6 +1,6 @@
 use chrono::NaiveDateTime;
 use yunling_domain::Lang;
-use yunling_domain::records::cdr::CdrObject;
+use yunling_domain::records::cdr::{CdrLegObject, CdrObject};
 
 use super::localised;
 
@@ -38,7 +38,35 @@ pub(super) const NAMES: [&str; COLUMN_COUNT] = [
 ];
 
 /// Only localised tables have these, because programs depend on the API's columns.
-const EXTRA: [&str; 2] = ["mos", "disposition"];
+const EXTRA: [&str; 10] = [
+    "mos",
+    "disposition",
+    "customer",
+    "hotline",
+    "queues",
+    "agents",
+    "talkDuration",
+    "waitDuration",
+    "lastStep",
+    "dispositions",
+];
+
+fn extra<'a>(record: &'a CdrObject, leg: &'a CdrLegObject, index: usize) -> Option<&'a str> {
+    match EXTRA[index] {
+        "mos" => leg.mos.as_deref(),
+        "disposition" => leg.disposition.as_deref(),
+        name => record.summary.as_deref().map(|summary| match name {
+            "customer" => summary.customer.as_str(),
+            "hotline" => &summary.hotline,
+            "queues" => &summary.queues,
+            "agents" => &summary.agents,
+            "talkDuration" => &summary.talk_duration,
+            "waitDuration" => &summary.wait_duration,
+            "lastStep" => &summary.last_step,
+            _ => &summary.dispositions,
+        }),
+    }
+}
 
 /// The columns of one file: the API's, or a selection with localised headers and values.
 pub(super) struct Layout {
@@ -46,20 +74,21 @@ pub(super) struct Layout {
     /// Each column's position in [`NAMES`] followed by [`EXTRA`], and its name.
     sources: Vec<(usize, &'static str)>,
     language: Option<Lang>,
+    per_conversation: bool,
 }
 
 impl Layout {
-    pub(super) fn new(language: Option<Lang>) -> Self {
+    pub(super) fn new(language: Option<Lang>, per_conversation: bool) -> Self {
         let (sources, headers) = match language {
             None => NAMES.into_iter().enumerate().zip(NAMES).unzip(),
-            Some(language) => localised::headers(language)
+            Some(language) => localised::headers(language, per_conversation)
                 .map(|(name, header)| {
                     let source = NAMES.iter().chain(&EXTRA).position(|known| *known == name);
                     ((source.expect("localised columns are known"), name), header)
                 })
                 .unzip(),
         };
-        Self { headers, sources, language }
+        Self { headers, sources, language, per_conversation }
     }
 
     fn name(&self, column: usize) -> &'static str {
@@ -68,7 +97,10 @@ impl Layout {
 
     /// Whether the column is numeric, so that a spreadsheet can sum it.
     pub(super) fn is_number(&self, column: usize) -> bool {
-        matches!(self.name(column), "callSeq" | "duration" | "recordingDuration" | "mos")
+        matches!(
+            self.name(column),
+            "callSeq" | "duration" | "recordingDuration" | "mos" | "talkDuration" | "waitDuration"
+        )
     }
 
     /// Whether the column holds 14-digit times.
@@ -76,14 +108,17 @@ impl Layout {
         matches!(self.name(column), "startTime" | "ringTime" | "answerTime" | "stopTime")
     }
 
-    /// Returns one row per leg, newest first.
+    /// Returns one row per leg, newest first, or only that of the first leg.
     pub(super) fn rows<'a>(&'a self, record: &'a CdrObject) -> impl Iterator<Item = Vec<&'a str>> {
-        rows(record).zip(&record.cdrs).map(move |(row, leg)| {
-            let extra =
-                [&leg.mos, &leg.disposition].map(|cell| cell.as_deref().unwrap_or_default());
+        let later_legs =
+            if self.per_conversation { record.cdrs.len().saturating_sub(1) } else { 0 };
+        rows(record).zip(&record.cdrs).skip(later_legs).map(move |(row, leg)| {
             let cell = |&(source, name): &(usize, &str)| {
-                let value =
-                    row.get(source).copied().unwrap_or_else(|| extra[source - COLUMN_COUNT]);
+                let value = row
+                    .get(source)
+                    .copied()
+                    .or_else(|| extra(record, leg, source - COLUMN_COUNT))
+                    .unwrap_or_default();
                 self.language
                     .map_or(value, |language| localised::value(record, name, value, language))
             };

@@ -1,6 +1,7 @@
 //! The headers and values of localised tables, in the console's terms.
 
 use yunling_domain::Lang;
+use yunling_domain::i18n::call_type_label;
 use yunling_domain::records::call_outcome::CallOutcome;
 use yunling_domain::records::cdr::CdrObject;
 
@@ -33,9 +34,32 @@ const HEADERS: [(&str, &str, &str); 25] = [
     ("disposition", "通话小结", "Disposition"),
 ];
 
+/// The same for a table with one row per conversation.
+const SUMMARY_HEADERS: [(&str, &str, &str); 15] = [
+    ("startTime", "开始时间", "Start time"),
+    ("callType", "类型", "Type"),
+    ("customer", "客户号码", "Customer"),
+    ("hotline", "热线 / 外显号码", "Our number"),
+    ("queues", "队列", "Queue"),
+    ("agents", "坐席", "Agent"),
+    ("result", "结果", "Result"),
+    ("talkDuration", "通话时长（秒）", "Talk time (s)"),
+    ("waitDuration", "排队时长（秒）", "Wait time (s)"),
+    ("lastStep", "最后步骤", "Last step"),
+    ("dispositions", "通话小结", "Disposition"),
+    ("inputKey", "按键", "Key"),
+    ("userData", "用户数据", "User data"),
+    ("recordingUrl", "录音地址", "Recording URL"),
+    ("conversationSid", "通话 ID", "Conversation ID"),
+];
+
 /// Returns each column's API name and header.
-pub(super) fn headers(language: Lang) -> impl Iterator<Item = (&'static str, &'static str)> {
-    HEADERS.into_iter().map(move |(name, zh, en)| (name, pick((zh, en), language)))
+pub(super) fn headers(
+    language: Lang,
+    per_conversation: bool,
+) -> impl Iterator<Item = (&'static str, &'static str)> {
+    let headers: &[_] = if per_conversation { &SUMMARY_HEADERS } else { &HEADERS };
+    headers.iter().map(move |&(name, zh, en)| (name, pick((zh, en), language)))
 }
 
 /// Returns a cell's text. Only codes are translated.
@@ -46,19 +70,12 @@ pub(super) fn value<'a>(
     language: Lang,
 ) -> &'a str {
     let labels = match (column, value) {
-        ("result", _) => match record.outcome {
-            Some(outcome) => outcome_labels(outcome),
-            None => return value,
+        ("result", _) => match (record.inbound_outcome, record.outcome) {
+            (Some(outcome), _) => return outcome.label(language),
+            (None, Some(outcome)) => outcome_labels(outcome),
+            (None, None) => return value,
         },
-        ("callType", "notice") => ("语音通知", "Voice notification"),
-        ("callType", "captcha") => ("语音验证码", "Voice verification code"),
-        ("callType", "batch") => ("批量通知", "Batch"),
-        ("callType", "click") => ("点击呼叫", "Click-to-call"),
-        ("callType", "campaign") => ("外呼任务", "Campaign"),
-        ("callType", "inbound") => ("呼入", "Inbound"),
-        ("callType", "agent") => ("坐席外呼", "Agent call"),
-        ("callType", "queue") => ("队列外呼", "Queue call"),
-        ("callType", "flow") => ("流程外呼", "Flow call"),
+        ("callType", _) => return call_type_label(value, language),
         ("cause", "completed") => ("接听后结束", "Completed"),
         ("cause", "no-answer") => ("无人接听", "No answer"),
         ("cause", "time-out") => ("振铃超时", "Ring timeout"),

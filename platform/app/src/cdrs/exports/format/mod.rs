@@ -35,7 +35,7 @@ pub(super) enum FormatWriter {
     LocalisedCsv(Lang),
     /// One JSON object per line.
     Lines,
-    /// An Excel workbook with one row per leg.
+    /// An Excel workbook.
     Workbook(Workbook),
 }
 
@@ -49,7 +49,7 @@ impl FormatWriter {
         Ok(match format.base_format() {
             BaseFormat::Csv => {
                 let mut header = BYTE_ORDER_MARK.to_owned();
-                csv::push_record(&mut header, Layout::new(language).headers);
+                csv::push_record(&mut header, Layout::new(language, false).headers);
                 out.append(header.as_bytes())?;
                 Some(language.map_or(Self::Csv, Self::LocalisedCsv))
             }
@@ -57,7 +57,12 @@ impl FormatWriter {
             BaseFormat::Workbook => {
                 let time_format =
                     if format.has_date_cells() { TimeFormat::Dates } else { TimeFormat::Text };
-                Some(Self::Workbook(Workbook::begin(out, time_format, language)?))
+                Some(Self::Workbook(Workbook::begin(
+                    out,
+                    time_format,
+                    language,
+                    format.is_per_conversation(),
+                )?))
             }
             BaseFormat::Push => None,
         })
@@ -79,7 +84,7 @@ impl FormatWriter {
                 out.append(text.as_bytes())
             }
             Self::LocalisedCsv(language) => {
-                let (mut text, layout) = (String::new(), Layout::new(Some(*language)));
+                let (mut text, layout) = (String::new(), Layout::new(Some(*language), false));
                 for row in records.iter().flat_map(|record| layout.rows(record)) {
                     let cells = row.iter().enumerate().map(|(column, cell)| {
                         let time =

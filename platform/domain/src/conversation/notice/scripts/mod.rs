@@ -236,6 +236,7 @@ fn event_log_of_a_call() {
          third_party_added voice_started voice_missing early_audio connected parted media_lost \
          no_media recording_started not_recorded recording_ended talk_finished finished received \
          flow_step menu_key ask_failed stream_started stream_message_skipped stream_ended \
-         queue_entered routed queue_left agent_action routing_stopped"
+         queue_entered routed queue_left agent_action routing_stopped hours_checked \
+         no_valid_input transferring voicemail_started"
     );
 }

@@ -30,6 +30,25 @@ pub(super) struct LiveConversation {
     started_at: String,
     /// The node that runs it.
     node: Option<String>,
+    position: Option<CallPosition>,
+}
+
+/// Where the customer of a live contact-centre call is.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
+pub(super) struct CallPosition {
+    /// `dialing`, `ivr`, `waiting` (in a queue), `ringing` or `talking`.
+    stage: String,
+    /// The queue's display name.
+    queue: Option<String>,
+    /// The names and numbers of the agents who have the call, or else of those being rung.
+    agents: Vec<String>,
+}
+
+impl From<timeline::CallPosition> for CallPosition {
+    fn from(position: timeline::CallPosition) -> Self {
+        Self { stage: position.stage.to_owned(), queue: position.queue, agents: position.agents }
+    }
 }
 
 impl From<timeline::LiveConversation> for LiveConversation {
@@ -43,6 +62,7 @@ impl From<timeline::LiveConversation> for LiveConversation {
             state: live.state.to_owned(),
             started_at: format_time(live.started_at),
             node: live.node,
+            position: live.position.map(CallPosition::from),
         }
     }
 }

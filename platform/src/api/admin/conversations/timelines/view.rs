@@ -9,7 +9,10 @@ use yunling_domain::Micros;
 use yunling_domain::records::call_quality::Mos;
 
 use super::super::recordings::Recording;
+use super::live::CallPosition;
 use crate::api::admin::callbacks::deliveries::CallbackDelivery;
+use crate::api::admin::cdrs::CallSummary;
+use crate::api::admin::cdrs::conditions::InboundResult;
 use crate::api::admin::conventions::bilingual::Bilingual;
 use crate::api::admin::conventions::query::format_time;
 
@@ -51,6 +54,9 @@ struct TimelineHead {
     result: Option<String>,
     /// The failure reason.
     reason: Option<Bilingual>,
+    inbound_outcome: Option<InboundResult>,
+    summary: Option<CallSummary>,
+    position: Option<CallPosition>,
 }
 
 /// A timeline event.
@@ -147,6 +153,13 @@ impl ConversationTimeline {
                 user_data: timeline.user_data,
                 result: timeline.is_answered.map(result),
                 reason: timeline.failure_reason.map(Bilingual::from),
+                inbound_outcome: timeline
+                    .record
+                    .as_ref()
+                    .and_then(|record| record.inbound_outcome)
+                    .map(Into::into),
+                summary: timeline.record.and_then(|record| record.summary).map(|row| (*row).into()),
+                position: timeline.position.map(CallPosition::from),
             },
             events: timeline
                 .entries
