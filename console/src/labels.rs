@@ -16,9 +16,39 @@ pub fn call_type(kind: &str) -> &'static str {
         "inbound" => t("呼入", "Inbound"),
         "agent" => t("坐席外呼", "Agent call"),
         "queue" => t("队列外呼", "Queue call"),
-        "flow" => t("流程外呼", "Flow call"),
+        "flow" => t("语音导航外呼", "Flow call"),
         _ => t("其他", "Other"),
     }
+}
+
+/// What became of an inbound call.
+pub fn inbound_outcome(outcome: &str) -> &'static str {
+    match outcome {
+        "answered" => t("已接听", "Answered"),
+        "self_service" => t("自助服务", "Self-service"),
+        "ivr_abandoned" => t("IVR 放弃", "Abandoned in IVR"),
+        "queue_abandoned" => t("排队放弃", "Abandoned in queue"),
+        "voicemail" => t("已留言", "Left a voicemail"),
+        "call_back" => t("已预约回呼", "Call-back requested"),
+        "closed" => t("非工作时间", "Outside hours"),
+        "unanswered" => t("坐席未接", "No agent answered"),
+        _ => t("系统中断", "Interrupted"),
+    }
+}
+
+pub fn inbound_outcome_badge(outcome: &str) -> AnyView {
+    let tone = match outcome {
+        "answered" => Tone::Good,
+        "self_service" | "call_back" | "closed" => Tone::Neutral,
+        "voicemail" | "ivr_abandoned" => Tone::Warn,
+        _ => Tone::Bad,
+    };
+    badge(tone, inbound_outcome(outcome))
+}
+
+/// A customer's number, which a caller may withhold.
+pub fn customer(number: &str) -> &str {
+    if number.is_empty() { t("未知号码", "Unknown number") } else { number }
 }
 
 /// A party to a conversation.
@@ -138,7 +168,7 @@ pub fn activity_badge(activity: &str, pause_cause: Option<&str>) -> AnyView {
         other => other,
     };
     match activity {
-        "ready" => badge(Tone::Good, t("就绪", "Ready")),
+        "ready" => badge(Tone::Good, t("空闲", "Ready")),
         "ringing" => badge(Tone::Busy, t("振铃中", "Ringing")),
         "talking" => badge(Tone::Busy, t("通话中", "Talking")),
         "wrap_up" => badge(Tone::Warn, t("话后整理", "Wrap-up")),

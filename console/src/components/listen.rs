@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::button;
+use super::{ActionButton, Mutation};
 use crate::api::{Raw, Request};
 use crate::lang::t;
 
@@ -27,7 +27,7 @@ pub fn listen_then(
         Some(address) => view! { <audio controls autoplay src=address></audio> }.into_any(),
         None => {
             let make_request = make_request.clone();
-            button("try", label, move |mutation| {
+            let on_click = move |mutation: Mutation| {
                 let request = make_request();
                 mutation.run(async move { request.bytes().await }, move |bytes| {
                     if !audio_url.is_disposed() {
@@ -35,7 +35,8 @@ pub fn listen_then(
                         on_start();
                     }
                 });
-            })
+            };
+            view! { <ActionButton icon="try" label on_click/> }.into_any()
         }
     })
     .into_any()

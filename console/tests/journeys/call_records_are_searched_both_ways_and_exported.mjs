@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 
 const CALLS = 120;
 
-export default async ({ account, application, api, open, signIn, until, reveal, picture }) => {
+export default async ({ account, application, api, go, open, signIn, until, reveal, picture }) => {
   // 13 is a number that does not exist: such calls are over at once.
   const numbers = Array.from({ length: CALLS }, (_, n) => `138${String(n).padStart(6, "0")}13`);
   const batch = { appid: application, to: numbers.join(","), contents: [{ type: "digits", content: "1" }] };
@@ -28,16 +28,20 @@ export default async ({ account, application, api, open, signIn, until, reveal, 
 
   const page = await open();
   await signIn(page);
-  await page.getByRole("link", { name: "话单" }).click();
+  await go(page, "话单");
+  await page.getByRole("button", { name: "更多筛选" }).click();
   await page.getByRole("combobox", { name: "类型", exact: true }).selectOption({ label: "批量通知" });
   await page.waitForURL(/callType=batch/);
-  const called = () => page.locator("td[data-title=被叫]").allInnerTexts();
+  const called = () => page.locator("td[data-title=客户号码]").allInnerTexts();
   const turned = (number, name) => until(`page ${number}`, async () => {
     if (name) await page.getByRole("button", { name }).click().catch(() => {});
     name = undefined;
     return JSON.stringify(await called()) === JSON.stringify(shown.slice(50 * (number - 1), 50 * number));
   });
   await turned(1);
+  await page.locator("summary", { hasText: /^列$/ }).click();
+  await page.getByRole("checkbox", { name: "通话 ID" }).check();
+  await page.keyboard.press("Escape");
   const ids = await page.locator('td[data-title="通话 ID"] code').allInnerTexts();
   assert.equal(new Set(ids).size, 50, "shortened IDs differ");
   await picture(page, "call-records");
@@ -108,7 +112,7 @@ export default async ({ account, application, api, open, signIn, until, reveal, 
     await lists(number);
   }
   await page.getByRole("button", { name: "清除" }).click();
-  await page.getByRole("combobox", { name: "结果" }).selectOption({ label: "占线" });
+  await page.getByRole("combobox", { name: "结果", exact: true }).selectOption({ label: "占线" });
   await lists("13900107710");
   await page.getByLabel("时间范围").selectOption({ label: "最近 7 天" });
   await page.waitForURL(/period=7d/);
@@ -142,6 +146,7 @@ export default async ({ account, application, api, open, signIn, until, reveal, 
   const { mos } = lossy.cdrs[0];
   const isPoor = Number(mos) < 4;
   await page.goto("/calls");
+  await page.getByRole("button", { name: "更多筛选" }).click();
   await page.getByRole("combobox", { name: "音质" }).selectOption({ label: "较差" });
   await page.waitForURL(/quality=poor/);
   await lists(...(isPoor ? ["13900107720"] : []));

@@ -2,68 +2,95 @@
 
 use leptos::prelude::*;
 
-use crate::api::types::{CallDetailLeg, CallDetailRecord, CdrOutcome};
-use crate::components::{Column, Tone, badge, column, id_chip, menu};
+use crate::api::types::{CallDetailRecord, CallSummary, CdrOutcome};
+use crate::components::{Column, Menu, Tone, badge, column, column_with, id_chip};
 use crate::lang::t;
+use crate::names::{self, Kind};
+use crate::pages::conversation::Playback;
 use crate::theme::{load_pref, save_pref};
 use crate::{labels, router, time};
 
-const STORAGE_KEY: &str = "yunling.calls.hidden";
+const STORAGE_KEY: &str = "yunling.calls.hidden-columns";
 /// The columns that are hidden by default.
-const DEFAULT_HIDDEN: &str = "request application user_data cause quality";
+const DEFAULT_HIDDEN: &str =
+    "wait step disposition quality cause conversation request application user_data";
 
 /// A column with the name under which its visibility is stored.
 type NamedColumn = (&'static str, Column<CallDetailRecord>);
 
 fn all() -> Vec<NamedColumn> {
+    let call = |title, class, cell: fn(&CallSummary) -> String| {
+        column_with(title, class, move |cdr: &CallDetailRecord| {
+            text(&cdr.summary.as_ref().map(cell).unwrap_or_default())
+        })
+    };
     vec![
         (
             "began",
-            column(t("开始时间", "Start time"), "num", |cdr| {
-                leg_cell(cdr, |leg| time::format_stamp(&leg.start_time))
+            call(t("开始时间", "Start time"), "num", |call| {
+                time::format_stamp(&call.start_time)
             }),
         ),
-        ("kind", column(t("类型", "Type"), "", |cdr| labels::call_type(&cdr.call_type).into_any())),
-        ("to", column(t("被叫", "Callee"), "num", |cdr| leg_cell(cdr, |leg| leg.to.clone()))),
+        ("kind", column(t("类型", "Type"), "names", |cdr| text(labels::call_type(&cdr.call_type)))),
+        ("customer", call(t("客户号码", "Customer"), "num customer", customer)),
         (
-            "from",
-            column(t("主叫号码", "Caller ID"), "num", |cdr| {
-                leg_cell(cdr, |leg| leg.from.clone())
-            }),
+            "hotline",
+            call(t("热线 / 外显", "Our number"), "num hotline", |call| call.hotline.clone()),
         ),
-        ("agent", column(t("坐席", "Agent"), "num", |cdr| agents(cdr))),
-        ("queue", column(t("队列", "Queue"), "", |cdr| leg_cell(cdr, |leg| leg.queue.clone()))),
-        ("result", column(t("结果", "Result"), "", |cdr| result(cdr))),
+        ("queue", call(t("队列", "Queue"), "names", |call| call.queues.clone())),
+        ("agent", call(t("坐席", "Agent"), "names", |call| call.agents.clone())),
+        ("result", column(t("结果", "Result"), "outcome", result)),
+        ("length", call(t("通话时长", "Talk time"), "num", |call| duration(&call.talk_duration))),
         (
-            "length",
-            column(t("通话时长", "Talk time"), "num", |cdr| {
-                leg_cell(cdr, |leg| time::format_duration(leg.duration.parse().unwrap_or(0.0)))
+            "wait",
+            call(t("排队时长", "Wait time"), "num labelled", |call| {
+                duration(&call.wait_duration)
             }),
         ),
-        ("quality", column(t("最低 MOS", "Lowest MOS"), "num", |cdr| lowest_mos(cdr))),
-        ("key", column(t("按键", "Key"), "num", |cdr| cdr.input_key.clone().into_any())),
-        ("cause", column(t("SIP", "SIP"), "num", |cdr| leg_cell(cdr, |leg| leg.sip_code.clone()))),
+        ("step", call(t("最后步骤", "Last step"), "names", |call| call.last_step.clone())),
+        (
+            "disposition",
+            call(t("通话小结", "Disposition"), "names", |call| call.dispositions.clone()),
+        ),
+        ("quality", column(t("最低 MOS", "Lowest MOS"), "num labelled", lowest_mos)),
+        ("key", column(t("按键", "Key"), "num labelled", |cdr| text(&cdr.input_key))),
+        (
+            "cause",
+            column("SIP", "num labelled", |cdr| {
+                text(cdr.cdrs.first().map_or("", |leg| &leg.sip_code))
+            }),
+        ),
         (
             "conversation",
             column(t("通话 ID", "Conversation ID"), "mono", |cdr| id_chip(&cdr.conversation_sid)),
         ),
         ("request", column(t("请求 ID", "Request ID"), "mono", |cdr| id_chip(&cdr.request_id))),
-        ("application", column(t("应用", "Application"), "mono", |cdr| id_chip(&cdr.app_sid))),
         (
-            "user_data",
-            column(t("用户数据", "User data"), "wide", |cdr| cdr.user_data.clone().into_any()),
+            "application",
+            column(t("应用", "Application"), "", |cdr| {
+                names::view(Kind::Application, &cdr.app_sid)
+            }),
         ),
+        ("user_data", column(t("用户数据", "User data"), "wide", |cdr| text(&cdr.user_data))),
     ]
 }
 
-fn leg_cell(cdr: &CallDetailRecord, show: fn(&CallDetailLeg) -> String) -> AnyView {
-    cdr.cdrs.first().map(show).unwrap_or_default().into_any()
+pub fn customer(call: &CallSummary) -> String {
+    labels::customer(&call.customer).to_owned()
 }
 
-/// The agents who were called, in that order.
-fn agents(cdr: &CallDetailRecord) -> AnyView {
-    let agents = cdr.cdrs.iter().rev().map(|leg| leg.agent_no.as_str());
-    agents.filter(|agent| !agent.is_empty()).collect::<Vec<_>>().join(", ").into_any()
+fn text(text: &str) -> AnyView {
+    (!text.is_empty()).then(|| text.to_owned()).into_any()
+}
+
+/// Formats seconds. A call without talk or wait has an empty cell.
+fn duration(seconds: &str) -> String {
+    seconds
+        .parse::<f64>()
+        .ok()
+        .filter(|seconds| *seconds > 0.0)
+        .map(time::format_duration)
+        .unwrap_or_default()
 }
 
 fn lowest_mos(cdr: &CallDetailRecord) -> AnyView {
@@ -72,6 +99,9 @@ fn lowest_mos(cdr: &CallDetailRecord) -> AnyView {
 }
 
 fn result(cdr: &CallDetailRecord) -> AnyView {
+    if let Some(outcome) = cdr.inbound_outcome {
+        return labels::inbound_outcome_badge(outcome.as_str());
+    }
     let outcome = cdr.outcome.unwrap_or(CdrOutcome::Failed);
     let tone = match outcome {
         CdrOutcome::Answered => Tone::Good,
@@ -91,22 +121,35 @@ fn is_hidden(hidden: &str, name: &str) -> bool {
 }
 
 /// The columns that are shown, tracked.
-pub fn visible(hidden: RwSignal<String>) -> Vec<Column<CallDetailRecord>> {
+pub fn visible(
+    hidden: RwSignal<String>,
+    rows: &[CallDetailRecord],
+    playback: Playback,
+) -> Vec<Column<CallDetailRecord>> {
     let hidden = hidden.get();
     let is_searched = |name: &str| match name {
         "user_data" => !router::query_param("userData").is_empty(),
         "quality" => !router::query_param("quality").is_empty(),
         _ => false,
     };
+    let recording = column_with(t("录音", "Recording"), "", move |cdr: &CallDetailRecord| {
+        (!cdr.recording_url.is_empty())
+            .then(|| playback.button(&cdr.conversation_sid, None))
+            .into_any()
+    });
     all()
         .into_iter()
+        // Only notifications have a confirmation key.
+        .filter(|(name, _)| *name != "key" || rows.iter().any(|cdr| !cdr.input_key.is_empty()))
         .filter(|(name, _)| !is_hidden(&hidden, name) || is_searched(name))
         .map(|(_, column)| column)
+        .chain([recording])
         .collect()
 }
 
 /// The menu that shows and hides columns.
-pub fn chooser(hidden: RwSignal<String>) -> AnyView {
+#[component]
+pub fn ColumnChooser(hidden: RwSignal<String>) -> impl IntoView {
     // The first column links to the conversation and cannot be hidden.
     let lines = all().into_iter().skip(1).map(|(name, column)| {
         let change = move |_| {
@@ -119,5 +162,6 @@ pub fn chooser(hidden: RwSignal<String>) -> AnyView {
         };
         view! { <label><input type="checkbox" prop:checked=move || !is_hidden(&hidden.read(), name) on:change=change/>{column.title}</label> }.into_any()
     });
-    menu("columns", t("列", "Columns"), lines.collect_view().into_any())
+    let lines = lines.collect_view();
+    view! { <Menu icon="columns" title=t("列", "Columns")>{lines}</Menu> }
 }

@@ -1,12 +1,17 @@
 //! Call record filters. Their values are in the URL, and exports use the same ones.
 
 use serde_json::Value;
-use yunling_console_pure::is_suffix;
+use yunling_console_pure::flow::step_title;
+use yunling_console_pure::{is_suffix, national};
 
 use crate::api::Request;
-use crate::api::types::{CallCause, CallType, CdrConditions, CdrOutcome, CdrQuality};
-use crate::components::{Field, choice, datetime, text};
+use crate::api::types::{
+    CallCause, CallType, CdrAgentOutcome, CdrConditions, CdrDirection, CdrOutcome, CdrQuality,
+    CdrQueueExit, InboundOutcome,
+};
+use crate::components::{Field, choice, choice_of, datetime, text};
 use crate::lang::t;
+use crate::names::{self, Kind};
 use crate::router::query_param;
 use crate::{labels, time};
 
@@ -29,33 +34,54 @@ fn pairs(conditions: &Value) -> impl Iterator<Item = (&str, String)> {
     })
 }
 
+/// Finds the variant of an API enum by its name.
+macro_rules! variant {
+    ($kind:ident, $name:expr) => {
+        $kind::ALL.iter().copied().find(|variant| variant.as_str() == $name)
+    };
+}
+
 /// Converts the URL's filters for the API. `to` and `from` may also hold last digits, and `result`
-/// may also hold an outcome.
+/// may also hold an outcome of either direction.
 pub fn current() -> CdrConditions {
     let param = |name: &str| Some(query_param(name)).filter(|value| !value.is_empty());
-    let (kind, cause, result) =
-        (query_param("callType"), query_param("cause"), query_param("result"));
+    let result = query_param("result");
+    let is_inbound = query_param("callType") == "inbound" || query_param("direction") == "inbound";
+    let inbound_outcome = match result.as_str() {
+        "answered" | "failed" if !is_inbound => None,
+        other => variant!(InboundOutcome, other.trim_start_matches("inbound_")),
+    };
+    let agent_outcome = match query_param("agentOutcome").as_str() {
+        // By default, the list has the calls that show this agent.
+        "" => Some(CdrAgentOutcome::Handled),
+        other => variant!(CdrAgentOutcome, other),
+    };
     let (start, end) = period(&query_param("period"));
     let instants = |name: &str, bound: Option<String>| {
         time::from_input(&query_param(name)).into_iter().chain(bound)
     };
     CdrConditions {
         agent: param("agent"),
+        agent_outcome: param("agent").and(agent_outcome),
         application: param("application"),
         bye_type: param("byeType").and_then(|number| number.parse().ok()),
-        call_type: CallType::ALL.iter().copied().find(|variant| variant.as_str() == kind),
-        cause: CallCause::ALL.iter().copied().find(|variant| variant.as_str() == cause),
+        call_type: variant!(CallType, query_param("callType")),
+        cause: variant!(CallCause, query_param("cause")),
+        direction: variant!(CdrDirection, query_param("direction")),
+        flow: param("flow"),
         from: param("from").filter(|number| !is_suffix(number)),
         from_suffix: param("from").filter(|number| is_suffix(number)),
-        outcome: CdrOutcome::ALL.iter().copied().find(|variant| variant.as_str() == result),
-        quality: CdrQuality::ALL
-            .iter()
-            .copied()
-            .find(|variant| variant.as_str() == query_param("quality")),
+        inbound_outcome,
+        missed: (result == "missed").then_some(true),
+        number: param("number"),
+        outcome: variant!(CdrOutcome, result).filter(|_| inbound_outcome.is_none()),
+        quality: variant!(CdrQuality, query_param("quality")),
         queue: param("queue"),
+        queue_exit: variant!(CdrQueueExit, query_param("queueExit")),
         request_id: param("requestId"),
         result: result.parse().ok(),
         since: instants("since", start).max(),
+        step: param("step"),
         to: param("to").filter(|number| !is_suffix(number)),
         to_suffix: param("to").filter(|number| is_suffix(number)),
         trunk: param("trunk"),
@@ -75,82 +101,97 @@ fn period(name: &str) -> (Option<String>, Option<String>) {
     }
 }
 
-/// Returns a field for each filter. `applications` are the options of the application filter.
-pub fn fields(applications: &[(String, String)]) -> Vec<Field> {
-    let applications = applications.iter().map(|(sid, name)| (sid.as_str(), name.as_str()));
-    let digits = t("号码或尾号", "Number or last digits");
+pub fn number_field(name: &'static str) -> Field {
+    text(name, label(name)).placeholder(t("完整号码或后 4 位", "Number or last 4 digits"))
+}
+
+/// The filters that are always shown.
+pub fn common_fields() -> Vec<Field> {
+    // Saved searches may have the API's `0`.
+    let answered = if query_param("result") == "0" { "0" } else { "answered" };
+    let results = format!(
+        "{answered} 1 missed ivr_abandoned queue_abandoned voicemail closed unanswered \
+         inbound_failed call_back self_service no_answer busy declined no_such_number failed \
+         not_dialled not_connected"
+    );
     vec![
-        text("to", label("to")).placeholder(digits),
-        text("userData", label("userData")).placeholder(t("完全匹配", "Exact match")),
-        enum_field("result"),
-        enum_field("callType"),
-        enum_field("period"),
-        datetime("since", label("since")),
-        datetime("until", label("until")),
-        choice_field("application", applications),
-        text("from", label("from")).placeholder(digits),
-        enum_field("cause"),
-        enum_field("byeType"),
-        enum_field("quality"),
-        text("requestId", label("requestId")),
-        text("trunk", label("trunk")),
-        text("agent", label("agent")),
-        text("queue", label("queue")),
+        number_field("number"),
+        enum_field("period", "today yesterday 7d 30d"),
+        enum_field("result", &results),
+        choice_of("queue", label("queue"), Kind::Queue),
     ]
 }
 
-/// A filter whose values are a fixed set.
-fn enum_field(name: &'static str) -> Field {
-    let values: &[&str] = match name {
-        "result" => &[
-            "0",
-            "1",
-            "no_answer",
-            "busy",
-            "declined",
-            "no_such_number",
-            "failed",
-            "not_dialled",
-            "not_connected",
-        ],
-        "period" => &["today", "yesterday", "7d", "30d"],
-        "callType" => &[
-            "notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue", "flow",
-        ],
-        "cause" => &["completed", "no-answer", "time-out", "failed"],
-        "quality" => &["poor"],
-        _ => &["0", "1", "2", "3", "4", "5"],
-    };
-    choice_field(name, values.iter().map(|value| (*value, value_label(name, value))))
+/// The filters that are shown on demand. `step` is the one that a report linked to, with its name.
+pub fn more_fields(step: Option<(String, String)>) -> Vec<Field> {
+    let agent_outcomes =
+        ["", "missed", "any"].map(|value| (value, value_label("agentOutcome", value)));
+    let mut fields = vec![
+        datetime("since", label("since")),
+        datetime("until", label("until")),
+        enum_field("direction", "inbound outbound"),
+        enum_field("callType", "inbound agent queue flow campaign click notice batch captcha"),
+        choice_of("agent", label("agent"), Kind::Agent),
+        choice("agentOutcome", label("agentOutcome"), &agent_outcomes),
+        enum_field("queueExit", "any answered abandoned diverted call_back"),
+        choice_of("flow", label("flow"), Kind::Flow),
+    ];
+    fields.extend(step.map(|(step, title)| {
+        choice("step", label("step"), &[("", t("全部", "All")), (&step, &title)])
+    }));
+    fields.extend([
+        number_field("from"),
+        number_field("to"),
+        text("userData", label("userData")).placeholder(t("完全匹配", "Exact match")),
+        choice_of("application", label("application"), Kind::Application),
+        enum_field("cause", "completed no-answer time-out failed"),
+        enum_field("byeType", "0 1 2 3 4 5"),
+        enum_field("quality", "poor"),
+        text("requestId", label("requestId")),
+        text("trunk", label("trunk")),
+    ]);
+    fields
 }
 
-fn choice_field<'a>(
-    name: &'static str,
-    options: impl Iterator<Item = (&'a str, &'a str)>,
-) -> Field {
-    let all = std::iter::once(("", t("全部", "All")));
-    choice(name, label(name), &all.chain(options).collect::<Vec<_>>())
+/// A flow step's display name, tracked.
+pub fn step_name(flow: &str, step: &str) -> String {
+    let flows = names::documents(Kind::Flow);
+    let document = flows.iter().find(|(key, _)| key == flow);
+    document.map_or(step, |(_, document)| step_title(document, step)).to_owned()
+}
+
+/// A filter whose values are a fixed set, separated by spaces.
+fn enum_field(name: &'static str, values: &str) -> Field {
+    let mut options = vec![("", t("全部", "All"))];
+    options.extend(values.split(' ').map(|value| (value, value_label(name, value))));
+    choice(name, label(name), &options)
 }
 
 fn label(name: &str) -> &'static str {
     match name {
-        "to" => t("被叫", "Callee"),
-        "from" => t("主叫号码", "Caller ID"),
+        "number" => t("号码", "Number"),
+        "direction" => t("方向", "Direction"),
+        "agentOutcome" => t("所选坐席的处理", "That agent's part"),
+        "queueExit" => t("排队结果", "Queue result"),
+        "flow" => t("语音导航", "IVR flow"),
+        "step" => t("最后步骤", "Last step"),
+        "to" => t("被叫号码", "Called number"),
+        "from" => t("主叫号码", "Calling number"),
         "toSuffix" => t("被叫尾号", "Callee ends in"),
         "fromSuffix" => t("主叫尾号", "Caller ID ends in"),
         "userData" => t("用户数据", "User data"),
         "period" => t("时间范围", "Period"),
-        "result" | "outcome" => t("结果", "Result"),
+        "result" | "outcome" | "inboundOutcome" | "missed" => t("结果", "Result"),
         "callType" => t("类型", "Type"),
         "cause" => t("原因", "Cause"),
         "byeType" => t("挂机类型", "Hang-up reason"),
         "quality" => t("音质", "Audio quality"),
         "application" => t("应用", "Application"),
-        "since" => t("开始时间", "From"),
-        "until" => t("结束时间", "To"),
+        "since" => t("开始时间", "Started after"),
+        "until" => t("结束时间", "Started before"),
         "requestId" => t("请求 ID", "Request ID"),
         "trunk" => t("线路", "Trunk"),
-        "agent" => t("坐席工号", "Agent number"),
+        "agent" => t("坐席", "Agent"),
         "queue" => t("队列", "Queue"),
         _ => "",
     }
@@ -161,7 +202,20 @@ fn value_label<'a>(name: &str, value: &'a str) -> &'a str {
         ("callType", _) => labels::call_type(value),
         ("result", "0") => t("已接听", "Answered"),
         ("result", "1") => t("全部未接通", "All unanswered"),
+        ("result", "missed") | ("missed", "true") => t("全部未接来电", "All missed inbound"),
+        ("missed", _) => t("已受理的来电", "Inbound, not missed"),
         ("result" | "outcome", _) => outcome_label(value),
+        ("inboundOutcome", _) => labels::inbound_outcome(value),
+        ("direction", "inbound") => t("呼入", "Inbound"),
+        ("direction", _) => t("呼出", "Outbound"),
+        ("agentOutcome", "missed") => t("漏接", "Missed"),
+        ("agentOutcome", "any") => t("不限", "Any"),
+        ("agentOutcome", _) => t("接听或拨出", "Took or placed"),
+        ("queueExit", "any") => t("进入过队列", "Entered a queue"),
+        ("queueExit", "answered") => t("接听", "Answered"),
+        ("queueExit", "abandoned") => t("放弃", "Abandoned"),
+        ("queueExit", "diverted") => t("溢出", "Overflowed"),
+        ("queueExit", _) => t("预约回呼", "Call-back requested"),
         ("period", "today") => t("今天", "Today"),
         ("period", "yesterday") => t("昨天", "Yesterday"),
         ("period", "7d") => t("最近 7 天", "Last 7 days"),
@@ -190,14 +244,26 @@ pub fn outcome_label(name: &str) -> &'static str {
         "no_such_number" => t("空号", "Unallocated number"),
         "not_dialled" => t("未拨出", "Not dialled"),
         "not_connected" => t("未接通对方", "Not connected"),
-        _ => t("失败", "Failed"),
+        "failed" => t("失败", "Failed"),
+        _ => labels::inbound_outcome(name),
     }
 }
 
 /// Describes conditions returned by the API.
 pub fn describe(conditions: &Value) -> String {
-    let parts = pairs(conditions)
-        .map(|(name, value)| format!("{} {}", label(name), value_label(name, &value)));
+    let parts = pairs(conditions).map(|(name, value)| {
+        let value = match name {
+            "queue" => names::of(Kind::Queue, &value),
+            "agent" => names::of(Kind::Agent, &value),
+            "flow" => names::of(Kind::Flow, &value),
+            "application" => names::of(Kind::Application, &value),
+            "step" => step_name(conditions["flow"].as_str().unwrap_or_default(), &value),
+            "number" | "to" | "from" => national(&value),
+            "since" | "until" => time::format_datetime(time::parse_ms(&value)),
+            _ => value_label(name, &value).to_owned(),
+        };
+        format!("{} {value}", label(name))
+    });
     let parts: Vec<String> = parts.collect();
     if parts.is_empty() { t("全部", "All").to_owned() } else { parts.join(t("，", ", ")) }
 }

@@ -7,24 +7,22 @@ use super::conditions;
 use super::exports::{action_button, format_size, is_in_progress, state};
 use crate::api::operations::{create_cdr_export, create_cdr_export_schedule, get_cdr_export};
 use crate::api::types::{
-    ApplicationResources, CdrConditions, CdrExport, CdrExportFormat, CdrExportLanguage,
-    CdrExportOrder, CdrExportScheduleOrder, CdrFileFormat,
+    CdrConditions, CdrExport, CdrExportFormat, CdrExportLanguage, CdrExportOrder,
+    CdrExportScheduleOrder, CdrFileFormat,
 };
-use crate::components::{
-    FormValues, Load, Mutation, checkbox, choice, dialog, form, icon, link, load, text,
-};
+use crate::components::{ButtonLink, Dialog, Form, FormValues, Mutation, choice, icon, load, text};
 use crate::lang::{is_english, t};
-use crate::{router, time};
+use crate::names::{self, Kind};
+use crate::{router, session, time};
 
 /// The export button, with a dialog for the options and the progress.
-pub fn button(applications: Load<ApplicationResources>) -> AnyView {
+#[component]
+pub fn ExportButton() -> impl IntoView {
     let open = RwSignal::new(false);
     let current_export = RwSignal::new(None::<CdrExport>);
-    let content = move || {
-        (move || {
-            current_export.get().map_or_else(|| export_form(current_export, applications), progress)
-        })
-        .into_any()
+    let content = move || match current_export.get() {
+        Some(export) => view! { <ExportProgress export/> }.into_any(),
+        None => view! { <ExportForm current_export/> }.into_any(),
     };
     let open_dialog = move |_| {
         current_export.set(None);
@@ -32,15 +30,12 @@ pub fn button(applications: Load<ApplicationResources>) -> AnyView {
     };
     view! {
         <button type="button" on:click=open_dialog>{icon("export")}{t("导出", "Export")}</button>
-        {dialog(open, t("导出话单", "Export call records"), content)}
+        <Dialog open title=t("导出话单", "Export call records")>{content}</Dialog>
     }
-    .into_any()
 }
 
-fn export_form(
-    current_export: RwSignal<Option<CdrExport>>,
-    applications: Load<ApplicationResources>,
-) -> AnyView {
+#[component]
+fn ExportForm(current_export: RwSignal<Option<CdrExport>>) -> impl IntoView {
     let mutation = Mutation::new();
     let is_recurring = RwSignal::new(false);
     let files = [("xlsx", "Excel (XLSX)"), ("csv", "CSV"), ("jsonl", "JSON Lines")];
@@ -50,13 +45,18 @@ fn export_form(
     // Preserves the selection when the field is re-rendered with different formats.
     let selected_format = RwSignal::new("xlsx".to_owned());
     let save_format = move |event| selected_format.set(event_target_value(&event));
-    let has_columns = Memo::new(move |_| is_table(&selected_format.read()));
-    let raw = move || {
-        let hint = t(
-            "适合程序读取：列名和取值与 API 一致。",
-            "For programs: headers and values match the API.",
-        );
-        checkbox("raw", t("使用 API 字段名", "Use API field names")).hint(hint).view(Some(mutation))
+    let layout = move || {
+        let layouts = [
+            ("calls", t("每通电话一行", "One row per call")),
+            ("legs", t("每个通话方一行", "One row per party")),
+            ("raw", t("API 字段，供程序读取", "API fields, for programs")),
+        ];
+        let layouts = match selected_format.read().as_str() {
+            "xlsx" => &layouts[..],
+            "csv" => &layouts[1..],
+            _ => return None,
+        };
+        Some(choice("layout", t("内容", "Contents"), layouts).required().view(Some(mutation)))
     };
     let fields = view! {
         <p class="soft">{t("导出符合当前筛选条件的全部话单，不限条数。", "Exports all call records that match the current filters, with no row limit.")}</p>
@@ -66,16 +66,17 @@ fn export_form(
             let format = choice("format", t("格式", "Format"), &formats).required();
             format.value(&selected_format.get_untracked()).view(Some(mutation))
         }}</div>
-        {move || has_columns.get().then(raw)}
+        {layout}
         {move || is_recurring.get().then(|| schedule_fields(mutation))}
-        {move || notify_field(applications, mutation)}
+        {move || notify_field(mutation)}
     };
-    form(mutation, fields.into_any(), t("导出", "Export"), move |values: FormValues| {
+    let on_submit = move |values: FormValues| {
         let selected_format = values.text("format");
         let date_cells = (selected_format == "xlsx").then_some(true);
         let language = if is_english() { CdrExportLanguage::En } else { CdrExportLanguage::Zh };
-        let language =
-            (is_table(&selected_format) && !values.is_checked("raw")).then_some(language);
+        let layout = values.text("layout");
+        let language = matches!(layout.as_str(), "calls" | "legs").then_some(language);
+        let per_conversation = (layout == "calls").then_some(true);
         let notify_application = values.optional("notifyApplication");
         if values.text("when") == "again" {
             // The schedule sets the period: each export covers the calls started since the previous
@@ -91,6 +92,7 @@ fn export_form(
                     .find(|item| item.as_str() == selected_format),
                 language,
                 notify_application,
+                per_conversation,
                 zone: values.optional("zone"),
             };
             mutation.run(create_cdr_export_schedule(&body).send(), |_| {
@@ -100,28 +102,31 @@ fn export_form(
             let format =
                 CdrFileFormat::ALL.iter().copied().find(|item| item.as_str() == selected_format);
             let conditions = Some(conditions::current());
-            let body =
-                CdrExportOrder { conditions, date_cells, format, language, notify_application };
+            let body = CdrExportOrder {
+                conditions,
+                date_cells,
+                format,
+                language,
+                notify_application,
+                per_conversation,
+            };
             mutation.run(create_cdr_export(&body).send(), move |export| {
                 current_export.set(Some(export))
             });
         }
-    })
-}
-
-fn is_table(format: &str) -> bool {
-    matches!(format, "xlsx" | "csv")
+    };
+    view! { <Form mutation submit=t("导出", "Export") on_submit>{fields}</Form> }
 }
 
 /// Selects the application to notify when the file is ready, from those that have a CDR URL.
-fn notify_field(applications: Load<ApplicationResources>, mutation: Mutation) -> Option<AnyView> {
-    let list = applications.get().map(|list| list.resources).unwrap_or_default();
-    let eligible: Vec<_> =
-        list.into_iter().filter(|item| item.document.cdr_url.is_some()).collect();
-    let application_options = eligible.iter().map(|item| {
-        let name = item.document.name.as_deref().filter(|name| !name.is_empty());
-        (item.key.as_str(), name.unwrap_or(&item.key))
-    });
+fn notify_field(mutation: Mutation) -> Option<AnyView> {
+    let applications = names::documents(Kind::Application);
+    let eligible: Vec<_> = applications
+        .iter()
+        .filter(|(_, document)| document["cdr_url"].is_string())
+        .map(|(sid, _)| (sid.as_str(), names::of(Kind::Application, sid)))
+        .collect();
+    let application_options = eligible.iter().map(|(sid, name)| (*sid, name.as_str()));
     let options: Vec<_> =
         std::iter::once(("", t("不通知", "Do not notify"))).chain(application_options).collect();
     let hint = t(
@@ -129,7 +134,8 @@ fn notify_field(applications: Load<ApplicationResources>, mutation: Mutation) ->
         "Sends a signed callback to the application's CDR URL when the export completes.",
     );
     let field = choice("notifyApplication", t("完成后通知应用", "Notify on completion"), &options);
-    (!eligible.is_empty()).then(|| field.hint(hint).view(Some(mutation)))
+    (!eligible.is_empty() && session::has_scope("deliveries:resend"))
+        .then(|| field.hint(hint).view(Some(mutation)))
 }
 
 fn schedule_fields(mutation: Mutation) -> AnyView {
@@ -144,7 +150,9 @@ fn schedule_fields(mutation: Mutation) -> AnyView {
     .into_any()
 }
 
-fn progress(export: CdrExport) -> AnyView {
+/// A running export, and its download link once it is ready.
+#[component]
+pub fn ExportProgress(export: CdrExport) -> impl IntoView {
     let id = export.id;
     let polled = load(move || get_cdr_export(&id)).poll_while(1, is_in_progress);
     polled.show(move |export| {
@@ -156,7 +164,7 @@ fn progress(export: CdrExport) -> AnyView {
                 {at.map(|at| view! { <p class="soft">{t("已导出至 ", "Exported back to ")}{time::timestamp(&at)}</p> })}
                 {is_in_progress(&export).then(|| view! { <progress></progress> })}
                 {export.failure.clone()}
-                <footer>{action_button(&export, move || polled.reload())}{link("/exports", "", t("所有导出", "All exports"))}</footer>
+                <footer>{action_button(&export, move || polled.reload())}<ButtonLink to="/exports" label=t("所有导出", "All exports")/></footer>
             </div>
         }
         .into_any()

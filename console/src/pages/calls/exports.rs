@@ -2,48 +2,59 @@
 
 use leptos::prelude::*;
 
-use super::{push, scheduled};
+use super::conditions;
+use super::push::PushButton;
+use super::scheduled::ScheduledExports;
 use crate::api::operations::{cancel_cdr_export, list_cdr_exports};
 use crate::api::types::{CdrExport, CdrExportFormat, CdrExportPage};
 use crate::components::{
-    Column, Load, Tone, badge, button, column, column_with, cursor, empty_state, icon, link,
-    listing, load, page_header, tabs,
+    ActionButton, ButtonLink, Column, EmptyState, Listing, Load, Mutation, PageHeader, Tabs, Tone,
+    badge, column, column_with, cursor, icon, load,
 };
 use crate::lang::t;
-use crate::time;
+use crate::{session, time};
 
-pub fn page() -> AnyView {
+#[component]
+pub fn ExportsPage() -> impl IntoView {
     let subtitle = t(
         "话单导出文件，到期后自动删除。",
         "Call record exports. Files are deleted when they expire.",
     );
     let views = vec![("files", t("文件", "Files")), ("scheduled", t("定期导出", "Scheduled"))];
+    let show = |tab: &str| match tab {
+        "scheduled" => view! { <ScheduledExports/> }.into_any(),
+        _ => view! { <ExportFiles/> }.into_any(),
+    };
     view! {
-        {page_header(t("导出", "Exports"), subtitle, push::button())}
-        {tabs(views, |tab| if tab == "scheduled" { scheduled::view() } else { files() })}
+        <PageHeader title=t("导出", "Exports") subtitle>
+            {session::has_scope("deliveries:resend").then(|| view! { <PushButton/> })}
+        </PageHeader>
+        <Tabs tabs=views show/>
     }
-    .into_any()
 }
 
-fn files() -> AnyView {
+#[component]
+fn ExportFiles() -> impl IntoView {
     let page = load(|| list_cdr_exports().param("limit", "50").param("cursor", &cursor())).poll(5);
-    let empty_view = || {
-        empty_state(
-            t("还没有导出记录", "No exports yet"),
-            t(
-                "在话单页设置筛选条件，然后点击“导出”。",
-                "Set filters on the Call records page, then choose Export.",
-            ),
-            link("/calls", "list", t("话单", "Call records")),
-        )
-    };
-    listing(page, |page| (page.exports, page.next_cursor), move || columns(page), None, empty_view)
+    let advice = t(
+        "在话单页设置筛选条件，然后点击“导出”。",
+        "Set filters on the Call records page, then choose Export.",
+    );
+    view! {
+        <Listing data=page rows=|page: CdrExportPage| (page.exports, page.next_cursor) columns=move || columns(page)>
+            <EmptyState title=t("还没有导出记录", "No exports yet") advice>
+                <ButtonLink to="/calls" icon="list" label=t("话单", "Call records")/>
+            </EmptyState>
+        </Listing>
+    }
 }
 
 pub fn format_label(format: CdrExportFormat) -> &'static str {
     match format {
         CdrExportFormat::Push => t("推送", "Push"),
-        file => file.as_str(),
+        CdrExportFormat::Xlsx => "Excel",
+        CdrExportFormat::Csv => "CSV",
+        CdrExportFormat::Jsonl => "JSON Lines",
     }
 }
 
@@ -53,6 +64,9 @@ fn columns(page: Load<CdrExportPage>) -> Vec<Column<CdrExport>> {
             time::timestamp(&export.created_at)
         }),
         column(t("状态", "Status"), "", state),
+        column(t("筛选条件", "Filters"), "wide", |export| {
+            conditions::describe(&export.conditions).into_any()
+        }),
         column(t("格式", "Format"), "", |export| format_label(export.format).into_any()),
         column(t("话单", "Records"), "num", |export| export.records.into_any()),
         column(t("大小", "Size"), "num", |export| format_size(export.octets).into_any()),
@@ -84,10 +98,11 @@ pub fn action_button(export: &CdrExport, on_cancel: impl Fn() + Clone + 'static)
         return download_link(export);
     }
     let id = export.id.clone();
-    button("cross", t("停止", "Stop"), move |mutation| {
+    let on_click = move |mutation: Mutation| {
         let on_cancel = on_cancel.clone();
         mutation.run(cancel_cdr_export(&id).send(), move |_| on_cancel());
-    })
+    };
+    view! { <ActionButton icon="cross" label=t("停止", "Stop") on_click/> }.into_any()
 }
 
 /// The signed link. Only its path is used, because its host is the public one and the file is on

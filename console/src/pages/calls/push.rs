@@ -4,37 +4,34 @@ use leptos::prelude::*;
 
 use crate::api::operations::push_cdrs;
 use crate::api::types::CdrPush;
-use crate::components::{FormValues, Mutation, datetime, dialog, form, icon, nothing, toast};
+use crate::components::{Dialog, Form, FormValues, Mutation, datetime, icon, toast};
 use crate::lang::t;
-use crate::{router, session, time};
+use crate::{router, time};
 
-/// The button and its dialog, for users who may resend callbacks.
-pub fn button() -> AnyView {
-    if !session::has_scope("deliveries:resend") {
-        return nothing();
-    }
+#[component]
+pub fn PushButton() -> impl IntoView {
     let open = RwSignal::new(false);
     let title = t("重新推送话单", "Resend call records");
     view! {
         <button type="button" on:click=move |_| open.set(true)>{icon("again")}{title}</button>
-        {dialog(open, title, move || push_form(open))}
+        <Dialog open title><PushForm open/></Dialog>
     }
-    .into_any()
 }
 
-fn push_form(open: RwSignal<bool>) -> AnyView {
+#[component]
+fn PushForm(open: RwSignal<bool>) -> impl IntoView {
     let mutation = Mutation::new();
     let day = time::format_datetime(time::now() - 86_400_000.0).replace(' ', "T");
     let message = t(
-        "将该时段内开始的通话的话单重新推送到各应用的 cdr_url，每个回调最多 500 条。未设置 cdr_url 的应用将被跳过。",
-        "Resends the records of calls started in this period to each application's cdr_url, up to 500 per callback. Applications without a cdr_url are skipped.",
+        "将该时段内开始的通话的话单重新推送到各应用的话单回调地址，每个回调最多 500 条。未设置该地址的应用将被跳过。",
+        "Resends the records of calls started in this period to each application's CDR URL, up to 500 per callback. Applications without one are skipped.",
     );
     let fields = view! {
         <p class="soft">{message}</p>
-        {datetime("since", t("开始时间", "From")).value(day.get(..16).unwrap_or_default()).required().view(Some(mutation))}
-        {datetime("until", t("结束时间", "To")).view(Some(mutation))}
+        {datetime("since", t("开始时间", "Started after")).value(day.get(..16).unwrap_or_default()).required().view(Some(mutation))}
+        {datetime("until", t("结束时间", "Started before")).view(Some(mutation))}
     };
-    form(mutation, fields.into_any(), t("推送", "Push"), move |values: FormValues| {
+    let on_submit = move |values: FormValues| {
         let request = CdrPush {
             since: time::from_input(&values.text("since")),
             until: time::from_input(&values.text("until")),
@@ -48,5 +45,6 @@ fn push_form(open: RwSignal<bool>) -> AnyView {
             ));
             router::navigate("/exports");
         });
-    })
+    };
+    view! { <Form mutation submit=t("推送", "Push") on_submit>{fields}</Form> }
 }

@@ -6,24 +6,26 @@ use super::{conditions, exports};
 use crate::api::operations::{delete_cdr_export_schedule, list_cdr_export_schedules};
 use crate::api::types::{CdrExportSchedule, CdrExportSchedules};
 use crate::components::{
-    Column, Load, column, column_with, confirm, empty_state, link, listing, load,
+    ButtonLink, Column, Confirm, EmptyState, Listing, Load, Mutation, column, column_with, load,
 };
 use crate::lang::t;
+use crate::names::{self, Kind};
 use crate::time;
 
-pub fn view() -> AnyView {
+#[component]
+pub fn ScheduledExports() -> impl IntoView {
     let schedules = load(list_cdr_export_schedules);
-    let empty_view = || {
-        empty_state(
-            t("没有定期导出", "No scheduled exports"),
-            t(
-                "在话单页设置筛选条件，点击“导出”，再选择“定期导出”。",
-                "Set filters on the Call records page, then choose Export and Recurring.",
-            ),
-            link("/calls", "list", t("话单", "Call records")),
-        )
-    };
-    listing(schedules, |list| (list.schedules, None), move || columns(schedules), None, empty_view)
+    let advice = t(
+        "在话单页设置筛选条件，点击“导出”，再选择“定期导出”。",
+        "Set filters on the Call records page, then choose Export and Recurring.",
+    );
+    view! {
+        <Listing data=schedules rows=|list: CdrExportSchedules| (list.schedules, None) columns=move || columns(schedules)>
+            <EmptyState title=t("没有定期导出", "No scheduled exports") advice>
+                <ButtonLink to="/calls" icon="list" label=t("话单", "Call records")/>
+            </EmptyState>
+        </Listing>
+    }
 }
 
 fn columns(schedules: Load<CdrExportSchedules>) -> Vec<Column<CdrExportSchedule>> {
@@ -43,7 +45,7 @@ fn columns(schedules: Load<CdrExportSchedules>) -> Vec<Column<CdrExportSchedule>
         column(t("格式", "Format"), "", |schedule| {
             let notified = schedule.notify_application.clone();
             let notified = notified
-                .map(|sid| view! { <small class="faint">{t("通知 ", "Notifies ")}{sid}</small> });
+                .map(|sid| view! { <small class="faint">{t("通知 ", "Notifies ")}{names::view(Kind::Application, &sid)}</small> });
             view! { <span class="two-lines">{exports::format_label(schedule.format)}{notified}</span> }
                 .into_any()
         }),
@@ -54,12 +56,13 @@ fn columns(schedules: Load<CdrExportSchedules>) -> Vec<Column<CdrExportSchedule>
                 "将停止该定期导出，已导出的文件会保留。",
                 "This stops the scheduled export. Existing files are kept.",
             );
-            confirm(t("删除", "Delete"), message, move |mutation, open| {
+            let on_confirm = move |mutation: Mutation, open: RwSignal<bool>| {
                 mutation.run(delete_cdr_export_schedule(&id).send(), move |()| {
                     open.set(false);
                     schedules.reload();
                 });
-            })
+            };
+            view! { <Confirm label=t("删除", "Delete") message on_confirm/> }.into_any()
         }),
     ]
 }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 
-use crate::components::{FormValues, Mutation, dialog, form, icon, text};
+use crate::components::{Dialog, Form, FormValues, Mutation, icon, text};
 use crate::lang::t;
 use crate::theme::{load_pref, save_pref};
 use crate::{router, session};
@@ -22,7 +22,8 @@ struct Search {
 }
 
 /// The saved searches, and a button that saves the current one.
-pub fn view() -> AnyView {
+#[component]
+pub fn SavedSearches() -> impl IntoView {
     let key = storage_key();
     let stored =
         load_pref(&key).and_then(|stored| serde_json::from_str(&stored).ok()).unwrap_or_default();
@@ -57,7 +58,7 @@ pub fn view() -> AnyView {
     };
     let name_form = move || {
         let name = text("name", t("名称", "Name")).required().view(Some(Mutation::new()));
-        form(Mutation::new(), name, t("保存", "Save"), move |values: FormValues| {
+        let on_submit = move |values: FormValues| {
             let search = Search {
                 name: values.text("name"),
                 query: router::query_untracked()
@@ -70,7 +71,8 @@ pub fn view() -> AnyView {
                 all.push(search.clone());
             });
             is_naming.set(false);
-        })
+        };
+        view! { <Form mutation=Mutation::new() submit=t("保存", "Save") on_submit>{name}</Form> }
     };
-    view! { <ul class="searches">{lines}{add}</ul>{dialog(is_naming, t("保存查询", "Save search"), name_form)} }.into_any()
+    view! { <ul class="searches">{lines}{add}</ul><Dialog open=is_naming title=t("保存查询", "Save search")>{name_form()}</Dialog> }
 }

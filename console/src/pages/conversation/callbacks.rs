@@ -6,7 +6,8 @@ use serde_json::Value;
 use crate::api::operations::{get_callback_delivery, resend_callback_delivery};
 use crate::api::types::{CallbackAttempt, CallbackDelivery, DeliveryState};
 use crate::components::{
-    Tone, badge, button, column, description_list, id_chip, json, nothing, table, toast,
+    ActionButton, Mutation, Tone, badge, column, description_list, id_chip, json, nothing, table,
+    toast,
 };
 use crate::lang::t;
 use crate::{session, time};
@@ -17,26 +18,24 @@ pub fn is_failed(delivery: &CallbackDelivery) -> bool {
     has_stopped || (delivery.state == DeliveryState::Pending && delivery.tries > 0)
 }
 
-pub fn view(deliveries: Vec<CallbackDelivery>) -> AnyView {
-    deliveries.into_iter().map(card).collect_view().into_any()
-}
-
 /// A callback with its attempts, its body and a resend button.
-pub fn card(delivery: CallbackDelivery) -> AnyView {
+#[component]
+pub fn CallbackCard(delivery: CallbackDelivery) -> impl IntoView {
     let current_delivery = RwSignal::new(delivery);
-    (move || render(current_delivery)).into_any()
+    move || render(current_delivery)
 }
 
 fn render(current_delivery: RwSignal<CallbackDelivery>) -> AnyView {
     let delivery = current_delivery.get();
     let id = delivery.id.clone();
     let resend_button = session::has_scope("deliveries:resend").then(|| {
-        button("again", t("重新发送", "Resend"), move |mutation| {
+        let on_click = move |mutation: Mutation| {
             mutation.run(resend_and_wait(id.clone()), move |delivery| {
                 toast(t("已重新发送", "Resent"));
                 current_delivery.set(delivery);
             });
-        })
+        };
+        view! { <ActionButton icon="again" label=t("重新发送", "Resend") on_click/> }
     });
     let entries = vec![
         (t("回调地址", "URL"), view! { <code>{delivery.url.clone()}</code> }.into_any()),
@@ -67,7 +66,7 @@ fn render(current_delivery: RwSignal<CallbackDelivery>) -> AnyView {
         if attempts.is_empty() { nothing() } else { table(&attempts, &columns, None) };
     view! {
         <article class="panel callback">
-            <header><h3>{delivery.kind}</h3>{state(delivery.state, delivery.tries)}<span class="spacer"></span>{resend_button}</header>
+            <header><h2>{delivery.kind}</h2>{state(delivery.state, delivery.tries)}<span class="spacer"></span>{resend_button}</header>
             {description_list(entries)}
             {attempts_table}
             <details><summary>{t("内容", "Body")}</summary>{json(&Value::String(delivery.body))}</details>

@@ -6,7 +6,7 @@ use crate::api::operations::get_conversation_sip;
 use crate::api::types::{
     ConversationSip, ConversationTimelineEvent as Event, MessageDirection, SipMessage,
 };
-use crate::components::{code, empty_state, load, nothing};
+use crate::components::{EmptyState, code, load};
 use crate::lang::t;
 use crate::{theme, time};
 
@@ -40,14 +40,13 @@ impl Stage {
 
 /// The ladder of a conversation. It reloads on each event until the conversation ends, when the
 /// whole page is re-rendered.
-pub fn view(
-    conversation: &str,
-    names: &[&'static str],
+#[component]
+pub fn Ladder(
+    conversation_id: String,
+    names: Vec<&'static str>,
     events: Signal<Vec<Event>>,
     is_ended: bool,
-) -> AnyView {
-    let conversation_id = conversation.to_owned();
-    let names = names.to_vec();
+) -> impl IntoView {
     let sip = load(move || get_conversation_sip(&conversation_id));
     let stage = Memo::new(move |_| events.with(|events| Stage::from_events(events, is_ended)));
     Effect::new(move |before: Option<usize>| {
@@ -100,7 +99,7 @@ fn empty_view(stage: Stage) -> AnyView {
             ),
         ),
     };
-    empty_state(title, advice, nothing())
+    view! { <EmptyState title advice/> }.into_any()
 }
 
 fn render(

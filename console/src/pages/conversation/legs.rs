@@ -7,6 +7,7 @@ use super::{localised, state};
 use crate::api::types::TimelineLeg;
 use crate::components::{Tone, badge, column, table};
 use crate::lang::t;
+use crate::names::{self, Kind};
 use crate::{labels, time};
 
 /// The party names, indexed by leg number.
@@ -35,7 +36,8 @@ fn name(leg: &TimelineLeg) -> &'static str {
 pub fn view(legs: &[TimelineLeg]) -> AnyView {
     let columns = vec![
         column(t("通话方", "Party"), "", |leg: &TimelineLeg| {
-            (name(leg), leg.agent_no.as_ref().map(|agent| format!(" {agent}"))).into_any()
+            (name(leg), " ", leg.agent_no.as_ref().map(|agent| names::view(Kind::Agent, agent)))
+                .into_any()
         }),
         column(t("号码", "Number"), "num", |leg| {
             // An inbound caller's `number` is the one they dialled.
@@ -47,9 +49,12 @@ pub fn view(legs: &[TimelineLeg]) -> AnyView {
             }
         }),
         column(t("线路", "Trunk"), "", |leg| {
-            leg.trunk.clone().unwrap_or_else(|| "—".to_owned()).into_any()
+            names::view(Kind::Trunk, leg.trunk.as_deref().unwrap_or("—"))
         }),
         column(t("状态", "Status"), "", |leg| {
+            if leg.party == "caller" && leg.role.as_deref() == Some("customer") {
+                return badge(Tone::Neutral, t("呼入", "Called in"));
+            }
             let result = leg
                 .outcome
                 .as_deref()
@@ -63,7 +68,7 @@ pub fn view(legs: &[TimelineLeg]) -> AnyView {
                 leg.answered_at.as_ref().or(leg.ended_at.as_ref()),
             )
         }),
-        column(t("通话时长", "Talk time"), "num", |leg| {
+        column(t("在线时长", "Time on the line"), "num", |leg| {
             duration_between(leg.answered_at.as_ref(), leg.ended_at.as_ref())
         }),
         column(t("音质（MOS）", "Audio quality (MOS)"), "num", score),

@@ -5,6 +5,7 @@ mod events;
 mod hang_up;
 mod ladder;
 mod legs;
+mod playback;
 mod player;
 mod request;
 
@@ -12,33 +13,40 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
-pub use hang_up::HangUp;
+pub use hang_up::{HangUp, HangUpDialog};
 use leptos::prelude::*;
+pub use playback::{Playback, PlayerDialog};
+pub use player::{file_name as recording_file_name, state as recording_state};
 use yunling_console_pure::national;
 
-use crate::api::operations::{follow_timeline, get_timeline, list_applications};
+use crate::api::operations::{follow_timeline, get_timeline};
 use crate::api::types::{
-    ApplicationResources, Bilingual, ConversationTimeline, ConversationTimelineEvent, TimelineHead,
+    Bilingual, CallPosition, ConversationTimeline, ConversationTimelineEvent, TimelineHead,
 };
 use crate::api::{Failure, subscribe};
 use crate::components::{
-    Load, Tone, badge, description_list, id_chip, load, nothing, page_header, section, tabs,
+    Load, PageHeader, Section, Tabs, Tone, badge, description_list, id_chip, load, nothing,
 };
 use crate::lang::{is_english, t};
+use crate::names::{self, Kind};
 use crate::{labels, router, session, time};
 
 /// The delay before an interrupted event stream is reopened.
 const RECONNECT_DELAY: Duration = Duration::from_secs(2);
+/// An event arrives before the server has stored its effect.
+const STORE_DELAY: Duration = Duration::from_millis(600);
 
 /// The page for a conversation ID, call ID or request ID.
-pub fn page(id: &str) -> AnyView {
-    let title = t("通话详情", "Call details");
-    view! { {page_header(title, "", id_chip(id))}{timeline_view(id)} }.into_any()
+#[component]
+pub fn ConversationPage(id: String) -> impl IntoView {
+    let chip = id_chip(&id);
+    view! { <PageHeader title=t("通话详情", "Call details")>{chip}</PageHeader><Timeline id/> }
 }
 
 /// A conversation without the page header. It updates live while the conversation is in progress.
-pub fn timeline_view(id: &str) -> AnyView {
-    let (id, load_id, request_id) = (id.to_owned(), id.to_owned(), id.to_owned());
+#[component]
+pub fn Timeline(#[prop(into)] id: String) -> impl IntoView {
+    let (load_id, request_id) = (id.clone(), id.clone());
     let timeline = load(move || get_timeline(&load_id));
     let live = LiveEvents {
         alive: StoredValue::new(()),
@@ -62,10 +70,11 @@ pub fn timeline_view(id: &str) -> AnyView {
         }
     });
     let hang_up = HangUp::new();
-    let applications = session::has_scope("settings:read")
-        .then(|| load(|| list_applications().param("limit", "500")));
-    view! { {timeline.show(move |timeline| render(timeline, live.events, applications, hang_up))}{hang_up.dialog()} }
-        .into_any()
+    let is_technical = RwSignal::new(false);
+    let details = timeline.show(move |timeline| {
+        view! { <Details timeline streamed=live.events is_technical hang_up/> }.into_any()
+    });
+    view! { {details}<HangUpDialog hang_up/> }
 }
 
 /// The event stream of a conversation in progress.
@@ -79,6 +88,24 @@ struct LiveEvents {
 }
 
 impl LiveEvents {
+    /// Reloads the summary after a new event has moved a contact-centre call.
+    fn refresh_position(self, event: &ConversationTimelineEvent) {
+        let has_moved =
+            matches!(event.kind.as_str(), "queue_entered" | "queue_left" | "ringing" | "connected");
+        let is_stale = |shown: ConversationTimeline| {
+            shown.conversation.position.is_some()
+                && shown.events.iter().all(|known| known.seq != event.seq)
+        };
+        if has_moved && self.timeline.get_untracked().is_some_and(is_stale) {
+            let reload = move || {
+                if self.alive.try_get_value().is_some() {
+                    self.timeline.reload();
+                }
+            };
+            set_timeout(reload, STORE_DELAY);
+        }
+    }
+
     /// Collects live events, and reloads the timeline when the stream ends, to get the final
     /// records. An interrupted stream is reopened from its start. Only one stream is open, because
     /// a second would duplicate events.
@@ -97,6 +124,7 @@ impl LiveEvents {
             if name == "end" {
                 ended_flag.set(event.detail["reason"] == "ended");
             } else {
+                self.refresh_position(&event);
                 self.events.update(|events| events.push(event));
             }
         };
@@ -118,13 +146,18 @@ impl LiveEvents {
     }
 }
 
-fn render(
+#[component]
+fn Details(
     timeline: ConversationTimeline,
     streamed: RwSignal<Vec<ConversationTimelineEvent>>,
-    applications: Option<Load<ApplicationResources>>,
+    is_technical: RwSignal<bool>,
     hang_up: HangUp,
-) -> AnyView {
-    let ConversationTimeline { conversation, events, legs, recordings, deliveries } = timeline;
+) -> impl IntoView {
+    let ConversationTimeline { conversation, events, legs, mut recordings, deliveries } = timeline;
+    for recording in &mut recordings {
+        recording.summary.clone_from(&conversation.summary);
+    }
+    let is_centre = legs.iter().any(|leg| leg.role.is_some());
     let names = legs::names(&legs);
     let loaded_events = events.clone();
     let all_events = Signal::derive(move || {
@@ -159,48 +192,62 @@ fn render(
     if session::has_scope("audit:read") && conversation.kind != "inbound" {
         views.push(("request", t("接口请求", "API request")));
     }
-    let show = move |view: &str| match view {
+    let show = move |view: &str| {
+        match view {
         "sip" if can_read_numbers => {
-            ladder::view(&conversation_id, &names.get_value(), all_events, is_ended)
+            let (conversation_id, names) = (conversation_id.clone(), names.get_value());
+            view! { <ladder::Ladder conversation_id names events=all_events is_ended/> }.into_any()
         }
-        "callbacks" => callbacks::view(deliveries.get_value()),
-        "request" => request::view(&request_id),
+        "callbacks" => {
+            let card = |delivery| view! { <callbacks::CallbackCard delivery/> }.into_any();
+            deliveries.get_value().into_iter().map(card).collect_view().into_any()
+        }
+        "request" => view! { <request::ApiRequest id=request_id.clone()/> }.into_any(),
         _ => view! {
-            {recordings.get_value().into_iter().map(player::view).collect_view()}
-            {events::view(all_events, names.get_value())}
-            {section(t("通话各方", "Parties"), legs::view(&legs.read_value()))}
+            {recordings.get_value().into_iter().map(|recording| view! { <player::Player recording/> }.into_any()).collect_view()}
+            <events::Events events=all_events names=names.get_value() is_centre is_technical/>
+            <Section title=t("通话各方", "Parties")>{legs.with_value(|legs| legs::view(legs))}</Section>
         }
         .into_any(),
+    }
     };
-    view! { {summary(conversation, caller_ids, applications, hang_up)}{tabs(views, show)} }
-        .into_any()
+    view! { {summary(conversation, caller_ids, hang_up)}<Tabs tabs=views show/> }
 }
 
-/// The application's name, or its ID if it has none or the user cannot list applications.
-fn application(sid: String, applications: Option<Load<ApplicationResources>>) -> AnyView {
-    (move || {
-        let resources = applications.and_then(Load::get).unwrap_or_default().resources;
-        let name = resources
-            .into_iter()
-            .find(|resource| resource.key == sid)
-            .and_then(|resource| resource.document.name);
-        name.filter(|name| !name.is_empty()).map_or_else(|| id_chip(&sid), IntoAny::into_any)
-    })
-    .into_any()
+/// Who served the customer and for how long, as far as that is known.
+fn service_facts(conversation: &TimelineHead) -> Vec<(&'static str, AnyView)> {
+    let mut call = conversation.summary.clone().unwrap_or_default();
+    if let Some(position) = conversation.position.clone() {
+        call.queues = position.queue.unwrap_or_default();
+        call.agents = position.agents.join(t("、", ", "));
+    }
+    let duration = |seconds: &str| seconds.parse().map(time::format_duration).unwrap_or_default();
+    let facts = [
+        (t("队列", "Queue"), call.queues),
+        (t("坐席", "Agent"), call.agents),
+        (t("排队时长", "Wait time"), duration(&call.wait_duration)),
+        (t("通话时长", "Talk time"), duration(call.talk_duration.trim_start_matches('0'))),
+        (t("通话小结", "Disposition"), call.dispositions),
+    ];
+    let known = facts.into_iter().filter(|(_, text)| !text.is_empty());
+    known.map(|(name, text)| (name, text.into_any())).collect()
 }
 
-fn summary(
-    conversation: TimelineHead,
-    caller_ids: Option<String>,
-    applications: Option<Load<ApplicationResources>>,
-    hang_up: HangUp,
-) -> AnyView {
-    let hang_up_button =
-        (conversation.state != "ended").then(|| hang_up.button(&conversation.id, &conversation.to));
-    let state = state(&conversation.state, conversation.result.as_deref());
+fn summary(conversation: TimelineHead, caller_ids: Option<String>, hang_up: HangUp) -> AnyView {
+    let (is_inbound, is_live) = (conversation.kind == "inbound", conversation.state != "ended");
+    let caller = labels::customer(conversation.from.as_deref().unwrap_or_default()).to_owned();
+    let customer = if is_inbound { &caller } else { &conversation.to };
+    let hang_up_button = is_live.then(|| hang_up.button(&conversation.id, customer));
+    let service = service_facts(&conversation);
+    let state = match conversation.inbound_outcome {
+        Some(outcome) => labels::inbound_outcome_badge(outcome.as_str()),
+        None if is_live => live_state(&conversation.state, conversation.position.as_ref()),
+        None => state(&conversation.state, conversation.result.as_deref()),
+    };
     let reason = conversation
         .reason
         .as_ref()
+        .filter(|_| conversation.inbound_outcome.is_none())
         .map(|reason| view! { <span class="soft">{localised(reason)}</span> });
     let number = |number: Option<String>| {
         let number = national(number.as_deref().unwrap_or("—"));
@@ -210,21 +257,28 @@ fn summary(
         (t("结果", "Result"), view! { <span class="stack">{state}{reason}</span> }.into_any()),
         (t("类型", "Type"), labels::call_type(&conversation.kind).into_any()),
     ];
-    // `from` is the caller where there is one, and otherwise the caller ID.
-    let has_caller = matches!(conversation.kind.as_str(), "click" | "inbound" | "agent");
-    if has_caller {
-        entries.push((t("主叫", "Caller"), number(conversation.from.clone())));
-    }
-    entries.push((t("被叫", "Callee"), number(Some(conversation.to))));
-    if conversation.kind != "inbound" {
+    if is_inbound {
+        entries.push((t("客户号码", "Customer"), number(Some(caller))));
+        entries.push((t("热线号码", "Hotline"), number(Some(conversation.to))));
+    } else {
+        // `from` is the caller where there is one, and otherwise the caller ID.
+        let has_caller = matches!(conversation.kind.as_str(), "click" | "agent");
+        if has_caller {
+            entries.push((t("主叫", "Caller"), number(conversation.from.clone())));
+        }
+        entries.push((t("被叫", "Callee"), number(Some(conversation.to))));
         let caller_id = if has_caller { caller_ids } else { conversation.from };
         entries.push((t("显示号码", "Caller ID"), number(caller_id)));
     }
-    entries.extend([
-        (t("开始时间", "Start time"), time::timestamp(&conversation.started_at)),
-        (t("请求 ID", "Request ID"), id_chip(&conversation.request_id)),
-        (t("应用", "Application"), application(conversation.application_sid, applications)),
-    ]);
+    entries.push((t("开始时间", "Start time"), time::timestamp(&conversation.started_at)));
+    entries.extend(service);
+    if !is_inbound {
+        entries.push((t("请求 ID", "Request ID"), id_chip(&conversation.request_id)));
+    }
+    entries.push((
+        t("应用", "Application"),
+        names::view(Kind::Application, &conversation.application_sid),
+    ));
     if let Some(text) = conversation.user_data.filter(|text| !text.is_empty()) {
         entries.push((t("用户数据", "User data"), text.into_any()));
     }
@@ -232,10 +286,21 @@ fn summary(
         .into_any()
 }
 
+/// The badge for a conversation in progress. A caller whom the platform has picked up is not yet
+/// talking to anyone.
+pub fn live_state(name: &str, position: Option<&CallPosition>) -> AnyView {
+    match position.filter(|_| name != "queued").map_or(name, |position| &position.stage) {
+        "ivr" => badge(Tone::Neutral, t("语音导航中", "In IVR")),
+        "waiting" => badge(Tone::Warn, t("排队中", "In queue")),
+        "talking" => state("answered", None),
+        other => state(other, None),
+    }
+}
+
 /// The badge for the state of a conversation or a leg.
 pub fn state(state: &str, result: Option<&str>) -> AnyView {
     match (state, result) {
-        ("queued", _) => badge(Tone::Neutral, t("排队中", "Queued")),
+        ("queued", _) => badge(Tone::Neutral, t("等待线路", "Waiting for a line")),
         ("dialing", _) => badge(Tone::Busy, t("呼叫中", "Dialling")),
         ("ringing", _) => badge(Tone::Busy, t("振铃中", "Ringing")),
         ("answered", _) => badge(Tone::Busy, t("通话中", "Talking")),
