@@ -5,6 +5,7 @@ pub mod components;
 mod forms;
 pub mod labels;
 pub mod lang;
+pub mod names;
 pub mod pages;
 mod phone;
 pub mod router;
@@ -14,7 +15,10 @@ pub mod theme;
 pub mod time;
 
 use leptos::prelude::*;
+use leptos_router::components::Router;
 use wasm_bindgen::prelude::wasm_bindgen;
+
+use crate::shell::Shell;
 
 /// The entry point, called by the browser once the module has loaded.
 #[wasm_bindgen(start)]
@@ -27,10 +31,10 @@ pub fn start() {
     mount_to_body(|| {
         lang::init();
         theme::init();
-        router::init();
+        router::guard_unsaved_changes();
         session::init();
         phone::init();
-        shell::view()
+        view! { <Router base=router::prefix()><Shell/></Router> }
     });
     if let Some(placeholder) = document().get_element_by_id("coming") {
         placeholder.remove();

@@ -1,26 +1,35 @@
-//! Client-side routing. A page's path, filters and pagination are all in the URL, so that it can be
-//! bookmarked, shared and reached with the back button.
+//! The URL, on top of leptos_router. A page's path, filters and pagination are all in it, so that
+//! the page can be bookmarked, shared and reached with the back button.
+//!
+//! leptos_router's hooks need a component's context. These functions also work in event handlers
+//! and after a request, and add the prompt about unsaved changes.
 
 use std::sync::OnceLock;
 
 use leptos::ev;
 use leptos::prelude::*;
+use leptos_router::NavigateOptions;
+use leptos_router::hooks::{use_location, use_navigate};
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::HtmlAnchorElement;
 
 static ROUTER: OnceLock<Router> = OnceLock::new();
 
-#[derive(Debug, Clone, Copy)]
+/// Paths that the server handles itself.
+const SERVER_PATHS: [&str; 8] =
+    ["/docs", "/dev/", "/api/", "/openapi.json", "/healthz", "/metrics", "/record/", "/export/"];
+
 struct Router {
-    path: RwSignal<String>,
-    query: RwSignal<Query>,
+    path: Memo<String>,
+    query: Memo<Query>,
+    replace: Callback<String>,
 }
 
 /// Query parameters, in URL order.
 pub type Query = Vec<(String, String)>;
 
 /// The path that the server is published under, such as `/voice`, or empty. `start.js` finds it.
-fn prefix() -> String {
+pub fn prefix() -> String {
     let html = document().document_element();
     html.and_then(|html| html.get_attribute("data-prefix")).unwrap_or_default()
 }
@@ -48,17 +57,30 @@ fn current_path() -> String {
     strip_prefix(&window().location().pathname().unwrap_or_default())
 }
 
-/// Listens for history changes and link clicks. Called once.
+/// Connects this module to the enclosing `<Router>`. Called once.
 pub fn init() {
-    let router = Router { path: RwSignal::default(), query: RwSignal::default() };
-    let _ = ROUTER.set(router);
-    sync_from_location();
-    window_event_listener(ev::popstate, move |_| {
-        if confirm_leave() {
-            return sync_from_location();
+    let (location, navigate) = (use_location(), use_navigate());
+    let path = Memo::new(move |_| strip_prefix(&location.pathname.read()));
+    // leptos_router's own map decodes values twice, which would change a search for `100%25`.
+    let query = Memo::new(move |_| parse(&location.search.read()));
+    let replace = Callback::new(move |url: String| {
+        let scroll = url.split('?').next() != Some(&path.get_untracked());
+        let options =
+            NavigateOptions { resolve: false, replace: true, scroll, ..Default::default() };
+        navigate(&href(&url), options);
+    });
+    let _ = ROUTER.set(Router { path, query, replace });
+}
+
+/// Asks before a link, the back button or a reload discards changes. Called before `<Router>` adds
+/// its own listeners, so that these run first.
+pub fn guard_unsaved_changes() {
+    window_event_listener(ev::popstate, |event| {
+        if !confirm_leave() {
+            // The browser has already navigated: return to the form's URL.
+            event.stop_immediate_propagation();
+            navigate(&with_query(&untrack(path), &query_untracked()));
         }
-        // The browser has already navigated: return to the form's URL.
-        navigate(&with_query(&router.path.get_untracked(), &query_untracked()));
     });
     window_event_listener(ev::beforeunload, |event| {
         if has_unsaved() {
@@ -73,13 +95,15 @@ pub fn init() {
             .and_then(|target| target.dyn_into::<web_sys::Element>().ok())
             .and_then(|element| element.closest("a[href]").ok().flatten())
             .and_then(|link| link.dyn_into::<HtmlAnchorElement>().ok());
-        if let Some(link) = link
-            .filter(|link| is_plain_click && !click.default_prevented() && is_console_link(link))
-        {
-            click.prevent_default();
-            if confirm_leave() {
-                navigate(&format!("{}{}", strip_prefix(&link.pathname()), link.search()));
-            }
+        let Some(link) = link.filter(|_| is_plain_click && !click.default_prevented()) else {
+            return;
+        };
+        if !is_console_link(&link) {
+            return link.set_rel(&format!("{} external", link.rel()));
+        }
+        click.prevent_default();
+        if confirm_leave() {
+            navigate(&format!("{}{}", strip_prefix(&link.pathname()), link.search()));
         }
     });
 }
@@ -101,32 +125,7 @@ fn is_console_link(link: &HtmlAnchorElement) -> bool {
     link.origin() == window().location().origin().unwrap_or_default()
         && link.target().is_empty()
         && !link.has_attribute("download")
-        && ![
-            "/docs",
-            "/dev/",
-            "/api/",
-            "/openapi.json",
-            "/healthz",
-            "/metrics",
-            "/record/",
-            "/export/",
-        ]
-        .iter()
-        .any(|other| path.starts_with(other))
-}
-
-fn sync_from_location() {
-    let Some(router) = ROUTER.get() else { return };
-    let location = window().location();
-    let path = current_path();
-    let query = parse(&location.search().unwrap_or_default());
-    if router.query.read_untracked() != query {
-        router.query.set(query);
-    }
-    if router.path.read_untracked() != path {
-        router.path.set(path);
-        window().scroll_to_with_x_and_y(0.0, 0.0);
-    }
+        && !SERVER_PATHS.iter().any(|other| path.starts_with(other))
 }
 
 /// The path. Tracked: the calling view or effect re-runs when it changes.
@@ -153,22 +152,21 @@ pub fn query_param(name: &str) -> String {
 
 /// Navigates to a console URL.
 pub fn navigate(url: &str) {
-    let url = href(url);
-    let location = window().location();
+    let (target, location) = (href(url), window().location());
     let current = [location.pathname(), location.search()].map(Result::unwrap_or_default).concat();
-    // A duplicate history entry would make the back button appear to do nothing.
-    if let Some(history) = window().history().ok().filter(|_| current != url) {
-        let _ = history.push_state_with_url(&JsValue::NULL, "", Some(&url));
+    // A duplicate history entry would make the back button appear to do nothing. leptos_router
+    // checks this against its own copy of the history, which is wrong after the forward button.
+    if let Some(history) = window().history().ok().filter(|_| current != target) {
+        let _ = history.push_state_with_url(&JsValue::NULL, "", Some(&target));
     }
-    sync_from_location();
+    replace(url);
 }
 
 /// Navigates by replacing the current history entry.
 pub fn replace(url: &str) {
-    if let Ok(history) = window().history() {
-        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&href(url)));
+    if let Some(router) = ROUTER.get() {
+        router.replace.run(url.to_owned());
     }
-    sync_from_location();
 }
 
 /// Sets query parameters and adds a history entry. `""` removes a parameter.

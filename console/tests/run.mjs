@@ -3,6 +3,7 @@
 // the page asks another host for anything, fails inside, or logs an error.
 import { mkdirSync } from "node:fs";
 import { chromium } from "playwright-core";
+import { axe, go } from "./pages.mjs";
 
 const [journey, url, pictures] = process.argv.slice(2);
 const flags =
@@ -17,6 +18,8 @@ const ACCOUNT = "abcdefghijklmnopqrstuvwxyz012345";
 const TOKEN = "0123456789abcdef0123456789abcdef";
 
 const world = {
+  axe,
+  go,
   url,
   owner: OWNER,
   operator: OPERATOR,
@@ -24,7 +27,7 @@ const world = {
   application: "11111111111111111111111111111111",
 
   /** A page in a browser profile of its own. `refusals`: HTTP statuses that the journey provokes. */
-  async open({ lang = "zh-CN", theme = "light", width = 1280, height = 860, refusals = [] } = {}) {
+  async open({ lang = "zh-CN", theme = "light", width = 1366, height = 768, refusals = [] } = {}) {
     const context = await browser.newContext({
       baseURL: url, locale: lang, colorScheme: theme, viewport: { width, height }, acceptDownloads: true,
       // Another zone than the account's: the console shows the account's.

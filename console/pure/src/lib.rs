@@ -1,10 +1,15 @@
 //! Console logic that needs no browser, so that it can be tested natively.
 
+pub mod audit;
 mod diff;
+pub mod fields;
 pub mod flow;
 mod highlight;
+pub mod hotline;
+mod identifier;
 pub mod layout;
 pub mod lists;
+pub mod login;
 mod national;
 mod order;
 mod pointer;
@@ -18,6 +23,7 @@ mod waveform;
 
 pub use diff::{DiffLineKind, diff_lines};
 pub use highlight::{TokenKind, tokenize};
+pub use identifier::identifier;
 pub use national::national;
 pub use order::traversal_order;
 pub use pointer::{field_path, normalize, put, remove, rename, set_input};

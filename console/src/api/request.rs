@@ -19,6 +19,12 @@ const ACCOUNT_HEADER: &str = "Yunling-Account";
 #[derive(Debug, Clone, Default)]
 pub struct Raw;
 
+pub struct File {
+    pub name: String,
+    pub content_type: String,
+    pub bytes: Vec<u8>,
+}
+
 /// A request whose response is a `T`.
 #[derive(Debug, Clone)]
 pub struct Request<T> {
@@ -140,14 +146,18 @@ impl<T: DeserializeOwned> Request<T> {
     /// # Errors
     /// [`Failure`], in the user's language if the server has a translation.
     pub async fn send(self) -> Result<T, Failure> {
-        let text =
-            execute(self.into_parts()).await?.text().await.map_err(|_| Failure::unreachable())?;
-        let text = if text.is_empty() { "null" } else { &text };
-        serde_json::from_str(text).map_err(|error| {
-            let title = t("服务器响应异常", "Unexpected server response");
-            Failure::new(title, &error.to_string())
-        })
+        parse(&self.into_parts().text().await?)
     }
+}
+
+/// Parses a response body. An empty one is `null`.
+///
+/// # Errors
+/// The body is not a `T`.
+pub fn parse<T: DeserializeOwned>(text: &str) -> Result<T, Failure> {
+    serde_json::from_str(if text.is_empty() { "null" } else { text }).map_err(|error| {
+        Failure::new(t("服务器响应异常", "Unexpected server response"), &error.to_string())
+    })
 }
 
 impl Request<Raw> {
@@ -156,7 +166,33 @@ impl Request<Raw> {
     /// # Errors
     /// As [`Request::send`].
     pub async fn bytes(self) -> Result<Vec<u8>, Failure> {
-        execute(self.into_parts()).await?.binary().await.map_err(|_| Failure::unreachable())
+        Ok(self.file().await?.bytes)
+    }
+
+    /// Sends the request and returns the body with the name and type that the server gave it.
+    ///
+    /// # Errors
+    /// As [`Request::send`].
+    pub async fn file(self) -> Result<File, Failure> {
+        let response = execute(self.into_parts()).await?;
+        let header = |name| response.headers().get(name).unwrap_or_default();
+        let disposition = header("Content-Disposition");
+        let parameter =
+            |prefix| disposition.split(';').find_map(|part| part.trim().strip_prefix(prefix));
+        let name = match parameter("filename*=UTF-8''") {
+            Some(encoded) => crate::router::decode_component(encoded),
+            None => parameter("filename=").unwrap_or_default().trim_matches('"').to_owned(),
+        };
+        let bytes = response.binary().await.map_err(|_| Failure::unreachable())?;
+        Ok(File { name, content_type: header("Content-Type"), bytes })
+    }
+
+    /// Sends the request and returns the body as text.
+    ///
+    /// # Errors
+    /// As [`Request::send`].
+    pub async fn text(self) -> Result<String, Failure> {
+        self.into_parts().text().await
     }
 }
 
@@ -167,6 +203,12 @@ pub(super) struct Parts {
     headers: Vec<(&'static str, String)>,
     body: JsValue,
     anonymous: bool,
+}
+
+impl Parts {
+    async fn text(self) -> Result<String, Failure> {
+        execute(self).await?.text().await.map_err(|_| Failure::unreachable())
+    }
 }
 
 impl<T> Request<T> {

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use super::Mutation;
 use crate::lang::t;
-use crate::router;
+use crate::{names, router};
 
 #[derive(Debug, Clone)]
 pub struct Field {
@@ -29,7 +29,7 @@ enum Kind {
     TextArea(u32),
     Checkbox,
     /// Values with their labels.
-    Choice(Vec<(String, String)>),
+    Choice(Signal<Vec<(String, String)>>),
 }
 
 fn field(name: &'static str, label: &'static str, kind: Kind) -> Field {
@@ -69,6 +69,10 @@ pub fn datetime(name: &'static str, label: &'static str) -> Field {
     field(name, label, Kind::Input("datetime-local"))
 }
 
+pub fn date(name: &'static str, label: &'static str) -> Field {
+    field(name, label, Kind::Input("date"))
+}
+
 pub fn file(name: &'static str, label: &'static str) -> Field {
     field(name, label, Kind::Input("file"))
 }
@@ -86,7 +90,37 @@ pub fn choice(name: &'static str, label: &'static str, options: &[(&str, &str)])
     let options = options
         .iter()
         .map(|(value, option_label)| ((*value).to_owned(), (*option_label).to_owned()));
-    field(name, label, Kind::Choice(options.collect()))
+    field(name, label, Kind::Choice(Signal::stored(options.collect())))
+}
+
+/// A drop-down whose options arrive later or change.
+pub fn choice_from(
+    name: &'static str,
+    label: &'static str,
+    options: Signal<Vec<(String, String)>>,
+) -> Field {
+    field(name, label, Kind::Choice(options))
+}
+
+/// A filter that offers "all" and the resources of a kind, by display name.
+pub fn choice_of(name: &'static str, label: &'static str, kind: names::Kind) -> Field {
+    let options = move || {
+        let mut options = names::options(kind);
+        if kind == names::Kind::Agent {
+            // Two agents can have the same name.
+            for (number, name) in options.iter_mut().filter(|(number, name)| number != name) {
+                *name = format!("{name} ({number})");
+            }
+        }
+        options.insert(0, (String::new(), t("全部", "All").to_owned()));
+        // A link can name a resource that has been deleted.
+        let selected = router::query_param(name);
+        if options.iter().all(|(key, _)| *key != selected) {
+            options.push((selected.clone(), selected));
+        }
+        options
+    };
+    field(name, label, Kind::Choice(Memo::new(move |_| options()).into()))
 }
 
 impl Field {
@@ -143,7 +177,7 @@ impl Field {
         let error =
             Signal::derive(move || mutation.and_then(|mutation| mutation.field_error(name)));
         let invalid = move || error.read().is_some().then_some("true");
-        let id = format!("field-{name}");
+        let id = format!("{}-{name}", if bound_to_query { "filter" } else { "field" });
         let description_id = format!("{id}-says");
         let control = match kind {
             Kind::Checkbox => {
@@ -172,12 +206,13 @@ impl Field {
             }
             .into_any(),
             Kind::Choice(options) => {
-                let options = options.into_iter().map(|(option, option_label)| {
+                let option = move |(option, option_label): (String, String)| {
                     let option_value = option.clone();
                     view! { <option value=option prop:selected=move || *value.read() == option_value>{option_label}</option> }.into_any()
-                });
+                };
+                let options = move || options.get().into_iter().map(option).collect_view();
                 view! {
-                    <select id=id.clone() name=name aria-describedby=description_id.clone() aria-invalid=invalid>{options.collect_view()}</select>
+                    <select id=id.clone() name=name aria-describedby=description_id.clone() aria-invalid=invalid>{options}</select>
                 }
                 .into_any()
             }
@@ -186,11 +221,9 @@ impl Field {
             Some(error) => view! { <small class="wrong" role="alert">{error}</small> }.into_any(),
             None => view! { <small>{hint}</small> }.into_any(),
         };
-        let optional =
-            (!required && mutation.is_some()).then(|| view! { <i>{t("可选", "optional")}</i> });
         view! {
             <div class="field">
-                <label for=id>{label}{optional}</label>
+                <label for=id class:required=required>{label}</label>
                 {control}
                 <div id=description_id>{help}</div>
             </div>

@@ -68,6 +68,21 @@ pub fn icon(name: &'static str) -> AnyView {
         "pause" => "M5.5 3.5v9M10.5 3.5v9",
         "columns" => "M2.5 2.5h11v11h-11zM6.2 2.5v11M9.8 2.5v11",
         "star" => "M8 2.5l1.7 3.6 3.8.5-2.8 2.7.7 3.9L8 11.3l-3.4 1.9.7-3.9L2.5 6.6l3.8-.5z",
+        "calendar" => "M2.5 3.5h11v10h-11zM2.5 6.5h11M5.5 2v3M10.5 2v3",
+        "map" => "M8 14s4.5-4 4.5-7.5a4.5 4.5 0 0 0-9 0C3.5 10 8 14 8 14zM8 6.5h.01",
+        "missed" => "M14 5l-6 6-5.5-5.5M2.5 9.5v-4h4",
+        "wall" => "M2 3h12v8H2zM8 11v2.5M5 13.5h6",
+        "guide" => "M3.5 14V2.5h9l-2 3 2 3h-9",
+        "pulse" => "M1.5 8h3l2-5 3 10 2-5h3",
+        "upload" => "M8 10V2.5M5 5.5l3-3 3 3M2.5 11v2.5h11V11",
+        "expand" => "M2.5 6V2.5H6M10 2.5h3.5V6M13.5 10v3.5H10M6 13.5H2.5V10",
+        "edit" => "M2.5 13.5V11L11 2.5 13.5 5 5 13.5z",
+        "trash" => "M2.5 4.5h11M6 4.5v-2h4v2M4 4.5l.5 9h7l.5-9",
+        "users" => {
+            "M6 7.5a2 2 0 1 0-.01 0M2 13a4 3.5 0 0 1 8 0M10.5 3.5a2 2 0 0 1 0 4M12 10q2 1 2 3"
+        }
+        "down" => "M3.5 6 8 10.5 12.5 6",
+        "info" => "M8 14A6 6 0 1 0 8 2a6 6 0 0 0 0 12zM8 7.5V11M8 5h.01",
         _ => return ().into_any(),
     };
     view! { <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d=path/></svg> }

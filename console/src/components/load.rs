@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use futures::future::{AbortHandle, abortable};
 use leptos::prelude::*;
-use leptos::task::spawn_local;
+use leptos::reactive::computed::ScopedFuture;
 use serde::de::DeserializeOwned;
 
 use super::{icon, nothing};
-use crate::api::{Failure, Request};
+use crate::api::{Failure, Raw, Request, parse};
 use crate::lang::t;
 use crate::time;
 
@@ -18,7 +19,7 @@ const RETRY_DELAY: Duration = Duration::from_secs(5);
 #[derive(Debug)]
 pub struct Load<T: 'static> {
     result: RwSignal<Option<Result<T, Failure>>>,
-    busy: RwSignal<bool>,
+    busy: Memo<bool>,
     generation: RwSignal<u32>,
 }
 
@@ -36,54 +37,83 @@ pub fn load<T>(make_request: impl Fn() -> Request<T> + 'static) -> Load<T>
 where
     T: DeserializeOwned + Clone + PartialEq + Send + Sync + 'static,
 {
-    let load = Load {
-        result: RwSignal::new(None),
-        busy: RwSignal::new(true),
-        generation: RwSignal::new(0),
-    };
-    let latest_key = StoredValue::new(String::new());
-    // The URL whose response is shown.
-    let displayed_url = StoredValue::new(String::new());
-    Effect::new(move |_| {
-        let generation = load.generation.get();
-        let request = make_request();
-        let url = request.url().to_owned();
-        let key = format!("{generation} {url} {}", request.body_text());
-        if latest_key.get_value() == key {
-            return;
+    let (result, generation) = (RwSignal::new(None), RwSignal::new(0));
+    let on_response = move |body: Body| {
+        // An identical response is not re-rendered, which preserves the user's position in it.
+        let parsed = Some(body.and_then(|text| parse(&text)));
+        if *result.read_untracked() != parsed {
+            result.set(parsed);
         }
-        latest_key.set_value(key.clone());
-        load.busy.set(true);
-        spawn_local(async move {
-            let result = request.send().await;
-            // A later request has superseded this one, or the view is disposed.
-            if latest_key.try_get_value().is_none_or(|latest_key| latest_key != key) {
-                return;
-            }
-            // On a transient failure, leave the current data visible and marked as busy, and retry.
-            let has_value = matches!(*load.result.read_untracked(), Some(Ok(_)));
-            if has_value
-                && displayed_url.get_value() == url
-                && result.as_ref().is_err_and(Failure::is_transient)
-            {
-                let retry = move || {
-                    if latest_key.try_get_value().is_some_and(|latest_key| latest_key == key) {
-                        load.reload();
-                    }
-                };
-                set_timeout(retry, RETRY_DELAY);
-                return;
-            }
-            displayed_url.set_value(url);
-            // An identical response is not re-rendered, which preserves the user's position in it.
-            let result = Some(result);
-            if *load.result.read_untracked() != result {
-                load.result.set(result);
-            }
-            load.busy.set(false);
-        });
+    };
+    let make_request = Box::new(move || make_request().with_response_type());
+    Load { result, generation, busy: watch(make_request, generation, Box::new(on_response)) }
+}
+
+type Body = Result<String, Failure>;
+
+/// Identifies a request. A new one is sent only when this changes.
+#[derive(Clone, PartialEq)]
+struct RequestKey {
+    generation: u32,
+    url: String,
+    body: String,
+}
+
+/// The part of [`load`] that does not depend on the response type, so that it is compiled once.
+/// Returns whether the latest request is still unanswered.
+fn watch(
+    make_request: Box<dyn Fn() -> Request<Raw>>,
+    generation: RwSignal<u32>,
+    on_response: Box<dyn Fn(Body)>,
+) -> Memo<bool> {
+    let make_request = StoredValue::new_local(make_request);
+    let latest = Memo::new(move |_| {
+        let request = make_request.read_value()();
+        RequestKey {
+            generation: generation.get(),
+            url: request.url().to_owned(),
+            body: request.body_text(),
+        }
     });
-    load
+    let in_flight = StoredValue::new(None::<(RequestKey, AbortHandle)>);
+    let resource = LocalResource::new(move || {
+        let key = latest.try_get();
+        ScopedFuture::new_untracked(async move {
+            // The page may have closed, or its inputs changed, since this was scheduled.
+            let key = key.filter(|key| latest.try_get_untracked().as_ref() == Some(key))?;
+            let (body, handle) = abortable(make_request.try_with_value(|make| make())?.text());
+            in_flight.set_value(Some((key.clone(), handle)));
+            Some((key, body.await.ok()?))
+        })
+    });
+    let answered = RwSignal::new(None::<RequestKey>);
+    // The URL whose successful response is shown.
+    let mut displayed_url = None;
+    Effect::new(move |_| {
+        let key = latest.get();
+        // A resource runs one request at a time, so a slow one would delay its successor.
+        if let Some((_, handle)) = in_flight.get_value().filter(|(sent, _)| *sent != key) {
+            handle.abort();
+        }
+        let Some((_, body)) = resource.get().flatten().filter(|(sent, _)| *sent == key) else {
+            return;
+        };
+        // On a transient failure, leave the current data visible and marked as busy, and retry.
+        if displayed_url.as_ref() == Some(&key.url)
+            && body.as_ref().is_err_and(Failure::is_transient)
+        {
+            let retry = move || {
+                if latest.try_get_untracked() == Some(key) {
+                    resource.refetch();
+                }
+            };
+            return set_timeout(retry, RETRY_DELAY);
+        }
+        displayed_url = body.is_ok().then(|| key.url.clone());
+        on_response(body);
+        answered.set(Some(key));
+    });
+    Memo::new(move |_| answered.get() != Some(latest.get()))
 }
 
 impl<T: Clone + Send + Sync + 'static> Load<T> {
@@ -153,9 +183,13 @@ impl<T: Clone + Send + Sync + 'static> Load<T> {
             Some(Ok(value)) => show(value),
             Some(Err(failure)) => error_view(&failure, Some(Box::new(move || self.reload()))),
         };
-        view! { <div class="load" class:busy=move || self.busy.get() aria-busy=move || self.busy.get().to_string()>{content}</div> }
-            .into_any()
+        dim_while(self.busy, Box::new(content))
     }
+}
+
+fn dim_while(busy: Memo<bool>, content: Box<dyn Fn() -> AnyView + Send + Sync>) -> AnyView {
+    view! { <div class="load" class:busy=move || busy.get() aria-busy=move || busy.get().to_string()>{move || content()}</div> }
+        .into_any()
 }
 
 /// Placeholder lines, shown while content loads.

@@ -5,10 +5,12 @@ use leptos::{ev, html};
 use wasm_bindgen::JsCast as _;
 use web_sys::{HtmlElement, KeyboardEvent, Node};
 
-use super::icon;
-
-/// `icon_name` may be `""`.
-pub fn menu(icon_name: &'static str, title: &'static str, content: AnyView) -> AnyView {
+#[component]
+pub fn Menu(
+    title: &'static str,
+    #[prop(optional)] icon: &'static str,
+    children: Children,
+) -> impl IntoView {
     let node = NodeRef::<html::Details>::new();
     let close = move || {
         if let Some(details) = node.get_untracked() {
@@ -36,9 +38,8 @@ pub fn menu(icon_name: &'static str, title: &'static str, content: AnyView) -> A
     };
     view! {
         <details class="dropdown" node_ref=node on:keydown=on_keydown>
-            <summary class="button">{icon(icon_name)}{title}</summary>
-            <div>{content}</div>
+            <summary class="button">{super::icon(icon)}{title}</summary>
+            <div>{children()}</div>
         </details>
     }
-    .into_any()
 }

@@ -1,26 +1,57 @@
 //! User-initiated API actions from forms and buttons. An action cannot be repeated while it runs,
 //! and its error is shown at the field or form concerned.
 
+use std::cell::Cell;
 use std::future::Future;
 
+use futures::future::LocalBoxFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen::JsCast as _;
 use web_sys::{FormData, HtmlFormElement};
 
-use super::{error_view, icon, toast};
+use super::{error_view, icon, render, toast};
 use crate::api::{Failure, Raw, Request};
+use crate::names;
 
-/// The state of an action that runs once at a time.
-#[derive(Debug, Clone, Copy)]
+/// A request, which resolves to what to do after its success.
+type Task = LocalBoxFuture<'static, Result<Box<dyn FnOnce()>, Failure>>;
+
+/// An [`Action`] that runs one request at a time. A form's fields and buttons share it, whatever
+/// request each of them sends.
+#[derive(Clone, Copy)]
 pub struct Mutation {
-    busy: RwSignal<bool>,
-    failure: RwSignal<Option<Failure>>,
+    action: Action<Cell<Option<Task>>, Option<Failure>>,
+    busy: Memo<bool>,
+    failure: Memo<Option<Failure>>,
+    explain: StoredValue<Option<Callback<Failure, Option<Failure>>>>,
+}
+
+impl Default for Mutation {
+    fn default() -> Self {
+        Self::new()
+    }
 }
 
 impl Mutation {
     pub fn new() -> Self {
-        Self { busy: RwSignal::new(false), failure: RwSignal::new(None) }
+        let action = Action::new_local(|task: &Cell<Option<Task>>| {
+            let task = task.take();
+            async move {
+                let result = task?.await;
+                names::invalidate();
+                // In its own task, so that the action has ended and can be run again.
+                result.map(|on_success| spawn_local(async { on_success() })).err()
+            }
+        });
+        let (busy, value) = (action.pending(), action.value());
+        let failure = Memo::new(move |_| value.get().flatten().filter(|_| !busy.get()));
+        Self { action, busy, failure, explain: StoredValue::new(None) }
+    }
+
+    /// Lets a form reword a failure with its own labels, or hide one that it shows elsewhere.
+    pub fn explain_with(self, explain: Callback<Failure, Option<Failure>>) {
+        self.explain.set_value(Some(explain));
     }
 
     /// Runs `future` and passes its result to `on_success`. Does nothing if already busy.
@@ -29,21 +60,16 @@ impl Mutation {
         future: impl Future<Output = Result<T, Failure>> + 'static,
         on_success: impl FnOnce(T) + 'static,
     ) {
-        if self.busy.get_untracked() {
-            return;
+        self.dispatch(Box::pin(async move {
+            let value = future.await?;
+            Ok(Box::new(move || on_success(value)) as Box<dyn FnOnce()>)
+        }));
+    }
+
+    fn dispatch(self, task: Task) {
+        if self.busy.try_get_untracked() == Some(false) {
+            self.action.dispatch_local(Cell::new(Some(task)));
         }
-        self.busy.set(true);
-        self.failure.set(None);
-        spawn_local(async move {
-            let result = future.await;
-            let _ = self.busy.try_set(false);
-            match result {
-                Ok(value) => on_success(value),
-                Err(failure) => {
-                    let _ = self.failure.try_set(Some(failure));
-                }
-            }
-        });
     }
 
     /// Whether the action is running. Tracked: the calling view or effect re-runs when it changes.
@@ -70,6 +96,9 @@ impl Mutation {
                     format!("[name=\"{}\"]", field.rsplit(['.', '/']).next().unwrap_or(field));
                 document().query_selector(&selector).is_ok_and(|found| found.is_some())
             });
+            let explained =
+                self.explain.get_value().and_then(|explain| explain.try_run(failure.clone()));
+            let failure = explained.unwrap_or(Some(failure))?;
             (!is_shown_at_field).then(|| error_view(&failure, None))
         })
         .into_any()
@@ -118,11 +147,21 @@ impl FormValues {
 }
 
 /// A form with a submit button. Its fields must be built with the same `mutation`.
-pub fn form(
+#[component]
+pub fn Form(
+    mutation: Mutation,
+    submit: &'static str,
+    on_submit: impl Fn(FormValues) + 'static,
+    #[prop(optional)] children: Option<Children>,
+) -> impl IntoView {
+    form(mutation, render(children), submit, Box::new(on_submit))
+}
+
+fn form(
     mutation: Mutation,
     fields: AnyView,
     button: &'static str,
-    send: impl Fn(FormValues) + 'static,
+    send: Box<dyn Fn(FormValues)>,
 ) -> AnyView {
     view! {
         <form class="form" on:submit=move |event| {
@@ -137,11 +176,22 @@ pub fn form(
     .into_any()
 }
 
-/// A button that runs an action and shows its failure as a toast. `icon_name` may be `""`.
-pub fn button(
+/// A button that runs an action and shows its failure as a toast.
+#[component]
+pub fn ActionButton(
+    label: &'static str,
+    #[prop(optional)] icon: &'static str,
+    #[prop(optional)] primary: bool,
+    on_click: impl Fn(Mutation) + 'static,
+) -> impl IntoView {
+    action_button(icon, label, primary, Box::new(on_click))
+}
+
+fn action_button(
     icon_name: &'static str,
     text: &'static str,
-    on_click: impl Fn(Mutation) + 'static,
+    primary: bool,
+    on_click: Box<dyn Fn(Mutation)>,
 ) -> AnyView {
     let mutation = Mutation::new();
     Effect::new(move |_| {
@@ -149,7 +199,7 @@ pub fn button(
             toast::error(&failure.message());
         }
     });
-    view! { <button type="button" disabled=move || mutation.is_busy() on:click=move |_| on_click(mutation)>{icon(icon_name)}{text}</button> }
+    view! { <button type="button" class:main=primary disabled=move || mutation.is_busy() on:click=move |_| on_click(mutation)>{icon(icon_name)}{text}</button> }
         .into_any()
 }
 
@@ -185,17 +235,20 @@ pub fn object_url(bytes: &[u8], content_type: &str) -> String {
 }
 
 /// A button that fetches a file with the user's credential and saves it.
-pub fn download(
-    name: impl Into<String>,
-    text: &'static str,
-    content_type: &'static str,
-    make_request: impl Fn() -> Request<Raw> + 'static,
-) -> AnyView {
-    let name = name.into();
-    button("export", text, move |mutation| {
-        let (name, request) = (name.clone(), make_request());
-        mutation.run(async move { request.bytes().await }, move |bytes| {
-            save_file(&name, &bytes, content_type)
-        });
-    })
+#[component]
+pub fn Download(
+    label: &'static str,
+    request: impl Fn() -> Request<Raw> + 'static,
+    /// Replaces the name that the server gives the file.
+    #[prop(optional, into)]
+    file_name: Option<String>,
+) -> impl IntoView {
+    let on_click = move |mutation| download(mutation, request(), file_name.clone());
+    action_button("export", label, false, Box::new(on_click))
+}
+
+fn download(mutation: Mutation, request: Request<Raw>, name: Option<String>) {
+    mutation.run(request.file(), move |file| {
+        save_file(&name.unwrap_or(file.name), &file.bytes, &file.content_type);
+    });
 }

@@ -46,8 +46,18 @@ pub fn pager(next: Option<String>) -> AnyView {
 }
 
 /// A row of filters, each bound to the query parameter of the same name.
-pub fn filters(fields: Vec<Field>) -> AnyView {
-    let names = StoredValue::new(fields.iter().map(|field| field.name).collect::<Vec<_>>());
+#[component]
+pub fn Filters(
+    fields: Vec<Field>,
+    /// Filters that are shown on demand, or when one of them is set.
+    #[prop(optional)]
+    more: Vec<Field>,
+    /// Distinguishes several filter rows of one page for screen readers.
+    #[prop(default = t("筛选", "Filters"))]
+    label: &'static str,
+) -> impl IntoView {
+    let names =
+        StoredValue::new(fields.iter().chain(&more).map(|field| field.name).collect::<Vec<_>>());
     let change = move |value_of: &dyn Fn(&str) -> String| {
         let names = names.get_value();
         let values: Vec<String> = names.iter().map(|name| value_of(name)).collect();
@@ -71,14 +81,15 @@ pub fn filters(fields: Vec<Field>) -> AnyView {
         })
     };
     let form = view! {
-        <form class="filters" role="search"
+        <form class="filters" role="search" aria-label=label
             on:change=move |event| apply(&event)
             on:submit=move |event| {
                 event.prevent_default();
                 apply(&event);
             }
         >
-            {fields.into_iter().map(|field| field.bound_to_query().view(None)).collect_view()}
+            {bound_fields(fields)}
+            {(!more.is_empty()).then(|| view! { <MoreFilters fields=more/> })}
             {clear}
             <button type="submit" class="sr-only" tabindex="-1">{t("筛选", "Filter")}</button>
         </form>
@@ -86,8 +97,33 @@ pub fn filters(fields: Vec<Field>) -> AnyView {
     if !theme::is_narrow() {
         return form.into_any();
     }
-    // Untracked: otherwise setting a filter would re-render the whole page.
-    let is_open = untrack(any_set);
+    let is_open = any_set();
     view! { <details class="filter-panel" open=is_open><summary class="button">{icon("search")}{t("筛选", "Filter")}</summary>{form}</details> }
         .into_any()
+}
+
+#[component]
+fn MoreFilters(fields: Vec<Field>) -> impl IntoView {
+    let names: Vec<_> = fields.iter().map(|field| field.name).collect();
+    let set_count = Memo::new(move |_| {
+        names.iter().filter(|name| !router::query_param(name).is_empty()).count()
+    });
+    let is_open = RwSignal::new(false);
+    Effect::new(move |_| {
+        if set_count.get() > 0 {
+            is_open.set(true);
+        }
+    });
+    let count = move || (set_count.get() > 0).then(|| format!(" ({})", set_count.get()));
+    view! {
+        <button type="button" class="ghost" aria-expanded=move || is_open.get().to_string()
+            on:click=move |_| is_open.update(|open| *open = !*open)>
+            {t("更多筛选", "More filters")}{count}{icon("down")}
+        </button>
+        <div class="more-filters" hidden=move || !is_open.get()>{bound_fields(fields)}</div>
+    }
+}
+
+fn bound_fields(fields: Vec<Field>) -> Vec<AnyView> {
+    fields.into_iter().map(|field| field.bound_to_query().view(None)).collect()
 }

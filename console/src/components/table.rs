@@ -1,17 +1,21 @@
 //! Tables and description lists. On a phone, each table row becomes a small list.
 
+use std::borrow::Cow;
+
 use leptos::prelude::*;
+
+use crate::lang::t;
 
 /// A column's title and cell renderer.
 pub struct Column<R: 'static> {
-    pub title: &'static str,
+    pub title: Cow<'static, str>,
     /// `num` for numbers, `mono` for identifiers, otherwise `""`.
     pub class: &'static str,
     pub cell: Box<dyn Fn(&R) -> AnyView>,
 }
 
 pub fn column<R>(title: &'static str, class: &'static str, cell: fn(&R) -> AnyView) -> Column<R> {
-    Column { title, class, cell: Box::new(cell) }
+    Column { title: title.into(), class, cell: Box::new(cell) }
 }
 
 /// A column whose cell renderer captures state, for example to reload the list.
@@ -20,31 +24,52 @@ pub fn column_with<R>(
     class: &'static str,
     cell: impl Fn(&R) -> AnyView + 'static,
 ) -> Column<R> {
-    Column { title, class, cell: Box::new(cell) }
+    Column { title: title.into(), class, cell: Box::new(cell) }
 }
 
 /// Renders a table. With `open`, each row links to the URL that it returns.
 pub fn table<R>(rows: &[R], columns: &[Column<R>], open: Option<fn(&R) -> String>) -> AnyView {
-    let headers = columns
-        .iter()
-        .map(|column| view! { <th class=column.class scope="col">{column.title}</th> }.into_any());
-    let rows = rows.iter().map(|row| {
-        let address = open.map(|open| crate::router::href(&open(row)));
-        let cells = columns.iter().enumerate().map(|(at, column)| {
-            let cell = (column.cell)(row);
-            // CSS stretches the first cell's link across the row.
-            let cell = match address.clone().filter(|_| at == 0) {
-                Some(address) => view! { <a class="row" href=address>{cell}</a> }.into_any(),
-                None => cell,
-            };
-            view! { <td class=column.class data-title=column.title>{cell}</td> }.into_any()
-        });
-        view! { <tr>{cells.collect_view()}</tr> }.into_any()
+    let headers: Vec<_> = columns.iter().map(|column| (&*column.title, column.class)).collect();
+    let mut body = Vec::new();
+    for row in rows {
+        let mut cells = columns.iter().map(|column| (column.cell)(row));
+        body.push(table_row(&headers, &mut cells, open.map(|open| open(row))));
+    }
+    table_frame(&headers, body)
+}
+
+/// A column's title and class.
+type Header<'a> = (&'a str, &'static str);
+
+fn table_row(
+    headers: &[Header],
+    cells: &mut dyn Iterator<Item = AnyView>,
+    mut url: Option<String>,
+) -> AnyView {
+    let cells = headers.iter().zip(cells).map(|(&(title, class), cell)| {
+        // CSS stretches the first cell's link across the row.
+        let cell = match url.take() {
+            Some(url) => {
+                view! { <a class="row" href=crate::router::href(&url)>{cell}</a> }.into_any()
+            }
+            None => cell,
+        };
+        view! { <td class=class data-title=title.to_owned()>{cell}</td> }.into_any()
     });
+    view! { <tr>{cells.collect_view()}</tr> }.into_any()
+}
+
+fn table_frame(headers: &[Header], rows: Vec<AnyView>) -> AnyView {
+    let headers = headers.iter().map(|&(title, class)| {
+        let fallback =
+            title.is_empty().then(|| view! { <span class="sr-only">{t("操作", "Actions")}</span> });
+        view! { <th class=class scope="col">{title.to_owned()}{fallback}</th> }.into_any()
+    });
+    // Focusable, so that a wide table can be scrolled with the keyboard.
     view! {
-        <div class="table"><table>
+        <div class="table" tabindex="0"><table>
             <thead><tr>{headers.collect_view()}</tr></thead>
-            <tbody>{rows.collect_view()}</tbody>
+            <tbody>{rows}</tbody>
         </table></div>
     }
     .into_any()

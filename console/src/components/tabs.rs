@@ -8,9 +8,21 @@ const PARAMETER: &str = "tab";
 
 /// Renders a tab for each key and label, and `show` for the selected key. The first tab is the
 /// default.
-pub fn tabs(
+#[component]
+pub fn Tabs(
     tabs: Vec<(&'static str, &'static str)>,
+    /// The tabs edit one draft, so switching loses nothing and asks nothing.
+    #[prop(optional)]
+    shared_draft: bool,
     show: impl Fn(&str) -> AnyView + Send + Sync + 'static,
+) -> impl IntoView {
+    tab_list(tabs, shared_draft, Box::new(show))
+}
+
+fn tab_list(
+    tabs: Vec<(&'static str, &'static str)>,
+    shared_draft: bool,
+    show: Box<dyn Fn(&str) -> AnyView + Send + Sync>,
 ) -> AnyView {
     let first = tabs.first().map_or("", |(key, _)| *key);
     let selected_key = Memo::new(move |_| {
@@ -20,7 +32,7 @@ pub fn tabs(
     let buttons = tabs.into_iter().map(|(key, label)| {
         let is_chosen = move || (*selected_key.read() == key).to_string();
         let choose = move |_| {
-            if *selected_key.read_untracked() != key && router::confirm_leave() {
+            if *selected_key.read_untracked() != key && (shared_draft || router::confirm_leave()) {
                 router::set_query(&[(PARAMETER, if key == first { "" } else { key })]);
             }
         };

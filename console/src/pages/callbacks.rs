@@ -8,14 +8,15 @@ use crate::api::operations::{
 };
 use crate::api::types::{CallbackDelivery, DeliveryPage, DeliveryState, ResendRequest};
 use crate::components::{
-    Column, FormValues, Load, Mutation, choice, column, cursor, datetime, dialog, empty_state,
-    filters, form, icon, link, listing, load, nothing, page_header, text, toast,
+    ButtonLink, Column, Dialog, EmptyState, Filters, Form, FormValues, Listing, Load, Mutation,
+    PageHeader, choice, column, cursor, datetime, icon, load, nothing, text, toast,
 };
 use crate::lang::t;
 use crate::router::query_param;
 use crate::{session, time};
 
-pub fn page() -> AnyView {
+#[component]
+pub fn CallbacksPage() -> impl IntoView {
     let deliveries = load(|| {
         let request = list_callback_deliveries().param("limit", "50").param("cursor", &cursor());
         let choice = query_param("state");
@@ -29,7 +30,7 @@ pub fn page() -> AnyView {
         view! {
             {super::test_event::button(None)}
             <button type="button" on:click=move |_| open.set(true)>{icon("again")}{t("批量重发", "Bulk resend")}</button>
-            {dialog(open, t("批量重发", "Bulk resend"), move || bulk_resend_form(open, deliveries))}
+            <Dialog open title=t("批量重发", "Bulk resend")><BulkResendForm open deliveries/></Dialog>
         }
     });
     let fields = vec![
@@ -40,31 +41,42 @@ pub fn page() -> AnyView {
     ];
     let empty_view = || {
         if query_param("state").is_empty() {
-            return empty_state(
-                t("暂无回调", "No callbacks"),
-                t(
+            return view! {
+                <EmptyState title=t("暂无回调", "No callbacks") advice=t(
                     "在应用中设置回调地址，即可接收通话结果。",
                     "Set an application's callback URLs to receive call results.",
-                ),
-                link("/applications", "app", t("应用", "Applications")),
-            );
+                )>
+                    <ButtonLink to="/applications" icon="app" label=t("应用", "Applications")/>
+                </EmptyState>
+            }
+            .into_any();
         }
-        empty_state(t("没有该状态的回调", "No callbacks with this status"), "", nothing())
+        view! { <EmptyState title=t("没有该状态的回调", "No callbacks with this status")/> }
+            .into_any()
     };
     view! {
-        {page_header(t("回调", "Callbacks"), t("推送给业务系统的事件。", "Events sent to your callback URLs."), actions.into_any())}
-        {undelivered_section()}
-        {filters(fields)}
-        {listing(deliveries, |page| (page.deliveries, page.next_cursor), columns, Some(|delivery| format!("/callbacks/{}", delivery.id)), empty_view)}
+        <PageHeader title=t("回调", "Callbacks") subtitle=t("推送给业务系统的事件。", "Events sent to your callback URLs.")>
+            {actions}
+        </PageHeader>
+        <Undelivered/>
+        <Filters fields/>
+        <Listing
+            data=deliveries
+            rows=|page| (page.deliveries, page.next_cursor)
+            columns
+            open=|delivery| format!("/callbacks/{}", delivery.id)
+        >
+            {empty_view}
+        </Listing>
     }
-    .into_any()
 }
 
 /// Undelivered callbacks, shown above the first page of the unfiltered list.
-fn undelivered_section() -> AnyView {
+#[component]
+fn Undelivered() -> impl IntoView {
     let undelivered =
         load(|| list_callback_deliveries().param("failing", "true").param("limit", "10"));
-    (move || {
+    move || {
         if !query_param("state").is_empty() || !cursor().is_empty() {
             return nothing();
         }
@@ -72,14 +84,17 @@ fn undelivered_section() -> AnyView {
         if undelivered.is_empty() {
             return nothing();
         }
-        let table = crate::components::table(&undelivered, &columns(), Some(|delivery| format!("/callbacks/{}", delivery.id)));
+        let table = crate::components::table(
+            &undelivered,
+            &columns(),
+            Some(|delivery| format!("/callbacks/{}", delivery.id)),
+        );
         view! {
-            <section class="part first"><header class="spaced"><h2>{t("未送达", "Not delivered")}</h2>{link("/callbacks?state=failing", "", t("查看全部未送达", "View all failing"))}</header>{table}</section>
+            <section class="part first"><header class="spaced"><h2>{t("未送达", "Not delivered")}</h2><ButtonLink to="/callbacks?state=failing" label=t("查看全部未送达", "View all failing")/></header>{table}</section>
             <h2 class="section-title">{t("全部回调", "All callbacks")}</h2>
         }
         .into_any()
-    })
-    .into_any()
+    }
 }
 
 /// The API's `state` and `failing` for one of [`states`].
@@ -122,7 +137,8 @@ fn columns() -> Vec<Column<CallbackDelivery>> {
     ]
 }
 
-fn bulk_resend_form(open: RwSignal<bool>, deliveries: Load<DeliveryPage>) -> AnyView {
+#[component]
+fn BulkResendForm(open: RwSignal<bool>, deliveries: Load<DeliveryPage>) -> impl IntoView {
     let mutation = Mutation::new();
     let fields = view! {
         <p class="soft">{t("业务系统可根据 webhook-id 去重。", "Receivers can detect duplicates by webhook-id.")}</p>
@@ -130,7 +146,7 @@ fn bulk_resend_form(open: RwSignal<bool>, deliveries: Load<DeliveryPage>) -> Any
         {datetime("since", t("开始时间", "From")).view(Some(mutation))}
         {datetime("until", t("结束时间", "To")).view(Some(mutation))}
     };
-    form(mutation, fields.into_any(), t("重新发送", "Resend"), move |values: FormValues| {
+    let on_submit = move |values: FormValues| {
         let choice = values.text("state");
         let (state, failing) = state_filter(&choice);
         let request = ResendRequest {
@@ -154,18 +170,19 @@ fn bulk_resend_form(open: RwSignal<bool>, deliveries: Load<DeliveryPage>) -> Any
             ));
             deliveries.reload();
         });
-    })
+    };
+    view! { <Form mutation submit=t("重新发送", "Resend") on_submit>{fields}</Form> }
 }
 
 /// One callback, with its attempts, its body and a resend button.
-pub fn detail_page(id: &str) -> AnyView {
-    let id = id.to_owned();
+#[component]
+pub fn CallbackPage(id: String) -> impl IntoView {
     let delivery = load(move || get_callback_delivery(&id));
     delivery.show(|delivery| {
         let call = delivery.conversation_id.as_ref().map(|conversation| {
-            link(&format!("/conversations/{conversation}"), "phone", t("通话详情", "Call details"))
+            view! { <ButtonLink to=format!("/conversations/{conversation}") icon="phone" label=t("通话详情", "Call details")/> }.into_any()
         });
-        view! { {page_header(t("回调", "Callback"), "", call.into_any())}{callbacks::card(delivery)} }
+        view! { <PageHeader title=t("回调", "Callback")>{call}</PageHeader><callbacks::CallbackCard delivery/> }
             .into_any()
     })
 }

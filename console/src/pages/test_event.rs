@@ -8,7 +8,7 @@ use crate::api::types::{
     ApplicationResources, TestEventOutcome, TestEventRequest, TestEventResult, TestEventTarget,
 };
 use crate::components::{
-    FormValues, Mutation, Tone, badge, choice, description_list, dialog, form, icon, json, load,
+    Dialog, Form, FormValues, Mutation, Tone, badge, choice, description_list, icon, json, load,
     nothing,
 };
 use crate::lang::t;
@@ -23,13 +23,14 @@ pub fn button(only_application: Option<&str>) -> AnyView {
     let content = move || {
         let only_application = only_application.clone();
         load(|| list_applications().param("limit", "500")).show(move |applications| {
-            send_form(&targets(applications, only_application.as_deref()))
+            view! { <SendForm targets=targets(applications, only_application.as_deref())/> }
+                .into_any()
         })
     };
     let title = t("发送测试事件", "Send test event");
     view! {
         <button type="button" on:click=move |_| open.set(true)>{icon("try")}{title}</button>
-        {dialog(open, title, content)}
+        <Dialog open title>{content()}</Dialog>
     }
     .into_any()
 }
@@ -64,7 +65,8 @@ fn targets(
     targets
 }
 
-fn send_form(targets: &[(String, String)]) -> AnyView {
+#[component]
+fn SendForm(targets: Vec<(String, String)>) -> impl IntoView {
     if targets.is_empty() {
         return view! { <p>{t("请先在应用中保存回调地址。", "Save a callback URL in the application first.")}</p> }
             .into_any();
@@ -79,7 +81,7 @@ fn send_form(targets: &[(String, String)]) -> AnyView {
         {choice("target", t("回调地址", "Callback URL"), &options).hint(hint).required().view(Some(mutation))}
         <div role="status">{move || result.get().map(response)}</div>
     };
-    form(mutation, fields.into_any(), t("发送", "Send"), move |values: FormValues| {
+    let on_submit = move |values: FormValues| {
         let chosen = values.text("target");
         let Some((target, application)) = chosen.split_once(' ') else { return };
         let target = TestEventTarget::ALL.iter().copied().find(|option| option.as_str() == target);
@@ -91,7 +93,8 @@ fn send_form(targets: &[(String, String)]) -> AnyView {
                 let _ = result.try_set(Some(test_result));
             },
         );
-    })
+    };
+    view! { <Form mutation submit=t("发送", "Send") on_submit>{fields}</Form> }.into_any()
 }
 
 fn response(test_result: TestEventResult) -> AnyView {

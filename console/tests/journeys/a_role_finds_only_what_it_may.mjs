@@ -2,7 +2,7 @@
 // says so, in the page and in the API. An agent makes calls, and sees nothing else. An admin makes no owners.
 import assert from "node:assert/strict";
 
-export default async ({ url, owner, application, open, signIn, picture }) => {
+export default async ({ url, owner, application, go, open, signIn, picture }) => {
   const ask = async (path, body, token) => {
     const headers = { "content-type": "application/json", ...(token && { authorization: `Bearer ${token}` }) };
     const answer = await fetch(url + path, { method: "POST", headers, body: JSON.stringify(body) });
@@ -21,24 +21,28 @@ export default async ({ url, owner, application, open, signIn, picture }) => {
 
   const page = await open();
   await signIn(page, analyst);
-  await page.getByRole("link", { name: "外呼任务" }).first().click();
+  await go(page, "外呼任务");
   await page.getByText("还没有外呼任务").waitFor();
   assert.equal(await page.getByRole("link", { name: "新建任务" }).count(), 0);
-  await page.getByRole("link", { name: "应用", exact: true }).click();
+  await go(page, "应用");
   await page.locator("a.row").first().click();
   await page.getByLabel("名称").waitFor();
   assert.ok(await page.getByLabel("名称").isDisabled());
   assert.equal(await page.getByRole("button", { name: "预览并保存" }).count(), 0);
   await picture(page, "analyst-settings");
-  assert.equal(await page.getByRole("link", { name: "用户", exact: true }).count(), 0);
+  assert.equal(await page.getByRole("link", { name: "用户", exact: true, includeHidden: true }).count(), 0);
   await page.goto("/keys");
   await page.getByText("您的角色无权访问此页面").waitFor();
 
   const agent = { email: "agent@example.com", password: "a long enough password" };
   const atDesk = await join(agent, "agent");
   assert.equal((await ask("/api/v1/conversations/CV1/hang-up", {}, atDesk.accessToken)).status, 403, "an agent ends no other call");
-  const desk = await open();
+  // This user has no linked agent, so the desk gets no phone.
+  const desk = await open({ refusals: [404] });
   await signIn(desk, agent);
+  await desk.getByRole("heading", { name: "工作台", level: 1 }).waitFor();
+  assert.deepEqual(await desk.locator("aside nav a").allTextContents(), ["工作台"]);
+  await desk.goto("/try");
   await desk.getByRole("heading", { name: "试一试" }).waitFor();
   assert.deepEqual(await desk.getByRole("tab").allInnerTexts(), ["点击呼叫"]);
   await desk.getByLabel("应用").fill(application);
@@ -53,11 +57,32 @@ export default async ({ url, owner, application, open, signIn, picture }) => {
   await desk.reload();
   assert.equal(await desk.getByLabel("应用").inputValue(), application);
 
+  const supervisor = { email: "supervisor@example.com", password: "a long enough password" };
+  await join(supervisor, "supervisor");
+  const floor = await open();
+  await signIn(floor, supervisor);
+  await floor.getByRole("heading", { name: "今日队列", level: 1 }).waitFor();
+  assert.deepEqual(await floor.locator("aside nav h2").allTextContents(), ["通话", "呼叫中心", "热线设置", "外呼"]);
+  await picture(floor, "supervisor-home");
+  // A collapsed group stays collapsed.
+  await floor.getByRole("button", { name: "呼叫中心", expanded: true }).click();
+  await floor.reload();
+  await floor.getByRole("button", { name: "呼叫中心", expanded: false }).waitFor();
+  // The address follows the page, also after the back and forward buttons.
+  await go(floor, "录音");
+  await go(floor, "话单");
+  await floor.goBack();
+  await floor.getByRole("heading", { name: "录音", level: 1 }).waitFor();
+  await floor.goForward();
+  await floor.getByRole("heading", { name: "话单", level: 1 }).waitFor();
+  await go(floor, "录音");
+  await floor.waitForURL(/\/recordings$/);
+
   const admin = { email: "deputy@example.com", password: "a long enough password" };
   await join(admin, "admin");
   const office = await open();
   await signIn(office, admin);
-  await office.getByRole("link", { name: "用户", exact: true }).click();
+  await go(office, "用户");
   const above = office.locator("tr", { hasText: owner.email });
   await above.waitFor();
   assert.equal(await above.getByRole("button").count(), 0, "nor changes one");

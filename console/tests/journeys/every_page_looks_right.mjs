@@ -2,6 +2,7 @@
 // in a hand: nothing is cut off at the right, everything that can be used has a name. The pictures are for
 // people to look at.
 import assert from "node:assert/strict";
+import { accessibilityFindings } from "../pages.mjs";
 
 const VIEWS = [
   { name: "zh-light", lang: "zh-CN", theme: "light" },
@@ -61,10 +62,15 @@ export default async ({ account, application, api, owner, operator, open, signIn
   await details.context().close();
 
   const stories = [`/conversations/${requestid}`, story, `${story}?tab=sip`, `${story}?tab=callbacks`, "/me", "/flows/hotline", "/batches/~new", "/message-templates/~new"];
+  const forms = [
+    ...["queues", "agents", "schedules", "flows", "campaigns"].map((kind) => `/${kind}/~new`),
+    "/queues/sales", `/applications/${application}`, "/reports?tab=agents", "/flows/hotline?tab=form", "/flows/hotline?tab=yaml",
+  ];
+  const findings = [];
   const visit = async (view, who, others) => {
     const page = await open(view);
     await signIn(page, who);
-    const links = await page.locator("nav a").evaluateAll((links) => links.map((link) => link.getAttribute("href")));
+    const links = await page.locator("aside nav a").evaluateAll((links) => links.map((link) => link.getAttribute("href")));
     assert.ok(links.length > 5, `${view.name} ${who.email}: ${links}`);
     let navigate;
     for (const path of [...links, ...others]) {
@@ -86,6 +92,7 @@ export default async ({ account, application, api, owner, operator, open, signIn
       }));
       assert.ok(found.beyond <= 0, `${view.name} ${path}: ${found.beyond} px are beyond the right edge`);
       assert.deepEqual(found.nameless, [], `${view.name} ${path}`);
+      if (view === VIEWS[0]) findings.push(...(await accessibilityFindings(page)).map((finding) => `${path}: ${finding}`));
       const name = path.replace(/[?=]/g, "-").replace(/\/(RQ|CV)\w+/, "").replaceAll("/", "_").replace(/^_/, "") || "overview";
       await picture(page, `${view.name}-${name}${path.includes("RQ") ? "-notice" : ""}`);
     }
@@ -93,7 +100,8 @@ export default async ({ account, application, api, owner, operator, open, signIn
   };
   // A view mostly waits for the network to be idle, so the views overlap.
   await Promise.all(VIEWS.map(async (view) => {
-    await visit(view, owner, stories);
-    await visit(view, operator, []);
+    await visit(view, owner, view === VIEWS[0] ? [...stories, ...forms] : stories);
+    await visit(view, operator, ["/trunk-documents/~new", "/accounts/~new"]);
   }));
+  assert.deepEqual(findings, [], "axe-core");
 };

@@ -1,7 +1,7 @@
 // The server's public URL ends in /voice. No request or link of the console, the docs or dial.js leaves it.
 import assert from "node:assert/strict";
 
-export default async ({ owner, account, application, open, until }) => {
+export default async ({ owner, account, application, go, open, until }) => {
   const page = await open({ refusals: [401, 404] });
   const paths = [];
   page.on("request", (request) => paths.push(new URL(request.url()).pathname));
@@ -15,7 +15,7 @@ export default async ({ owner, account, application, open, until }) => {
   await page.getByRole("heading", { name: "概览" }).waitFor();
   await noteLinks();
 
-  await page.locator('aside a[href="/voice/calls"]').click();
+  await go(page, "话单");
   await page.waitForURL(/\/voice\/calls/);
   // The session survives a reload only if the cookie's path has the prefix.
   await page.reload();

@@ -1,7 +1,7 @@
 // Somebody opens the console for the first time, mistypes, signs in, comes back, signs out.
 import assert from "node:assert/strict";
 
-export default async ({ url, owner, account, application, open, signIn, picture }) => {
+export default async ({ url, owner, account, application, axe, open, signIn, picture }) => {
   const page = await open({ refusals: [401] });
   let compressed = 0;
   page.on("response", async (answer) => {
@@ -22,6 +22,7 @@ export default async ({ url, owner, account, application, open, signIn, picture 
   await page.getByRole("button", { name: "登录" }).click();
   await page.getByRole("alert").waitFor();
   await picture(page, "sign-in-refused");
+  await axe(page, "sign-in");
   await page.getByLabel("密码").fill(owner.password);
   await page.getByRole("button", { name: "登录" }).click();
   await page.getByRole("heading", { name: "概览" }).waitFor();

@@ -16,7 +16,7 @@ export default async ({ open, signIn }) => {
   assert.match(await focused(), /type="search"/);
   await page.keyboard.type("13800100001");
   await page.keyboard.press("Enter");
-  await page.waitForURL(/to=13800100001/);
+  await page.waitForURL(/number=13800100001/);
 
   const button = page.getByRole("button", { name: "导出" });
   await button.focus();

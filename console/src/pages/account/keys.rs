@@ -5,35 +5,37 @@ use leptos::prelude::*;
 use crate::api::operations::{list_api_keys, mint_api_key, revoke_api_key, rotate_account_token};
 use crate::api::types::{ApiKey, ApiKeyList, NewApiKey, Scope};
 use crate::components::{
-    Column, FormValues, Load, Mutation, Tone, badge, checkbox, code, column, column_with, confirm,
-    cursor, dialog, empty_state, form, icon, listing, load, nothing, page_header, section, text,
-    textarea,
+    Column, Confirm, Dialog, EmptyState, Form, FormValues, Listing, Load, Mutation, PageHeader,
+    Section, Tone, badge, checkbox, code, column, column_with, cursor, icon, load, text, textarea,
 };
 use crate::lang::t;
 use crate::{labels, session, time};
 
-pub fn page() -> AnyView {
+#[component]
+pub fn KeysPage() -> impl IntoView {
     let keys = load(|| list_api_keys().param("limit", "50").param("cursor", &cursor()));
     let open = RwSignal::new(false);
     let new_button = view! { <button type="button" class="main" on:click=move |_| open.set(true)>{icon("plus")}{t("新建密钥", "New key")}</button> };
     let empty_view = || {
-        empty_state(
-            t("还没有密钥", "No API keys yet"),
-            t(
+        view! {
+            <EmptyState title=t("还没有密钥", "No API keys yet") advice=t(
                 "请为每个业务系统单独创建密钥，并只授予所需的权限。",
                 "Create a separate key for each system, with only the permissions it needs.",
-            ),
-            nothing(),
-        )
+            )/>
+        }
+        .into_any()
     };
     view! {
-        {page_header(t("API 密钥", "API keys"), t("业务系统调用接口的凭证。", "Credentials for calling the API."), new_button.into_any())}
-        {dialog(open, t("新建密钥", "New key"), move || create_form(keys))}
-        {listing(keys, |page| (page.api_keys, page.next_cursor), move || columns(keys), None, empty_view)}
+        <PageHeader title=t("API 密钥", "API keys") subtitle=t("业务系统调用接口的凭证。", "Credentials for calling the API.")>
+            {new_button}
+        </PageHeader>
+        <Dialog open title=t("新建密钥", "New key")><NewKeyForm keys/></Dialog>
+        <Listing data=keys rows=|page| (page.api_keys, page.next_cursor) columns=move || columns(keys)>
+            {empty_view()}
+        </Listing>
         {super::credentials::card(None)}
-        {section(t("账号令牌", "Account token"), token_section())}
+        <Section title=t("账号令牌", "Account token")><AccountToken/></Section>
     }
-    .into_any()
 }
 
 fn columns(keys: Load<ApiKeyList>) -> Vec<Column<ApiKey>> {
@@ -59,30 +61,34 @@ fn columns(keys: Load<ApiKeyList>) -> Vec<Column<ApiKey>> {
                 "使用该密钥的业务系统将立即无法访问。此操作无法撤销。",
                 "Systems that use this key lose access immediately. This cannot be undone.",
             );
-            confirm(t("吊销", "Revoke"), message, move |mutation, open| {
+            let on_confirm = move |mutation: Mutation, open: RwSignal<bool>| {
                 mutation.run(revoke_api_key(&id).send(), move |()| {
                     open.set(false);
                     keys.reload();
                 });
-            })
+            };
+            view! { <Confirm label=t("吊销", "Revoke") message on_confirm/> }.into_any()
         }),
     ]
 }
 
-fn create_form(keys: Load<ApiKeyList>) -> AnyView {
+#[component]
+fn NewKeyForm(keys: Load<ApiKeyList>) -> impl IntoView {
     let (mutation, new_key) = (Mutation::new(), RwSignal::new(None::<String>));
-    (move || match new_key.get() {
+    move || match new_key.get() {
         Some(key) => one_time_secret(&key),
         None => {
             let boxes = Scope::ALL.iter().filter(|scope| session::has_scope(scope.as_str()));
-            let boxes = boxes.map(|scope| checkbox(scope.as_str(), labels::scope(scope.as_str())).view(None));
+            let boxes = boxes
+                .map(|scope| checkbox(scope.as_str(), labels::scope(scope.as_str())).view(None));
             let fields = view! {
                 {text("label", t("名称", "Name")).hint(t("例如使用该密钥的业务系统名称。", "For example, the system that uses the key.")).required().view(Some(mutation))}
                 <fieldset class="scopes"><legend>{t("权限", "Permissions")}</legend>{boxes.collect_view()}</fieldset>
                 {textarea("allowedAddresses", t("IP 白名单", "Allowed IP addresses"), 3).placeholder("203.0.113.0/24\n198.51.100.7").hint(t("每行一个 IP 地址或 CIDR 网段，留空表示不限制。", "One IP address or CIDR range per line. Leave empty to allow all.")).view(Some(mutation))}
             };
-            form(mutation, fields.into_any(), t("新建", "Create"), move |values: FormValues| {
-                let scopes = Scope::ALL.iter().copied().filter(|scope| values.is_checked(scope.as_str()));
+            let on_submit = move |values: FormValues| {
+                let scopes =
+                    Scope::ALL.iter().copied().filter(|scope| values.is_checked(scope.as_str()));
                 let ranges = values.text("allowedAddresses");
                 let ranges = ranges.lines().map(str::trim).filter(|range| !range.is_empty());
                 let key = NewApiKey {
@@ -94,10 +100,10 @@ fn create_form(keys: Load<ApiKeyList>) -> AnyView {
                     new_key.set(Some(created.key));
                     keys.reload();
                 });
-            })
+            };
+            view! { <Form mutation submit=t("新建", "Create") on_submit>{fields}</Form> }.into_any()
         }
-    })
-    .into_any()
+    }
 }
 
 /// A secret that is shown only once.
@@ -109,21 +115,23 @@ pub fn one_time_secret(secret: &str) -> AnyView {
     .into_any()
 }
 
-fn token_section() -> AnyView {
+#[component]
+fn AccountToken() -> impl IntoView {
     let new_token = RwSignal::new(None::<String>);
     let message = t(
         "当前令牌将立即失效，请更新所有使用它的业务系统。",
         "The current token stops working immediately. Update every system that uses it.",
     );
-    let rotate = confirm(t("重置令牌", "Reset token"), message, move |mutation, open| {
+    let on_confirm = move |mutation: Mutation, open: RwSignal<bool>| {
         mutation.run(rotate_account_token().send(), move |rotated| {
             open.set(false);
             new_token.set(Some(rotated.token));
         });
-    });
+    };
+    let rotate =
+        view! { <Confirm label=t("重置令牌", "Reset token") message on_confirm/> }.into_any();
     view! {
         <p class="soft">{t("账号令牌拥有账号的全部权限，建议优先使用 API 密钥。", "The token has full access to the account. Prefer API keys where possible.")}</p>
         {move || new_token.get().map(|token| one_time_secret(&token))}{rotate}
     }
-    .into_any()
 }

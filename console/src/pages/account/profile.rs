@@ -1,6 +1,7 @@
 //! The user's profile: password, two-factor authentication and sessions.
 
 use leptos::prelude::*;
+use yunling_console_pure::login;
 
 use crate::api::operations::{
     begin_second_factor, change_my_password, confirm_second_factor, end_session, get_me,
@@ -10,55 +11,56 @@ use crate::api::types::{
     FirstCode, NewPassword, OwnPassword, RecoveryCodes, SecondFactor, Session, SessionList,
 };
 use crate::components::{
-    FormValues, Load, Mutation, Tone, badge, button, code, column, column_with, copy,
-    description_list, form, id_chip, load, nothing, page_header, secret, section, table, text,
-    toast,
+    ActionButton, Form, FormValues, Load, Mutation, PageHeader, Section, Tone, badge, code, column,
+    column_with, copy, description_list, id_chip, load, nothing, secret, table, text, toast,
 };
 use crate::lang::t;
 use crate::{labels, session, time};
 
-pub fn page() -> AnyView {
+#[component]
+pub fn ProfilePage() -> impl IntoView {
     let Some(me) = session::me() else { return nothing() };
-    let email = me.email.clone();
+    let email = login::agent_number(&me.email).unwrap_or(&me.email).to_owned();
+    let login_label =
+        if email == me.email { t("邮箱", "Email") } else { t("坐席工号", "Agent number") };
     let session_list = load(list_sessions);
     let sid = me.account.as_ref().map(|account| id_chip(&account.sid));
     let mut entries = vec![
-        (t("邮箱", "Email"), me.email.clone().into_any()),
+        (login_label, email.clone().into_any()),
         (t("角色", "Role"), labels::role(me.role).into_any()),
         (t("账号", "Account"), me.account.map(|account| account.name).into_any()),
     ];
     entries.extend(sid.map(|sid| ("AccountSid", sid)));
     view! {
-        {page_header(&me.name.unwrap_or(me.email), "", nothing())}
+        <PageHeader title=me.name.unwrap_or(email.clone())/>
         <div class="panel">{description_list(entries)}</div>
-        {section(t("两步验证", "Two-factor authentication"), load(get_me).show(|me| second_factor(me.second_factor)))}
-        {section(t("密码", "Password"), password_form(email, session_list))}
-        {section(t("登录设备", "Active sessions"), sessions(session_list))}
+        <Section title=t("两步验证", "Two-factor authentication")>
+            {load(get_me).show(|me| view! { <TwoFactor is_on=me.second_factor/> }.into_any())}
+        </Section>
+        <Section title=t("密码", "Password")><PasswordForm email session_list/></Section>
+        <Section title=t("登录设备", "Active sessions")><Sessions session_list/></Section>
     }
     .into_any()
 }
 
-fn password_form(email: String, session_list: Load<SessionList>) -> AnyView {
+#[component]
+fn PasswordForm(email: String, session_list: Load<SessionList>) -> impl IntoView {
     let mutation = Mutation::new();
     let fields = view! {
         // For the browser's password manager.
-        <input type="email" hidden autocomplete="username" prop:value=email/>
+        <input type="text" hidden autocomplete="username" prop:value=email/>
         {secret("current", t("当前密码", "Current password")).required().view(Some(mutation))}
         {secret("new", t("新密码", "New password")).hint(t("至少 8 个字符，不能是连续、重复的字符或常见密码。", "At least 8 characters. Not a sequence, a repetition or a common password.")).required().autocomplete("new-password").view(Some(mutation))}
     };
-    form(
-        mutation,
-        fields.into_any(),
-        t("修改密码", "Change password"),
-        move |values: FormValues| {
-            let password = NewPassword { current: values.raw("current"), new: values.raw("new") };
-            mutation.run(change_my_password(&password).send(), move |()| {
-                toast(t("密码已修改", "Password changed"));
-                // Changing the password ends the other sessions.
-                session_list.reload();
-            });
-        },
-    )
+    let on_submit = move |values: FormValues| {
+        let password = NewPassword { current: values.raw("current"), new: values.raw("new") };
+        mutation.run(change_my_password(&password).send(), move |()| {
+            toast(t("密码已修改", "Password changed"));
+            // Changing the password ends the other sessions.
+            session_list.reload();
+        });
+    };
+    view! { <Form mutation submit=t("修改密码", "Change password") on_submit>{fields}</Form> }
 }
 
 /// The stage of two-factor setup. `Codes` holds the recovery codes, which are shown once.
@@ -70,11 +72,13 @@ enum Stage {
     Codes(RecoveryCodes),
 }
 
-fn second_factor(is_on: bool) -> AnyView {
+#[component]
+fn TwoFactor(is_on: bool) -> impl IntoView {
     let stage = RwSignal::new(if is_on { Stage::On } else { Stage::Off });
-    (move || match stage.get() {
-        Stage::Off => enable_form(stage),
-        Stage::Unconfirmed(secret_setup) => confirm_form(secret_setup, stage),
+    move || {
+        match stage.get() {
+        Stage::Off => view! { <EnableForm stage/> }.into_any(),
+        Stage::Unconfirmed(secret_setup) => view! { <ConfirmForm secret_setup stage/> }.into_any(),
         Stage::Codes(codes) => view! {
             <p>{badge(Tone::Good, t("已启用", "Enabled"))}</p>
             <p>{t(
@@ -84,12 +88,13 @@ fn second_factor(is_on: bool) -> AnyView {
             {code(&codes.recovery_codes.join("\n"))}
         }
         .into_any(),
-        Stage::On => disable_form(stage),
-    })
-    .into_any()
+        Stage::On => view! { <DisableForm stage/> }.into_any(),
+    }
+    }
 }
 
-fn enable_form(stage: RwSignal<Stage>) -> AnyView {
+#[component]
+fn EnableForm(stage: RwSignal<Stage>) -> impl IntoView {
     let mutation = Mutation::new();
     let fields = view! {
         <p class="soft">{t(
@@ -98,15 +103,17 @@ fn enable_form(stage: RwSignal<Stage>) -> AnyView {
         )}</p>
         {secret("password", t("密码", "Password")).required().view(Some(mutation))}
     };
-    form(mutation, fields.into_any(), t("启用", "Enable"), move |values: FormValues| {
+    let on_submit = move |values: FormValues| {
         let password = OwnPassword { password: values.raw("password") };
         mutation.run(begin_second_factor(&password).send(), move |secret_setup| {
             stage.set(Stage::Unconfirmed(secret_setup));
         });
-    })
+    };
+    view! { <Form mutation submit=t("启用", "Enable") on_submit>{fields}</Form> }
 }
 
-fn confirm_form(secret_setup: SecondFactor, stage: RwSignal<Stage>) -> AnyView {
+#[component]
+fn ConfirmForm(secret_setup: SecondFactor, stage: RwSignal<Stage>) -> impl IntoView {
     let mutation = Mutation::new();
     let fields = view! {
         <p>{t("请用身份验证器扫描二维码，或输入密钥：", "Scan the QR code with your authenticator app, or enter this key:")}</p>
@@ -114,27 +121,31 @@ fn confirm_form(secret_setup: SecondFactor, stage: RwSignal<Stage>) -> AnyView {
         <p><code>{secret_setup.secret.clone()}</code>{copy(&secret_setup.secret)}</p>
         {text("code", t("6 位验证码", "6-digit code")).required().autocomplete("one-time-code").view(Some(mutation))}
     };
-    form(mutation, fields.into_any(), t("确认", "Confirm"), move |values: FormValues| {
+    let on_submit = move |values: FormValues| {
         let first_code = FirstCode { code: values.text("code") };
         mutation.run(confirm_second_factor(&first_code).send(), move |codes| {
             stage.set(Stage::Codes(codes))
         });
-    })
+    };
+    view! { <Form mutation submit=t("确认", "Confirm") on_submit>{fields}</Form> }
 }
 
-fn disable_form(stage: RwSignal<Stage>) -> AnyView {
+#[component]
+fn DisableForm(stage: RwSignal<Stage>) -> impl IntoView {
     let mutation = Mutation::new();
     let fields = view! {
         <p>{badge(Tone::Good, t("已启用", "Enabled"))}</p>
         {secret("password", t("密码", "Password")).required().view(Some(mutation))}
     };
-    form(mutation, fields.into_any(), t("停用", "Disable"), move |values: FormValues| {
+    let on_submit = move |values: FormValues| {
         let password = OwnPassword { password: values.raw("password") };
         mutation.run(remove_second_factor(&password).send(), move |()| stage.set(Stage::Off));
-    })
+    };
+    view! { <Form mutation submit=t("停用", "Disable") on_submit>{fields}</Form> }
 }
 
-fn sessions(session_list: Load<SessionList>) -> AnyView {
+#[component]
+fn Sessions(session_list: Load<SessionList>) -> impl IntoView {
     session_list.show(move |list| {
         let columns = vec![
             column(t("浏览器", "Browser"), "wide", |session: &Session| {
@@ -154,12 +165,13 @@ fn sessions(session_list: Load<SessionList>) -> AnyView {
                     return badge(Tone::Good, t("当前设备", "Current session"));
                 }
                 let id = session.id.clone();
-                button("out", t("退出", "Sign out"), move |mutation| {
+                let on_click = move |mutation: Mutation| {
                     mutation.run(end_session(&id).send(), move |()| {
                         toast(t("已退出", "Signed out"));
                         session_list.reload();
                     });
-                })
+                };
+                view! { <ActionButton icon="out" label=t("退出", "Sign out") on_click/> }.into_any()
             }),
         ];
         table(&list.sessions, &columns, None)

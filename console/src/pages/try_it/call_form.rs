@@ -11,9 +11,10 @@ use super::{CallKind, FormOptions};
 use crate::api::Request;
 use crate::api::operations::{create_conversation, create_voice_captcha};
 use crate::api::types::{CaptchaRequest, Click2Call, NewConversation};
-use crate::components::{Field, FormValues, Mutation, choice, form, text};
+use crate::components::{Field, Form, FormValues, Mutation, choice, text};
 use crate::forms::{ApiDescription, SchemaForm};
 use crate::lang::t;
+use crate::pages::media::application::{preferred, remember};
 use crate::session;
 use crate::theme::load_pref;
 
@@ -22,18 +23,20 @@ pub fn application_storage_key() -> String {
     format!("yunling.application {}", session::account().unwrap_or_default())
 }
 
-pub fn view(
+#[component]
+pub fn CallForm(
     call_kind: CallKind,
-    options: &FormOptions,
+    options: FormOptions,
     last_call: LastCall,
     description: Arc<ApiDescription>,
-) -> AnyView {
+) -> impl IntoView {
     let mutation = Mutation::new();
     // The audio pickers list the files of the document's application.
-    let appid = options.applications.first().map(|(sid, _)| sid);
+    let appid =
+        preferred(&options.applications.iter().map(|(sid, _)| sid.clone()).collect::<Vec<_>>());
     let message = json!({ "appid": appid, "contents": [{ "type": "digits", "content": "123" }] });
     let message = SchemaForm::new(mutation, description, message, "", true);
-    let application = application(options);
+    let application = application(&options, appid.as_deref().unwrap_or_default());
     let default_option = ("", t("应用默认号码", "Application default"));
     let numbers: Vec<(&str, &str)> = std::iter::once(default_option)
         .chain(options.numbers.iter().map(|number| (number.as_str(), number.as_str())))
@@ -47,7 +50,10 @@ pub fn view(
             } else {
                 ""
             }),
-            text("finishkey", t("确认键", "Confirmation key")).value("1"),
+            text("finishkey", t("确认键", "Confirmation key")).value("1").hint(t(
+                "播到最后一项内容时按键才有效，请把按键提示放在最后。",
+                "Keys count only from the last item of the message, so ask for the key there.",
+            )),
             application,
             from,
         ],
@@ -104,21 +110,21 @@ pub fn view(
         let select =
             event.target().and_then(|target| target.dyn_into::<web_sys::HtmlSelectElement>().ok());
         if let Some(select) = select.filter(|select| select.name() == "appid") {
+            remember(&select.value());
             message.reshape(|document| document["appid"] = json!(select.value()));
         }
     };
-    view! { <div on:change=on_change>{form(mutation, fields.into_any(), t("拨打", "Call"), send)}</div> }
-        .into_any()
+    view! { <div on:change=on_change><Form mutation submit=t("拨打", "Call") on_submit=send>{fields}</Form></div> }
 }
 
 /// The application field. An agent cannot list applications and types the APPID, which the browser
 /// remembers.
-fn application(options: &FormOptions) -> Field {
+fn application(options: &FormOptions, selected: &str) -> Field {
     let label = t("应用", "Application");
     let applications: Vec<(&str, &str)> =
         options.applications.iter().map(|(sid, name)| (sid.as_str(), name.as_str())).collect();
     if !applications.is_empty() {
-        return choice("appid", label, &applications).required();
+        return choice("appid", label, &applications).value(selected).required();
     }
     let hint = t(
         "可向管理员获取 APPID，浏览器会记住该值。",

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::outcome::LastCall;
 use crate::api::Request;
 use crate::api::operations::list_applications;
-use crate::components::{self, FormValues, Mutation, form, text};
+use crate::components::{ButtonLink, Form, FormValues, Mutation, text};
 use crate::lang::t;
 use crate::session;
 
@@ -45,12 +45,13 @@ pub fn demo() -> RwSignal<Option<Demo>> {
 pub fn link() -> AnyView {
     let demo = demo();
     let link = |_| {
-        components::link(&format!("/try?call={TAB}"), "try", t("模拟来电", "Simulate inbound call"))
+        view! { <ButtonLink to=format!("/try?call={TAB}") icon="try" label=t("模拟来电", "Simulate inbound call")/> }
     };
     (move || demo.get().map(link)).into_any()
 }
 
-pub fn view(demo: &Demo, last_call: LastCall) -> AnyView {
+#[component]
+pub fn InboundForm(demo: Demo, last_call: LastCall) -> impl IntoView {
     let (mutation, application) = (Mutation::new(), demo.app_sid.clone());
     let fields = [
         text("to", t("热线号码", "Hotline")).value(&demo.hotline).required(),
@@ -62,12 +63,13 @@ pub fn view(demo: &Demo, last_call: LastCall) -> AnyView {
         )),
     ];
     let fields = fields.map(|field| field.view(Some(mutation))).collect_view().into_any();
-    form(mutation, fields, t("模拟来电", "Simulate inbound call"), move |values: FormValues| {
+    let on_submit = move |values: FormValues| {
         let (from, to, keys) = (values.optional("from"), values.text("to"), values.text("keys"));
         let call = json!({ "from": from, "to": to, "keys": keys });
         let request = Request::<Value>::to("POST", "/dev/call-in").json(&call);
         last_call.place(mutation, application.clone(), request, |reply| {
             Ok(reply["conversationSid"].as_str().unwrap_or_default().to_owned())
         });
-    })
+    };
+    view! { <Form mutation submit=t("模拟来电", "Simulate inbound call") on_submit>{fields}</Form> }
 }

@@ -10,7 +10,7 @@ use outcome::LastCall;
 
 use crate::api::operations::{list_applications, list_caller_ids};
 use crate::api::types::{ApplicationResources, CallerIdResources};
-use crate::components::{Load, empty_state, icon, link, load, nothing, page_header, skeleton};
+use crate::components::{ButtonLink, EmptyState, Load, PageHeader, icon, load, nothing, skeleton};
 use crate::lang::t;
 use crate::{router, session};
 
@@ -51,58 +51,70 @@ struct FormOptions {
     is_dev: bool,
 }
 
-pub fn page() -> AnyView {
+#[component]
+pub fn TryItPage() -> impl IntoView {
     let last_call = LastCall::new();
     let call_kind = Memo::new(|_| CallKind::from_query());
-    let header = |actions| {
+    let header = |actions: AnyView| {
         let subtitle = t(
             "发起真实呼叫，实时查看通话过程。",
             "Place a real call and follow its progress live.",
         );
-        page_header(t("试一试", "Try it"), subtitle, actions)
+        view! { <PageHeader title=t("试一试", "Try it") subtitle>{actions}</PageHeader> }.into_any()
     };
     if !session::has_scope("settings:read") {
-        return view! { {header(nothing())}{layout(call_kind, FormOptions::default(), last_call)} }
+        return view! { {header(nothing())}<TestCall call_kind options=FormOptions::default() last_call/> }
             .into_any();
     }
     let applications = load(|| list_applications().param("limit", "100"));
     let numbers = load(|| list_caller_ids().param("limit", "100"));
     let content = move |applications: ApplicationResources| {
         if applications.resources.is_empty() {
-            return empty_state(
-                t("请先创建应用", "Create an application first"),
-                t("每次呼叫都需要指定应用。", "Every call belongs to an application."),
-                link("/applications", "app", t("应用", "Applications")),
-            );
+            return view! {
+                <EmptyState
+                    title=t("请先创建应用", "Create an application first")
+                    advice=t("每次呼叫都需要指定应用。", "Every call belongs to an application.")
+                >
+                    <ButtonLink to="/applications" icon="app" label=t("应用", "Applications")/>
+                </EmptyState>
+            }
+            .into_any();
         }
         // Wait for the numbers too: re-rendering when they arrive would lose the user's input.
         if !numbers.is_loaded() {
             return skeleton();
         }
-        layout(call_kind, form_options(applications, numbers.get()), last_call)
+        let options = form_options(applications, numbers.get());
+        view! { <TestCall call_kind options last_call/> }.into_any()
     };
-    let back = super::platform::setup::return_path()
-        .map(|to| link(to, "left", t("返回初始设置", "Back to setup")));
+    let back = super::platform::setup::return_path().map(|to| {
+        view! { <ButtonLink to icon="left" label=t("返回初始设置", "Back to setup")/> }.into_any()
+    });
     let actions = view! { {back}{inbox(applications)} };
     view! { {header(actions.into_any())}{applications.show(content)} }.into_any()
 }
 
 /// A link to this page, if the user may place calls.
 pub fn test_call_link(text: &'static str) -> AnyView {
-    if session::has_scope("calls:dial") { link("/try", "try", text) } else { nothing() }
+    if session::has_scope("calls:dial") {
+        view! { <ButtonLink to="/try" icon="try" label=text/> }.into_any()
+    } else {
+        nothing()
+    }
 }
 
 /// The form on the left and the call's progress on the right.
-fn layout(call_kind: Memo<CallKind>, options: FormOptions, last_call: LastCall) -> AnyView {
+#[component]
+fn TestCall(call_kind: Memo<CallKind>, options: FormOptions, last_call: LastCall) -> impl IntoView {
     let demo = inbound::demo();
     let is_inbound_tab = Memo::new(|_| router::query_param("call") == inbound::TAB);
     let inbound_demo = Memo::new(move |_| demo.get().filter(|_| is_inbound_tab.get()));
     let form = move || match inbound_demo.get() {
-        Some(demo) => inbound::view(&demo, last_call),
+        Some(demo) => view! { <inbound::InboundForm demo last_call/> }.into_any(),
         None => {
             let (call_kind, options) = (call_kind.get(), options.clone());
             crate::forms::with_description(move |description| {
-                call_form::view(call_kind, &options, last_call, description)
+                view! { <call_form::CallForm call_kind options=options.clone() last_call description/> }.into_any()
             })
         }
     };
@@ -114,7 +126,6 @@ fn layout(call_kind: Memo<CallKind>, options: FormOptions, last_call: LastCall) 
             <div class="try-result" aria-live="polite">{move || outcome::view(last_call)}</div>
         </div>
     }
-    .into_any()
 }
 
 /// Whether callbacks go to the inbox of `yunling dev`.

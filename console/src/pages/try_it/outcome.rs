@@ -7,9 +7,9 @@ use super::call_form::application_storage_key;
 use crate::api::operations::act_on_conversation;
 use crate::api::types::{CancelCall, ConversationAction, ConversationEnvelope, Envelope};
 use crate::api::{Failure, Request};
-use crate::components::{Mutation, Tone, badge, button, code, id_chip, toast};
+use crate::components::{ActionButton, Mutation, Tone, badge, code, id_chip, toast};
 use crate::lang::t;
-use crate::pages::conversation::timeline_view;
+use crate::pages::conversation::Timeline;
 use crate::session;
 use crate::theme::save_pref;
 
@@ -77,7 +77,7 @@ pub fn view(last_call: LastCall) -> AnyView {
         return view! { <div class="empty"><p>{note}</p></div> }.into_any();
     }
     let content = if can_read_calls {
-        timeline_view(&call_id)
+        view! { <Timeline id=call_id.clone()/> }.into_any()
     } else {
         dialled_view(last_call.application.get(), call_id)
     };
@@ -91,14 +91,16 @@ pub fn view(last_call: LastCall) -> AnyView {
 /// The view for an agent, whose role cannot read the timeline: a confirmation and a hang-up button.
 fn dialled_view(application: String, conversation: String) -> AnyView {
     let id_view = id_chip(&conversation);
-    let end = button("cross", t("结束通话", "End call"), move |mutation| {
+    let on_click = move |mutation: Mutation| {
         let account = session::account().unwrap_or_default();
         let cancel = ConversationAction::CancelCall(CancelCall {});
         let request = act_on_conversation(&account, &application, &conversation, &cancel);
         mutation.run(async move { extract_conversation_id(request.send().await?) }, |_| {
             toast(t("通话已结束", "Call ended"));
         });
-    });
+    };
+    let end =
+        view! { <ActionButton icon="cross" label=t("结束通话", "End call") on_click/> }.into_any();
     view! {
         <div class="panel dialled">
             <p>{badge(Tone::Good, t("已拨出", "Dialled"))}{id_view}</p>
