@@ -5,18 +5,20 @@
       - { number: "$NUMBER", name: Hotline, application: "$APP", to: { flow: hotline } }
     flows:
       - name: hotline
+        title: 客服热线
         application: "$APP"
         start: menu
         steps:
           menu:
+            title: 主菜单
             menu:
               say: [{ type: voice, content: menu.wav }]
               keys: { "1": sales, "2": support, "3": message }
               otherwise: goodbye
-          sales: { queue: { queue: sales, otherwise: message } }
-          support: { queue: { queue: support, otherwise: message } }
-          message: { voicemail: { say: [{ type: voice, content: message.wav }], max_s: 10, next: goodbye } }
-          goodbye: { hang_up: { say: [{ type: voice, content: prompt3.wav }] } }
+          sales: { title: 转销售, queue: { queue: sales, otherwise: message } }
+          support: { title: 转售后, queue: { queue: support, otherwise: message } }
+          message: { title: 客户留言, voicemail: { say: [{ type: voice, content: message.wav }], max_s: 10, next: goodbye } }
+          goodbye: { title: 结束语, hang_up: { say: [{ type: voice, content: prompt3.wav }] } }
     queues:
       - name: sales
         application: "$APP"

@@ -16,14 +16,45 @@ use crate::centre::{Destination, Name, PromptTemplate, Skills};
 use crate::stream::{DEFAULT_CONNECT_TIMEOUT_S, DEFAULT_MAX_DURATION_S};
 
 #[derive(Debug, Clone, Deserialize)]
+#[serde(from = "StoredFlow")]
 pub struct Flow {
     pub name: Name,
+    /// The display name.
+    pub title: Option<String>,
     /// The stored version; 0 for a draft.
-    #[serde(skip)]
     pub version: i64,
     pub application: Option<ApplicationId>,
     pub start: Name,
     pub steps: BTreeMap<Name, Step>,
+    /// The display names of the steps that have one.
+    pub step_titles: BTreeMap<Name, String>,
+}
+
+#[derive(Deserialize)]
+struct StoredFlow {
+    name: Name,
+    title: Option<String>,
+    application: Option<ApplicationId>,
+    start: Name,
+    steps: BTreeMap<Name, StoredStep>,
+}
+
+#[derive(Deserialize)]
+struct StoredStep {
+    title: Option<String>,
+    #[serde(flatten)]
+    action: Step,
+}
+
+impl From<StoredFlow> for Flow {
+    fn from(StoredFlow { name, title, application, start, steps }: StoredFlow) -> Self {
+        let step_titles = steps
+            .iter()
+            .filter_map(|(name, step)| Some((Name::clone(name), step.title.clone()?)))
+            .collect();
+        let steps = steps.into_iter().map(|(name, step)| (name, step.action)).collect();
+        Self { name, title, version: 0, application, start, steps, step_titles }
+    }
 }
 
 #[derive(Debug, Clone, Deserialize)]

@@ -25,36 +25,42 @@ impl ResourceView {
                 [("set", Value::Bool(true)), ("fingerprint", fingerprint.as_str().into())];
             document.insert(name.as_str().into(), mapping(redacted).into());
         }
-        let entries = Value::Sequence(vec![document.into()]);
-        let (list, entries) = match (self.kind, self.key.split_once('/')) {
-            (ResourceKind::Media, Some((appid, _))) => {
-                let application = [
-                    ("sid", appid.into()),
-                    ("existing", Value::Bool(true)),
-                    (self.kind.list_name(), entries),
-                ];
-                let entries = Value::Sequence(vec![mapping(application).into()]);
-                (ResourceKind::Application.list_name(), entries)
-            }
-            _ => (self.kind.list_name(), entries),
-        };
-        let lists = match self.kind {
-            ResourceKind::Trunk | ResourceKind::Route | ResourceKind::Account => (list, entries),
-            _ => {
-                let account = [
-                    ("sid", self.account.as_str().into()),
-                    ("existing", Value::Bool(true)),
-                    (list, entries),
-                ];
-                (ResourceKind::Account.list_name(), Value::Sequence(vec![mapping(account).into()]))
-            }
-        };
-        let file = mapping([("set", CONSOLE.into()), lists]);
-        let text =
-            serde_yaml::to_string(&file).map_err(|error| internal_error(error.to_string()))?;
+        let text = to_file(self.kind, &self.account, &self.key, document)
+            .map_err(|error| internal_error(error.to_string()))?;
         let Self { kind, version, owner, .. } = self;
         Ok(format!("# {kind}, version {version}, managed by {owner}\n{text}"))
     }
+}
+
+/// Returns the file that contains only `document`.
+pub(crate) fn to_file(
+    kind: ResourceKind,
+    account: &str,
+    key: &str,
+    document: Mapping,
+) -> Result<String, serde_yaml::Error> {
+    let entries = Value::Sequence(vec![document.into()]);
+    let (list, entries) = match (kind, key.split_once('/')) {
+        (ResourceKind::Media, Some((appid, _))) => {
+            let application = [
+                ("sid", appid.into()),
+                ("existing", Value::Bool(true)),
+                (kind.list_name(), entries),
+            ];
+            let entries = Value::Sequence(vec![mapping(application).into()]);
+            (ResourceKind::Application.list_name(), entries)
+        }
+        _ => (kind.list_name(), entries),
+    };
+    let lists = match kind {
+        ResourceKind::Trunk | ResourceKind::Route | ResourceKind::Account => (list, entries),
+        _ => {
+            let account =
+                [("sid", account.into()), ("existing", Value::Bool(true)), (list, entries)];
+            (ResourceKind::Account.list_name(), Value::Sequence(vec![mapping(account).into()]))
+        }
+    };
+    serde_yaml::to_string(&mapping([("set", CONSOLE.into()), lists]))
 }
 
 fn mapping<const N: usize>(fields: [(&str, Value); N]) -> Mapping {

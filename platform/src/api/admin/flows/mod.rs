@@ -87,6 +87,26 @@ struct FlowValidation {
     problems: Vec<FlowProblem>,
 }
 
+/// A flow to convert. Give either `document` or `yaml`.
+#[derive(Debug, Object)]
+#[oai(deny_unknown_fields)]
+struct FlowConversionRequest {
+    /// A `FlowDocument`, which may be invalid.
+    document: Option<BTreeMap<String, Value>>,
+    /// A `yunling apply` file that contains only this flow.
+    yaml: Option<String>,
+}
+
+/// A flow in both formats.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct FlowConversion {
+    /// A `FlowDocument`.
+    document: Value,
+    /// A `yunling apply` file that contains only this flow.
+    yaml: String,
+}
+
 pub(super) struct FlowsApi;
 
 #[OpenApi]
@@ -162,6 +182,27 @@ impl FlowsApi {
             message: localized(message),
         });
         Ok(Json(FlowValidation { problems: problems.collect() }))
+    }
+
+    /// Convert a flow to or from YAML
+    ///
+    /// Returns a draft as a document and as a file, without saving it. A file must have the required
+    /// fields, with valid values; its links and references are not checked. Requires the
+    /// `settings:read` scope.
+    #[oai(
+        path = "/api/v1/flow-conversions",
+        method = "post",
+        operation_id = "convertFlow",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn convert_flow(
+        &self,
+        principal: ScopedPrincipal<ReadSettings>,
+        body: JsonBody<FlowConversionRequest, MAX_BODY_BYTES>,
+    ) -> Result<Json<FlowConversion>, Problem> {
+        let document = body.0.document.map(|fields| fields.into_iter().collect());
+        let (document, yaml) = ivr::convert(&principal.0, document, body.0.yaml)?;
+        Ok(Json(FlowConversion { document: Value::Object(document), yaml }))
     }
 
     /// Simulate a call through a flow

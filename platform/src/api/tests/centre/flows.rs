@@ -119,3 +119,43 @@ async fn a_draft_is_simulated_through_stored_flows_and_queues() {
     let response = simulate(looping_step, closed_time, json!([])).await;
     assert!(response["state"] == "ended" && response.to_string().contains("20 hops"), "{response}");
 }
+
+#[tokio::test]
+async fn a_step_with_a_display_name_is_stored_and_runs() {
+    let world = World::open().await;
+    let menu = json!({ "say": [], "keys": { "1": "b" }, "otherwise": "b" });
+    let mut document = flow("f", json!({ "title": "主菜单", "menu": menu }));
+    document["steps"]["b"] = json!({ "hang_up": {} });
+    save(&world, document.clone()).await;
+    assert_eq!(world.get("/api/v1/flows/f").await.body["document"], document);
+    let call = json!({ "flow": "f", "inputs": [{ "keys": "1" }] });
+    assert_eq!(send(&world, Method::POST, "flow-simulations", call).await.body["step"], "b");
+
+    let without_action = flow("f", json!({ "title": "主菜单" }));
+    assert_eq!(send(&world, Method::PUT, "flows/f", without_action).await.body["field"], "steps.a");
+}
+
+#[tokio::test]
+async fn a_draft_is_converted_to_yaml_and_back() {
+    let world = World::open().await;
+    let convert = async |body| send(&world, Method::POST, "flow-conversions", body).await.body;
+    let say = json!([{ "type": "digits", "content": "0123" }]);
+    let menu = json!({ "say": say, "keys": { "#": "gone", "1": "a" }, "otherwise": "gone" });
+    let unlinked = flow("f", json!({ "title": "菜单: #1", "menu": menu }));
+    let file = convert(json!({ "document": unlinked })).await["yaml"].take();
+    let unquoted = file.as_str().unwrap().replace("'0123'", "0123");
+    assert_eq!(convert(json!({ "yaml": unquoted })).await["document"], unlinked);
+    assert_eq!(world.get("/api/v1/flows/f").await.status, StatusCode::NOT_FOUND);
+
+    let incomplete = convert(json!({ "document": flow("f", json!({ "queue": {} })) })).await;
+    for (body, field, cause) in [
+        (json!({ "yaml": incomplete["yaml"] }), "yaml", "steps.a.queue"),
+        (json!({ "yaml": "accounts: []" }), "yaml", "found 0"),
+        (json!({ "yaml": "accounts: [{ flows: [], queues: [] }]" }), "yaml", "queues"),
+        (json!({}), "document", "exactly one"),
+    ] {
+        let problem = convert(body).await;
+        assert_eq!(problem["field"], field, "{problem}");
+        assert!(problem["detail"].as_str().unwrap().contains(cause), "{problem}");
+    }
+}

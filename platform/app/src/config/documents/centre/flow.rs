@@ -27,9 +27,12 @@ document! {
 }
 
 document! {
-    /// A step. Set exactly one field.
+    /// A step. Set exactly one field besides `title`.
     #[derive(Default)]
     pub struct StepDoc {
+        /// A display name.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pub title: Option<Parsed<Text<128>>>,
         /// Plays a message.
         pub play: Option<PlayStep>,
         /// Lets the caller choose an option by key.
@@ -295,6 +298,7 @@ impl StepDoc {
 
     fn has_exactly_one_action(&self) -> bool {
         let Self {
+            title: _,
             play,
             menu,
             collect,
