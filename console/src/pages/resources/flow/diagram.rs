@@ -8,48 +8,50 @@ use yunling_console_pure::layout::{
 };
 
 use super::labels;
-use crate::components::{empty_state, icon, nothing};
+use super::problems::Problem;
+use crate::components::icon;
 use crate::lang::t;
 
 #[derive(Clone, Copy, Default)]
 pub struct Highlights {
     pub selected: RwSignal<Option<String>>,
-    pub invalid: Signal<Vec<String>>,
+    pub problems: Signal<Vec<Problem>>,
     /// The steps that the simulator has entered, in order.
     pub path: RwSignal<Vec<String>>,
 }
 
-/// Called with the step that was clicked. `None` makes the diagram non-interactive.
-type OnSelect = Option<Callback<Option<String>>>;
-
-pub fn view(document: Signal<Value>, highlights: Highlights, select: OnSelect) -> AnyView {
+#[component]
+pub fn Diagram(
+    #[prop(into)] document: Signal<Value>,
+    #[prop(optional)] highlights: Highlights,
+    /// Called with the step that was clicked. Without it, the diagram is not interactive.
+    #[prop(optional)]
+    on_select: Option<Callback<Option<String>>>,
+) -> impl IntoView {
     // Most edits leave the graph unchanged and need no new layout.
     let graph = Memo::new(move |_| graph(&document.read()));
     let fits = RwSignal::new(true);
     let drawing = move || {
         let (names, edges) = graph.get();
         if names.is_empty() {
-            let advice = t(
-                "点击“添加步骤”，例如先添加一个按键菜单。",
-                "Choose Add step to begin, for example with a menu.",
-            );
-            return empty_state(t("还没有步骤", "No steps yet"), advice, nothing());
+            return ().into_any();
         }
         let placed = layout(names.len(), &edges);
         let (width, height) = placed.size;
         let links = edges.into_iter().zip(placed.edges).map(|(edge, route)| {
-            link([names[edge.from].clone(), names[edge.to].clone()], edge.label, route, highlights)
+            let ends = [names[edge.from].clone(), names[edge.to].clone()];
+            view! { <Link ends label=edge.label route highlights/> }
         });
         let links = links.collect_view();
         let nodes = names
             .into_iter()
             .zip(placed.nodes)
-            .map(|(name, at)| node(name, at, document, highlights, select));
+            .map(|(name, at)| view! { <Node name at document highlights on_select/> });
         let arrows = ["arrow", "arrow-taken"].map(|id| {
             view! { <marker id=id markerWidth="8" markerHeight="8" refX="7" refY="4" orient="auto" markerUnits="userSpaceOnUse"><path d="M0 0 8 4 0 8z"/></marker> }
         });
         view! {
-            <svg width=width height=height viewBox=format!("0 0 {width} {height}") role="group" aria-label=t("流程图", "Diagram")>
+            <svg width=width height=height viewBox=format!("0 0 {width} {height}") role="group" aria-label=t("导航图", "Diagram")>
                 <defs>{arrows}</defs>{links}{nodes.collect_view()}
             </svg>
         }
@@ -57,13 +59,12 @@ pub fn view(document: Signal<Value>, highlights: Highlights, select: OnSelect) -
     };
     view! {
         <div class="diagram" class:fits=move || fits.get()>
-            <div class="canvas">{drawing}</div>
+            <div class="canvas" tabindex=on_select.is_none().then_some("0")>{drawing}</div>
             <button type="button" class="ghost" on:click=move |_| fits.update(|fits| *fits = !*fits)>
-                {icon("search")}{move || if fits.get() { t("实际大小", "Actual size") } else { t("适应宽度", "Fit width") }}
+                {icon("search")}{move || if fits.get() { t("实际大小", "Actual size") } else { t("适应窗口", "Fit to view") }}
             </button>
         </div>
     }
-    .into_any()
 }
 
 /// The steps, start first, and their links. Links between the same two steps share an edge.
@@ -79,7 +80,7 @@ fn graph(document: &Value) -> (Vec<String>, Vec<Edge>) {
             let Some(to) = names.iter().position(|name| name == link.to) else { continue };
             let label = labels::link(flow::kind(step).0, &link);
             match edges.iter_mut().find(|edge| (edge.from, edge.to) == (from, to)) {
-                Some(edge) => edge.label += &format!(", {label}"),
+                Some(edge) => edge.label += &format!(" / {label}"),
                 None => edges.push(Edge { from, to, label: label.to_owned() }),
             }
         }
@@ -90,12 +91,14 @@ fn graph(document: &Value) -> (Vec<String>, Vec<Edge>) {
     (names, edges)
 }
 
-fn link(
+#[component]
+fn Link(
     ends: [String; 2],
     label: String,
-    (path, (x, y)): (String, Point),
+    route: (String, Point),
     highlights: Highlights,
-) -> AnyView {
+) -> impl IntoView {
+    let (path, (x, y)) = route;
     let is_taken = Memo::new(move |_| highlights.path.read().windows(2).any(|pair| pair == ends));
     let width = label_width(&label);
     view! {
@@ -105,16 +108,23 @@ fn link(
             <text x=x y=y + 4.0 text-anchor="middle">{label}</text>
         </g>
     }
-    .into_any()
 }
 
-fn node(
+#[component]
+fn Node(
     name: String,
-    (x, y): Point,
+    at: Point,
     document: Signal<Value>,
     highlights: Highlights,
-    select: OnSelect,
-) -> AnyView {
+    on_select: Option<Callback<Option<String>>>,
+) -> impl IntoView {
+    let step_name = name.clone();
+    // `None` without problems, and `Some(false)` if the step is only unfinished.
+    let has_error = Memo::new(move |_| {
+        let problems = highlights.problems.read();
+        let own = problems.iter().filter(|problem| problem.step.as_ref() == Some(&step_name));
+        own.map(|problem| problem.is_error).max()
+    });
     let step_name = name.clone();
     let class = move || {
         let path = highlights.path.read();
@@ -122,7 +132,8 @@ fn node(
             ("node", true),
             ("start", document.read()["start"] == step_name),
             ("selected", highlights.selected.read().as_ref() == Some(&step_name)),
-            ("invalid", highlights.invalid.read().contains(&step_name)),
+            ("invalid", has_error.get() == Some(true)),
+            ("unfinished", has_error.get() == Some(false)),
             ("taken", path.contains(&step_name)),
             ("current", path.last() == Some(&step_name)),
         ];
@@ -130,18 +141,22 @@ fn node(
     };
     let step_name = name.clone();
     let content = move || {
-        let step = &document.read()["steps"][&step_name];
-        let is_invalid = highlights.invalid.read().contains(&step_name);
-        let icon_name = if is_invalid { "warn" } else { labels::icon_name(flow::kind(step).0) };
+        let document = document.read();
+        let step = &document["steps"][&step_name];
+        let icon_name = match has_error.get() {
+            Some(true) => "warn",
+            Some(false) => "edit",
+            None => labels::icon_name(flow::kind(step).0),
+        };
         view! {
             <svg x="10" y="9" width="16" height="16">{icon(icon_name)}</svg>
-            <text class="name" x="32" y="22">{clip(&step_name, NODE_WIDTH - 56.0)}</text>
+            <text class="name" x="32" y="22">{clip(flow::step_title(&document, &step_name), NODE_WIDTH - 44.0)}</text>
             <text x="11" y="41">{clip(&labels::summary(step), NODE_WIDTH - 16.0)}</text>
         }
     };
-    let step_name = StoredValue::new(name.clone());
+    let step_name = StoredValue::new(name);
     let choose = move || {
-        if let Some(select) = select {
+        if let Some(select) = on_select {
             select.run(Some(step_name.get_value()));
         }
     };
@@ -151,13 +166,12 @@ fn node(
             choose();
         }
     };
-    let corner = format!("translate({} {})", x - NODE_WIDTH / 2.0, y - NODE_HEIGHT / 2.0);
+    let corner = format!("translate({} {})", at.0 - NODE_WIDTH / 2.0, at.1 - NODE_HEIGHT / 2.0);
     view! {
-        <g class=class transform=corner role=select.map(|_| "button") tabindex=select.map(|_| "0") aria-label=name on:click=move |_| choose() on:keydown=press>
+        <g class=class transform=corner role=on_select.map(|_| "button") tabindex=on_select.map(|_| "0") on:click=move |_| choose() on:keydown=press>
             <rect width=NODE_WIDTH height=NODE_HEIGHT rx="8"/>
             <text class="entry" x="2" y="-7">{t("开始", "Start")}</text>
             {content}
         </g>
     }
-    .into_any()
 }

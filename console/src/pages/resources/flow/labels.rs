@@ -5,6 +5,7 @@ use yunling_console_pure::flow::{self, Link};
 
 use crate::forms;
 use crate::lang::t;
+use crate::names::{self, Kind};
 
 pub fn kind(kind: &str) -> &'static str {
     forms::labels("StepDocument").find(|(name, _)| *name == kind).map_or("", |(_, label)| label)
@@ -29,27 +30,51 @@ pub fn icon_name(kind: &str) -> &'static str {
 /// A step's kind and its main setting.
 pub fn summary(step: &Value) -> String {
     let (name, settings) = flow::kind(step);
-    let setting = match name {
-        "play" => &settings["say"][0]["content"],
-        "collect" => &settings["keep_as"],
-        "choose" => &settings["by"],
-        "queue" => &settings["queue"],
-        "transfer" => flow::kind(&settings["to"]).1,
-        _ => &Value::Null,
+    let (field, value) = match name {
+        "play" => ("", &settings["say"][0]["content"]),
+        "collect" => ("", &settings["keep_as"]),
+        "choose" => ("by", &settings["by"]),
+        "queue" => ("queue", &settings["queue"]),
+        "transfer" => flow::kind(&settings["to"]),
+        _ => ("", &Value::Null),
     };
-    [kind(name)].into_iter().chain(setting.as_str()).collect::<Vec<_>>().join(" · ")
+    let Some(value) = value.as_str() else { return kind(name).to_owned() };
+    let setting = match field {
+        "by" => variable(value).to_owned(),
+        _ => target(field, value),
+    };
+    format!("{} · {setting}", if name == "queue" { t("队列", "Queue") } else { kind(name) })
+}
+
+/// The display name of what a step or a simulated call is directed to.
+pub fn target(kind: &str, key: &str) -> String {
+    match kind {
+        "queue" => names::of(Kind::Queue, key),
+        "flow" => names::of(Kind::Flow, key),
+        "agent" | "transfer" => names::of(Kind::Agent, key),
+        _ => key.to_owned(),
+    }
+}
+
+pub fn variable(name: &str) -> &str {
+    match name {
+        "caller" => t("客户号码", "Caller"),
+        "called" => t("热线号码", "Hotline"),
+        other => other,
+    }
 }
 
 pub fn link<'a>(kind: &str, link: &Link<'a>) -> &'a str {
     link.key.unwrap_or(match (kind, link.field) {
-        (_, "open") => t("营业", "open"),
-        (_, "closed") => t("非营业", "closed"),
+        (_, "open") => t("工作时间内", "open"),
+        (_, "closed") => t("非工作时间", "closed"),
         (_, "holiday") => t("节假日", "holiday"),
         ("collect" | "ask", "next") => t("成功", "success"),
         (_, "next") => t("下一步", "next"),
-        ("collect" | "ask" | "stream", _) => t("失败", "failure"),
-        ("queue" | "transfer", _) => t("未接通", "no answer"),
-        _ => t("否则", "otherwise"),
+        ("ask" | "stream", _) => t("失败", "failure"),
+        ("queue" | "transfer", _) => t("无人接听", "no answer"),
+        ("choose", _) => t("都不符合", "no match"),
+        _ => t("超时或按错时", "no valid key"),
     })
 }
 

@@ -2,15 +2,18 @@
 
 use leptos::prelude::*;
 use serde_json::{Map, Value, json};
+use yunling_console_pure::flow;
 
 use super::draft::Draft;
 use super::labels;
 use crate::api::Request;
 use crate::api::types::{FlowEvent, FlowSimulation};
 use crate::components::{
-    FormValues, Load, Mutation, Tone, badge, datetime, form, icon, load, nothing, text, textarea,
+    Form, FormValues, Load, Mutation, Tone, badge, choice, datetime, icon, load, nothing, text,
+    textarea,
 };
 use crate::lang::t;
+use crate::names::{self, Kind};
 use crate::time;
 
 /// The simulated call's details, as typed. They persist while the user edits a step.
@@ -23,15 +26,20 @@ pub struct Scenario {
 
 type Inputs = RwSignal<Vec<Value>>;
 
-pub fn view(draft: Draft, scenario: RwSignal<Scenario>, path: RwSignal<Vec<String>>) -> AnyView {
+#[component]
+pub fn Simulator(
+    draft: Draft,
+    scenario: RwSignal<Scenario>,
+    path: RwSignal<Vec<String>>,
+) -> impl IntoView {
     let inputs: Inputs = RwSignal::default();
     let Scenario { at, caller, called } = scenario.get_untracked();
     let fields = [
         datetime("at", t("来电时间", "Call time"))
             .value(&at)
             .hint(t("按账号时区，留空为当前时间。", "In the account's time zone. Default: now.")),
-        text("caller", t("主叫号码", "Caller")).value(&caller),
-        text("called", t("被叫号码", "Callee")).value(&called),
+        text("caller", labels::variable("caller")).value(&caller),
+        text("called", labels::variable("called")).value(&called),
     ];
     let change = move |event| {
         let values = FormValues::from_event(&event);
@@ -42,7 +50,8 @@ pub fn view(draft: Draft, scenario: RwSignal<Scenario>, path: RwSignal<Vec<Strin
     let is_valid = Memo::new(move |_| draft.is_valid());
     let call = move || {
         if is_valid.get() {
-            return run(draft.form.document(), scenario, inputs, path);
+            return view! { <SimulatedCall document=draft.named() scenario inputs path/> }
+                .into_any();
         }
         view! { <p class="soft">{t("校验通过后即可模拟。", "The simulation starts when the flow is valid.")}</p> }.into_any()
     };
@@ -56,16 +65,17 @@ pub fn view(draft: Draft, scenario: RwSignal<Scenario>, path: RwSignal<Vec<Strin
         <form class="scenario" on:change=change on:submit=|event| event.prevent_default()>{fields.map(|field| field.view(None))}</form>
         {call}
     }
-    .into_any()
 }
 
-fn run(
+#[component]
+fn SimulatedCall(
     document: Value,
     scenario: RwSignal<Scenario>,
     inputs: Inputs,
     path: RwSignal<Vec<String>>,
-) -> AnyView {
-    let name = document["name"].as_str().unwrap_or_default().to_owned();
+) -> impl IntoView {
+    let draft = document.clone();
+    let flow_name = document["name"].as_str().unwrap_or_default().to_owned();
     let result: Load<FlowSimulation> = load(move || {
         let Scenario { at, caller, called } = scenario.get();
         let mut body = json!({ "document": document, "inputs": inputs.get() });
@@ -77,7 +87,6 @@ fn run(
         }
         Request::query("/api/v1/flow-simulations", &body)
     });
-    let flow_name = name.clone();
     Effect::new(move |_| {
         let events = result.get().unwrap_or_default().events.into_iter();
         let steps =
@@ -86,11 +95,12 @@ fn run(
     });
     on_cleanup(move || drop(path.try_set(Vec::new())));
     result.show(move |call| {
-        let events = call.events.iter().map(|event| line(event, &name));
-        let variables = call.variables.iter().filter(|(_, value)| !value.is_empty()).map(|(name, value)| view! { <code>{format!("{name}={value}")}</code> });
+        let events = call.events.iter().map(|event| line(event, &draft));
+        let variables = call.variables.iter().filter(|(_, value)| !value.is_empty()).map(|(name, value)| view! { <span>{labels::variable(name).to_owned()}" "<code>{value.clone()}</code></span> });
         view! {
             <div class="simulation">
-                <p class="stack" role="status">{state(call.state.as_str())}<code>{call.target.clone()}</code></p>
+                <p class="stack" role="status">{state(call.state.as_str())}{call.target.as_ref().map(|key| labels::target(call.state.as_str(), key))}</p>
+                {matches!(call.state.as_str(), "ask" | "stream").then(|| view! { <ResponseForm document=document_of(&call.flow, &draft) step=call.step.clone() inputs/> })}
                 {controls(call.state.as_str(), inputs)}
                 <ol aria-label=t("模拟过程", "Simulation log")>{events.collect_view()}</ol>
                 <p class="stack soft">{variables.collect_view()}</p>
@@ -133,20 +143,22 @@ fn controls(state: &str, inputs: Inputs) -> AnyView {
         }
         _ => return nothing(),
     };
-    view! { {matches!(state, "ask" | "stream").then(|| response(inputs))}<div class="keypad">{buttons}</div> }
-        .into_any()
+    view! { <div class="keypad">{buttons}</div> }.into_any()
 }
 
 /// The simulator sends no HTTP request: the user supplies the response.
-fn response(inputs: Inputs) -> AnyView {
+#[component]
+fn ResponseForm(document: Value, step: String, inputs: Inputs) -> impl IntoView {
+    let links =
+        flow::links(&document["steps"][&step]).into_iter().filter(|link| link.field == "next");
+    let steps: Vec<_> = links.map(|link| (link.to, flow::step_title(&document, link.to))).collect();
     let fields = [
-        text("next", t("下一步", "Next step"))
-            .hint(t("留空则取第一个可选步骤。", "Default: the first allowed step.")),
+        choice("next", t("下一步", "Next step"), &steps),
         textarea("keep", t("变量（每行一个）", "Variables, one per line"), 2)
             .placeholder("level=vip"),
     ];
     let fields = fields.map(|field| field.view(None)).into_any();
-    form(Mutation::new(), fields, t("返回响应", "Respond"), move |values: FormValues| {
+    let on_submit = move |values: FormValues| {
         let lines = values.text("keep");
         let lines = lines.lines().filter(|line| !line.trim().is_empty());
         let pairs = lines.map(|line| line.split_once('=').unwrap_or((line, "")));
@@ -154,24 +166,34 @@ fn response(inputs: Inputs) -> AnyView {
             pairs.map(|(name, value)| (name.trim().to_owned(), json!(value.trim()))).collect();
         let reply = json!({ "reply": { "next": values.optional("next"), "keep": variables } });
         inputs.update(|inputs| inputs.push(reply));
-    })
+    };
+    view! { <Form mutation=Mutation::new() submit=t("返回响应", "Respond") on_submit>{fields}</Form> }
 }
 
-fn line(event: &FlowEvent, flow: &str) -> AnyView {
+/// The draft, or a stored flow that the call was transferred to.
+fn document_of(name: &str, draft: &Value) -> Value {
+    if draft["name"] == name {
+        return draft.clone();
+    }
+    let stored = names::documents(Kind::Flow);
+    stored.iter().find(|(key, _)| key == name).map(|(_, flow)| flow.clone()).unwrap_or_default()
+}
+
+fn line(event: &FlowEvent, draft: &Value) -> AnyView {
     let detail = event.detail.as_deref().unwrap_or_default();
     let detail = match event.r#type.as_str() {
         "step" => {
-            let other_flow_prefix = (event.flow != flow).then(|| format!("{} / ", event.flow));
-            return view! { <li class="step">{other_flow_prefix}{event.step.clone()}</li> }
-                .into_any();
+            let other_flow =
+                (draft["name"] != event.flow).then(|| names::of(Kind::Flow, &event.flow) + " › ");
+            let title = flow::step_title(&document_of(&event.flow, draft), &event.step).to_owned();
+            return view! { <li class="step">{other_flow}{title}</li> }.into_any();
         }
         "say" => {
             let parts = event.say.iter().flatten().map(|part| part.content.as_str());
             parts.collect::<Vec<_>>().join(", ")
         }
         "queue_left" => labels::cause(detail).to_owned(),
-        _ => detail.to_owned(),
+        kind => labels::target(kind, detail),
     };
-    view! { <li>{labels::event(event.r#type.as_str()).to_owned()}" "<code>{detail}</code></li> }
-        .into_any()
+    view! { <li>{labels::event(event.r#type.as_str()).to_owned()}" "{detail}</li> }.into_any()
 }
