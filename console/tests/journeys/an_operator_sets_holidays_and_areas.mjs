@@ -44,7 +44,7 @@ export default async ({ api, operator, open, signIn, go, axe, picture }) => {
   await customer.getByText(`法定节假日已设置到 ${year + 1} 年底`).waitFor();
   await customer.getByLabel("遵循法定节假日").check();
 
-  await go(page, "号段归属地");
+  await go(page, "号码归属地");
   await click("导入号段");
   await dialog.getByLabel("号段表").setInputFiles(csv("号段,区号\n1380571,21"));
   await dialog.getByRole("cell", { name: "上海市" }).waitFor();
@@ -52,7 +52,7 @@ export default async ({ api, operator, open, signIn, go, axe, picture }) => {
   await page.getByText("自定义号段共 1 个").waitFor();
   await page.getByLabel("查询手机号或号段").fill("13805710001");
   await page.keyboard.press("Enter");
-  await page.getByText("021 上海市（来自自定义号段）").waitFor();
+  await page.getByText(/021 上海市.*自定义号段/).waitFor();
   await click("删除");
   await click("删除", dialog);
   await page.getByText("0571 浙江省杭州市（来自内置号段表）").waitFor();
@@ -61,7 +61,7 @@ export default async ({ api, operator, open, signIn, go, axe, picture }) => {
   const trunk = { enabled: true, load: { calls: 0, cps: 0 } };
   const trunks = [{ ...trunk, name: "a", state: "up", draining: true }, { ...trunk, name: "b", state: "down" }];
   await page.route("**/api/v1/trunks", (route) => route.fulfill({ json: { trunks } }));
-  await go(page, "平台状态");
+  await go(page, "运行状况");
   await page.getByText(`至 ${year + 1} 年底`).waitFor();
   const findings = await page.getByRole("list", { name: "需要处理" }).innerText();
   assert.match(findings, /“b”已中断.*“a”已停止新呼叫/s);

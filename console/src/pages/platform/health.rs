@@ -109,7 +109,7 @@ pub fn HealthPage() -> impl IntoView {
         Some(view! { <Section title=t("线路", "Trunks")>{rows}</Section> })
     };
     view! {
-        <PageHeader title=t("平台状态", "Platform health") subtitle=t("需要处理的问题，以及节点、线路和后台任务的现状。", "What needs attention, and the state of nodes, trunks and jobs.")/>
+        <PageHeader title=t("运行状况", "Platform health") subtitle=t("需要处理的问题，以及节点、线路和后台任务的现状。", "What needs attention, and the state of nodes, trunks and jobs.")/>
         {setup_check}{verdict}
         <ul class="findings" aria-label=t("需要处理", "Needs attention")>{move || findings.get().into_iter().map(finding_view).collect_view()}</ul>
         <div class="figures health-cards">{cards}</div>

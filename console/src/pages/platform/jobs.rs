@@ -46,7 +46,7 @@ pub(crate) fn queue_label(queue: &str) -> &str {
         "wake_delivery" => t("重试回调", "Retry callbacks"),
         "exports" => t("导出话单", "Export call records"),
         "sweep" => t("恢复中断的任务", "Recover interrupted work"),
-        "call_counts" => t("汇总通话量", "Total calls"),
+        "call_counts" => t("汇总通话量", "Update call counts"),
         "recordings" => t("清理过期录音", "Expire recordings"),
         "call_records" => t("清理过期话单", "Expire call records"),
         "dead_endpoints" => t("停用失效的回调地址", "Disable failing callback URLs"),
@@ -108,8 +108,8 @@ fn queue_columns(list: Load<JobQueues>) -> Vec<Column<JobQueue>> {
             _ => queue.waiting.into_any(),
         }),
         column(t("进行中", "Running"), "num", |queue| queue.running.into_any()),
-        column(t("完成", "Completed"), "num", |queue| queue.done.into_any()),
-        column(t("失败", "Failed"), "num", |queue| queue.failed.into_any()),
+        column(t("成功次数", "Successful runs"), "num", |queue| queue.done.into_any()),
+        column(t("失败次数", "Failed runs"), "num", |queue| queue.failed.into_any()),
         column(t("上次运行", "Last run"), "num", |queue| {
             time::timestamp_opt(queue.last_run_at.as_ref())
         }),

@@ -34,11 +34,11 @@ pub fn MobileAreasPage() -> impl IntoView {
         "Used to dial 0 before out-of-area mobiles, choose local caller IDs and show callers' areas.",
     );
     view! {
-        <PageHeader title=t("号段归属地", "Mobile areas") subtitle>
+        <PageHeader title=t("号码归属地", "Mobile areas") subtitle>
             <button type="button" on:click=move |_| is_importing.set(true)>{icon("upload")}{import_title}</button>
             <button type="button" class="main" on:click=move |_| edit.run(MobileArea::default())>{icon("plus")}{t("添加号段", "Add prefix")}</button>
         </PageHeader>
-        <Filters fields=vec![text("prefix", t("查询手机号或号段", "Look up a number or prefix")).placeholder("1380571")]/>
+        <Filters fields=vec![text("prefix", t("查询手机号或号段", "Look up a number or prefix"))]/>
         {list.show(move |page| view! { <Areas page list edit/> }.into_any())}
         <Dialog open=is_editing title=t("设置归属地", "Set the area")><AreaForm area=edited.get_value() list open=is_editing/></Dialog>
         <Dialog open=is_importing title=import_title wide=true><ImportForm list open=is_importing/></Dialog>
@@ -54,7 +54,7 @@ fn Areas(
     let is_found = page.effective.is_some();
     let effective = page.effective.map(|area| {
         let source = match area.source.as_str() {
-            "stored" => t("（来自自定义号段）", " (from your prefixes)"),
+            "stored" => t("（自定义号段）", " (from your prefixes)"),
             "settings" => t("（来自配置文件）", " (from the settings file)"),
             _ => t("（来自内置号段表）", " (from the built-in table)"),
         };

@@ -60,7 +60,7 @@ async fn schedules_and_campaigns_warn_about_years_that_the_calendar_lacks() {
 #[tokio::test]
 async fn a_stored_year_replaces_only_that_year_of_the_setting() {
     let world = World::open_with(
-        "calls: { national_calendar: { holidays: [{ from: 2040-05-01 }, { from: 2041-05-01 }] } }",
+        "calls: { national_calendar: { holidays: [{ from: 2040-05-01 }, { from: 2041-05-01 }] } }\n",
     )
     .await;
     let holidays = || {
@@ -97,7 +97,7 @@ async fn a_stored_year_replaces_only_that_year_of_the_setting() {
 #[tokio::test]
 async fn mobile_areas_are_imported_and_the_longest_prefix_wins() {
     let world =
-        World::open_with(r#"calls: { mobile_areas: { "1380571": "020", "138057199": "022" } }"#)
+        World::open_with("calls: { mobile_areas: { '1380571': '020', '138057199': '022' } }\n")
             .await;
     let list = async |query: &str| {
         operator(&world, Method::GET, &format!("mobile-areas?{query}"), "").await.body
