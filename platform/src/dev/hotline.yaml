@@ -21,6 +21,7 @@
           goodbye: { title: 结束语, hang_up: { say: [{ type: voice, content: prompt3.wav }] } }
     queues:
       - name: sales
+        title: 销售
         application: "$APP"
         max_wait_s: 60
         wrap_up_s: 5
@@ -29,7 +30,7 @@
           - after_s: 5
             every_s: 20
             say: [{ type: voice, content: position.wav }, { type: number, content: "{position}" }]
-      - { name: support, max_wait_s: 60, same_agent_days: 7 }
+      - { name: support, title: 售后, max_wait_s: 60, same_agent_days: 7 }
     agents:
       # 1001 answers in the browser. The others are phones on the simulated carrier.
       - { number: "1001", user: $OWNER, password: "$PASSWORD", sip_password: "$PASSWORD", queues: { sales: 1 } }
