@@ -70,7 +70,12 @@ fn columns(playback: Playback) -> Vec<Column<Recording>> {
         column(t("开始时间", "Start time"), "num", |recording: &Recording| {
             time::timestamp(&recording.created_at)
         }),
-        call(t("类型", "Type"), "", |call| labels::call_type(&call.call_type).to_owned()),
+        call(t("类型", "Type"), "", |call| {
+            // Until a person answers, only a voicemail is recorded.
+            let is_voicemail = call.call_type == "inbound" && call.agents.is_empty();
+            if is_voicemail { t("留言", "Voicemail") } else { labels::call_type(&call.call_type) }
+                .to_owned()
+        }),
         call(t("客户号码", "Customer"), "num customer", customer),
         call(t("队列", "Queue"), "names", |call| call.queues.clone()),
         call(t("坐席", "Agent"), "names", |call| call.agents.clone()),

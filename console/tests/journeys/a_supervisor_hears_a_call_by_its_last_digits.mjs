@@ -108,8 +108,8 @@ export default async (world) => {
   await page.keyboard.press("Escape");
 
   await go(page, "录音");
-  await choose("坐席", "销售一号 (1002)");
-  await lists(CALLERS.sales, CALLERS.transferred, CALLEES.queueCall);
+  await choose("坐席", "售后一号 (1003)");
+  await lists(CALLERS.support, CALLERS.transferred, CALLEES.agentCall);
   await picture(page, "recordings");
   await page.getByLabel("号码", { exact: true }).fill(CALLERS.transferred.slice(-4));
   await page.keyboard.press("Enter");

@@ -40,7 +40,7 @@ fn all() -> Vec<NamedColumn> {
         ("queue", call(t("队列", "Queue"), "names", |call| call.queues.clone())),
         ("agent", call(t("坐席", "Agent"), "names", |call| call.agents.clone())),
         ("result", column(t("结果", "Result"), "outcome", result)),
-        ("length", call(t("通话时长", "Talk time"), "num", |call| duration(&call.talk_duration))),
+        ("length", column(t("通话时长", "Talk time"), "num", talk_time)),
         (
             "wait",
             call(t("排队时长", "Wait time"), "num labelled", |call| {
@@ -83,14 +83,13 @@ fn text(text: &str) -> AnyView {
     (!text.is_empty()).then(|| text.to_owned()).into_any()
 }
 
-/// Formats seconds. A call without talk or wait has an empty cell.
 fn duration(seconds: &str) -> String {
-    seconds
-        .parse::<f64>()
-        .ok()
-        .filter(|seconds| *seconds > 0.0)
-        .map(time::format_duration)
-        .unwrap_or_default()
+    seconds.parse().map(time::format_duration).unwrap_or_default()
+}
+
+fn talk_time(cdr: &CallDetailRecord) -> AnyView {
+    let answered = cdr.summary.as_ref().filter(|_| cdr.result == "0");
+    answered.map(|call| duration(&call.talk_duration)).into_any()
 }
 
 fn lowest_mos(cdr: &CallDetailRecord) -> AnyView {
@@ -108,7 +107,10 @@ fn result(cdr: &CallDetailRecord) -> AnyView {
         CdrOutcome::NotConnected => Tone::Neutral,
         _ => Tone::Bad,
     };
-    badge(tone, super::conditions::outcome_label(outcome.as_str()))
+    // If a click-to-call's caller is not reached, the customer is never dialled.
+    let party =
+        if cdr.call_type == "click" && cdr.bye_type == "0" { t("主叫", "Caller: ") } else { "" };
+    badge(tone, &format!("{party}{}", super::conditions::outcome_label(outcome.as_str())))
 }
 
 /// The names of the columns that are not shown.

@@ -1,5 +1,6 @@
 //! Call record filters. Their values are in the URL, and exports use the same ones.
 
+use leptos::prelude::untrack;
 use serde_json::Value;
 use yunling_console_pure::flow::step_title;
 use yunling_console_pure::{is_suffix, national};
@@ -13,7 +14,7 @@ use crate::components::{Field, choice, choice_of, datetime, text};
 use crate::lang::t;
 use crate::names::{self, Kind};
 use crate::router::query_param;
-use crate::{labels, time};
+use crate::{labels, session, time};
 
 /// Adds the URL's filters to a request.
 pub fn apply<T>(request: Request<T>) -> Request<T> {
@@ -148,7 +149,12 @@ pub fn more_fields(step: Option<(String, String)>) -> Vec<Field> {
         enum_field("byeType", "0 1 2 3 4 5"),
         enum_field("quality", "poor"),
         text("requestId", label("requestId")),
-        text("trunk", label("trunk")),
+        // Only operators may list trunks.
+        if untrack(session::is_operator) {
+            choice_of("trunk", label("trunk"), Kind::Trunk)
+        } else {
+            text("trunk", label("trunk"))
+        },
     ]);
     fields
 }

@@ -46,6 +46,11 @@ async fn timeline_is_the_same_for_every_id_of_a_notice() {
         "requestId": queued.request_id.as_str(), "applicationSid": super::support::world::APPID,
         "from": "+861080001001", "to": "+8613800100001",
         "startedAt": summary["startedAt"], "endedAt": summary["endedAt"],
+        "summary": {
+            "callType": "notice", "customer": "13800100001", "hotline": "01080001001",
+            "startTime": summary["summary"]["startTime"], "talkDuration": "15", "waitDuration": "",
+            "queues": "", "agents": "", "lastStep": "", "dispositions": "",
+        },
     });
     assert_eq!(summary, &expected);
     assert_eq!(kinds(&timeline.body["events"]), ["trying", "ringing"]);

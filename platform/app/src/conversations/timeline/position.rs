@@ -1,4 +1,4 @@
-//! Where the customer of a live contact-centre call is.
+//! Where the customer of a live contact-centre or click-to-call conversation is.
 
 use yunling_domain::centre::Routing;
 
@@ -15,9 +15,22 @@ pub struct CallPosition {
 }
 
 impl CallPosition {
-    /// Returns `None` for other call types. `is_waiting` means that a queue visit is open.
+    /// Returns `None` for a notification. `is_waiting` means that a queue visit is open.
     pub(super) fn new(legs: &[Leg], is_waiting: bool, routing: &Routing) -> Option<Self> {
-        legs.first()?.role.as_ref()?;
+        let first = legs.first()?;
+        if first.role.is_none() {
+            // A click-to-call talks only once its callee has answered.
+            let stage = match legs.get(1).unwrap_or(first).state {
+                "answered" if legs.len() > 1 => "talking",
+                "ringing" => "ringing",
+                _ => "dialing",
+            };
+            return (first.party == "caller").then_some(Self {
+                stage,
+                queue: None,
+                agents: Vec::new(),
+            });
+        }
         let live_as = |role: &str| -> Vec<&Leg> {
             let has_role = |leg: &&Leg| leg.role.as_deref() == Some(role);
             legs.iter().filter(has_role).filter(|leg| leg.state != "ended").collect()
