@@ -33,8 +33,13 @@ fn axis_max(max: f64) -> f64 {
 
 /// Renders the chart. `caption` describes it, with its total, for screen readers.
 pub fn bar_chart(caption: &str, bars: Vec<Bar>) -> AnyView {
+    bar_chart_in_columns(1, caption, bars)
+}
+
+/// Renders one of several charts that share the page's width.
+pub fn bar_chart_in_columns(columns: u8, caption: &str, bars: Vec<Bar>) -> AnyView {
     let max = axis_max(bars.iter().map(|bar| bar.total).fold(2.0, f64::max));
-    let width = if theme::is_narrow() { NARROW_WIDTH } else { WIDE_WIDTH };
+    let width = if theme::is_narrow() { NARROW_WIDTH } else { WIDE_WIDTH / f64::from(columns) };
     let step = (width - AXIS_WIDTH) / bars.len().max(1) as f64;
     let bar_width = (step * 0.64).min(48.0);
     let shapes = bars.into_iter().enumerate().map(|(at, bar)| {

@@ -10,8 +10,8 @@ use crate::api::types::{
     CallDay, CallHour, CallbackHealth, FailedConversation, LiveLoad, Overview,
 };
 use crate::components::{
-    Bar, ButtonLink, EmptyState, PageHeader, Section, StatCard, Tone, badge, bar_chart, column,
-    load, nothing, table,
+    Bar, ButtonLink, EmptyState, PageHeader, Section, StatCard, Tone, badge, bar_chart_in_columns,
+    column, load, nothing, table,
 };
 use crate::lang::t;
 use crate::{labels, router, session, time};
@@ -37,6 +37,7 @@ fn render(overview: Overview) -> AnyView {
     recent_failures.retain(|failed| failed.kind != "inbound");
     let has_calls = |hours: &[CallHour]| hours.iter().any(|hour| hour.calls > 0);
     let (has_inbound, has_outbound) = (has_calls(&inbound.hours), has_calls(&outbound.hours));
+    let columns = u8::from(has_inbound) + u8::from(has_outbound);
     let has_failing_receivers = !callbacks.failing.is_empty();
     let spans = SPANS.iter().map(|(hours, zh, en)| {
         let is_selected = move || (router::query_param("hours") == *hours).to_string();
@@ -51,10 +52,12 @@ fn render(overview: Overview) -> AnyView {
     view! {
         {stats(&live, &inbound.today, &outbound.today, &callbacks)}
         {has_failing_receivers.then(|| failing_receivers(callbacks))}
-        <section class="part traffic">
+        <section class="part">
             <header class="spaced"><h2>{t("每小时通话量", "Calls per hour")}</h2><span class="stack">{spans.collect_view()}</span></header>
-            {has_inbound.then(|| chart(&inbound.hours, t("呼入", "Inbound"), t("人工接听", "Answered by a person")))}
-            {has_outbound.then(|| chart(&outbound.hours, t("呼出", "Outbound"), t("接通", "Answered")))}
+            <div class="charts">
+                {has_inbound.then(|| chart(columns, &inbound.hours, t("呼入", "Inbound"), t("人工接听", "Answered by a person")))}
+                {has_outbound.then(|| chart(columns, &outbound.hours, t("呼出", "Outbound"), t("接通", "Answered")))}
+            </div>
             {no_calls}
         </section>
         {failures(recent_failures)}
@@ -126,7 +129,12 @@ fn failing_receivers(callbacks: CallbackHealth) -> AnyView {
     .into_any()
 }
 
-fn chart(hours: &[CallHour], direction: &'static str, answered_label: &'static str) -> AnyView {
+fn chart(
+    columns: u8,
+    hours: &[CallHour],
+    direction: &'static str,
+    answered_label: &'static str,
+) -> AnyView {
     let describe = |calls, answered| format!("{direction} {calls} · {answered_label} {answered}");
     let (calls, answered) = hours
         .iter()
@@ -153,7 +161,7 @@ fn chart(hours: &[CallHour], direction: &'static str, answered_label: &'static s
             <header class="chart">
                 <span class="key num"><i></i>{direction}" "{calls}<i class="part"></i>{answered_label}" "{answered}</span>
             </header>
-            {bar_chart(&describe(calls, answered), data.collect())}
+            {bar_chart_in_columns(columns, &describe(calls, answered), data.collect())}
         </div>
     }
     .into_any()

@@ -52,7 +52,7 @@ export default async ({ api, open, signIn, go, until, picture }) => {
   await page.getByRole("button", { name: "近 7 天" }).click();
   await page.getByText("2 通已接听").waitFor();
   const { sheets } = await downloadXlsx(page.getByRole("button", { name: "下载 Excel" }));
-  assert.deepEqual(columns(sheets["按队列"], "队列", "接听"), [["sales", 2]]);
+  assert.deepEqual(columns(sheets["按队列"], "队列", "接听"), [["销售", 2]]);
   await picture(page, "report-queues");
   await page.getByRole("tab", { name: "坐席" }).click();
   assert.equal(await row("1002").locator("[data-title=队列通话]").innerText(), "1");

@@ -41,7 +41,7 @@ pub fn VoicemailPage() -> impl IntoView {
     let states = [("", t("全部", "All")), ("true", t("未听", "Unheard"))];
     view! {
         <PageHeader title=t("语音留言", "Voicemail") subtitle=t("客户留言，按时间倒序排列。", "Messages from callers, newest first.")>
-            <span class="soft num">{unheard}{t(" 条未听", " unheard")}</span>
+            <span class="soft num header-count">{unheard}{t(" 条未听", " unheard")}</span>
             <ButtonLink to="/missed-calls?outcome=voicemail" icon="missed" label=t("待回呼的留言", "Calls to return")/>
             <ActionButton icon="again" label=t("刷新", "Refresh") on_click=move |_| voicemails.reload()/>
         </PageHeader>

@@ -14,8 +14,10 @@ use crate::components::{
 };
 use crate::lang::t;
 use crate::names::{self, Kind};
-use crate::pages::reports::today::{AnswerRateCard, ServiceLevelCard, queue_table, queue_title};
-use crate::pages::reports::{caller_link, duration};
+use crate::pages::reports::caller_link;
+use crate::pages::reports::today::{
+    AnswerRateCard, ServiceLevelCard, longest_wait, queue_table, queue_title,
+};
 use crate::phone::phone;
 use crate::{labels, router, session, time};
 
@@ -87,7 +89,7 @@ pub fn WallboardPage() -> impl IntoView {
     let wall = NodeRef::<html::Div>::new();
     let enlarge = move |_| drop(wall.get_untracked().map(|wall| wall.request_fullscreen()));
     view! {
-        <PageHeader title=t("监控大屏", "Wallboard") subtitle=t("队列和坐席的实时状态，每 2 秒刷新。", "Live queues and agents, updated every 2 seconds.")>
+        <PageHeader title=t("监控大屏", "Wallboard") subtitle=t("实时状态每 2 秒刷新，今日数据每 10 秒刷新。", "Live states update every 2 seconds, and today's figures every 10.")>
             <button type="button" on:click=enlarge>{icon("expand")}{t("全屏", "Full screen")}</button>
         </PageHeader>
         <Filters fields/>
@@ -132,14 +134,14 @@ fn can_supervise() -> bool {
 
 fn live_figures(board: &Wallboard) -> AnyView {
     let waiting: u64 = board.queues.iter().map(|item| item.waiting).sum();
-    let max_wait_s = board.queues.iter().map(|item| item.longest_wait_s).max().unwrap_or(0);
+    let max_wait = longest_wait(&board.queues);
     let [ready, paused, talking, wrap_up] =
         ["ready", "paused", "talking", "wrap_up"].map(|activity| {
             board.agents.iter().filter(|item| item.activity == activity).count().to_string()
         });
     view! {
-        <StatCard name=t("排队人数", "Callers waiting") value=waiting.to_string()>{t("最长等待 ", "longest wait ")}{duration(max_wait_s * 1_000)}</StatCard>
-        <StatCard name=t("空闲坐席", "Agents available") value=ready>{paused}{t(" 人暂停", " paused")}</StatCard>
+        <StatCard name=t("排队人数", "Callers waiting") value=waiting.to_string()>{t("最长等待 ", "longest wait ")}{max_wait}</StatCard>
+        <StatCard name=t("空闲坐席", "Agents ready") value=ready>{paused}{t(" 人暂停", " paused")}</StatCard>
         <StatCard name=t("通话坐席", "Agents talking") value=talking to="/live">{wrap_up}{t(" 人话后整理", " in wrap-up")}</StatCard>
     }
     .into_any()

@@ -94,7 +94,7 @@ fn columns(calls: &Calls) -> Vec<Column<AgentSummary>> {
         column(t("平均处理时长", "Avg. handle"), "num", |summary| {
             duration(summary.average_handle_ms).into_any()
         }),
-        column(t("空闲", "Available"), "num", |summary| time_in(summary, "ready")),
+        column(t("空闲", "Ready"), "num", |summary| time_in(summary, "ready")),
         column(t("暂停", "Paused"), "num", |summary| time_in(summary, "paused")),
     ]
 }

@@ -20,7 +20,7 @@ const OUTCOMES: [(&str, Tone); 9] = [
     ("self_service", Tone::Good),
     ("ivr_abandoned", Tone::Warn),
     ("queue_abandoned", Tone::Bad),
-    ("voicemail", Tone::Busy),
+    ("voicemail", Tone::Warn),
     ("call_back", Tone::Busy),
     ("closed", Tone::Neutral),
     ("unanswered", Tone::Bad),

@@ -80,7 +80,7 @@ pub fn MissedCallsPage() -> impl IntoView {
         false => t("没有符合条件的未接来电", "No matching missed calls"),
     };
     view! {
-        <PageHeader title=t("未接来电", "Missed calls") subtitle><span class="soft num">{open_count}</span></PageHeader>
+        <PageHeader title=t("未接来电", "Missed calls") subtitle><span class="soft num header-count">{open_count}</span></PageHeader>
         <Filters fields more=period_fields()/>
         <Listing data=calls rows=|page: MissedCallPage| (page.missed_calls, page.next_cursor) columns=move || columns(follow_up)>
             <EmptyState title=empty_title()/>

@@ -78,10 +78,6 @@ fn render(report: QueueReport) -> AnyView {
     };
     let (chart, total) = (chart(&report), report.total);
     let to = |outcome| calls.with("queueExit", outcome).url();
-    let note = t(
-        "通话每进入一次队列计一次进线。未进入队列的来电见“呼入与语音导航”。",
-        "A call is offered each time it enters a queue. For calls that entered none, see Inbound and IVR.",
-    );
     view! {
         <div class="figures">
             <StatCard name=t("进线量", "Offered") value=total.offered.to_string() to=to("any")>
@@ -91,17 +87,25 @@ fn render(report: QueueReport) -> AnyView {
                 {total.answered_in_target}{t(" 通在目标时间内接听", " answered within target")}
             </StatCard>
             <StatCard name=t("放弃率", "Abandon rate") value=percent(total.abandon_rate) to=to("abandoned")>
-                {t("不含 5 秒内挂断的 ", "excludes ")}{total.short_abandoned}{t(" 通", " within 5 s")}
+                {t("不含 5 秒内挂断的 ", "excludes ")}{total.short_abandoned}{t(" 通", " who left within 5 s")}
             </StatCard>
             <StatCard name=t("平均应答速度", "Speed of answer") value=duration(total.average_speed_of_answer_ms) to=to("answered")>
                 {t("最长等待 ", "longest wait ")}{duration(total.max_wait_ms)}
             </StatCard>
         </div>
-        <Section title=t("按队列", "By queue")>{by_queue}<p class="table-note">{note}</p></Section>
+        <Section title=t("按队列", "By queue")>{by_queue}{counting_note()}</Section>
         <Section title=t("话务量", "Call volume")>{chart}</Section>
         {by_interval}{dispositions(&report.queues)}
     }
     .into_any()
+}
+
+pub(super) fn counting_note() -> AnyView {
+    let note = t(
+        "进线按进入队列的次数统计，含转接和队列外呼，不含止于语音导航的来电，因此与呼入量不同。",
+        "Queues count every entry, including transfers and outbound queue calls, and omit calls that end in the IVR. Their totals differ from inbound ones.",
+    );
+    view! { <p class="table-note">{note}</p> }.into_any()
 }
 
 fn intervals(queue: &QueueSummary, calls: &Calls) -> AnyView {

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::links::{Calls, link};
-use super::queues::Row;
+use super::queues::{Row, counting_note};
 use super::{duration, inbound, percent};
 use crate::api::operations::{
     get_inbound_report, get_queue_report, get_wallboard, list_missed_calls, list_voicemails,
@@ -15,7 +15,7 @@ use crate::components::{
     ButtonLink, EmptyState, PageHeader, Section, StatCard, Tone, badge, column, load, table,
 };
 use crate::lang::t;
-use crate::{router, session};
+use crate::{router, session, time};
 
 #[component]
 pub fn TodayPage() -> impl IntoView {
@@ -78,6 +78,15 @@ pub fn queue_title(queue: &QueueState) -> String {
     queue.title.clone().unwrap_or_else(|| queue.name.clone())
 }
 
+/// Ticks with the callers' own timers, unless a queue has more callers than the API lists.
+pub fn longest_wait(queues: &[QueueState]) -> AnyView {
+    if queues.iter().any(|queue| queue.waiting > queue.callers.len() as u64) {
+        return duration(queues.iter().map(|queue| queue.longest_wait_s * 1_000).max()).into_any();
+    }
+    let first = queues.iter().flat_map(|queue| &queue.callers).map(|caller| &caller.since).min();
+    first.map_or_else(|| "—".into_any(), |since| time::elapsed(since))
+}
+
 /// Each queue's live state, and its figures for today once `report` has arrived.
 pub fn queue_table(queues: &[QueueState], report: Option<QueueReport>) -> AnyView {
     if queues.is_empty() {
@@ -101,10 +110,10 @@ pub fn queue_table(queues: &[QueueState], report: Option<QueueReport>) -> AnyVie
         }),
         column(t("排队", "Waiting"), "num", |(queue, _)| queue.waiting.into_any()),
         column(t("最长等待", "Longest wait"), "num", |(queue, _)| {
-            duration((queue.waiting > 0).then_some(queue.longest_wait_s * 1_000)).into_any()
+            longest_wait(std::slice::from_ref(queue))
         }),
         column(t("待外呼", "To dial"), "num", |(queue, _)| queue.to_dial.into_any()),
-        column(t("空闲 / 值班", "Free / on duty"), "num", |(queue, _)| {
+        column(t("空闲 / 值班", "Ready / on duty"), "num", |(queue, _)| {
             format!("{} / {}", queue.free, queue.on_duty).into_any()
         }),
     ];
@@ -127,6 +136,6 @@ pub fn queue_table(queues: &[QueueState], report: Option<QueueReport>) -> AnyVie
         let summary = summaries.iter().find(|summary| summary.queue == queue.name);
         (queue.clone(), Row::new(&summary.cloned().unwrap_or_default(), &Calls::today()))
     });
-    view! { <div class="wrapped-headers">{table(&rows.collect::<Vec<_>>(), &columns, None)}</div> }
+    view! { <div class="wrapped-headers">{table(&rows.collect::<Vec<_>>(), &columns, None)}</div>{counting_note()} }
         .into_any()
 }

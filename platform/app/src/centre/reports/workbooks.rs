@@ -54,7 +54,7 @@ const AGENT_COLUMNS: &[Column<AgentSummary>] = &[
     (("队列保持时长", "Queue hold time"), |agent| duration(agent.totals.hold_ms)),
     (("队列话后整理时长", "Queue wrap-up time"), |agent| duration(agent.totals.wrap_up_ms)),
     (("平均处理时长", "Average handle time"), |agent| duration(agent.average_handle_ms)),
-    (("空闲时长", "Time available"), |agent| time_in(agent, "ready")),
+    (("空闲时长", "Time ready"), |agent| time_in(agent, "ready")),
     (("暂停时长", "Time paused"), |agent| time_in(agent, "paused")),
     (("振铃时长", "Time ringing"), |agent| time_in(agent, "ringing")),
     (("话后整理时长", "Time in wrap-up"), |agent| time_in(agent, "wrap_up")),
