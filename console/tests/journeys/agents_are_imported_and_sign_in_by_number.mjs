@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { agentList, workbook } from "../agent_list.mjs";
 import { readXlsx } from "../xlsx.mjs";
 
-export default async ({ api, axe, go, open, signIn, until, picture }) => {
+export default async ({ account, api, axe, go, open, signIn, until, picture }) => {
   const sales = "售前咨询";
   await api("/api/v1/queues/sales", { method: "PUT", body: { ...(await api("/api/v1/queues/sales")).document, title: sales } });
   await api("/api/v1/queues/vip", { method: "PUT", body: { name: "vip", title: "贵宾专线" } });
@@ -61,6 +61,7 @@ export default async ({ api, axe, go, open, signIn, until, picture }) => {
   const [number, , password] = passwords[1];
   await signIn(desk, { email: number, password });
   await desk.getByRole("heading", { name: "工作台" }).waitFor();
+  await until("the account is remembered", async () => (await desk.evaluate(() => localStorage.getItem("yunling.company"))) === account);
   const bar = desk.frameLocator(".phone-bar");
   await bar.locator("#login").click();
   await until("the agent is ready", async () => (await api("/api/v1/agent-states/3001")).activity === "ready");

@@ -47,7 +47,7 @@ pub fn UsersPage() -> impl IntoView {
     let roles: Vec<_> = [("", t("全部", "All"))].into_iter().chain(roles).collect();
     let fields = vec![
         text("q", t("查找用户", "Find users"))
-            .placeholder(t("工号、姓名或邮箱", "Number, name or email")),
+            .placeholder(t("工号、姓名或邮箱", "Number, name, email")),
         choice("withRole", t("角色", "Role"), &roles),
     ];
     view! {

@@ -5,7 +5,9 @@ use leptos::prelude::*;
 use super::roster::{Roster, agent_count, level_field, phone_types, selected_count, skill_options};
 use crate::api::operations::change_agents;
 use crate::api::types::AgentChange;
-use crate::components::{Field, Form, FormValues, Mutation, choice, choice_from, toast};
+use crate::components::{
+    Field, Form, FormValues, Mutation, choice, choice_from, toast, toast_warnings,
+};
 use crate::lang::t;
 use crate::names::{self, Kind};
 
@@ -27,7 +29,9 @@ pub fn BulkEdit(roster: Roster, numbers: Vec<String>, on_done: Callback<()>) -> 
     let selected = selected_count(numbers.len());
     let on_submit = move |values: FormValues| {
         let Some(value) = values.optional("value") else {
-            return toast(t("请先新建队列或技能", "Create the queue or skill first"));
+            return toast_warnings(&[
+                t("请先新建队列或技能", "Create the queue or skill first").to_owned()
+            ]);
         };
         // A removal has no level field, and the API removes what has level 0.
         let levels = Some([(value.clone(), values.number("level").unwrap_or(0))].into());

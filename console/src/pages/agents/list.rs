@@ -90,7 +90,7 @@ fn AgentFilters(roster: Roster) -> impl IntoView {
     ];
     let fields = vec![
         text("q", t("查找坐席", "Find agents"))
-            .placeholder(t("工号、姓名或邮箱", "Number, name or email")),
+            .placeholder(t("工号、姓名或邮箱", "Number, name, email")),
         choice_of("queue", t("队列", "Queue"), Kind::Queue),
         choice_from("skill", t("技能", "Skill"), skills),
         choice("login", t("关联用户", "Linked user"), &logins),

@@ -110,7 +110,7 @@ fn action_label(reset: bool) -> &'static str {
 fn sign_in_link() -> AnyView {
     let account = session::account().unwrap_or_default();
     let url = format!("{}/desk?company={account}", router::base_url());
-    view! { <div><p class="soft">{t("坐席登录地址", "Sign-in link for agents")}</p>{code(&url)}</div> }.into_any()
+    view! { <div class="sign-in-link"><p class="soft">{t("坐席登录地址", "Sign-in link for agents")}</p>{code(&url)}</div> }.into_any()
 }
 
 /// Asks for confirmation, creates or resets the logins, and shows their passwords.
@@ -124,8 +124,8 @@ pub fn IssuePasswords(numbers: Vec<String>, reset: bool, on_done: Callback<()>) 
     let (consequence, skipped) = if reset {
         (
             t(
-                "将生成新的工号登录密码。原密码立即失效，已登录的坐席需要重新登录。",
-                "This generates a new password for sign-in by number. The old one stops working, and its sessions end.",
+                "将生成新的工号登录密码。原密码立即失效，已登录的坐席需要重新登录。未开通的坐席将同时开通。",
+                "This generates a new password for sign-in by number. The old one stops working, and its sessions end. An agent without a login gets one.",
             ),
             t(
                 "没有可重置的密码。用邮箱登录的坐席，请在“用户”中生成密码重置链接。",

@@ -9,7 +9,7 @@ use crate::api::operations::change_agents;
 use crate::api::types::{AgentChange, ChangedAgents};
 use crate::components::{
     ActionButton, ButtonLink, Column, Dialog, EmptyState, Form, FormValues, Mutation, Tone, badge,
-    column_with, icon, table, text, toast,
+    column_with, icon, table, text, toast, toast_warnings,
 };
 use crate::lang::t;
 use crate::names::{self, Kind};
@@ -120,7 +120,7 @@ fn AddMembers(roster: Roster, queue: StoredValue<String>, open: RwSignal<bool>) 
     let on_submit = move |values: FormValues| {
         let (numbers, tier) = (selection.get_untracked(), values.number("level").unwrap_or(1));
         if numbers.is_empty() {
-            return toast(t("请先勾选坐席", "Select the agents to add"));
+            return toast_warnings(&[t("请先勾选坐席", "Select the agents to add").to_owned()]);
         }
         mutation.run(set_tier(numbers, queue.get_value(), tier).send(), move |result| {
             open.set(false);

@@ -62,7 +62,14 @@ pub fn SignInPage() -> impl IntoView {
                 && !needs_code.get_untracked() =>
             {
                 Failure::new(
-                    t("坐席工号或密码不正确", "Incorrect agent number or password"),
+                    if asks_company.get() {
+                        t(
+                            "坐席工号、密码或所属企业不正确",
+                            "Incorrect agent number, password or company",
+                        )
+                    } else {
+                        t("坐席工号或密码不正确", "Incorrect agent number or password")
+                    },
                     t("忘记密码请联系管理员重置。", "An admin can reset your password."),
                 )
             }

@@ -135,8 +135,10 @@ pub async fn withdraw(
     id: &str,
 ) -> Result<(), AppError> {
     let (account, id) = (principal.account().clone(), id.to_owned());
+    let links = invitations::list(app.store().reader(), &account, app.clock().now()).await?;
+    let detail = json!({ "name": links.iter().find(|link| link.id == id).map(|link| &link.email) });
     let entry =
-        audit_entry(app, principal, "invitation.withdraw", format!("invitation/{id}"), json!({}));
+        audit_entry(app, principal, "invitation.withdraw", format!("invitation/{id}"), detail);
     let writer = app.store().writer();
     let existed = writer
         .write(WritePriority::Live, move |tx| {

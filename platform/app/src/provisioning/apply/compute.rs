@@ -119,8 +119,9 @@ pub(crate) fn password_reset_step(user: StoredDoc, password: PlainSecret) -> Ste
 }
 
 fn display_name(kind: ResourceKind, fields: &Fields) -> Option<String> {
-    use ResourceKind::{Account, Agent, Application, User};
-    let field = if matches!(kind, Account | Agent | Application | User) { "name" } else { "title" };
+    use ResourceKind::{Account, Agent, Application, InboundNumber, User};
+    let is_named = matches!(kind, Account | Agent | Application | InboundNumber | User);
+    let field = if is_named { "name" } else { "title" };
     Some(fields.get(field)?.as_str()?.to_owned())
 }
 

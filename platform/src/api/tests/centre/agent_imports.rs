@@ -204,7 +204,9 @@ async fn a_bulk_change_applies_to_all_agents_or_none() {
     assert_eq!(moved.body, json!({ "changed": 1 }));
     let before = agent(&world, "2001").await;
     assert_eq!(before["queues"], json!({ "support": 3 }));
-    assert!(change(json!({ "phone": "pstn" })).await.text.contains("agent 2002"));
+    assert!(
+        change(json!({ "phone": "pstn" })).await.text.contains("agent 2002: a PSTN phone needs")
+    );
     for queues in [json!({ "unknown": 1 }), json!({ "sales": 11 })] {
         assert!(change(json!({ "queues": queues })).await.status.is_client_error());
     }

@@ -49,7 +49,12 @@ pub async fn change(
             agent.extend(change.phone.clone().map(|phone| ("phone".to_owned(), phone.into())));
             agent.extend(change.auto_answer.map(|on| ("auto_answer".to_owned(), on.into())));
             let staged = roster.stage(ResourceKind::Agent, &number, agent).map_err(|error| {
-                let detail = format!("cannot change agent {number}: {}", error.detail);
+                let cause = match (error.field.as_deref(), change.phone.as_deref()) {
+                    (Some("phone"), Some("pstn")) => "a PSTN phone needs a phone number",
+                    (Some("phone"), Some("sip")) => "a SIP phone needs a password",
+                    _ => &error.detail,
+                };
+                let detail = format!("cannot change agent {number}: {cause}");
                 error.with_detail(detail)
             });
             changed += u32::from(staged?);
