@@ -65,7 +65,7 @@ export default async ({ account, application, api, go, open, signIn, until, pict
 
   await page.goto(batch);
   await page.getByRole("button", { name: "Export results" }).click();
-  const results = Object.values((await downloadXlsx(page.getByRole("button", { name: "Download" }))).sheets).flat(2);
+  const results = Object.values((await downloadXlsx(page.getByRole("link", { name: "Download" }))).sheets).flat(2);
   assert.ok(results.includes("13800100000") && !results.includes("13800100051"), `${results}`);
 
   await api("/api/v1/do-not-call", { method: "POST", body: { number: "010-80001234", note: "=opted out" } });

@@ -16,7 +16,7 @@ const tone = () => {
 
 const uploadFiles = async (page, { api, application, picture, axe }) => {
   // The new application sorts first.
-  await api("/api/v1/applications/00", { method: "PUT", body: { appid: "00", name: "售后热线" } });
+  await api("/api/v1/applications/00", { method: "PUT", body: { sid: "00", name: "售后热线" } });
   const picker = page.getByRole("combobox", { name: "应用" });
   await page.goto("/media");
   assert.equal(await picker.inputValue(), application);

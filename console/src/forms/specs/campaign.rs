@@ -4,15 +4,12 @@ use super::{
     CONTENT_TYPES, FieldSpec, GENERAL, IDENTIFIER, LANGUAGES, TITLE, Widget, field, section,
 };
 
-const CONFIRMATION_KEY: FieldSpec = field("finishkey", "确认键", "Confirmation key")
-    .hint(
-        "播到最后一项内容时按键才有效，请把按键提示放在最后。",
-        "Keys count only from the last item of the message, so ask for the key there.",
-    )
-    .widget(Widget::Example("1"));
+const CONFIRMATION_KEY: FieldSpec = field("finishkey", "确认键", "Confirmation key").hint(
+    "播到最后一项内容时按键才有效，请把按键提示放在最后。",
+    "Keys count only from the last item of the message, so ask for the key there.",
+);
 const REPLAY_KEY: FieldSpec = field("repeatkey", "重听键", "Replay key")
-    .hint("同样从最后一项内容开始有效。", "Also counts only from the last item.")
-    .widget(Widget::Example("2"));
+    .hint("同样从最后一项内容开始有效。", "Also counts only from the last item.");
 
 pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
     match schema {
@@ -25,7 +22,7 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                 section("语音播报", "What customers hear"),
                 field("contents", "播报内容", "Message")
                     .hint("按顺序播报。可用 {列名} 引用号码表中的列。", "Played in order. Use {column} to insert a column of the contact list."),
-                field("times", "播放次数", "Play count").hint("1 到 3 次，默认 2 次。", "1 to 3. Default: 2."),
+                field("times", "播放次数", "Play count").hint("1 到 3 次。", "1 to 3."),
                 field("lang", "播报语言", "Language").widget(LANGUAGES).advanced(),
                 CONFIRMATION_KEY,
                 field("finishvoice", "确认后播放的语音文件", "Audio after confirmation").widget(Widget::Audio).advanced(),

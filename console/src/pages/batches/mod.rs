@@ -131,7 +131,7 @@ fn render(batch: Batch) -> AnyView {
         (t("应用", "Application"), application(&batch)),
         (t("请求 ID", "Request ID"), id_chip(&batch.request_id)),
     ];
-    view! { <div class="panel summary">{description_list(entries)}{breakdown_bar(slices(&batch.counts))}</div> }.into_any()
+    view! { <div class="panel summary batch">{description_list(entries)}{breakdown_bar(slices(&batch.counts))}</div> }.into_any()
 }
 
 #[component]
@@ -169,7 +169,7 @@ fn slices(counts: &BatchCounts) -> Vec<Slice> {
     vec![
         slice(Tone::Good, t("接听", "Answered"), counts.answered),
         slice(Tone::Warn, t("无人接听", "No answer"), counts.unanswered),
-        slice(Tone::Bad, t("接续失败", "Connection failed"), counts.failed),
+        slice(Tone::Bad, t("占线、拒接或呼叫失败", "Busy, declined or failed"), counts.failed),
         slice(Tone::Bad, t("规则拦截", "Blocked by policy"), counts.refused),
         slice(Tone::Bad, t("无效号码", "Invalid number"), counts.invalid),
         slice(Tone::Busy, t("正在呼叫", "In progress"), counts.in_progress),

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use crate::api::types::Envelope;
 use crate::api::{Failure, Request};
-use crate::components::{Dialog, Form, Mutation, PageHeader, Unsaved, toast};
+use crate::components::{Dialog, Form, Mutation, PageHeader, Unsaved, toast_warnings};
 use crate::forms::{self, ApiDescription, SchemaForm};
 use crate::lang::t;
 use crate::pages::import::{Import, NumbersField};
@@ -32,7 +32,11 @@ fn BatchForm(description: Arc<ApiDescription>) -> impl IntoView {
     let preview = Callback::new(|()| Request::to("POST", "/api/v1/batch-numbers/preview"));
     let review = move |_| match import.preview() {
         Some(list_preview) if list_preview.numbers > 0 => open.set(true),
-        _ => toast(t("导入预览中还没有有效号码", "The preview shows no valid numbers yet")),
+        _ => toast_warnings(&[t(
+            "导入预览中还没有有效号码",
+            "The preview shows no valid numbers yet",
+        )
+        .to_owned()]),
     };
     let start = move |_| {
         let mut batch = schema_form.document();

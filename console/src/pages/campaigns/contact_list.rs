@@ -43,7 +43,7 @@ pub fn ContactList(
     let required =
         [vec![t("号码", "number").to_owned()], columns.clone()].concat().join(t("、", ", "));
     let other_columns = t(
-        "。姓名等其他列会随结果显示和下载，最多 20 列，每格 200 字。",
+        "。姓名等其他列随结果显示，最多 20 列，每格 200 字。",
         ". Other columns, such as the name, appear in the results: up to 20, with 200 characters per cell.",
     );
     let import = Import::for_numbers();

@@ -24,8 +24,10 @@ pub fn Draft(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
         revision.track();
         has_list.get().then(|| {
             view! {
-                <Section title=t("2. 预检", "2. Dry run")><DryRun id/></Section>
-                {session::has_scope(SCOPE).then(|| view! { <StartButton id campaign/> })}
+                <Section title=t("2. 预检", "2. Dry run")>
+                    <DryRun id/>
+                    {session::has_scope(SCOPE).then(|| view! { <StartButton id campaign/> })}
+                </Section>
             }
         })
     };
@@ -74,7 +76,7 @@ fn StartButton(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
     let title = t("开始呼叫", "Start campaign");
     let question = t("确认开始外呼？号码总数：", "Start calling? Numbers in the contact list: ");
     view! {
-        <div class="call-to-action"><button type="button" on:click=move |_| open.set(true)>{icon("try")}{title}</button></div>
+        <div class="call-to-action start-campaign"><button type="button" on:click=move |_| open.set(true)>{icon("try")}{title}</button></div>
         <Dialog open title>
             <Form mutation submit=title on_submit=start>
                 <p>{question}{move || campaign.get().map(|current| current.progress.total)}</p>

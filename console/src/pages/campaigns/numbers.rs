@@ -27,7 +27,7 @@ pub fn Numbers(id: CampaignId) -> impl IntoView {
         CampaignNumberStatus::ALL.iter().map(|entry| (entry.as_str(), status(entry.as_str()).1));
     let statuses: Vec<_> = std::iter::once(("", t("全部", "All"))).chain(statuses).collect();
     let fields = vec![
-        text("search", t("号码或客户信息", "Number or customer details")),
+        text("search", t("号码或客户信息", "Number or customer")),
         choice("status", t("结果", "Result"), &statuses),
     ];
     let empty_view = || {

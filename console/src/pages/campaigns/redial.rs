@@ -6,7 +6,7 @@ use serde_json::json;
 use super::numbers::status;
 use crate::api::Request;
 use crate::api::types::Campaign;
-use crate::components::{Dialog, Form, FormValues, Load, Mutation, icon, text, toast};
+use crate::components::{Dialog, Form, FormValues, Load, Mutation, icon, text, toast_warnings};
 use crate::lang::t;
 use crate::router;
 
@@ -65,7 +65,9 @@ fn RedialForm(campaign: Campaign) -> impl IntoView {
         let chosen = results.iter().map(|(result, ..)| *result);
         let chosen: Vec<&str> = chosen.filter(|result| values.is_checked(result)).collect();
         if chosen.is_empty() {
-            return toast(t("请至少选择一种结果", "Select at least one result"));
+            return toast_warnings(&[
+                t("请至少选择一种结果", "Select at least one result").to_owned()
+            ]);
         }
         let body = json!({ "name": values.text("name"), "results": chosen });
         mutation.run(Request::<Campaign>::to("POST", &address).json(&body).send(), |draft| {

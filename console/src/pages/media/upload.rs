@@ -11,7 +11,7 @@ use super::{destination, name_taken, warnings};
 use crate::api::operations::upload_media;
 use crate::api::types::Media;
 use crate::api::{Failure, Request};
-use crate::components::{Form, FormValues, Mutation, Tone, badge, checkbox, text, toast};
+use crate::components::{Form, FormValues, Mutation, Tone, badge, checkbox, text, toast_warnings};
 use crate::lang::t;
 use crate::time;
 
@@ -66,7 +66,7 @@ pub fn AudioUpload(
                         state.set(State::Stored(media));
                     }
                     Err(_) if uploads.is_disposed() => {
-                        toast(&format!("{}{name}", t("未能上传：", "Not uploaded: ")));
+                        toast_warnings(&[format!("{}{name}", t("未能上传：", "Not uploaded: "))]);
                     }
                     Err(failure) => state.set(State::Failed(failure)),
                 }
@@ -167,7 +167,7 @@ pub(super) fn RecordingForm(application: Signal<String>, on_save: Callback<()>) 
     let replace = || checkbox("replace", t("替换同名文件", "Replace the existing file")).view(None);
     let save = move |values: FormValues| {
         let Some(bytes) = recorded.get_untracked() else {
-            return toast(t("请先录音", "Record the audio first"));
+            return toast_warnings(&[t("请先录音", "Record the audio first").to_owned()]);
         };
         let now = time::format_datetime(time::now()).replace([' ', ':'], "-");
         let name = values.optional("mediaName").unwrap_or(format!("{now}.wav"));

@@ -42,7 +42,11 @@ pub fn BuiltInVoices() -> impl IntoView {
         <p class="soft">{subtitle}</p>
         {packs.show(move |list| {
             let no_provider_note = (!list.text_to_speech).then(|| view! { <p class="soft">{no_provider}</p> });
-            view! { {no_provider_note}{table(&list.prompt_packs, &columns(), None)} }.into_any()
+            view! {
+                {no_provider_note}
+                <details class="more"><summary>{t("语音包详情", "Voice pack details")}</summary>{table(&list.prompt_packs, &columns(), None)}</details>
+            }
+            .into_any()
         })}
     };
     view! { <Section title=t("内置语音", "Built-in voices")>{content}</Section> }

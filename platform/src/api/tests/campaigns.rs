@@ -139,7 +139,7 @@ async fn a_campaign_is_changed_by_sending_what_was_read() {
     let world = World::open().await;
     let path = format!("{CAMPAIGNS}/{}", create_draft(&world).await);
     let mut definition = world.get(&path).await.body["definition"].clone();
-    definition["endsAt"] = json!("2026-12-24T16:00:00.000000Z");
+    definition["endsAt"] = json!("2099-12-24T16:00:00.000000Z");
     definition["windows"] = json!([{ "days": ["mon"], "from": "09:00", "to": "12:00" }]);
     let put = async |body: &Value| {
         world.request(Method::PUT, &path, &basic(ACCOUNT, TOKEN), body.clone()).await
@@ -155,7 +155,8 @@ async fn a_campaign_is_changed_by_sending_what_was_read() {
     assert_eq!(put(&definition).await.body["definition"], definition);
     upload(&world, Method::PUT, &format!("{path}/numbers"), "number,amount\n13800100001,1").await;
     for verb in ["start", "pause"] {
-        post(&world, &format!("{path}/{verb}"), Value::Null).await;
+        let response = post(&world, &format!("{path}/{verb}"), Value::Null).await;
+        assert_eq!(response.status, StatusCode::OK, "{}", response.text);
     }
     definition["times"] = json!(1);
     let response = put(&definition).await;
