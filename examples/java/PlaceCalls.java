@@ -4,7 +4,9 @@ import java.util.UUID;
 import org.openapitools.client.ApiClient;
 import org.openapitools.client.ApiException;
 import org.openapitools.client.api.ClickToCallApi;
+import org.openapitools.client.api.ClickToCallApi.APICreateConversationRequest;
 import org.openapitools.client.api.VoiceNoticesApi;
+import org.openapitools.client.api.VoiceNoticesApi.APICreateVoiceNoticeRequest;
 import org.openapitools.client.model.ContentType;
 import org.openapitools.client.model.NewConversation;
 import org.openapitools.client.model.NoticeContent;
@@ -12,6 +14,7 @@ import org.openapitools.client.model.NoticeRequest;
 
 /**
  * Sends a voice notification and starts a click-to-call with the client from openapi-generator.
+ * Generate the client with useSingleRequestParameter=true, which adds the request builders.
  * Arguments: the number to notify, the caller and the callee.
  */
 public class PlaceCalls {
@@ -31,8 +34,12 @@ public class PlaceCalls {
                 .times(1)
                 .userdata("订单 42")
                 .addContentsItem(new NoticeContent().type(ContentType.DIGITS).content("123"));
-        // The last argument is the Idempotency-Key. Reuse it when you retry the request.
-        var sent = new VoiceNoticesApi(client).createVoiceNotice(account, notice, UUID.randomUUID().toString());
+        // Reuse the idempotency key when you retry the request.
+        var sent = new VoiceNoticesApi(client).createVoiceNotice(APICreateVoiceNoticeRequest.newBuilder()
+                .accountSid(account)
+                .noticeRequest(notice)
+                .idempotencyKey(UUID.randomUUID().toString())
+                .build());
         // These operations return HTTP 200 even when they fail, so always check statusCode.
         if (!sent.getStatusCode().equals("0")) {
             throw new IllegalStateException(sent.getErrorCode() + " " + sent.getErrorDetail());
@@ -44,7 +51,12 @@ public class PlaceCalls {
                 .caller(args[1])
                 .callee(args[2])
                 .maxDuration(60);
-        var started = new ClickToCallApi(client).createConversation(account, application, call, UUID.randomUUID().toString());
+        var started = new ClickToCallApi(client).createConversation(APICreateConversationRequest.newBuilder()
+                .accountSid(account)
+                .applicationSid(application)
+                .newConversation(call)
+                .idempotencyKey(UUID.randomUUID().toString())
+                .build());
         if (!started.getStatusCode().equals("00000")) {
             throw new IllegalStateException(started.getStatusCode() + " " + started.getStatusMsg());
         }

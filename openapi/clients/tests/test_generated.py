@@ -34,6 +34,7 @@ class Generated(ClientTest):
         sources = list(self.folder.glob("yunling-java/src/main/**/*.java"))
         apis = "".join(file.read_text("utf-8") for file in sources if file.parent.name == "api")
         self.assert_no_operation_skipped(re.findall(r" (\w+)WithHttpInfo\(", apis))
+        self.assertTrue("listCdrs(APIListCdrsRequest " in apis)
 
         libraries = ":".join(["classes", *JAVA_LIBRARIES])
         options = ["-proc:none", "-encoding", "UTF-8", "-cp", libraries, "-d", "classes"]
@@ -57,6 +58,10 @@ class Generated(ClientTest):
         self.execute(NODE_MODULES / ".bin/openapi-typescript", DOCUMENT, "--output", "api.mts")
         types = (self.folder / "api.mts").read_text("utf-8")
         self.assert_no_operation_skipped(re.findall(r'operations\["(\w+)"\]', types))
+        command = [NODE_MODULES / ".bin/openapi-typescript", DOCUMENT, "--output", "optional.mts"]
+        self.execute(*command, "--default-non-nullable=false")
+        optional = (self.folder / "optional.mts").read_text("utf-8")
+        self.assertTrue(types == optional, "a default makes a field required")
 
         (self.folder / "node_modules").symlink_to(NODE_MODULES)
         numbers = ["13800130000", "13800130050", "13800130051"]

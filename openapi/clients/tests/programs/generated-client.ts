@@ -1,4 +1,5 @@
 // Places a notification and a click-to-call with the types from openapi-typescript.
+// It omits `times`, `record` and `ringbackMode`, which have defaults.
 import assert from "node:assert/strict";
 import createClient from "openapi-fetch";
 import type { paths } from "./api.mjs";
@@ -12,13 +13,13 @@ const client = createClient<paths>({
 
 const { data: sent } = await client.POST("/Accounts/{accountSid}/VoiceNotices", {
   params: { path: { accountSid } },
-  body: { appid: applicationSid, to, contents: [{ type: "digits", content: "123" }], times: 1, userdata: "订单 42" },
+  body: { appid: applicationSid, to, contents: [{ type: "digits", content: "123" }], userdata: "订单 42" },
 });
 assert(sent?.statusCode === "0", JSON.stringify(sent));
 
 const { data: started } = await client.POST("/Accounts/{accountSid}/Applications/{applicationSid}/ctc/Conversations", {
   params: { path: { accountSid, applicationSid } },
-  body: { action: "click2call", caller, callee, record: 0, ringbackMode: 0, maxDuration: 60 },
+  body: { action: "click2call", caller, callee, maxDuration: 60 },
 });
 assert(started?.statusCode === "00000", JSON.stringify(started));
 console.log(sent.callid, started.conversationSid);

@@ -7,6 +7,8 @@ use serde_json::{Map, Value};
 const ALSO_ACCEPTS: &str = "x-also-accepts";
 /// Lists the other media types that the server accepts for a request body.
 const OTHER_CONTENT: &str = "x-other-content";
+/// The value that the server uses for an omitted field.
+const DEFAULT: &str = "x-default";
 const FORM: &str = "application/x-www-form-urlencoded";
 
 /// Simplifies every schema and request body in the document.
@@ -17,9 +19,32 @@ pub(super) fn simplify(value: &mut Value) {
             keep_only_reference(schema);
             keep_only_json_body(schema);
             schema.values_mut().for_each(simplify);
+            // openapi-typescript makes a field required if it has a `default`.
+            rename_in_fields(schema, "default", DEFAULT);
         }
         Value::Array(values) => values.iter_mut().for_each(simplify),
         _ => {}
+    }
+}
+
+/// Gives fields their `default` again, for the viewer.
+pub(super) fn restore_defaults(value: &mut Value) {
+    match value {
+        Value::Object(schema) => {
+            rename_in_fields(schema, DEFAULT, "default");
+            schema.values_mut().for_each(restore_defaults);
+        }
+        Value::Array(values) => values.iter_mut().for_each(restore_defaults),
+        _ => {}
+    }
+}
+
+fn rename_in_fields(schema: &mut Map<String, Value>, from: &str, to: &str) {
+    let Some(Value::Object(fields)) = schema.get_mut("properties") else { return };
+    for field in fields.values_mut().filter_map(Value::as_object_mut) {
+        if let Some(value) = field.remove(from) {
+            field.insert(to.to_owned(), value);
+        }
     }
 }
 
@@ -71,6 +96,22 @@ mod tests {
     use super::*;
 
     #[test]
+    fn only_fields_lose_their_default_and_the_viewer_restores_it() {
+        let original = json!({
+            "parameters": [{ "schema": { "default": 50 } }],
+            "responses": { "default": {} },
+            "allOf": [{ "properties": { "times": { "default": 2 } } }],
+        });
+        let mut expected = original.clone();
+        expected["allOf"][0]["properties"]["times"] = json!({ "x-default": 2 });
+        let mut document = original.clone();
+        simplify(&mut document);
+        assert_eq!(document, expected);
+        restore_defaults(&mut document);
+        assert_eq!(document, original);
+    }
+
+    #[test]
     fn only_what_generators_mishandle_is_rewritten() {
         let reference = json!({ "$ref": "#/components/schemas/Lang" });
         let extended = json!({ "allOf": [reference, { "properties": {} }] });
@@ -78,7 +119,7 @@ mod tests {
         let cases = [
             (
                 json!({ "anyOf": [{ "type": "integer", "maximum": 3 }, { "type": "string" }], "default": 2 }),
-                json!({ "type": "integer", "maximum": 3, "default": 2, "x-also-accepts": [{ "type": "string" }] }),
+                json!({ "type": "integer", "maximum": 3, "x-default": 2, "x-also-accepts": [{ "type": "string" }] }),
             ),
             (
                 json!({ "allOf": [reference, { "description": "A" }], "description": "A" }),

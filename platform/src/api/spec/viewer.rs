@@ -7,7 +7,7 @@ use poem::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, VARY};
 use poem::{Endpoint, Request, Response};
 use yunling_domain::Lang;
 
-use super::{chinese, spec};
+use super::{chinese, generators, spec};
 use crate::api::language::user_language;
 
 /// Forbids other hosts and framing.
@@ -48,6 +48,7 @@ pub(in crate::api) fn document() -> impl Endpoint<Output = Response> {
 
 fn document_text(lang: Lang) -> String {
     let mut document = spec();
+    generators::restore_defaults(&mut document);
     if lang == Lang::Zh {
         chinese::translate(&mut document);
     }
