@@ -5,6 +5,7 @@ mod chinese;
 mod errors;
 mod generators;
 mod parameters;
+mod summaries;
 mod viewer;
 
 use std::sync::LazyLock;
@@ -16,6 +17,7 @@ use serde_json::{Map, Value, json};
 use yunling_domain::error_code;
 
 pub(super) use self::errors::page as errors_page;
+pub(super) use self::summaries::operation_summary;
 pub(super) use self::viewer::{
     copy_script as docs_script, document as viewer_document, page as viewer_page,
     script as viewer_script, style as docs_style,

@@ -185,3 +185,61 @@ async fn the_operator_sees_database_disk_and_configuration() {
     assert!(disk["free"].as_u64().unwrap() <= disk["total"].as_u64().unwrap(), "{disk}");
     assert_eq!(response.body["callsNow"], 0);
 }
+
+#[tokio::test]
+async fn audit_log_shows_and_finds_display_names() {
+    let world = World::open().await;
+    let (own, other) = (basic(ACCOUNT, TOKEN), basic(OTHER, OTHER_TOKEN));
+    let new_key = json!({ "label": "CRM 系统", "scopes": ["settings:write"] });
+    let key = world.request(Method::POST, "/api/v1/api-keys", &own, new_key).await.body;
+    let with_key = basic(ACCOUNT, key["key"].as_str().unwrap());
+    let path = "/api/v1/agents/7001";
+    for (authorization, name) in [(&with_key, "Sales"), (&own, "售后 VIP"), (&other, "Foreign")] {
+        let agent = json!({ "number": "7001", "name": name });
+        let saved = world.request(Method::PUT, path, authorization, agent).await;
+        assert!(saved.status.is_success(), "{}", saved.text);
+    }
+    let names = async |query: &str| -> Value {
+        let page = world.get(&format!("/api/v1/audit?{query}")).await.body;
+        let entries = page["entries"].as_array().unwrap().iter();
+        entries.map(|entry| json!([entry["whoName"], entry["objectName"]])).collect()
+    };
+    let both = json!([[null, "售后 VIP"], ["CRM 系统", "售后 VIP"]]);
+    assert_eq!(names("objectName=vip").await, both);
+    assert_eq!(names("objectName=/7001").await, both);
+    assert_eq!(names("who=crm").await, json!([["CRM 系统", "售后 VIP"]]));
+    for query in ["objectName=Foreign", "objectName=%25", "who=%25"] {
+        assert_eq!(names(query).await, json!([]), "{query}");
+    }
+
+    world.request(Method::DELETE, path, &own, Value::Null).await;
+    assert_eq!(names("action=resource.delete&objectName=vip").await, json!([[null, "售后 VIP"]]));
+    let key_path = format!("/api/v1/api-keys/{}", key["id"].as_str().unwrap());
+    world.request(Method::DELETE, &key_path, &own, Value::Null).await;
+    assert_eq!(names("action=api_key.revoke").await, json!([[null, "CRM 系统"]]));
+}
+
+#[tokio::test]
+async fn request_log_names_the_operation_and_the_key() {
+    let world = World::open().await;
+    tokio::spawn(request_log::run_writer(world.app.clone()));
+    let (own, new_key) =
+        (basic(ACCOUNT, TOKEN), json!({ "label": "CRM", "scopes": ["calls:read"] }));
+    let key = world.request(Method::POST, "/api/v1/api-keys", &own, new_key).await.body;
+    let with_key = basic(ACCOUNT, key["key"].as_str().unwrap());
+    world.request(Method::POST, &notices_path(), &with_key, sample()).await;
+    assert_eq!(wait_for_log(&world, "path=/Accounts/", 1).await[0]["credentialName"], "CRM");
+    let headers = [("authorization", own.as_bytes()), ("accept-language", &b"zh"[..])];
+    let page =
+        world.send(Method::GET, "/api/v1/requests?path=/Accounts/", &headers, Vec::new()).await;
+    assert_eq!(page.body["requests"][0]["summary"], "发送语音通知");
+}
+
+#[tokio::test]
+async fn audit_log_shows_the_conditions_of_an_export() {
+    let world = World::open().await;
+    let order = json!({ "format": "csv", "conditions": { "callType": "inbound" } });
+    world.request(Method::POST, "/api/v1/cdr-exports", &basic(ACCOUNT, TOKEN), order.clone()).await;
+    let page = world.get("/api/v1/audit?action=cdr_export").await.body;
+    assert_eq!(page["entries"][0]["detail"]["conditions"], order["conditions"]);
+}

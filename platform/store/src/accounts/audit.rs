@@ -1,11 +1,12 @@
 //! The audit log.
 use sea_orm::ActiveValue::{NotSet, Set};
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select,
+    ColumnTrait, Condition, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
 };
 use serde_json::Value;
 use yunling_domain::{AccountId, Micros};
 
+use super::display_names::{self, ACTOR_OBJECT, actor_object, name_contains};
 use crate::db::compare;
 use crate::entity::accounts::audit::{ActiveModel, Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, StoreError, TimeRange};
@@ -25,7 +26,7 @@ pub struct AuditEntry {
     pub action: String,
     /// For example, `application/demo`.
     pub object: String,
-    /// The change itself, without secrets.
+    /// The change itself, without secrets. Its `name` names the object after its deletion.
     pub detail: Value,
 }
 
@@ -63,17 +64,23 @@ pub struct StoredAuditEntry {
     /// Increases with time.
     pub id: i64,
     pub entry: AuditEntry,
+    /// The actor's display name, if the actor belongs to the entry's account.
+    pub actor_name: Option<String>,
+    /// The object's current display name, or else the recorded one.
+    pub object_name: Option<String>,
 }
 
 /// Selects entries to list. All conditions must match.
 #[derive(Debug, Clone, Default)]
 pub struct AuditFilter {
-    /// A substring of the actor.
+    /// A substring of the actor or their display name.
     pub actor: Option<String>,
     /// An action prefix.
     pub action: Option<String>,
     /// An object prefix.
     pub object: Option<String>,
+    /// A substring of the object or its display name.
+    pub object_name: Option<String>,
     pub at: TimeRange,
 }
 
@@ -102,20 +109,34 @@ pub async fn search(
     filter: &AuditFilter,
     page: &PageRequest,
 ) -> Result<Page<StoredAuditEntry>, StoreError> {
-    let account_rows = Entity::find().filter(Column::Account.eq(account.as_str()));
-    read(connection, account_rows, filter, page).await
+    read(connection, Some(account), filter, page).await
 }
 
 async fn read(
     connection: &impl ConnectionTrait,
-    base: Select<Entity>,
+    account: Option<&AccountId>,
     filter: &AuditFilter,
     page: &PageRequest,
 ) -> Result<Page<StoredAuditEntry>, StoreError> {
-    let mut find = base.filter(compare::within(Column::At, filter.at));
+    let mut find = Entity::find().filter(compare::within(Column::At, filter.at));
+    if let Some(account) = account {
+        find = find.filter(Column::Account.eq(account.as_str()));
+    }
     let backend = connection.get_database_backend();
     if let Some(actor) = &filter.actor {
-        find = find.filter(compare::contains(backend, Column::Who, actor));
+        find = find.filter(
+            Condition::any()
+                .add(compare::contains(backend, Column::Who, actor))
+                .add(name_contains(backend, account, ACTOR_OBJECT, actor)),
+        );
+    }
+    if let Some(name) = &filter.object_name {
+        find = find.filter(
+            Condition::any()
+                .add(compare::contains(backend, Column::Object, name))
+                .add(compare::expression_contains(backend, "detail ->> 'name'", name))
+                .add(name_contains(backend, account, "object", name)),
+        );
     }
     if let Some(action) = &filter.action {
         find = find.filter(compare::starts_with(backend, Column::Action, action));
@@ -135,15 +156,24 @@ async fn read(
         .await?;
     let page =
         Page::from_rows(rows, page, |row| Cursor { at: Micros(row.at), id: row.id.to_string() });
-    let rows = page.rows.into_iter().map(|row| StoredAuditEntry { id: row.id, entry: row.into() });
+    let objects =
+        page.rows.iter().flat_map(|row| [actor_object(&row.who), row.object.clone()]).collect();
+    let names = display_names::find(connection, account, objects).await?;
+    let rows = page.rows.into_iter().map(|row| {
+        let name = |object: String| names.get(&(row.account.clone(), object)).cloned();
+        let recorded_name = row.detail["name"].as_str().map(str::to_owned);
+        let actor_name = name(actor_object(&row.who));
+        let object_name = name(row.object.clone()).or(recorded_name);
+        StoredAuditEntry { id: row.id, entry: row.into(), actor_name, object_name }
+    });
     Ok(Page { rows: rows.collect(), next: page.next })
 }
 
 /// Cross-tenant operations.
 pub mod cross_tenant {
-    use sea_orm::{ConnectionTrait, EntityTrait};
+    use sea_orm::ConnectionTrait;
 
-    use super::{AuditFilter, Entity, StoredAuditEntry, read};
+    use super::{AuditFilter, StoredAuditEntry, read};
     use crate::{Page, PageRequest, StoreError};
 
     /// Lists the matching entries of all accounts and of the platform, newest first.
@@ -155,6 +185,6 @@ pub mod cross_tenant {
         filter: &AuditFilter,
         page: &PageRequest,
     ) -> Result<Page<StoredAuditEntry>, StoreError> {
-        read(connection, Entity::find(), filter, page).await
+        read(connection, None, filter, page).await
     }
 }

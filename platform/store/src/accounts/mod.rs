@@ -3,6 +3,7 @@
 pub mod audit;
 pub mod credentials;
 pub mod deleted_accounts;
+pub mod display_names;
 pub mod emails;
 pub mod invitations;
 pub mod sessions;

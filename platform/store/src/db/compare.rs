@@ -47,17 +47,22 @@ pub(crate) fn keys_in_account<'k, C: ColumnTrait>(
 
 /// Matches rows whose column starts with `text`. Both databases ignore case for ASCII only.
 pub(crate) fn starts_with(backend: DbBackend, column: impl ColumnTrait, text: &str) -> SimpleExpr {
-    like(backend, column.as_str(), format!("{}%", escape_like(text)))
+    like(backend, &format!("\"{}\"", column.as_str()), format!("{}%", escape_like(text)))
 }
 
 /// Matches rows whose column contains `text`, ignoring ASCII case.
 pub(crate) fn contains(backend: DbBackend, column: impl ColumnTrait, text: &str) -> SimpleExpr {
-    like(backend, column.as_str(), format!("%{}%", escape_like(text)))
+    expression_contains(backend, &format!("\"{}\"", column.as_str()), text)
 }
 
-fn like(backend: DbBackend, column: &str, pattern: String) -> SimpleExpr {
+/// Like [`contains`], for an SQL expression.
+pub(crate) fn expression_contains(backend: DbBackend, sql: &str, text: &str) -> SimpleExpr {
+    like(backend, sql, format!("%{}%", escape_like(text)))
+}
+
+fn like(backend: DbBackend, sql: &str, pattern: String) -> SimpleExpr {
     let collation = if backend == DbBackend::Postgres { " COLLATE \"C\"" } else { "" };
-    Expr::cust(format!("lower(\"{column}\"{collation})")).like(LikeExpr::new(pattern).escape('!'))
+    Expr::cust(format!("lower(({sql}){collation})")).like(LikeExpr::new(pattern).escape('!'))
 }
 
 /// Lower-cases `text` and escapes it for a `LIKE` pattern.

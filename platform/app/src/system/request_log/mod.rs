@@ -13,6 +13,7 @@ use parking_lot::Mutex;
 use tokio::sync::mpsc;
 pub use writer::{expire, run_writer};
 use yunling_domain::Micros;
+use yunling_store::accounts::display_names;
 use yunling_store::requests::api_requests;
 use yunling_store::requests::api_requests::{ApiRequest, ApiRequestFilter, MAX_SCANNED_ROWS};
 use yunling_store::{Page, PageRequest};
@@ -73,7 +74,8 @@ fn count_dropped(reason: &'static str, count: u64) {
 }
 
 /// Returns one page of the account's logged requests that match the filter, newest first. Each page
-/// scans a limited number of rows, so a short or empty page may still have a next one.
+/// scans a limited number of rows, so a short or empty page may still have a next one. A request
+/// that used an API key comes with the key's label.
 ///
 /// # Errors
 /// `BAD_PARAMETER` for an invalid cursor.
@@ -82,7 +84,14 @@ pub async fn list(
     principal: &Granted<ReadAudit>,
     filter: &ApiRequestFilter,
     page: &PageRequest,
-) -> Result<Page<ApiRequest>, AppError> {
+) -> Result<Page<(ApiRequest, Option<String>)>, AppError> {
     let (reader, account) = (app.store().reader(), principal.account());
-    Ok(api_requests::list(reader, account, filter, page, MAX_SCANNED_ROWS).await?)
+    let found = api_requests::list(reader, account, filter, page, MAX_SCANNED_ROWS).await?;
+    let ids: Vec<&str> = found.rows.iter().filter_map(|row| row.credential.as_deref()).collect();
+    let labels = display_names::of_api_keys(reader, account, &ids).await?;
+    let rows = found.rows.into_iter().map(|request| {
+        let label = request.credential.as_ref().and_then(|id| labels.get(id)).cloned();
+        (request, label)
+    });
+    Ok(Page { rows: rows.collect(), next: found.next })
 }

@@ -13,6 +13,7 @@ use yunling_store::Page;
 use yunling_store::accounts::audit::{AuditFilter, StoredAuditEntry};
 
 use crate::api::admin::Problem;
+use crate::api::admin::cdrs::conditions::filter_to_json;
 use crate::api::admin::conventions::principal::{OperatorPrincipal, ScopedPrincipal};
 use crate::api::admin::conventions::query::{format_time, parse_page, parse_time_range};
 use crate::api::tags::Tags;
@@ -28,10 +29,14 @@ struct AuditEntry {
     account_sid: Option<String>,
     /// The actor: a credential, user or file set.
     who: String,
+    /// The name of the user, agent or API key, if it belongs to the account.
+    who_name: Option<String>,
     /// The action, such as `api_key.mint` or `resource.update`.
     action: String,
     /// The changed object, such as `application/demo`.
     object: String,
+    /// The object's display name, if it has one.
+    object_name: Option<String>,
     /// Details of the change, without secrets.
     detail: Any<Value>,
 }
@@ -48,14 +53,20 @@ struct AuditPage {
 
 impl AuditEntry {
     fn new(row: StoredAuditEntry) -> Self {
-        let entry = row.entry;
+        let mut entry = row.entry;
+        // An export's stored filter has internal field names.
+        if let Ok(filter) = serde_json::from_value(entry.detail["filter"].clone()) {
+            entry.detail["conditions"] = filter_to_json(&filter);
+        }
         Self {
             id: row.id.to_string(),
             at: format_time(entry.at),
             account_sid: None,
             who: entry.actor,
+            who_name: row.actor_name,
             action: entry.action,
             object: entry.object,
+            object_name: row.object_name,
             detail: Any(entry.detail),
         }
     }
@@ -89,7 +100,7 @@ impl AuditApi {
         &self,
         principal: ScopedPrincipal<ReadAudit>,
         app: Data<&App>,
-        /// Filter by part of the actor's name.
+        /// Filter by part of `who` or `whoName`.
         who: Query<Option<String>>,
         /// Filter by action prefix. `api_key` matches `api_key.mint` and `api_key.revoke`.
         action: Query<Option<String>>,
@@ -103,9 +114,18 @@ impl AuditApi {
         limit: Query<Option<u32>>,
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
+        /// Filter by part of `object` or `objectName`.
+        #[oai(name = "objectName")]
+        object_name: Query<Option<String>>,
     ) -> Result<Json<AuditPage>, Problem> {
         let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
-        let filter = AuditFilter { actor: who.0, action: action.0, object: object.0, at: range };
+        let filter = AuditFilter {
+            actor: who.0,
+            action: action.0,
+            object: object.0,
+            object_name: object_name.0,
+            at: range,
+        };
         let page = parse_page(limit.0, cursor.0.as_deref())?;
         let entries = system::list_audit(&app, &principal.0, &filter, &page).await?;
         Ok(Json(AuditPage::new(entries, AuditEntry::new)))
@@ -129,7 +149,7 @@ impl AuditApi {
         /// Filter by account.
         #[oai(name = "accountSid")]
         account_sid: Query<Option<String>>,
-        /// Filter by part of the actor's name.
+        /// Filter by part of `who` or `whoName`.
         who: Query<Option<String>>,
         /// Filter by action prefix.
         action: Query<Option<String>>,
@@ -143,9 +163,18 @@ impl AuditApi {
         limit: Query<Option<u32>>,
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
+        /// Filter by part of `object` or `objectName`.
+        #[oai(name = "objectName")]
+        object_name: Query<Option<String>>,
     ) -> Result<Json<AuditPage>, Problem> {
         let range = parse_time_range(since.0.as_deref(), until.0.as_deref())?;
-        let filter = AuditFilter { actor: who.0, action: action.0, object: object.0, at: range };
+        let filter = AuditFilter {
+            actor: who.0,
+            action: action.0,
+            object: object.0,
+            object_name: object_name.0,
+            at: range,
+        };
         let page = parse_page(limit.0, cursor.0.as_deref())?;
         let account = account_sid.0.map(AccountId::new);
         let entries =

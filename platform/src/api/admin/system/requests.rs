@@ -12,6 +12,8 @@ use yunling_store::requests::api_requests::{ApiRequest, ApiRequestFilter};
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::query::{format_time, parse_page, parse_time_range};
+use crate::api::language::request_language;
+use crate::api::spec::operation_summary;
 use crate::api::tags::Tags;
 
 /// A logged request and its response. Passwords, tokens, codes and files are removed.
@@ -33,6 +35,10 @@ struct LoggedRequest {
     latency_ms: u32,
     /// The credential used. Absent if it was invalid.
     credential: Option<String>,
+    /// The label of the API key, if the request used one.
+    credential_name: Option<String>,
+    /// The operation's summary in this reference, in the language of `Accept-Language`.
+    summary: Option<String>,
     /// The client's IP address.
     address: String,
     /// The `requestid` or `conversationSid` returned, which identifies the timeline.
@@ -53,9 +59,12 @@ struct LoggedRequestPage {
     next_cursor: Option<String>,
 }
 
-impl From<ApiRequest> for LoggedRequest {
-    fn from(request: ApiRequest) -> Self {
+impl LoggedRequest {
+    fn new((request, credential_name): (ApiRequest, Option<String>)) -> Self {
         Self {
+            summary: operation_summary(&request.method, &request.path, request_language())
+                .map(str::to_owned),
+            credential_name,
             id: request.id,
             at: format_time(request.at),
             method: request.method,
@@ -127,7 +136,7 @@ impl RequestsApi {
         let page = parse_page(limit.0, cursor.0.as_deref())?;
         let requests = request_log::list(&app, &principal.0, &filter, &page).await?;
         Ok(Json(LoggedRequestPage {
-            requests: requests.rows.into_iter().map(LoggedRequest::from).collect(),
+            requests: requests.rows.into_iter().map(LoggedRequest::new).collect(),
             next_cursor: requests.next.map(|cursor| cursor.encode()),
         }))
     }
