@@ -124,7 +124,7 @@ impl Hotline {
         }
         if let Some(schedule) = &references.schedule {
             let reason = welcome + self.t("现在是非工作时间。", "We are closed now. ");
-            flow.voicemail("closed", self.t("下班留言", "Closed voicemail"), &reason);
+            flow.voicemail("closed", self.t("下班留言", "After hours"), &reason);
             let hours = json!({ "schedule": schedule, "open": "main", "closed": "closed" });
             flow.add("hours", self.t("是否工作时间", "Open or closed"), "hours", hours);
         }
@@ -204,7 +204,7 @@ impl Builder<'_> {
             self.menu(&name, &title, String::new(), options);
             name
         } else {
-            self.voicemail("message", hotline.t("客户留言", "Leave a message"), "");
+            self.voicemail("message", hotline.t("客户留言", "Take message"), "");
             "message".to_owned()
         }
     }

@@ -96,7 +96,7 @@ export default async ({ api, operator, open, signIn, go, axe, picture }) => {
   await page.getByLabel("演示环境").selectOption({ label: "以旧换新" });
   await button("模拟来电").click();
   await page.getByText("热线已开通").waitFor({ timeout: 60_000 });
-  await page.getByRole("definition").getByText("售前咨询").waitFor();
+  for (const fact of ["售前咨询", "排队放弃"]) await page.locator("dd").getByText(fact).waitFor();
   await axe(page, "test call");
   await picture(page, "hotline-called");
   await page.getByRole("link", { name: "查看通话过程" }).click();

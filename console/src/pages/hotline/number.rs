@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use serde_json::json;
+use yunling_console_pure::fields::split_problem;
 use yunling_console_pure::national;
 
 use super::state::{Account, Item};
@@ -73,10 +74,22 @@ fn NumberForm(guide: Guide) -> impl IntoView {
             let (key, name, to) =
                 (values.text("key"), choices.hotline.title, json!({ "flow": choices.flow }));
             if key == NEW {
-                let number = values.text("number");
+                // The key must be in the form in which the server stores the number.
+                let number = national(&values.text("number").replace([' ', '-', '(', ')'], ""));
                 let document = json!({ "number": number, "name": name, "application": choices.application, "to": to });
-                // Not `numbers.put`, which would take over a number that is typed again.
-                return numbers.create(&number, &document).await;
+                return numbers.create(&number, &document).await.map_err(|failure| {
+                    if failure.has_code("already_exists") {
+                        return invalid(
+                            "number",
+                            t(
+                                "本账号已有这个号码，请直接选择。",
+                                "The account already has this number. Select it instead.",
+                            ),
+                        );
+                    }
+                    let message = failure.message();
+                    invalid("number", split_problem(&message).map_or(&message, |(_, cause)| cause))
+                });
             }
             let stored = numbers
                 .get(&key)

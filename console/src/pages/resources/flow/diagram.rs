@@ -150,7 +150,7 @@ fn Node(
         };
         view! {
             <svg x="10" y="9" width="16" height="16">{icon(icon_name)}</svg>
-            <text class="name" x="32" y="22">{clip(flow::step_title(&document, &step_name), NODE_WIDTH - 44.0)}</text>
+            <text class="name" x="32" y="22">{clip(flow::step_title(&document, &step_name), NODE_WIDTH - 56.0)}</text>
             <text x="11" y="41">{clip(&labels::summary(step), NODE_WIDTH - 16.0)}</text>
         }
     };
