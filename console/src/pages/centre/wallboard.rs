@@ -23,7 +23,7 @@ use crate::{labels, router, session, time};
 
 /// More would push the agents off the screen.
 const MAX_CALLERS: usize = 10;
-/// Older data is marked as out of date, because nobody reloads a wall.
+/// Older data is marked as out of date, because a wall display is unattended.
 const STALE_MS: f64 = 10_000.0;
 
 /// State that outlives the rows, which are redrawn on every change.
@@ -75,7 +75,7 @@ pub fn WallboardPage() -> impl IntoView {
         ));
         view! {
             <div class="figures five">
-                {live_figures(&board)}{answer_rate}
+                {live_stats(&board)}{answer_rate}
                 <ServiceLevelCard today=report.get().map(|report| report.total)/>
             </div>
             <Section title=t("队列", "Queues")>{queues}</Section>
@@ -132,7 +132,7 @@ fn can_supervise() -> bool {
     session::me().is_some_and(|me| matches!(me.role, Role::Owner | Role::Admin | Role::Supervisor))
 }
 
-fn live_figures(board: &Wallboard) -> AnyView {
+fn live_stats(board: &Wallboard) -> AnyView {
     let waiting: u64 = board.queues.iter().map(|item| item.waiting).sum();
     let max_wait = longest_wait(&board.queues);
     let [ready, paused, talking, wrap_up] =

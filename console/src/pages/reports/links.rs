@@ -1,4 +1,4 @@
-//! Links from report figures to the calls that they count.
+//! Links from report counts to their calls.
 
 use leptos::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Inbound calls that reached nobody, until someone calls back or marks them as handled.
+//! Inbound calls that no person answered, until someone calls back or marks them as handled.
 
 use leptos::prelude::*;
 use serde_json::json;

@@ -24,7 +24,7 @@ pub fn TodayPage() -> impl IntoView {
     let calls = load(get_inbound_report).poll(10);
     let missed = load(|| list_missed_calls().param("limit", "1")).poll(30);
     let voicemail = load(|| list_voicemails().param("limit", "1")).poll(30);
-    let figures = move || {
+    let stats = move || {
         let count =
             |count: Option<i64>| count.map_or_else(|| "—".to_owned(), |count| count.to_string());
         view! {
@@ -42,7 +42,7 @@ pub fn TodayPage() -> impl IntoView {
         <PageHeader title=t("今日队列", "Today's queues")>
             <ButtonLink to="/wallboard" icon="wall" label=t("打开监控大屏", "Open the wallboard")/>
         </PageHeader>
-        <div class="figures">{figures}</div>
+        <div class="figures">{stats}</div>
         <Section title=t("队列", "Queues")>{rows}</Section>
         <Section title=t("每小时呼入", "Inbound calls per hour")>{chart}</Section>
     }
@@ -87,7 +87,7 @@ pub fn longest_wait(queues: &[QueueState]) -> AnyView {
     first.map_or_else(|| "—".into_any(), |since| time::elapsed(since))
 }
 
-/// Each queue's live state, and its figures for today once `report` has arrived.
+/// Each queue's live state, and its counts for today once `report` has arrived.
 pub fn queue_table(queues: &[QueueState], report: Option<QueueReport>) -> AnyView {
     if queues.is_empty() {
         let advice = t(

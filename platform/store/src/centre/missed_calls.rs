@@ -1,4 +1,4 @@
-//! Inbound calls that reached nobody, and their follow-up. Whether the customer has been reached
+//! Inbound calls that no person answered, and their follow-up. Whether the customer has been reached
 //! since is derived when reading, so ending a call writes nothing here.
 
 use std::ops::Range;

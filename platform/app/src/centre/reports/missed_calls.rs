@@ -1,4 +1,4 @@
-//! The missed-call list: inbound calls that reached nobody, until someone follows them up.
+//! The missed-call list: inbound calls that no person answered, until someone follows them up.
 
 use serde_json::{Map, json};
 use yunling_domain::centre::operation::Params;

@@ -29,7 +29,7 @@ enum MissedCallState {
     Handled,
 }
 
-/// An inbound call that reached nobody.
+/// A missed inbound call.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct MissedCall {
@@ -113,7 +113,7 @@ pub(crate) struct MissedCallsApi;
 impl MissedCallsApi {
     /// List missed calls
     ///
-    /// Returns the inbound calls of up to 31 days that reached nobody, newest first. Requires the
+    /// Returns the missed inbound calls of up to 31 days, newest first. Requires the
     /// `calls:read` scope.
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     #[oai(
