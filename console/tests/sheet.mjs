@@ -46,7 +46,7 @@ const enterDocument = async (given) => {
   const group = (path) => `[data-field="${path}"]`;
   const row = (path, n) => `${group(path)} > .items > li:nth-child(${n + 1})`;
   const addButton = (path) => `${group(path)} > header > button:not(.away)`;
-  const KEY = "> .key :is(input, select)";
+  const KEY = "> .row-key :is(input, select)";
   const redraw = () => new Promise((done) => setTimeout(done));
   const find = async (selector, isReady = () => true) => {
     for (const end = Date.now() + 20_000; Date.now() < end; await redraw()) {

@@ -48,7 +48,7 @@ pub fn with_labels(
     is_english: bool,
     label: &dyn Fn(&str) -> Option<String>,
 ) -> String {
-    let is_word = |ch: char| ch.is_ascii_alphanumeric() || "_=`{}./@".contains(ch);
+    let is_word = |ch: char| ch.is_ascii_alphanumeric() || "_-=`{}./@".contains(ch);
     let (mut text, mut rest) = (String::new(), message);
     while let Some(start) = rest.find(is_word) {
         text += &rest[..start];

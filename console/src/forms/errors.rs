@@ -38,10 +38,23 @@ impl SchemaForm {
                 let spec = schemas.iter().rev().find_map(|schema| specs::find(schema, name))?;
                 Some(spec.label().to_owned())
             });
-            let text = text.replace(t("缺少字段", "missing field"), t("请填写", "Fill in"));
+            let text = self
+                .with_names(text)
+                .replace(t("缺少字段", "missing field"), t("请填写", "Fill in"));
             if path == field { text } else { format!("{label}{}{text}", t("：", ": ")) }
         });
         lines.collect::<Vec<_>>().join("\n")
+    }
+
+    /// Names the queues and flows that a routing loop lists by identifier. Tracked.
+    fn with_names(self, text: String) -> String {
+        if !text.starts_with(t("路由形成循环", "routing loop")) {
+            return text;
+        }
+        let names = [self.options("queues"), self.options("flows"), self.steps()].concat();
+        with_labels(&text, false, &|word| {
+            names.iter().find(|(key, _)| key == word).map(|(_, name)| name.clone())
+        })
     }
 
     /// The validation or API error for the field at a pointer, tracked.

@@ -136,7 +136,7 @@ fn key_field(row: Row, spec: &'static FieldSpec) -> AnyView {
         Widget::Example(example) => row.input(name, example, |_, text| text.to_owned()),
         _ => row.input(name, "", |_, text| text.to_owned()),
     };
-    view! { <div class="field key"><label><span class="required">{spec.label()}</span>{input}</label>{error}</div> }
+    view! { <div class="field row-key"><label><span class="required">{spec.label()}</span>{input}</label>{error}</div> }
         .into_any()
 }
 

@@ -15,10 +15,11 @@ mod summary;
 use std::sync::{Arc, OnceLock};
 
 use leptos::prelude::*;
+pub use references::DocumentAccount;
 use references::ReferenceList;
 use serde::Deserialize;
 use serde_json::{Map, Value};
-pub use specs::{content_label, field_label, labels, value_label};
+pub use specs::{content_label, field_label, labels};
 pub use summary::ChangeTable;
 use yunling_console_pure as pure;
 

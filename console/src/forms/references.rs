@@ -28,6 +28,10 @@ pub(super) struct ReferenceItem {
     pub(super) document: Value,
 }
 
+/// A context that names the document's account, if it is not the current one.
+#[derive(Clone)]
+pub struct DocumentAccount(pub String);
+
 fn can_list(collection: &str) -> bool {
     untrack(|| match collection {
         "trunk-documents" | "accounts" => session::is_operator(),
@@ -52,8 +56,15 @@ impl SchemaForm {
         });
         cached.unwrap_or_else(|| {
             let limit = if collection == "users" { "" } else { "500" };
-            let make_request =
-                move || Request::to("GET", &format!("/api/v1/{collection}")).param("limit", limit);
+            let account = use_context::<DocumentAccount>();
+            let make_request = move || {
+                let request = Request::to("GET", &format!("/api/v1/{collection}"));
+                let request = request.param("limit", limit);
+                match &account {
+                    Some(DocumentAccount(account)) => request.in_account(account),
+                    None => request,
+                }
+            };
             let list = self.owner.get_value().with(|| untrack(|| load(make_request)));
             self.reference_lists.update_value(|lists| lists.push((collection, list)));
             list

@@ -45,6 +45,13 @@ export default async ({ go, operator, open, signIn, picture }) => {
   await page.getByRole("heading", { name: "01080001005" }).waitFor();
   await picture(page, "operator-number-lent");
 
+  await go(page, "显示号码");
+  await page.getByRole("link", { name: "新建" }).first().click();
+  await page.getByLabel("号码", { exact: true }).fill("010-8000 1006");
+  await page.getByLabel("线路 1").selectOption("carrier-a");
+  await page.getByRole("button", { name: "新建" }).click();
+  await page.getByRole("heading", { name: "01080001006" }).waitFor();
+
   // Deleting the account requires its name, and switches the operator out of it.
   await page.goto(accountPage);
   await page.getByRole("button", { name: "删除账号" }).click();

@@ -35,6 +35,13 @@ export default async ({ go, open, signIn, picture }) => {
   const there = new Date(Date.parse(at) + 6 * 3_600_000).toISOString();
   assert.equal(shown, there.slice(0, 19).replace("T", " "));
 
+  // An agent can be linked to a user who has not yet accepted.
+  await page.goto("/agents/~new");
+  await page.getByLabel("坐席工号").fill("2001");
+  await page.getByLabel("关联用户").selectOption("shop@example.com");
+  await page.getByRole("button", { name: "新建" }).click();
+  await page.getByRole("heading", { name: "2001" }).waitFor();
+
   await place.getByRole("button", { name: "离开" }).click();
   await page.getByRole("heading", { name: "子账号", level: 1 }).waitFor();
   assert.equal(await place.count(), 0);

@@ -1,6 +1,6 @@
 // A Chinese user makes mistakes. Each error is explained in Chinese, without HTTP internals.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { downloadXlsx } from "../xlsx.mjs";
 
 // Two English words in a row. Identifiers, lists of them and commands do not match.
 const ENGLISH = /(?<![\w./-])(?!yunling )[A-Za-z][a-z]+ [a-z]{2,}(?![\w./-])|If-(None-)?Match|\/api\/v1/;
@@ -52,7 +52,7 @@ export default async ({ go, api, application, open, owner, signIn, reveal, pictu
   await shows("upload", "不支持此文件（PDF 文档）");
 
   await page.goto("/queues/~new");
-  await field("title").fill((await api("/api/v1/queues/support")).document.title);
+  await field("title").fill((await api("/api/v1/queues/support")).document.title ?? "support");
   await button("新建").click();
   await shows("duplicate", "该名称已被使用");
   await field("title").fill("投诉");
@@ -63,7 +63,7 @@ export default async ({ go, api, application, open, owner, signIn, reveal, pictu
   await field("name").fill("");
   await button("添加", page.getByRole("group", { name: "排队播报" })).click();
   await button("新建").click();
-  await shows("missing-field", /^排队播报 1：请填写“播放”$/);
+  await shows("missing-field", /^排队播报 1：请填写“提示音”$/);
 
   await page.goto("/agents/1003");
   await field("phone").selectOption("普通电话");
@@ -97,9 +97,8 @@ export default async ({ go, api, application, open, owner, signIn, reveal, pictu
   await shows("rows", "应为以元为单位");
   await button("上传").click();
   await shows("dry-run", "号码在该账号的免打扰名单中");
-  const download = page.waitForEvent("download");
-  await button("下载导入失败的行").click();
-  const rejected = readFileSync(await (await download).path(), "utf8");
-  assert.match(rejected, /1380010,4,不是有效的电话号码.*\r\n13800100002,十二,.*应为以元为单位/);
+  const { sheets } = await downloadXlsx(button("下载导入失败的行"));
+  const rejected = Object.values(sheets)[0].join("\n");
+  assert.match(rejected, /1380010,4,不是有效的电话号码.*\n13800100002,十二,.*应为以元为单位/);
   assert.doesNotMatch(rejected, ENGLISH);
 };

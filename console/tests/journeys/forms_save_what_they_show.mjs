@@ -53,7 +53,7 @@ const byHand = async ({ api, go, open, signIn, picture }) => {
 
   await page.goto("/agents/~new");
   await field("number").fill("2001");
-  const [skills, levels] = [group("技能").locator(".key :is(select, input)"), group("技能").getByLabel("熟练度")];
+  const [skills, levels] = [group("技能").locator(".row-key :is(select, input)"), group("技能").getByLabel("熟练度")];
   for (const [n, [name, level]] of [["support", "2"], ["sales", "3"], ["sales", "7"]].entries()) {
     await add(group("技能"));
     assert.deepEqual([await skills.nth(n).inputValue(), await levels.nth(n).inputValue()], ["", "1"]);

@@ -36,8 +36,9 @@ export default async ({ go, application, open, signIn, until, picture }) => {
 
   await page.getByRole("button", { name: "删除" }).click();
   await page.getByRole("dialog", { name: "删除" }).getByRole("button", { name: "删除" }).click();
-  await page.locator("a.row").first().waitFor();
-  assert.deepEqual(await page.locator("a.row").allInnerTexts(), ["1001", "1002", "1003"]);
+  const numbers = page.getByRole("link", { name: /^\d+$/ });
+  await numbers.first().waitFor();
+  assert.deepEqual(await numbers.allInnerTexts(), ["1001", "1002", "1003"]);
 
   // A file makes one too: that of the first, under another number.
   await page.getByRole("link", { name: "新建" }).first().click();

@@ -52,6 +52,17 @@ export default async ({ api, axe, open, signIn, picture }) => {
   await press("预览并保存");
   await press("保存", dialog);
   await dialog.getByText("该名称已被使用").waitFor();
+  await press("返回", dialog);
+
+  // Two queues that send callers to each other are named in the refusal.
+  const { document } = await api(`/api/v1${queue}`);
+  await api(`/api/v1${queue}`, { method: "PUT", body: { ...document, when_nobody: { queue: page.url().split("/").at(-1) } } });
+  await page.getByLabel("无人值班时转到").selectOption("队列");
+  await page.locator('[name="when_nobody.queue"]').selectOption("车险理赔");
+  await press("预览并保存");
+  await dialog.getByText(/“理赔”.*“车险理赔”/).first().waitFor();
+  await isReadable("loop");
+
   await page.goto("/queues");
   await page.getByRole("row", { name: /车险理赔.*白班/ }).waitFor();
   assert.equal(await page.getByRole("row", { name: "车险理赔" }).locator(".badge").count(), 0);

@@ -27,7 +27,7 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                 field("inbound_url", "呼入路由地址", "Inbound routing URL").hint("呼入号码未设置去向时，由该地址决定。", "Routes calls to inbound numbers that have no destination.").widget(URL),
                 field("agent_url", "坐席事件回调地址", "Agent events URL").hint("接收坐席的状态和通话事件。", "Receives agents' status and call events.").widget(URL),
                 section("通话", "Calls"),
-                field("record_agent_calls", "坐席通话录音", "Record agent calls").hint("适用于呼叫转移和不经队列的坐席通话，默认录音。", "For forwarded calls and agent calls outside queues. Default: yes."),
+                field("record_agent_calls", "坐席通话录音", "Record agent calls").hint("适用于呼叫转移和不经队列的坐席通话。", "For forwarded calls and agent calls outside queues."),
                 field("origins", "允许的网页来源", "Allowed origins")
                     .hint("使用浏览器令牌拨号的网页来源，例如 https://crm.example.com。", "Origins of pages that dial with browser tokens, such as https://crm.example.com.")
                     .widget(URL),

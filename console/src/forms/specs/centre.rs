@@ -123,7 +123,7 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
         "AnnouncementDocument" => {
             const {
                 &[
-                    field("say", "播放", "Prompt"),
+                    field("say", "提示音", "Prompt"),
                     field("after_s", "首次播报延迟（秒）", "Initial delay (seconds)"),
                     field("every_s", "重复间隔（秒）", "Repeat interval (seconds)"),
                 ]
@@ -133,7 +133,7 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
             const {
                 &[
                     field("after_s", "提示前等待时长（秒）", "Offer after (seconds)"),
-                    field("say", "播放", "Prompt"),
+                    field("say", "提示音", "Prompt"),
                     field("key", "确认键", "Confirmation key").widget(Widget::Example("1")),
                 ]
             }
@@ -176,7 +176,9 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
         "OpenHoursDocument" => {
             const {
                 &[
-                    field("days", "星期", "Days").widget(Widget::Days),
+                    field("days", "星期", "Days")
+                        .hint("都不选表示每天。", "Select none for every day.")
+                        .widget(Widget::Days),
                     field("from", "开始时间", "From").widget(Widget::Time),
                     field("to", "结束时间", "To").widget(Widget::Time),
                 ]

@@ -52,6 +52,7 @@ pub fn default(schema: &str, field: &str) -> &'static str {
         ("QueueDocument", "wrap_up_s") => "0",
         ("QueueDocument", "pause_after_missed") | ("CollectStepDocument", "min_digits") => "1",
         ("QueueDocument", "schedule") => t("全天开放", "Always open"),
+        ("QueueDocument", "any_skill_after_s") => t("不放宽", "Never"),
         ("QueueDocument", "music") => t("回铃音", "Ringback tone"),
         ("QueueDocument", "service_level") => t("20 秒内接听 80%", "80% within 20 seconds"),
         ("QueueDocument", "when_nobody") => t("继续等待", "Keep waiting"),

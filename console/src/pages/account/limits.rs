@@ -107,12 +107,14 @@ fn PlatformDefaults(account: String) -> impl IntoView {
         let rules = policy.rules.into_iter();
         let rules: Vec<PolicyRule> =
             rules.filter(|rule| rule.set_by != PolicySource::Account).collect();
+        let mut columns = columns();
+        columns.push(column(t("配置项", "Configuration key"), "mono", |rule| rule.name.clone().into_any()));
         view! {
             <p class="soft first">{t(
                 "默认值在服务器配置文件的 calls: 下设置，可在账号设置中单独覆盖。",
                 "Defaults are set under calls: in the server configuration file. Edit an account to override them.",
             )}</p>
-            {table(&rules, &columns(), None)}
+            {table(&rules, &columns, None)}
         }
         .into_any()
     })

@@ -104,7 +104,7 @@ pub fn SigningSecrets(
         view! { <Confirm label=t("停用旧密钥", "Retire old secret") message on_confirm=retire/> };
     let buttons = kind.can_edit().then(|| view! { <p class="stack">{rotate}{retire}</p> });
     let content = view! {
-        <div class="panel">{fingerprints}
+        <div class="panel signing-secret">{fingerprints}
         <p class="soft">{t("用于回调签名。轮换后新旧密钥同时有效，直到停用旧密钥。", "Signs callbacks. After a rotation, both secrets are valid until you retire the old one.")}</p>
         {move || new_secret.get().map(|secret| one_time_secret(&secret))}{buttons}</div>
     };

@@ -109,16 +109,17 @@ impl ResourceKind {
     }
 
     /// The document with an identifier, which is derived from its display name if it has none.
-    fn identified(self, document: &Value) -> Value {
-        self.identified_among(document.clone(), &[])
-    }
-
-    fn identified_among(self, mut document: Value, others: &[Resource]) -> Value {
+    fn identified(self, mut document: Value, others: &[Resource]) -> Value {
         if self.key_field == "name" && document["name"].is_null() {
             let prefix = self.schema.trim_end_matches("Document").to_ascii_lowercase();
             let title = document["title"].as_str().unwrap_or_default();
             let is_taken = |key: &str| others.iter().any(|other| other.key == key);
             document["name"] = json!(pure::identifier(title, &prefix, &is_taken));
+        }
+        // A number is also its key, which the API wants in national form.
+        if let Some(number) = document["number"].as_str().filter(|_| self.is_operator_assigned()) {
+            let digits = number.replace([' ', '-', '(', ')', '（', '）'], "");
+            document["number"] = json!(pure::national(&digits));
         }
         document
     }
@@ -149,7 +150,7 @@ impl ResourceKind {
             return self.collection_request("POST").json(&document).send().await;
         }
         let others = self.check_title("", &document["title"]).await?;
-        let document = self.identified_among(document, &others);
+        let document = self.identified(document, &others);
         let key = document[self.key_field].as_str().unwrap_or_default();
         let request = self.item_request("PUT", key, "").header("If-None-Match", "*");
         request.json(&document).send().await.map_err(|mut failure| {

@@ -101,10 +101,11 @@ pub fn ReviewDialog(
         let (has_problems, document) = (!problems.is_empty(), after.clone());
         let messages = forms::with_description(move |description| {
             let form = SchemaForm::read_only(description, document.clone());
-            let explain = |lines: &[String]| {
+            let (problems, warnings) = (problems.clone(), warnings.clone());
+            let explain = move |lines: &[String]| {
                 lines.iter().map(|line| form.explain(kind.schema, "", line)).collect()
             };
-            view! { {callouts(Tone::Bad, explain(&problems))}{callouts(Tone::Warn, explain(&warnings))} }.into_any()
+            (move || view! { {callouts(Tone::Bad, explain(&problems))}{callouts(Tone::Warn, explain(&warnings))} }).into_any()
         });
         Some(view! {
             {messages}
