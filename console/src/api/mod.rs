@@ -13,5 +13,5 @@ pub mod types {
 }
 
 pub use failure::Failure;
-pub use request::{Raw, Request};
+pub use request::{Raw, Request, parse};
 pub use stream::subscribe;

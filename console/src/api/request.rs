@@ -155,9 +155,13 @@ impl<T: DeserializeOwned> Request<T> {
 /// # Errors
 /// The body is not a `T`.
 pub fn parse<T: DeserializeOwned>(text: &str) -> Result<T, Failure> {
-    serde_json::from_str(if text.is_empty() { "null" } else { text }).map_err(|error| {
-        Failure::new(t("服务器响应异常", "Unexpected server response"), &error.to_string())
-    })
+    // Going through `Value` compiles the JSON parser once, not once per type.
+    let value = serde_json::from_str(if text.is_empty() { "null" } else { text });
+    value.and_then(serde_json::from_value).map_err(|error| unexpected_response(&error))
+}
+
+fn unexpected_response(error: &serde_json::Error) -> Failure {
+    Failure::new(t("服务器响应异常", "Unexpected server response"), &error.to_string())
 }
 
 impl Request<Raw> {

@@ -27,7 +27,7 @@ mod toast;
 mod unsaved;
 
 pub use badge::{Callout, Tone, badge};
-pub use bar_chart::{Bar, bar_chart};
+pub use bar_chart::{Bar, bar_chart, bar_chart_in_columns};
 pub use breakdown::{Slice, breakdown_bar};
 pub use code::{code, json};
 pub use copy::{copy, id_chip};

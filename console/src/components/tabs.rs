@@ -25,9 +25,10 @@ fn tab_list(
     show: Box<dyn Fn(&str) -> AnyView + Send + Sync>,
 ) -> AnyView {
     let first = tabs.first().map_or("", |(key, _)| *key);
+    let keys: Vec<_> = tabs.iter().map(|(key, _)| *key).collect();
     let selected_key = Memo::new(move |_| {
         let requested = router::query_param(PARAMETER);
-        if requested.is_empty() { first.to_owned() } else { requested }
+        if keys.contains(&requested.as_str()) { requested } else { first.to_owned() }
     });
     let buttons = tabs.into_iter().map(|(key, label)| {
         let is_chosen = move || (*selected_key.read() == key).to_string();

@@ -118,6 +118,21 @@ fn states() -> [(&'static str, &'static str); 7] {
     ]
 }
 
+/// An event's description, followed by the type that the receiver sees.
+fn event_type(kind: &str) -> AnyView {
+    let label = match kind.split_once('.').unwrap_or_default() {
+        ("cti", _) => t("坐席事件", "Agent event"),
+        (_, "result") => t("呼叫结果", "Call result"),
+        (_, "cdr") => t("话单", "Call record"),
+        (_, "status") => t("通话状态", "Call status"),
+        ("campaign", _) => t("外呼任务", "Campaign"),
+        ("recording", _) => t("录音", "Recording"),
+        ("voicemail", _) => t("语音留言", "Voicemail"),
+        _ => "",
+    };
+    view! { {label}" "<code class="faint">{kind.to_owned()}</code> }.into_any()
+}
+
 fn columns() -> Vec<Column<CallbackDelivery>> {
     vec![
         column(t("创建时间", "Created"), "num", |delivery: &CallbackDelivery| {
@@ -126,7 +141,7 @@ fn columns() -> Vec<Column<CallbackDelivery>> {
         column(t("状态", "Status"), "", |delivery| {
             callbacks::state(delivery.state, delivery.tries)
         }),
-        column(t("类型", "Type"), "mono", |delivery| delivery.kind.clone().into_any()),
+        column(t("类型", "Type"), "", |delivery| event_type(&delivery.kind)),
         column(t("回调地址", "URL"), "wide", |delivery| {
             view! { <code>{delivery.url.clone()}</code> }.into_any()
         }),

@@ -64,7 +64,7 @@ export default async ({ account, application, api, owner, operator, open, signIn
   const stories = [`/conversations/${requestid}`, story, `${story}?tab=sip`, `${story}?tab=callbacks`, "/me", "/flows/hotline", "/batches/~new", "/message-templates/~new"];
   const forms = [
     ...["queues", "agents", "schedules", "flows", "campaigns"].map((kind) => `/${kind}/~new`),
-    "/queues/sales", `/applications/${application}`, "/reports?tab=agents", "/flows/hotline?tab=form", "/flows/hotline?tab=yaml",
+    "/queues/sales", `/applications/${application}`, "/reports?tab=agents", "/reports?tab=inbound", "/flows/hotline?tab=form", "/flows/hotline?tab=yaml",
   ];
   const findings = [];
   const visit = async (view, who, others) => {

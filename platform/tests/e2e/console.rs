@@ -30,21 +30,28 @@ journeys! {
     first_sign_in
     a_notice_is_tried_and_watched
     call_records_are_searched_both_ways_and_exported
+    a_supervisor_hears_a_call_by_its_last_digits
     a_failing_callback_is_found_and_sent_again
     an_invitation_leads_to_a_first_sign_in
     a_role_finds_only_what_it_may
     an_owner_works_in_a_sub_account
     an_operator_takes_in_a_customer
+    an_operator_sets_holidays_and_areas
     a_campaign_goes_from_its_list_to_its_report
     settings_are_changed_after_a_look_at_the_changes
+    settings_have_chinese_names
     forms_save_what_they_show
     a_batch_is_created_and_a_call_hung_up
     callbacks_are_recovered_from_the_overview
     a_flow_is_edited_simulated_and_rolled_back
+    a_hotline_is_set_up_from_nothing
     a_voicemail_reaches_the_inbox
+    every_page_agrees_with_a_scripted_shift
     an_agent_takes_a_call_and_supervises_another
+    agents_are_imported_and_sign_in_by_number
     errors_are_shown_in_chinese
     the_keyboard_is_enough
+    the_logs_use_display_names
     every_page_looks_right
 }
 

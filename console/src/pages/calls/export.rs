@@ -156,7 +156,7 @@ pub fn ExportProgress(export: CdrExport) -> impl IntoView {
     let id = export.id;
     let polled = load(move || get_cdr_export(&id)).poll_while(1, is_in_progress);
     polled.show(move |export| {
-        let records = view! { <p class="num"><strong>{export.records}</strong>{t(" 条话单，", " records, ")}{format_size(export.octets)}</p> };
+        let records = view! { <p class="num"><strong>{export.records}</strong>{t(" 条话单，", if export.records == 1 { " record, " } else { " records, " })}{format_size(export.octets)}</p> };
         let at = export.reached_at.clone().filter(|_| is_in_progress(&export));
         view! {
             <div class="progress">

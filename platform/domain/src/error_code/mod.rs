@@ -591,7 +591,7 @@ error_codes! {
     22015 TARGET_UNAVAILABLE "target_unavailable" -5 409 Client
         "目标不存在或当前不可用"
         "The target does not exist or is not available"
-        "请选择其他坐席、队列或流程"
+        "请选择其他坐席、队列或语音导航"
         "Choose another agent, queue or flow";
 
     // 30xxx: carriers

@@ -53,7 +53,7 @@ impl InboundOutcome {
         Self::ALL.into_iter().find(|outcome| outcome.as_str() == name)
     }
 
-    /// Whether somebody should call the customer back.
+    /// Whether the customer should be called back.
     pub const fn is_missed(self) -> bool {
         !matches!(self, Self::Answered | Self::SelfService | Self::CallBack)
     }

@@ -24,12 +24,13 @@ use poem_openapi::OpenApi;
 /// Every operation of the admin API.
 pub(super) fn operations() -> impl OpenApi {
     (
-        (batches::BatchesApi, campaigns::CampaignsApi, compliance::do_not_call::DoNotCallApi),
+        (batches::BatchesApi, campaigns::CampaignsApi, campaigns::CampaignResultsApi, compliance::do_not_call::DoNotCallApi),
         (
             cdrs::calls::CallsApi,
             cdrs::CdrsApi,
             cdrs::exports::CdrExportsApi,
             reports::usage::UsageApi,
+            reports::missed_calls::MissedCallsApi,
         ),
         (
             conversations::ConversationsApi,
@@ -42,9 +43,14 @@ pub(super) fn operations() -> impl OpenApi {
         accounts::secrets::SecretsApi,
         (system::audit::AuditApi, system::requests::RequestsApi, media::speech::SpeechApi),
         (media::MediaApi, flows::FlowsApi, voicemails::VoicemailsApi, reports::ReportsApi),
-        (agents::AgentsApi, agents::queue_calls::QueueCallsApi),
+        (agents::AgentsApi, agents::roster::RosterApi, agents::queue_calls::QueueCallsApi),
         (agents::flow_calls::FlowCallsApi, agents::streams::StreamsApi),
-        (system::SystemApi, system::jobs::JobsApi),
+        (
+            system::SystemApi,
+            system::jobs::JobsApi,
+            system::calendar::CalendarApi,
+            system::mobile_areas::MobileAreasApi,
+        ),
         (
             accounts::sessions::SessionsApi,
             accounts::me::MeApi,

@@ -18,7 +18,8 @@ use super::support::world::{
 };
 
 /// Operations of the admin API that need the scope `notices:send`.
-const SEND_OPERATIONS: [&str; 18] = [
+const SEND_OPERATIONS: [&str; 19] = [
+    "redialCampaign",
     "previewBatchNumbers",
     "previewCampaignMessage",
     "pauseBatch",
@@ -61,7 +62,7 @@ const NUMBER_REMOVALS: [&str; 4] =
     ["detachCallerId", "deleteCallerId", "detachInboundNumber", "deleteInboundNumber"];
 
 /// Operations that every account may read: the platform's policy and prompt packs.
-const SHARED_READS: [&str; 2] = ["getPolicy", "listPromptPacks"];
+const SHARED_READS: [&str; 3] = ["getCalendarCoverage", "getPolicy", "listPromptPacks"];
 
 /// The other account's own application.
 const OTHER_APPID: &str = "33";
@@ -78,6 +79,7 @@ fn operations() -> Vec<Operation> {
         "pauseCampaign",
         "resumeCampaign",
         "cancelCampaign",
+        "redialCampaign",
         "cancelBatch",
         "cancelCdrExport",
         "deleteCdrExportSchedule",
@@ -90,6 +92,7 @@ fn operations() -> Vec<Operation> {
         "deleteAgent",
         "deleteQueue",
         "deleteSchedule",
+        "deleteSkill",
         "deleteCallerIdPool",
         "deleteMessageTemplate",
         "deletePronunciation",
@@ -127,6 +130,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
     ctc::finish_click_to_call(&world, &click).await;
     let recording_id = ctc_recordings::create_recording(&world).await.0;
     let voicemail = super::centre::voicemails::leave_voicemail(&world).await.recording.to_string();
+    let missed_call = super::centre::missed_calls::miss_call(&world).await;
     let (revoked_id, revoked_key) = world
         .create_key(&[
             "notices:send",
@@ -182,16 +186,21 @@ async fn every_operation_rejects_unauthorised_credentials() {
             // The example refers to a file that the account does not have.
             operation.body = media_document.body["document"].clone();
         }
+        if operation.id == "redialCampaign" {
+            super::campaigns::close_cancelled_numbers(&world).await;
+        }
         if operation.id == "changeCampaign" {
             operation.body = current_campaign.body["definition"].clone();
         }
         let recording_id =
             if operation.id.ends_with("Voicemail") { &voicemail } else { &recording_id };
+        let is_missed = operation.id.ends_with("MissedCall");
+        let conversation = if is_missed { &missed_call } else { &attempt.queued.conversation_id };
         let ids = [
             ("requestid", attempt.queued.request_id.as_str()),
             ("callid", attempt.queued.call_id.as_str()),
             ("callId", attempt.queued.call_id.as_str()),
-            ("conversationId", attempt.queued.conversation_id.as_str()),
+            ("conversationId", conversation.as_str()),
             ("deliveryId", delivery.as_str()),
             ("keyId", key_id.as_str()),
             ("appid", APPID),
@@ -217,6 +226,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             ("pool", "north"),
             ("template", "bill"),
             ("word", "SQL"),
+            ("skill", "cantonese"),
             ("inboundNumber", "01080002000"),
             ("agentNumber", "1001"),
             ("agentNo", "1001"),
@@ -229,6 +239,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             ("account", ACCOUNT),
             ("trunk", "carrier-a"),
             ("prefix", "139"),
+            ("year", "2027"),
         ];
         let path_in = |account: &'static str| {
             let mut values = vec![("accountSid", account)];
@@ -310,6 +321,9 @@ async fn every_operation_rejects_unauthorised_credentials() {
         if names_an_object {
             let actual = outcome(&world, &operation, &path_in(OTHER), &other_authorization).await;
             assert_eq!(actual, "not found", "{} of another account", operation.id);
+        } else if operation.path.ends_with(".xlsx") {
+            // A workbook formats the report of the same path, which is checked below.
+            assert_eq!(outcome(&world, &operation, &own, &other_authorization).await, "success");
         } else if operation.path.ends_with(".csv") {
             let response =
                 world.request(Method::GET, &own, &other_authorization, Value::Null).await;

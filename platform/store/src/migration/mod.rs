@@ -37,6 +37,10 @@ mod m20261225_000030_usage_and_search;
 mod m20261225_000032_cluster_state;
 mod m20261226_000033_receipts_and_pauses;
 mod m20261226_000034_quality_and_agent_shares;
+mod m20261228_000035_inbound_calls;
+mod m20261228_000036_missed_calls;
+mod m20261228_000039_campaign_columns;
+mod m20261228_000038_reference_tables;
 mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.
@@ -78,6 +82,10 @@ impl MigratorTrait for Migrator {
             Box::new(m20261225_000032_cluster_state::Migration),
             Box::new(m20261226_000033_receipts_and_pauses::Migration),
             Box::new(m20261226_000034_quality_and_agent_shares::Migration),
+            Box::new(m20261228_000035_inbound_calls::Migration),
+            Box::new(m20261228_000036_missed_calls::Migration),
+            Box::new(m20261228_000038_reference_tables::Migration),
+            Box::new(m20261228_000039_campaign_columns::Migration),
         ]
     }
 }
