@@ -63,6 +63,7 @@ export default async ({ account, application, api, go, open, signIn, until, pict
   await button.waitFor({ state: "detached" });
   assert.equal((await api("/api/v1/audit?action=conversation.hang_up")).entries.length, 2);
 
+  await until("the call has its record", async () => (await api("/api/v1/cdrs?number=13800100000")).cdrs.length > 0);
   await page.goto(batch);
   await page.getByRole("button", { name: "Export results" }).click();
   const results = Object.values((await downloadXlsx(page.getByRole("link", { name: "Download" }))).sheets).flat(2);

@@ -121,7 +121,7 @@ export default async (world) => {
     ["transferred", /进入队列 销售咨询.*销售一号 1002：转接.*分配给坐席 售后一号 1003.*完成：已接听/],
   ]) {
     await page.goto(`/conversations/${ids[call]}`);
-    assert.match(await page.locator(".story").textContent(), story);
+    await page.locator(".story", { hasText: story }).waitFor();
     await picture(page, `timeline-${call}`);
   }
 };

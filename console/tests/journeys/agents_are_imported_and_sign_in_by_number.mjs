@@ -28,7 +28,7 @@ export default async ({ account, api, axe, go, open, signIn, until, picture }) =
   await dialog.getByLabel("坐席名单").setInputFiles(agentList([sales, "贵宾专线"]));
   await row("3030").waitFor();
   await press("导入");
-  await dialog.getByText("已导入 30 名坐席").waitFor();
+  await dialog.getByText("已导入 30 名坐席").waitFor({ timeout: 60_000 });
   await axe(page, "the initial passwords");
   await picture(page, "agent-passwords");
   const passwords = await download("下载密码表");

@@ -27,7 +27,7 @@ export default async ({ url, owner, go, open, signIn, picture }) => {
   await page.getByRole("button", { name: "继续" }).click();
   await page.getByRole("heading", { name: "概览" }).waitFor();
   await page.getByRole("link", { name: "韩梅梅" }).waitFor();
-  assert.equal(await page.getByRole("link", { name: /试一试|发起测试呼叫/ }).count(), 0, "an analyst makes no calls");
+  assert.equal(await page.getByRole("link", { name: /试一试|发起测试呼叫/, includeHidden: true }).count(), 0, "an analyst makes no calls");
   await go(page, "话单");
 
   // Whoever types the address is told why there is nothing.

@@ -1,7 +1,7 @@
 // A manager names a schedule, a queue and a skill in Chinese, and never meets an identifier.
 import assert from "node:assert/strict";
 
-export default async ({ api, axe, open, signIn, picture }) => {
+export default async ({ api, axe, open, signIn, until, picture }) => {
   const page = await open({ refusals: [409] });
   await signIn(page);
   const press = (name, within = page) => within.getByRole("button", { name, exact: true }).first().click();
@@ -10,7 +10,10 @@ export default async ({ api, axe, open, signIn, picture }) => {
   const dialog = page.getByRole("dialog");
   const isReadable = async (name) => {
     await picture(page, `names-${name}`);
-    assert.doesNotMatch(await page.locator("main").innerText(), /-[0-9a-f]{8}|(?<![{\w])[a-z]+_[a-z]+|\{"|可选/, name);
+    // An identifier can show until its display name has loaded.
+    const unreadable = /-[0-9a-f]{8}|(?<![{\w])[a-z]+_[a-z]+|\{"|可选/;
+    const text = () => page.locator("main").innerText();
+    await until(name, async () => !unreadable.test(await text())).catch(async () => assert.doesNotMatch(await text(), unreadable, name));
   };
   const create = async (name) => {
     await section("基本信息").getByLabel("名称").fill(name);
