@@ -39,6 +39,8 @@ export async function staffHotline(world) {
   const { accessToken } = await world.api("/api/v1/sessions", { method: "POST", body: world.operator });
   const zone = new Date().getUTCHours() === 15 ? "Asia/Tokyo" : "Asia/Shanghai";
   await changeResource(world, `accounts/${world.account}`, { zone }, { authorization: `Bearer ${accessToken}` });
+  // The shift opens with more calls at once than the demo's trunk is sure to admit.
+  await changeResource(world, "trunk-documents/carrier-a", { max_cps: 500 }, { authorization: `Bearer ${accessToken}` });
   for (const [queue, title, agent, name] of [["sales", "销售咨询", "1002", "销售一号"], ["support", "售后服务", "1003", "售后一号"]]) {
     await changeResource(world, `queues/${queue}`, { title, record: true, wrap_up_s: 0 });
     await changeResource(world, `agents/${agent}`, { name, queues: { [queue]: 1 } });

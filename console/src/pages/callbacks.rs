@@ -35,8 +35,8 @@ pub fn CallbacksPage() -> impl IntoView {
     });
     let fields = vec![
         choice("state", t("状态", "Status"), &states()),
-        datetime("since", t("开始时间", "From")),
-        datetime("until", t("结束时间", "To")),
+        datetime("since", t("开始时间", "Start time")),
+        datetime("until", t("结束时间", "End time")),
         text("conversationId", t("通话 ID", "Conversation ID")),
     ];
     let empty_view = || {
@@ -158,8 +158,8 @@ fn BulkResendForm(open: RwSignal<bool>, deliveries: Load<DeliveryPage>) -> impl 
     let fields = view! {
         <p class="soft">{t("业务系统可根据 webhook-id 去重。", "Receivers can detect duplicates by webhook-id.")}</p>
         {choice("state", t("状态", "Status"), &states()[1..]).value("failing").required().view(Some(mutation))}
-        {datetime("since", t("开始时间", "From")).view(Some(mutation))}
-        {datetime("until", t("结束时间", "To")).view(Some(mutation))}
+        {datetime("since", t("开始时间", "Start time")).view(Some(mutation))}
+        {datetime("until", t("结束时间", "End time")).view(Some(mutation))}
     };
     let on_submit = move |values: FormValues| {
         let choice = values.text("state");

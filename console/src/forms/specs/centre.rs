@@ -43,7 +43,7 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                         .widget(SKILL_LEVELS),
                     section("接听电话", "Phone"),
                     field("phone", "接听方式", "Phone type")
-                        .hint("网页电话只需电脑和耳麦。", "The web phone needs only a headset."),
+                        .hint("网页电话只需电脑和耳麦。", "The WebPhone needs only a headset."),
                     field("sip_password", "SIP 话机密码", "SIP phone password")
                         .hint("使用 SIP 话机时必填。", "Required for a SIP phone."),
                     field("pstn_number", "普通电话号码", "PSTN phone number").hint(

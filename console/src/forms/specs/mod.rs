@@ -214,7 +214,7 @@ pub fn value_label(value: &str) -> &str {
         "no_answer" => t("无人接听", "No answer"),
         "failed" => t("接续失败", "Connection failed"),
         "unconfirmed" => t("接听但未按键确认", "Answered, not confirmed"),
-        "browser" => t("网页电话", "Web phone"),
+        "browser" => t("网页电话", "WebPhone"),
         "sip" => t("SIP 话机", "SIP phone"),
         "pstn" => t("普通电话", "PSTN phone"),
         "longest_idle" => t("最长空闲优先", "Longest idle"),

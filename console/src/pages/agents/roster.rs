@@ -148,7 +148,7 @@ pub fn phone_column() -> Column<Agent> {
 /// The default comes first.
 pub fn phone_types() -> [(&'static str, &'static str); 3] {
     [
-        ("browser", t("网页电话", "Web phone")),
+        ("browser", t("网页电话", "WebPhone")),
         ("sip", t("SIP 话机", "SIP phone")),
         ("pstn", t("普通电话", "PSTN phone")),
     ]

@@ -121,8 +121,9 @@ fn TestCall(call_kind: Memo<CallKind>, options: FormOptions, last_call: LastCall
     let selected_kind =
         Signal::derive(move || inbound_demo.read().is_none().then(|| call_kind.get()));
     view! {
+        {move || chooser(selected_kind, demo.read().is_some())}
         <div class="try">
-            <div>{move || chooser(selected_kind, demo.read().is_some())}{form}</div>
+            <div>{form}</div>
             <div class="try-result" aria-live="polite">{move || outcome::view(last_call)}</div>
         </div>
     }

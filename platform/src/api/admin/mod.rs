@@ -24,7 +24,12 @@ use poem_openapi::OpenApi;
 /// Every operation of the admin API.
 pub(super) fn operations() -> impl OpenApi {
     (
-        (batches::BatchesApi, campaigns::CampaignsApi, campaigns::CampaignResultsApi, compliance::do_not_call::DoNotCallApi),
+        (
+            batches::BatchesApi,
+            campaigns::CampaignsApi,
+            campaigns::CampaignResultsApi,
+            compliance::do_not_call::DoNotCallApi,
+        ),
         (
             cdrs::calls::CallsApi,
             cdrs::CdrsApi,

@@ -322,8 +322,13 @@ async fn every_operation_rejects_unauthorised_credentials() {
             let actual = outcome(&world, &operation, &path_in(OTHER), &other_authorization).await;
             assert_eq!(actual, "not found", "{} of another account", operation.id);
         } else if operation.path.ends_with(".xlsx") {
-            // A workbook formats the report of the same path, which is checked below.
-            assert_eq!(outcome(&world, &operation, &own, &other_authorization).await, "success");
+            let response =
+                world.request(Method::GET, &own, &other_authorization, Value::Null).await;
+            let xml = response.workbook_xml();
+            for cell in [">support<", ">1001<", ">13800100001<", ">01080001001<", ">语音通知<"]
+            {
+                assert!(!xml.contains(cell), "{} shows another account's {cell}", operation.id);
+            }
         } else if operation.path.ends_with(".csv") {
             let response =
                 world.request(Method::GET, &own, &other_authorization, Value::Null).await;

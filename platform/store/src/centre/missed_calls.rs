@@ -93,9 +93,12 @@ fn later_calls() -> String {
     )
 }
 
+/// A queue call also counts as bridged when a voice agent took it, so it must have a handler.
 fn reached_in() -> String {
     format!(
         "COALESCE(({} AND c.answered_at IS NOT NULL AND c.bye_type >= 3 \
+         AND (c.kind <> 'queue' OR EXISTS (SELECT 1 FROM \"call\" AS h \
+         WHERE h.conversation_id = c.conversation_id AND h.role = 'handler')) \
          ORDER BY c.started_at LIMIT 1), \
          (SELECT o.conversation_id FROM inbound_call AS o WHERE o.account = m.account \
          AND o.customer = m.customer AND m.customer <> '' AND o.started_at > m.started_at \

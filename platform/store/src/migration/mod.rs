@@ -39,8 +39,8 @@ mod m20261226_000033_receipts_and_pauses;
 mod m20261226_000034_quality_and_agent_shares;
 mod m20261228_000035_inbound_calls;
 mod m20261228_000036_missed_calls;
-mod m20261228_000039_campaign_columns;
 mod m20261228_000038_reference_tables;
+mod m20261228_000039_campaign_columns;
 mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.

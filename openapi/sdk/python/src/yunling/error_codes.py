@@ -330,7 +330,7 @@ ERROR_CODES = {
     ),
     "22015": (
         "target_unavailable",
-        {"zh": ("目标不存在或当前不可用", "请选择其他坐席、队列或流程"), "en": ("The target does not exist or is not available", "Choose another agent, queue or flow")},
+        {"zh": ("目标不存在或当前不可用", "请选择其他坐席、队列或语音导航"), "en": ("The target does not exist or is not available", "Choose another agent, queue or flow")},
     ),
     "30001": (
         "all_trunks_down",

@@ -406,6 +406,97 @@ class Operations:
             f"/api/v1/accounts/{part(account)}/detach",
         )
 
+    def change_agents(
+        self,
+        body: t.AgentChange,
+    ) -> t.ChangedAgents:
+        """Change several agents
+
+        Changes all of the agents, or none if one would become invalid. Requires the `settings:write`
+        scope.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/agent-changes",
+            json=body,
+        )
+
+    def import_agents(
+        self,
+        body: Binary,
+        *,
+        logins: bool | None = None,
+    ) -> t.AgentImportReport:
+        """Import agents
+
+        Creates or updates up to 500 agents from a CSV or .xlsx file with the template's columns.
+        Invalid rows are skipped and reported. An empty cell changes nothing, and neither does importing
+        the file again. Requires the `settings:write` scope.
+
+        :param logins: Whether agents without a user get a login, as in `createAgentLogins`. Default: true.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/agent-imports",
+            data=body,
+            media_type="text/csv",
+            query={"logins": logins},
+        )
+
+    def preview_agent_import(
+        self,
+        body: Binary,
+        *,
+        logins: bool | None = None,
+    ) -> t.AgentImportReport:
+        """Preview an agent import
+
+        Returns what `importAgents` would do, without storing anything. Requires the `settings:write`
+        scope.
+
+        :param logins: Whether agents without a user get a login, as in `createAgentLogins`. Default: true.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/agent-imports/preview",
+            data=body,
+            media_type="text/csv",
+            query={"logins": logins},
+        )
+
+    def download_agent_template(
+        self,
+        *,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download the agent import template
+
+        Returns an empty workbook for `importAgents`. Requires the `settings:write` scope.
+
+        :param language: The file's language. Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/agent-imports/template.xlsx",
+            query={"language": language},
+        )
+
+    def create_agent_logins(
+        self,
+        body: t.NewAgentLogins,
+    ) -> t.AgentPasswords:
+        """Create or reset agent logins
+
+        Gives each agent without a user a login: a user with the agent role and the address
+        `NUMBER@agent.invalid`, who signs in by agent number. Agents linked to other users are skipped.
+        Requires the `settings:write`, `users:manage` and `calls:dial` scopes.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/agent-logins",
+            json=body,
+        )
+
     def get_agent_state(
         self,
         agent_no: str,
@@ -929,25 +1020,27 @@ class Operations:
         until: datetime | str | None = None,
         limit: int | None = None,
         cursor: str | None = None,
+        object_name: str | None = None,
     ) -> Pages[t.AuditEntry, t.AuditPage]:
         """List audit log entries
 
         Returns the changes made in the account, newest first. Filters are combined with AND. Requires
         the `audit:read` scope.
 
-        :param who: Filter by part of the actor's name.
+        :param who: Filter by part of `who` or `whoName`.
         :param action: Filter by action prefix. `api_key` matches `api_key.mint` and `api_key.revoke`.
         :param object: Filter by object prefix.
         :param since: Only changes at or after this time (RFC 3339).
         :param until: Only changes before this time (RFC 3339).
         :param limit: The page size, 1 to 500.
         :param cursor: The `nextCursor` of the previous page.
+        :param object_name: Filter by part of `object` or `objectName`.
         """
         return self._transport.pages(
             "entries",
             "GET",
             "/api/v1/audit",
-            query={"who": who, "action": action, "object": object, "since": since, "until": until, "limit": limit, "cursor": cursor},
+            query={"who": who, "action": action, "object": object, "since": since, "until": until, "limit": limit, "cursor": cursor, "objectName": object_name},
         )
 
     def preview_batch_numbers(
@@ -1428,8 +1521,9 @@ class Operations:
 
         Send the complete definition, as returned by `getCampaign`. In a draft or paused campaign you
         can change the name, start, end, calling hours, holidays, time zones, retries, caps, caller IDs
-        and `cdrUrl`. The message, the other callback settings and `cron` cannot change; the error names
-        the field. The new rules apply to pending numbers only. Requires the `notices:send` scope.
+        and `cdrUrl`. In a draft you can also change the message and its keys, if it can be played for
+        every row of the list. Other fields cannot change; the error names the field. The new rules apply
+        to pending numbers only. Requires the `notices:send` scope.
         """
         return self._transport.json(
             "PUT",
@@ -1460,7 +1554,7 @@ class Operations:
         after: int | None = None,
         search: str | None = None,
         status: t.CampaignNumberStatus | None = None,
-    ) -> Pages[t.CampaignNumber, t.CampaignNumberPage]:
+    ) -> Pages[str, t.CampaignNumberPage]:
         """List a campaign's numbers
 
         Returns each number with its outcome or the reason it is waiting, in list order. Requires the
@@ -1468,11 +1562,11 @@ class Operations:
 
         :param limit: The page size, 1 to 500.
         :param after: The `nextAfter` of the previous page.
-        :param search: Only rows whose number or user data contains this text.
+        :param search: Only rows whose number, user data or stored columns contain this text.
         :param status: Only rows with this state or outcome.
         """
         return self._transport.pages(
-            "numbers",
+            "columns",
             "GET",
             f"/api/v1/campaigns/{part(campaign_id)}/numbers",
             query={"limit": limit, "after": after, "search": search, "status": status},
@@ -1530,6 +1624,29 @@ class Operations:
         return self._transport.file(
             "GET",
             f"/api/v1/campaigns/{part(campaign_id)}/numbers.csv",
+        )
+
+    def download_campaign_numbers_xlsx(
+        self,
+        campaign_id: str,
+        *,
+        search: str | None = None,
+        status: t.CampaignNumberStatus | None = None,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download a campaign's numbers as XLSX
+
+        Returns a workbook with each number, the contact list's own columns and the outcome. Requires
+        the `calls:read` scope.
+
+        :param search: Only rows whose number, user data or stored columns contain this text.
+        :param status: Only rows with this state or outcome.
+        :param language: The language of the file. Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            f"/api/v1/campaigns/{part(campaign_id)}/numbers.xlsx",
+            query={"search": search, "status": status, "language": language},
         )
 
     def preview_campaign_numbers(
@@ -1595,6 +1712,30 @@ class Operations:
             json=body,
         )
 
+    def redial_campaign(
+        self,
+        campaign_id: str,
+        body: t.CampaignRedial,
+        *,
+        idempotency_key: str | None = None,
+    ) -> t.Campaign:
+        """Call unanswered numbers again
+
+        Creates a draft with this campaign's message, its rules except `startsAt` and `endsAt`, and its
+        finished numbers that have one of the `results`. Start the draft to call them. This campaign is
+        unchanged. Requires the `notices:send` scope.
+
+        :param idempotency_key: Repeating a request with the same key, even from another
+            process, creates no duplicate. Defaults to a generated key.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/campaigns/{part(campaign_id)}/redial",
+            json=body,
+            creates=True,
+            idempotency_key=idempotency_key,
+        )
+
     def download_campaign_rejected(
         self,
         campaign_id: str,
@@ -1608,6 +1749,25 @@ class Operations:
         return self._transport.file(
             "GET",
             f"/api/v1/campaigns/{part(campaign_id)}/rejected.csv",
+        )
+
+    def download_campaign_rejected_xlsx(
+        self,
+        campaign_id: str,
+        *,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download rejected rows as XLSX
+
+        Returns a workbook with the rejected rows of the last upload, their reasons and their lines. You
+        can correct the file and add it to the list. Requires the `calls:read` scope.
+
+        :param language: The language of the file. Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            f"/api/v1/campaigns/{part(campaign_id)}/rejected.xlsx",
+            query={"language": language},
         )
 
     def get_campaign_report(
@@ -1636,6 +1796,25 @@ class Operations:
         return self._transport.file(
             "GET",
             f"/api/v1/campaigns/{part(campaign_id)}/report.csv",
+        )
+
+    def download_campaign_report_xlsx(
+        self,
+        campaign_id: str,
+        *,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download a campaign report as XLSX
+
+        Returns a workbook with the totals, the numbers by outcome and the calls by hour, in the account's
+        time zone. Requires the `calls:read` scope.
+
+        :param language: The language of the file. Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            f"/api/v1/campaigns/{part(campaign_id)}/report.xlsx",
+            query={"language": language},
         )
 
     def resume_campaign(
@@ -1826,12 +2005,21 @@ class Operations:
         to_suffix: str | None = None,
         from_suffix: str | None = None,
         quality: t.CdrQuality | None = None,
+        number: str | None = None,
+        inbound_outcome: t.InboundOutcome | None = None,
+        missed: bool | None = None,
+        flow: str | None = None,
+        step: str | None = None,
+        agent_outcome: t.CdrAgentOutcome | None = None,
+        direction: t.CdrDirection | None = None,
+        queue_exit: t.CdrQueueExit | None = None,
+        summary: bool | None = None,
     ) -> Pages[t.CallDetailRecord, t.CdrPage]:
         """Search CDRs
 
         Returns a page of the account's ended conversations of all types, newest first. Each appears
-        once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
-        `queue`, `quality`, `from`, `application`, `userData` and the time range use an index. Other
+        once, at its first matching leg. Filters are combined with AND. `requestId`, numbers, `agent`,
+        `queue`, `quality`, `application`, `userData` and the time range use an index. Other
         filters scan up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and
         `nextCursor` continues it. No total is returned. Requires the `calls:read` scope.
 
@@ -1856,12 +2044,21 @@ class Operations:
         :param to_suffix: Filter by the last 4 to 15 digits of any leg's called number.
         :param from_suffix: Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller.
         :param quality: Filter by any leg's audio quality.
+        :param number: Filter by either party: a whole number in any format, or its last 4 or more digits.
+        :param inbound_outcome: Filter by an inbound call's outcome.
+        :param missed: Only inbound calls that were missed, or only those that were not.
+        :param flow: Filter by an inbound call's last flow.
+        :param step: Filter by an inbound call's last flow step.
+        :param agent_outcome: With `agent`: filter by what that agent did with the call.
+        :param direction: Filter by direction.
+        :param queue_exit: Filter by how a wait in a queue ended. `queue` then names the queue of that wait.
+        :param summary: Adds `summary` to each record.
         """
         return self._transport.pages(
             "cdrs",
             "GET",
             "/api/v1/cdrs",
-            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "agent": agent, "queue": queue, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor, "outcome": outcome, "userData": user_data, "toSuffix": to_suffix, "fromSuffix": from_suffix, "quality": quality},
+            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "agent": agent, "queue": queue, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor, "outcome": outcome, "userData": user_data, "toSuffix": to_suffix, "fromSuffix": from_suffix, "quality": quality, "number": number, "inboundOutcome": inbound_outcome, "missed": missed, "flow": flow, "step": step, "agentOutcome": agent_outcome, "direction": direction, "queueExit": queue_exit, "summary": summary},
         )
 
     def push_cdrs(
@@ -2083,6 +2280,24 @@ class Operations:
             json=body,
         )
 
+    def download_do_not_call_xlsx(
+        self,
+        *,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download the do-not-call list as XLSX
+
+        Returns a workbook with every number, its note and when it was added. Requires the `calls:read`
+        scope.
+
+        :param language: The language of the file. Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/do-not-call.xlsx",
+            query={"language": language},
+        )
+
     def preview_do_not_call(
         self,
         body: Binary,
@@ -2150,6 +2365,22 @@ class Operations:
             json=body,
             creates=True,
             idempotency_key=idempotency_key,
+        )
+
+    def convert_flow(
+        self,
+        body: t.FlowConversionRequest,
+    ) -> t.FlowConversion:
+        """Convert a flow to or from YAML
+
+        Returns a draft as a document and as a file, without saving it. A file must have the required
+        fields, with valid values; its links and references are not checked. Requires the
+        `settings:read` scope.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/flow-conversions",
+            json=body,
         )
 
     def simulate_flow(
@@ -2833,6 +3064,236 @@ class Operations:
             f"/api/v1/message-templates/{part(template)}/detach",
         )
 
+    def list_missed_calls(
+        self,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+        open: bool | None = None,
+        outcome: t.InboundOutcome | None = None,
+        queue: str | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.MissedCall, t.MissedCallPage]:
+        """List missed calls
+
+        Returns the missed inbound calls of up to 31 days, newest first. Requires the
+        `calls:read` scope.
+
+        :param since: The start (RFC 3339). Default: the last 7 calendar days up to `until`.
+        :param until: The exclusive end (RFC 3339). Default: now.
+        :param open: Whether the call still needs a follow-up.
+        :param outcome: Only calls with this outcome.
+        :param queue: Only this queue.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "missedCalls",
+            "GET",
+            "/api/v1/missed-calls",
+            query={"since": since, "until": until, "open": open, "outcome": outcome, "queue": queue, "limit": limit, "cursor": cursor},
+        )
+
+    def update_missed_call(
+        self,
+        conversation_id: str,
+        body: t.MissedCallUpdate,
+    ) -> t.MissedCall:
+        """Mark a missed call as handled or open
+
+        Requires the `calls:dial` and `calls:read` scopes.
+        """
+        return self._transport.json(
+            "PUT",
+            f"/api/v1/missed-calls/{part(conversation_id)}",
+            json=body,
+        )
+
+    def return_missed_call(
+        self,
+        conversation_id: str,
+        body: t.MissedCallReturn,
+    ) -> t.MissedCall:
+        """Return a missed call
+
+        The queue's next free agent calls the customer once. Does nothing if the customer is already
+        being called back. Requires the `calls:dial` and `calls:read` scopes.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/missed-calls/{part(conversation_id)}/call-back",
+            json=body,
+        )
+
+    def list_mobile_areas(
+        self,
+        *,
+        prefix: str | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.MobileArea, t.MobileAreaPage]:
+        """List mobile areas
+
+        Returns a page of the stored prefixes, which correct the built-in table. For platform
+        operators only.
+
+        :param prefix: Filter by a mobile number or its first digits.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "areas",
+            "GET",
+            "/api/v1/mobile-areas",
+            query={"prefix": prefix, "limit": limit, "cursor": cursor},
+        )
+
+    def clear_mobile_areas(
+        self,
+    ) -> None:
+        """Clear the mobile areas
+
+        Removes every stored prefix. The node setting and the built-in table remain. For platform
+        operators only.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/mobile-areas/clear",
+        )
+
+    def import_mobile_areas(
+        self,
+        body: Binary,
+        *,
+        preview: bool | None = None,
+        replace: bool | None = None,
+    ) -> t.MobileAreaImport:
+        """Import mobile areas
+
+        The body is a CSV or .xlsx file of at most 64 MiB, with the columns Prefix and Area code. Its
+        valid rows take effect together. The table holds at most 1,000,000 prefixes. For platform
+        operators only.
+
+        :param preview: Reads the file without storing it.
+        :param replace: Also removes the stored prefixes that are not among the file's valid rows.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/mobile-areas/import",
+            data=body,
+            media_type="text/csv",
+            query={"preview": preview, "replace": replace},
+        )
+
+    def delete_mobile_area(
+        self,
+        prefix: str,
+    ) -> None:
+        """Delete a mobile area
+
+        Removes a stored prefix. For platform operators only.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/mobile-areas/{part(prefix)}",
+        )
+
+    def put_mobile_area(
+        self,
+        prefix: str,
+        body: t.NewMobileArea,
+    ) -> t.MobileArea:
+        """Set a mobile area
+
+        Adds or changes a prefix on every node. For platform operators only.
+        """
+        return self._transport.json(
+            "PUT",
+            f"/api/v1/mobile-areas/{part(prefix)}",
+            json=body,
+        )
+
+    def get_national_calendar(
+        self,
+    ) -> t.NationalCalendar:
+        """Get the national calendar
+
+        Returns each year's public holidays and make-up workdays. For platform operators only.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/national-calendar",
+        )
+
+    def get_calendar_coverage(
+        self,
+    ) -> t.CalendarCoverage:
+        """Get the calendar's coverage
+
+        Returns whether schedules and campaigns can rely on the national calendar. Requires the
+        `settings:read` scope.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/national-calendar/coverage",
+        )
+
+    def import_national_calendar(
+        self,
+        body: Binary,
+        *,
+        preview: bool | None = None,
+    ) -> t.CalendarImport:
+        """Import the national calendar
+
+        The body is a CSV or .xlsx file of at most 2,000 rows, with the columns Name, Type, First day
+        and Last day. Its valid rows replace the years that they are in. For platform operators only.
+
+        :param preview: Reads the file without storing it.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/national-calendar/import",
+            data=body,
+            media_type="text/csv",
+            query={"preview": preview},
+        )
+
+    def delete_calendar_year(
+        self,
+        year: str,
+    ) -> None:
+        """Delete a calendar year
+
+        Deletes a stored year. Its dates in `calls.national_calendar`, if any, apply again. For
+        platform operators only.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/national-calendar/years/{part(year)}",
+        )
+
+    def put_calendar_year(
+        self,
+        year: str,
+        body: t.NewCalendarYear,
+        *,
+        if_match: int | str | None = None,
+    ) -> t.NationalCalendar:
+        """Set a calendar year
+
+        Replaces a year's dates on every node. For platform operators only.
+
+        :param if_match: The calendar's `version`. The request fails if the calendar has changed since.
+        """
+        return self._transport.json(
+            "PUT",
+            f"/api/v1/national-calendar/years/{part(year)}",
+            json=body,
+            headers={"If-Match": if_match},
+        )
+
     def remove_operator_second_factor(
         self,
         email: str,
@@ -2856,7 +3317,7 @@ class Operations:
         """Get the account overview
 
         Returns active calls, calls per hour, failing callbacks and recent failures with their reasons.
-        The response time does not depend on call volume. Requires the `calls:read` scope. Callbacks are
+        Use `inbound` and `outbound` for answer rates. Requires the `calls:read` scope. Callbacks are
         included only if the credential can read them.
 
         :param hours: The number of hours to return, 1 to 744. Default: 24.
@@ -3146,11 +3607,14 @@ class Operations:
         until: datetime | str | None = None,
         limit: int | None = None,
         cursor: str | None = None,
+        number: str | None = None,
+        agent: str | None = None,
+        summary: bool | None = None,
     ) -> Pages[t.Recording, t.RecordingPage]:
         """List recordings
 
         Returns a page of the account's call recordings, newest first. Filters are combined with AND.
-        Requires the `recordings:read` scope.
+        `number`, `agent` and `summary` also need `calls:read`. Requires the `recordings:read` scope.
 
         :param application: Filter by application.
         :param conversation_id: Filter by conversation.
@@ -3158,12 +3622,15 @@ class Operations:
         :param until: Started before this time (RFC 3339).
         :param limit: The page size, 1 to 500.
         :param cursor: The `nextCursor` of the previous page.
+        :param number: Filter by either party: a whole number in any format, or its last 4 or more digits.
+        :param agent: Filter by the number of an agent who placed the call or talked to the customer.
+        :param summary: Adds `summary` to each record.
         """
         return self._transport.pages(
             "recordings",
             "GET",
             "/api/v1/recordings",
-            query={"application": application, "conversationId": conversation_id, "since": since, "until": until, "limit": limit, "cursor": cursor},
+            query={"application": application, "conversationId": conversation_id, "since": since, "until": until, "limit": limit, "cursor": cursor, "number": number, "agent": agent, "summary": summary},
         )
 
     def get_recording(
@@ -3236,6 +3703,76 @@ class Operations:
             query={"since": since, "until": until},
         )
 
+    def download_agent_workbook(
+        self,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download the agent report for Excel
+
+        A localised workbook, with the report's limits. Requires the `calls:read` scope.
+
+        :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        :param until: The exclusive end (RFC 3339). Default: now.
+        :param language: Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/reports/agents.xlsx",
+            query={"since": since, "until": until, "language": language},
+        )
+
+    def get_inbound_report(
+        self,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+        interval: t.ReportInterval | None = None,
+        flow: str | None = None,
+    ) -> t.InboundReport:
+        """Get the inbound report
+
+        Outcomes of inbound calls by interval, hotline and last IVR step. Covers up to 366 days by
+        day, and 31 days otherwise. Requires the `calls:read` scope.
+
+        :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        :param until: The exclusive end (RFC 3339). Default: now.
+        :param interval: Default: `hour`.
+        :param flow: Only this flow.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/reports/inbound",
+            query={"since": since, "until": until, "interval": interval, "flow": flow},
+        )
+
+    def download_inbound_workbook(
+        self,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+        interval: t.ReportInterval | None = None,
+        flow: str | None = None,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download the inbound report for Excel
+
+        A localised workbook, with the report's limits. Requires the `calls:read` scope.
+
+        :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        :param until: The exclusive end (RFC 3339). Default: now.
+        :param interval: Default: `hour`.
+        :param flow: Only this flow.
+        :param language: Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/reports/inbound.xlsx",
+            query={"since": since, "until": until, "interval": interval, "flow": flow, "language": language},
+        )
+
     def get_queue_report(
         self,
         *,
@@ -3281,6 +3818,31 @@ class Operations:
             "GET",
             "/api/v1/reports/queues.csv",
             query={"since": since, "until": until, "interval": interval, "queue": queue},
+        )
+
+    def download_queue_workbook(
+        self,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+        interval: t.ReportInterval | None = None,
+        queue: str | None = None,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download the queue report for Excel
+
+        A localised workbook, with the report's limits. Requires the `calls:read` scope.
+
+        :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        :param until: The exclusive end (RFC 3339). Default: now.
+        :param interval: Default: `hour`.
+        :param queue: Only this queue.
+        :param language: Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/reports/queues.xlsx",
+            query={"since": since, "until": until, "interval": interval, "queue": queue, "language": language},
         )
 
     def list_requests(
@@ -3556,6 +4118,95 @@ class Operations:
             anonymous=True,
         )
 
+    def list_skills(
+        self,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.SkillResource, t.SkillResources]:
+        """List skills
+
+        A skill's display name. Agents, queues and flows can also use a skill that has none.
+
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "resources",
+            "GET",
+            "/api/v1/skills",
+            query={"limit": limit, "cursor": cursor},
+        )
+
+    def delete_skill(
+        self,
+        skill: str,
+        *,
+        if_match: int | str | None = None,
+    ) -> None:
+        """Delete a skill
+
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
+
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/skills/{part(skill)}",
+            headers={"If-Match": if_match},
+        )
+
+    def get_skill(
+        self,
+        skill: str,
+    ) -> t.SkillResource:
+        """Get a skill
+
+        A skill's display name. Agents, queues and flows can also use a skill that has none.
+        """
+        return self._transport.json(
+            "GET",
+            f"/api/v1/skills/{part(skill)}",
+        )
+
+    def put_skill(
+        self,
+        skill: str,
+        body: t.SkillDocument,
+        *,
+        plan: bool | None = None,
+        if_match: int | str | None = None,
+        if_none_match: Literal["*"] | None = None,
+    ) -> t.SkillWritten | t.ResourceChanges:
+        """Create or update a skill
+
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
+
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
+        """
+        return self._transport.json(
+            "PUT",
+            f"/api/v1/skills/{part(skill)}",
+            json=body,
+            query={"plan": plan},
+            headers={"If-Match": if_match, "If-None-Match": if_none_match},
+        )
+
+    def detach_skill(
+        self,
+        skill: str,
+    ) -> t.SkillResource:
+        """Detach a skill from its file set
+
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/skills/{part(skill)}/detach",
+        )
+
     def preview_speech(
         self,
         body: t.SpeechRequest,
@@ -3706,6 +4357,7 @@ class Operations:
         until: datetime | str | None = None,
         limit: int | None = None,
         cursor: str | None = None,
+        object_name: str | None = None,
     ) -> Pages[t.AuditEntry, t.AuditPage]:
         """List audit log entries as the operator
 
@@ -3713,19 +4365,20 @@ class Operations:
         operators only.
 
         :param account_sid: Filter by account.
-        :param who: Filter by part of the actor's name.
+        :param who: Filter by part of `who` or `whoName`.
         :param action: Filter by action prefix.
         :param object: Filter by object prefix.
         :param since: Only changes at or after this time (RFC 3339).
         :param until: Only changes before this time (RFC 3339).
         :param limit: The page size, 1 to 500.
         :param cursor: The `nextCursor` of the previous page.
+        :param object_name: Filter by part of `object` or `objectName`.
         """
         return self._transport.pages(
             "entries",
             "GET",
             "/api/v1/system/audit",
-            query={"accountSid": account_sid, "who": who, "action": action, "object": object, "since": since, "until": until, "limit": limit, "cursor": cursor},
+            query={"accountSid": account_sid, "who": who, "action": action, "object": object, "since": since, "until": until, "limit": limit, "cursor": cursor, "objectName": object_name},
         )
 
     def rotate_account_token(
@@ -3906,6 +4559,27 @@ class Operations:
             "GET",
             "/api/v1/usage",
             query={"month": month, "application": application},
+        )
+
+    def download_usage_workbook(
+        self,
+        *,
+        month: str | None = None,
+        application: str | None = None,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download monthly usage for Excel
+
+        A localised workbook, with the report's limits. Requires the `calls:read` scope.
+
+        :param month: A month in the account's time zone, such as `2026-11`. Default: the current month.
+        :param application: Filter by application.
+        :param language: Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/usage.xlsx",
+            query={"month": month, "application": application, "language": language},
         )
 
     def list_user_documents(

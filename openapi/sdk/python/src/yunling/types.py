@@ -168,6 +168,20 @@ class AgentActionResult(TypedDict):
     """The new conversation, for `callOut`."""
 
 
+class AgentChange(TypedDict):
+    """A change to several agents. Omitted fields, queues and skills are unchanged."""
+    agentNos: list[str]
+    """1 to 500 agent numbers."""
+    autoAnswer: NotRequired[bool]
+    """Whether the phone answers automatically."""
+    phone: NotRequired[str]
+    """`browser`, `sip` or `pstn`."""
+    queues: NotRequired[dict[str, int]]
+    """Up to 50 queues by name, each with a tier from 1 to 10, or 0 to leave it."""
+    skills: NotRequired[dict[str, int]]
+    """Up to 50 skills by name, each with a level from 1 to 10, or 0 to remove it."""
+
+
 class AgentDocument(TypedDict):
     """A contact centre agent."""
     applications: NotRequired[list[str]]
@@ -205,6 +219,36 @@ class AgentHistory(TypedDict):
     nextCursor: NotRequired[str]
     """Absent on the last page."""
     periods: list[AgentPeriod]
+
+
+class AgentImportReport(TypedDict):
+    """The result or preview of an agent import."""
+    agents: list[ImportedAgent]
+    """The valid rows, in file order."""
+    generated: AgentPasswords
+    ignoredColumns: list[str]
+    """The headers of columns that are not read."""
+    newSkills: list[str]
+    """The display names of the skills that the import creates."""
+    reasons: list[RejectedLine]
+    """The skipped rows."""
+
+
+class AgentPassword(TypedDict):
+    """An agent's new passwords."""
+    agentNo: str
+    name: NotRequired[str]
+    password: NotRequired[str]
+    """The console password."""
+    sipPassword: NotRequired[str]
+    """The SIP phone's password."""
+
+
+class AgentPasswords(TypedDict):
+    """Generated passwords. They are returned only once, and never by a preview."""
+    passwords: list[AgentPassword]
+    workbook: NotRequired[str]
+    """The same passwords as a Base64-encoded .xlsx file, in the language of `Accept-Language`."""
 
 
 class AgentPeriod(TypedDict):
@@ -469,8 +513,12 @@ class AuditEntry(TypedDict):
     id: str
     object: str
     """The changed object, such as `application/demo`."""
+    objectName: NotRequired[str]
+    """The object's display name, if it has one."""
     who: str
     """The actor: a credential, user or file set."""
+    whoName: NotRequired[str]
+    """The name of the user, agent or API key, if it belongs to the account."""
 
 
 class AuditPage(TypedDict):
@@ -592,6 +640,53 @@ class BrowserToken(TypedDict):
     """The token's subject."""
     token: str
     """For `Authorization: Bearer`."""
+
+
+class CalendarCoverage(TypedDict):
+    """How far the national calendar reaches."""
+    missingYear: int
+    """The first year that is not covered."""
+    state: str
+    """`missing` if this year is not covered, `expiring` in December if next year is not, or
+    `current`.
+    """
+
+
+class CalendarImport(TypedDict):
+    """The result of reading a calendar file."""
+    duplicates: int
+    """Rows that the file repeats."""
+    reasons: list[RejectedLine]
+    """The first 100 rejected rows."""
+    rejected: int
+    """Rejected rows."""
+    years: list[CalendarYear]
+    """The file's years."""
+
+
+# Consecutive holidays or make-up workdays, of at most 31 days.
+CalendarPeriod = TypedDict(
+    "CalendarPeriod",
+    {
+        # The first day, such as `2027-10-01`.
+        "from": 'str',
+        "kind": 'CalendarDayKind',
+        # The holiday's name, of at most 32 characters.
+        "name": 'NotRequired[str]',
+        # The last day. Default: the first.
+        "to": 'NotRequired[str]',
+    },
+)
+
+
+class CalendarYear(TypedDict):
+    """One year's holidays and make-up workdays."""
+    configured: bool
+    """Whether the year is in the node setting `calls.national_calendar`."""
+    periods: list[CalendarPeriod]
+    stored: bool
+    """Whether the year is in the database, which takes precedence over the node setting."""
+    year: int
 
 
 # A call: one leg of a conversation.
@@ -771,6 +866,8 @@ class CallDetailRecord(TypedDict):
     endedBy: str
     """Who or what ended a click-to-call conversation."""
     hangupReason: str
+    inboundOutcome: NotRequired[InboundOutcome]
+    """For inbound calls. Absent from the callback that is sent when a call ends."""
     inputKey: str
     """The confirmation key that was pressed."""
     outcome: NotRequired[CdrOutcome]
@@ -784,6 +881,8 @@ class CallDetailRecord(TypedDict):
     requestId: str
     result: str
     """`0` if the callee answered, otherwise `1`."""
+    summary: NotRequired[CallSummary]
+    """Only in a search with `summary=true`."""
     userData: str
 
 
@@ -793,7 +892,7 @@ class CallHour(TypedDict):
     at: str
     """The start of the hour."""
     calls: int
-    """The number of call records. Each click-to-call leg counts as one."""
+    """Each click-to-call leg counts as one call, except under `outbound`."""
     talkS: int
     """Total talk time, in seconds."""
 
@@ -804,6 +903,16 @@ class CallPage(TypedDict):
     """Newest first."""
     nextCursor: NotRequired[str]
     """The cursor for the next page. Absent on the last page."""
+
+
+class CallPosition(TypedDict):
+    """Where the customer of a live contact-centre call is."""
+    agents: list[str]
+    """The names and numbers of the agents who have the call, or else of those being rung."""
+    queue: NotRequired[str]
+    """The queue's display name."""
+    stage: str
+    """`dialing`, `ivr`, `waiting` (in a queue), `ringing` or `talking`."""
 
 
 # A queued, active or ended call.
@@ -838,6 +947,35 @@ CallRecord = TypedDict(
         "to": 'str',
     },
 )
+
+
+class CallSummary(TypedDict):
+    """A conversation as one row, for display. Several names are joined by arrows, in order."""
+    agents: str
+    """The names and numbers of those who placed the call or talked to the customer."""
+    callType: str
+    customer: str
+    """Empty if the number was withheld. In an internal call, what the agent dialled."""
+    dispositions: str
+    hotline: str
+    """The number that the customer dialled or saw."""
+    lastStep: str
+    """The display name of an inbound call's last flow step."""
+    queues: str
+    """The display names of the queues that connected the call, and of its last queue."""
+    startTime: str
+    talkDuration: str
+    """Talk time in seconds, without the time in flows and queues before a person answered."""
+    waitDuration: str
+    """An inbound call's time in queues, in seconds."""
+
+
+class CallTraffic(TypedDict):
+    """The ended calls of one direction. Each conversation counts once. An inbound call is answered
+    only if a person talked to the caller.
+    """
+    hours: list[CallHour]
+    today: CallDay
 
 
 class CallTypeUsage(TypedDict):
@@ -1115,10 +1253,14 @@ class CampaignNumber(TypedDict):
     """`waiting`, `out` or `done`."""
     userdata: NotRequired[str]
     """The row's own user data, returned in its callbacks."""
+    values: NotRequired[list[str]]
+    """The row's value for each of the page's `columns`."""
 
 
 class CampaignNumberPage(TypedDict):
     """A page of a campaign's numbers."""
+    columns: NotRequired[list[str]]
+    """The names of the contact list's own columns, at most 20."""
     nextAfter: NotRequired[int]
     """The `after` value for the next page. Absent on the last page."""
     numbers: list[CampaignNumber]
@@ -1149,6 +1291,14 @@ class CampaignPlan(TypedDict):
     """Numbers that the outbound policy would reject, by policy rule."""
     waiting: int
     """The count of pending numbers, all of which were evaluated."""
+
+
+class CampaignRedial(TypedDict):
+    """The numbers to call again."""
+    name: NotRequired[str]
+    """The new campaign's name. Default: the original's."""
+    results: NotRequired[list[CampaignNumberResult]]
+    """The outcomes to call again. Default: `no_answer`, `busy` and `failed`."""
 
 
 class CampaignReport(TypedDict):
@@ -1251,6 +1401,8 @@ CdrConditions = TypedDict(
     {
         # Filter by any leg's agent number (`agentNo`).
         "agent": 'NotRequired[str]',
+        # With `agent`: filter by what that agent did with the call.
+        "agentOutcome": 'NotRequired[CdrAgentOutcome]',
         # Filter by application.
         "application": 'NotRequired[str]',
         # Filter by click-to-call hang-up reason, 0 to 5.
@@ -1259,22 +1411,36 @@ CdrConditions = TypedDict(
         "callType": 'NotRequired[CallType]',
         # Filter by any leg's cause.
         "cause": 'NotRequired[CallCause]',
+        # Filter by direction.
+        "direction": 'NotRequired[CdrDirection]',
+        # Filter by an inbound call's last flow.
+        "flow": 'NotRequired[str]',
         # Filter by any leg's caller ID, in any format.
         "from": 'NotRequired[str]',
         # Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller.
         "fromSuffix": 'NotRequired[str]',
+        # Filter by an inbound call's outcome.
+        "inboundOutcome": 'NotRequired[InboundOutcome]',
+        # Only inbound calls that were missed, or only those that were not.
+        "missed": 'NotRequired[bool]',
+        # Filter by either party: a whole number in any format, or its last 4 or more digits.
+        "number": 'NotRequired[str]',
         # Filter by outcome.
         "outcome": 'NotRequired[CdrOutcome]',
         # Filter by any leg's audio quality.
         "quality": 'NotRequired[CdrQuality]',
         # Filter by any leg's queue name.
         "queue": 'NotRequired[str]',
+        # Filter by how a wait in a queue ended. `queue` then names the queue of that wait.
+        "queueExit": 'NotRequired[CdrQueueExit]',
         # Filter by request ID.
         "requestId": 'NotRequired[str]',
         # 0 if the callee answered, otherwise 1.
         "result": 'NotRequired[int]',
         # Started at or after this time (RFC 3339).
         "since": 'NotRequired[str]',
+        # Filter by an inbound call's last flow step.
+        "step": 'NotRequired[str]',
         # Filter by any leg's called number, in any format. Matches both the caller and the callee of a
         # click-to-call.
         "to": 'NotRequired[str]',
@@ -1309,6 +1475,8 @@ class CdrExport(TypedDict):
     """The application whose `cdr_url` is notified when the export is ready or fails."""
     octets: int
     """The file size so far, in bytes."""
+    perConversation: NotRequired[bool]
+    """With `xlsx` and a `language`: one row per conversation instead of one per leg."""
     reachedAt: NotRequired[str]
     """The start time of the last record written. Records are written newest first."""
     records: int
@@ -1335,6 +1503,8 @@ class CdrExportOrder(TypedDict):
     """The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when the
     file is ready or fails. Also requires the `deliveries:resend` scope.
     """
+    perConversation: NotRequired[bool]
+    """With `xlsx` and a `language`: one row per conversation instead of one per leg."""
 
 
 class CdrExportPage(TypedDict):
@@ -1363,6 +1533,8 @@ class CdrExportSchedule(TypedDict):
     """The end of the period that the next export covers."""
     notifyApplication: NotRequired[str]
     """The application whose `cdr_url` is notified of each export."""
+    perConversation: NotRequired[bool]
+    """With `xlsx` and a `language`: one row per conversation instead of one per leg."""
     zone: str
     """The time zone of `cron`."""
 
@@ -1384,6 +1556,8 @@ class CdrExportScheduleOrder(TypedDict):
     """The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when an
     export is ready or fails. Also requires the `deliveries:resend` scope.
     """
+    perConversation: NotRequired[bool]
+    """With `xlsx` and a `language`: one row per conversation instead of one per leg."""
     zone: NotRequired[str]
     """The time zone of `cron`, such as `Asia/Shanghai`. Default: the account's."""
 
@@ -1426,6 +1600,12 @@ class CdrPushed(TypedDict):
     """The `webhook-id` of each queued callback."""
     export: NotRequired[CdrExport]
     """For a range, the background export that sends it and reports progress."""
+
+
+class ChangedAgents(TypedDict):
+    """The result of a change to several agents."""
+    changed: int
+    """The number of agents that differ from before."""
 
 
 class Choice(TypedDict):
@@ -1737,12 +1917,13 @@ class Credentials(TypedDict):
     """Sign-in credentials."""
     account: NotRequired[str]
     """The AccountSid, if the email address belongs to several accounts. The 409 response lists them.
-    Empty for the platform itself.
+    Empty for the platform itself. An agent number that several accounts have needs the AccountSid
+    or the account's name.
     """
     code: NotRequired[str]
     """The six-digit two-factor code, or a recovery code."""
     email: str
-    """The user's email address."""
+    """The user's email address, or the agent number of a login."""
     password: str
     """The user's password."""
 
@@ -1878,6 +2059,22 @@ class FirstCode(TypedDict):
     """A two-factor confirmation."""
     code: str
     """The six-digit code from the app."""
+
+
+class FlowConversion(TypedDict):
+    """A flow in both formats."""
+    document: Any
+    """A `FlowDocument`."""
+    yaml: str
+    """A `yunling apply` file that contains only this flow."""
+
+
+class FlowConversionRequest(TypedDict):
+    """A flow to convert. Give either `document` or `yaml`."""
+    document: NotRequired[dict[str, Any]]
+    """A `FlowDocument`, which may be invalid."""
+    yaml: NotRequired[str]
+    """A `yunling apply` file that contains only this flow."""
 
 
 class FlowDocument(TypedDict):
@@ -2035,6 +2232,12 @@ class HangUpStepDocument(TypedDict):
     """The message played first. Default: none."""
 
 
+class HotlineSummary(TypedDict):
+    """The calls to one inbound number."""
+    hotline: str
+    metrics: InboundMetrics
+
+
 # A time range within a day.
 HoursDocument = TypedDict(
     "HoursDocument",
@@ -2057,6 +2260,41 @@ class HoursStepDocument(TypedDict):
     """The next step during business hours."""
     schedule: str
     """The schedule."""
+
+
+class ImportedAgent(TypedDict):
+    """An agent as it is after the import."""
+    action: AgentImportAction
+    agentNo: str
+    hasNewLogin: bool
+    """Whether the import creates a login for the agent."""
+    name: NotRequired[str]
+    queues: dict[str, int]
+    """Tiers by the queue's display name."""
+    skills: dict[str, int]
+    """Levels by the skill's display name."""
+
+
+class InboundInterval(TypedDict):
+    """The inbound calls that began in one interval."""
+    metrics: InboundMetrics
+    start: str
+    """With the offset of the account's zone."""
+
+
+class InboundMetrics(TypedDict):
+    """Totals of ended inbound calls."""
+    answerRate: NotRequired[float]
+    """The answer rate, 0 to 1. Absent if there were no calls."""
+    answered: int
+    """Calls in which a person talked to the caller."""
+    calls: int
+    missed: int
+    """Calls that are on the missed-call list."""
+    outcomes: dict[str, int]
+    """The number of calls with each `InboundOutcome` that occurred."""
+    talkS: int
+    """Total talk time, in seconds."""
 
 
 class InboundNumberDocument(TypedDict):
@@ -2102,6 +2340,17 @@ class InboundNumberWritten(TypedDict):
     resource: InboundNumberResource
     warnings: NotRequired[list[str]]
     """Callback URLs that this server blocks. They do not prevent saving."""
+
+
+class InboundReport(TypedDict):
+    """The intervals, hotlines and IVR steps that had inbound calls."""
+    hotlines: list[HotlineSummary]
+    intervals: list[InboundInterval]
+    since: str
+    steps: list[StepSummary]
+    total: InboundMetrics
+    until: str
+    zone: str
 
 
 class Invitation(TypedDict):
@@ -2225,6 +2474,8 @@ class ListPreview(TypedDict):
     """Rejected rows."""
     rows: list[PreviewRow]
     """The first 5 numbers."""
+    stored: NotRequired[list[str]]
+    """For a campaign only: the columns that are stored and shown with the results."""
     to: NotRequired[str]
     """For a batch only: all valid numbers, separated by commas, to send as its `to`."""
 
@@ -2241,6 +2492,7 @@ LiveConversation = TypedDict(
         "kind": 'str',
         # The node that runs it.
         "node": 'NotRequired[str]',
+        "position": 'NotRequired[CallPosition]',
         # When its request was accepted.
         "startedAt": 'str',
         # `queued` (waiting for a free channel), `dialing`, `ringing` or `answered`.
@@ -2276,6 +2528,8 @@ class LoggedRequest(TypedDict):
     """The published API's `statusCode`, or a problem's `code`."""
     credential: NotRequired[str]
     """The credential used. Absent if it was invalid."""
+    credentialName: NotRequired[str]
+    """The label of the API key, if the request used one."""
     errorCode: NotRequired[str]
     """The five-digit error code, if the request failed."""
     id: str
@@ -2292,6 +2546,8 @@ class LoggedRequest(TypedDict):
     """The start of the response body. Omitted for successful reads."""
     status: int
     """The HTTP status."""
+    summary: NotRequired[str]
+    """The operation's summary in this reference, in the language of `Accept-Language`."""
 
 
 class LoggedRequestPage(TypedDict):
@@ -2511,6 +2767,92 @@ class MintedSecret(TypedDict):
     secret: str
 
 
+class MissedCall(TypedDict):
+    """A missed inbound call."""
+    conversationId: str
+    customer: str
+    """Empty if withheld. A masked number is shown in full only with the scope `numbers:read`."""
+    flow: NotRequired[str]
+    followUpId: NotRequired[str]
+    """The conversation that reached the customer or, failing that, the latest attempt."""
+    handledAt: NotRequired[str]
+    handledBy: NotRequired[str]
+    """The user's email address. Absent for an API credential."""
+    hotline: str
+    note: NotRequired[str]
+    outcome: InboundOutcome
+    queue: NotRequired[str]
+    startedAt: str
+    state: MissedCallState
+    step: NotRequired[str]
+    waitMs: int
+
+
+class MissedCallPage(TypedDict):
+    """A page of missed calls."""
+    missedCalls: list[MissedCall]
+    nextCursor: NotRequired[str]
+    """Absent on the last page."""
+    open: int
+    """The number of open calls that match the other filters."""
+
+
+class MissedCallReturn(TypedDict):
+    """Who calls the customer back."""
+    queue: str
+    """The queue's name."""
+
+
+class MissedCallUpdate(TypedDict):
+    """A missed call's new state."""
+    handled: bool
+    note: NotRequired[str]
+    """At most 200 characters. Default: unchanged."""
+
+
+class MobileArea(TypedDict):
+    """The area of the mobile numbers with one prefix."""
+    areaCode: str
+    """An area code, such as `0571`."""
+    place: NotRequired[str]
+    """The area's Chinese name, if it is known."""
+    prefix: str
+    """The first 3 to 11 digits of a mobile number."""
+    source: str
+    """`stored`, `settings` (`calls.mobile_areas`) or `built_in`."""
+
+
+class MobileAreaImport(TypedDict):
+    """A file of mobile areas, compared with the stored table."""
+    added: int
+    changed: int
+    duplicates: int
+    """Rows that the file repeats."""
+    reasons: list[RejectedLine]
+    """The first 100 rejected rows."""
+    rejected: int
+    """Rejected rows."""
+    removed: int
+    rows: list[MobileArea]
+    """The lowest 5 prefixes."""
+    unchanged: int
+
+
+class MobileAreaPage(TypedDict):
+    """A page of the stored mobile areas."""
+    areas: list[MobileArea]
+    """In prefix order."""
+    configured: int
+    """The number of prefixes in the node setting `calls.mobile_areas`."""
+    effective: NotRequired[MobileArea]
+    """The area that calls use for the `prefix` parameter, from any source."""
+    nextCursor: NotRequired[str]
+    """The cursor for the next page. Absent on the last page."""
+    stored: int
+    """The number of stored prefixes, regardless of the filter."""
+    updatedAt: NotRequired[str]
+
+
 class MonthlyUsage(TypedDict):
     """An account's usage in one calendar month."""
     applications: list[ApplicationUsage]
@@ -2524,6 +2866,17 @@ class MonthlyUsage(TypedDict):
     total: UsageCounts
     zone: str
     """The account's time zone, which defines the days."""
+
+
+class NationalCalendar(TypedDict):
+    """The national calendar in force."""
+    coverage: CalendarCoverage
+    schedules: int
+    """The number of schedules, in all accounts, that follow the calendar."""
+    version: int
+    """Increases with each change."""
+    years: list[CalendarYear]
+    """Oldest first."""
 
 
 class NewAccount(TypedDict):
@@ -2542,6 +2895,14 @@ class NewAccount(TypedDict):
     """The initial AccountToken, stored hashed. Later changes to this field are ignored."""
     zone: NotRequired[str]
     """The time zone of the account's timestamps. Default: the node's."""
+
+
+class NewAgentLogins(TypedDict):
+    """The agents that need a login."""
+    agentNos: list[str]
+    """1 to 500 agent numbers."""
+    reset: NotRequired[bool]
+    """Whether existing logins get a new password, which ends their sessions. Default: false."""
 
 
 class NewApiKey(TypedDict):
@@ -2605,6 +2966,12 @@ class NewBrowserToken(TypedDict):
     """The lifetime in seconds, 1 to 3600. Default: 600."""
     userData: NotRequired[str]
     """The `userData` for calls placed by the page."""
+
+
+class NewCalendarYear(TypedDict):
+    """A year's dates."""
+    periods: list[CalendarPeriod]
+    """They must not overlap, and may begin in the December before the year."""
 
 
 class NewCampaign(TypedDict):
@@ -2729,6 +3096,12 @@ class NewMediaStream(TypedDict):
     """Sent in `customParameters`. At most 64, with names of up to 64 bytes and values of up to 256."""
     url: str
     """A `ws://` or `wss://` URL."""
+
+
+class NewMobileArea(TypedDict):
+    """A prefix's area."""
+    areaCode: str
+    """An area code, such as `0571`."""
 
 
 class NewPassword(TypedDict):
@@ -2897,9 +3270,11 @@ class Overview(TypedDict):
     callbacks: CallbackHealth
     hours: list[CallHour]
     """The requested hours in the account's time zone, oldest first, ending with the current hour."""
+    inbound: CallTraffic
     lately: list[FailedConversation]
     """Recently failed conversations, newest first."""
     live: LiveLoad
+    outbound: CallTraffic
     today: CallDay
 
 
@@ -3210,6 +3585,8 @@ class QueueResources(TypedDict):
 
 class QueueState(TypedDict):
     """A queue's live state."""
+    callers: list[WaitingCaller]
+    """The first 20 waiting callers, in queue order."""
     free: int
     """Agents who can take a call now."""
     isOpen: bool
@@ -3280,6 +3657,8 @@ class Recording(TypedDict):
     recordingId: str
     state: str
     """`writing`, `ready`, `failed` (no file) or `deleted`."""
+    summary: NotRequired[CallSummary]
+    """Only in a list with `summary=true`, for a call that has a record."""
     url: NotRequired[str]
     """A new, expiring download link that needs no credentials."""
 
@@ -3554,6 +3933,41 @@ class SipMessage(TypedDict):
     """`udp`, `tcp` or `tls`."""
 
 
+class SkillDocument(TypedDict):
+    """A skill's display name. Agents, queues and flows can also use a skill that has none."""
+    name: str
+    """The name."""
+    title: str
+    """A display name."""
+
+
+class SkillResource(TypedDict):
+    document: SkillDocument
+    key: str
+    """The resource's key in the collection."""
+    owner: str
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
+    secrets: dict[str, dict[str, Any]]
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
+    updatedAt: str
+    version: int
+    """Increases by one with each change. Also sent as the `ETag`."""
+
+
+class SkillResources(TypedDict):
+    nextCursor: NotRequired[str]
+    """The cursor for the next page. Absent on the last page."""
+    resources: list[SkillResource]
+
+
+class SkillWritten(TypedDict):
+    minted: NotRequired[list[dict[str, Any]]]
+    """Generated secrets. They are returned only once."""
+    resource: SkillResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
+
+
 # A date or date range.
 SpecialDaysDocument = TypedDict(
     "SpecialDaysDocument",
@@ -3581,7 +3995,7 @@ class SpeechRequest(TypedDict):
 
 
 class StepDocument(TypedDict):
-    """A step. Set exactly one field."""
+    """A step. Set exactly one field besides `title`."""
     ask: NotRequired[AskStepDocument]
     """Sends an HTTP request to your backend."""
     choose: NotRequired[ChooseStepDocument]
@@ -3600,10 +4014,21 @@ class StepDocument(TypedDict):
     """Puts the caller in a queue."""
     stream: NotRequired[StreamStepDocument]
     """Connects the call to a WebSocket, such as a voice agent."""
+    title: NotRequired[str]
+    """A display name."""
     transfer: NotRequired[TransferStepDocument]
     """Transfers the call."""
     voicemail: NotRequired[VoicemailStepDocument]
     """Records a voicemail."""
+
+
+class StepSummary(TypedDict):
+    """The calls whose last IVR step this was."""
+    flow: str
+    flowTitle: NotRequired[str]
+    metrics: InboundMetrics
+    step: str
+    stepTitle: NotRequired[str]
 
 
 class StreamStepDocument(TypedDict):
@@ -3673,8 +4098,10 @@ TimelineHead = TypedDict(
         # The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
         "from": 'NotRequired[str]',
         "id": 'str',
+        "inboundOutcome": 'NotRequired[InboundOutcome]',
         # `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
         "kind": 'str',
+        "position": 'NotRequired[CallPosition]',
         # The failure reason.
         "reason": 'NotRequired[Bilingual]',
         "requestId": 'str',
@@ -3684,6 +4111,7 @@ TimelineHead = TypedDict(
         "startedAt": 'str',
         # `queued`, `dialing`, `ringing`, `answered` or `ended`.
         "state": 'str',
+        "summary": 'NotRequired[CallSummary]',
         # The called number. For click-to-call, the callee.
         "to": 'str',
         # The request's user data.
@@ -3776,6 +4204,8 @@ class Trunk(TypedDict):
     since: NotRequired[str]
     """When the trunk entered this state. Absent if it is disabled."""
     state: TrunkState
+    title: NotRequired[str]
+    """A display name."""
     transport: str
     """`udp`, `tcp` or `tls`."""
     until: NotRequired[str]
@@ -3846,6 +4276,8 @@ class TrunkDocument(TypedDict):
     """Session timers (RFC 4028). Default: 30 minutes, and the peer chooses the refresher."""
     srtp: NotRequired[Literal["off", "optional", "required"]]
     """SRTP with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off."""
+    title: NotRequired[str]
+    """A display name."""
     tls: NotRequired[TlsDocument]
     """Trusted certificates, for `transport=tls` only. Default: the system trust store."""
     uri: str
@@ -4080,6 +4512,17 @@ class VoicemailStepDocument(TypedDict):
 class VoicemailUpdate(TypedDict):
     """A message's new state."""
     heard: bool
+
+
+class WaitingCaller(TypedDict):
+    """A caller who is waiting in a queue."""
+    conversationId: str
+    isRinging: bool
+    """Whether an agent's phone is ringing for the caller."""
+    number: str
+    """Empty if withheld. A masked number is shown in full only with the scope `numbers:read`."""
+    since: str
+    """When the wait began, RFC 3339."""
 
 
 class Wallboard(TypedDict):
@@ -4371,6 +4814,14 @@ VoicemailReceivedCallback = TypedDict(
 )
 
 
+# What an import does to an agent.
+AgentImportAction = Literal["create", "update", "unchanged"]
+
+
+# A public holiday or a make-up workday.
+CalendarDayKind = Literal["holiday", "workday"]
+
+
 # Why a leg ended.
 CallCause = Literal["completed", "no-answer", "time-out", "failed"]
 
@@ -4379,12 +4830,25 @@ CallCause = Literal["completed", "no-answer", "time-out", "failed"]
 CallType = Literal["notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue", "flow"]
 
 
+# The outcome of a finished number.
+CampaignNumberResult = Literal["confirmed", "answered", "busy", "no_answer", "declined", "no_such_number", "failed", "refused", "cancelled"]
+
+
 # The state of a number that is not done, or the outcome of one that is.
 CampaignNumberStatus = Literal["waiting", "out", "confirmed", "answered", "busy", "no_answer", "declined", "no_such_number", "failed", "refused", "cancelled"]
 
 
 # Ends a conversation in any state. This action is idempotent.
 CancelCall = dict[str, Any]
+
+
+# `handled` means that the agent took or placed the call, and `missed` that they declined it or let
+# it ring out.
+CdrAgentOutcome = Literal["handled", "missed"]
+
+
+# `outbound` means every call type but `inbound`.
+CdrDirection = Literal["inbound", "outbound"]
 
 
 # The export's output format.
@@ -4409,6 +4873,11 @@ CdrOutcome = Literal["answered", "no_answer", "busy", "declined", "no_such_numbe
 CdrQuality = Literal["poor"]
 
 
+# How a wait in a queue ended. `diverted` means that the queue was full, closed or unstaffed, or
+# that the wait was too long.
+CdrQueueExit = Literal["any", "answered", "abandoned", "call_back", "diverted"]
+
+
 # How a content is spoken.
 ContentType = Literal["voice", "time", "money", "number", "digits", "text", "template"]
 
@@ -4431,6 +4900,15 @@ class ConversationActionCancelCall(TypedDict):
 DeliveryState = Literal["pending", "delivered", "failed", "disabled"]
 
 
+# The language of a file's name, headers and values.
+FileLanguage = Literal["zh", "en"]
+
+
+# What became of an inbound call. `answered` means that a person talked to the caller. All but
+# `answered`, `self_service` and `call_back` count as missed.
+InboundOutcome = Literal["answered", "self_service", "ivr_abandoned", "queue_abandoned", "voicemail", "call_back", "closed", "unanswered", "failed"]
+
+
 # A language of the prompt packs.
 Lang = Literal["zh", "en"]
 
@@ -4441,6 +4919,11 @@ LinkPurpose = Literal["invitation", "password_reset"]
 
 # The direction of a message.
 MessageDirection = Literal["sent", "received"]
+
+
+# `pending` and `calling_back` are open. `reached`: the customer has since talked to someone.
+# `handled`: a user marked the call.
+MissedCallState = Literal["pending", "calling_back", "reached", "handled"]
 
 
 # A request to create a conversation.

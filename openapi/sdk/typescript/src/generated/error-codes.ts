@@ -582,7 +582,7 @@ export const ERROR_CODES: Record<string, ErrorCode | undefined> = {
     code: "target_unavailable",
     zh: "目标不存在或当前不可用",
     en: "The target does not exist or is not available",
-    whatToDoZh: "请选择其他坐席、队列或流程",
+    whatToDoZh: "请选择其他坐席、队列或语音导航",
     whatToDoEn: "Choose another agent, queue or flow",
   },
   "30001": {

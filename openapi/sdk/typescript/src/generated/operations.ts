@@ -424,6 +424,112 @@ export class Operations {
   }
 
   /**
+   * Change several agents
+   *
+   * Changes all of the agents, or none if one would become invalid. Requires the `settings:write`
+   * scope.
+   */
+  changeAgents(
+    body: t.AgentChange,
+    options?: CallOptions,
+  ): Promise<t.ChangedAgents> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/agent-changes`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Import agents
+   *
+   * Creates or updates up to 500 agents from a CSV or .xlsx file with the template's columns.
+   * Invalid rows are skipped and reported. An empty cell changes nothing, and neither does importing
+   * the file again. Requires the `settings:write` scope.
+   */
+  importAgents(
+    body: Binary,
+    parameters?: {
+      /** Whether agents without a user get a login, as in `createAgentLogins`. Default: true. */
+      logins?: boolean;
+    },
+    options?: CallOptions,
+  ): Promise<t.AgentImportReport> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/agent-imports`,
+      bytes: body,
+      mediaType: "text/csv",
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Preview an agent import
+   *
+   * Returns what `importAgents` would do, without storing anything. Requires the `settings:write`
+   * scope.
+   */
+  previewAgentImport(
+    body: Binary,
+    parameters?: {
+      /** Whether agents without a user get a login, as in `createAgentLogins`. Default: true. */
+      logins?: boolean;
+    },
+    options?: CallOptions,
+  ): Promise<t.AgentImportReport> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/agent-imports/preview`,
+      bytes: body,
+      mediaType: "text/csv",
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Download the agent import template
+   *
+   * Returns an empty workbook for `importAgents`. Requires the `settings:write` scope.
+   */
+  downloadAgentTemplate(
+    parameters?: {
+      /** The file's language. Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/agent-imports/template.xlsx`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Create or reset agent logins
+   *
+   * Gives each agent without a user a login: a user with the agent role and the address
+   * `NUMBER@agent.invalid`, who signs in by agent number. Agents linked to other users are skipped.
+   * Requires the `settings:write`, `users:manage` and `calls:dial` scopes.
+   */
+  createAgentLogins(
+    body: t.NewAgentLogins,
+    options?: CallOptions,
+  ): Promise<t.AgentPasswords> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/agent-logins`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
    * Get an agent's state
    *
    * Returns the agent's live state. Requires the `calls:read` scope.
@@ -1007,7 +1113,7 @@ export class Operations {
    */
   listAudit(
     parameters?: {
-      /** Filter by part of the actor's name. */
+      /** Filter by part of `who` or `whoName`. */
       who?: string;
       /** Filter by action prefix. `api_key` matches `api_key.mint` and `api_key.revoke`. */
       action?: string;
@@ -1021,6 +1127,8 @@ export class Operations {
       limit?: number;
       /** The `nextCursor` of the previous page. */
       cursor?: string;
+      /** Filter by part of `object` or `objectName`. */
+      objectName?: string;
     },
     options?: CallOptions,
   ): Pages<t.AuditEntry, t.AuditPage> {
@@ -1565,8 +1673,9 @@ export class Operations {
    *
    * Send the complete definition, as returned by `getCampaign`. In a draft or paused campaign you
    * can change the name, start, end, calling hours, holidays, time zones, retries, caps, caller IDs
-   * and `cdrUrl`. The message, the other callback settings and `cron` cannot change; the error names
-   * the field. The new rules apply to pending numbers only. Requires the `notices:send` scope.
+   * and `cdrUrl`. In a draft you can also change the message and its keys, if it can be played for
+   * every row of the list. Other fields cannot change; the error names the field. The new rules apply
+   * to pending numbers only. Requires the `notices:send` scope.
    */
   changeCampaign(
     campaignId: string,
@@ -1612,19 +1721,19 @@ export class Operations {
       limit?: number;
       /** The `nextAfter` of the previous page. */
       after?: number;
-      /** Only rows whose number or user data contains this text. */
+      /** Only rows whose number, user data or stored columns contain this text. */
       search?: string;
       /** Only rows with this state or outcome. */
       status?: t.CampaignNumberStatus;
     },
     options?: CallOptions,
-  ): Pages<t.CampaignNumber, t.CampaignNumberPage> {
+  ): Pages<string, t.CampaignNumberPage> {
     return this.#transport.pages({
       method: "GET",
       path: () => `/api/v1/campaigns/${part(campaignId)}/numbers`,
       parameters,
       options,
-    }, "numbers");
+    }, "columns");
   }
 
   /**
@@ -1686,6 +1795,32 @@ export class Operations {
     return this.#transport.file({
       method: "GET",
       path: () => `/api/v1/campaigns/${part(campaignId)}/numbers.csv`,
+      options,
+    });
+  }
+
+  /**
+   * Download a campaign's numbers as XLSX
+   *
+   * Returns a workbook with each number, the contact list's own columns and the outcome. Requires
+   * the `calls:read` scope.
+   */
+  downloadCampaignNumbersXlsx(
+    campaignId: string,
+    parameters?: {
+      /** Only rows whose number, user data or stored columns contain this text. */
+      search?: string;
+      /** Only rows with this state or outcome. */
+      status?: t.CampaignNumberStatus;
+      /** The language of the file. Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/campaigns/${part(campaignId)}/numbers.xlsx`,
+      parameters,
       options,
     });
   }
@@ -1766,6 +1901,27 @@ export class Operations {
   }
 
   /**
+   * Call unanswered numbers again
+   *
+   * Creates a draft with this campaign's message, its rules except `startsAt` and `endsAt`, and its
+   * finished numbers that have one of the `results`. Start the draft to call them. This campaign is
+   * unchanged. Requires the `notices:send` scope.
+   */
+  redialCampaign(
+    campaignId: string,
+    body: t.CampaignRedial,
+    options?: CreateOptions,
+  ): Promise<t.Campaign> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/campaigns/${part(campaignId)}/redial`,
+      json: body,
+      creates: true,
+      options,
+    });
+  }
+
+  /**
    * Download rejected rows
    *
    * Returns the rejected rows of the last upload as CSV: the original columns, then `rejectedReason`
@@ -1779,6 +1935,28 @@ export class Operations {
     return this.#transport.file({
       method: "GET",
       path: () => `/api/v1/campaigns/${part(campaignId)}/rejected.csv`,
+      options,
+    });
+  }
+
+  /**
+   * Download rejected rows as XLSX
+   *
+   * Returns a workbook with the rejected rows of the last upload, their reasons and their lines. You
+   * can correct the file and add it to the list. Requires the `calls:read` scope.
+   */
+  downloadCampaignRejectedXlsx(
+    campaignId: string,
+    parameters?: {
+      /** The language of the file. Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/campaigns/${part(campaignId)}/rejected.xlsx`,
+      parameters,
       options,
     });
   }
@@ -1813,6 +1991,28 @@ export class Operations {
     return this.#transport.file({
       method: "GET",
       path: () => `/api/v1/campaigns/${part(campaignId)}/report.csv`,
+      options,
+    });
+  }
+
+  /**
+   * Download a campaign report as XLSX
+   *
+   * Returns a workbook with the totals, the numbers by outcome and the calls by hour, in the account's
+   * time zone. Requires the `calls:read` scope.
+   */
+  downloadCampaignReportXlsx(
+    campaignId: string,
+    parameters?: {
+      /** The language of the file. Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/campaigns/${part(campaignId)}/report.xlsx`,
+      parameters,
       options,
     });
   }
@@ -2003,8 +2203,8 @@ export class Operations {
    * Search CDRs
    *
    * Returns a page of the account's ended conversations of all types, newest first. Each appears
-   * once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
-   * `queue`, `quality`, `from`, `application`, `userData` and the time range use an index. Other
+   * once, at its first matching leg. Filters are combined with AND. `requestId`, numbers, `agent`,
+   * `queue`, `quality`, `application`, `userData` and the time range use an index. Other
    * filters scan up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and
    * `nextCursor` continues it. No total is returned. Requires the `calls:read` scope.
    */
@@ -2053,6 +2253,24 @@ export class Operations {
       fromSuffix?: string;
       /** Filter by any leg's audio quality. */
       quality?: t.CdrQuality;
+      /** Filter by either party: a whole number in any format, or its last 4 or more digits. */
+      number?: string;
+      /** Filter by an inbound call's outcome. */
+      inboundOutcome?: t.InboundOutcome;
+      /** Only inbound calls that were missed, or only those that were not. */
+      missed?: boolean;
+      /** Filter by an inbound call's last flow. */
+      flow?: string;
+      /** Filter by an inbound call's last flow step. */
+      step?: string;
+      /** With `agent`: filter by what that agent did with the call. */
+      agentOutcome?: t.CdrAgentOutcome;
+      /** Filter by direction. */
+      direction?: t.CdrDirection;
+      /** Filter by how a wait in a queue ended. `queue` then names the queue of that wait. */
+      queueExit?: t.CdrQueueExit;
+      /** Adds `summary` to each record. */
+      summary?: boolean;
     },
     options?: CallOptions,
   ): Pages<t.CallDetailRecord, t.CdrPage> {
@@ -2307,6 +2525,27 @@ export class Operations {
   }
 
   /**
+   * Download the do-not-call list as XLSX
+   *
+   * Returns a workbook with every number, its note and when it was added. Requires the `calls:read`
+   * scope.
+   */
+  downloadDoNotCallXlsx(
+    parameters?: {
+      /** The language of the file. Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/do-not-call.xlsx`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
    * Preview a do-not-call file
    *
    * Parses a file as an upload would, without storing it. Returns its columns, first numbers, counts
@@ -2377,6 +2616,25 @@ export class Operations {
       path: () => `/api/v1/flow-calls`,
       json: body,
       creates: true,
+      options,
+    });
+  }
+
+  /**
+   * Convert a flow to or from YAML
+   *
+   * Returns a draft as a document and as a file, without saving it. A file must have the required
+   * fields, with valid values; its links and references are not checked. Requires the
+   * `settings:read` scope.
+   */
+  convertFlow(
+    body: t.FlowConversionRequest,
+    options?: CallOptions,
+  ): Promise<t.FlowConversion> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/flow-conversions`,
+      json: body,
       options,
     });
   }
@@ -3174,6 +3432,274 @@ export class Operations {
   }
 
   /**
+   * List missed calls
+   *
+   * Returns the missed inbound calls of up to 31 days, newest first. Requires the
+   * `calls:read` scope.
+   */
+  listMissedCalls(
+    parameters?: {
+      /** The start (RFC 3339). Default: the last 7 calendar days up to `until`. */
+      since?: Date | string;
+      /** The exclusive end (RFC 3339). Default: now. */
+      until?: Date | string;
+      /** Whether the call still needs a follow-up. */
+      open?: boolean;
+      /** Only calls with this outcome. */
+      outcome?: t.InboundOutcome;
+      /** Only this queue. */
+      queue?: string;
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.MissedCall, t.MissedCallPage> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/missed-calls`,
+      parameters,
+      options,
+    }, "missedCalls");
+  }
+
+  /**
+   * Mark a missed call as handled or open
+   *
+   * Requires the `calls:dial` and `calls:read` scopes.
+   */
+  updateMissedCall(
+    conversationId: string,
+    body: t.MissedCallUpdate,
+    options?: CallOptions,
+  ): Promise<t.MissedCall> {
+    return this.#transport.json({
+      method: "PUT",
+      path: () => `/api/v1/missed-calls/${part(conversationId)}`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Return a missed call
+   *
+   * The queue's next free agent calls the customer once. Does nothing if the customer is already
+   * being called back. Requires the `calls:dial` and `calls:read` scopes.
+   */
+  returnMissedCall(
+    conversationId: string,
+    body: t.MissedCallReturn,
+    options?: CallOptions,
+  ): Promise<t.MissedCall> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/missed-calls/${part(conversationId)}/call-back`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * List mobile areas
+   *
+   * Returns a page of the stored prefixes, which correct the built-in table. For platform
+   * operators only.
+   */
+  listMobileAreas(
+    parameters?: {
+      /** Filter by a mobile number or its first digits. */
+      prefix?: string;
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.MobileArea, t.MobileAreaPage> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/mobile-areas`,
+      parameters,
+      options,
+    }, "areas");
+  }
+
+  /**
+   * Clear the mobile areas
+   *
+   * Removes every stored prefix. The node setting and the built-in table remain. For platform
+   * operators only.
+   */
+  clearMobileAreas(
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/mobile-areas/clear`,
+      options,
+    });
+  }
+
+  /**
+   * Import mobile areas
+   *
+   * The body is a CSV or .xlsx file of at most 64 MiB, with the columns Prefix and Area code. Its
+   * valid rows take effect together. The table holds at most 1,000,000 prefixes. For platform
+   * operators only.
+   */
+  importMobileAreas(
+    body: Binary,
+    parameters?: {
+      /** Reads the file without storing it. */
+      preview?: boolean;
+      /** Also removes the stored prefixes that are not among the file's valid rows. */
+      replace?: boolean;
+    },
+    options?: CallOptions,
+  ): Promise<t.MobileAreaImport> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/mobile-areas/import`,
+      bytes: body,
+      mediaType: "text/csv",
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Delete a mobile area
+   *
+   * Removes a stored prefix. For platform operators only.
+   */
+  deleteMobileArea(
+    prefix: string,
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/mobile-areas/${part(prefix)}`,
+      options,
+    });
+  }
+
+  /**
+   * Set a mobile area
+   *
+   * Adds or changes a prefix on every node. For platform operators only.
+   */
+  putMobileArea(
+    prefix: string,
+    body: t.NewMobileArea,
+    options?: CallOptions,
+  ): Promise<t.MobileArea> {
+    return this.#transport.json({
+      method: "PUT",
+      path: () => `/api/v1/mobile-areas/${part(prefix)}`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Get the national calendar
+   *
+   * Returns each year's public holidays and make-up workdays. For platform operators only.
+   */
+  getNationalCalendar(
+    options?: CallOptions,
+  ): Promise<t.NationalCalendar> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/national-calendar`,
+      options,
+    });
+  }
+
+  /**
+   * Get the calendar's coverage
+   *
+   * Returns whether schedules and campaigns can rely on the national calendar. Requires the
+   * `settings:read` scope.
+   */
+  getCalendarCoverage(
+    options?: CallOptions,
+  ): Promise<t.CalendarCoverage> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/national-calendar/coverage`,
+      options,
+    });
+  }
+
+  /**
+   * Import the national calendar
+   *
+   * The body is a CSV or .xlsx file of at most 2,000 rows, with the columns Name, Type, First day
+   * and Last day. Its valid rows replace the years that they are in. For platform operators only.
+   */
+  importNationalCalendar(
+    body: Binary,
+    parameters?: {
+      /** Reads the file without storing it. */
+      preview?: boolean;
+    },
+    options?: CallOptions,
+  ): Promise<t.CalendarImport> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/national-calendar/import`,
+      bytes: body,
+      mediaType: "text/csv",
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Delete a calendar year
+   *
+   * Deletes a stored year. Its dates in `calls.national_calendar`, if any, apply again. For
+   * platform operators only.
+   */
+  deleteCalendarYear(
+    year: string,
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/national-calendar/years/${part(year)}`,
+      options,
+    });
+  }
+
+  /**
+   * Set a calendar year
+   *
+   * Replaces a year's dates on every node. For platform operators only.
+   */
+  putCalendarYear(
+    year: string,
+    body: t.NewCalendarYear,
+    parameters?: {
+      /** The calendar's `version`. The request fails if the calendar has changed since. */
+      ifMatch?: number | string;
+    },
+    options?: CallOptions,
+  ): Promise<t.NationalCalendar> {
+    return this.#transport.json({
+      method: "PUT",
+      path: () => `/api/v1/national-calendar/years/${part(year)}`,
+      json: body,
+      parameters,
+      headers: { ifMatch: "if-match" },
+      options,
+    });
+  }
+
+  /**
    * Reset an operator's two-factor authentication
    *
    * Use this when an operator has lost their authenticator; operators belong to no account that
@@ -3195,7 +3721,7 @@ export class Operations {
    * Get the account overview
    *
    * Returns active calls, calls per hour, failing callbacks and recent failures with their reasons.
-   * The response time does not depend on call volume. Requires the `calls:read` scope. Callbacks are
+   * Use `inbound` and `outbound` for answer rates. Requires the `calls:read` scope. Callbacks are
    * included only if the credential can read them.
    */
   getOverview(
@@ -3528,7 +4054,7 @@ export class Operations {
    * List recordings
    *
    * Returns a page of the account's call recordings, newest first. Filters are combined with AND.
-   * Requires the `recordings:read` scope.
+   * `number`, `agent` and `summary` also need `calls:read`. Requires the `recordings:read` scope.
    */
   listRecordings(
     parameters?: {
@@ -3544,6 +4070,12 @@ export class Operations {
       limit?: number;
       /** The `nextCursor` of the previous page. */
       cursor?: string;
+      /** Filter by either party: a whole number in any format, or its last 4 or more digits. */
+      number?: string;
+      /** Filter by the number of an agent who placed the call or talked to the customer. */
+      agent?: string;
+      /** Adds `summary` to each record. */
+      summary?: boolean;
     },
     options?: CallOptions,
   ): Pages<t.Recording, t.RecordingPage> {
@@ -3639,6 +4171,85 @@ export class Operations {
   }
 
   /**
+   * Download the agent report for Excel
+   *
+   * A localised workbook, with the report's limits. Requires the `calls:read` scope.
+   */
+  downloadAgentWorkbook(
+    parameters?: {
+      /** The start (RFC 3339). Default: midnight before `until`, in the account's zone. */
+      since?: Date | string;
+      /** The exclusive end (RFC 3339). Default: now. */
+      until?: Date | string;
+      /** Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/reports/agents.xlsx`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Get the inbound report
+   *
+   * Outcomes of inbound calls by interval, hotline and last IVR step. Covers up to 366 days by
+   * day, and 31 days otherwise. Requires the `calls:read` scope.
+   */
+  getInboundReport(
+    parameters?: {
+      /** The start (RFC 3339). Default: midnight before `until`, in the account's zone. */
+      since?: Date | string;
+      /** The exclusive end (RFC 3339). Default: now. */
+      until?: Date | string;
+      /** Default: `hour`. */
+      interval?: t.ReportInterval;
+      /** Only this flow. */
+      flow?: string;
+    },
+    options?: CallOptions,
+  ): Promise<t.InboundReport> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/reports/inbound`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Download the inbound report for Excel
+   *
+   * A localised workbook, with the report's limits. Requires the `calls:read` scope.
+   */
+  downloadInboundWorkbook(
+    parameters?: {
+      /** The start (RFC 3339). Default: midnight before `until`, in the account's zone. */
+      since?: Date | string;
+      /** The exclusive end (RFC 3339). Default: now. */
+      until?: Date | string;
+      /** Default: `hour`. */
+      interval?: t.ReportInterval;
+      /** Only this flow. */
+      flow?: string;
+      /** Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/reports/inbound.xlsx`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
    * Get the queue report
    *
    * Service level, abandon rate and handle time by queue and interval. Covers up to 366 days by day,
@@ -3686,6 +4297,34 @@ export class Operations {
     return this.#transport.file({
       method: "GET",
       path: () => `/api/v1/reports/queues.csv`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Download the queue report for Excel
+   *
+   * A localised workbook, with the report's limits. Requires the `calls:read` scope.
+   */
+  downloadQueueWorkbook(
+    parameters?: {
+      /** The start (RFC 3339). Default: midnight before `until`, in the account's zone. */
+      since?: Date | string;
+      /** The exclusive end (RFC 3339). Default: now. */
+      until?: Date | string;
+      /** Default: `hour`. */
+      interval?: t.ReportInterval;
+      /** Only this queue. */
+      queue?: string;
+      /** Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/reports/queues.xlsx`,
       parameters,
       options,
     });
@@ -4008,6 +4647,110 @@ export class Operations {
   }
 
   /**
+   * List skills
+   *
+   * A skill's display name. Agents, queues and flows can also use a skill that has none.
+   */
+  listSkills(
+    parameters?: {
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.SkillResource, t.SkillResources> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/skills`,
+      parameters,
+      options,
+    }, "resources");
+  }
+
+  /**
+   * Delete a skill
+   *
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
+   */
+  deleteSkill(
+    skill: string,
+    parameters?: {
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
+      ifMatch?: number | string;
+    },
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/skills/${part(skill)}`,
+      parameters,
+      headers: { ifMatch: "if-match" },
+      options,
+    });
+  }
+
+  /**
+   * Get a skill
+   *
+   * A skill's display name. Agents, queues and flows can also use a skill that has none.
+   */
+  getSkill(
+    skill: string,
+    options?: CallOptions,
+  ): Promise<t.SkillResource> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/skills/${part(skill)}`,
+      options,
+    });
+  }
+
+  /**
+   * Create or update a skill
+   *
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
+   */
+  putSkill(
+    skill: string,
+    body: t.SkillDocument,
+    parameters?: {
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
+      ifMatch?: number | string;
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
+      ifNoneMatch?: "*";
+      /** Returns the planned changes without applying them. */
+      plan?: boolean;
+    },
+    options?: CallOptions,
+  ): Promise<t.SkillWritten | t.ResourceChanges> {
+    return this.#transport.json({
+      method: "PUT",
+      path: () => `/api/v1/skills/${part(skill)}`,
+      json: body,
+      parameters,
+      headers: { ifMatch: "if-match", ifNoneMatch: "if-none-match" },
+      options,
+    });
+  }
+
+  /**
+   * Detach a skill from its file set
+   *
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
+   */
+  detachSkill(
+    skill: string,
+    options?: CallOptions,
+  ): Promise<t.SkillResource> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/skills/${part(skill)}/detach`,
+      options,
+    });
+  }
+
+  /**
    * Synthesise a text
    *
    * Returns a WAV file of the text as callees hear it, with the account's pronunciations applied.
@@ -4174,7 +4917,7 @@ export class Operations {
     parameters?: {
       /** Filter by account. */
       accountSid?: string;
-      /** Filter by part of the actor's name. */
+      /** Filter by part of `who` or `whoName`. */
       who?: string;
       /** Filter by action prefix. */
       action?: string;
@@ -4188,6 +4931,8 @@ export class Operations {
       limit?: number;
       /** The `nextCursor` of the previous page. */
       cursor?: string;
+      /** Filter by part of `object` or `objectName`. */
+      objectName?: string;
     },
     options?: CallOptions,
   ): Pages<t.AuditEntry, t.AuditPage> {
@@ -4406,6 +5151,30 @@ export class Operations {
     return this.#transport.json({
       method: "GET",
       path: () => `/api/v1/usage`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Download monthly usage for Excel
+   *
+   * A localised workbook, with the report's limits. Requires the `calls:read` scope.
+   */
+  downloadUsageWorkbook(
+    parameters?: {
+      /** A month in the account's time zone, such as `2026-11`. Default: the current month. */
+      month?: string;
+      /** Filter by application. */
+      application?: string;
+      /** Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/usage.xlsx`,
       parameters,
       options,
     });

@@ -167,6 +167,20 @@ export interface AgentActionResult {
   conversationSid?: string;
 }
 
+/** A change to several agents. Omitted fields, queues and skills are unchanged. */
+export interface AgentChange {
+  /** 1 to 500 agent numbers. */
+  agentNos: string[];
+  /** Whether the phone answers automatically. */
+  autoAnswer?: boolean;
+  /** `browser`, `sip` or `pstn`. */
+  phone?: string;
+  /** Up to 50 queues by name, each with a tier from 1 to 10, or 0 to leave it. */
+  queues?: Record<string, number>;
+  /** Up to 50 skills by name, each with a level from 1 to 10, or 0 to remove it. */
+  skills?: Record<string, number>;
+}
+
 /** A contact centre agent. */
 export interface AgentDocument {
   /** The applications that the agent works for. Default: all. */
@@ -210,6 +224,39 @@ export interface AgentHistory {
   /** Absent on the last page. */
   nextCursor?: string;
   periods: AgentPeriod[];
+}
+
+/** What an import does to an agent. */
+export type AgentImportAction = "create" | "update" | "unchanged";
+
+/** The result or preview of an agent import. */
+export interface AgentImportReport {
+  /** The valid rows, in file order. */
+  agents: ImportedAgent[];
+  generated: AgentPasswords;
+  /** The headers of columns that are not read. */
+  ignoredColumns: string[];
+  /** The display names of the skills that the import creates. */
+  newSkills: string[];
+  /** The skipped rows. */
+  reasons: RejectedLine[];
+}
+
+/** An agent's new passwords. */
+export interface AgentPassword {
+  agentNo: string;
+  name?: string;
+  /** The console password. */
+  password?: string;
+  /** The SIP phone's password. */
+  sipPassword?: string;
+}
+
+/** Generated passwords. They are returned only once, and never by a preview. */
+export interface AgentPasswords {
+  passwords: AgentPassword[];
+  /** The same passwords as a Base64-encoded .xlsx file, in the language of `Accept-Language`. */
+  workbook?: string;
 }
 
 /** Time that an agent spent in one activity. */
@@ -494,8 +541,12 @@ export interface AuditEntry {
   id: string;
   /** The changed object, such as `application/demo`. */
   object: string;
+  /** The object's display name, if it has one. */
+  objectName?: string;
   /** The actor: a credential, user or file set. */
   who: string;
+  /** The name of the user, agent or API key, if it belongs to the account. */
+  whoName?: string;
 }
 
 /** A page of audit log entries. */
@@ -619,6 +670,53 @@ export interface BrowserToken {
   subject: string;
   /** For `Authorization: Bearer`. */
   token: string;
+}
+
+/** How far the national calendar reaches. */
+export interface CalendarCoverage {
+  /** The first year that is not covered. */
+  missingYear: number;
+  /**
+   * `missing` if this year is not covered, `expiring` in December if next year is not, or
+   * `current`.
+   */
+  state: string;
+}
+
+/** A public holiday or a make-up workday. */
+export type CalendarDayKind = "holiday" | "workday";
+
+/** The result of reading a calendar file. */
+export interface CalendarImport {
+  /** Rows that the file repeats. */
+  duplicates: number;
+  /** The first 100 rejected rows. */
+  reasons: RejectedLine[];
+  /** Rejected rows. */
+  rejected: number;
+  /** The file's years. */
+  years: CalendarYear[];
+}
+
+/** Consecutive holidays or make-up workdays, of at most 31 days. */
+export interface CalendarPeriod {
+  /** The first day, such as `2027-10-01`. */
+  from: string;
+  kind: CalendarDayKind;
+  /** The holiday's name, of at most 32 characters. */
+  name?: string;
+  /** The last day. Default: the first. */
+  to?: string;
+}
+
+/** One year's holidays and make-up workdays. */
+export interface CalendarYear {
+  /** Whether the year is in the node setting `calls.national_calendar`. */
+  configured: boolean;
+  periods: CalendarPeriod[];
+  /** Whether the year is in the database, which takes precedence over the node setting. */
+  stored: boolean;
+  year: number;
 }
 
 /** A call: one leg of a conversation. */
@@ -802,6 +900,8 @@ export interface CallDetailRecord {
   /** Who or what ended a click-to-call conversation. */
   endedBy: string;
   hangupReason: string;
+  /** For inbound calls. Absent from the callback that is sent when a call ends. */
+  inboundOutcome?: InboundOutcome;
   /** The confirmation key that was pressed. */
   inputKey: string;
   /** Absent from the callback that is sent when a call ends. */
@@ -815,6 +915,8 @@ export interface CallDetailRecord {
   requestId: string;
   /** `0` if the callee answered, otherwise `1`. */
   result: string;
+  /** Only in a search with `summary=true`. */
+  summary?: CallSummary;
   userData: string;
 }
 
@@ -823,7 +925,7 @@ export interface CallHour {
   answered: number;
   /** The start of the hour. */
   at: string;
-  /** The number of call records. Each click-to-call leg counts as one. */
+  /** Each click-to-call leg counts as one call, except under `outbound`. */
   calls: number;
   /** Total talk time, in seconds. */
   talkS: number;
@@ -835,6 +937,16 @@ export interface CallPage {
   calls: Call[];
   /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
+}
+
+/** Where the customer of a live contact-centre call is. */
+export interface CallPosition {
+  /** The names and numbers of the agents who have the call, or else of those being rung. */
+  agents: string[];
+  /** The queue's display name. */
+  queue?: string;
+  /** `dialing`, `ivr`, `waiting` (in a queue), `ringing` or `talking`. */
+  stage: string;
 }
 
 /** A queued, active or ended call. */
@@ -867,6 +979,36 @@ export interface CallRecord {
    */
   state: string;
   to: string;
+}
+
+/** A conversation as one row, for display. Several names are joined by arrows, in order. */
+export interface CallSummary {
+  /** The names and numbers of those who placed the call or talked to the customer. */
+  agents: string;
+  callType: string;
+  /** Empty if the number was withheld. In an internal call, what the agent dialled. */
+  customer: string;
+  dispositions: string;
+  /** The number that the customer dialled or saw. */
+  hotline: string;
+  /** The display name of an inbound call's last flow step. */
+  lastStep: string;
+  /** The display names of the queues that connected the call, and of its last queue. */
+  queues: string;
+  startTime: string;
+  /** Talk time in seconds, without the time in flows and queues before a person answered. */
+  talkDuration: string;
+  /** An inbound call's time in queues, in seconds. */
+  waitDuration: string;
+}
+
+/**
+ * The ended calls of one direction. Each conversation counts once. An inbound call is answered
+ * only if a person talked to the caller.
+ */
+export interface CallTraffic {
+  hours: CallHour[];
+  today: CallDay;
 }
 
 /** The call type. */
@@ -1161,15 +1303,22 @@ export interface CampaignNumber {
   state: string;
   /** The row's own user data, returned in its callbacks. */
   userdata?: string;
+  /** The row's value for each of the page's `columns`. */
+  values?: string[];
 }
 
 /** A page of a campaign's numbers. */
 export interface CampaignNumberPage {
+  /** The names of the contact list's own columns, at most 20. */
+  columns?: string[];
   /** The `after` value for the next page. Absent on the last page. */
   nextAfter?: number;
   /** In list order. */
   numbers: CampaignNumber[];
 }
+
+/** The outcome of a finished number. */
+export type CampaignNumberResult = "confirmed" | "answered" | "busy" | "no_answer" | "declined" | "no_such_number" | "failed" | "refused" | "cancelled";
 
 /** The state of a number that is not done, or the outcome of one that is. */
 export type CampaignNumberStatus = "waiting" | "out" | "confirmed" | "answered" | "busy" | "no_answer" | "declined" | "no_such_number" | "failed" | "refused" | "cancelled";
@@ -1198,6 +1347,14 @@ export interface CampaignPlan {
   refused: Record<string, number>;
   /** The count of pending numbers, all of which were evaluated. */
   waiting: number;
+}
+
+/** The numbers to call again. */
+export interface CampaignRedial {
+  /** The new campaign's name. Default: the original's. */
+  name?: string;
+  /** The outcomes to call again. Default: `no_answer`, `busy` and `failed`. */
+  results?: CampaignNumberResult[];
 }
 
 /** A campaign's results so far. */
@@ -1295,12 +1452,20 @@ export interface CaptchaRequest {
 }
 
 /**
+ * `handled` means that the agent took or placed the call, and `missed` that they declined it or let
+ * it ring out.
+ */
+export type CdrAgentOutcome = "handled" | "missed";
+
+/**
  * Record filters, combined with AND. Unknown filters are rejected, because ignoring one would match
  * too many records.
  */
 export interface CdrConditions {
   /** Filter by any leg's agent number (`agentNo`). */
   agent?: string;
+  /** With `agent`: filter by what that agent did with the call. */
+  agentOutcome?: CdrAgentOutcome;
   /** Filter by application. */
   application?: string;
   /** Filter by click-to-call hang-up reason, 0 to 5. */
@@ -1309,22 +1474,36 @@ export interface CdrConditions {
   callType?: CallType;
   /** Filter by any leg's cause. */
   cause?: CallCause;
+  /** Filter by direction. */
+  direction?: CdrDirection;
+  /** Filter by an inbound call's last flow. */
+  flow?: string;
   /** Filter by any leg's caller ID, in any format. */
   from?: string;
   /** Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller. */
   fromSuffix?: string;
+  /** Filter by an inbound call's outcome. */
+  inboundOutcome?: InboundOutcome;
+  /** Only inbound calls that were missed, or only those that were not. */
+  missed?: boolean;
+  /** Filter by either party: a whole number in any format, or its last 4 or more digits. */
+  number?: string;
   /** Filter by outcome. */
   outcome?: CdrOutcome;
   /** Filter by any leg's audio quality. */
   quality?: CdrQuality;
   /** Filter by any leg's queue name. */
   queue?: string;
+  /** Filter by how a wait in a queue ended. `queue` then names the queue of that wait. */
+  queueExit?: CdrQueueExit;
   /** Filter by request ID. */
   requestId?: string;
   /** 0 if the callee answered, otherwise 1. */
   result?: number;
   /** Started at or after this time (RFC 3339). */
   since?: string;
+  /** Filter by an inbound call's last flow step. */
+  step?: string;
   /**
    * Filter by any leg's called number, in any format. Matches both the caller and the callee of a
    * click-to-call.
@@ -1339,6 +1518,9 @@ export interface CdrConditions {
   /** Filter by exact user data. */
   userData?: string;
 }
+
+/** `outbound` means every call type but `inbound`. */
+export type CdrDirection = "inbound" | "outbound";
 
 /** An export of call detail records. */
 export interface CdrExport {
@@ -1359,6 +1541,8 @@ export interface CdrExport {
   notifyApplication?: string;
   /** The file size so far, in bytes. */
   octets: number;
+  /** With `xlsx` and a `language`: one row per conversation instead of one per leg. */
+  perConversation?: boolean;
   /** The start time of the last record written. Records are written newest first. */
   reachedAt?: string;
   /** The number of records written so far. The total is not known in advance. */
@@ -1396,6 +1580,8 @@ export interface CdrExportOrder {
    * file is ready or fails. Also requires the `deliveries:resend` scope.
    */
   notifyApplication?: string;
+  /** With `xlsx` and a `language`: one row per conversation instead of one per leg. */
+  perConversation?: boolean;
 }
 
 /** A page of exports. */
@@ -1424,6 +1610,8 @@ export interface CdrExportSchedule {
   nextAt: string;
   /** The application whose `cdr_url` is notified of each export. */
   notifyApplication?: string;
+  /** With `xlsx` and a `language`: one row per conversation instead of one per leg. */
+  perConversation?: boolean;
   /** The time zone of `cron`. */
   zone: string;
 }
@@ -1447,6 +1635,8 @@ export interface CdrExportScheduleOrder {
    * export is ready or fails. Also requires the `deliveries:resend` scope.
    */
   notifyApplication?: string;
+  /** With `xlsx` and a `language`: one row per conversation instead of one per leg. */
+  perConversation?: boolean;
   /** The time zone of `cron`, such as `Asia/Shanghai`. Default: the account's. */
   zone?: string;
 }
@@ -1504,6 +1694,18 @@ export interface CdrPushed {
 
 /** Audio quality. `poor` means a low `mos`, including an answered leg without media. */
 export type CdrQuality = "poor";
+
+/**
+ * How a wait in a queue ended. `diverted` means that the queue was full, closed or unstaffed, or
+ * that the wait was too long.
+ */
+export type CdrQueueExit = "any" | "answered" | "abandoned" | "call_back" | "diverted";
+
+/** The result of a change to several agents. */
+export interface ChangedAgents {
+  /** The number of agents that differ from before. */
+  changed: number;
+}
 
 /** An account to choose. */
 export interface Choice {
@@ -1837,12 +2039,13 @@ export interface ConversationsAnswer {
 export interface Credentials {
   /**
    * The AccountSid, if the email address belongs to several accounts. The 409 response lists them.
-   * Empty for the platform itself.
+   * Empty for the platform itself. An agent number that several accounts have needs the AccountSid
+   * or the account's name.
    */
   account?: string;
   /** The six-digit two-factor code, or a recovery code. */
   code?: string;
-  /** The user's email address. */
+  /** The user's email address, or the agent number of a login. */
   email: string;
   /** The user's password. */
   password: string;
@@ -1981,10 +2184,29 @@ export interface FailingReceiver {
   url: string;
 }
 
+/** The language of a file's name, headers and values. */
+export type FileLanguage = "zh" | "en";
+
 /** A two-factor confirmation. */
 export interface FirstCode {
   /** The six-digit code from the app. */
   code: string;
+}
+
+/** A flow in both formats. */
+export interface FlowConversion {
+  /** A `FlowDocument`. */
+  document: unknown;
+  /** A `yunling apply` file that contains only this flow. */
+  yaml: string;
+}
+
+/** A flow to convert. Give either `document` or `yaml`. */
+export interface FlowConversionRequest {
+  /** A `FlowDocument`, which may be invalid. */
+  document?: Record<string, unknown>;
+  /** A `yunling apply` file that contains only this flow. */
+  yaml?: string;
 }
 
 /** An IVR flow: linked steps that handle a call before it reaches an agent. */
@@ -2151,6 +2373,12 @@ export interface HangUpStepDocument {
   say?: SayDocument[];
 }
 
+/** The calls to one inbound number. */
+export interface HotlineSummary {
+  hotline: string;
+  metrics: InboundMetrics;
+}
+
 /** A time range within a day. */
 export interface HoursDocument {
   /** `HH:MM` */
@@ -2169,6 +2397,41 @@ export interface HoursStepDocument {
   open: string;
   /** The schedule. */
   schedule: string;
+}
+
+/** An agent as it is after the import. */
+export interface ImportedAgent {
+  action: AgentImportAction;
+  agentNo: string;
+  /** Whether the import creates a login for the agent. */
+  hasNewLogin: boolean;
+  name?: string;
+  /** Tiers by the queue's display name. */
+  queues: Record<string, number>;
+  /** Levels by the skill's display name. */
+  skills: Record<string, number>;
+}
+
+/** The inbound calls that began in one interval. */
+export interface InboundInterval {
+  metrics: InboundMetrics;
+  /** With the offset of the account's zone. */
+  start: string;
+}
+
+/** Totals of ended inbound calls. */
+export interface InboundMetrics {
+  /** The answer rate, 0 to 1. Absent if there were no calls. */
+  answerRate?: number;
+  /** Calls in which a person talked to the caller. */
+  answered: number;
+  calls: number;
+  /** Calls that are on the missed-call list. */
+  missed: number;
+  /** The number of calls with each `InboundOutcome` that occurred. */
+  outcomes: Record<string, number>;
+  /** Total talk time, in seconds. */
+  talkS: number;
 }
 
 /** An inbound number (DID) of an account. */
@@ -2220,6 +2483,23 @@ export interface InboundNumberWritten {
   resource: InboundNumberResource;
   /** Callback URLs that this server blocks. They do not prevent saving. */
   warnings?: string[];
+}
+
+/**
+ * What became of an inbound call. `answered` means that a person talked to the caller. All but
+ * `answered`, `self_service` and `call_back` count as missed.
+ */
+export type InboundOutcome = "answered" | "self_service" | "ivr_abandoned" | "queue_abandoned" | "voicemail" | "call_back" | "closed" | "unanswered" | "failed";
+
+/** The intervals, hotlines and IVR steps that had inbound calls. */
+export interface InboundReport {
+  hotlines: HotlineSummary[];
+  intervals: InboundInterval[];
+  since: string;
+  steps: StepSummary[];
+  total: InboundMetrics;
+  until: string;
+  zone: string;
 }
 
 /** A pending invitation. */
@@ -2350,6 +2630,8 @@ export interface ListPreview {
   rejected: number;
   /** The first 5 numbers. */
   rows: PreviewRow[];
+  /** For a campaign only: the columns that are stored and shown with the results. */
+  stored?: string[];
   /** For a batch only: all valid numbers, separated by commas, to send as its `to`. */
   to?: string;
 }
@@ -2364,6 +2646,7 @@ export interface LiveConversation {
   kind: string;
   /** The node that runs it. */
   node?: string;
+  position?: CallPosition;
   /** When its request was accepted. */
   startedAt: string;
   /** `queued` (waiting for a free channel), `dialing`, `ringing` or `answered`. */
@@ -2397,6 +2680,8 @@ export interface LoggedRequest {
   code?: string;
   /** The credential used. Absent if it was invalid. */
   credential?: string;
+  /** The label of the API key, if the request used one. */
+  credentialName?: string;
   /** The five-digit error code, if the request failed. */
   errorCode?: string;
   /** The response's `x-request-id`. */
@@ -2413,6 +2698,8 @@ export interface LoggedRequest {
   responseBody?: string;
   /** The HTTP status. */
   status: number;
+  /** The operation's summary in this reference, in the language of `Accept-Language`. */
+  summary?: string;
 }
 
 /** A page of requests. */
@@ -2648,6 +2935,98 @@ export interface MintedSecret {
   secret: string;
 }
 
+/** A missed inbound call. */
+export interface MissedCall {
+  conversationId: string;
+  /** Empty if withheld. A masked number is shown in full only with the scope `numbers:read`. */
+  customer: string;
+  flow?: string;
+  /** The conversation that reached the customer or, failing that, the latest attempt. */
+  followUpId?: string;
+  handledAt?: string;
+  /** The user's email address. Absent for an API credential. */
+  handledBy?: string;
+  hotline: string;
+  note?: string;
+  outcome: InboundOutcome;
+  queue?: string;
+  startedAt: string;
+  state: MissedCallState;
+  step?: string;
+  waitMs: number;
+}
+
+/** A page of missed calls. */
+export interface MissedCallPage {
+  missedCalls: MissedCall[];
+  /** Absent on the last page. */
+  nextCursor?: string;
+  /** The number of open calls that match the other filters. */
+  open: number;
+}
+
+/** Who calls the customer back. */
+export interface MissedCallReturn {
+  /** The queue's name. */
+  queue: string;
+}
+
+/**
+ * `pending` and `calling_back` are open. `reached`: the customer has since talked to someone.
+ * `handled`: a user marked the call.
+ */
+export type MissedCallState = "pending" | "calling_back" | "reached" | "handled";
+
+/** A missed call's new state. */
+export interface MissedCallUpdate {
+  handled: boolean;
+  /** At most 200 characters. Default: unchanged. */
+  note?: string;
+}
+
+/** The area of the mobile numbers with one prefix. */
+export interface MobileArea {
+  /** An area code, such as `0571`. */
+  areaCode: string;
+  /** The area's Chinese name, if it is known. */
+  place?: string;
+  /** The first 3 to 11 digits of a mobile number. */
+  prefix: string;
+  /** `stored`, `settings` (`calls.mobile_areas`) or `built_in`. */
+  source: string;
+}
+
+/** A file of mobile areas, compared with the stored table. */
+export interface MobileAreaImport {
+  added: number;
+  changed: number;
+  /** Rows that the file repeats. */
+  duplicates: number;
+  /** The first 100 rejected rows. */
+  reasons: RejectedLine[];
+  /** Rejected rows. */
+  rejected: number;
+  removed: number;
+  /** The lowest 5 prefixes. */
+  rows: MobileArea[];
+  unchanged: number;
+}
+
+/** A page of the stored mobile areas. */
+export interface MobileAreaPage {
+  /** In prefix order. */
+  areas: MobileArea[];
+  /** The number of prefixes in the node setting `calls.mobile_areas`. */
+  configured: number;
+  /** The area that calls use for the `prefix` parameter, from any source. */
+  effective?: MobileArea;
+  /** The cursor for the next page. Absent on the last page. */
+  nextCursor?: string;
+  /** The number of stored prefixes, regardless of the filter. */
+  stored: number;
+  updatedAt?: string;
+}
+
 /** An account's usage in one calendar month. */
 export interface MonthlyUsage {
   /** The applications that had calls. */
@@ -2661,6 +3040,17 @@ export interface MonthlyUsage {
   total: UsageCounts;
   /** The account's time zone, which defines the days. */
   zone: string;
+}
+
+/** The national calendar in force. */
+export interface NationalCalendar {
+  coverage: CalendarCoverage;
+  /** The number of schedules, in all accounts, that follow the calendar. */
+  schedules: number;
+  /** Increases with each change. */
+  version: number;
+  /** Oldest first. */
+  years: CalendarYear[];
 }
 
 /** The resource to create. The server generates its `sid`. */
@@ -2682,6 +3072,14 @@ export interface NewAccount {
   };
   /** The time zone of the account's timestamps. Default: the node's. */
   zone?: string;
+}
+
+/** The agents that need a login. */
+export interface NewAgentLogins {
+  /** 1 to 500 agent numbers. */
+  agentNos: string[];
+  /** Whether existing logins get a new password, which ends their sessions. Default: false. */
+  reset?: boolean;
 }
 
 /** The API key to create. */
@@ -2750,6 +3148,12 @@ export interface NewBrowserToken {
   ttlS?: number;
   /** The `userData` for calls placed by the page. */
   userData?: string;
+}
+
+/** A year's dates. */
+export interface NewCalendarYear {
+  /** They must not overlap, and may begin in the December before the year. */
+  periods: CalendarPeriod[];
 }
 
 /** A campaign's message, schedule, retries and caller IDs. */
@@ -2887,6 +3291,12 @@ export interface NewMediaStream {
   parameters?: Record<string, string>;
   /** A `ws://` or `wss://` URL. */
   url: string;
+}
+
+/** A prefix's area. */
+export interface NewMobileArea {
+  /** An area code, such as `0571`. */
+  areaCode: string;
 }
 
 /** A password change. */
@@ -3048,9 +3458,11 @@ export interface Overview {
   callbacks: CallbackHealth;
   /** The requested hours in the account's time zone, oldest first, ending with the current hour. */
   hours: CallHour[];
+  inbound: CallTraffic;
   /** Recently failed conversations, newest first. */
   lately: FailedConversation[];
   live: LiveLoad;
+  outbound: CallTraffic;
   today: CallDay;
 }
 
@@ -3375,6 +3787,8 @@ export interface QueueResources {
 
 /** A queue's live state. */
 export interface QueueState {
+  /** The first 20 waiting callers, in queue order. */
+  callers: WaitingCaller[];
   /** Agents who can take a call now. */
   free: number;
   /** Whether its schedule is open. */
@@ -3448,6 +3862,8 @@ export interface Recording {
   recordingId: string;
   /** `writing`, `ready`, `failed` (no file) or `deleted`. */
   state: string;
+  /** Only in a list with `summary=true`, for a call that has a record. */
+  summary?: CallSummary;
   /** A new, expiring download link that needs no credentials. */
   url?: string;
 }
@@ -3762,6 +4178,47 @@ export interface SipMessage {
   transport: string;
 }
 
+/** A skill's display name. Agents, queues and flows can also use a skill that has none. */
+export interface SkillDocument {
+  /** The name. */
+  name: string;
+  /** A display name. */
+  title: string;
+}
+
+export interface SkillResource {
+  document: SkillDocument;
+  /** The resource's key in the collection. */
+  key: string;
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
+  owner: string;
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
+  secrets: Record<string, {
+    fingerprint: string;
+    set: boolean;
+  }>;
+  updatedAt: string;
+  /** Increases by one with each change. Also sent as the `ETag`. */
+  version: number;
+}
+
+export interface SkillResources {
+  /** The cursor for the next page. Absent on the last page. */
+  nextCursor?: string;
+  resources: SkillResource[];
+}
+
+export interface SkillWritten {
+  /** Generated secrets. They are returned only once. */
+  minted?: Array<{
+    name: string;
+    secret: string;
+  }>;
+  resource: SkillResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
+}
+
 /** A date or date range. */
 export interface SpecialDaysDocument {
   /** The first date, `YYYY-MM-DD`. */
@@ -3787,7 +4244,7 @@ export interface SpeechRequest {
   variables?: Record<string, string>;
 }
 
-/** A step. Set exactly one field. */
+/** A step. Set exactly one field besides `title`. */
 export interface StepDocument {
   /** Sends an HTTP request to your backend. */
   ask?: AskStepDocument;
@@ -3807,10 +4264,21 @@ export interface StepDocument {
   queue?: QueueStepDocument;
   /** Connects the call to a WebSocket, such as a voice agent. */
   stream?: StreamStepDocument;
+  /** A display name. */
+  title?: string;
   /** Transfers the call. */
   transfer?: TransferStepDocument;
   /** Records a voicemail. */
   voicemail?: VoicemailStepDocument;
+}
+
+/** The calls whose last IVR step this was. */
+export interface StepSummary {
+  flow: string;
+  flowTitle?: string;
+  metrics: InboundMetrics;
+  step: string;
+  stepTitle?: string;
 }
 
 /** Connects the call to a WebSocket server that speaks the Twilio Media Streams protocol. */
@@ -3887,8 +4355,10 @@ export interface TimelineHead {
   /** The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown. */
   from?: string;
   id: string;
+  inboundOutcome?: InboundOutcome;
   /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`. */
   kind: string;
+  position?: CallPosition;
   /** The failure reason. */
   reason?: Bilingual;
   requestId: string;
@@ -3898,6 +4368,7 @@ export interface TimelineHead {
   startedAt: string;
   /** `queued`, `dialing`, `ringing`, `answered` or `ended`. */
   state: string;
+  summary?: CallSummary;
   /** The called number. For click-to-call, the callee. */
   to: string;
   /** The request's user data. */
@@ -3989,6 +4460,8 @@ export interface Trunk {
   /** When the trunk entered this state. Absent if it is disabled. */
   since?: string;
   state: TrunkState;
+  /** A display name. */
+  title?: string;
   /** `udp`, `tcp` or `tls`. */
   transport: string;
   /** If the trunk is down, the latest time at which a call is tried again, if known. */
@@ -4066,6 +4539,8 @@ export interface TrunkDocument {
   session_timer?: "off" | SessionIntervalsDocument;
   /** SRTP with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off. */
   srtp?: "off" | "optional" | "required";
+  /** A display name. */
+  title?: string;
   /** Trusted certificates, for `transport=tls` only. Default: the system trust store. */
   tls?: TlsDocument;
   /** The carrier's SIP URI. */
@@ -4321,6 +4796,17 @@ export interface VoicemailStepDocument {
 /** A message's new state. */
 export interface VoicemailUpdate {
   heard: boolean;
+}
+
+/** A caller who is waiting in a queue. */
+export interface WaitingCaller {
+  conversationId: string;
+  /** Whether an agent's phone is ringing for the caller. */
+  isRinging: boolean;
+  /** Empty if withheld. A masked number is shown in full only with the scope `numbers:read`. */
+  number: string;
+  /** When the wait began, RFC 3339. */
+  since: string;
 }
 
 /** The live state of the contact centre. */

@@ -140,10 +140,13 @@ fn not_found(id: &ConversationId) -> AppError {
     AppError::new(NOT_FOUND).with_detail(format!("missed call {id} not found"))
 }
 
-fn for_display(call: MissedCall, scopes: &Scopes) -> MissedCall {
+fn for_display(mut call: MissedCall, scopes: &Scopes) -> MissedCall {
     let mut customer = display_entry(&call.customer);
     if call.masked != 0 && !scopes.includes(Scope::ReadNumbers) {
         customer = masked(&customer);
+        // A later call's record may show the whole number, so its ID is withheld.
+        call.last_attempt = None;
+        call.reached_in.iter_mut().for_each(String::clear);
     }
     MissedCall { customer, hotline: display_entry(&call.hotline), ..call }
 }

@@ -71,7 +71,7 @@ impl From<StoredCall> for MissedCall {
             step: call.step,
             wait_ms: call.wait_ms,
             state,
-            follow_up_id: call.reached_in.or(call.last_attempt),
+            follow_up_id: call.reached_in.or(call.last_attempt).filter(|id| !id.is_empty()),
             handled_at: call.handled_at.map(Micros).map(format_time),
             handled_by: call.handled_by.filter(|email| !email.is_empty()),
             note: call.note.filter(|note| !note.is_empty()),

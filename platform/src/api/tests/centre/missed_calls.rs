@@ -128,6 +128,10 @@ async fn only_a_later_conversation_with_the_same_customer_closes_a_missed_call()
     let reader = basic(ACCOUNT, &world.create_key(&["calls:read"]).await.1);
     let text = world.request(Method::GET, LIST, &reader, Value::Null).await.text;
     assert!(text.contains("139****5678") && !text.contains("13912345678"), "{text}");
+    assert!(
+        text.contains("\"reached\"") && !text.contains("\"followUpId\":\"answered\""),
+        "{text}"
+    );
 }
 
 #[tokio::test]

@@ -97,12 +97,21 @@ pub(crate) struct World {
 pub(crate) struct HttpResponse {
     pub(crate) status: StatusCode,
     pub(crate) headers: HeaderMap,
+    bytes: Vec<u8>,
     pub(crate) text: String,
     /// `null` if the response is not JSON.
     pub(crate) body: Value,
 }
 
 impl HttpResponse {
+    /// Returns the XML of every part of an .xlsx response.
+    pub(crate) fn workbook_xml(&self) -> String {
+        let mut zip = zip::ZipArchive::new(std::io::Cursor::new(&self.bytes)).unwrap();
+        (0..zip.len())
+            .map(|part| std::io::read_to_string(zip.by_index(part).unwrap()).unwrap())
+            .collect()
+    }
+
     /// Returns the `/Accounts` API's `statusCode`, `statusmsg`, `errorCode` and `errorDetail`.
     pub(crate) fn envelope(&self) -> [&str; 4] {
         ["statusCode", "statusmsg", "errorCode", "errorDetail"]
@@ -194,10 +203,10 @@ impl World {
         let response = request.body(body).send().await.0;
         let (status, headers) = (response.status(), response.headers().clone());
         // Recordings are not valid UTF-8.
-        let text = response.into_body().into_vec().await.unwrap();
-        let text = String::from_utf8_lossy(&text).into_owned();
+        let bytes = response.into_body().into_vec().await.unwrap();
+        let text = String::from_utf8_lossy(&bytes).into_owned();
         let body = serde_json::from_str(&text).unwrap_or_default();
-        HttpResponse { status, headers, text, body }
+        HttpResponse { status, headers, bytes, text, body }
     }
 
     /// Opens an event stream, and returns its unread body.

@@ -35,6 +35,8 @@ pub async fn create_logins(
     reset: bool,
 ) -> Result<Vec<AgentPassword>, AppError> {
     users::ensure_can_create_logins(principal.scopes())?;
+    // Hashing hundreds of passwords costs as much as an import, so they share a limit.
+    let _permit = app.batch_capacity().acquire(principal.account())?;
     let edit = move |roster: &mut Roster| {
         let mut passwords = Vec::new();
         for (number, mut agent) in roster.select(&numbers)? {
