@@ -201,8 +201,9 @@ impl<'a> ResponseBody<'a> {
             .strip_prefix(SCHEMA_REF_PREFIX)
             .and_then(|name| schemas.get(name));
         let properties = page.map_or(&*EMPTY_MAP, |page| members(&page["properties"]));
-        let mut lists = properties.iter().filter(|(_, property)| property["type"] == "array");
-        match lists.next() {
+        let lists = properties.iter().filter(|(_, property)| property["type"] == "array");
+        // A page's rows are objects. It may also list other things, such as column names.
+        match lists.min_by_key(|(_, list)| list["items"]["$ref"].is_null()) {
             Some((field, list)) if text(&operation["operationId"]).starts_with("list") => {
                 Self::Page(schema, field, &list["items"])
             }

@@ -1554,7 +1554,7 @@ class Operations:
         after: int | None = None,
         search: str | None = None,
         status: t.CampaignNumberStatus | None = None,
-    ) -> Pages[str, t.CampaignNumberPage]:
+    ) -> Pages[t.CampaignNumber, t.CampaignNumberPage]:
         """List a campaign's numbers
 
         Returns each number with its outcome or the reason it is waiting, in list order. Requires the
@@ -1566,7 +1566,7 @@ class Operations:
         :param status: Only rows with this state or outcome.
         """
         return self._transport.pages(
-            "columns",
+            "numbers",
             "GET",
             f"/api/v1/campaigns/{part(campaign_id)}/numbers",
             query={"limit": limit, "after": after, "search": search, "status": status},

@@ -1727,13 +1727,13 @@ export class Operations {
       status?: t.CampaignNumberStatus;
     },
     options?: CallOptions,
-  ): Pages<string, t.CampaignNumberPage> {
+  ): Pages<t.CampaignNumber, t.CampaignNumberPage> {
     return this.#transport.pages({
       method: "GET",
       path: () => `/api/v1/campaigns/${part(campaignId)}/numbers`,
       parameters,
       options,
-    }, "columns");
+    }, "numbers");
   }
 
   /**
