@@ -125,7 +125,7 @@ async fn do_not_call_list_blocks_notices_and_batches() {
     };
     let world = World::start(config).await;
     let api = &world.api;
-    let (listed, listed_later, unlisted) = (number(1, "10"), number(2, "10"), number(3, "10"));
+    let listed = number(1, "10");
     let add_to_list = async |number: &str| {
         let body = json!({ "number": number });
         let reply = api.send(Method::POST, "/api/v1/do-not-call", Some(&body)).await;
@@ -135,20 +135,29 @@ async fn do_not_call_list_blocks_notices_and_batches() {
     let refused =
         api.send(Method::POST, &notices_path(), Some(&notice_body(&listed, &json!({})))).await;
     assert_eq!(refused.body["statusCode"], "-5", "{refused:?}");
-    // The first number occupies the only channel, and `listed_later` is added to the list while it
-    // waits.
-    let first = number(4, "00");
-    let ringing = Handset::new(world.carrier(), first.clone(), CALLEE_HZ, json!({})).await;
-    let to = [first.clone(), listed.clone(), listed_later.clone(), unlisted.clone()];
+    // One call occupies the only channel, and another number is listed while it waits. Rows that
+    // are due together can start in any order.
+    let mut to = vec![listed.clone()];
+    let mut phones = Vec::new();
+    for callee in [2, 3, 4].map(|n| number(n, "00")) {
+        let handset = Handset::new(world.carrier(), callee.clone(), CALLEE_HZ, json!({})).await;
+        to.push(callee.clone());
+        phones.push((callee, handset));
+    }
     let id = batch::send(api, &to, &json!({})).await;
-    world
+    let first = world
         .carrier()
         .wait_until("the first call", TIMEOUT, |events| {
-            (!carrier_calls(events).is_empty()).then_some(())
+            carrier_calls(events).into_iter().next().map(|phone| phone.to)
         })
         .await;
+    phones.sort_by_key(|(callee, _)| *callee != first);
+    let (listed_later, _) = phones.remove(1);
+    let unlisted = phones[1].0.clone();
     add_to_list(&listed_later).await;
-    ringing.answer().await;
+    for (_, handset) in &phones {
+        handset.answer().await;
+    }
     let done =
         batch::wait_until(api, &id, "finished", TIMEOUT, |batch| batch["state"] == "finished")
             .await;
