@@ -40,6 +40,10 @@ pub(super) fn complete_schemas(document: &mut Value) {
             add_constraints(if is_array { &mut schema["items"] } else { schema }, constraints);
         }
     }
+    // poem-openapi does not describe `deny_unknown_fields`.
+    for name in ["MissedCallReturn", "MissedCallUpdate", "VoicemailUpdate"] {
+        document["components"]["schemas"][name]["additionalProperties"] = false.into();
+    }
     bound_numbers(document);
 }
 
