@@ -46,7 +46,7 @@ pub fn SearchBox() -> impl IntoView {
         <form class="search-box" role="search" aria-label=t("全局搜索", "Global search") on:submit=on_submit>
             {icon("search")}
             <input node_ref=field type="search" name="find" autocomplete="off" spellcheck="false"
-                placeholder=t("搜索号码、尾号或 ID", "Search number or ID")
+                placeholder=t("搜索号码、尾号或 ID", "Number or ID")
                 aria-label=t("搜索号码、用户数据、通话或请求", "Search by phone number, user data, call ID or request ID")/>
             <kbd aria-hidden="true">"/"</kbd>
         </form>

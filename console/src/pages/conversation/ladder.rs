@@ -147,7 +147,7 @@ fn render(
         let (from, to) = if message.direction == MessageDirection::Sent { (our_x, peer_x) } else { (peer_x, our_x) };
         let point = if to > from { -7.0 } else { 7.0 };
         let offset = (time::parse_ms(&message.at) - start_ms) / 1_000.0;
-        let (label, aria_label) = (label(message), label(message));
+        let label = label(message);
         let choose = move || selected_message.update(|selected_message| *selected_message = (*selected_message != Some(at)).then_some(at));
         let press = move |press: web_sys::KeyboardEvent| {
             if matches!(press.key().as_str(), "Enter" | " ") {
@@ -156,7 +156,7 @@ fn render(
             }
         };
         view! {
-            <g class=tone(message) class:chosen=move || selected_message.get() == Some(at) role="button" tabindex="0" aria-label=aria_label
+            <g class=tone(message) class:chosen=move || selected_message.get() == Some(at) role="button" tabindex="0"
                 on:click=move |_| choose() on:keydown=press>
                 <rect x="0" y=y - 18.0 width=width height=ROW/>
                 <text class="at" x="4" y=y + 3.0>{format!("+{offset:.3}")}</text>

@@ -28,8 +28,13 @@ pub fn ResourcePage(collection: String, id: String) -> impl IntoView {
     let key = StoredValue::new(id);
     let resource = load(move || kind.item_request::<Resource>("GET", &key.get_value(), ""));
     let header = resource.show(move |item| view! { <Header kind item resource/> }.into_any());
+    // The header shows the error, which each tab would repeat.
+    let has_failed = move || resource.failure().is_some();
     let extra_tab = match kind.path {
-        "flows" => return view! { {header}<flow::FlowEditor kind resource/> }.into_any(),
+        "flows" => {
+            return view! { {header}<div hidden=has_failed><flow::FlowEditor kind resource/></div> }
+                .into_any();
+        }
         "queues" => Some(("members", t("成员", "Members"))),
         "agents" if session::has_scope("users:manage") => Some(("login", t("登录账号", "Login"))),
         _ => None,
@@ -42,7 +47,7 @@ pub fn ResourcePage(collection: String, id: String) -> impl IntoView {
         (_, "yaml") => view! { <YamlTab kind key=key.get_value() resource/> }.into_any(),
         _ => view! { <ResourceForm kind resource/> }.into_any(),
     };
-    view! { {header}<Tabs tabs=tabs.collect() show/> }.into_any()
+    view! { {header}<div hidden=has_failed><Tabs tabs=tabs.collect() show/></div> }.into_any()
 }
 
 #[component]
