@@ -22,7 +22,9 @@ pub(crate) fn files(openapi: &str) -> Result<[(&'static str, String); 2]> {
 }
 
 fn types(api: &Value) -> String {
-    let mut out = format!("{FILE_HEADER}\nuse serde::{{Deserialize, Serialize}};\n");
+    let mut out = format!(
+        "{FILE_HEADER}\nuse serde::{{Deserialize, Deserializer, Serialize}};\nuse yunling_console_pure::json_fields::JsonFields;\n"
+    );
     let empty = Map::new();
     let schemas = api["components"]["schemas"].as_object().unwrap_or(&empty);
     for (name, schema) in schemas {
@@ -47,9 +49,9 @@ fn struct_type(name: &str, schema: &Value) -> String {
     let empty = Map::new();
     let required: BTreeSet<&str> =
         schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
-    let mut out = format!(
-        "#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]\n#[serde(default)]\npub struct {name} {{\n"
-    );
+    let mut out =
+        format!("#[derive(Debug, Clone, Default, PartialEq, Serialize)]\npub struct {name} {{\n");
+    let mut initialisers = String::new();
     for (key, property) in schema["properties"].as_object().unwrap_or(&empty) {
         out += &doc_comment(&property["description"], "    ");
         let field = snake_case(key);
@@ -66,8 +68,20 @@ fn struct_type(name: &str, schema: &Value) -> String {
             let _ = writeln!(out, "    #[serde({})]", serde_attributes.join(", "));
         }
         let _ = writeln!(out, "    pub {field}: {field_type},");
+        let _ = writeln!(initialisers, "            {field}: fields.take(\"{key}\"),");
     }
-    out + "}\n"
+    let fields = if initialisers.is_empty() { "_" } else { "fields" };
+    format!(
+        "{out}}}
+
+impl<'de> Deserialize<'de> for {name} {{
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {{
+        JsonFields::read(deserializer, |{fields}| Self {{
+{initialisers}        }})
+    }}
+}}
+"
+    )
 }
 
 /// Generates an enum, with `ALL` and `as_str` for use in lists and URLs.
@@ -281,6 +295,10 @@ mod tests {
                 "#[serde(rename = \"callId\")] pub call_id: String, \
                  #[serde(skip_serializing_if = \"Option::is_none\")] pub list: Option<Vec<Leg>>, \
                  #[serde(skip_serializing_if = \"Option::is_none\")] pub r#type: Option<u32>, }",
+            ),
+            (
+                json!({ "type": "object", "properties": { "callId": { "type": "string" } } }),
+                "Self { call_id: fields.take(\"callId\"), }",
             ),
             (
                 json!({ "type": "string", "enum": ["no-answer", "calls:read"] }),

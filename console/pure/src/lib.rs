@@ -6,6 +6,7 @@ pub mod fields;
 pub mod flow;
 mod highlight;
 pub mod hotline;
+pub mod json_fields;
 mod identifier;
 pub mod layout;
 pub mod lists;
