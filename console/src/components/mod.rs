@@ -48,7 +48,7 @@ pub use mutation::{
 };
 pub use pager::{Filters, cursor, pager};
 pub use qr::qr;
-pub use speak::Speech;
+pub use speak::{Speech, spoken_words, words_view};
 pub use table::{Column, column, column_with, description_list, table};
 pub use tabs::Tabs;
 pub use toast::{toast, toast_list, toast_warnings};

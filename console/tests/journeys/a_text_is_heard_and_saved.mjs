@@ -84,6 +84,7 @@ export default async ({ api, application, axe, go, open, signIn, until, picture 
   await page.getByRole("dialog").getByText(/变量 ?amount/).waitFor();
   await page.getByLabel("示例值：amount").fill("128.50");
   await hears("善先生您好，尾号八零零一的账单为一百二十八元五角。");
+  await page.getByText("实际播报：善先生您好，尾号八零零一的账单为一百二十八元五角。").waitFor();
   await field("kind").selectOption("template");
   await field("name").fill("bill");
   await picture(page, "speech-dialog");

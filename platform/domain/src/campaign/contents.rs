@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+use super::notation::ends_with_marker;
 use crate::Lang;
 use crate::contents::{Content, ContentError, KeyRule, NoticeSpec, check_text_total};
 
@@ -117,12 +118,23 @@ impl ContentTemplate {
     /// [`FillError`].
     pub fn fill(&self, index: usize, variables: &Variables) -> Result<(Content, Lang), FillError> {
         let mut text = String::with_capacity(self.content.len());
-        for segment in parse_template(&self.content).ok_or(FillError::BadPlaceholder { index })? {
-            match segment {
+        let segments = parse_template(&self.content).ok_or(FillError::BadPlaceholder { index })?;
+        for (at, segment) in segments.iter().enumerate() {
+            match *segment {
                 Segment::Text(fixed) => text.push_str(fixed),
                 Segment::Placeholder(name) => {
                     let missing = || FillError::Missing { index, name: name.to_owned() };
-                    text.push_str(variables.get(name).ok_or_else(missing)?);
+                    let value = variables.get(name).ok_or_else(missing)?;
+                    // Fixed text, which may be empty, surrounds every placeholder.
+                    if let [Segment::Text(before), _, Segment::Text(after)] =
+                        segments[at - 1..=at + 1]
+                        && !before.is_empty()
+                        && self.kind == "text"
+                        && ends_with_marker((&text, after), (name, value), self.lang)
+                    {
+                        text.pop();
+                    }
+                    text.push_str(value);
                 }
             }
         }

@@ -11,6 +11,7 @@ mod decide;
 mod finished;
 #[cfg(test)]
 mod month_simulation;
+mod notation;
 mod number_list;
 mod result;
 mod retry;
@@ -26,9 +27,10 @@ pub use caps::{Caps, PastCall};
 pub use contents::{CampaignContents, ContentTemplate, FillError, Variables};
 pub use decide::{Decision, DecisionInput, Rule, decide};
 pub use finished::{FinishedCallback, FinishedCallbackInput};
+pub use notation::ForeignPlaceholder;
 pub use number_list::{
-    Cells, Columns, Entry, NumberList, NumberListError, REJECTED_HEADERS, REJECTED_LABELS,
-    RejectedRow, check_row, read as read_number_list,
+    Cells, Entry, NumberList, NumberListError, REJECTED_HEADERS, REJECTED_LABELS, RejectedRow,
+    check_row, read as read_number_list,
 };
 pub use result::{CallDetails, CallResult, NumberResult};
 pub use retry::{Retry, RetryCounts, RetryOn, RetryRule};

@@ -5,14 +5,16 @@ use crate::numbers::{fold_to_ascii, is_invisible};
 use crate::speech::Kind;
 
 const CURRENCY_SIGNS: [&str; 4] = ["¥", "￥", "RMB", "CNY"];
+/// With the hours that each adds to a 12-hour clock.
+const HALF_DAYS: [(&str, u8); 4] = [("上午", 0), ("AM", 0), ("下午", 12), ("PM", 12)];
 
 pub(crate) fn normalise(kind: Kind, text: &str) -> String {
     let folded: String = text.chars().filter(|c| !is_invisible(*c)).map(fold_to_ascii).collect();
     let text = folded.trim();
     let normalised = match kind {
-        Kind::Money => strip_separators(&without_currency(text)),
-        Kind::Number => strip_separators(text),
-        Kind::Time => normalise_time(text),
+        Kind::Money => strip_separators(&without_currency(&with_minus(text))),
+        Kind::Number => strip_separators(&with_minus(text)),
+        Kind::Time => normalise_time(&without_weekday(text)),
         Kind::Digits => None,
     };
     normalised.unwrap_or_else(|| text.to_owned())
@@ -20,6 +22,14 @@ pub(crate) fn normalise(kind: Kind, text: &str) -> String {
 
 fn split_sign(text: &str) -> (&str, &str) {
     text.split_at(usize::from(text.starts_with(['-', '+'])))
+}
+
+/// Accounting formats write a negative amount as `(35.50)` or `¥ (35.50)`.
+fn with_minus(text: &str) -> String {
+    match text.strip_suffix(')').and_then(|text| text.split_once('(')) {
+        Some((unit, amount)) if !unit.contains(char::is_numeric) => format!("-{unit}{amount}"),
+        _ => text.to_owned(),
+    }
 }
 
 fn without_currency(text: &str) -> String {
@@ -42,6 +52,16 @@ fn strip_separators(text: &str) -> Option<String> {
     is_grouped.then(|| text.replace(',', ""))
 }
 
+/// Drops the weekday that follows a date.
+fn without_weekday(text: &str) -> String {
+    let stripped = ["星期", "周"].iter().find_map(|word| {
+        let (date, rest) = text.split_once(word).filter(|(date, _)| !date.is_empty())?;
+        let time = rest.strip_prefix(['一', '二', '三', '四', '五', '六', '日', '天'])?;
+        Some(format!("{} {}", date.trim_end_matches('('), time.trim_start_matches(')')))
+    });
+    stripped.unwrap_or_else(|| text.to_owned())
+}
+
 fn normalise_time(text: &str) -> Option<String> {
     if let Some(clock) = normalise_clock(text) {
         // A time without a date is spoken without seconds, which spreadsheets add as `:00`.
@@ -62,6 +82,20 @@ fn normalise_time(text: &str) -> Option<String> {
 
 /// Normalises to `HH:mm` or `HH:mm:ss`.
 fn normalise_clock(text: &str) -> Option<String> {
+    let half_day = HALF_DAYS.iter().find_map(|(word, offset)| {
+        Some((text.strip_prefix(word).or(text.strip_suffix(word))?.trim(), *word, offset))
+    });
+    let Some((clock, word, offset)) = half_day else { return normalise_24_hours(text) };
+    let clock = normalise_24_hours(clock)?;
+    match clock[..2].parse::<u8>().ok()? {
+        // Midnight to Excel, but noon to most people.
+        12 if word == "上午" => None,
+        hour @ 1..=12 => Some(format!("{:02}{}", hour % 12 + offset, &clock[2..])),
+        _ => None,
+    }
+}
+
+fn normalise_24_hours(text: &str) -> Option<String> {
     let text = text.strip_suffix(['分', '秒']).unwrap_or(text).replace(['时', '点', '分'], ":");
     let (hour, rest) = text.split_once(':')?;
     let hour = digit_field(hour, 1..=2)?;
@@ -89,6 +123,12 @@ mod tests {
             ("money", "-¥8", Some("-8")),
             ("money", "¥-8", Some("-8")),
             ("money", "RMB 8", Some("8")),
+            ("money", "(35.50)", Some("-35.50")),
+            ("money", "(¥1,234.50)", Some("-1234.50")),
+            ("money", "¥ (35.50)", Some("-35.50")),
+            ("number", "(1,000)", Some("-1000")),
+            ("money", "3(5)", None),
+            ("money", "(-5)", None),
             ("money", "12,34,5", None),
             ("money", "1,5", None),
             ("money", "0,123", None),
@@ -106,7 +146,14 @@ mod tests {
             ("time", "9：30", Some("09:30")),
             ("time", "9:30:00", Some("09:30")),
             ("time", "9:30:05", None),
-            ("time", "9:30 PM", None),
+            ("time", "9:30 PM", Some("21:30")),
+            ("time", "12:05 AM", Some("00:05")),
+            ("time", "下午12时30分", Some("12:30")),
+            ("time", "2027年1月5日 星期二", Some("2027-01-05")),
+            ("time", "2027/1/3（周日） 下午2:30", Some("2027-01-03 14:30")),
+            ("time", "上午12:30", None),
+            ("time", "14:30 AM", None),
+            ("time", "周二9:30", None),
             ("time", "2026/2/30", None),
             ("time", "03/04/2026", None),
             ("time", "26/3/4", None),

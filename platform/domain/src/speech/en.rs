@@ -74,7 +74,7 @@ fn push_date(tokens: &mut Vec<Token>, date: &Date) {
 
 /// Appends a year as two halves (twenty thirteen, nineteen oh five, nineteen hundred). Years below
 /// 1000 and the first ten of a millennium are plain numbers (two thousand and five).
-fn push_year(tokens: &mut Vec<Token>, year: u32) {
+pub(super) fn push_year(tokens: &mut Vec<Token>, year: u32) {
     let (high, low) = (year / 100, year % 100);
     if year < 1000 || year % 1000 < 10 {
         return push_cardinal(tokens, year.into());

@@ -1,5 +1,8 @@
 //! The tokens of a reading: named recordings and the pauses between them.
 
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
 use super::Lang;
 use super::lexicon::lexicon;
 
@@ -53,14 +56,15 @@ impl Token {
     }
 }
 
+static TEXTS: LazyLock<BTreeMap<(Lang, &str), String>> = LazyLock::new(|| {
+    let words = |lang| lexicon(lang).into_iter().map(move |word| ((lang, word.token), word.text));
+    Lang::ALL.into_iter().flat_map(words).collect()
+});
+
 /// Renders tokens as text for previews and logs: 两元一角四分, "two yuan and fourteen fen".
 pub fn tokens_to_text(tokens: &[Token], lang: Lang) -> String {
-    let words = lexicon(lang);
-    let texts: Vec<&str> = tokens
-        .iter()
-        .filter_map(|token| words.iter().find(|word| word.token == token.name))
-        .map(|word| word.text.as_str())
-        .collect();
+    let texts = tokens.iter().filter_map(|token| TEXTS.get(&(lang, token.name)));
+    let texts: Vec<&str> = texts.map(String::as_str).collect();
     match lang {
         Lang::Zh => texts.concat(),
         Lang::En => texts.join(" "),

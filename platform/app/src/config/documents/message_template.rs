@@ -1,5 +1,5 @@
 use yunling_domain::Lang;
-use yunling_domain::campaign::ContentTemplate;
+use yunling_domain::campaign::{ContentTemplate, Variables};
 
 use super::centre::say;
 use super::document::field_problem;
@@ -44,6 +44,11 @@ impl Document for MessageTemplateDoc {
     fn problems(&self) -> Vec<(FieldPath, String)> {
         let problem = say::first_problem(vec![self.to_content()]);
         problem.map(|(_, problem)| field_problem("text", problem)).into_iter().collect()
+    }
+
+    fn mistakes(&self) -> Vec<(FieldPath, String)> {
+        let mistake = self.to_content().check_notation(&Variables::new()).err();
+        mistake.map(|mistake| field_problem("text", mistake.to_string())).into_iter().collect()
     }
 
     fn references(&self) -> Vec<Reference> {

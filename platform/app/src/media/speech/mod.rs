@@ -70,6 +70,19 @@ pub(crate) fn require_provider(app: &App, field: &str) -> Result<(), AppError> {
     Err(AppError::field(SPEECH_NOT_SET_UP, field, detail))
 }
 
+/// Checks that a new text has no placeholder that would be read aloud.
+///
+/// # Errors
+/// `UNSPEAKABLE` for `field`.
+pub(crate) fn check_notation(
+    item: &ContentTemplate,
+    known: &Variables,
+    field: &str,
+) -> Result<(), AppError> {
+    item.check_notation(known)
+        .map_err(|error| AppError::field(UNSPEAKABLE, field, error.to_string()))
+}
+
 /// Checks that item `index` of a request can be spoken here, and replaces a `template` by its text.
 ///
 /// # Errors
@@ -198,12 +211,32 @@ pub async fn preview(
     variables: &Variables,
 ) -> Result<Vec<u8>, AppError> {
     require_provider(app, "text")?;
-    let item = ContentTemplate { kind: "text".to_owned(), content: text, lang, fallback: None };
-    let item = item.fill(0, variables);
-    let item = [item
-        .map_err(|error| AppError::field(UNSPEAKABLE, "text", error.into_index_and_message().1))?];
+    let item = [fill_text(text, lang, variables)?];
     let account = app.config().account(principal.account()).cloned();
     let speech =
         synthesise_now(app, &account.ok_or_else(|| AppError::new(NOT_FOUND))?, &item).await?;
     Ok(speech.0.values().flat_map(|audio| preview_wav(&audio.alaw)).collect())
+}
+
+/// Returns the words that the provider would receive for a text.
+///
+/// # Errors
+/// `UNSPEAKABLE` for a text that is empty, too long or lacks a variable.
+pub fn preview_words(
+    app: &App,
+    principal: &Granted<WriteMedia>,
+    (text, lang): (String, Lang),
+    variables: &Variables,
+) -> Result<String, AppError> {
+    let (content, _) = fill_text(text, lang, variables)?;
+    let config = app.config();
+    let account = config.account(principal.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
+    Ok(to_script(app, account, content.text(), lang))
+}
+
+fn fill_text(text: String, lang: Lang, variables: &Variables) -> Result<(Content, Lang), AppError> {
+    let item = ContentTemplate { kind: "text".to_owned(), content: text, lang, fallback: None };
+    check_notation(&item, variables, "text")?;
+    item.fill(0, variables)
+        .map_err(|error| AppError::field(UNSPEAKABLE, "text", error.into_index_and_message().1))
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use poem::web::Data;
-use poem_openapi::payload::Binary;
+use poem_openapi::payload::{Binary, Json};
 use poem_openapi::{Enum, Object, OpenApi};
 use yunling_app::App;
 use yunling_app::auth::WriteMedia;
@@ -40,6 +40,20 @@ enum SpeechLanguage {
     En,
 }
 
+fn to_lang(lang: Option<SpeechLanguage>) -> Lang {
+    match lang {
+        None | Some(SpeechLanguage::Zh) => Lang::Zh,
+        Some(SpeechLanguage::En) => Lang::En,
+    }
+}
+
+/// A text as it is spoken.
+#[derive(Debug, Object)]
+struct SpokenWords {
+    /// What the text-to-speech provider receives.
+    words: String,
+}
+
 pub(crate) struct SpeechApi;
 
 #[OpenApi]
@@ -63,11 +77,29 @@ impl SpeechApi {
         body: JsonBody<SpeechRequest>,
     ) -> Result<AudioResponse, Problem> {
         let SpeechRequest { text, lang, variables } = body.0;
-        let lang = match lang {
-            None | Some(SpeechLanguage::Zh) => Lang::Zh,
-            Some(SpeechLanguage::En) => Lang::En,
-        };
-        let wav = speech::preview(&app, &principal.0, (text, lang), &variables).await?;
+        let wav = speech::preview(&app, &principal.0, (text, to_lang(lang)), &variables).await?;
         Ok(AudioResponse::Wav(Binary(wav)))
+    }
+
+    /// Preview the words of a text
+    ///
+    /// Returns the text with its variables and the account's pronunciations applied, and with numbers
+    /// and signs written as words. It needs no provider, and does not count towards the
+    /// text-to-speech limit. Requires the `media:write` scope.
+    #[oai(
+        path = "/api/v1/speech/words",
+        method = "post",
+        operation_id = "previewSpeechWords",
+        tag = "Tags::Media"
+    )]
+    async fn preview_speech_words(
+        &self,
+        principal: ScopedPrincipal<WriteMedia>,
+        app: Data<&App>,
+        body: JsonBody<SpeechRequest>,
+    ) -> Result<Json<SpokenWords>, Problem> {
+        let SpeechRequest { text, lang, variables } = body.0;
+        let words = speech::preview_words(&app, &principal.0, (text, to_lang(lang)), &variables)?;
+        Ok(Json(SpokenWords { words }))
     }
 }

@@ -144,3 +144,65 @@ async fn only_new_texts_count_towards_the_limit() {
     world.clock.shift_ms(120_000);
     assert_eq!(preview("再见").await.status, StatusCode::OK);
 }
+
+#[tokio::test]
+async fn a_placeholder_in_another_notation_is_refused_wherever_a_text_is_taken() {
+    let world = World::open_with(SPEECH_SETTINGS).await;
+    let batches_path = format!("/Accounts/{ACCOUNT}/BatchVoiceNotices");
+    for written in ["验证码｛code｝", "验证码{{code}}", "验证码#code#", "验证码%s"] {
+        let contents = [text(written)];
+        let notice = json!({ "appid": APPID, "to": "13800100001", "contents": contents });
+        let campaign = json!({ "name": "c", "appid": APPID, "contents": contents });
+        let queue = json!({ "name": "q", "announcements": [{ "say": contents }] });
+        let template = json!({ "name": "t", "text": written });
+        for (method, path, body, field) in [
+            (Method::POST, &*notices_path(), notice.clone(), "contents[0].content"),
+            (Method::POST, &*batches_path, notice, "contents[0].content"),
+            (Method::POST, "/api/v1/campaigns", campaign, "contents[0].content"),
+            (Method::POST, "/api/v1/speech", json!({ "text": written }), "text"),
+            (Method::POST, "/api/v1/speech/words", json!({ "text": written }), "text"),
+            (Method::PUT, "/api/v1/flows/main", flow(&contents[0]), "hang_up.say[0].content"),
+            (Method::PUT, "/api/v1/queues/q", queue, "announcements[0].say[0].content"),
+            (Method::PUT, "/api/v1/message-templates/t", template, "text"),
+        ] {
+            let response = send(&world, method, path, body).await.text;
+            assert!(
+                response.contains("as {name}") && response.contains(field),
+                "{path}: {response}"
+            );
+        }
+    }
+    assert_eq!(world.queued_calls().await, 0);
+}
+
+#[tokio::test]
+async fn a_value_has_the_same_words_whether_typed_or_filled_in() {
+    let world = World::open().await;
+    for (value, words) in [
+        ("3.85%", "百分之三点八五"),
+        ("0217", "零二一七"),
+        ("¥-35.50", "负三十五元五角"),
+        ("(35.50)", "负三十五点五零"),
+        ("2027/1/5", "二零二七年一月五日"),
+        ("1 1/2", "一又二分之一"),
+    ] {
+        for written in [value, "{v}", "${v}"] {
+            let body = json!({ "text": format!("结果为{written}"), "variables": { "v": value } });
+            let response = send(&world, Method::POST, "/api/v1/speech/words", body).await;
+            assert_eq!(response.body["words"], format!("结果为{words}"), "{}", response.text);
+        }
+    }
+}
+
+#[tokio::test]
+async fn cached_audio_is_not_used_once_the_words_change() {
+    // Only the first synthesis is within the limit, so a later success comes from the cache.
+    let world = World::open_with(&SPEECH_SETTINGS.replace(" }", ", chars_per_min: 1 }")).await;
+    let preview = async || {
+        send(&world, Method::POST, "/api/v1/speech", json!({ "text": "SQL" })).await.status
+    };
+    assert_eq!([preview().await, preview().await], [StatusCode::OK; 2]);
+    let pronunciation = json!({ "text": "SQL", "say_as": "sequel" });
+    send(&world, Method::PUT, "/api/v1/pronunciations/SQL", pronunciation).await;
+    assert_eq!(preview().await, StatusCode::TOO_MANY_REQUESTS);
+}

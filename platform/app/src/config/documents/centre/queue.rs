@@ -183,6 +183,10 @@ impl Document for QueueDoc {
         self.name.to_string()
     }
 
+    fn mistakes(&self) -> Vec<(FieldPath, String)> {
+        self.prompts().iter().flat_map(|(at, say)| say::mistakes(at, say)).collect()
+    }
+
     fn problems(&self) -> Vec<(FieldPath, String)> {
         let mut problems: Vec<_> =
             self.prompts().iter().flat_map(|(at, say)| say::problems(at, say)).collect();

@@ -1,5 +1,5 @@
 use yunling_domain::Lang;
-use yunling_domain::campaign::{CampaignContents, ContentTemplate, FillError};
+use yunling_domain::campaign::{CampaignContents, ContentTemplate, FillError, Variables};
 use yunling_domain::contents::MAX_CONTENTS;
 
 use crate::config::documents::MediaName;
@@ -33,14 +33,26 @@ pub(crate) fn problems(at: &FieldPath, say: &[SayDoc]) -> Vec<(FieldPath, String
     {
         return vec![(at.index(index).key("fallback"), "allowed only with type text".to_owned())];
     }
-    let contents = say.iter().map(|item| ContentTemplate {
+    let problem = first_problem(say.iter().map(to_content).collect());
+    problem.map(|(index, problem)| (at.index(index).key("content"), problem)).into_iter().collect()
+}
+
+/// Returns the placeholders of a prompt that would be read aloud.
+pub(crate) fn mistakes(at: &FieldPath, say: &[SayDoc]) -> Vec<(FieldPath, String)> {
+    let mistakes = say.iter().enumerate().filter_map(|(index, item)| {
+        let mistake = to_content(item).check_notation(&Variables::new()).err()?;
+        Some((at.index(index).key("content"), mistake.to_string()))
+    });
+    mistakes.collect()
+}
+
+fn to_content(item: &SayDoc) -> ContentTemplate {
+    ContentTemplate {
         kind: item.r#type.clone(),
         content: item.content.clone(),
         lang: item.lang.as_ref().map_or(Lang::default(), |lang| lang.0),
         fallback: None,
-    });
-    let problem = first_problem(contents.collect());
-    problem.map(|(index, problem)| (at.index(index).key("content"), problem)).into_iter().collect()
+    }
 }
 
 /// Returns the index of the first item that cannot be spoken, and the reason.

@@ -39,11 +39,12 @@ pub(super) fn parse_contents(
         return Err(expected());
     }
     let contents = items.iter().enumerate().map(|(index, value)| {
-        fill(
-            index,
-            &speech::resolve(app, account, index, parse_item(index, value, default)?)?,
-            variables,
-        )
+        let item = parse_item(index, value, default)?;
+        if item.kind == "text" {
+            let known = variables.and_then(|value| parse_variables(value).ok()).unwrap_or_default();
+            speech::check_notation(&item, &known, &format!("contents[{index}].content"))?;
+        }
+        fill(index, &speech::resolve(app, account, index, item)?, variables)
     });
     let contents = contents.collect::<Result<Vec<_>, _>>()?;
     check_text_total(&contents).map_err(|(index, error)| to_field_error(index, &error))?;
