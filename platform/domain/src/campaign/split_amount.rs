@@ -1,95 +1,201 @@
-//! Finds an amount that an unquoted thousands separator has split: `1,234.50` read as the cells `1`
-//! and `234.50`. The row may still fit its header, and the callee would hear 1 yuan.
+//! Finds a value that an unquoted thousands separator has split: `1,234.50` read as the cells `1`
+//! and `234.50`. The row may still fit its header, and the callee would hear 1 yuan. But `1,502` may
+//! also be a building and a room, so the headers and the other rows decide.
 
 use std::cell::OnceCell;
 
-use crate::csv::{Records, is_note_header, is_number};
+use crate::csv::{Records, contains_any, fold, is_note_header, is_number, strip_decoration};
 
-/// Keywords that identify the header of an amount column.
-const AMOUNT_KEYWORDS: [&str; 8] = ["额", "费", "价", "款", "amount", "balance", "price", "total"];
+const MONEY_WORDS: [&str; 9] =
+    ["额", "费", "价", "款", "amount", "balance", "price", "total", "money"];
+#[rustfmt::skip]
+const QUANTITY_ENDINGS: [&str; 17] = [
+    "金", "息", "量", "数", "分", "面积", "应缴", "应付", "应还", "应收", "合计",
+    "元", "cost", "fee", "points", "count", "quantity",
+];
+#[rustfmt::skip]
+const PLACE_ENDINGS: [&str; 17] = [
+    "楼", "楼号", "栋", "栋号", "幢", "座", "单元", "层", "室", "室号", "房号",
+    "房间", "房间号", "门牌号", "building", "floor", "room",
+];
+const CODE_ENDINGS: [&str; 4] = ["号", "码", "code", "userdata"];
+const TEXT_ENDINGS: [&str; 9] =
+    ["名", "名称", "客户", "称呼", "日期", "备注", "说明", "name", "date"];
+/// The characters of the units that may follow a quantity.
+const UNIT_CHARS: &str = "元圆块整万美港币积分度吨件个次人股份点天平立方千米克公里斤/月年%) ";
 
-/// Whether a column's header names an amount, as `金额(元)` does.
-pub(super) fn is_amount_header(header: &str) -> bool {
-    let header = header.to_lowercase();
-    AMOUNT_KEYWORDS.iter().chain(&["money"]).any(|keyword| header.contains(keyword))
+/// What a column holds, judging by its header.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Quantity,
+    /// A building or a room.
+    Place,
+    Code,
+    Text,
+    Unnamed,
+    Unknown,
 }
 
-/// Detects split amounts in one column.
+impl Kind {
+    fn of(header: &str) -> Self {
+        let name = strip_decoration(&header.trim().to_lowercase());
+        let ends_with = |endings: &[&str]| endings.iter().any(|end| name.trim().ends_with(end));
+        if header.trim().is_empty() {
+            Self::Unnamed
+        } else if ends_with(&PLACE_ENDINGS) {
+            Self::Place
+        } else if ends_with(&CODE_ENDINGS) || ["id", "no"].contains(&name.as_str()) {
+            Self::Code
+        } else if ends_with(&TEXT_ENDINGS) || is_note_header(&name) {
+            Self::Text
+        } else if ends_with(&MONEY_WORDS) || ends_with(&QUANTITY_ENDINGS) {
+            Self::Quantity
+        } else {
+            Self::Unknown
+        }
+    }
+}
+
 pub(super) struct SplitAmountDetector<'a> {
     text: &'a str,
     header: &'a [String],
-    column: usize,
-    /// Whether the next column is used by the campaign.
-    is_next_used: bool,
+    kinds: Vec<Kind>,
+    /// The columns that the campaign uses.
+    used: Vec<usize>,
     /// Computed from the whole file, once, and only if a row is ambiguous.
-    next: OnceCell<NextColumn>,
+    evidence: OnceCell<Vec<Evidence>>,
 }
 
-/// The kinds of value that unambiguous rows have in the next column.
-#[derive(Default)]
-struct NextColumn {
+/// What the rows that are unambiguous in a column have after it.
+#[derive(Default, Clone, Copy)]
+struct Evidence {
+    has_rows: bool,
     has_numbers: bool,
     has_others: bool,
+    has_short_rows: bool,
+    /// Some programs end every row with a comma.
+    has_long_rows: bool,
 }
 
 impl<'a> SplitAmountDetector<'a> {
-    pub(super) fn new(text: &'a str, header: &'a [String], column: usize, used: &[usize]) -> Self {
-        let is_next_used = used.contains(&(column + 1));
-        Self { text, header, column, is_next_used, next: OnceCell::new() }
+    /// `amounts` are the columns that are spoken as money or a number, whatever their headers say.
+    pub(super) fn new(
+        text: &'a str,
+        header: &'a [String],
+        used: Vec<usize>,
+        amounts: &[usize],
+    ) -> Self {
+        let kind = |(column, name): (usize, &String)| match Kind::of(name) {
+            Kind::Place => Kind::Place,
+            _ if amounts.contains(&column) => Kind::Quantity,
+            kind => kind,
+        };
+        let kinds = header.iter().enumerate().map(kind).collect();
+        Self { text, header, kinds, used, evidence: OnceCell::new() }
     }
 
-    /// Returns the reason to reject a row, if its amount appears to be split.
-    pub(super) fn problem(&self, fields: &[String]) -> Option<String> {
-        let (first, rest) = self.halves(fields)?;
-        let is_split = fields.len() > self.header.len() || !self.belongs_to_next_column(rest);
-        is_split.then(|| {
-            let name = self.header[self.column].trim();
-            format!(
-                "{name}: the comma in {first},{rest} is ambiguous: write the amount without commas \
-                 or in quotes, or write {first}.00 if {rest} belongs to the next column"
-            )
+    /// Returns the first column that appears to be split, which shifts all later ones, and the
+    /// reason to reject its row.
+    pub(super) fn find(&self, fields: &[String], from: usize) -> Option<(usize, String)> {
+        self.header.iter().enumerate().skip(from).find_map(|(column, name)| {
+            let (first, rest) = halves(fields, column)?;
+            self.is_split(fields, column, first, rest).then(|| {
+                let reason = format!(
+                    "{name}: the comma in {first},{rest} is ambiguous: write the amount without commas \
+                     or in quotes, or write {first}.00 if {rest} belongs to the next column"
+                );
+                (column, reason)
+            })
         })
     }
 
-    /// Returns the cell and the next one, if joining them with a comma would form an amount.
-    fn halves<'f>(&self, fields: &'f [String]) -> Option<(&'f str, &'f str)> {
-        let (first, rest) =
-            (fields.get(self.column)?.trim(), fields.get(self.column + 1)?.trim_end());
-        let thousands = first.trim_start_matches(|c: char| !c.is_ascii_digit());
-        let units = rest.trim_end_matches(['元', ' ']);
-        let (units, decimals) = units.split_once('.').unwrap_or((units, ""));
-        let fits =
-            matches!(thousands.len(), 1..=3) && !thousands.starts_with('0') && units.len() == 3;
-        (fits && [thousands, units, decimals].into_iter().all(is_digits)).then_some((first, rest))
-    }
-
-    /// Whether `rest` is plausible as the next column's value, such as a room number.
-    fn belongs_to_next_column(&self, rest: &str) -> bool {
-        let name = self.header.get(self.column + 1).map_or("", |name| name.trim()).to_lowercase();
-        if name.is_empty() || (is_note_header(&name) && !self.is_next_used) {
+    fn is_split(&self, fields: &[String], column: usize, first: &str, rest: &str) -> bool {
+        let is_amount = match self.kinds[column] {
+            Kind::Place | Kind::Code => return false,
+            Kind::Quantity => true,
+            _ => contains_any(&self.header[column].to_lowercase(), &MONEY_WORDS),
+        };
+        let is_whole = is_digits(rest) && rest != "000";
+        // A label such as `客户12` or `A3` before a room.
+        if !is_amount && is_whole && first.starts_with(char::is_alphabetic) {
             return false;
         }
-        if self.is_next_used || AMOUNT_KEYWORDS.iter().any(|keyword| name.ends_with(keyword)) {
+        let seen = self.evidence.get_or_init(|| self.read_evidence())[column];
+        let is_too_long = fields.len() > self.header.len() && (is_amount || !seen.has_long_rows);
+        if is_too_long || (seen.has_short_rows && self.ends_with_shifted_number(fields, column)) {
             return true;
         }
-        let next = self.next.get_or_init(|| self.read_next());
-        next.has_numbers || (!next.has_others && is_digits(rest) && rest != "000")
+        let is_next_used = self.used.contains(&(column + 1));
+        // Nothing shows that the column after this amount ever holds a number.
+        let is_unsupported = is_amount && !is_next_used && !seen.has_numbers;
+        match self.kinds.get(column + 1).unwrap_or(&Kind::Unnamed) {
+            Kind::Unnamed => true,
+            Kind::Text => !seen.has_numbers || (is_amount && !is_next_used),
+            Kind::Quantity => rest.starts_with('0') || (is_unsupported && seen.has_rows),
+            Kind::Place => !is_whole,
+            Kind::Code if !is_whole => true,
+            _ if seen.has_numbers => false,
+            // A split would leave the row without a value that it needs.
+            _ if is_whole && self.used.contains(&(fields.len() - 1)) => false,
+            Kind::Unknown if is_unsupported => true,
+            _ => seen.has_others || !(is_whole || (is_next_used && !is_amount)),
+        }
     }
 
-    fn read_next(&self) -> NextColumn {
-        let mut next = NextColumn::default();
-        for record in Records::new(self.text).flatten() {
-            let fields = record.fields;
-            if self.halves(&fields).is_none() && fields.iter().any(|field| is_number(field)) {
-                let cell = fields.get(self.column + 1);
-                let is_numeric = cell.is_some_and(|cell| cell.trim().parse::<f64>().is_ok());
-                next.has_numbers |= is_numeric;
+    /// Whether a number was pushed into a last column of text, which other rows omit.
+    fn ends_with_shifted_number(&self, fields: &[String], column: usize) -> bool {
+        let last = fields.len() - 1;
+        last > column + 1 && self.kinds.get(last) == Some(&Kind::Text) && is_numeric(&fields[last])
+    }
+
+    fn read_evidence(&self) -> Vec<Evidence> {
+        let mut evidence = vec![Evidence::default(); self.header.len()];
+        let rows = Records::new(self.text).flatten().map(|record| record.fields);
+        for fields in rows.filter(|fields| fields.iter().any(|field| is_number(field))) {
+            let columns = evidence.iter_mut().enumerate().take(fields.len());
+            for (column, seen) in columns.filter(|(column, _)| halves(&fields, *column).is_none()) {
+                let next = fields.get(column + 1);
+                let is_numeric = next.is_some_and(|cell| is_numeric(cell));
+                seen.has_rows = true;
+                seen.has_numbers |= is_numeric;
                 // An empty cell is no evidence, but a row that omits the column is.
-                next.has_others |= !is_numeric && cell.is_none_or(|cell| !cell.trim().is_empty());
+                seen.has_others |= !is_numeric && next.is_none_or(|cell| !cell.trim().is_empty());
+                seen.has_short_rows |= fields.len() < self.header.len();
+                seen.has_long_rows |= fields.len() > self.header.len();
             }
         }
-        next
+        evidence
     }
+}
+
+/// Returns the cell and the next one, if joining them with a comma would form a quantity.
+fn halves(fields: &[String], column: usize) -> Option<(&str, &str)> {
+    let (first, rest) = (fields.get(column)?.trim(), fields.get(column + 1)?.trim_end());
+    let thousands = first.trim_start_matches(|c: char| !c.is_numeric());
+    if !matches!(thousands.chars().count(), 1..=3) || !rest.starts_with(char::is_numeric) {
+        return None;
+    }
+    let (thousands, folded) = (fold(thousands), fold(rest));
+    // A sentence may go on after the amount, if it started before it.
+    let is_sentence = first.starts_with(char::is_alphabetic);
+    let units =
+        folded.split_once('元').filter(|_| is_sentence).map_or(&*folded, |(units, _)| units);
+    let units = strip_unit(units);
+    let (units, decimals) = units.split_once('.').unwrap_or((units, ""));
+    let fits = !thousands.starts_with('0') && units.len() == 3;
+    (fits && [&thousands, units, decimals].into_iter().all(is_digits)).then_some((first, rest))
+}
+
+fn strip_unit(text: &str) -> &str {
+    let bare = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
+    // One letter is more likely part of a code, such as the room 301A.
+    let text = if text.len() - bare.len() > 1 { bare } else { text };
+    text.trim_end_matches(|c| UNIT_CHARS.contains(c))
+}
+
+/// Whether the cell is a quantity, unlike an order number or a date.
+fn is_numeric(cell: &str) -> bool {
+    strip_unit(cell.trim()).replace(',', "").parse::<f64>().is_ok_and(|value| value.abs() < 1e7)
 }
 
 fn is_digits(text: &str) -> bool {

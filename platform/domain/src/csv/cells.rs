@@ -1,6 +1,7 @@
 //! Recognises headers, phone numbers and spreadsheet text markers in cells.
 
 use super::FORMULA_PREFIXES;
+use super::delimiter::DELIMITERS;
 use crate::Number;
 use crate::numbers::NumberError;
 
@@ -21,6 +22,37 @@ const NUMBER_HEADERS: [&[&str]; 2] = [
 const HEADER_SUFFIXES: [&str; 8] =
     ["手机", "手机号", "手机号码", "电话", "电话号码", "phone", "phonenumber", "mobile"];
 const NOTE_HEADERS: [&str; 7] = ["note", "notes", "remark", "reason", "备注", "原因", "说明"];
+/// The labels of a report's author, in its title or footer.
+const AUTHOR_LABELS: [&str; 7] =
+    ["制表人", "制表：", "填表人", "填报人", "编制人", "Prepared by", "Prepared By"];
+
+pub(crate) fn contains_any(text: &str, words: &[&str]) -> bool {
+    words.iter().any(|word| text.contains(word))
+}
+
+/// Whether the cell introduces the report's author, as `制表人电话` and `电话：` do.
+pub(crate) fn is_author_label(cell: &str) -> bool {
+    AUTHOR_LABELS.iter().any(|label| cell.trim_start().starts_with(label))
+        || (cell.trim_end().ends_with([':', '：']) && is_phone_header(cell))
+}
+
+/// Whether the header names a column of phone numbers, as `备用电话2` does and `电话次数` does not.
+pub(crate) fn is_phone_header(cell: &str) -> bool {
+    let name = strip_decoration(&normalise_header(cell));
+    let name = name.trim_end_matches(|c: char| c.is_numeric() || "一二三".contains(c));
+    NUMBER_HEADERS.iter().any(|known| known.contains(&name)) || has_phone_suffix(name)
+}
+
+fn has_phone_suffix(name: &str) -> bool {
+    HEADER_SUFFIXES.iter().any(|suffix| name.ends_with(suffix))
+        && !name.contains(DELIMITERS)
+        && !name.starts_with("是否")
+}
+
+pub(super) fn normalise_header(cell: &str) -> String {
+    let is_filler = |c: char| c.is_whitespace() && c != '\t' || matches!(c, '_' | '-');
+    super::fold(strip_text_marker(cell).trim()).replace(is_filler, "").to_lowercase()
+}
 
 /// Whether a column of this name holds free text.
 pub(crate) fn is_note_header(name: &str) -> bool {
@@ -29,9 +61,7 @@ pub(crate) fn is_note_header(name: &str) -> bool {
 
 /// The number column, if `cells` is a header row.
 pub(crate) fn number_column(cells: &[impl AsRef<str>]) -> Option<usize> {
-    let name =
-        |cell: &str| strip_text_marker(cell).trim().replace([' ', '_', '-'], "").to_lowercase();
-    let names: Vec<String> = cells.iter().map(|cell| name(cell.as_ref())).collect();
+    let names: Vec<String> = cells.iter().map(|cell| normalise_header(cell.as_ref())).collect();
     let find_known = |names: &[String]| {
         NUMBER_HEADERS
             .iter()
@@ -41,8 +71,7 @@ pub(crate) fn number_column(cells: &[impl AsRef<str>]) -> Option<usize> {
         let names: Vec<String> = names.iter().map(|name| strip_decoration(name)).collect();
         // A lone cell with such a suffix is more likely a title.
         let is_title = names.iter().filter(|name| !name.is_empty()).count() < 2;
-        let has_suffix =
-            |name: &String| HEADER_SUFFIXES.iter().any(|suffix| name.ends_with(suffix));
+        let has_suffix = |name: &String| has_phone_suffix(name);
         // With several phone columns, the first may hold staff numbers.
         let is_only_match = names.iter().filter(|name| has_suffix(name)).count() == 1;
         find_known(&names)
@@ -51,7 +80,11 @@ pub(crate) fn number_column(cells: &[impl AsRef<str>]) -> Option<usize> {
 }
 
 /// Reduces a header such as `*手机号1（必填）` to `手机号`.
-pub(super) fn strip_decoration(name: &str) -> String {
+pub(crate) fn strip_decoration(name: &str) -> String {
+    // A delimiter after the brackets shows that this is a whole row.
+    if name.split_once([')', '）']).is_some_and(|(_, rest)| rest.contains(DELIMITERS)) {
+        return name.to_owned();
+    }
     let name = name.split(['(', '（']).next().unwrap_or(name);
     let name = name.trim_matches(['*', '.', ':', '：', '#']);
     name.strip_suffix('1').unwrap_or(name).to_owned()

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{RowCounts, Table};
+use super::{Resemblance, RowCounts, Sheet, Table};
 use crate::numbers::mobile_areas::{AreaTable, MAX_PREFIXES, MobileArea, too_many_prefixes};
 
 /// Some tables have both `prefix` (130) and `phone` (1300000), or both `city_code` (0531) and an
@@ -13,6 +13,10 @@ const COLUMNS: [&[&str]; 2] = [
       "mobilenumber", "number", "mobileprefix", "prefix"],
     &["区号", "长途区号", "电话区号", "城市区号", "归属地区号", "citycode", "areacode", "area"],
 ];
+
+pub fn resemblance(sheet: &Sheet) -> Resemblance {
+    Table::resemblance(sheet, COLUMNS, 2)
+}
 
 /// Returns the file's prefixes. A row that contradicts an earlier one is rejected.
 ///

@@ -1,17 +1,32 @@
-//! Lists of numbers as delimited text. Campaign and do-not-call uploads share the reader.
+//! Lists as delimited text. Every import shares the reader, the checks of cells and the report.
 
 pub mod calendar;
 mod cells;
+mod damage;
+mod delimiter;
 pub mod do_not_call;
 pub mod mobile_areas;
+mod notes;
 mod records;
+mod scan;
+mod sheet;
 mod table;
 
-pub(crate) use cells::{is_note_header, is_number, number_column};
+pub(crate) use cells::{
+    contains_any, is_author_label, is_note_header, is_number, is_phone_header, number_column,
+    strip_decoration,
+};
 pub use cells::{phone_number, strip_text_marker};
+pub(crate) use damage::Damage;
+pub use notes::ImportNotes;
+pub(crate) use notes::{quote, quote_all};
 pub use records::Records;
+pub(crate) use scan::CellScan;
+pub use sheet::{NO_RESULT, Resemblance, Sheet};
 pub use table::{RowCounts, Table, fold};
 
+/// How many rows above the header of a number list are skipped as titles.
+pub(crate) const MAX_TITLE_ROWS: usize = 20;
 pub const MAX_FIELD_BYTES: usize = 4 * 1_024;
 /// The maximum number of fields in a record.
 pub const MAX_FIELDS: usize = 100;

@@ -5,14 +5,10 @@ use std::io::{Cursor, SeekFrom};
 
 use csv::{ByteRecord, Position, Reader, ReaderBuilder};
 
-use super::cells::{is_number, number_column};
+use super::cells::is_number;
+use super::delimiter::{self, DELIMITERS, LINE_ENDS};
 use super::{CsvError, CsvProblem, MAX_ERROR_TEXT_CHARS, MAX_FIELD_BYTES, MAX_FIELDS, Record};
 
-const LINE_ENDS: [char; 2] = ['\r', '\n'];
-/// In order of preference.
-pub(super) const DELIMITERS: [char; 4] = [',', '\t', ';', '|'];
-/// The number of lines searched for the delimiter.
-pub(super) const SAMPLE_LINES: usize = 50;
 /// More digits than a date has.
 const MIN_NUMBER_DIGITS: usize = 9;
 /// The maximum number of fields per record with [`Records::lenient`]. A whole batch on one line
@@ -24,7 +20,10 @@ const MAX_LENIENT_FIELDS: usize = 200_000;
 pub struct Records<'a> {
     reader: Reader<Cursor<&'a [u8]>>,
     record: ByteRecord,
+    /// Always ASCII.
     delimiter: char,
+    /// The delimiter's full-width form, if the header has that.
+    full_width: Option<char>,
     rest: &'a str,
     line: u32,
     /// While more than this many bytes remain, each record is a single line. Lines swallowed by a
@@ -35,9 +34,9 @@ pub struct Records<'a> {
 }
 
 impl<'a> Records<'a> {
-    /// Creates a reader and detects the delimiter: comma, tab, semicolon or bar.
+    /// Creates a reader and detects the delimiter: comma or semicolon in either width, tab or bar.
     pub fn new(text: &'a str) -> Self {
-        Self::with_delimiter(text, detect_delimiter)
+        Self::with_delimiter(text, delimiter::detect)
     }
 
     /// `choose` gives the delimiter of a text that declares none.
@@ -47,13 +46,15 @@ impl<'a> Records<'a> {
         let declared = DELIMITERS.into_iter().find_map(|delimiter| {
             Some((delimiter, text.strip_prefix("sep=")?.strip_prefix(delimiter)?))
         });
-        let (delimiter, rest) = declared.unwrap_or_else(|| (choose(text), text));
+        let (found, rest) = declared.unwrap_or_else(|| (choose(text), text));
+        let delimiter = delimiter::ascii_form(found);
         let mut builder = ReaderBuilder::new();
         builder.has_headers(false).flexible(true).delimiter(delimiter as u8).buffer_capacity(256);
         Self {
             reader: builder.from_reader(Cursor::new(&[][..])),
             record: ByteRecord::new(),
             delimiter,
+            full_width: (found != delimiter).then_some(found),
             rest,
             line: 1,
             single_line_threshold: usize::MAX,
@@ -74,6 +75,38 @@ impl<'a> Records<'a> {
         self.delimiter == ',' && !self.is_delimiter_declared
     }
 
+    fn max_fields(&self) -> usize {
+        if self.is_lenient { MAX_LENIENT_FIELDS } else { MAX_FIELDS }
+    }
+
+    /// Parses a line that has the full-width delimiter, which the `csv` crate cannot use.
+    fn parse_full_width(&self, line: &str) -> Option<Result<Vec<String>, CsvProblem>> {
+        let fields = delimiter::split_full_width(line, self.full_width?, self.max_fields())?;
+        Some(if fields.len() > self.max_fields() {
+            Err(CsvProblem::TooManyFields)
+        } else if !self.is_lenient && fields.iter().any(|field| field.len() > MAX_FIELD_BYTES) {
+            Err(CsvProblem::FieldTooLong)
+        } else {
+            Ok(fields)
+        })
+    }
+
+    /// Parses the next record, or only its first line if it is malformed.
+    fn parse_next(&mut self) -> (&'a str, Result<Vec<String>, CsvProblem>) {
+        let rest = self.rest;
+        let first_line = &rest[..rest.find(LINE_ENDS).unwrap_or(rest.len())];
+        if let Some(fields) = self.parse_full_width(first_line) {
+            return (first_line, fields);
+        }
+        let (raw, fields) =
+            self.parse(if rest.len() > self.single_line_threshold { first_line } else { rest });
+        if fields.is_ok() {
+            return (raw, fields);
+        }
+        self.single_line_threshold = self.single_line_threshold.min(rest.len() - raw.len());
+        self.parse(first_line)
+    }
+
     fn advance(&mut self, bytes: usize) {
         let (consumed, rest) = self.rest.split_at(bytes);
         let lines = consumed.matches(LINE_ENDS).count() - consumed.matches("\r\n").count();
@@ -90,7 +123,7 @@ impl<'a> Records<'a> {
             .expect("reading from memory cannot fail");
         self.reader.read_byte_record(&mut self.record).expect("reading from memory cannot fail");
         let raw = text[..self.reader.position().byte() as usize].trim_end_matches(LINE_ENDS);
-        if self.record.len() > if self.is_lenient { MAX_LENIENT_FIELDS } else { MAX_FIELDS } {
+        if self.record.len() > self.max_fields() {
             return (raw, Err(CsvProblem::TooManyFields));
         }
         let fields: Vec<String> =
@@ -147,14 +180,8 @@ impl Iterator for Records<'_> {
     fn next(&mut self) -> Option<Self::Item> {
         // Concatenated files have a byte order mark at the start of each.
         self.advance(self.rest.find(|c| !matches!(c, '\r' | '\n' | '\u{feff}'))?);
-        let (line, rest) = (self.line, self.rest);
-        let first_line = &rest[..rest.find(LINE_ENDS).unwrap_or(rest.len())];
-        let (mut raw, mut fields) =
-            self.parse(if rest.len() > self.single_line_threshold { first_line } else { rest });
-        if fields.is_err() {
-            self.single_line_threshold = self.single_line_threshold.min(rest.len() - raw.len());
-            (raw, fields) = self.parse(first_line);
-        }
+        let line = self.line;
+        let (raw, fields) = self.parse_next();
         self.advance(raw.len());
         Some(match fields {
             Ok(fields) => Ok(Record { line, fields }),
@@ -169,16 +196,4 @@ impl Iterator for Records<'_> {
             }),
         })
     }
-}
-
-/// Returns the first delimiter that isolates a number header or a phone number.
-fn detect_delimiter(text: &str) -> char {
-    let lines = text.split(LINE_ENDS).filter(|line| !line.is_empty());
-    let found = lines.take(SAMPLE_LINES).find_map(|line| {
-        DELIMITERS.into_iter().filter(|delimiter| line.contains(*delimiter)).find(|delimiter| {
-            let mut cells = line.split(*delimiter).take(MAX_FIELDS);
-            cells.any(|cell| is_number(cell) || number_column(&[cell.trim_matches('"')]).is_some())
-        })
-    });
-    found.unwrap_or(',')
 }

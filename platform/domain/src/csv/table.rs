@@ -1,8 +1,8 @@
 //! Reads the named columns of a list whose rows are not phone numbers.
 
 use super::cells::strip_decoration;
-use super::records::{DELIMITERS, SAMPLE_LINES};
-use super::{Records, strip_text_marker};
+use super::delimiter::{DELIMITERS, SAMPLE_LINES};
+use super::{Damage, ImportNotes, Records, Resemblance, Sheet, strip_text_marker};
 use crate::numbers::{fold_to_ascii, is_invisible};
 
 /// The rows below a header. Titles above it, blank rows and repeated headers are skipped.
@@ -32,6 +32,15 @@ impl<'a, const N: usize> Table<'a, N> {
             Some(Self { records, header, positions })
         });
         candidates.min_by_key(|table| N - table.positions.iter().flatten().count())
+    }
+
+    /// Whether the sheet has such a table, and rows in it.
+    pub fn resemblance(sheet: &'a Sheet, columns: [&[&str]; N], required: usize) -> Resemblance {
+        match Self::open(&sheet.text, columns, required).map(|mut table| table.next()) {
+            Some(Some(_)) => Resemblance::Strong,
+            Some(None) => Resemblance::Weak,
+            None => Resemblance::None,
+        }
     }
 
     /// The headers of the columns that are not read.
@@ -73,7 +82,13 @@ impl<const N: usize> Iterator for Table<'_, N> {
             Ok(record) => {
                 let cell =
                     |position: Option<usize>| Some(trim(record.fields.get(position?)?).to_owned());
-                Some((record.line, Ok(self.positions.map(|at| cell(at).unwrap_or_default()))))
+                let cells = self.positions.map(|at| cell(at).unwrap_or_default());
+                // Each import has its own words for an empty cell.
+                let damage = cells.iter().zip(self.positions).find_map(|(cell, at)| {
+                    let damage = Damage::of(cell).filter(|damage| *damage != Damage::Null)?;
+                    Some(format!("{}: {}", trim(&self.header[at?]), damage.describe(cell)))
+                });
+                Some((record.line, damage.map_or(Ok(cells), Err)))
             }
         })
     }
@@ -105,6 +120,7 @@ pub struct RowCounts {
     pub rejected: u64,
     /// The line and reason of the first 100 rejected rows.
     pub reasons: Vec<(u32, String)>,
+    pub notes: ImportNotes,
 }
 
 impl RowCounts {

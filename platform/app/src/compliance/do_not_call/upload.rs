@@ -31,6 +31,7 @@ pub struct UploadReport {
     pub rejected: u64,
     /// The line number and reason of the first rejected rows.
     pub reasons: Vec<(u32, String)>,
+    pub notes: csv::ImportNotes,
     /// The columns of the file's header, if it has one.
     pub columns: Vec<csv::Column>,
 }
@@ -98,6 +99,7 @@ pub async fn preview(
         duplicates: report.duplicates,
         rejected: report.rejected,
         reasons: report.reasons,
+        notes: report.notes,
     })
 }
 
@@ -122,10 +124,12 @@ fn read(
     added_by: &str,
     now: Micros,
 ) -> Result<(Vec<DoNotCallEntry>, UploadReport), AppError> {
-    let text = file.text()?;
-    let (mut entries, mut report) = (Vec::new(), UploadReport::default());
+    let (sheet, mut notes) = file.open(csv::do_not_call::resemblance)?;
+    // A missed number would be called.
+    notes.include_hidden(&sheet);
+    let (mut entries, mut report) = (Vec::new(), UploadReport { notes, ..UploadReport::default() });
     let mut seen = HashSet::new();
-    for row in csv::do_not_call::rows(&text) {
+    for row in csv::do_not_call::rows(&sheet.text) {
         let note = clean_note(&row.note);
         for number in row.numbers.iter().map(Number::stored) {
             if seen.insert(number.clone()) {

@@ -1,8 +1,8 @@
 //! Reads a file of numbers for a batch, in the formats of a campaign's list.
 
-use yunling_domain::campaign::{CampaignContents, Entry, read_number_list};
+use yunling_domain::campaign::{CampaignContents, Entry};
 use yunling_domain::csv::ColumnRole;
-use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
+use yunling_domain::error_code::INTERNAL;
 
 use crate::requests::list_text::{ImportPreview, ListFile};
 use crate::{App, AppError, background};
@@ -22,8 +22,7 @@ pub async fn preview_list(app: &App, file: ListFile) -> Result<(ImportPreview, S
             repeat_key: None,
             finish_voice: None,
         };
-        let mut number_list = read_number_list(&file.text()?, &no_message, |_| true, limit)
-            .map_err(|error| AppError::field(BAD_PARAMETER, "body", error.to_string()))?;
+        let mut number_list = file.number_list(&no_message, |_| true, limit)?;
         // A batch has no values per number.
         for column in number_list.columns.iter_mut().filter(|item| item.role != ColumnRole::Number)
         {

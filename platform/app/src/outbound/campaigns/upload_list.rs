@@ -1,7 +1,8 @@
 //! Imports a campaign's list from a CSV file, replacing or extending the current list.
 
-use yunling_domain::campaign::{CampaignContents, NumberList, read_number_list};
-use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};
+use yunling_domain::campaign::{CampaignContents, NumberList};
+use yunling_domain::csv::ImportNotes;
+use yunling_domain::error_code::{CONFLICT, INTERNAL, QUEUE_FULL};
 use yunling_domain::{AccountId, RequestId};
 use yunling_store::campaigns::{self, CampaignState, ListCounts, ListMode, NewEntry, cross_tenant};
 use yunling_store::{BULK_ROWS, StoreError, WritePriority};
@@ -17,12 +18,13 @@ use crate::{App, AppError, background};
 const DEAD_NODE_AFTER_MS: i64 = 10 * 60 * 1_000;
 
 /// The result of a list import.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ImportedList {
     /// The count of new numbers.
     pub added: u32,
     /// The campaign's counts after the import.
     pub counts: ListCounts,
+    pub notes: ImportNotes,
 }
 
 /// Parses and stores a list. Rejected rows are stored with their reasons
@@ -91,10 +93,8 @@ pub(super) async fn parse_list(
         })?;
     let limit = usize::try_from(app.settings().calls.batch_max_numbers).unwrap_or(usize::MAX);
     let reading = background::run(move || {
-        let text = file.text()?;
         let has_media = |name: &str| application.media.contains_key(name);
-        let number_list = read_number_list(&text, &view.contents, has_media, limit)
-            .map_err(|error| AppError::field(BAD_PARAMETER, "body", error.to_string()))?;
+        let number_list = file.number_list(&view.contents, has_media, limit)?;
         Ok((number_list, view.contents))
     });
     reading.await.unwrap_or_else(|error| {
@@ -225,6 +225,7 @@ async fn import(
     let (before, added) = (saturating_u32(listed.len()), saturating_u32(number_list.entries.len()));
     let imported = ImportedList {
         added,
+        notes: number_list.notes,
         counts: ListCounts {
             total: before + added,
             rejected: saturating_u32(number_list.rejected.len()),

@@ -1,16 +1,14 @@
-//! Decodes an uploaded number list as spreadsheets save it: UTF-8, GB18030 (GBK, Excel's "CSV" on
-//! Chinese Windows) or UTF-16. An .xlsx workbook is converted to CSV.
+//! Opens an uploaded list, which is text or an .xlsx workbook. Every import starts here.
 
+mod encoding;
 #[cfg(test)]
 mod properties;
 mod workbook;
 
-use std::borrow::Cow;
 use std::sync::Arc;
 
-use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
-use yunling_domain::campaign::{Entry, NumberList};
-use yunling_domain::csv::Column;
+use yunling_domain::campaign::{CampaignContents, Entry, NumberList, read_number_list};
+use yunling_domain::csv::{Column, ImportNotes, Resemblance, Sheet};
 use yunling_domain::error_code::BAD_PARAMETER;
 
 use super::multipart;
@@ -41,79 +39,69 @@ impl From<Vec<u8>> for ListFile {
 }
 
 impl ListFile {
-    /// Returns the decoded text; see [`decode`].
-    pub(crate) fn text(&self) -> Result<Cow<'_, str>, AppError> {
-        self.text_within(MAX_TEXT_MIB)
+    /// Returns the decoded text, or the workbook's sheet that most resembles the expected list.
+    ///
+    /// # Errors
+    /// `BAD_PARAMETER` if the file is unreadable, or has two such sheets.
+    pub(crate) fn open(
+        &self,
+        resemblance: fn(&Sheet) -> Resemblance,
+    ) -> Result<(Sheet, ImportNotes), AppError> {
+        self.open_within(MAX_TEXT_MIB, resemblance)
     }
 
-    /// Like [`Self::text`], with another limit on a workbook's text.
-    pub(crate) fn text_within(&self, max_mib: usize) -> Result<Cow<'_, str>, AppError> {
+    /// Like [`Self::open`], with another limit on a workbook's text.
+    pub(crate) fn open_within(
+        &self,
+        max_mib: usize,
+        resemblance: fn(&Sheet) -> Resemblance,
+    ) -> Result<(Sheet, ImportNotes), AppError> {
         let file = multipart::extract_file(&self.bytes)?;
-        let declared = self.charset.as_deref().and_then(|charset| decode_declared(file, charset));
-        declared.map_or_else(|| decode(file, max_mib), Ok)
+        let mut notes = ImportNotes::default();
+        let sheet = if file.starts_with(b"PK\x03\x04") {
+            read_sheets(file, max_mib)
+                .and_then(|sheets| Sheet::choose(sheets, resemblance, &mut notes))
+        } else if file.starts_with(b"\xd0\xcf\x11\xe0") {
+            Err("this is an .xls or password-protected workbook: save it as .xlsx or CSV"
+                .to_owned())
+        } else {
+            let text = encoding::decode(file, self.charset.as_deref(), &mut notes);
+            text.map(|text| Sheet { text, ..Sheet::default() })
+        };
+        Ok((sheet.map_err(bad_file)?, notes))
+    }
+
+    /// Reads the file as numbers to call; see [`read_number_list`].
+    pub(crate) fn number_list(
+        &self,
+        contents: &CampaignContents,
+        has_media: impl Fn(&str) -> bool,
+        limit: usize,
+    ) -> Result<NumberList, AppError> {
+        let (sheet, notes) = self.open(NumberList::resemblance)?;
+        read_number_list(&sheet, notes, contents, has_media, limit)
+            .map_err(|error| bad_file(error.to_string()))
+    }
+
+    #[cfg(test)]
+    pub(crate) fn text(&self) -> Result<String, AppError> {
+        Ok(self.open(NumberList::resemblance)?.0.text)
     }
 }
 
-/// Short GBK text can also be valid UTF-8, and only the declared charset distinguishes them. HTTP
-/// libraries also declare defaults such as ISO-8859-1, so a charset counts only if the bytes
-/// support it.
-fn decode_declared<'a>(file: &'a [u8], charset: &str) -> Option<Cow<'a, str>> {
-    let encoding = Encoding::for_label(charset.as_bytes())?;
-    let is_chinese = |text: &str| text.contains(|c| matches!(c, '\u{4e00}'..='\u{9fff}'));
-    let is_doubtful = encoding.is_single_byte()
-        || !encoding.is_ascii_compatible()
-        || Encoding::for_bom(file).is_some()
-        // Workbooks and UTF-16.
-        || file.contains(&0)
-        || str::from_utf8(file).is_ok_and(is_chinese);
-    if is_doubtful {
-        None
-    } else {
-        encoding.decode_without_bom_handling_and_without_replacement(file)
-    }
+fn bad_file(problem: String) -> AppError {
+    AppError::field(BAD_PARAMETER, "body", problem)
 }
 
-/// Detects UTF-16 without a byte order mark, in which every digit has a zero byte.
-fn detect_utf16(file: &[u8]) -> Option<&'static Encoding> {
-    let start = &file[..file.len().min(4_096)];
-    let zeros = |from| start.iter().skip(from).step_by(2).filter(|byte| **byte == 0).count();
-    let (even, odd) = (zeros(0), zeros(1));
-    (even.max(odd) > 4 + start.len() / 16).then_some(if odd > even { UTF_16LE } else { UTF_16BE })
-}
-
-/// Decodes a whole file, dropping any byte order mark. Other encodings than UTF-8 allocate up to
-/// 1.5 times the file's size; the caller must bound the file.
-///
-/// # Errors
-/// `BAD_PARAMETER` if the bytes are invalid in every supported encoding.
-fn decode(file: &[u8], max_mib: usize) -> Result<Cow<'_, str>, AppError> {
-    let invalid = |problem: &str| AppError::field(BAD_PARAMETER, "body", problem);
-    if file.starts_with(b"PK\x03\x04") {
-        let mut text = workbook::to_csv(file, max_mib).map_err(|problem| invalid(&problem))?;
-        // Declares the separator, so that the CSV reader need not detect it. The prefix adds no
-        // line, so line numbers remain row numbers.
+fn read_sheets(file: &[u8], max_mib: usize) -> Result<Vec<Sheet>, String> {
+    let mut sheets = workbook::read(file, max_mib)?;
+    // Declares the separator, so that the CSV reader need not detect it. The prefix adds no line,
+    // so line numbers remain row numbers.
+    let texts = sheets.iter_mut().flat_map(|sheet| [&mut sheet.text, &mut sheet.plain]);
+    for text in texts.filter(|text| !text.is_empty()) {
         text.insert_str(0, "sep=,");
-        return Ok(Cow::Owned(text));
     }
-    if file.starts_with(b"\xd0\xcf\x11\xe0") {
-        return Err(invalid(
-            "this is an .xls or password-protected workbook: save it as .xlsx or CSV",
-        ));
-    }
-    let text = match Encoding::for_bom(file).or_else(|| Some((detect_utf16(file)?, 0))) {
-        Some((encoding, bom_bytes)) => {
-            encoding.decode_without_bom_handling_and_without_replacement(&file[bom_bytes..])
-        }
-        // UTF-8 first: Chinese in UTF-8 is often valid GB18030 too, as different characters.
-        None => UTF_8
-            .decode_without_bom_handling_and_without_replacement(file)
-            .or_else(|| GB18030.decode_without_bom_handling_and_without_replacement(file)),
-    };
-    text.ok_or_else(|| {
-        let expected = "expected CSV in UTF-8 or GB18030 (GBK), found another encoding: save the file \
-                        as CSV UTF-8";
-        invalid(expected)
-    })
+    Ok(sheets)
 }
 
 /// How many accepted rows a preview shows.
@@ -136,6 +124,7 @@ pub struct ImportPreview {
     pub rejected: u64,
     /// The line and reason of the first rejected rows.
     pub reasons: Vec<(u32, String)>,
+    pub notes: ImportNotes,
 }
 
 impl ImportPreview {
@@ -153,6 +142,7 @@ impl ImportPreview {
             rejected: list.rejected.len() as u64,
             reasons: reasons.map(|row| (row.line, row.reason.clone())).collect(),
             columns: list.columns,
+            notes: list.notes,
         }
     }
 }
@@ -176,10 +166,10 @@ mod tests {
             ("UTF-16BE", utf16(u16::to_be_bytes)),
         ];
         for (name, file) in cases {
-            assert_eq!(decode(&file, MAX_TEXT_MIB).unwrap(), text, "{name}");
+            assert_eq!(ListFile::from(file).text().unwrap(), text, "{name}");
         }
         // A four-byte character, which GBK lacks.
-        assert_eq!(decode(b"\x95\x32\x82\x36,1", MAX_TEXT_MIB).unwrap(), "\u{20000},1");
+        assert_eq!(ListFile::from(&b"\x95\x32\x82\x36,1"[..]).text().unwrap(), "\u{20000},1");
     }
 
     #[test]
@@ -202,7 +192,7 @@ mod tests {
         let cases =
             [&b"number\n\xff\n"[..], b"number\n\xba", b"\xef\xbb\xbf\xba\xc5", b"\xff\xfea"];
         for file in cases {
-            let error = decode(file, MAX_TEXT_MIB).unwrap_err();
+            let error = ListFile::from(file).text().unwrap_err();
             assert_eq!((error.code, error.field.as_deref()), (BAD_PARAMETER, Some("body")));
         }
     }

@@ -7,7 +7,7 @@ use encoding_rs::GB18030;
 use proptest::prelude::*;
 use proptest::sample::select;
 use yunling_domain::Lang;
-use yunling_domain::campaign::{CampaignContents, ContentTemplate, NumberList, read_number_list};
+use yunling_domain::campaign::{CampaignContents, ContentTemplate, NumberList};
 use yunling_domain::csv::do_not_call;
 
 use super::ListFile;
@@ -28,7 +28,7 @@ fn read_list(file: &ListFile) -> NumberList {
         repeat_key: None,
         finish_voice: None,
     };
-    read_number_list(&file.text().unwrap(), &contents, |_| true, 100_000).unwrap()
+    file.number_list(&contents, |_| true, 100_000).unwrap()
 }
 
 fn encode(text: &str, encoding: &str) -> ListFile {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use chrono::Datelike;
 use serde_json::json;
-use yunling_domain::csv::{self, RowCounts};
+use yunling_domain::csv::{self, Resemblance, RowCounts, Sheet};
 use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND};
 use yunling_domain::time::calendar::{Period, Years};
 use yunling_domain::{AccountId, Micros};
@@ -82,8 +82,7 @@ pub async fn import(
     file: ListFile,
     is_preview: bool,
 ) -> Result<(Years, RowCounts), AppError> {
-    let (years, counts) =
-        in_background(move || csv::calendar::read(&file.text()?).map_err(bad_file)).await?;
+    let (years, counts) = in_background(move || read(&file)).await?;
     if is_preview {
         check_other_years(&years, app.config().tables().calendar.years())?;
     } else if years.is_empty() {
@@ -92,6 +91,22 @@ pub async fn import(
         store(app, operator, years.clone(), Precondition::Unconditional).await?;
     }
     Ok((years, counts))
+}
+
+fn read(file: &ListFile) -> Result<(Years, RowCounts), AppError> {
+    // A date's format may hide its year.
+    fn read_sheet(sheet: &Sheet) -> Result<(Years, RowCounts), String> {
+        csv::calendar::read(if sheet.plain.is_empty() { &sheet.text } else { &sheet.plain })
+    }
+    let (sheet, mut notes) = file.open(|sheet| match read_sheet(sheet) {
+        Ok((years, _)) if years.is_empty() => Resemblance::Weak,
+        Ok(_) => Resemblance::Strong,
+        Err(_) => Resemblance::None,
+    })?;
+    // Years are replaced in full, so a skipped holiday would become a working day.
+    notes.include_hidden(&sheet);
+    let (years, counts) = read_sheet(&sheet).map_err(bad_file)?;
+    Ok((years, RowCounts { notes, ..counts }))
 }
 
 async fn store(

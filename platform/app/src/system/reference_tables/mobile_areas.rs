@@ -85,8 +85,11 @@ pub async fn import(
 ) -> Result<ImportReport, AppError> {
     let current = Arc::clone(&app.config().tables().areas.table);
     let (table, report) = in_background(move || {
-        let (table, counts) =
-            csv::mobile_areas::read(&file.text_within(MAX_FILE_MIB)?).map_err(bad_file)?;
+        let (sheet, mut notes) = file.open_within(MAX_FILE_MIB, csv::mobile_areas::resemblance)?;
+        // A filter left from a look-up must not delete the rest of the table.
+        notes.include_hidden(&sheet);
+        let (table, counts) = csv::mobile_areas::read(&sheet.text).map_err(bad_file)?;
+        let counts = RowCounts { notes, ..counts };
         let first_rows = table.rows().iter().take(PREVIEW_ROWS).copied().collect();
         let mut report = ImportReport { first_rows, counts, ..ImportReport::default() };
         for area in table.rows() {

@@ -1,5 +1,7 @@
 //! The list's own columns, such as the customer's name, which are stored to be shown with results.
 
+use crate::csv::Damage;
+
 /// How many columns of a list are stored.
 pub(super) const MAX_STORED_COLUMNS: usize = 20;
 /// A longer cell is truncated. Rejecting its row would drop a call for a value that is only shown.
@@ -36,9 +38,10 @@ impl Cells {
         exact.or_else(|| self.iter().position(|cell| cell.eq_ignore_ascii_case(name)))
     }
 
-    /// Returns a cell's value, or `None` if it may be incomplete.
+    /// Returns a cell's value, or `None` if it may be incomplete or is damaged.
     pub fn complete_value(&self, column: usize) -> Option<&str> {
-        Some(self.iter().nth(column).unwrap_or_default()).filter(|cell| !cell.ends_with(INCOMPLETE))
+        Some(self.iter().nth(column).unwrap_or_default())
+            .filter(|cell| !cell.ends_with(INCOMPLETE) && Damage::of(cell).is_none())
     }
 }
 

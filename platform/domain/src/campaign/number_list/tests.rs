@@ -20,6 +20,15 @@ fn contents() -> CampaignContents {
     }
 }
 
+fn read(
+    text: &str,
+    contents: &CampaignContents,
+    has_media: fn(&str) -> bool,
+    limit: usize,
+) -> Result<NumberList, NumberListError> {
+    super::read(&text.into(), ImportNotes::default(), contents, has_media, limit)
+}
+
 fn read_list(text: &str) -> Result<NumberList, NumberListError> {
     read(text, &contents(), |name| name == "hello.wav", 20)
 }
@@ -76,6 +85,11 @@ fn an_untidy_file_gives_the_same_entries() {
         "一月名单\t\t\n\t\t\n手机号码\tGREETING\t金额\tUserData\n'13800100001\thello\t1\ta\n\t\t\n",
         "催缴电话\n*手机号（必填）,greeting,金额,userdata\n13800100001.0,hello,1,a,,\n",
         "家长电话,greeting,金额,userdata\n138-0010-0001,hello,1,a\n",
+        "to，greeting，金额，userdata\n13800100001，\"hello\",1，a",
+        "手机号（必填）；greeting；金额；userdata\n13800100001；hello；1；a",
+        "greeting，家长电话,金额,userdata\nhello,13800100001,1,a",
+        "\"双11\"名单\n电话,95588\n01080001099\nto,greeting,金额,userdata\n13800100001,hello,1,a",
+        "制表人电话,01080001099\nto\tgreeting\t金额\tuserdata\n13800100001\thello\t1\ta",
         "Mobile;greeting;金额;userdata\n=\"13800100001\";hello;1;a",
     ] {
         let list = read_list(text).unwrap();
@@ -132,8 +146,15 @@ fn unusable_file_is_rejected_as_a_whole() {
     let cases = [
         ("", NumberListError::Empty),
         ("name,greeting,金额\n", NumberListError::NoNumbers),
-        ("业务员电话,业主手机,greeting,金额\n", NumberListError::NoNumbers),
+        (
+            "业务员电话,业主手机,greeting,金额\n",
+            NumberListError::SeveralNumberColumns(r#""业务员电话", "业主手机""#.to_owned()),
+        ),
+        ("姓名 手机号\n甲 13800100001", NumberListError::UnknownDelimiter { line: 1 }),
+        (&format!("{}to,金额", "说明\n".repeat(21)), NumberListError::LateHeader { line: 22 }),
+        ("to,greeting,金额,金额\n", NumberListError::DuplicateColumn("金额".to_owned())),
         ("to,to,greeting,金额\n", NumberListError::DuplicateColumn("to".to_owned())),
+        ("to,greeting，金额\n", NumberListError::JoinedColumns("greeting，金额".to_owned())),
         ("to,greeting\n", NumberListError::NoColumn("金额".to_owned())),
         (long.as_str(), NumberListError::TooLong { limit: 20 }),
     ];
@@ -188,4 +209,127 @@ fn an_unspoken_split_amount_is_stored_as_incomplete() {
     let list = read_plain("号码,金额,备注\n13801004121,1,234.50\n13801004122,8,急\n");
     let amounts: Vec<_> = list.entries.iter().map(|entry| entry.cells.complete_value(0)).collect();
     assert_eq!(amounts, [None, Some("8")]);
+}
+
+/// Reads a list for a campaign with this text, or with a flow if it is empty.
+fn read_spoken(message: &str, text: &str) -> NumberList {
+    let mut contents = CampaignContents { keeps_columns: message.is_empty(), ..contents() };
+    contents.contents[0].kind = "text".to_owned();
+    contents.contents[0].content = message.to_owned();
+    contents.contents.truncate(usize::from(!message.is_empty()));
+    read(text, &contents, |_| false, 20).unwrap()
+}
+
+#[test]
+fn a_split_value_is_rejected_in_texts_and_flows() {
+    // The message, the columns after the number, the rows, and whether the first is split.
+    let cases: &[(&str, &str, &[&str], bool)] = &[
+        ("{金额}", "金额,备注", &["1,234.50", "8,"], true),
+        ("{应缴}元", "应缴,备注", &["-1,200元"], true),
+        ("{积分}", "积分,备注", &["12,000分"], true),
+        ("{里程}", "里程,车型", &["12,500km", "80,轿车"], true),
+        ("{里程}", "里程,备注,其他", &["1,234,567"], true),
+        ("{内容}", "内容,备注", &["您欠费1,234.50元请缴纳"], true),
+        ("{金额}{姓名}", "金额,姓名,备注", &["1,234,甲"], true),
+        ("{姓名}", "金额,姓名,备注", &["1,234.50,甲"], true),
+        ("{金额}", "金额,缴费日期", &["１,２３４"], true),
+        ("{金额}{房号}", "金额,房号,备注", &["1,234.50,301", "8,302,"], true),
+        ("{金额}{余额}", "金额,余额,备注", &["1,234,20", "8,20"], true),
+        ("{金额}{余额}", "金额,余额", &["1,000"], true),
+        ("{金额}", "金额,订单号", &["1,234", "8,20260105001"], true),
+        ("{金额}", "金额,滞纳金", &["1,234.50", "8,"], true),
+        ("{amount}", "amount,comment", &["2,500"], true),
+        ("{金额}", "金额,滞纳金", &["1,234.50", "8,0"], false),
+        ("{楼栋}{房号}", "楼栋,房号", &["1,502", "2,A01"], false),
+        ("{天数}{应缴}", "天数,应缴", &["3,234.50"], false),
+        ("{楼栋}", "楼栋,备注", &["1,502"], false),
+        ("{a}{b}", "a,b", &["1,502"], false),
+        ("{a}{b}", "a,b", &["1,502,", "1,1502,"], false),
+        ("{金额}", "序号,金额", &["1,234.50"], false),
+        ("{月份}{金额}", "月份,金额", &["1,234.50"], false),
+        ("{月份}{应缴}", "月份,应缴", &["1,234.50", "1,80"], false),
+        ("{金额}{房号}", "金额,房号", &["85,502", "8,商铺"], false),
+    ];
+    for (message, header, rows, is_split) in cases {
+        let rows = rows.iter().enumerate().map(|(n, row)| format!("1380010000{n},{row}\n"));
+        let text = format!("号码,{header}\n{}", rows.collect::<String>());
+        for message in [message, ""] {
+            let rejected = read_spoken(message, &text).rejected;
+            assert_eq!(rejected.len(), usize::from(*is_split), "{message}: {text}");
+            assert!(rejected.iter().all(|row| row.reason.contains("comma")), "{rejected:?}");
+        }
+    }
+    let text = "号码,金额,地址\n13800100001,85,301\n13800100002,8,1-1201";
+    assert_eq!(read_spoken("{金额}{地址}", text).entries.len(), 2);
+    let list = read_spoken("{金额}", "号码，金额，备注\n13800100001，1,234.50");
+    assert_eq!(list.entries[0].variables["金额"], "1,234.50");
+}
+
+#[test]
+fn a_damaged_value_is_never_spoken() {
+    for value in ["#N/A", "####", "1.39E+10", "张\u{fffd}"] {
+        let text = format!("号码,姓名\n13800100001,{value}");
+        for message in ["{姓名}您好", ""] {
+            assert!(
+                read_spoken(message, &text).rejected[0].reason.starts_with("姓名: "),
+                "{value}"
+            );
+        }
+        assert_eq!(read_plain(&text).entries[0].cells.complete_value(0), None, "{value}");
+    }
+    let text = "号码,姓名\n13800100001,null";
+    assert_eq!(read_spoken("{姓名}您好", text).rejected.len(), 1);
+    assert!(read_spoken("", text).notes.warnings()[0].contains("line 2: 姓名"));
+}
+
+#[test]
+fn an_unusable_number_cell_is_explained() {
+    for (row, cause) in [
+        ("甲,#REF!", "spreadsheet error"),
+        ("甲,01080001021/22", "several numbers"),
+        ("甲,13800100001、13800100002", "several numbers"),
+        ("甲，13800100001", "Chinese punctuation"),
+        ("制表人电话,01080001099", "author"),
+        ("联系电话：,01080001099", "author"),
+    ] {
+        let list = read_plain(&format!("联系电话,01080001099\n姓名,号码\n{row}"));
+        assert!(list.rejected[0].reason.contains(cause), "{list:?}");
+    }
+}
+
+#[test]
+fn the_number_in_a_title_is_not_called() {
+    for title in ["联系电话,01080001099", "01080001099", "制表人,电话\n乙,01080001099"] {
+        let list = read_plain(&format!("咨询电话,95588\n{title}\n姓名,手机号\n甲,13800100001"));
+        assert_eq!(
+            (list.entries.len(), list.rejected.len(), list.notes.skipped.len()),
+            (1, 0, 1),
+            "{title}"
+        );
+    }
+}
+
+#[test]
+fn other_phone_columns_are_named() {
+    let list = read_plain("电话,手机2,家属,电话次数\n13800100001,,13800100002,3");
+    assert!(
+        list.notes.warnings()[0].contains(r#""电话" are called, not those in "手机2", "家属":"#)
+    );
+}
+
+#[test]
+fn hidden_and_conflicting_rows_are_skipped_with_their_lines() {
+    let text = "号码,金额\n13800100001,1\n13800100001,2\n+86 138 0010 0001,2\n13800100001,3\nx";
+    let sheet = Sheet { hidden_lines: vec![2, 6], ..text.into() };
+    let contents = CampaignContents { contents: Vec::new(), ..contents() };
+    let list = super::read(&sheet, ImportNotes::default(), &contents, |_| false, 3).unwrap();
+    assert_eq!((list.entries[0].cells.complete_value(0), list.duplicates), (Some("2"), 2));
+    assert_eq!(Vec::from_iter(list.notes.skipped.iter().map(|(line, _)| *line)), [2, 5, 6]);
+    assert!(list.notes.skipped[1].1.contains("line 3") && list.rejected.is_empty());
+}
+
+#[test]
+fn unused_columns_may_share_a_name() {
+    let list = read_plain("号码,备注,备注,备注_2\n13800100001,a,b,c");
+    assert_eq!(Vec::from_iter(list.stored.iter()), ["备注", "备注_3", "备注_2"]);
 }

@@ -16,10 +16,10 @@ use yunling_domain::AccountId;
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
 use crate::api::admin::conventions::csv_body::CsvBody;
-use crate::api::admin::conventions::list_preview::RejectedLine;
+use crate::api::admin::conventions::list_preview::{ImportNotes, RejectedLine};
 use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::xlsx_file::{FileLanguage, XlsxFile};
-use crate::api::language::{localized, request_language};
+use crate::api::language::request_language;
 use crate::api::tags::Tags;
 
 /// The result or preview of an agent import.
@@ -28,8 +28,10 @@ use crate::api::tags::Tags;
 struct AgentImportReport {
     /// The valid rows, in file order.
     agents: Vec<ImportedAgent>,
-    /// The skipped rows.
+    /// The rejected rows, with their reasons.
     reasons: Vec<RejectedLine>,
+    #[oai(flatten)]
+    notes: ImportNotes,
     /// The headers of columns that are not read.
     ignored_columns: Vec<String>,
     /// The display names of the skills that the import creates.
@@ -260,10 +262,10 @@ async fn import(
         skills: agent.skills,
         has_new_login: agent.has_new_login,
     });
-    let reason = |(line, reason): (u32, String)| RejectedLine { line, reason: localized(reason) };
     Ok(Json(AgentImportReport {
         agents: agents.collect(),
-        reasons: report.rejected.into_iter().map(reason).collect(),
+        reasons: RejectedLine::list(report.rejected),
+        notes: report.notes.into(),
         ignored_columns: report.ignored_columns,
         new_skills: report.new_skills,
         generated: AgentPasswords::new(app, principal.0.account(), report.passwords),

@@ -14,11 +14,10 @@ use yunling_store::compliance::do_not_call::DoNotCallEntry;
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
 use crate::api::admin::conventions::csv_body::CsvBody;
-use crate::api::admin::conventions::list_preview::{ListPreview, RejectedLine};
+use crate::api::admin::conventions::list_preview::{ImportNotes, ListPreview, RejectedLine};
 use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::query::{format_time, parse_page};
 use crate::api::admin::conventions::xlsx_file::{FileLanguage, XlsxFile};
-use crate::api::language::localized;
 use crate::api::tags::Tags;
 
 /// The number to add to the do-not-call list.
@@ -85,19 +84,19 @@ struct UploadedDoNotCall {
     rejected: u64,
     /// The first 10,000 rejected rows.
     reasons: Vec<RejectedLine>,
+    #[oai(flatten)]
+    notes: ImportNotes,
 }
 
 impl From<UploadReport> for UploadedDoNotCall {
     fn from(report: UploadReport) -> Self {
-        let reasons = report.reasons.into_iter();
         Self {
             added: report.added,
             known: report.known,
             duplicates: report.duplicates,
             rejected: report.rejected,
-            reasons: reasons
-                .map(|(line, reason)| RejectedLine { line, reason: localized(reason) })
-                .collect(),
+            reasons: RejectedLine::list(report.reasons),
+            notes: report.notes.into(),
         }
     }
 }

@@ -1,7 +1,8 @@
-//! The preview of a campaign's list, a batch's list or a do-not-call file.
+//! The preview of a number list, and what every import reports.
 
 use poem_openapi::Object;
 use yunling_app::requests::list_text::ImportPreview;
+use yunling_domain::csv;
 
 use crate::api::language::localized;
 
@@ -20,6 +21,8 @@ pub(crate) struct ListPreview {
     rejected: u64,
     /// The first 100 rejected rows.
     reasons: Vec<RejectedLine>,
+    #[oai(flatten)]
+    notes: ImportNotes,
     /// For a batch only: all valid numbers, separated by commas, to send as its `to`.
     #[oai(skip_serializing_if_is_none)]
     pub(crate) to: Option<String>,
@@ -55,9 +58,39 @@ pub(crate) struct RejectedLine {
     pub(crate) reason: String,
 }
 
+impl RejectedLine {
+    pub(crate) fn list(reasons: Vec<(u32, String)>) -> Vec<Self> {
+        reasons.into_iter().map(|(line, reason)| Self { line, reason: localized(reason) }).collect()
+    }
+}
+
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
+pub(crate) struct ImportNotes {
+    /// What to check in the file, such as a second phone column or a sheet that was not read.
+    warnings: Option<Vec<String>>,
+    /// Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+    /// with different values, and titles with a number. At most 1,000 of each kind.
+    skipped: Option<Vec<RejectedLine>>,
+    /// The count of hidden or filtered rows that were skipped.
+    hidden_rows: Option<u64>,
+}
+
+impl From<csv::ImportNotes> for ImportNotes {
+    fn from(notes: csv::ImportNotes) -> Self {
+        let warnings: Vec<String> = notes.warnings().iter().map(localized).collect();
+        Self {
+            warnings: (!warnings.is_empty()).then_some(warnings),
+            hidden_rows: (notes.hidden_skipped > 0).then_some(notes.hidden_skipped),
+            skipped: (!notes.skipped.is_empty()).then(|| RejectedLine::list(notes.skipped)),
+        }
+    }
+}
+
 impl From<ImportPreview> for ListPreview {
     fn from(preview: ImportPreview) -> Self {
-        let ImportPreview { columns, rows, numbers, duplicates, rejected, reasons } = preview;
+        let ImportPreview { columns, rows, numbers, duplicates, rejected, reasons, notes } =
+            preview;
         let columns = columns
             .into_iter()
             .map(|column| PreviewColumn { name: column.name, role: column.role.name().to_owned() });
@@ -69,10 +102,8 @@ impl From<ImportPreview> for ListPreview {
             rejected,
             to: None,
             stored: None,
-            reasons: reasons
-                .into_iter()
-                .map(|(line, reason)| RejectedLine { line, reason: localized(reason) })
-                .collect(),
+            reasons: RejectedLine::list(reasons),
+            notes: notes.into(),
         }
     }
 }

@@ -11,11 +11,10 @@ use yunling_domain::AccountId;
 use yunling_domain::error_code::BAD_PARAMETER;
 use yunling_domain::numbers::mobile_areas::{MobileArea as Row, MobilePrefix};
 
-use super::calendar::rejected_lines;
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
 use crate::api::admin::conventions::csv_body::CsvBody;
-use crate::api::admin::conventions::list_preview::RejectedLine;
+use crate::api::admin::conventions::list_preview::{ImportNotes, RejectedLine};
 use crate::api::admin::conventions::principal::OperatorPrincipal;
 use crate::api::admin::conventions::query::{format_time, parse_page};
 use crate::api::tags::Tags;
@@ -74,6 +73,8 @@ struct MobileAreaImport {
     rejected: u64,
     /// The first 100 rejected rows.
     reasons: Vec<RejectedLine>,
+    #[oai(flatten)]
+    notes: ImportNotes,
 }
 
 #[derive(ApiResponse)]
@@ -247,7 +248,8 @@ impl MobileAreasApi {
             removed: report.removed,
             duplicates: report.counts.duplicates,
             rejected: report.counts.rejected,
-            reasons: rejected_lines(report.counts.reasons),
+            reasons: RejectedLine::list(report.counts.reasons),
+            notes: report.counts.notes.into(),
         }))
     }
 }

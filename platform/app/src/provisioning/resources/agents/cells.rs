@@ -21,7 +21,7 @@ pub(super) fn comparable(name: &str) -> String {
 
 /// Whether the cell is empty or a placeholder.
 pub(super) fn is_blank(cell: &str) -> bool {
-    matches!(comparable(cell).trim_matches(['-', '/']), "" | "n/a" | "#n/a" | "null")
+    matches!(comparable(cell).trim_matches(['-', '/']), "" | "n/a" | "null")
 }
 
 /// Whether the cell says that the agent has none.

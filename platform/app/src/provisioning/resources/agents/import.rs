@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use serde_json::Value;
-use yunling_domain::csv::{Table, fold};
+use yunling_domain::csv::{ImportNotes, Table, fold};
 
 use super::change::{MAX_LEVELS, too_many_levels};
 use super::logins::generate_password;
@@ -50,8 +50,9 @@ pub struct ImportedAgent {
 #[derive(Debug, Default)]
 pub struct ImportReport {
     pub agents: Vec<ImportedAgent>,
-    /// The line and reason of each skipped row.
+    /// The line and reason of each rejected row.
     pub rejected: Vec<(u32, String)>,
+    pub notes: ImportNotes,
     pub ignored_columns: Vec<String>,
     /// The display names of the skills that the import creates.
     pub new_skills: Vec<String>,
@@ -74,17 +75,20 @@ pub async fn import(
     if mode.creates_logins {
         users::ensure_can_create_logins(principal.scopes())?;
     }
-    Roster::update(app, &principal.into(), move |roster| roster.read(&file.text()?, mode)).await
+    Roster::update(app, &principal.into(), move |roster| roster.read(&file, mode)).await
 }
 
 impl Roster {
-    fn read(&mut self, list: &str, mode: ImportMode) -> Result<ImportReport, AppError> {
-        let table = Table::open(list, cells::HEADERS, 1).ok_or_else(|| {
+    fn read(&mut self, file: &ListFile, mode: ImportMode) -> Result<ImportReport, AppError> {
+        let (sheet, notes) = file.open(|sheet| Table::resemblance(sheet, cells::HEADERS, 1))?;
+        let table = Table::open(&sheet.text, cells::HEADERS, 1).ok_or_else(|| {
             bad_field("body", "no agent number column: expected one named Agent number or 坐席工号")
         })?;
-        let mut report = ImportReport { ignored_columns: table.ignored(), ..Default::default() };
-        let rows: Vec<_> = table.take(MAX_AGENTS + 1).collect();
-        if rows.is_empty() {
+        let mut report =
+            ImportReport { ignored_columns: table.ignored(), notes, ..Default::default() };
+        let visible = table.filter(|(line, _)| !report.notes.skip_if_hidden(&sheet, *line));
+        let rows: Vec<_> = visible.take(MAX_AGENTS + 1).collect();
+        if rows.is_empty() && report.notes.hidden_skipped == 0 {
             let problem = "the file is empty: expected a header row followed by data rows";
             return Err(bad_field("body", problem));
         }
