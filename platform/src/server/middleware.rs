@@ -1,5 +1,5 @@
 //! Middleware for every request: an ID, a span, a debug-level access log line, security headers,
-//! and a response even if the handler panics.
+//! and a response even if the handler panics or leaves the body unread.
 
 use std::panic::AssertUnwindSafe;
 
@@ -14,7 +14,7 @@ use yunling_app::requests::trace_context;
 use super::observation::Observation;
 use super::prefix;
 use crate::api;
-use crate::http::{Forwarded, RequestId};
+use crate::http::{Forwarded, RequestId, SharedBody};
 
 const X_REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 
@@ -69,6 +69,7 @@ impl<E: Endpoint> Endpoint for WrappedEndpoint<E> {
         let uri = request.uri().clone();
         let lang = api::problem_language(request.headers());
         let observation = Observation::begin(&request);
+        let body = SharedBody::new(&mut request);
         let mut response = async {
             let handled = AssertUnwindSafe(api::with_language(lang, self.inner.call(request)))
                 .catch_unwind()
@@ -87,6 +88,9 @@ impl<E: Endpoint> Endpoint for WrappedEndpoint<E> {
         .await;
         prefix::add(path_prefix, uri.path(), &mut response).await;
         add_security_headers(&mut response, &id);
+        if let Some(body) = body {
+            body.discard_rest(&mut response).await;
+        }
         Ok(response)
     }
 }

@@ -1,10 +1,13 @@
 //! Behaviour common to all HTTP responses.
 
 use poem::http::{Method, StatusCode};
+use poem::listener::TcpAcceptor;
 use serde_json::json;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::{TcpListener, TcpStream};
 use yunling_domain::error_code::{INTERNAL, UNKNOWN_PATH};
 
-use super::support::world::{World, notices_path, sample};
+use super::support::world::{ACCOUNT, TOKEN, World, basic, notices_path, sample};
 
 #[tokio::test]
 async fn every_response_has_unique_request_id_and_nosniff() {
@@ -128,5 +131,40 @@ async fn database_outage_is_server_error_without_internal_details() {
     assert_eq!(fields, ["code", "errorCode", "requestId", "status", "title", "type"]);
     for internal_term in ["sql", "sqlite", "store", "pool"] {
         assert!(!response.text.to_lowercase().contains(internal_term), "{}", response.text);
+    }
+}
+
+/// Like most HTTP libraries, the client reads only after it has sent everything.
+#[tokio::test]
+async fn a_client_that_is_still_sending_gets_the_refusal() {
+    let world = World::open().await;
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap();
+    let server = poem::Server::new_with_acceptor(TcpAcceptor::from_tokio(listener).unwrap());
+    tokio::spawn(server.run(world.endpoint.clone()));
+
+    // More than the sockets' buffers hold.
+    let body = " ".repeat(32 << 20);
+    let size = body.len();
+    for rest in [
+        format!("Content-Length: {size}\r\n\r\n{body}"),
+        format!("Expect: 100-continue\r\nContent-Length: {size}\r\n\r\n{body}"),
+        format!("Transfer-Encoding: chunked\r\n\r\n{size:x}\r\n{body}\r\n0\r\n\r\n"),
+    ] {
+        for (path, token, status) in
+            [("campaigns", TOKEN, 413), ("campaigns", "wrong", 401), ("nothing", TOKEN, 404)]
+        {
+            let request = format!(
+                "POST /api/v1/{path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\
+                 Content-Type: application/json\r\nAuthorization: {}\r\n{rest}",
+                basic(ACCOUNT, token)
+            );
+            let (mut client, mut response) =
+                (TcpStream::connect(address).await.unwrap(), String::new());
+            client.write_all(request.as_bytes()).await.unwrap();
+            client.read_to_string(&mut response).await.unwrap();
+            assert!(response.contains(&format!("HTTP/1.1 {status}")), "{response}");
+            assert!(response.contains("\"title\""), "{response}");
+        }
     }
 }
