@@ -13,6 +13,8 @@ pub fn is_phone_number(text: &str) -> bool {
         ([b'+' | b'0', ..], 8..=17)
             | ([b'1', ..], 11)
             | ([b'8', b'6', ..], 13)
+            | ([b'7', b'0', b'0', ..], 15)
+            | ([b'+', b'8', b'6', b'7', b'0', b'0', ..], 18)
             | ([b'4' | b'8', b'0', b'0', ..], 10)
     );
     is_suffix(text) || is_whole && digits.bytes().skip(1).all(|byte| byte.is_ascii_digit())
@@ -24,7 +26,14 @@ mod tests {
 
     #[test]
     fn distinguishes_phone_numbers_from_order_numbers() {
-        for text in ["0001", "13800100001", "+86 138-0010-0001", "010-80001001", "4008001234"] {
+        for text in [
+            "0001",
+            "13800100001",
+            "+86 138-0010-0001",
+            "010-80001001",
+            "4008001234",
+            "700 1234 5678 9012",
+        ] {
             assert!(is_phone_number(text), "{text}");
             assert_eq!(is_suffix(text), text == "0001", "{text}");
         }

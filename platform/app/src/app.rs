@@ -11,6 +11,7 @@ use yunling_domain::error_code::SHUTTING_DOWN;
 use yunling_store::{Store, StoreError};
 
 use crate::accounts::sign_in::SignInContext;
+use crate::announcements::Announcements;
 use crate::cdrs::exports::ExportContext;
 use crate::compliance::caller_id_pools::Rotation;
 use crate::config::settings::Settings;
@@ -87,6 +88,7 @@ struct Inner {
     refreshed_at: tokio::sync::Mutex<Instant>,
     media: MediaCache,
     synthesis: Synthesis,
+    announcements: Announcements,
     import_limiter: ImportLimiter,
     batch_capacity: BatchCapacity,
     rotation: Rotation,
@@ -128,6 +130,7 @@ impl App {
         let media = MediaCache::new(parts.settings.speech.media_cache_mib);
         let synthesis = Synthesis::new(&parts.settings.speech);
         let app = Self(Arc::new(Inner {
+            announcements: Announcements::new(parts.settings.announcements.capture),
             parts,
             synthesis,
             config: ArcSwap::from_pointee(ConfigSnapshot::empty()),
@@ -156,7 +159,7 @@ impl App {
             draining: AtomicBool::new(false),
         }));
         app.reload().await?;
-        crate::provisioning::apply::warn_of_inconsistencies(&snapshot::current_rows(&app).await?.1);
+        crate::provisioning::apply::warn_of_inconsistencies(&app).await?;
         Ok(app)
     }
 
@@ -330,6 +333,11 @@ impl App {
     /// Text to speech on this node.
     pub fn synthesis(&self) -> &Synthesis {
         &self.0.synthesis
+    }
+
+    /// The samples of carriers' announcements.
+    pub fn announcements(&self) -> &Announcements {
+        &self.0.announcements
     }
 
     /// The capacity for audio imports in progress.

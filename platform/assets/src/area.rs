@@ -11,6 +11,11 @@ use yunling_domain::{Number, NumberClass};
 const PACKED: &[u8] = include_bytes!("../areas/areas.bin.gz");
 /// The first seven digits of mobile numbers.
 const BLOCKS: Range<usize> = 1_300_000..2_000_000;
+/// Mobile prefixes that are in use, but absent from the data.
+pub const MISSING_PREFIXES: [&str; 16] = [
+    "162", "165", "166", "167", "171", "172", "175", "190", "191", "192", "193", "195", "196",
+    "197", "198", "199",
+];
 
 static AREAS: LazyLock<Areas> =
     LazyLock::new(|| Areas::unpack().expect("the embedded area file is valid"));

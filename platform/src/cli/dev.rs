@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::Context as _;
 use clap::Args;
 use yunling_app::config::settings::Settings;
+use yunling_app::config::yaml;
 use yunling_assets::PromptPacks;
 
 use super::serve::stop_signal;
@@ -54,6 +55,7 @@ impl Dev {
         logging::init(&settings.log)?;
         let stop = stop_signal()?;
         let mut node = Box::pin(Node::start(settings, Roles::ALL)).await?;
+        tokio::spawn(demo::seed_announcements(node.app.clone()));
         let lang = event_log::language();
         let zone = node.app.settings().zone.0;
         let inbox = Inbox::new(node.app.clone(), demo::WEBHOOK_SECRET.parse()?);
@@ -76,7 +78,7 @@ fn settings(
     resources: &[PathBuf],
     speech: &str,
 ) -> anyhow::Result<Settings> {
-    let speech: serde_json::Value = serde_yaml::from_str(speech).context("--speech is not YAML")?;
+    let (speech, _) = yaml::parse::<serde_json::Value>("--speech", speech)?;
     let data =
         std::path::absolute(data).context("--data cannot be resolved to an absolute path")?;
     let sip = network::free_port(5060)?;

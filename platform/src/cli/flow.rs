@@ -2,10 +2,10 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context as _, ensure};
+use anyhow::ensure;
 use clap::Subcommand;
 use yunling_app::centre::ivr::scenarios;
-use yunling_app::config::documents;
+use yunling_app::config::{documents, yaml};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Flow {
@@ -24,7 +24,7 @@ impl Flow {
         let Self::Test { file, scenarios: path } = self;
         let tenants = documents::load_without_secrets(&file)?;
         let name = path.display().to_string();
-        let text = std::fs::read_to_string(&path).with_context(|| format!("cannot read {name}"))?;
+        let text = yaml::read_file(&path)?;
         let outcomes = scenarios::run_scenarios(&name, &text, &tenants)?;
         for outcome in &outcomes {
             println!(

@@ -1,10 +1,12 @@
 //! Checks for signs of an unfinished installation: invalid resource files, no operator, sample
-//! values.
+//! values, missing mobile areas.
 
 use yunling_app::App;
 use yunling_app::accounts::users;
 use yunling_app::config::documents;
-use yunling_app::provisioning::apply::{self, PlanOptions};
+use yunling_app::provisioning::apply::{self, PlanOptions, Problem};
+use yunling_domain::Lang;
+use yunling_domain::i18n::translate;
 
 use super::report::{Report, bilingual};
 use crate::placeholders;
@@ -26,6 +28,19 @@ pub(super) async fn check(app: &App, report: &mut Report) {
             ),
         }
     }
+    // The database check reports a failure to read.
+    for Problem { at, problem, .. } in apply::stored_problems(app).await.unwrap_or_default() {
+        let zh = translate(&problem, Lang::Zh);
+        report.warn(
+            "resources",
+            bilingual!("{at}：{zh}", "{at}: {problem}"),
+            bilingual!(
+                "该配置仍会加载，但不会按预期生效，请修正",
+                "correct it: it loads, but does not work as intended"
+            ),
+        );
+    }
+    check_mobile_areas(app, report);
     if users::an_operator_can_sign_in(app) {
         report.ok("operator", bilingual!("已有可登录的平台运营账号", "an operator can sign in"));
     } else {
@@ -41,6 +56,22 @@ pub(super) async fn check(app: &App, report: &mut Report) {
             "placeholders",
             bilingual!("仍在使用示例值：{sample_values}", "sample values in use: {sample_values}"),
             bilingual!("请改为实际地址", "replace them with your own addresses"),
+        );
+    }
+}
+
+/// Warns of missing areas if they change how numbers are dialled.
+fn check_mobile_areas(app: &App, report: &mut Report) {
+    let config = app.config();
+    let mut pools = config.accounts().flat_map(|account| account.caller_id_pools.values());
+    let needs_areas = config.trunks().any(|trunk| trunk.home_area.is_some())
+        || pools.any(|pool| pool.local_presence);
+    let missing = config.tables().prefixes_without_areas().join(", ");
+    if needs_areas && !missing.is_empty() {
+        report.warn(
+            "mobile areas",
+            bilingual!("这些号段没有归属地，将按外地号码呼叫：{missing}", "these prefixes have no areas, and count as out-of-area: {missing}"),
+            bilingual!("向运营商索取号段表，在控制台的“号码归属地”页面导入", "get a prefix table from your carrier, and import it on the console's Mobile areas page"),
         );
     }
 }

@@ -38,6 +38,10 @@ pub fn MobileAreasPage() -> impl IntoView {
             <button type="button" on:click=move |_| is_importing.set(true)>{icon("upload")}{import_title}</button>
             <button type="button" class="main" on:click=move |_| edit.run(MobileArea::default())>{icon("plus")}{t("添加号段", "Add prefix")}</button>
         </PageHeader>
+        <Callout tone=Tone::Neutral>{t(
+            "内置号段表不含 16x、19x、171、172 和 175 号段，170 和 176 至 178 也不完整。请向运营商索取号段表并导入，否则这些手机号不显示归属地，并按外地号码呼叫。",
+            "The built-in table lacks 16x, 19x, 171, 172 and 175, and much of 170 and 176 to 178. Unless you import a table from your carrier, these mobiles show no area and count as out-of-area.",
+        )}</Callout>
         <Filters fields=vec![text("prefix", t("查询手机号或号段", "Look up a number or prefix"))]/>
         {list.show(move |page| view! { <Areas page list edit/> }.into_any())}
         <Dialog open=is_editing title=t("设置归属地", "Set the area")><AreaForm area=edited.get_value() list open=is_editing/></Dialog>
@@ -198,7 +202,7 @@ fn ImportForm(list: Load<MobileAreaPage>, open: RwSignal<bool>) -> impl IntoView
             (t("重复", "Duplicates"), file.duplicates),
         ];
         let rows = (!file.rows.is_empty()).then(|| table(&file.rows, &columns(), None));
-        view! { <ImportPreview counts rejected=file.rejected reasons=file.reasons>{rows}</ImportPreview> }.into_any()
+        view! { <ImportPreview counts rejected=file.rejected reasons=file.reasons warnings=file.warnings>{rows}</ImportPreview> }.into_any()
     };
     view! {
         <Form mutation submit=t("导入", "Import") on_submit>

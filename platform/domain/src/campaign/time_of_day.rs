@@ -34,7 +34,7 @@ impl FromStr for TimeOfDay {
                 .then(|| digits.parse().ok())
                 .flatten()
         };
-        let parsed = text.split_once(':').and_then(|(hour, minute)| {
+        let parsed = text.split_once([':', '：']).and_then(|(hour, minute)| {
             let (hour, minute) = (two_digits(hour)?, two_digits(minute)?);
             let minutes = hour * 60 + minute;
             (minute < 60 && minutes <= MINUTES_PER_DAY).then_some(Self(minutes))

@@ -1,9 +1,10 @@
 //! The IVR state machine, which runs a flow: it takes an [`Input`] and returns the next [`Action`].
 //! Live calls and the simulator share it.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
+use super::choose;
 use super::reply::MAX_VARIABLES;
 pub use super::reply::Reply;
 use crate::Micros;
@@ -328,7 +329,7 @@ impl Ivr {
                     }
                 }
                 Step::Choose { by, cases, otherwise } => {
-                    match_case(cases, context.variables.get(by).map_or("", String::as_str))
+                    choose::find(by, cases, context.variables.get(by).map_or("", String::as_str))
                         .unwrap_or(otherwise)
                 }
                 Step::HangUp { say } if say.is_empty() => break,
@@ -373,12 +374,4 @@ impl Ivr {
         }
         Action::HangUp
     }
-}
-
-/// Returns the step for the exact case, or else for the longest matching prefix.
-fn match_case<'a>(cases: &'a BTreeMap<String, Name>, value: &str) -> Option<&'a Name> {
-    let prefixes = cases
-        .iter()
-        .filter(|(case, _)| case.strip_suffix('*').is_some_and(|prefix| value.starts_with(prefix)));
-    cases.get(value).or_else(|| prefixes.max_by_key(|(case, _)| case.len()).map(|(_, step)| step))
 }

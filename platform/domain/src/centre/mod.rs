@@ -3,6 +3,7 @@
 //! a call.
 
 pub mod acd;
+pub mod choose;
 mod config;
 mod flow;
 pub mod ivr;

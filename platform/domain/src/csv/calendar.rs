@@ -4,8 +4,7 @@ use chrono::NaiveDate;
 
 use super::table::header_name;
 use super::{RowCounts, Table};
-use crate::contents::normalise::normalise;
-use crate::speech::Kind;
+use crate::time;
 use crate::time::calendar::{DayKind, Period, Years, by_year};
 
 const MAX_ROWS: usize = 2_000;
@@ -113,25 +112,16 @@ fn parse_kind(text: &str) -> Result<DayKind, String> {
     }
 }
 
-/// Parses a date that starts with its year, as people and spreadsheets write it.
+/// Parses a date and drops a time after it, such as the 23:59:59 of an exported calendar.
 ///
 /// # Errors
-/// The text is no such date. `01/10/2027` is ambiguous.
-pub fn parse_date(text: &str) -> Result<NaiveDate, String> {
-    // A weekday may follow in brackets.
-    let date = match text.trim_end().split_once(['(', '（']) {
-        Some((date, weekday)) if !weekday.contains(char::is_numeric) => date,
-        _ => text,
+/// Those of [`time::parse_date`].
+pub fn parse_date(cell: &str) -> Result<NaiveDate, String> {
+    let is_clock = |text: &str| {
+        text.contains(':') && text.bytes().all(|byte| byte.is_ascii_digit() || byte == b':')
     };
-    let date = normalise(Kind::Time, date);
-    let (format, length) = if date.len() == 8 { ("%Y%m%d", 8) } else { ("%Y-%m-%d", 10) };
-    let is_clock = |rest: &str| rest.bytes().all(|byte| b"0123456789: ".contains(&byte));
-    date.split_at_checked(length)
-        .filter(|(_, rest)| rest.is_empty() || rest.starts_with(' ') && is_clock(rest))
-        .and_then(|(date, _)| NaiveDate::parse_from_str(date, format).ok())
-        .ok_or_else(|| {
-            format!("expected a date with the year first, such as 2027-10-01, found \"{text:.40}\"")
-        })
+    let timed = cell.trim().rsplit_once([' ', 'T']).filter(|(_, time)| is_clock(time));
+    time::parse_date(timed.map_or(cell, |(date, _)| date))
 }
 
 #[cfg(test)]

@@ -33,6 +33,8 @@ pub enum NumberError {
     /// A landline whose 0 a spreadsheet may have removed.
     #[error("the leading zero is missing: expected a landline's area code to begin with 0")]
     MissingZero,
+    #[error("expected 15 digits in a privacy number that starts with 700")]
+    PrivacyLength,
     /// Digits that match no rule.
     #[error(
         "not a telephone number: expected a mobile number (1[3-9] and 9 digits) or a landline with its area code"

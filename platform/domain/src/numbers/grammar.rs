@@ -6,6 +6,8 @@ use super::{Number, NumberClass, NumberError};
 /// The length of a foreign number with its country code. 7 is the shortest in use, and 15 is the
 /// maximum in E.164 §6.2.1.
 const FOREIGN_DIGITS: std::ops::RangeInclusive<usize> = 7..=15;
+const PRIVACY_PREFIX: &str = "700";
+const PRIVACY_DIGITS: usize = 15;
 
 pub(super) fn parse(number: &Digits) -> Result<Number, NumberError> {
     let digits = number.digits.as_str();
@@ -28,6 +30,9 @@ pub(super) fn parse(number: &Digits) -> Result<Number, NumberError> {
         })
         .ok_or_else(|| match landline(&format!("0{digits}")) {
             Some(_) => NumberError::MissingZero,
+            None if digits.starts_with(PRIVACY_PREFIX) && digits.len() > 11 => {
+                NumberError::PrivacyLength
+            }
             None => NumberError::Unknown,
         })
 }
@@ -50,7 +55,10 @@ fn after_country_code(digits: &str) -> Option<Number> {
 }
 
 fn domestic(digits: &str) -> Option<Number> {
-    mobile(digits).or_else(|| with_area_code(digits)).or_else(|| service(digits))
+    mobile(digits)
+        .or_else(|| with_area_code(digits))
+        .or_else(|| service(digits))
+        .or_else(|| privacy(digits))
 }
 
 /// Parses a landline, or a service number with an area code such as `01095588`.
@@ -78,6 +86,12 @@ fn mobile(digits: &str) -> Option<Number> {
         }
         _ => None,
     }
+}
+
+fn privacy(digits: &str) -> Option<Number> {
+    let digits = digits.strip_prefix('0').unwrap_or(digits);
+    (digits.len() == PRIVACY_DIGITS && digits.starts_with(PRIVACY_PREFIX))
+        .then(|| Number { national: digits.to_owned(), class: NumberClass::Privacy })
 }
 
 fn landline(digits: &str) -> Option<Number> {

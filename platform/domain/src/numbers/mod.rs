@@ -39,6 +39,9 @@ pub enum NumberClass {
     /// Outside mainland China. This includes Hong Kong, Macao and Taiwan, which have their own
     /// country codes.
     Foreign,
+    /// `700` and 12 digits: a temporary number that forwards to a mobile, as on a parcel. It is too
+    /// long for E.164.
+    Privacy,
 }
 
 impl NumberClass {
@@ -52,6 +55,7 @@ impl NumberClass {
             Self::Short => "short",
             Self::Emergency => "emergency",
             Self::Foreign => "foreign",
+            Self::Privacy => "privacy",
         }
     }
 }
@@ -67,8 +71,8 @@ pub struct Number {
 }
 
 impl Number {
-    /// Parses the destination of a voice notice or captcha: a mobile, a landline, or a well-formed
-    /// foreign number (which the outbound policy refuses unless that class is allowed).
+    /// Parses the destination of a voice notice or captcha: a mobile, landline, privacy or
+    /// well-formed foreign number (which the outbound policy refuses unless that class is allowed).
     ///
     /// # Errors
     /// [`NumberError`] for anything else, including service and emergency numbers. This is a client
@@ -76,7 +80,10 @@ impl Number {
     pub fn parse_voice(text: &str) -> Result<Self, NumberError> {
         let number = Self::parse_dialable(text)?;
         match number.class {
-            NumberClass::Mobile | NumberClass::Landline | NumberClass::Foreign => Ok(number),
+            NumberClass::Mobile
+            | NumberClass::Landline
+            | NumberClass::Privacy
+            | NumberClass::Foreign => Ok(number),
             NumberClass::Emergency => Err(NumberError::Emergency),
             NumberClass::TollFree400 | NumberClass::TollFree800 | NumberClass::Short => {
                 Err(NumberError::ServiceNumber)
@@ -109,6 +116,7 @@ impl Number {
             NumberClass::TollFree400
             | NumberClass::TollFree800
             | NumberClass::Short
+            | NumberClass::Privacy
             | NumberClass::Emergency => None,
         }
     }

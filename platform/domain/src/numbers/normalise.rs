@@ -103,9 +103,12 @@ fn check_parentheses(body: &str) -> Result<(), NumberError> {
     Ok(())
 }
 
-/// Whether the digit groups of a mainland number may hide an extension. Foreign numbers may use any
-/// grouping.
+/// Whether the digit groups of a mainland number may hide an extension. Foreign and privacy
+/// numbers may use any grouping.
 fn has_extension(body: &str, number: &Digits) -> bool {
+    if grammar::parse(number).is_ok_and(|found| found.class() == NumberClass::Privacy) {
+        return false;
+    }
     let Digits { has_plus, digits } = number;
     let country_code = match digits.as_bytes() {
         [b'8', b'6', ..] => 2,
@@ -137,6 +140,7 @@ fn is_complete_before(number: &Digits, end: usize) -> bool {
         Ok(
             NumberClass::Mobile
             | NumberClass::Landline
+            | NumberClass::Privacy
             | NumberClass::TollFree400
             | NumberClass::TollFree800,
         ) => true,

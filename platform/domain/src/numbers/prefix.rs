@@ -4,8 +4,8 @@
 use std::fmt;
 use std::str::FromStr;
 
-use super::Number;
 use super::grammar::strip_area_code;
+use super::{Number, NumberClass};
 
 /// E.164 §6.2.1.
 const MAX_DIGITS: usize = 15;
@@ -13,7 +13,7 @@ const MAX_DIGITS: usize = 15;
 const COUNTRY_CODE: &str = "86";
 
 /// A number prefix. It prints as `+86139` for numbers that have an E.164 form (mobiles, landlines,
-/// foreign numbers), and as `400` or `95` for those that have none (toll-free and service numbers).
+/// foreign numbers), and as `400`, `700` or `95` for those that have none.
 /// The two kinds are distinct because `+8695588…` is a landline in area 0955.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Prefix {
@@ -50,7 +50,12 @@ impl Prefix {
                 (Kind::Service, strip_area_code(national).unwrap_or(national).to_owned())
             }
         };
-        (1..=digits.len()).rev().map(move |len| Self { kind, digits: digits[..len].to_owned() })
+        // A privacy number stands for a mobile, so the route for +86 also covers it.
+        let mainland = (number.class() == NumberClass::Privacy)
+            .then(|| Self::e164(format!("{COUNTRY_CODE}{digits}")));
+        std::iter::once(Self { kind, digits }).chain(mainland).flat_map(|Self { kind, digits }| {
+            (1..=digits.len()).rev().map(move |len| Self { kind, digits: digits[..len].to_owned() })
+        })
     }
 
     fn e164(digits: String) -> Self {
@@ -105,7 +110,7 @@ impl FromStr for Prefix {
                 Err(invalid(": it matches several kinds of numbers, so use a longer prefix"))
             }
             [b'1', b'1', ..] => Err(invalid(": emergency numbers cannot be called")),
-            [b'4' | b'8' | b'9', ..] | [b'1', b'0' | b'2', ..] => {
+            [b'4' | b'8' | b'9', ..] | [b'1', b'0' | b'2', ..] | [b'7', b'0', b'0', ..] => {
                 Ok(Self { kind: Kind::Service, digits: digits.to_owned() })
             }
             _ => {
@@ -186,6 +191,9 @@ mod tests {
             ("+85221234567", "+8", true),
             ("4008001234", "400", true),
             ("4008001234", "+86", false),
+            ("700123456789012", "7001", true),
+            ("700123456789012", "+86", true),
+            ("700123456789012", "+7", false),
             ("95588", "95", true),
             ("95588", "+86955", false),
             ("09558812345", "0955", true),

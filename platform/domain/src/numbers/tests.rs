@@ -350,3 +350,30 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn privacy_numbers_are_dialled_in_national_form() {
+    const NATIONAL: &str = "700123456789012";
+    for text in [
+        NATIONAL,
+        "700-1234-5678-9012",
+        "+86 700 1234 5678 9012",
+        "86700123456789012",
+        "0700123456789012",
+    ] {
+        let number = Number::parse_voice(text).expect(text);
+        assert_eq!((number.class(), number.stored().as_str()), (NumberClass::Privacy, NATIONAL));
+        for format in [NumberFormat::National, NumberFormat::E164] {
+            assert_eq!(for_trunk(&number, &format, Some("010")), NATIONAL);
+            assert_eq!(from_trunk(text, &format).as_ref(), Ok(&number));
+        }
+    }
+    for (text, error) in [
+        ("70012345678901", NumberError::PrivacyLength),
+        ("7001234567890123", NumberError::PrivacyLength),
+        ("700123456789012-1234", NumberError::Extension),
+        ("701123456789012", NumberError::Unknown),
+    ] {
+        assert_eq!(Number::parse_voice(text), Err(error), "{text}");
+    }
+}

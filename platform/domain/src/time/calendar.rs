@@ -5,6 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use chrono::{Datelike, NaiveDate, Weekday};
 use serde::{Deserialize, Serialize};
 
+use super::{DocumentDate, year_problem};
+
 const MAX_NAME_CHARS: usize = 32;
 /// A longer period is a mistyped date, which would close every hotline.
 const MAX_PERIOD_DAYS: i64 = 31;
@@ -52,19 +54,24 @@ pub enum Coverage {
 #[serde(deny_unknown_fields, default)]
 struct Setting {
     holidays: Vec<Holiday>,
-    workdays: BTreeSet<NaiveDate>,
+    workdays: BTreeSet<DocumentDate>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Holiday {
-    from: NaiveDate,
-    to: Option<NaiveDate>,
+    from: DocumentDate,
+    to: Option<DocumentDate>,
 }
 
 impl From<Setting> for Calendar {
     fn from(Setting { holidays, workdays }: Setting) -> Self {
-        let period = |kind, from, to| Period { from, to, kind, name: String::new() };
+        let period = |kind, DocumentDate(from), DocumentDate(to)| Period {
+            from,
+            to,
+            kind,
+            name: String::new(),
+        };
         let holidays = holidays
             .into_iter()
             .map(|Holiday { from, to }| period(DayKind::Holiday, from, to.unwrap_or(from)));
@@ -198,6 +205,12 @@ impl Calendar {
                  until the operator adds them"
             )
         })
+    }
+
+    /// Describes the setting's first mistyped year. Earlier releases accepted these, so the node
+    /// still starts.
+    pub fn mistake(&self) -> Option<String> {
+        self.years.values().flatten().find_map(|period| year_problem(period.from))
     }
 
     /// Returns the setting's first invalid field and a description of the problem.

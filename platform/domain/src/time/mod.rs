@@ -2,10 +2,12 @@
 
 pub mod calendar;
 pub mod cron;
+mod date;
 pub mod retry_after;
 
 use chrono::{DateTime, Datelike, SecondsFormat, TimeZone, Timelike, Utc};
 use chrono_tz::Tz;
+pub use date::{DocumentDate, parse_date, parse_instant, parse_month, year_problem};
 use serde::{Deserialize, Serialize};
 
 const MICROS_PER_MS: i64 = 1_000;

@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use chrono::{DateTime, FixedOffset};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use yunling_domain::Micros;
 use yunling_domain::campaign::Variables;
 use yunling_domain::centre::Routing;
+use yunling_domain::time::parse_instant;
 
 use super::simulator::{self, Call, Input, Simulation};
 use crate::config::documents::{DocumentFile, Resource, ResourceKind, references};
@@ -129,7 +128,7 @@ fn build_routing(tenants: &[DocumentFile], account: Option<&str>) -> Result<Arc<
 impl Scenario {
     fn failures(&self, routing: &Arc<Routing>, path: &FieldPath) -> Vec<(FieldPath, String)> {
         let invalid = |field, problem: &str| vec![(path.key(field), problem.to_owned())];
-        let Ok(at) = self.at.parse::<DateTime<FixedOffset>>() else {
+        let Some(at) = parse_instant(&self.at) else {
             return invalid(
                 "at",
                 "expected a time with an offset, such as 2027-01-04T10:00:00+08:00",
@@ -141,12 +140,7 @@ impl Scenario {
         if self.expect == Expectation::default() {
             return invalid("expect", "expected at least one expectation");
         }
-        let call = Call {
-            at: Micros(at.timestamp_micros()),
-            caller: &self.caller,
-            called: &self.called,
-            inputs: &self.inputs,
-        };
+        let call = Call { at, caller: &self.caller, called: &self.called, inputs: &self.inputs };
         match simulator::simulate(Arc::clone(routing), &self.flow, call) {
             Ok(simulation) => self.expect.mismatches(&simulation, &path.key("expect")),
             Err(problem) => vec![(path.clone(), format!("{}: {}", problem.field, problem.message))],

@@ -6,6 +6,7 @@ use chrono::{Datelike as _, Months, NaiveDate};
 use chrono_tz::Tz;
 use yunling_domain::Micros;
 use yunling_domain::error_code::BAD_PARAMETER;
+use yunling_domain::time::parse_month;
 use yunling_store::TimeRange;
 use yunling_store::cdrs::call_counts;
 use yunling_store::cdrs::call_counts::{Usage, UsageFilter};
@@ -44,7 +45,7 @@ pub async fn get_monthly_usage(
     let (reader, account) = (app.store().reader(), principal.account());
     let zone = app.config().account(account).map_or(app.settings().zone.0, |config| config.zone);
     let first_day = match month {
-        Some(month) => parse_month(month),
+        Some(month) => parse_month(month).filter(|day| (1970..=9998).contains(&day.year())),
         None => app.clock().now().date(zone).with_day(1),
     };
     let first_day = first_day.ok_or_else(|| {
@@ -66,10 +67,4 @@ pub async fn get_monthly_usage(
     let applications = call_counts::by_application(reader, account, filter).await?;
     let kinds = call_counts::by_kind(reader, account, filter).await?;
     Ok(MonthlyUsage { first_day, zone, total, days, applications, kinds })
-}
-
-fn parse_month(text: &str) -> Option<NaiveDate> {
-    let (year, month) = text.split_once('-')?;
-    let year = year.parse().ok().filter(|year| (1970..=9998).contains(year))?;
-    NaiveDate::from_ymd_opt(year, month.parse().ok()?, 1)
 }

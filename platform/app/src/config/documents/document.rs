@@ -21,6 +21,12 @@ pub(crate) trait Document: Serialize + DeserializeOwned + HasSchema {
     /// Returns the document's inconsistencies as field and message.
     fn problems(&self) -> Vec<(FieldPath, String)>;
 
+    /// Returns the problems that an earlier release accepted. They prevent creating or changing the
+    /// document, but a stored one still loads, with a warning.
+    fn mistakes(&self) -> Vec<(FieldPath, String)> {
+        Vec::new()
+    }
+
     /// Returns the resources that the document depends on.
     fn references(&self) -> Vec<Reference>;
 }

@@ -36,6 +36,21 @@ pub(crate) fn references(kind: ResourceKind, fields: &Fields) -> Vec<Reference> 
     }
 }
 
+/// Returns a stored document's [mistakes](Document::mistakes), as field and message.
+pub(crate) fn mistakes(kind: ResourceKind, fields: &Fields) -> Vec<(String, String)> {
+    fn for_type<D: Document>(fields: &Fields) -> Vec<(String, String)> {
+        let mistakes = read::<D>(fields).map(|doc| doc.mistakes()).unwrap_or_default();
+        mistakes.into_iter().map(|(field, problem)| (field.to_string(), problem)).collect()
+    }
+    match kind {
+        ResourceKind::Flow => for_type::<FlowDoc>(fields),
+        ResourceKind::MessageTemplate => for_type::<MessageTemplateDoc>(fields),
+        ResourceKind::Queue => for_type::<QueueDoc>(fields),
+        ResourceKind::Schedule => for_type::<ScheduleDoc>(fields),
+        _ => Vec::new(),
+    }
+}
+
 /// Returns the resources to which a document can send a call without waiting or input. A hop from a
 /// flow includes the name of its step.
 pub(crate) fn immediate_hops(

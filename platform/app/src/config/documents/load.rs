@@ -21,7 +21,7 @@ use super::{
     UserDoc,
 };
 use crate::config::yaml;
-use crate::config::yaml::{FieldPath, FileError, FileErrors, Parsed};
+use crate::config::yaml::{FieldPath, FileErrors, Parsed};
 use crate::secrets::{PlainSecret, WebhookSecret};
 
 pub(super) const MAX_MEDIA_BYTES: u64 = 32 * 1024 * 1024;
@@ -74,13 +74,9 @@ fn load_files(files: &[PathBuf], skips_secrets: bool) -> Result<Vec<DocumentFile
         let file_name = file.display().to_string();
         let dir = file.parent().unwrap_or(Path::new("."));
         let context = LoadContext { dir: Some(dir), env: &env, skips_secrets };
-        let outcome = match std::fs::read_to_string(file) {
-            Ok(text) => read_with_context(&file_name, &text, context),
-            Err(error) => Err(FileErrors::one(FileError::for_file(
-                &file_name,
-                format!("cannot be read: {error}"),
-            ))),
-        };
+        let outcome = yaml::read_file(file)
+            .map_err(FileErrors::one)
+            .and_then(|text| read_with_context(&file_name, &text, context));
         match outcome {
             Ok(document) => documents.push(document),
             Err(file_errors) => errors.extend(file_errors),

@@ -39,7 +39,7 @@ pub use centre::say::SayDoc;
 pub use centre::schedule::{Hours, OpenHours, ScheduleDoc, SpecialDays, Weekday};
 pub use centre::skill::SkillDoc;
 pub(crate) use document::{Document, Reference};
-pub(crate) use inspect::{immediate_hops, references, to_ordered_mapping};
+pub(crate) use inspect::{immediate_hops, mistakes, references, to_ordered_mapping};
 pub(crate) use load::fields;
 pub use load::{DocumentFile, load, load_without_secrets, read, read_submitted};
 pub use message_template::MessageTemplateDoc;

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use chrono::NaiveDate;
 use serde_json::{Map, Value, json};
 use yunling_domain::campaign::TimeOfDay;
 use yunling_domain::numbers::Prefix;
+use yunling_domain::time::DocumentDate;
 use yunling_domain::{Lang, NumberFormat};
 
 use super::{
@@ -281,7 +281,7 @@ scalars! {
     Prefix = { "type": "string" };
     AgentNumber = { "type": "string", "pattern": "^[0-9]{2,12}$" };
     DtmfKey = { "type": "string", "pattern": "^[0-9*#]$" };
-    NaiveDate = { "type": "string", "format": "date" };
+    DocumentDate = { "type": "string", "format": "date" };
     Lang = { "type": "string", "enum": ["zh", "en"] };
 }
 

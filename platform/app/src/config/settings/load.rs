@@ -13,8 +13,7 @@ impl Settings {
     /// [`FileError`] if the file cannot be read or a field is invalid.
     pub fn load(file: &Path) -> Result<Self, FileError> {
         let name = file.display().to_string();
-        let text = std::fs::read_to_string(file)
-            .map_err(|error| FileError::for_file(&name, format!("cannot be read: {error}")))?;
+        let text = yaml::read_file(file)?;
         let dir = file.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
         Self::from_text(&name, &text, dir)
     }
@@ -135,7 +134,7 @@ impl Settings {
             let problem = format!("expected 1 to 1000000, found {found}");
             return Some((field("sip", "flood").key(key), problem));
         }
-        let ranges: [(&str, &str, u64, u64, u64); 30] = [
+        let ranges: [(&str, &str, u64, u64, u64); 31] = [
             ("rtp", "silence_s", self.rtp.silence_s.into(), 2, 3_600),
             ("callbacks", "max_in_flight", self.callbacks.max_in_flight.into(), 1, 100_000),
             (
@@ -169,6 +168,7 @@ impl Settings {
             ("recordings", "min_free_mib", self.recordings.min_free_mib.into(), 0, 1 << 30),
             ("exports", "keep_days", self.exports.keep_days.into(), 1, 36_500),
             ("exports", "link_s", self.exports.link_s.into(), 60, 315_360_000),
+            ("announcements", "keep_days", self.announcements.keep_days.into(), 1, 365),
             ("sip_trace", "ring_mib", self.sip_trace.ring_mib.into(), 0, 1 << 16),
             ("sip_trace", "sample_percent", self.sip_trace.sample_percent.into(), 0, 100),
             ("sip_trace", "keep_days", self.sip_trace.keep_days.into(), 1, 3_650),

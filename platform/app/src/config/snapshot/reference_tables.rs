@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use yunling_assets::area;
-use yunling_domain::numbers::mobile_areas::AreaTable;
+use yunling_domain::numbers::mobile_areas::{AreaTable, MobilePrefix};
 use yunling_domain::time::calendar::{Calendar, Years};
 use yunling_domain::{Number, NumberClass};
 use yunling_store::StoreError;
@@ -109,14 +109,27 @@ impl ReferenceTables {
         let (years, settings) = (load::<Years>(app).await?, &app.settings().calls);
         let areas = load(app).await?;
         let configured = settings.mobile_areas.iter();
+        let digits = |text: &str| {
+            text.parse::<MobilePrefix>()
+                .map_or_else(|_| text.to_owned(), |prefix| prefix.to_string())
+        };
         Ok(Self {
             calendar: Arc::new(settings.national_calendar.with_years(&years.table)),
             years,
             areas,
             configured_areas: configured
-                .map(|(prefix, code)| (prefix.clone(), code.as_str().to_owned()))
+                .map(|(prefix, code)| (digits(prefix), code.as_str().to_owned()))
                 .collect(),
         })
+    }
+
+    /// Returns the three-digit mobile prefixes in use for which no table has any area.
+    pub fn prefixes_without_areas(&self) -> Vec<&'static str> {
+        let has_areas = |digits: &str| {
+            digits.parse().is_ok_and(|prefix| !self.areas.table.under(prefix).is_empty())
+                || self.configured_areas.keys().any(|prefix| prefix.starts_with(digits))
+        };
+        area::MISSING_PREFIXES.into_iter().filter(|digits| !has_areas(digits)).collect()
     }
 
     /// Returns the area code for a mobile number or its first digits. The longest stored or

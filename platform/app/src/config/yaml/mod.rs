@@ -7,7 +7,10 @@ mod path;
 mod scalar;
 
 use std::fmt;
+use std::path::Path;
 
+use encoding_rs::UTF_8;
+use lookalike::{Stage, add_hint};
 pub use outline::SourceMap;
 pub use path::{FieldPath, Step};
 pub use scalar::{Parsed, Text, Zone};
@@ -98,18 +101,37 @@ impl fmt::Display for FileErrors {
 
 impl std::error::Error for FileErrors {}
 
+/// Reads a file in UTF-8, or in UTF-16 with a byte order mark, as Windows PowerShell writes it.
+///
+/// # Errors
+/// The file cannot be read, or has another encoding.
+pub fn read_file(path: &Path) -> Result<String, FileError> {
+    let file = path.display().to_string();
+    let bytes = std::fs::read(path)
+        .map_err(|error| FileError::for_file(&file, format!("cannot be read: {error}")))?;
+    let (text, _, is_malformed) = UTF_8.decode(&bytes);
+    if !is_malformed && !text.contains('\0') {
+        return Ok(text.into_owned());
+    }
+    let valid = text.split([char::REPLACEMENT_CHARACTER, '\0']).next().unwrap_or_default();
+    Err(FileError {
+        line: Some(valid.split('\n').count()),
+        column: valid.rsplit('\n').next().map(|line| line.chars().count() + 1),
+        ..FileError::for_file(&file, "the file is not UTF-8: save it as UTF-8, not GBK or ANSI")
+    })
+}
+
 /// Parses one document, enforcing the limits on depth and alias expansion.
 ///
 /// # Errors
 /// [`FileError`] with the location and field.
 pub fn parse<T: DeserializeOwned>(file: &str, text: &str) -> Result<(T, SourceMap), FileError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let with_hint = |error| lookalike::add_hint(text, error);
-    let outline = SourceMap::scan(file, text).map_err(with_hint)?;
-    Ok((
-        serde_yaml::from_str(text).map_err(|error| with_hint(to_file_error(file, &error)))?,
-        outline,
-    ))
+    let outline =
+        SourceMap::scan(file, text).map_err(|error| add_hint(text, Stage::Syntax, error))?;
+    let parsed = serde_yaml::from_str(text)
+        .map_err(|error| add_hint(text, Stage::Fields, to_file_error(file, &error)))?;
+    Ok((parsed, outline))
 }
 
 /// Converts a serde_yaml error by parsing its text, `path: message at line L column C`.
@@ -220,6 +242,18 @@ mod tests {
             (include_str!("../../../fixtures/tenant-fullwidth-colon.yaml"), 4, "full-width colon"),
             (include_str!("../../../fixtures/tenant-nbsp.yaml"), 4, "no-break space"),
             (include_str!("../../../fixtures/queue-nested.yaml"), 1, "nested more than"),
+            (include_str!("../../../fixtures/tenant-tab.yaml"), 3, "found a tab"),
+            ("accounts:\n  - sid: a\n  \tname: b", 3, "found a tab"),
+            ("accounts:\n  -\tsid: a", 2, "found a tab"),
+            ("accounts:\n\u{3000}- sid: a", 2, "full-width space"),
+            ("accounts:\n  – sid: a", 2, "dash or bullet"),
+            ("accounts:\n  - { name: 售前，sid: a }", 2, "full-width comma"),
+            ("accounts: 【】", 1, "full-width character"),
+            ("set: “a”", 1, "curly quote"),
+            ("set: a\u{a0}", 1, "no-break space"),
+            ("set: a\n\u{200b}accounts: []", 2, "invisible character"),
+            ("set:a\naccounts: []", 1, "space after the colon"),
+            ("```yaml\nset: a\n```", 1, "code fence"),
             ("{ set：a }", 1, "full-width colon"),
             ("set:\u{a0}a\naccounts: []", 1, "no-break space"),
         ];
@@ -238,5 +272,19 @@ mod tests {
     fn chinese_punctuation_in_values_is_not_blamed() {
         let error = parse::<Sample>("t.yaml", "# 注意：\ntitle: A：售前，售后\n").unwrap_err();
         assert!(error.problem.starts_with("unknown field `title`"), "{error}");
+        let error = parse::<Sample>("t.yaml", "title:\t|\n  \u{3000}“您好”\n").unwrap_err();
+        assert!(error.problem.starts_with("unknown field `title`"), "{error}");
+    }
+
+    #[test]
+    fn utf16_is_read_and_gbk_is_named() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let read = |bytes: &[u8]| {
+            std::fs::write(&file, bytes).unwrap();
+            read_file(file.path())
+        };
+        assert_eq!(read(b"\xff\xfea\0:\0").unwrap(), "a:");
+        let error = read(b"a: 1\nb: \xb4\xba").unwrap_err().to_string();
+        assert!(error.contains(":2:4: the file is not UTF-8"), "{error}");
     }
 }

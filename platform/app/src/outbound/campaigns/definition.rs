@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::str::FromStr;
 
-use chrono::{NaiveDate, Weekday};
+use chrono::Weekday;
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::campaign::{
     CallerIdRules, CampaignContents, Caps, ContentTemplate, CooldownRule, FillError, RetryOn,
     RetryRule, Rules, Schedule, TimeOfDay, Window, Workdays, Zones,
@@ -16,7 +17,7 @@ use yunling_domain::error_code::{
 };
 use yunling_domain::requests::parameter::{DEFAULT_TIMES, validate_userdata};
 use yunling_domain::time::cron::Cron;
-use yunling_domain::time::parse_zone;
+use yunling_domain::time::{parse_date, parse_zone};
 use yunling_domain::{Lang, Micros};
 
 use crate::config::snapshot::{Account, Application};
@@ -75,6 +76,7 @@ pub struct CampaignDefinition {
     /// Time zones by number prefix.
     pub zones: Vec<(String, String)>,
     pub retries: Vec<RetryInput>,
+    pub announcement_retries: Vec<RetryRule<AnnouncementClass>>,
     /// Limits on calls to one callee from the account's campaigns.
     pub caps: Caps,
     /// If empty, the application's first caller ID is used.
@@ -237,6 +239,7 @@ fn contents(
     };
     contents.placeholders().map_err(|error| unspeakable(&error))?;
     for (index, item) in contents.contents.iter().enumerate() {
+        speech::check_notation(item, &Default::default(), &format!("contents[{index}].content"))?;
         let is_literal = item.kind == "voice" && !item.content.contains('{');
         if is_literal {
             require_media(&format!("contents[{index}].content"), item.content.trim(), application)?;
@@ -288,6 +291,7 @@ fn rules(
         schedule: schedule(app, account, definition)?,
         zones,
         retries: retries.collect::<Result<_, AppError>>()?,
+        announcement_retries: definition.announcement_retries.clone(),
         caps: definition.caps,
         caller_ids: caller_id_rules(account, application, definition)?,
         has_confirmation_key,
@@ -344,8 +348,7 @@ fn schedule(
         windows.push(Window::daily(hours.from, hours.to));
     }
     let holidays = definition.holidays.iter().enumerate().map(|(index, text)| {
-        let expected = || bad_field(format!("holidays[{index}]"), "expected a date as YYYY-MM-DD");
-        text.trim().parse::<NaiveDate>().map_err(|_| expected())
+        parse_date(text).map_err(|problem| bad_field(format!("holidays[{index}]"), problem))
     });
     Ok(Schedule {
         starts_at: definition.starts_at,

@@ -55,8 +55,9 @@ pub(super) fn compute(
                 });
                 continue;
             }
-            let step =
+            let mut step =
                 compute_step(&file.set, resource, rows.get(&id).copied(), options, fingerprint_of);
+            plan.problems.extend(consistency::check_mistakes(&mut step, resource));
             plan.steps.push(step);
         }
     }

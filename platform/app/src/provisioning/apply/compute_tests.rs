@@ -328,3 +328,22 @@ fn a_routing_loop_is_refused_unless_it_waits_for_input() {
         assert_eq!(problems_of(&[], &text).first(), expected.as_ref(), "{lists}");
     }
 }
+
+#[test]
+fn a_mistake_blocks_a_new_or_changed_document_but_not_a_stored_one() {
+    let text = include_str!("../../../fixtures/schedule-short-year.yaml");
+    // `applied` ignores problems, as the release that stored the document saw none.
+    let stored = applied(text);
+    let is_refused =
+        |plan: &Plan| plan.problems.iter().any(|found| found.problem.contains("four-digit year"));
+    assert!(is_refused(&plan_of(&[], &[file(text)], NO_FORCE)));
+
+    let unchanged = plan_of(&stored, &[file(text)], NO_FORCE);
+    assert!(!is_refused(&unchanged));
+    assert!(unchanged.to_string().contains("special_days[0].from: expected a four-digit year"));
+
+    for (date, expected) in [("27-02-06", true), ("2027-02-05", false)] {
+        let changed = file(&text.replace("27-02-05", date));
+        assert_eq!(is_refused(&plan_of(&stored, &[changed], NO_FORCE)), expected, "{date}");
+    }
+}

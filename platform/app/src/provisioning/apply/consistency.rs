@@ -1,12 +1,17 @@
 //! Rules across documents: application sids and inbound numbers are unique on the platform, and
 //! routing has no loop. A document that breaks one cannot be created or changed, but still loads.
+//! The same goes for a document's own mistakes.
 
 use std::collections::{HashMap, VecDeque};
+
+use yunling_store::StoreError;
 
 use super::compute::ResourceId;
 use super::plan::{Action, Problem, Step, Write};
 use super::references::{self, Configuration};
-use crate::config::documents::{FlowDoc, ResourceKind, fields, immediate_hops};
+use crate::App;
+use crate::config::documents::{FlowDoc, Resource, ResourceKind, fields, immediate_hops, mistakes};
+use crate::config::snapshot::current_rows;
 use crate::config::stored::StoredDoc;
 
 /// Returns the rule violations of created and changed documents.
@@ -23,7 +28,23 @@ pub(super) fn check_changes(stored: &[StoredDoc], steps: &[Step]) -> Vec<Problem
         .collect()
 }
 
-/// Returns the unknown references and the routing loop that saving `flow` would cause, by field.
+/// Returns the mistakes of a created or changed document. Those of an unchanged one become notes.
+pub(super) fn check_mistakes(step: &mut Step, resource: &Resource) -> Vec<Problem> {
+    let is_changed = step.action == Action::Create || !step.changes.is_empty();
+    let (Some(Write::Put(put)), true) = (&step.write, is_changed) else {
+        let found = mistakes(step.kind, &resource.doc).into_iter();
+        step.notes.extend(found.map(|(field, problem)| format!("{field}: {problem}")));
+        return Vec::new();
+    };
+    let to_problem = |(field, problem)| Problem {
+        at: format!("{}.{field}", put.origin),
+        field: Some(field),
+        problem,
+    };
+    mistakes(step.kind, &put.row.fields).into_iter().map(to_problem).collect()
+}
+
+/// Returns the unknown references, mistakes and routing loop that saving `flow` would cause, by field.
 pub(crate) fn check_flow(
     stored: &[StoredDoc],
     account: &str,
@@ -36,18 +57,36 @@ pub(crate) fn check_flow(
         .into_iter()
         .filter(|(_, (kind, key))| !after.contains_key(&(*kind, account, key.as_str())))
         .map(|(field, (kind, key))| (field.to_string(), references::not_found_message(kind, &key)))
+        .chain(mistakes(ResourceKind::Flow, &fields))
         .chain(Rules::new(&after).check(id))
         .collect()
 }
 
-/// Logs the rules that stored documents break.
-pub(crate) fn warn_of_inconsistencies(stored: &[StoredDoc]) {
-    let rules = Rules::new(&references::config_after(stored, &[]));
-    for StoredDoc { kind, account, key, .. } in stored {
-        if let Some((_, problem)) = rules.check((*kind, account, key)) {
-            tracing::warn!(%kind, account, key, problem, "a stored resource is invalid: correct it");
-        }
+/// Returns what is invalid in the stored documents and the settings, although they load.
+///
+/// # Errors
+/// The database cannot be read.
+pub async fn stored_problems(app: &App) -> Result<Vec<Problem>, StoreError> {
+    let (_, stored) = current_rows(app).await?;
+    let rules = Rules::new(&references::config_after(&stored, &[]));
+    let documents = stored.iter().flat_map(|StoredDoc { kind, account, key, fields, .. }| {
+        let found = mistakes(*kind, fields).into_iter().chain(rules.check((*kind, account, key)));
+        found.map(move |(field, problem)| (format!("{kind} {account}/{key} {field}"), problem))
+    });
+    let calendar = app.settings().calls.national_calendar.mistake();
+    let calendar = calendar.map(|problem| ("calls.national_calendar".to_owned(), problem));
+    Ok(documents
+        .chain(calendar)
+        .map(|(at, problem)| Problem { at, field: None, problem })
+        .collect())
+}
+
+/// Logs the [`stored_problems`].
+pub(crate) async fn warn_of_inconsistencies(app: &App) -> Result<(), StoreError> {
+    for Problem { at, problem, .. } in stored_problems(app).await? {
+        tracing::warn!(at, problem, "a stored resource is invalid: correct it");
     }
+    Ok(())
 }
 
 #[derive(Default)]

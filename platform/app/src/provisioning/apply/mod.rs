@@ -18,6 +18,7 @@ mod texts;
 
 pub use compute::PlanOptions;
 pub(crate) use compute::password_reset_step;
+pub use consistency::stored_problems;
 pub(crate) use consistency::{check_flow, warn_of_inconsistencies};
 pub use execute::{ApplyError, apply, plan};
 pub(crate) use execute::{execute_plan, plan_removal};
@@ -26,4 +27,5 @@ pub(crate) use plan::Write;
 pub use plan::{Action, Plan, Problem, SecretChange, SecretEffect, Step};
 pub(crate) use references::not_found_message;
 pub use report::{ApplyReport, GeneratedSecret};
+pub(crate) use secret_rule::secrets_of;
 pub(crate) use texts::check_texts;

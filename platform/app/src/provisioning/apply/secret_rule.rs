@@ -5,7 +5,7 @@ use crate::secrets::Fingerprint;
 
 /// The treatment of a document's secret after the first apply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum SecretRule {
+pub(crate) enum SecretRule {
     /// The file gives only the initial value. A secret that has since been rotated is never
     /// overwritten.
     Initial {
@@ -18,7 +18,7 @@ pub(super) enum SecretRule {
 }
 
 /// Returns the secrets of a resource kind.
-pub(super) const fn secrets_of(kind: ResourceKind) -> &'static [(SecretName, SecretRule)] {
+pub(crate) const fn secrets_of(kind: ResourceKind) -> &'static [(SecretName, SecretRule)] {
     match kind {
         ResourceKind::Trunk => &[(SecretName::Password, SecretRule::Merged)],
         ResourceKind::Account => &[(SecretName::Token, SecretRule::Initial { generated: true })],

@@ -176,10 +176,10 @@ fn require_stored_secrets(
 }
 
 /// Rejects a new value for a secret that is an initial value only. A file just gets a note, but an
-/// API user would assume that the value was accepted. Notes on an audio file or a schedule are
+/// API user would assume that the value was accepted. Notes on kinds without secrets are
 /// warnings, and are ignored.
 fn reject_rotation(step: &Step) -> Result<(), AppError> {
-    let is_warning = matches!(step.kind, ResourceKind::Media | ResourceKind::Schedule);
+    let is_warning = apply::secrets_of(step.kind).is_empty();
     match step.notes.first().filter(|_| !is_warning) {
         Some(note) => {
             let (field, detail) = note.split_once(": ").unwrap_or(("", note));

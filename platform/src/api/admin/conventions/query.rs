@@ -1,9 +1,9 @@
 //! Query parameters shared by list operations.
 
-use chrono::DateTime;
 use yunling_app::AppError;
 use yunling_domain::Micros;
 use yunling_domain::error_code::BAD_PARAMETER;
+use yunling_domain::time::parse_instant;
 use yunling_store::{PageRequest, TimeRange};
 
 use crate::api::paging;
@@ -41,11 +41,8 @@ pub(crate) fn parse_time(field: &str, text: Option<&str>) -> Result<Option<Micro
     let Some(text) = text else {
         return Ok(None);
     };
-    // A plus sign that was not escaped in a query arrives as a space.
-    let parsed = DateTime::parse_from_rfc3339(&text.trim().replace(' ', "+"));
     let expected = "expected an RFC 3339 time, such as 2026-11-24T06:00:00Z";
-    let instant = parsed.map_err(|_| AppError::field(BAD_PARAMETER, field, expected))?;
-    Ok(Some(Micros(instant.timestamp_micros())))
+    parse_instant(text).map(Some).ok_or_else(|| AppError::field(BAD_PARAMETER, field, expected))
 }
 
 /// Formats a time as RFC 3339 in UTC.

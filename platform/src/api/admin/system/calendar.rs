@@ -15,10 +15,9 @@ use yunling_domain::time::calendar::{Coverage, DayKind, Period, Years};
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::body::JsonBody;
 use crate::api::admin::conventions::csv_body::CsvBody;
-use crate::api::admin::conventions::list_preview::RejectedLine;
+use crate::api::admin::conventions::list_preview::{ImportNotes, RejectedLine};
 use crate::api::admin::conventions::precondition::parse_precondition;
 use crate::api::admin::conventions::principal::{OperatorPrincipal, ScopedPrincipal};
-use crate::api::language::localized;
 use crate::api::tags::Tags;
 
 /// The national calendar in force.
@@ -94,6 +93,8 @@ struct CalendarImport {
     rejected: u64,
     /// The first 100 rejected rows.
     reasons: Vec<RejectedLine>,
+    #[oai(flatten)]
+    notes: ImportNotes,
 }
 
 #[derive(ApiResponse)]
@@ -282,14 +283,8 @@ impl CalendarApi {
             years: year_views(&app, &years),
             duplicates: counts.duplicates,
             rejected: counts.rejected,
-            reasons: rejected_lines(counts.reasons),
+            reasons: RejectedLine::list(counts.reasons),
+            notes: counts.notes.into(),
         }))
     }
-}
-
-pub(super) fn rejected_lines(reasons: Vec<(u32, String)>) -> Vec<RejectedLine> {
-    reasons
-        .into_iter()
-        .map(|(line, reason)| RejectedLine { line, reason: localized(reason) })
-        .collect()
 }

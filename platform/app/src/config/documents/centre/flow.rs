@@ -1,5 +1,7 @@
 use std::collections::BTreeMap;
 
+use yunling_domain::centre::choose;
+
 use super::flow_paths::{self, Edge};
 use super::queue::DtmfKey;
 use super::say;
@@ -455,6 +457,19 @@ impl Document for FlowDoc {
             problems.push((at, "is required because a step plays an audio file".to_owned()));
         }
         problems
+    }
+
+    fn mistakes(&self) -> Vec<(FieldPath, String)> {
+        let mut mistakes = Vec::new();
+        for (name, step) in &self.steps {
+            let at = FieldPath::root().key("steps").key(name.as_str());
+            let texts = step.prompts().into_iter();
+            mistakes.extend(texts.flat_map(|(field, say)| say::mistakes(&at.join(&field), say)));
+            let cases =
+                step.choose.iter().flat_map(|step| choose::problems(step.by.as_str(), &step.cases));
+            mistakes.extend(cases.map(|problem| (at.key("choose").key("cases"), problem)));
+        }
+        mistakes
     }
 
     fn references(&self) -> Vec<Reference> {

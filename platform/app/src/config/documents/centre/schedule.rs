@@ -1,5 +1,5 @@
-use chrono::NaiveDate;
 use yunling_domain::campaign::TimeOfDay;
+use yunling_domain::time::{DocumentDate, year_problem};
 
 use crate::config::documents::document::{Reference, first_duplicate};
 use crate::config::documents::schema::document;
@@ -41,9 +41,9 @@ document! {
     /// A date or date range.
     pub struct SpecialDays {
         /// The first date, `YYYY-MM-DD`.
-        pub from: Parsed<NaiveDate>,
+        pub from: Parsed<DocumentDate>,
         /// The last date. Default: the first date.
-        pub to: Option<Parsed<NaiveDate>>,
+        pub to: Option<Parsed<DocumentDate>>,
         /// A display name, such as `Spring Festival`.
         pub title: Option<Parsed<Text<128>>>,
         /// The hours on these dates. Default: closed.
@@ -106,8 +106,9 @@ impl Document for ScheduleDoc {
         let days = FieldPath::root().key("special_days");
         for (index, special) in self.special_days.iter().flatten().enumerate() {
             let at = days.index(index);
-            if special.to.as_ref().is_some_and(|to| to.0 < special.from.0) {
-                problems.push((at.key("to"), "expected a date on or after from".to_owned()));
+            if let Some(Parsed(DocumentDate(to))) = special.to.filter(|to| *to < special.from) {
+                let too_early = || "expected a date on or after from".to_owned();
+                problems.push((at.key("to"), year_problem(to).unwrap_or_else(too_early)));
             }
             for (row, hours) in special.hours.iter().flatten().enumerate() {
                 if hours.to.0 <= hours.from.0 {
@@ -117,6 +118,16 @@ impl Document for ScheduleDoc {
             }
         }
         problems
+    }
+
+    fn mistakes(&self) -> Vec<(FieldPath, String)> {
+        let days = self.special_days.iter().flatten().enumerate();
+        days.filter_map(|(index, special)| {
+            let Parsed(DocumentDate(from)) = special.from;
+            let at = FieldPath::root().key("special_days").index(index).key("from");
+            Some((at, year_problem(from)?))
+        })
+        .collect()
     }
 
     fn references(&self) -> Vec<Reference> {
