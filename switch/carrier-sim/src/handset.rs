@@ -1,6 +1,7 @@
 //! The called party as a pure state machine, selected by the last two digits of the number or by a
 //! `behave` command. It takes the time and the voice activity, and returns the next action.
 
+use crate::announcements::EarlyMedia;
 use crate::commands::{Behaviour, RingMode};
 use crate::options::ResponseMode;
 
@@ -31,6 +32,11 @@ pub(crate) enum Scenario {
         code: u16,
         reason: &'static str,
         ring_ms: u64,
+    },
+    /// Plays an announcement or music. Refuses with a generic code after `ring_ms`, if given.
+    Plays {
+        early_media: EarlyMedia,
+        ring_ms: Option<u64>,
     },
     Answers(AnswerPlan),
     /// Follows a `behave` command.
@@ -77,6 +83,9 @@ impl Scenario {
     /// ringing times.
     pub(crate) fn for_number(number: &str, ring_ms: Option<u64>) -> Self {
         let digits: Vec<u8> = number.bytes().filter(u8::is_ascii_digit).collect();
+        if let Some(early_media) = EarlyMedia::for_number(&digits) {
+            return Self::Plays { early_media, ring_ms: early_media.duration_ms() };
+        }
         let defaults = AnswerPlan {
             ring_ms: ring_ms.unwrap_or(RING_MS),
             early_media: false,
@@ -205,6 +214,7 @@ impl Handset {
             }
             Scenario::Rings
             | Scenario::Refuses { .. }
+            | Scenario::Plays { .. }
             | Scenario::Answers(_)
             | Scenario::Configured(_) => {
                 self.stage = Stage::Ringing { since_ms: at_ms };
@@ -220,6 +230,7 @@ impl Handset {
         match self.scenario {
             Scenario::Configured(behaviour) => behaviour.ring,
             Scenario::Answers(plan) if plan.early_media => RingMode::EarlyMedia,
+            Scenario::Plays { .. } => RingMode::EarlyMedia,
             _ => RingMode::Ringing,
         }
     }
@@ -234,6 +245,10 @@ impl Handset {
             Scenario::Refuses { code, reason, ring_ms } if rung_ms >= ring_ms => {
                 self.stage = Stage::Done;
                 Some(Action::Refuse { code, reason })
+            }
+            Scenario::Plays { ring_ms: Some(ring_ms), .. } if rung_ms >= ring_ms => {
+                self.stage = Stage::Done;
+                Some(Action::Refuse { code: 480, reason: "Temporarily Unavailable" })
             }
             Scenario::Answers(plan) if rung_ms >= plan.ring_ms => {
                 self.pick_up(at_ms);
@@ -361,6 +376,24 @@ mod tests {
         ];
         for (number, expected) in cases {
             assert_eq!(simulate(number, None, None, &speech), expected, "{number}");
+        }
+    }
+
+    #[test]
+    fn announcements_end_with_a_generic_code_or_none() {
+        let actions = |number| -> Vec<_> {
+            simulate(number, Some(0), None, &[]).into_iter().map(|(_, action)| action).collect()
+        };
+        let early_media = Action::Ring(RingMode::EarlyMedia);
+        let refuse = Action::Refuse { code: 480, reason: "Temporarily Unavailable" };
+        for number in ["13800140031", "+8613800140038", "13800140052"] {
+            assert_eq!(actions(number), [early_media, refuse], "{number}");
+        }
+        for number in ["13800140041", "13800140050"] {
+            assert_eq!(actions(number), [early_media], "{number}");
+        }
+        for number in ["13800138031", "13800140030", "13800140039", "31"] {
+            assert_eq!(actions(number), actions("00"), "{number}");
         }
     }
 

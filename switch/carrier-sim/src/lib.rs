@@ -24,6 +24,16 @@
 //! | 20 | answers; its line loses 5 % of RTP packets, both ways |
 //! | others | as 00 |
 //!
+//! These whole numbers send 183 and never answer. The last digit selects one of the
+//! [`announcements::RECORDINGS`]:
+//!
+//! | number | early media |
+//! |---|---|
+//! | 13800140031 to 38 | the announcement, then 480 |
+//! | 13800140041 to 48 | one ringback tone, then the announcement in a loop |
+//! | 13800140050 | music in a loop |
+//! | 13800140051 to 58 | 6 s of music, the announcement, then 480 |
+//!
 //! For other behaviour, send the number a SIP MESSAGE with a JSON command (`commands.rs`). A
 //! command configures later calls (provisional response, tones, codec, answer delay) or acts on the
 //! current one (`"answer"`, `"hang_up"`, `{"press":"5"}`, `"mute"`, `"hold"`…). The response is 200
@@ -44,6 +54,7 @@
 //! extension gets 420), received INVITEs without an offer (488), forking, digest challenges except
 //! for REGISTER, and RTCP.
 
+pub mod announcements;
 mod call;
 mod client;
 mod clock;
@@ -51,6 +62,7 @@ mod commands;
 mod events;
 mod exchange;
 mod handset;
+mod line;
 mod media;
 mod network;
 mod options;
@@ -69,6 +81,7 @@ use clock::Clock;
 pub use commands::Dial;
 use events::{Event, EventLog};
 use exchange::Exchange;
+pub use line::Line;
 pub use media::g711::Law;
 use network::Network;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};

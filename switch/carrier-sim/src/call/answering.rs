@@ -6,6 +6,7 @@ use super::{Call, FinalResponse, MediaError, milliseconds};
 use crate::commands::{Behaviour, RingMode};
 use crate::events::Event;
 use crate::handset::Scenario;
+use crate::media::sounds::Sound;
 use crate::media::tone::Tone;
 use crate::network::{ALLOW, Network};
 use crate::sip::message::Message;
@@ -29,6 +30,7 @@ impl Call {
         let media_options = match *self.handset.scenario() {
             Scenario::Answers(plan) => (None, plan.loss_percent),
             Scenario::Configured(behaviour) => (behaviour.codec, 0.0),
+            Scenario::Plays { .. } => (None, 0.0),
             Scenario::NoResponse | Scenario::Rings | Scenario::Refuses { .. } => return,
         };
         match self.open_media(network, now, &self.invite.body.clone(), media_options) {
@@ -67,7 +69,13 @@ impl Call {
         }
         let tone_hz = self.behaviour().and_then(|behaviour| behaviour.early_hz);
         if let Some(media) = self.media.as_mut().filter(|_| mode == RingMode::EarlyMedia) {
-            media.sender().set_background(network.sounds.ringback.clone());
+            if let Scenario::Plays { early_media, .. } = self.handset.scenario() {
+                let (once, looped) = early_media.audio();
+                media.sender().play(Sound::from_pcm(&once));
+                media.sender().set_background(Sound::from_pcm(&looped));
+            } else {
+                media.sender().set_background(network.sounds.ringback.clone());
+            }
             media.sender().set_tone(tone_hz.map(|hz| Tone::new(hz, None)));
             media.start_sending(now);
         }

@@ -18,7 +18,11 @@ pub(crate) struct Sound {
 
 impl Sound {
     fn new(samples: &[f32]) -> Self {
-        let encode = |law: Law| samples.iter().map(|&sample| law.encode(sample as i16)).collect();
+        Self::from_pcm(&samples.iter().map(|&sample| sample as i16).collect::<Vec<_>>())
+    }
+
+    pub(crate) fn from_pcm(samples: &[i16]) -> Self {
+        let encode = |law: Law| samples.iter().map(|&sample| law.encode(sample)).collect();
         Self { a_law: encode(Law::Pcma), u_law: encode(Law::Pcmu) }
     }
 
@@ -72,7 +76,7 @@ pub(crate) fn dtmf_tone(key: char) -> Option<Sound> {
     Some(Sound::new(&samples))
 }
 
-fn sample_count(ms: u32) -> usize {
+pub(crate) fn sample_count(ms: u32) -> usize {
     (ms * RATE_HZ / 1_000) as usize
 }
 
@@ -81,7 +85,7 @@ fn silence(ms: u32) -> Vec<f32> {
 }
 
 /// Generates sines of equal amplitude, faded in and out over 4 ms to avoid clicks.
-fn tone(frequencies_hz: &[f32], ms: u32, amplitude: f32) -> Vec<f32> {
+pub(crate) fn tone(frequencies_hz: &[f32], ms: u32, amplitude: f32) -> Vec<f32> {
     let (length, fade) = (sample_count(ms), sample_count(4));
     (0..length)
         .map(|at| {
