@@ -5,6 +5,7 @@
 //! standard input, or exits by itself.
 
 mod agents;
+mod announcements;
 mod bare;
 mod bot;
 mod bridge;
@@ -69,6 +70,8 @@ enum Program {
     Agents(agents::Agents),
     /// A media stream server that times the audio that it receives, and sends utterances
     Bot(bot::Bot),
+    /// The announcement matcher alone: measures its accuracy and CPU cost
+    Announcements(announcements::Announcements),
 }
 
 fn main() -> ExitCode {
@@ -86,6 +89,7 @@ fn main() -> ExitCode {
         Program::Routing(routing) => routing.run(),
         Program::Agents(agents) => agents.run(),
         Program::Bot(bot) => bot.run(),
+        Program::Announcements(announcements) => announcements.run(),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

@@ -1,6 +1,7 @@
 //! The benchmarks, one per subcommand.
 
 mod agents;
+mod announcements;
 mod bridge;
 mod captcha;
 mod cdr;
@@ -43,6 +44,8 @@ enum Subject {
     Captcha(captcha::Captchas),
     /// Verification codes: how many a speech recogniser transcribes exactly after G.711
     Codes(codes::Codes),
+    /// Carrier announcements: how many are recognised, and the CPU cost per ringing call
+    Announcements(announcements::Announcements),
     /// Call records: searches, deep pages and exports on a large table
     Cdr(cdr::Cdrs),
     /// PostgreSQL: round trips per call, and batches and captchas with 2 ms of latency
@@ -68,6 +71,7 @@ impl Bench {
             Subject::Quality(quality) => quality.run(workspace),
             Subject::Captcha(captchas) => captchas.run(workspace),
             Subject::Codes(codes) => codes.run(workspace),
+            Subject::Announcements(announcements) => announcements.run(workspace),
             Subject::Cdr(cdrs) => cdrs.run(workspace),
             Subject::Database(options) => options.run(workspace, "database", database::measure),
             Subject::Deliveries(callbacks) => callbacks.run(workspace),
