@@ -278,6 +278,14 @@ sip_trace:
   # Retention in days.
   keep_days: 14
 
+# Clips of unrecognised early media from unanswered calls, which the operator labels in the console.
+# See docs/operations/announcements.md.
+announcements:
+  # false stores no new clips. Labelled samples are still recognised.
+  capture: true
+  # An unlabelled clip is deleted this many days after it was last heard.
+  keep_days: 7
+
 # A log of requests to the published and admin APIs: the caller, the request, the response and the
 # start of both bodies, without passwords, tokens, codes or files. Console activity is not logged.
 # Entries are dropped if the database is busy (yunling_request_log_dropped_total).

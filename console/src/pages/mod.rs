@@ -78,6 +78,7 @@ pub fn Pages() -> impl IntoView {
             <Route path=path!("/defaults") view=page(|| account::limits::DefaultLimitsPage().into_any())/>
             <Route path=path!("/trunks") view=page(|| platform::trunks::TrunksPage().into_any())/>
             <Route path=path!("/trunks/:id") view=page(|| view! { <platform::trunks::TrunkPage id=param("id")/> }.into_any())/>
+            <Route path=path!("/announcements") view=page(|| platform::announcements::AnnouncementsPage().into_any())/>
             <Route path=path!("/calendar") view=page(|| platform::calendar::CalendarPage().into_any())/>
             <Route path=path!("/mobile-areas") view=page(|| platform::mobile_areas::MobileAreasPage().into_any())/>
             <Route path=path!("/jobs") view=page(|| platform::jobs::JobsPage().into_any())/>

@@ -77,6 +77,7 @@ const GROUPS: &[Group] = &[
             entry("/defaults", "默认限额", "Default limits", OPERATOR, All),
             entry("/calendar", "法定节假日", "National calendar", OPERATOR, All),
             entry("/mobile-areas", "号码归属地", "Mobile areas", OPERATOR, All),
+            entry("/announcements", "运营商提示音", "Announcements", OPERATOR, All),
             entry("/platform-audit", "平台审计", "Platform audit", OPERATOR, All),
         ],
     },

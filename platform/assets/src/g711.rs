@@ -4,6 +4,22 @@
 //! roughens the noise floor in quiet speech. Recordings are encoded once and played often, so
 //! accuracy matters more.
 
+use audio_codec::Decoder as _;
+use audio_codec::pcma::PcmaDecoder;
+use audio_codec::pcmu::PcmuDecoder;
+
+pub fn encode_alaw(samples: &[i16]) -> Vec<u8> {
+    samples.iter().copied().map(alaw).collect()
+}
+
+pub fn decode_alaw(codes: &[u8]) -> Vec<i16> {
+    PcmaDecoder::new().decode(codes)
+}
+
+pub fn decode_ulaw(codes: &[u8]) -> Vec<i16> {
+    PcmuDecoder::new().decode(codes)
+}
+
 /// A-law: 13 bits with sign, even bits inverted.
 pub(crate) fn alaw(sample: i16) -> u8 {
     let (sign, magnitude) = match sample {
@@ -37,7 +53,6 @@ pub(crate) fn ulaw(sample: i16) -> u8 {
 #[cfg(test)]
 mod tests {
     use audio_codec::Decoder;
-    use audio_codec::pcma::PcmaDecoder;
     use audio_codec::pcmu::PcmuDecoder;
 
     use super::*;

@@ -32,6 +32,7 @@ mod wav;
 
 pub use audio_error::{ACCEPTED_FORMATS, AudioError};
 pub use encoded::{EncodedAudio, TELEPHONE_RATE_HZ};
+pub use g711::{decode_alaw, decode_ulaw, encode_alaw};
 pub use import::{
     DEFAULT_MAX_LENGTH_S, ImportOptions, ImportWarning, ImportedAudio, LevelMode, import,
 };

@@ -1,9 +1,7 @@
 //! Converts A-law audio to a widely playable WAV file.
 
-use audio_codec::Decoder;
-use audio_codec::pcma::PcmaDecoder;
-
 use crate::encoded::TELEPHONE_RATE_HZ;
+use crate::g711::decode_alaw;
 
 const BITS: u16 = 16;
 const PCM: u16 = 1;
@@ -11,7 +9,7 @@ const PCM: u16 = 1;
 /// Decodes A-law to an 8 kHz, 16-bit mono WAV file. Beyond 2 GiB, which no recording reaches, the
 /// header's lengths saturate.
 pub fn preview_wav(alaw: &[u8]) -> Vec<u8> {
-    let samples: Vec<i16> = PcmaDecoder::new().decode(alaw);
+    let samples = decode_alaw(alaw);
     let bytes = u32::try_from(samples.len() * 2).unwrap_or(u32::MAX - 36);
     let frame_bytes = BITS / 8;
     let mut file = Vec::with_capacity(44 + samples.len() * 2);

@@ -55,7 +55,7 @@ pub(crate) fn render(url: &str, lang: Lang) -> String {
             "# 占线的号码：结果 1，原因 2",
             "# 点击呼叫：先后接通两部电话，录音，20 秒后结束",
             "# 话单",
-            "被叫末两位决定结果：00 接听 · 01 按 1 · 02 按 2 · 10 占线 · 11 久叫不应 · 12 拒接 · 13 空号 · 14 线路故障 · 16 中途挂机 · 18 八秒后接听",
+            "被叫末两位决定结果：00 接听 · 01 按 1 · 02 按 2 · 10 占线 · 11 久叫不应 · 12 拒接 · 13 空号 · 14 线路故障 · 16 中途挂机 · 18 八秒后接听\n运营商提示音：13800140031 关机 · 13800140032 空号 · 13800140033 停机 · 13800140038 留给平台运营标注",
             "Ctrl-C 停止",
         ),
         Lang::En => (
@@ -70,7 +70,7 @@ pub(crate) fn render(url: &str, lang: Lang) -> String {
             "# a busy callee: result 1, reason 2",
             "# click-to-call: two phones, connected and recorded, for 20 s",
             "# the call records",
-            "The callee's last two digits select the outcome: 00 answers · 01 presses 1 · 02 presses 2 · 10 busy · 11 never answers · 12 rejects · 13 unknown · 14 carrier failure · 16 hangs up · 18 answers after 8 s",
+            "The callee's last two digits select the outcome: 00 answers · 01 presses 1 · 02 presses 2 · 10 busy · 11 never answers · 12 rejects · 13 unknown · 14 carrier failure · 16 hangs up · 18 answers after 8 s\nCarrier announcements: 13800140031 switched off · 13800140032 nonexistent · 13800140033 out of credit · 13800140038 is left for the operator to label",
             "Press Ctrl-C to stop",
         ),
     };

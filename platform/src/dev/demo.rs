@@ -6,8 +6,11 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
+use yunling_app::{App, announcements};
 use yunling_assets::{EncodedAudio, PromptPacks, phrase};
+use yunling_carrier_sim::announcements::RECORDINGS;
 use yunling_domain::Lang;
+use yunling_domain::announcement::AnnouncementClass;
 
 /// The sample account of the published document.
 pub(crate) const ACCOUNT_SID: &str = "abcdefghijklmnopqrstuvwxyz012345";
@@ -154,6 +157,18 @@ fn wav(encoded: &EncodedAudio) -> Vec<u8> {
         file.push(0);
     }
     file
+}
+
+/// Labels the simulated carrier's announcements, except one that is left for the user to label.
+pub(crate) async fn seed_announcements(app: App) {
+    let recordings = RECORDINGS
+        .iter()
+        .map(|recording| (AnnouncementClass::parse(recording.name), recording.pcm()))
+        .filter(|(class, _)| *class != Some(AnnouncementClass::Voicemail))
+        .collect();
+    if let Err(error) = announcements::seed(&app, recordings).await {
+        tracing::warn!(%error, "failed to add the demo's announcement samples");
+    }
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! The platform operator's pages.
 
+pub(crate) mod announcements;
 pub(crate) mod calendar;
 pub(crate) mod calendar_switch;
 pub(crate) mod health;

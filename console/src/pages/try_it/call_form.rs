@@ -139,8 +139,8 @@ fn application(options: &FormOptions, selected: &str) -> Field {
 /// Explains how the simulated phones of `yunling dev` respond.
 fn simulator_hint() -> &'static str {
     t(
-        "模拟运营商按号码末两位应答：01 按 1 确认，10 占线，11 无人接听。",
-        "The simulated carrier responds by the last two digits: 01 confirms, 10 is busy, 11 does not answer.",
+        "模拟运营商按号码末两位应答：01 按 1 确认，10 占线，11 无人接听。13800140031 播放关机提示音。",
+        "The simulated carrier responds by the last two digits: 01 confirms, 10 is busy, 11 does not answer. 13800140031 is announced as switched off.",
     )
 }
 

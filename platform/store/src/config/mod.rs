@@ -1,5 +1,6 @@
 //! Configuration documents and audio files.
 
+pub mod announcement_samples;
 pub mod media_blobs;
 pub mod reference_tables;
 pub mod resources;

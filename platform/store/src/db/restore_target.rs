@@ -13,7 +13,8 @@ pub const JOB_SCHEMA: &str = "apalis";
 /// Yunling's other tables. A restore touches nothing else in their schema.
 #[rustfmt::skip]
 pub const TABLES: &[&str] = &[
-    "agent_period", "api_request", "attempt", "audit", "batch", "batch_number", "batch_result",
+    "agent_period", "announcement_sample",
+    "api_request", "attempt", "audit", "batch", "batch_number", "batch_result",
     "call", "call_count", "call_disposition", "call_tally", "campaign", "campaign_call",
     "campaign_line", "campaign_number", "campaign_rejected", "cdr_export", "cdr_export_schedule",
     "click", "cluster_state", "commit_receipt",

@@ -1,6 +1,7 @@
 //! One entity per table. Entities are private and rows leave the crate as each module's own types,
 //! so that no query can omit the tenant.
 pub(crate) mod accounts;
+pub(crate) mod announcement_sample;
 pub(crate) mod attempt;
 pub(crate) mod batches;
 pub(crate) mod campaigns;

@@ -10,6 +10,7 @@ use crate::components::description_list;
 use crate::forms::{ChangeTable, DocumentAccount, field_label};
 use crate::lang::t;
 use crate::names::{self, Kind};
+use crate::pages::platform::announcements;
 use crate::pages::platform::jobs::describe_cron;
 use crate::{router, session, time};
 
@@ -28,6 +29,8 @@ const FACTS: Labels = &[
     ("code", "错误码", "Error code"),
     ("agentNo", "班长工号", "Supervisor"),
     ("note", "备注", "Note"),
+    ("sampleLabel", "类别", "Label"),
+    ("formerSampleLabel", "原类别", "Former label"),
     ("added", "新增", "Added"),
     ("removed", "删除", "Removed"),
     ("rejected", "导入失败的行", "Rejected rows"),
@@ -120,6 +123,7 @@ fn fact(entry: &AuditEntry, key: &str, value: &Value) -> String {
             .map_or(text, |role| crate::labels::role(role))
             .to_owned(),
         ("scopes", _) => crate::labels::scope(text).to_owned(),
+        ("sampleLabel" | "formerSampleLabel", _) => announcements::label_name(text).to_owned(),
         ("cron", _) => describe_cron(text),
         ("notifyApplication", _) => names::of(Kind::Application, text),
         ("set" | "owner", _) if text == "console" => String::new(),

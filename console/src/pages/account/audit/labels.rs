@@ -4,6 +4,7 @@ use yunling_console_pure::login;
 
 use crate::api::types::AuditEntry;
 use crate::lang::t;
+use crate::pages::platform::announcements;
 use crate::pages::platform::jobs::queue_label;
 
 /// Stored values with their Chinese and English labels.
@@ -77,6 +78,12 @@ pub(super) const ACTIONS: Labels = &[
     ("mobile_areas.update", "修改号段归属地", "Change mobile area"),
     ("mobile_areas.delete", "删除号段归属地", "Delete mobile area"),
     ("mobile_areas.clear", "清空号段归属地", "Clear mobile areas"),
+    ("announcement_sample.add", "添加提示音样本", "Add announcement sample"),
+    ("announcement_sample.label", "标注提示音样本", "Label announcement sample"),
+    ("announcement_sample.play", "试听提示音样本", "Play announcement sample"),
+    ("announcement_sample.delete", "删除提示音样本", "Delete announcement sample"),
+    ("announcement_sample.import", "导入提示音样本", "Import announcement samples"),
+    ("announcement_sample.export", "导出提示音样本", "Export announcement samples"),
 ];
 
 /// The types of objects, by prefix.
@@ -113,11 +120,12 @@ pub(super) const OBJECTS: Labels = &[
     ("job/", "后台任务", "Job"),
     ("national_calendar", "法定节假日", "National calendar"),
     ("mobile_areas", "号段归属地", "Mobile areas"),
+    ("announcement_sample", "提示音样本", "Announcement samples"),
 ];
 
 /// Prefixes of the actions and objects that belong to no account.
-pub(super) const PLATFORM_ONLY: [&str; 6] =
-    ["trunk", "route", "job", "national_calendar", "mobile_areas", "user.create"];
+pub(super) const PLATFORM_ONLY: [&str; 7] =
+    ["trunk", "route", "job", "national_calendar", "mobile_areas", "announcement", "user.create"];
 
 /// Actors without a name of their own, by prefix.
 const ACTORS: Labels = &[
@@ -159,6 +167,7 @@ pub(super) fn object(entry: &AuditEntry) -> String {
             return with_name(name, &yunling_console_pure::national(key));
         }
         "media" => key.split_once('/').map_or(key, |(_, file)| file),
+        "announcement_sample" => announcements::short_id(key),
         "job" => queue_label(key),
         "endpoint" => entry.detail["url"].as_str().unwrap_or_default(),
         "api_key"

@@ -3,6 +3,7 @@
 //! `deploy/yunling.yaml` documents every key.
 
 mod address;
+mod announcements;
 mod calls;
 mod exports;
 mod load;
@@ -20,6 +21,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::PathBuf;
 
 pub use address::{Cidr, PortRange, SipListen, SipTransport};
+pub use announcements::AnnouncementCapture;
 pub use calls::{Calls, CampaignHours, QueueMaxWait};
 pub use exports::Exports;
 pub use mail::{Mail, Sender};
@@ -90,6 +92,9 @@ pub struct Settings {
     /// Selects the conversations whose SIP messages are stored.
     #[serde(default)]
     pub sip_trace: SipTraceRule,
+    /// Clips of unrecognised early media.
+    #[serde(default)]
+    pub announcements: AnnouncementCapture,
     /// Selects the API requests that are logged.
     #[serde(default)]
     pub request_log: RequestLogRule,

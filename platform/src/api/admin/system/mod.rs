@@ -1,5 +1,6 @@
 //! The platform's status, for the operator.
 
+pub(crate) mod announcements;
 pub(crate) mod audit;
 pub(crate) mod calendar;
 pub(crate) mod jobs;
