@@ -27,7 +27,9 @@ const COMPARISONS: Words =
     "高于 低于 大于 小于 等于 少于 多于 相当于 控制在 保持在 维持在 稳定在 每日 版本 version";
 const WORDS_AFTER: Words = "日 前 之前 以前 起 后 之后 止 停 到期 过期 截止 开 放假 上班 上课 恢复 生效 发货 送达 出发 入住 \
     退房 举行 举办 召开 考试 检修 施工 闭 暂停 休 期间 结束 还款 扣款 复诊 体检 面试 报到 返校 交房 交付 到货 入学 缴费 上门 上线 搬迁 正式 活动 会员日 大促";
-const SCORES: Words = "排名 名次 成绩 听写 答对 正确 出勤 人数 在线 已 库存 视力 尺码 rank ranked correct size vision";
+/// Anywhere in the clause, these say that it is about days and not about hours or prices.
+const DAY_TOPICS: Words = "放假 假期 寒假 暑假 调休 休假 请假 休市 停课 停业 日期 有效期 档期";
+const SCORES: Words = "排名 名次 成绩 听写 答对 正确 出勤 人数 在线 已售 已签到 已做 已答 已打卡 库存 视力 尺码 rank ranked correct size vision";
 const MONTHLY: Words = "账单 的账单 社保 账期 月 期 工资 电费 水费 话费 物业费 bill statement";
 
 struct Date<'a> {
@@ -111,7 +113,7 @@ fn compact<'a>(cursor: &mut Cursor<'a>) -> Option<Date<'a>> {
     let (month, day) = (digits[4..6].parse().ok()?, digits[6..].parse().ok());
     let is_valid = (1..=12).contains(&month) && day.is_none_or(|day| (1..=31).contains(&day));
     let is_expected = cursor.precedes("账单 账期")
-        || start.has_label("账期")
+        || start.has_label("账期 所属期 月份")
         || (has_evidence(&start, cursor) && !measure::has_unit(cursor));
     (is_valid && is_expected && !code::follows_hint(&start)).then_some(Date {
         year: Some(&digits[..4]),
@@ -207,13 +209,18 @@ fn month_and_day<'a>(cursor: &mut Cursor<'a>) -> Option<Date<'a>> {
         || end.precedes("版 am pm a.m. p.m.")
         || start.before().ends_with(separator)
         || start.has_label(COMPARISONS);
-    let is_expected = names_day || has_evidence(&start, &end);
+    // A single decimal needs closer evidence: 请假1.5.
+    let is_about_days = (separator == "/" || starts_range.is_some())
+        && (mentions(start.clause(), DAY_TOPICS) || mentions(end.rest_of_clause(), DAY_TOPICS));
+    let is_expected = names_day || is_about_days || has_evidence(&start, &end);
     let is_date = match separator {
         // English writes both 3/4 and 4/3 for the fourth of March.
         _ if !cursor.is_chinese() && day <= 12 && day != month => {
             separator == "/"
                 && (follows_date(&start) || starts_range.is_some_and(|(.., day)| day > 12))
         }
+        "/" if starts_range.is_some_and(|(.., last)| last != day && last.max(day) > 10) => true,
+        "/" if start.follows("第") => false,
         "/" if is_card_expiry(&start, &end) => false,
         "/" if fraction::is_expected(&start, cursor) => end.precedes(WORDS_AFTER) && day > 10,
         "/" if mentions(start.clause(), SCORES) => is_expected,
@@ -263,6 +270,7 @@ fn may_be_decimal(start: &Cursor, end: &Cursor) -> bool {
         || (is_price && !start.follows("自 从 于") && !start.clause().is_empty())
         || (start.has_label("在 从 时间 预计 今天 明天 今日 昨日")
             && !has_word_after
+            && !mentions(start.clause(), DAY_TOPICS)
             && !end.sees(time::read))
 }
 
@@ -364,6 +372,10 @@ mod tests {
         3.15起停水 => 三月十五日起停水
         请在3.15前缴费 => 请在三月十五日前缴费
         3.15号停水 => 三月十五日停水
+        寒假安排1.20-2.18 => 寒假安排一月二十日到二月十八日
+        请假1.5 => 请假一点五
+        您已预订12/24的房间 => 您已预订十二月二十四日的房间
+        已预订3/5-3/12 => 已预订三月五日到三月十二日
     ";
 
     const ENGLISH: &str = "

@@ -87,6 +87,7 @@ pub(super) const UNITS: Translations = &[
 ];
 /// Letters whose meaning depends on the topic. The first row that fits is used.
 const UNITS_BY_TOPIC: &[(Words, (Words, &str, &str))] = &[
+    ("宽带 带宽 光纤 网速 流量", ("M", "兆", "M")),
     ("孕 胎", ("w W", "周", "weeks")),
     ("电压 电瓶", ("v", "伏", "volts")),
     ("利率 LPR rate", ("bps", "个基点", "basis points")),
@@ -97,6 +98,7 @@ const UNITS_BY_TOPIC: &[(Words, (Words, &str, &str))] = &[
     ("内 后 孕 in for", ("d", "天", "days")),
     ("内 后 超 滞留 营业 服务 发货", ("H", "小时", "hours")),
     ("注射 胰岛素 insulin", ("U", "单位", "units")),
+    ("宽带 带宽", ("m", "兆", "M")),
     (
         "最近 过去 持续 耗时 时长 延迟 超时 后到 后送 late ago eta delay delayed cpu memory",
         ("m", "分钟", "minutes"),
@@ -184,7 +186,7 @@ fn take_unit_by_topic(cursor: &mut Cursor, clause: &str) -> Option<&'static str>
                 || mentions(clause, topics)
                 || mentions(cursor.rest_of_clause(), topics)
         };
-        cursor.precedes(written) && !cursor.precedes("m² m³ m/ m宽带 m流量") && is_topic()
+        cursor.precedes(written) && !cursor.precedes("m² m³ m/") && is_topic()
     });
     let (_, (written, zh, en)) = row?;
     cursor

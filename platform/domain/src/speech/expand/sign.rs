@@ -120,8 +120,8 @@ fn read_in_context(cursor: &mut Cursor) -> Option<&'static str> {
         // Brackets, and the steps of a menu: 设置>账户.
         "<" | ">" if !precedes_number && !cursor.precedes("=") => ("，", ","),
         "'" | "′" if is_between_digits => ("分", "feet"),
-        "+" if start.is_just_after(Class::Time) && cursor.take_field(1..=1).is_some() => {
-            ("，次日", "the next day")
+        "+" if follows_time(&start) && cursor.take_field(1..=1).is_some() => {
+            (if start.is_after_digit() { "，次日" } else { "次日" }, "the next day")
         }
         "+" if start.follows("A B O AB rh") && mentions(start.clause(), "血 blood") => {
             ("阳性", "positive")
@@ -160,6 +160,13 @@ fn follows_quantity(cursor: &Cursor) -> bool {
 fn is_lower_bound(start: &Cursor, end: &Cursor) -> bool {
     (start.is_just_after(Class::Measure) || start.follows("年 岁 万 00"))
         && (end.rest_of_clause().is_empty() || end.precedes("经验 的"))
+}
+
+/// Timetables write 06:20+1 or 06:20(+1).
+fn follows_time(cursor: &Cursor) -> bool {
+    cursor
+        .previous()
+        .is_some_and(|time| time.class == Class::Time && ["", "(", "（"].contains(&time.gap))
 }
 
 fn is_test_result(start: &Cursor, end: &Cursor) -> bool {
@@ -262,7 +269,11 @@ fn read_slash(start: &Cursor, end: &Cursor) -> Reading {
         Some(("，或", ", or"))
     } else if start.is_just_after(Class::Amount) && is_priced_unit(*end) {
         Some(("每", "per"))
-    } else if is_list || start.before().trim_end().ends_with(is_chinese) && !end.is_at_digit() {
+    } else if is_list
+        || start.before().trim_end().ends_with(is_chinese)
+            && !end.is_at_digit()
+            && !end.rest().starts_with(char::is_lowercase)
+    {
         Some(("、", ","))
     } else {
         None
@@ -287,7 +298,7 @@ fn read_star(start: &Cursor, end: &mut Cursor) -> Reading {
         return Some(("星", "star"));
     }
     // 138****8000
-    if start.is_after_digit()
+    if (start.is_after_digit() || start.follows("卡 卡号 账户 账号 card account"))
         && end.precedes("**")
         && !mentions(start.clause(), "按 密码 press password")
     {
@@ -372,6 +383,7 @@ mod tests {
         A/B口 => A、B口
         A-C区 => A到C区
         成人80元/儿童40元 => 成人八十元、儿童四十元
+        卡**** 1234 => 卡，尾号一二三四
     ";
 
     const ENGLISH: &str = "
