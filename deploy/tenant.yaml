@@ -53,6 +53,7 @@ trunks:
     # codecs: [pcma, pcmu]                       # in order of preference
     # media_from: [198.51.100.0/24]              # additional addresses that may send RTP
     # relatch: true                              # follow RTP whose source changes, as behind NAT
+    # hang_up_on_announcement: true              # hang up once "switched off" or the like is recognised
     # srtp: required                             # off | optional | required; use it with TLS
     # reliable: supported                        # 100rel: off | supported | required
     # session_timer: off                         # default: 1800 s, and the carrier chooses the refresher

@@ -21,6 +21,23 @@ pub fn call_type(kind: &str) -> &'static str {
     }
 }
 
+/// The classes of carrier announcement, with their Chinese and English labels.
+pub const ANNOUNCEMENTS: &[(&str, &str, &str)] = &[
+    ("switched_off", "关机", "Switched off"),
+    ("nonexistent", "空号", "Number does not exist"),
+    ("out_of_credit", "停机", "Out of credit"),
+    ("busy", "通话中", "On another call"),
+    ("unreachable", "无法接通", "Unreachable"),
+    ("call_reminder", "来电提醒", "Call reminder"),
+    ("restricted", "呼叫受限", "Calls restricted"),
+    ("voicemail", "语音信箱", "Voicemail"),
+];
+
+pub fn announcement(class: &str) -> &'static str {
+    let known = ANNOUNCEMENTS.iter().find(|(name, ..)| *name == class);
+    known.map_or(t("其他", "Other"), |(_, zh, en)| t(zh, en))
+}
+
 /// What became of an inbound call.
 pub fn inbound_outcome(outcome: &str) -> &'static str {
     match outcome {

@@ -22,6 +22,8 @@ export interface AgentState {
   callSince?: number;
   /** A consultation or transfer that this agent started. */
   secondCall?: CallEvent;
+  /** Why the last one failed, if the carrier announced it. */
+  secondCallAnnouncement?: CallEvent["announcement"];
   lastCall?: CallEvent;
   supervision?: SuperviseEvent;
   isHeld?: boolean;
@@ -118,7 +120,7 @@ function reduceCall(state: AgentState, event: CallEvent, now: number): AgentStat
   const isTransferOut =
     event.callSubtype === "3" && call?.callState === "connected" && state.canControl && call.callSid !== event.callSid;
   if (call && (event.callSubtype === "5" || isTransferOut)) {
-    return { ...state, secondCall: hasEnded ? undefined : event, isConference: false };
+    return { ...state, secondCall: hasEnded ? undefined : event, secondCallAnnouncement: event.announcement, isConference: false };
   }
   const callSince = call?.callState === event.callState ? state.callSince : now - (Number(event.connectedSeconds) || 0) * 1000;
   const canControl = event.canControl !== "0" && event.callSubtype !== "4";

@@ -74,6 +74,8 @@ export interface CallEvent {
   failedCause: "failed" | "no-answer" | "canceled" | "time-out" | "";
   /** On `failed`: `agent` if the agent's own phone failed, `other` if the called party did. */
   failedSide?: "agent" | "other" | "";
+  /** On `failed`: what the carrier announced, if it was recognised. */
+  announcement?: "switched_off" | "nonexistent" | "out_of_credit" | "busy" | "unreachable" | "call_reminder" | "restricted" | "voicemail" | "";
   completedCause: "time-limit" | "";
   /** 1: inbound. 2: back-end outbound. 3: dialled on the phone. 4: click-to-dial. */
   callType: "1" | "2" | "3" | "4";

@@ -149,4 +149,6 @@ test("the toolbar says that audio is connecting, and which side of a callOut fai
     const failed = callEvent("failed", "1", "idle", { callType: "4", failedCause: "no-answer", failedSide });
     assert.deepEqual(lines(await show(["call", failed])), [`lastCall · ${outcome}`]);
   }
+  const announced = callEvent("failed", "1", "idle", { callType: "4", failedCause: "no-answer", failedSide: "other", announcement: "switched_off" });
+  assert.deepEqual(lines(await show(["call", announced])), ["lastCall · announced.switched_off"]);
 });

@@ -45,7 +45,10 @@ function receiveState(snapshot?: Snapshot): void {
   if (isAnotherCall || !controls(snapshot, "")[model.panel]) model.panel = model.digits = "";
   if (isAnotherCall && model.draft !== "status") model.draft = "";
   const wasDialling = before?.secondCall && before.secondCall.eventName !== "answered";
-  if (snapshot && wasDialling && after?.call && !after.secondCall) showError(translate(snapshot.lang, "notReached"));
+  if (snapshot && wasDialling && after?.call && !after.secondCall) {
+    const keys = ["notReached", ...(after.secondCallAnnouncement ? [`announced.${after.secondCallAnnouncement}`] : [])];
+    showError(keys.map((key) => translate(snapshot.lang, key)).join(" · "));
+  }
 }
 
 function receiveReply(op: string, reply: Reply<object>): void {

@@ -125,6 +125,7 @@ function summary(state: AgentState, t: Translate): string {
 function outcome(call: CallEvent): TextKey {
   const wasDialled = !isIncoming({ ...call, callState: "ringing" });
   if (wasDialled && call.failedSide === "agent" && call.failedCause !== "canceled") return "ownPhoneFailed";
+  if (call.announcement) return `announced.${call.announcement}`;
   return call.failedCause || "completed";
 }
 

@@ -16,7 +16,7 @@ use crate::calls::dispatch::call_admission::CallAdmission;
 use crate::calls::dispatch::halted::HaltedBatches;
 use crate::calls::engine::client::EngineClient;
 use crate::calls::engine::event_router::EventRouter;
-use crate::calls::runtime::ConversationRegistry;
+use crate::calls::runtime::{ConversationRegistry, MatcherPool};
 
 pub(crate) struct CallContext {
     pub(crate) app: App,
@@ -32,6 +32,7 @@ pub(crate) struct CallContext {
     /// Stores the SIP traces of ended conversations.
     pub(super) traces: TraceWriter,
     pub(crate) node: NodeNumber,
+    pub(super) matchers: MatcherPool,
     /// Cancelled when the drain timeout expires, which ends all remaining conversations.
     pub(crate) closing: CancellationToken,
     pub(crate) centres: Arc<ContactCentres>,

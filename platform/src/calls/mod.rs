@@ -94,6 +94,7 @@ impl Calls {
             event_router,
             admission,
             trunk_monitor: monitor,
+            matchers: runtime::MatcherPool::default(),
             halted: Arc::clone(&halted),
             call_admission,
             conversations,

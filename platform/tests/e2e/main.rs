@@ -12,6 +12,8 @@ mod audio_notice;
 mod audio_recordings;
 #[path = "calls/audio_text.rs"]
 mod audio_text;
+#[path = "calls/calls_announcements.rs"]
+mod calls_announcements;
 #[path = "calls/calls_batch.rs"]
 mod calls_batch;
 #[path = "calls/calls_campaign.rs"]

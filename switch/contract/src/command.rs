@@ -34,6 +34,9 @@ pub enum Command {
         /// Empty removes all taps.
         taps: Vec<Arc<dyn Tap>>,
     },
+    /// Copy a leg's early media to a tap. The answer removes the tap, and an answered leg ignores the
+    /// command. The last frame is delivered before the leg's end is reported.
+    TapEarlyMedia { leg: LegId, tap: Arc<dyn Tap> },
     /// Start a recording, or change the legs that it records.
     Record(Box<Recording>),
     /// Stop a recording. Does nothing if the ID is unknown.
@@ -121,6 +124,7 @@ impl Command {
             Self::StopPlay { leg, .. }
             | Self::SetAudioSources { leg, .. }
             | Self::Tap { leg, .. }
+            | Self::TapEarlyMedia { leg, .. }
             | Self::StopRecording { leg, .. }
             | Self::Acknowledge { leg }
             | Self::Ring { leg }

@@ -66,6 +66,9 @@ fn dispatch(core: &Arc<Core>, command: Command) {
             send_to_leg(core, &leg, LegCommand::SetAudioSources(sources))
         }
         Command::Tap { leg, taps } => send_to_leg(core, &leg, LegCommand::Tap(taps)),
+        Command::TapEarlyMedia { leg, tap } => {
+            send_to_leg(core, &leg, LegCommand::TapEarlyMedia(tap))
+        }
         Command::Record(recording) => record(core, *recording),
         Command::StopRecording { owner, leg: _, recording } => {
             core.media.stop_recording(owner, recording);

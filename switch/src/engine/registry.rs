@@ -41,6 +41,7 @@ pub(super) enum LegCommand {
     Play(PlayId, Vec<PlayItem>, PlayMode),
     SetAudioSources(Vec<LegId>),
     Tap(Vec<Arc<dyn yunling_switch_contract::Tap>>),
+    TapEarlyMedia(Arc<dyn yunling_switch_contract::Tap>),
     StopPlay(PlayId),
     AwaitDtmf(bool),
     Acknowledge,

@@ -36,6 +36,7 @@ pub(super) enum Command {
     /// Replace the leg's audio sources.
     SetAudioSources(LegKey, Vec<LegId>),
     Tap(LegKey, Vec<Arc<dyn Tap>>),
+    TapEarlyMedia(LegKey, Arc<dyn Tap>),
     /// Set whether DTMF is expected.
     AwaitDtmf(LegKey, bool),
     /// A DTMF digit arrived by SIP INFO.
@@ -181,6 +182,11 @@ impl MediaLeg {
     /// are on the same shard.
     pub(crate) fn set_audio_sources(&self, sources: Vec<LegId>) {
         self.send(Command::SetAudioSources(self.key, sources));
+    }
+
+    /// Taps the leg until it is answered.
+    pub(crate) fn tap_early_media(&self, tap: Arc<dyn Tap>) {
+        self.send(Command::TapEarlyMedia(self.key, tap));
     }
 
     /// Replaces the leg's taps.

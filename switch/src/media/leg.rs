@@ -119,6 +119,9 @@ impl Leg {
                 true
             }
         };
+        if self.has_early_tap() && self.is_answered() {
+            self.taps = None;
+        }
         self.update_detector();
         is_first
     }
@@ -235,6 +238,20 @@ impl Leg {
 
     pub(super) fn set_taps(&mut self, taps: Vec<Arc<dyn Tap>>) {
         self.taps = Taps::replace(self.taps.take(), taps);
+    }
+
+    pub(super) fn tap_early_media(&mut self, tap: Arc<dyn Tap>) {
+        if !self.is_answered() {
+            self.taps = Some(Taps::early(tap));
+        }
+    }
+
+    pub(super) fn has_early_tap(&self) -> bool {
+        self.taps.as_ref().is_some_and(|taps| taps.is_early())
+    }
+
+    fn is_answered(&self) -> bool {
+        self.session.as_ref().is_some_and(MediaSession::is_answered)
     }
 
     pub(super) fn set_webrtc(&mut self, webrtc: Box<WebRtc>) {

@@ -12,6 +12,9 @@ use super::mixer::packet_batch::{PacketBatch, PacketMeta, PayloadKind};
 
 /// After this many samples without a packet (100 ms), the peer has paused and silence is supplied.
 const PAUSE_SAMPLES: usize = 800;
+/// The same for early media (1 s). It is compared with recordings, so its timing matters more than
+/// its latency: a shorter gap is measured by the timestamps, and a delay adds no silence.
+const EARLY_PAUSE_SAMPLES: usize = 8_000;
 /// A packet at most this many samples behind its successor (1 s) was reordered, and is dropped.
 const MAX_REORDER_SAMPLES: i32 = 8_000;
 
@@ -25,6 +28,7 @@ pub(super) struct Taps {
 struct Framer {
     track: TapTrack,
     frame: [u8; TAP_FRAME],
+    is_early: bool,
     filled: usize,
     /// The SSRC and timestamp that continue the last packet.
     expected: Option<(u32, u32)>,
@@ -33,6 +37,16 @@ struct Framer {
 }
 
 impl Taps {
+    /// Creates the tap of an unanswered leg.
+    pub(super) fn early(tap: Arc<dyn Tap>) -> Box<Self> {
+        let inbound = Framer { is_early: true, ..Framer::new(TapTrack::Inbound) };
+        Box::new(Self { taps: vec![tap], inbound, outbound: Framer::new(TapTrack::Outbound) })
+    }
+
+    pub(super) fn is_early(&self) -> bool {
+        self.inbound.is_early
+    }
+
     /// Replaces the taps. Partial frames are retained, so a remaining tap sees no discontinuity.
     pub(super) fn replace(old: Option<Box<Self>>, taps: Vec<Arc<dyn Tap>>) -> Option<Box<Self>> {
         let (inbound, outbound) = match old {
@@ -63,13 +77,10 @@ impl Taps {
     pub(super) fn tick(&mut self, samples: usize) {
         for framer in [&mut self.inbound, &mut self.outbound] {
             framer.idle_samples = framer.idle_samples.saturating_add(samples);
-            if framer.idle_samples > PAUSE_SAMPLES {
+            let pause = framer.pause_samples();
+            if framer.idle_samples > pause {
                 // The first time, this includes the wait.
-                let missing = if framer.idle_samples - samples <= PAUSE_SAMPLES {
-                    PAUSE_SAMPLES
-                } else {
-                    samples
-                };
+                let missing = if framer.idle_samples - samples <= pause { pause } else { samples };
                 framer.expected = None;
                 framer.push_silence(missing, &self.taps);
             }
@@ -88,7 +99,18 @@ impl Taps {
 
 impl Framer {
     fn new(track: TapTrack) -> Self {
-        Self { track, frame: [0; TAP_FRAME], filled: 0, expected: None, idle_samples: 0 }
+        Self {
+            track,
+            is_early: false,
+            frame: [0; TAP_FRAME],
+            filled: 0,
+            expected: None,
+            idle_samples: 0,
+        }
+    }
+
+    fn pause_samples(&self) -> usize {
+        if self.is_early { EARLY_PAUSE_SAMPLES } else { PAUSE_SAMPLES }
     }
 
     fn push_packet(&mut self, meta: &PacketMeta, payload: &[u8], taps: &[Arc<dyn Tap>]) {
@@ -96,7 +118,8 @@ impl Framer {
         if let Some((_, expected)) = self.expected.filter(|(ssrc, _)| *ssrc == meta.ssrc) {
             let gap = meta.timestamp.wrapping_sub(expected).cast_signed();
             match usize::try_from(gap) {
-                Ok(lost_samples @ ..=PAUSE_SAMPLES) => self.push_silence(lost_samples, taps),
+                Ok(lost) if lost <= self.pause_samples() => self.push_silence(lost, taps),
+                Err(_) if self.is_early && gap >= -MAX_REORDER_SAMPLES => return,
                 // A peer whose timestamps advance slowly is still heard.
                 Err(_) if (-MAX_REORDER_SAMPLES..-(payload.len() as i32)).contains(&gap) => return,
                 _ => {}
@@ -197,6 +220,18 @@ mod tests {
         (0..50).for_each(|_| taps.tick(160));
         receive(&mut taps, 8_000, 2, 160);
         assert_eq!(probe.runs(), [(1, 160), (SILENT, 7_840), (2, 160)]);
+    }
+
+    #[test]
+    fn loss_delay_and_duplicates_do_not_shift_early_media() {
+        let probe = Arc::new(Probe::default());
+        let mut taps = Taps::early(Arc::clone(&probe) as _);
+        // (frames waited, timestamp, code): a duplicate, a delay of 300 ms, then a loss of 400 ms.
+        for (waited, timestamp, code) in [(0, 0, 1), (0, 0, 1), (15, 160, 2), (7, 3_520, 3)] {
+            (0..waited).for_each(|_| taps.tick(160));
+            receive(&mut taps, timestamp, code, 160);
+        }
+        assert_eq!(probe.runs(), [(1, 160), (2, 160), (SILENT, 3_200), (3, 160)]);
     }
 
     #[test]

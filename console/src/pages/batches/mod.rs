@@ -5,7 +5,7 @@ mod new;
 use leptos::prelude::*;
 pub use new::NewBatchPage;
 
-use super::calls::ExportProgress;
+use super::calls::{ExportProgress, announcements};
 use super::campaigns::{pause_reason, progress, state_badge};
 use crate::api::operations::{
     cancel_batch, create_cdr_export, get_batch, list_batches, pause_batch, resume_batch,
@@ -131,7 +131,9 @@ fn render(batch: Batch) -> AnyView {
         (t("应用", "Application"), application(&batch)),
         (t("请求 ID", "Request ID"), id_chip(&batch.request_id)),
     ];
-    view! { <div class="panel summary batch">{description_list(entries)}{breakdown_bar(slices(&batch.counts))}</div> }.into_any()
+    let calls = format!("/calls?requestId={}", batch.request_id);
+    let announced = announcements::counts(batch.announcements, &calls);
+    view! { <div class="panel summary batch">{description_list(entries)}{breakdown_bar(slices(&batch.counts))}</div>{announced} }.into_any()
 }
 
 #[component]

@@ -110,7 +110,12 @@ fn result(cdr: &CallDetailRecord) -> AnyView {
     // If a click-to-call's caller is not reached, the customer is never dialled.
     let party =
         if cdr.call_type == "click" && cdr.bye_type == "0" { t("主叫", "Caller: ") } else { "" };
-    badge(tone, &format!("{party}{}", super::conditions::outcome_label(outcome.as_str())))
+    let label = format!("{party}{}", super::conditions::outcome_label(outcome.as_str()));
+    let last_leg = cdr.cdrs.first().filter(|_| outcome != CdrOutcome::Answered);
+    match super::announcements::note(last_leg.and_then(|leg| leg.announcement.as_deref())) {
+        Some(note) => view! { <span class="stack">{badge(tone, &label)}{note}</span> }.into_any(),
+        None => badge(tone, &label),
+    }
 }
 
 /// The names of the columns that are not shown.

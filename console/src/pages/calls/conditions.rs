@@ -7,8 +7,8 @@ use yunling_console_pure::{is_suffix, national};
 
 use crate::api::Request;
 use crate::api::types::{
-    CallCause, CallType, CdrAgentOutcome, CdrConditions, CdrDirection, CdrOutcome, CdrQuality,
-    CdrQueueExit, InboundOutcome,
+    CallCause, CallType, CarrierAnnouncement, CdrAgentOutcome, CdrConditions, CdrDirection,
+    CdrOutcome, CdrQuality, CdrQueueExit, InboundOutcome,
 };
 use crate::components::{Field, choice, choice_of, datetime, text};
 use crate::lang::t;
@@ -64,6 +64,7 @@ pub fn current() -> CdrConditions {
     CdrConditions {
         agent: param("agent"),
         agent_outcome: param("agent").and(agent_outcome),
+        announcement: variant!(CarrierAnnouncement, query_param("announcement")),
         application: param("application"),
         bye_type: param("byeType").and_then(|number| number.parse().ok()),
         call_type: variant!(CallType, query_param("callType")),
@@ -146,6 +147,7 @@ pub fn more_fields(step: Option<(String, String)>) -> Vec<Field> {
         text("userData", label("userData")).placeholder(t("完全匹配", "Exact match")),
         choice_of("application", label("application"), Kind::Application),
         enum_field("cause", "completed no-answer time-out failed"),
+        super::announcements::filter(),
         enum_field("byeType", "0 1 2 3 4 5"),
         enum_field("quality", "poor"),
         text("requestId", label("requestId")),
@@ -190,6 +192,7 @@ fn label(name: &str) -> &'static str {
         "result" | "outcome" | "inboundOutcome" | "missed" => t("结果", "Result"),
         "callType" => t("类型", "Type"),
         "cause" => t("原因", "Cause"),
+        "announcement" => super::announcements::title(),
         "byeType" => t("挂机类型", "Hang-up reason"),
         "quality" => t("音质", "Audio quality"),
         "application" => t("应用", "Application"),
@@ -206,6 +209,7 @@ fn label(name: &str) -> &'static str {
 fn value_label<'a>(name: &str, value: &'a str) -> &'a str {
     match (name, value) {
         ("callType", _) => labels::call_type(value),
+        ("announcement", _) => labels::announcement(value),
         ("result", "0") => t("已接听", "Answered"),
         ("result", "1") => t("全部未接通", "All unanswered"),
         ("result", "missed") | ("missed", "true") => t("全部未接来电", "All missed inbound"),

@@ -1,5 +1,6 @@
 //! Call records: search, pagination and export.
 
+pub mod announcements;
 mod columns;
 mod conditions;
 mod export;

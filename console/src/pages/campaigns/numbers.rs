@@ -10,10 +10,11 @@ use crate::components::{
     text,
 };
 use crate::lang::t;
+use crate::pages::calls::announcements;
 use crate::pages::reports::XlsxButton;
 use crate::{router, time};
 
-const FILTERS: [&str; 2] = ["search", "status"];
+const FILTERS: [&str; 3] = ["search", "status", "announcement"];
 /// Further columns of the list follow the result, so that it stays on the screen.
 const LEADING_COLUMNS: usize = 3;
 
@@ -29,6 +30,7 @@ pub fn Numbers(id: CampaignId) -> impl IntoView {
     let fields = vec![
         text("search", t("号码或客户信息", "Number or customer")),
         choice("status", t("结果", "Result"), &statuses),
+        announcements::filter(),
     ];
     let empty_view = || {
         if FILTERS.iter().all(|name| router::query_param(name).is_empty()) {
@@ -97,7 +99,8 @@ fn result(entry: &CampaignNumber) -> AnyView {
     let (tone, label) = status(entry.result.as_deref().unwrap_or(&entry.state));
     let reason = entry.rule.as_deref().map(|rule| crate::labels::call_rule(rule).to_owned());
     let reason = reason.map(|reason| view! { <span class="soft">{reason}</span> });
-    view! { <span class="stack">{badge(tone, label)}{reason}</span> }.into_any()
+    let note = announcements::note(entry.announcement.map(|class| class.as_str()));
+    view! { <span class="stack">{badge(tone, label)}{note}{reason}</span> }.into_any()
 }
 
 pub(super) fn status(name: &str) -> (Tone, &'static str) {

@@ -75,8 +75,8 @@ fn RedialForm(campaign: Campaign) -> impl IntoView {
         });
     };
     let explanation = t(
-        "用所选号码新建草稿，沿用本任务的播报内容和规则（起止时间除外）。确认开始后才会呼叫。",
-        "Creates a draft with these numbers and this campaign's message and rules, without its start and end times. No call is made until you start it.",
+        "用所选号码新建草稿，沿用本任务的播报内容和规则（起止时间除外）。按运营商提示设为不再呼叫的号码会被排除。确认开始后才会呼叫。",
+        "Creates a draft with these numbers and this campaign's message and rules, without its start and end times. Numbers that an announcement rule never retries are left out. No call is made until you start it.",
     );
     view! {
         <Form mutation submit=t("创建重呼任务", "Create draft") on_submit=create>

@@ -7,6 +7,7 @@ use crate::api::operations::{download_campaign_report_xlsx, get_campaign_report}
 use crate::api::types::{Campaign, CampaignReport};
 use crate::components::{Bar, EmptyState, Load, bar_chart, description_list, load};
 use crate::lang::t;
+use crate::pages::calls::announcements;
 use crate::pages::reports::XlsxButton;
 use crate::time;
 
@@ -64,8 +65,10 @@ fn render(id: CampaignId, report: CampaignReport) -> AnyView {
         Bar { label, tooltip, total: f64::from(hour.calls), filled: f64::from(hour.answered) }
     });
     let request = move || download_campaign_report_xlsx(&id.get_value());
+    let numbers = format!("/campaigns/{}?tab=numbers", report.campaign_id);
     view! {
         <div class="panel">{description_list(entries)}</div>
+        {announcements::counts(report.announcements, &numbers)}
         <section class="part"><header class="spaced"><h2>{t("每小时通话", "Calls per hour")}</h2><XlsxButton request/></header>
         <div class="panel">{bar_chart(&caption, data.collect())}</div></section>
     }

@@ -150,7 +150,10 @@ fn render(trunk: Trunk, trunk_load: Load<Trunk>) -> AnyView {
     let failures: Vec<(String, u64)> = trunk.counts.failed_by_code.into_iter().collect();
     let columns = vec![
         column(t("SIP 状态", "SIP status"), "num", |(code, _): &(String, u64)| {
-            code.clone().into_any()
+            let is_announced = code == "announcement";
+            let label =
+                if is_announced { crate::pages::calls::announcements::title() } else { code };
+            label.to_owned().into_any()
         }),
         column(t("次数", "Count"), "num", |(_, count)| (*count).into_any()),
     ];

@@ -193,6 +193,7 @@ pub(crate) fn leg_input<'a>(
         cause: &leg.cause,
         hangup_reason: leg.hangup_reason.as_deref().unwrap_or_default(),
         sip_code: leg.sip_code,
+        announcement: leg.announcement,
         agent: leg.agent.as_deref(),
         queue: leg.queue.as_deref(),
         no_media: leg.no_media,

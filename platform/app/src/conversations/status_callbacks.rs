@@ -1,5 +1,6 @@
 //! Status callbacks for click-to-call conversations: one for each state of each leg.
 
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::conversation::{CallStatus, StatusCallback, StatusCallbackInput};
 use yunling_domain::numbers::masked;
 use yunling_domain::records::call_cause::CallCause;
@@ -43,6 +44,8 @@ pub struct LegStatus {
     pub hangup_reason: Option<&'static str>,
     /// `sipCode`, an extension to the published interface.
     pub sip_code: Option<u16>,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    pub announcement: Option<AnnouncementClass>,
     /// The position among the conversation's callbacks.
     pub seq: u32,
     /// Whether the far end placed the call.
@@ -137,6 +140,7 @@ fn delivery(app: &App, target: &StatusTarget, leg: &LegStatus, due_at: Micros) -
         cause: leg.cause,
         hangup_reason: leg.hangup_reason,
         sip_code: leg.sip_code,
+        announcement: leg.announcement,
         user_data: target.user_data.as_deref(),
         seq: leg.seq,
         zone: account.map_or(app.settings().zone.0, |account| account.zone),

@@ -153,6 +153,7 @@ fn to_recent_failure(leg: Cdr) -> RecentFailure {
         cause: &leg.cause,
         hangup_reason: leg.hangup_reason.as_deref(),
         sip_code: leg.sip_code,
+        announcement: leg.announcement,
         rule: leg.rule.as_deref(),
         was_dialled: leg.was_dialled(),
     });

@@ -6,6 +6,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::Micros;
+use crate::announcement::AnnouncementClass;
 
 /// The type of request that a result belongs to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,6 +37,8 @@ pub struct ResultCallbackInput<'a> {
     pub ended_at: Micros,
     /// 1 if not answered, otherwise 2. Ignored for answered calls.
     pub reason: Option<u8>,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    pub announcement: Option<AnnouncementClass>,
     /// Echoed from the request.
     pub userdata: Option<&'a str>,
     /// The DTMF key that the callee pressed to confirm.
@@ -65,6 +68,8 @@ pub struct ResultCallback {
     userdata: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     inputkey: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    announcement: Option<AnnouncementClass>,
 }
 
 impl ResultCallback {
@@ -91,6 +96,7 @@ impl ResultCallback {
             reason: reason.map(|reason| reason.to_string()).unwrap_or_default(),
             userdata: text(input.userdata),
             inputkey: (input.kind == ResultKind::Notice).then_some(input_key),
+            announcement: input.announcement,
         }
     }
 

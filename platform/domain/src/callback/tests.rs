@@ -15,6 +15,7 @@ fn answered() -> ResultCallbackInput<'static> {
         answered_at: Some(START.plus_ms(9_000)),
         ended_at: START.plus_ms(19_001),
         reason: None,
+        announcement: None,
         userdata: Some("ud"),
         input_key: Some('1'),
         zone: Tz::Asia__Shanghai,

@@ -73,6 +73,7 @@ fn rules() -> Rules {
         },
         zones: Zones::with_default(Tz::Asia__Shanghai)
             .with_prefix("+1212".parse().unwrap(), Tz::America__New_York),
+        announcement_retries: Vec::new(),
         retries: vec![
             retry(RetryOn::Busy, &[10, 60, 240], false),
             retry(RetryOn::NoAnswer, &[120, 24 * 60], true),
@@ -212,8 +213,7 @@ fn a_month_of_calls_obeys_every_rule() {
                 history.newest_first.insert(0, CallerIdCall { at: now, answered });
                 history.newest_first.truncate(100);
                 callee.past.push(PastCall { at: now, from: Some(from.clone()) });
-                callee.tries.record(result, true);
-                match callee.tries.next_retry(&rules.retries, result, true, ended_at) {
+                match callee.tries.record_call(&rules, result, None, ended_at) {
                     Some(retry) => {
                         callee.not_before = retry.at;
                         callee.avoid = retry.other_caller_id.then_some(from);

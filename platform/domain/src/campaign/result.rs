@@ -122,7 +122,7 @@ impl CallResult {
             (_, Some(20), _, Fault::Callee) | (_, _, Some(480 | 487), Fault::Callee) => {
                 Self::NoAnswer
             }
-            (_, _, _, Fault::Callee) => Self::Declined,
+            (_, _, Some(603 | 607), Fault::Callee) => Self::Declined,
             _ => Self::Failed,
         }
     }
@@ -289,6 +289,8 @@ mod tests {
             (callee(500, Some(20)), CallResult::NoAnswer),
             (callee(480, Some(21)), CallResult::Declined),
             (failed, CallResult::Failed),
+            // A 503 after an announcement.
+            (callee(503, None), CallResult::Failed),
             (platform_fault(Some(EndKind::Rejected)), CallResult::Failed),
             (platform_fault(Some(EndKind::Cancelled)), CallResult::Failed),
             (platform_fault(Some(EndKind::NoCapacity)), CallResult::Failed),

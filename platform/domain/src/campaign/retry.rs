@@ -2,8 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::CallResult;
+use super::{CallResult, Rules};
 use crate::Micros;
+use crate::announcement::AnnouncementClass;
 
 /// A call result that may be retried.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
@@ -33,10 +34,10 @@ impl RetryOn {
     }
 }
 
-/// The retry schedule for one call result.
+/// The retry schedule for one call result, or for one class of carrier announcement.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RetryRule {
-    pub on: RetryOn,
+pub struct RetryRule<On = RetryOn> {
+    pub on: On,
     /// The delay in minutes before each retry. The length is the number of retries.
     pub after_min: Vec<u32>,
     /// Retry with a different caller ID, if the campaign has one.
@@ -44,11 +45,26 @@ pub struct RetryRule {
     pub other_caller_id: bool,
 }
 
+impl<On> RetryRule<On> {
+    /// Returns the retry, if any, after the rule has applied to `count` calls.
+    fn retry(&self, count: u16, ended_at: Micros) -> Option<Retry> {
+        let wait_min = self.after_min.get(usize::from(count).checked_sub(1)?)?;
+        Some(Retry {
+            at: ended_at.plus_ms(i64::from(*wait_min) * 60_000),
+            other_caller_id: self.other_caller_id,
+        })
+    }
+}
+
 /// A number's calls so far, counted by retry condition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct RetryCounts {
     /// In the order of [`RetryOn::ALL`].
     pub by_kind: [u16; RetryOn::ALL.len()],
+    /// The calls that an announcement's rule applied to, in the order of [`AnnouncementClass::ALL`].
+    pub by_announcement: [u16; AnnouncementClass::ALL.len()],
+    /// The announcement of the last call that was dialled.
+    pub last_announcement: Option<AnnouncementClass>,
 }
 
 /// A scheduled retry.
@@ -60,7 +76,29 @@ pub struct Retry {
 }
 
 impl RetryCounts {
-    pub fn record(&mut self, result: CallResult, has_confirmation_key: bool) {
+    /// Counts a call and returns its retry, if any. A rule for the call's announcement replaces the
+    /// rule for its result.
+    pub fn record_call(
+        &mut self,
+        rules: &Rules,
+        result: CallResult,
+        announcement: Option<AnnouncementClass>,
+        ended_at: Micros,
+    ) -> Option<Retry> {
+        if result.was_dialled() {
+            self.last_announcement = announcement;
+        }
+        let rule = rules.announcement_retries.iter().find(|rule| Some(rule.on) == announcement);
+        if let Some(rule) = rule.filter(|_| result != CallResult::OutcomeUnknown) {
+            let count = &mut self.by_announcement[rule.on as usize];
+            *count = count.saturating_add(1);
+            return rule.retry(*count, ended_at);
+        }
+        self.record(result, rules.has_confirmation_key);
+        self.next_retry(&rules.retries, result, rules.has_confirmation_key, ended_at)
+    }
+
+    fn record(&mut self, result: CallResult, has_confirmation_key: bool) {
         if let Some(on) = result.retried_on(has_confirmation_key) {
             let count = &mut self.by_kind[on as usize];
             *count = count.saturating_add(1);
@@ -68,7 +106,7 @@ impl RetryCounts {
     }
 
     /// Returns the retry, if any, for a call that ended at `ended_at` and has been recorded.
-    pub fn next_retry(
+    fn next_retry(
         &self,
         rules: &[RetryRule],
         result: CallResult,
@@ -77,12 +115,7 @@ impl RetryCounts {
     ) -> Option<Retry> {
         let on = result.retried_on(has_confirmation_key)?;
         let rule = rules.iter().find(|rule| rule.on == on)?;
-        let count = usize::from(self.by_kind[on as usize]);
-        let wait_min = rule.after_min.get(count.checked_sub(1)?)?;
-        Some(Retry {
-            at: ended_at.plus_ms(i64::from(*wait_min) * 60_000),
-            other_caller_id: rule.other_caller_id,
-        })
+        rule.retry(self.by_kind[on as usize], ended_at)
     }
 }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{CallerIdRules, Caps, RetryRule, Schedule, TimeOfDay, Zones};
+use crate::announcement::AnnouncementClass;
 use crate::centre::Name;
 
 const MAX_WINDOWS: usize = 50;
@@ -23,6 +24,9 @@ pub struct Rules {
     /// At most one rule per call result.
     #[serde(default)]
     pub retries: Vec<RetryRule>,
+    /// At most one rule per class. A rule without delays means that the number is not called again.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub announcement_retries: Vec<RetryRule<AnnouncementClass>>,
     /// Per-callee frequency caps.
     #[serde(default)]
     pub caps: Caps,
@@ -94,6 +98,11 @@ impl Rules {
         Ok(())
     }
 
+    /// Whether a number must not be called again after this announcement.
+    pub fn gives_up_after(&self, class: AnnouncementClass) -> bool {
+        self.announcement_retries.iter().any(|rule| rule.on == class && rule.after_min.is_empty())
+    }
+
     fn check_retries(&self) -> Result<(), RuleProblem> {
         let mut seen = BTreeSet::new();
         for (index, rule) in self.retries.iter().enumerate() {
@@ -101,18 +110,20 @@ impl Rules {
                 let message = format!("{} already has a rule", rule.on.name());
                 return Err(problem(format!("retries[{index}].on"), message));
             }
-            let field = format!("retries[{index}].afterMin");
-            if !(1..=MAX_RETRIES).contains(&rule.after_min.len()) {
-                return Err(problem(field, format!("expected 1 to {MAX_RETRIES} retry intervals")));
-            }
-            if rule.after_min.iter().any(|delay| !(1..=MAX_DELAY_MINUTES).contains(delay)) {
-                let message =
-                    format!("expected retry intervals of 1 to {MAX_DELAY_MINUTES} minutes");
-                return Err(problem(field, message));
-            }
+            check_delays(format!("retries[{index}].afterMin"), &rule.after_min)?;
             if rule.on == super::RetryOn::Unconfirmed && !self.has_confirmation_key {
                 let message = "unconfirmed requires a finishkey";
                 return Err(problem(format!("retries[{index}].on"), message));
+            }
+        }
+        let mut seen = BTreeSet::new();
+        for (index, rule) in self.announcement_retries.iter().enumerate() {
+            if !seen.insert(rule.on) {
+                let message = format!("{} already has a rule", rule.on.as_str());
+                return Err(problem(format!("announcementRetries[{index}].on"), message));
+            }
+            if !rule.after_min.is_empty() {
+                check_delays(format!("announcementRetries[{index}].afterMin"), &rule.after_min)?;
             }
         }
         Ok(())
@@ -148,6 +159,17 @@ impl Rules {
     }
 }
 
+fn check_delays(field: String, after_min: &[u32]) -> Result<(), RuleProblem> {
+    if !(1..=MAX_RETRIES).contains(&after_min.len()) {
+        return Err(problem(field, format!("expected 1 to {MAX_RETRIES} retry intervals")));
+    }
+    if after_min.iter().any(|delay| !(1..=MAX_DELAY_MINUTES).contains(delay)) {
+        let message = format!("expected retry intervals of 1 to {MAX_DELAY_MINUTES} minutes");
+        return Err(problem(field, message));
+    }
+    Ok(())
+}
+
 #[cfg(test)]
 pub(super) mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
@@ -169,6 +191,7 @@ pub(super) mod tests {
             },
             zones: Zones::with_default(Tz::Asia__Shanghai),
             retries: Vec::new(),
+            announcement_retries: Vec::new(),
             caps: Caps::default(),
             caller_ids: CallerIdRules {
                 numbers: Vec::new(),

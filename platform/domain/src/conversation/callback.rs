@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use super::CallStatus;
 use crate::Micros;
+use crate::announcement::AnnouncementClass;
 use crate::records::call_cause::CallCause;
 use crate::records::cdr::{CdrInput, CdrLegObject, CdrObject, string_or_empty};
 
@@ -31,6 +32,8 @@ pub struct StatusCallbackInput<'a> {
     pub hangup_reason: Option<&'a str>,
     /// `sipCode`, an extension to the published interface: the final status, if any.
     pub sip_code: Option<u16>,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    pub announcement: Option<AnnouncementClass>,
     /// Echoed from the request.
     pub user_data: Option<&'a str>,
     /// `seq`, an extension to the published interface. It increases within the conversation.
@@ -60,6 +63,8 @@ pub struct StatusCallback {
     seq: String,
     hangup_reason: String,
     sip_code: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    announcement: Option<AnnouncementClass>,
 }
 
 impl StatusCallback {
@@ -80,6 +85,7 @@ impl StatusCallback {
             seq: input.seq.to_string(),
             hangup_reason: input.hangup_reason.unwrap_or_default().to_owned(),
             sip_code: string_or_empty(input.sip_code),
+            announcement: input.announcement,
         }
     }
 

@@ -26,6 +26,7 @@ fn sample() -> CdrInput<'static> {
         agent: None,
         queue: None,
         no_media: false,
+        announcement: None,
         mos: None,
         disposition: None,
     };
@@ -152,6 +153,7 @@ fn unanswered_call_has_empty_timestamps() {
 #[test]
 fn status_has_the_published_fields_in_order() {
     let input = StatusCallbackInput {
+        announcement: None,
         conversation: "CV50001201908141226560665400000001",
         call: "CA10002201908141226569209000000183",
         is_inbound: false,

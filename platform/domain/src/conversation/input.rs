@@ -1,5 +1,6 @@
 use super::{AddCallPlan, Party};
 use crate::Termination;
+use crate::announcement::AnnouncementClass;
 
 /// An input to the conversation state machine.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,6 +47,12 @@ pub enum LegInput {
     EarlyAudio,
     /// Early media has stopped arriving.
     EarlyAudioStopped,
+    /// A carrier's announcement was recognised in the early media.
+    Announcement {
+        class: AnnouncementClass,
+        /// Whether to end the leg without waiting for the carrier.
+        hangs_up: bool,
+    },
     /// The party answered, and media was negotiated.
     Answered,
     /// A play ended.

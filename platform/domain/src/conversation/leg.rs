@@ -3,6 +3,7 @@
 
 use super::effects::Effects;
 use super::{CallStatus, LegInput, LegOutcome, Output, Party, PlayEnd, PromptKind, Timer};
+use crate::announcement::AnnouncementClass;
 use crate::conversation::HangUpReason;
 use crate::event::EventBody;
 use crate::records::call_cause::{LegDetails, classify, may_fail_over};
@@ -34,6 +35,8 @@ pub(super) struct Leg {
     late_response: LateResponse,
     /// Whether the current trunk has replied.
     has_reply: bool,
+    /// Counts only if the leg ends unanswered.
+    announcement: Option<AnnouncementClass>,
     audio_sources: Vec<Party>,
     plays: u32,
     playing: Option<(u32, PromptKind)>,
@@ -107,6 +110,7 @@ impl Leg {
             hung_up: None,
             late_response: LateResponse::Absent,
             has_reply: false,
+            announcement: None,
             audio_sources: Vec::new(),
             plays: 0,
             playing: None,
@@ -178,6 +182,13 @@ impl Leg {
             }
             (Stage::Dialling, LegInput::EarlyAudio) => Some(LegEvent::EarlyAudio),
             (Stage::Dialling, LegInput::EarlyAudioStopped) => Some(LegEvent::EarlyAudioStopped),
+            (Stage::Dialling | Stage::Cancelling, LegInput::Announcement { class, hangs_up }) => {
+                self.announcement.get_or_insert(class);
+                if hangs_up {
+                    self.hang_up(HangUpReason::Announcement, effects);
+                }
+                None
+            }
             (Stage::Dialling, LegInput::Answered) => {
                 self.disarm_timers(effects);
                 self.answered_at = Some(effects.now);
@@ -263,6 +274,8 @@ impl Leg {
     }
 
     fn on_ended(&mut self, termination: Termination, effects: &mut Effects) -> Option<LegEvent> {
+        let announcement = self.announcement.take().filter(|_| !self.was_answered());
+        let termination = Termination { announcement, ..termination };
         self.disarm_timers(effects);
         self.playing = None;
         if termination.kind == EndKind::CancelledAfterAnswer {

@@ -189,6 +189,8 @@ pub enum HangUpReason {
     PlatformFault,
     /// Another agent took the call.
     AnsweredElsewhere,
+    /// The carrier announced that the callee cannot be reached.
+    Announcement,
 }
 
 impl HangUpReason {

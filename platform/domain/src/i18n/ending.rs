@@ -1,4 +1,6 @@
 use super::{LocalisedText, describe_rule};
+use crate::Lang;
+use crate::announcement::AnnouncementClass;
 use crate::conversation::HangUpReason;
 use crate::records::termination::{EndKind, Termination};
 
@@ -25,7 +27,18 @@ pub fn describe_termination(termination: &Termination) -> LocalisedText {
             .push_str(&format!("，“{}”", LocalisedText::from_message(&termination.text).zh));
         description.en.push_str(&format!(", “{}”", termination.text));
     }
+    if let Some(announced) = termination.announcement.map(describe_announcement) {
+        description.zh.push_str(&format!("。{}", announced.zh));
+        description.en.push_str(&format!(". {}", announced.en));
+    }
     description
+}
+
+fn describe_announcement(class: AnnouncementClass) -> LocalisedText {
+    LocalisedText::new(
+        format!("运营商提示：{}", class.label(Lang::Zh)),
+        format!("Carrier announcement: {}", class.label(Lang::En)),
+    )
 }
 
 fn describe_kind(kind: EndKind) -> LocalisedText {
@@ -81,6 +94,8 @@ pub struct FailedCall<'a> {
     pub hangup_reason: Option<&'a str>,
     /// The final SIP status.
     pub sip_code: Option<u16>,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    pub announcement: Option<AnnouncementClass>,
     /// The outbound policy rule that decided the call.
     pub rule: Option<&'a str>,
     pub was_dialled: bool,
@@ -92,6 +107,9 @@ pub fn describe_failure(call: &FailedCall<'_>) -> LocalisedText {
         return call
             .rule
             .map_or_else(|| LocalisedText::new("未拨号", "Not dialled"), describe_rule);
+    }
+    if let Some(class) = call.announcement {
+        return describe_announcement(class);
     }
     match (call.cause, call.sip_code.and_then(describe_sip_code)) {
         ("time-out", _) => LocalisedText::new("振铃超时，无人接听", "Ring timeout"),

@@ -273,6 +273,7 @@ const fn describe_hang_up(reason: HangUpReason) -> (&'static str, &'static str) 
         HangUpReason::Requested => ("按请求挂机", "requested"),
         HangUpReason::OtherPartyLeft => ("另一方已挂机", "the other party left"),
         HangUpReason::AnsweredElsewhere => ("其他坐席已接听", "another agent answered"),
+        HangUpReason::Announcement => ("已识别运营商提示音", "carrier announcement recognised"),
         HangUpReason::MediaLost => ("无媒体流", "media timeout"),
         HangUpReason::PlatformFault => ("平台原因", "platform error"),
     }

@@ -9,6 +9,7 @@ use chrono_tz::Tz;
 use serde::Serialize;
 
 use crate::Micros;
+use crate::announcement::AnnouncementClass;
 use crate::callback::duration_s;
 use crate::conversation::Ending;
 use crate::records::call_outcome::CallOutcome;
@@ -91,6 +92,8 @@ pub struct CdrLegInput<'a> {
     pub mos: Option<Mos>,
     /// `disposition`.
     pub disposition: Option<&'a str>,
+    /// `announcement`.
+    pub announcement: Option<AnnouncementClass>,
 }
 
 /// A call detail record.
@@ -191,6 +194,9 @@ pub struct CdrLegObject {
     /// The disposition that this leg's agent chose; left out if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disposition: Option<String>,
+    /// The class of the carrier's announcement; left out if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub announcement: Option<String>,
 }
 
 impl CdrObject {
@@ -249,6 +255,7 @@ impl CdrLegObject {
             no_media: leg.no_media.then(|| "1".to_owned()),
             mos: leg.mos.map(|mos| mos.to_string()),
             disposition: leg.disposition.map(str::to_owned),
+            announcement: leg.announcement.map(|class| class.as_str().to_owned()),
         }
     }
 }
@@ -285,6 +292,7 @@ mod tests {
             no_media: false,
             mos: None,
             disposition: None,
+            announcement: None,
         }
     }
 

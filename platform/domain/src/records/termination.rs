@@ -6,6 +6,8 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
+use crate::announcement::AnnouncementClass;
+
 /// How and by whom a leg was ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Termination {
@@ -19,6 +21,9 @@ pub struct Termination {
     /// The peer's reason text, at most 128 characters.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub text: String,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub announcement: Option<AnnouncementClass>,
 }
 
 /// The event that ended a leg.
@@ -72,7 +77,7 @@ impl EndKind {
 impl Termination {
     /// Creates a termination without a SIP status or Q.850 cause.
     pub fn new(kind: EndKind) -> Self {
-        Self { kind, sip_code: None, q850: None, text: String::new() }
+        Self { kind, sip_code: None, q850: None, text: String::new(), announcement: None }
     }
 
     /// Creates a termination for a SIP rejection.

@@ -13,6 +13,7 @@ use yunling_domain::RequestId;
 use yunling_domain::batch::BatchOutcome;
 
 use super::Problem;
+use super::conventions::announcement::AnnouncementCount;
 use super::conventions::csv_body::CsvBody;
 use super::conventions::list_preview::ListPreview;
 use super::conventions::principal::ScopedPrincipal;
@@ -47,6 +48,8 @@ struct Batch {
     estimated_end_at: Option<String>,
     /// When the batch resumes automatically, if it is waiting for the allowed calling hours.
     closed_until: Option<String>,
+    /// Numbers by the carrier's announcement on their last call. Absent from lists.
+    announcements: Option<Vec<AnnouncementCount>>,
 }
 
 /// A batch's numbers by outcome.
@@ -73,7 +76,7 @@ struct BatchCounts {
 
 impl From<BatchView> for Batch {
     fn from(view: BatchView) -> Self {
-        let BatchView { progress, pace, closed_until } = view;
+        let BatchView { progress, pace, closed_until, announcements } = view;
         let batch = &progress.batch;
         Self {
             request_id: batch.request_id.to_string(),
@@ -97,6 +100,7 @@ impl From<BatchView> for Batch {
             rate_per_s: (pace.per_s * 100.0).round() / 100.0,
             estimated_end_at: pace.done_at.map(format_time),
             closed_until: closed_until.map(format_time),
+            announcements: announcements.as_ref().map(AnnouncementCount::list),
         }
     }
 }

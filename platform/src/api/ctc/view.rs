@@ -73,6 +73,9 @@ pub(super) struct LegRecord {
     cause: String,
     /// The final SIP status.
     sip_code: String,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    #[oai(skip_serializing_if_is_none)]
+    announcement: Option<String>,
 }
 
 /// A timeline event.
@@ -186,6 +189,7 @@ impl LegRecord {
             duration: duration.map(|seconds| seconds.to_string()).unwrap_or_default(),
             cause: leg.cause.unwrap_or_default(),
             sip_code: leg.sip_code.map(|code| code.to_string()).unwrap_or_default(),
+            announcement: leg.announcement.map(|class| class.as_str().to_owned()),
         }
     }
 }

@@ -354,6 +354,7 @@ mod tests {
             answered_at: None,
             ended_at: Micros(0),
             reason: Some(2),
+            announcement: Some(yunling_domain::announcement::AnnouncementClass::SwitchedOff),
             userdata: None,
             input_key: None,
             zone: Shanghai,
@@ -364,9 +365,9 @@ mod tests {
         let content = &parse_json(WEBHOOKS)["noticeResult"]["post"]["requestBody"]["content"]["application/json"];
         assert_eq!(names(&content["schema"]["properties"]), names(&result_callback(&input)));
         for example in content["examples"].as_object().unwrap().values() {
-            let misspelt_field = names(&json!({ "answerime": "" }));
+            let optional_fields = names(&json!({ "answerime": "", "announcement": "" }));
             let example_fields: BTreeSet<_> =
-                names(&example["value"]).union(&misspelt_field).cloned().collect();
+                names(&example["value"]).union(&optional_fields).cloned().collect();
             assert_eq!(example_fields, names(&result_callback(&input)));
         }
         let captcha = ResultCallbackInput { kind: ResultKind::Captcha, ..input };

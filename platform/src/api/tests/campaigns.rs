@@ -97,7 +97,7 @@ async fn campaign_is_created_loaded_dry_run_and_started() {
     assert_eq!(numbers["numbers"][0]["number"], "13800100001", "{numbers}");
     assert_eq!(numbers["nextAfter"], Value::Null);
     let numbers = world.get(&path("/numbers.csv")).await.text;
-    assert!(numbers.ends_with("\r\n13800100001,,waiting,,,0,\r\n"), "{numbers}");
+    assert!(numbers.ends_with("\r\n13800100001,,waiting,,,0,,\r\n"), "{numbers}");
     let report = world.get(&path("/report")).await.body;
     assert_eq!((&report["calls"]["all"], &report["answerRate"]), (&json!(0), &json!(0.0)));
     let report = world.get(&path("/report.csv")).await.text;

@@ -59,6 +59,9 @@ pub(super) struct CallRecord {
     /// The final SIP status.
     #[oai(rename = "sipCode")]
     sip_code: String,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    #[oai(skip_serializing_if_is_none)]
+    announcement: Option<String>,
 }
 
 impl NoticeRecord {
@@ -108,6 +111,7 @@ impl CallRecord {
             inputkey: String::new(),
             call_cause: String::new(),
             sip_code: String::new(),
+            announcement: None,
         }
     }
 
@@ -132,6 +136,7 @@ impl CallRecord {
             inputkey: record.input_key.unwrap_or_default(),
             call_cause: record.cause,
             sip_code: record.sip_code.map(|code| code.to_string()).unwrap_or_default(),
+            announcement: record.announcement.map(|class| class.as_str().to_owned()),
         }
     }
 }

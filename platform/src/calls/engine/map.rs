@@ -60,6 +60,7 @@ pub(crate) fn termination(ended: &engine::Termination) -> Termination {
         sip_code: ended.sip_code,
         q850: ended.q850,
         text: ended.text.clone(),
+        announcement: None,
     }
 }
 
@@ -99,7 +100,7 @@ pub(crate) fn trunk_observation(kind: &engine::TrunkEventKind) -> TrunkObservati
 
 pub(crate) fn hang_up_reason(reason: HangUpReason) -> engine::HangUpReason {
     match reason {
-        HangUpReason::Normal => engine::HangUpReason::Normal,
+        HangUpReason::Normal | HangUpReason::Announcement => engine::HangUpReason::Normal,
         HangUpReason::RingTimeout => engine::HangUpReason::RingTimeout,
         HangUpReason::NoReply => engine::HangUpReason::NoReply,
         HangUpReason::MaxDuration => engine::HangUpReason::MaxDuration,

@@ -305,6 +305,11 @@ fn to_leg_status(leg: &LegRecord, status: CallStatus, at: Micros, seq: u32) -> L
         cause: is_completed.then_some(leg.cause),
         hangup_reason: is_completed.then_some(leg.hangup_reason),
         sip_code: leg.termination.as_ref().filter(|_| is_completed).and_then(|end| end.sip_code),
+        announcement: leg
+            .termination
+            .as_ref()
+            .filter(|_| is_completed)
+            .and_then(|end| end.announcement),
         seq,
     }
 }

@@ -13,6 +13,7 @@ use yunling_domain::{Fault, Number};
 use yunling_store::attempts::NewAttempt;
 use yunling_switch_contract::{LegId, MediaStats};
 
+use super::early_media::EarlyMedia;
 use super::leg_writer::LegWriter;
 use super::music::Music;
 use crate::calls::centre::loops::Forward;
@@ -37,6 +38,7 @@ pub(super) struct Leg {
     pub(super) refusal_fault: Option<Fault>,
     pub(super) stats: MediaStats,
     pub(super) is_answered: bool,
+    pub(super) early_media: EarlyMedia,
     /// Set at the answer, and cleared by the first play.
     pub(super) answered_at: Option<Instant>,
     /// When a play last finished.
@@ -101,6 +103,7 @@ impl Leg {
             refusal_fault: None,
             stats: MediaStats::default(),
             is_answered: false,
+            early_media: EarlyMedia::Absent,
             answered_at: None,
             played_at: None,
             announcements: 0,

@@ -5,6 +5,7 @@ mod call_logic;
 mod centre;
 pub(super) mod clock;
 mod dial;
+mod early_media;
 pub(super) mod event_log;
 mod finish;
 mod interrupted;
@@ -23,6 +24,7 @@ mod task;
 mod timers;
 
 pub(super) use centre::{CentreCall, Invite};
+pub(super) use early_media::MatcherPool;
 pub(super) use finish::UndialledReason;
 pub(super) use interrupted::{OrphanEnded, finish_interrupted};
 pub(super) use registry::ConversationRegistry;

@@ -14,9 +14,10 @@ use yunling_app::ports::{
 };
 use yunling_app::requests::click_to_call_spec::AddCallSpec;
 use yunling_app::requests::policy_check::PartySpec;
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::centre::operation::Refused;
-use yunling_domain::conversation::AddRefusal;
 use yunling_domain::conversation::centre::Message;
+use yunling_domain::conversation::{AddRefusal, Party};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::centre::dispositions::Dispositions;
@@ -95,6 +96,8 @@ pub(crate) struct Registration {
 pub(super) enum TaskMessage {
     AddParty(Box<AddParty>),
     Stream(StreamMessage),
+    /// An announcement is certain, on a trunk that hangs up at once.
+    Announcement(Party, AnnouncementClass),
     Centre(Message, Option<Box<super::Invite>>, Option<oneshot::Sender<Result<(), Refused>>>),
 }
 
@@ -107,6 +110,11 @@ impl LiveConversation {
     /// Waits for queue space, because a stream's end must not be lost.
     pub(super) async fn send_stream_message(&self, task_message: StreamMessage) {
         let _ = self.commands.send(Box::new(TaskMessage::Stream(task_message))).await;
+    }
+
+    pub(super) fn report_announcement(&self, party: Party, class: AnnouncementClass) {
+        // If the queue is full, the leg rings on and gets its class when it ends.
+        self.try_command(TaskMessage::Announcement(party, class));
     }
 
     pub(super) fn notify(&self, message: Message) {

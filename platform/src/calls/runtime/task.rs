@@ -224,7 +224,7 @@ impl<'a> Task<'a> {
             biased;
             () = self.live.cancel.cancelled(), if !self.is_stopping => self.stop(Input::Cancel),
             () = self.context.closing.cancelled(), if !self.is_stopping => self.stop(Input::Shutdown),
-            event = self.route.next() => self.on_engine_event(event),
+            event = self.route.next() => self.on_engine_event(event).await,
             alarm = self.timers.next() => match alarm {
                 Alarm::StateMachine(timer) => self.feed(self.clock.now(), Input::Timer(timer)),
                 Alarm::Channel(party) => self.dial_trunk(self.clock.now(), party).await?,
@@ -236,6 +236,7 @@ impl<'a> Task<'a> {
             Some(message) = self.commands.recv() => match *message {
                 TaskMessage::AddParty(command) => self.propose_party(command),
                 TaskMessage::Stream(message) => Box::pin(self.on_stream_message(message)).await,
+                TaskMessage::Announcement(party, class) => self.on_announcement(party, class),
                 TaskMessage::Centre(message, invite, reply) => self.on_centre_message(message, invite, reply),
             },
         }
@@ -263,15 +264,19 @@ impl<'a> Task<'a> {
     }
 
     /// Stores the parts of an engine event that recovery needs, and feeds it to the state machine.
-    fn on_engine_event(&mut self, event: Event) {
+    async fn on_engine_event(&mut self, event: Event) {
         let at = self.clock.at(event.at);
         if matches!(event.kind, EventKind::Recorded { .. }) {
             return self.on_recorded(at, event.kind);
         }
-        let mut legs = self.legs.iter_mut().zip((0..=u16::MAX).map(Party));
-        let Some((leg, party)) = legs.find(|(leg, _)| leg.id == event.leg) else { return };
-        if let Some(trunk) = leg.trunk() {
-            self.context.trunk_monitor.on_call_event(&trunk.name, at, &event.kind, leg.is_answered);
+        let mut legs = self.legs.iter().zip((0..=u16::MAX).map(Party));
+        let Some((_, party)) = legs.find(|(leg, _)| leg.id == event.leg) else { return };
+        let is_announced = self.follow_early_media(at, party, &event.kind).await;
+        let (leg, monitor) = (&mut self.legs[usize::from(party.0)], &self.context.trunk_monitor);
+        match leg.trunk() {
+            Some(trunk) if is_announced => monitor.record_announcement(&trunk.name),
+            Some(trunk) => monitor.on_call_event(&trunk.name, at, &event.kind, leg.is_answered),
+            None => {}
         }
         match &event.kind {
             EventKind::Ringing { .. } => leg.writer.mark_ringing(at),
@@ -410,6 +415,7 @@ impl<'a> Task<'a> {
             cause: outcome.as_ref().map(|outcome| outcome.cause),
             hangup_reason: outcome.as_ref().map(LegOutcome::hangup_reason),
             sip_code: outcome.as_ref().and_then(|outcome| outcome.termination.sip_code),
+            announcement: outcome.as_ref().and_then(|outcome| outcome.termination.announcement),
             seq: 0,
         };
         if status == CallStatus::Initiated {

@@ -138,6 +138,7 @@ impl Exchange {
                 | Command::TransferResult { .. }
                 | Command::Identify { .. }
                 | Command::Tap { .. }
+                | Command::TapEarlyMedia { .. }
                 | Command::AwaitDtmf { .. } => Vec::new(),
             }
         });

@@ -43,6 +43,7 @@ fn always_answer(command: &engine::Command) -> Vec<engine::EventKind> {
         | engine::Command::TransferResult { .. }
         | engine::Command::Identify { .. }
         | engine::Command::Tap { .. }
+        | engine::Command::TapEarlyMedia { .. }
         | engine::Command::AwaitDtmf { .. }
         | engine::Command::EndOrphan { .. } => Vec::new(),
     }
@@ -230,6 +231,7 @@ fn maps_engine_termination_to_domain_termination() {
         sip_code: Some(486),
         q850: Some(17),
         text: "Busy Here".to_owned(),
+        announcement: None,
     };
     assert_eq!(crate::calls::engine::map::termination(&ended), expected);
 }

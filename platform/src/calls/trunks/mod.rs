@@ -108,6 +108,16 @@ impl TrunkMonitor {
             Some(code) => code.to_string(),
             None => termination.kind.name().to_owned(),
         };
+        self.count_failure(trunk, label);
+    }
+
+    /// Counts a call that ended after a carrier announcement. Its final status and any Retry-After
+    /// describe the callee, so they say nothing about the trunk's health.
+    pub(super) fn record_announcement(&self, trunk: &str) {
+        self.count_failure(trunk, "announcement".to_owned());
+    }
+
+    fn count_failure(&self, trunk: &str, label: String) {
         self.app.trunks().record_failed(trunk, &label);
         metrics::counter!("yunling_trunk_failed_total", "trunk" => trunk.to_owned(), "code" => label)
             .increment(1);

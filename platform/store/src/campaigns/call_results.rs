@@ -2,7 +2,10 @@
 //! transaction that ends a call writes only that call's row, so calls never contend. The campaign
 //! feed job updates the number later.
 
+use std::collections::BTreeMap;
+
 use sea_orm::{ConnectionTrait, DbBackend, FromQueryResult};
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::campaign::{CallResult, NumberResult, RetryCounts};
 use yunling_domain::{CallId, Micros, RequestId};
 
@@ -84,6 +87,8 @@ pub struct UnappliedResult {
     pub tries: RetryCounts,
     /// The deciding rule, from the call's CDR.
     pub rule: Option<String>,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    pub announcement: Option<AnnouncementClass>,
 }
 
 #[derive(FromQueryResult)]
@@ -99,6 +104,9 @@ struct EndedCallRow {
     no_answer: i16,
     failed: i16,
     unconfirmed: i16,
+    announcement: Option<String>,
+    last_announcement: Option<String>,
+    announcement_counts: Option<String>,
 }
 
 /// Takes up to `limit` ended calls, each exactly once. Calls whose number was requeued undialled
@@ -116,6 +124,8 @@ pub async fn take_ended(
     let sql = format!(
         "SELECT k.call_id, k.n, k.result, k.ended_at, k.talk_s, k.from_number, \
          (SELECT c.rule FROM \"call\" AS c WHERE c.call_id = k.call_id) AS rule, \
+         (SELECT c.announcement FROM \"call\" AS c WHERE c.call_id = k.call_id) AS announcement, \
+         n.announcement AS last_announcement, n.announcement_counts, \
          n.busy, n.no_answer, n.failed, n.unconfirmed \
          FROM campaign_call k \
          JOIN campaign_number n ON n.request_id = k.request_id AND n.n = k.n \
@@ -152,10 +162,38 @@ fn to_call_result(row: EndedCallRow) -> Result<UnappliedResult, StoreError> {
         talk_s: row.talk_s.unsigned_abs(),
         from_number: row.from_number,
         rule: row.rule,
-        tries: RetryCounts {
-            by_kind: [row.busy, row.no_answer, row.failed, row.unconfirmed].map(i16::unsigned_abs),
-        },
+        announcement: row.announcement.as_deref().and_then(AnnouncementClass::parse),
+        tries: decode_tries(
+            [row.busy, row.no_answer, row.failed, row.unconfirmed],
+            row.announcement_counts.as_deref(),
+            row.last_announcement.as_deref(),
+        ),
     })
+}
+
+/// Builds a number's counts from its columns.
+pub(super) fn decode_tries(
+    by_kind: [i16; 4],
+    announcement_counts: Option<&str>,
+    last_announcement: Option<&str>,
+) -> RetryCounts {
+    let counts: BTreeMap<&str, u16> =
+        announcement_counts.and_then(|json| serde_json::from_str(json).ok()).unwrap_or_default();
+    RetryCounts {
+        by_kind: by_kind.map(i16::unsigned_abs),
+        by_announcement: AnnouncementClass::ALL
+            .map(|class| counts.get(class.as_str()).copied().unwrap_or(0)),
+        last_announcement: last_announcement.and_then(AnnouncementClass::parse),
+    }
+}
+
+fn encode_announcement_counts(tries: RetryCounts) -> Option<String> {
+    let counts = AnnouncementClass::ALL
+        .map(AnnouncementClass::as_str)
+        .into_iter()
+        .zip(tries.by_announcement);
+    let counts: BTreeMap<_, _> = counts.filter(|(_, count)| *count > 0).collect();
+    (!counts.is_empty()).then(|| serde_json::json!(counts).to_string())
 }
 
 /// The change to a number after its call.
@@ -193,6 +231,8 @@ impl NumberUpdate {
     ) -> Result<(), StoreError> {
         let counts = tries.by_kind.map(|count| i16::try_from(count).unwrap_or(i16::MAX));
         let mut values: Vec<sea_orm::Value> = counts.into_iter().map(Into::into).collect();
+        values.push(tries.last_announcement.map(|class| class.as_str().to_owned()).into());
+        values.push(encode_announcement_counts(tries).into());
         values.push(i16::from(dialled).into());
         let set = match self {
             Self::Undialled(due_at) => {
@@ -217,6 +257,7 @@ impl NumberUpdate {
         };
         let sql = format!(
             "UPDATE campaign_number SET busy = ?, no_answer = ?, failed = ?, unconfirmed = ?, \
+             announcement = ?, announcement_counts = ?, \
              calls = calls + ?, {set} WHERE request_id = ? AND n = ? AND state = 1"
         );
         values.extend([id.as_str().into(), i32::try_from(n).unwrap_or(i32::MAX).into()]);

@@ -55,10 +55,11 @@ impl From<campaign_number::Model> for DueNumber {
             area: row.area,
             due_at: Micros(row.due_at),
             rule: row.rule,
-            tries: RetryCounts {
-                by_kind: [row.busy, row.no_answer, row.failed, row.unconfirmed]
-                    .map(i16::unsigned_abs),
-            },
+            tries: super::call_results::decode_tries(
+                [row.busy, row.no_answer, row.failed, row.unconfirmed],
+                row.announcement_counts.as_deref(),
+                row.announcement.as_deref(),
+            ),
             avoid_caller_id: row.avoid,
             last_result: row.result.and_then(NumberResult::from_stored),
         }

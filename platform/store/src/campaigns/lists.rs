@@ -199,6 +199,8 @@ pub(super) fn entry_row(id: &RequestId, entry: &NewEntry) -> campaign_number::Ac
         unconfirmed: Set(0),
         calls: Set(0),
         avoid: Set(None),
+        announcement: Set(None),
+        announcement_counts: Set(None),
     }
 }
 

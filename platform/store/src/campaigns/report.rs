@@ -7,6 +7,7 @@ use sea_orm::{
     QuerySelect,
 };
 use serde_json::Value;
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::campaign::{CallResult, Cells, NumberResult};
 use yunling_domain::{AccountId, CallId, Micros, RequestId};
 
@@ -124,6 +125,8 @@ pub struct NumberRow {
     pub calls: u32,
     /// The final result; `None` until the number is done.
     pub result: Option<NumberResult>,
+    /// The carrier's announcement on the last call.
+    pub announcement: Option<AnnouncementClass>,
     /// Whether the number is queued for the dispatcher or in a call.
     pub is_dispatched: bool,
     /// The rule that deferred the number, or closed it without a call.
@@ -148,6 +151,7 @@ impl From<campaign_number::Model> for NumberRow {
             result: result.filter(|_| row.state == number_state::DONE),
             is_dispatched: row.state == number_state::DISPATCHED,
             rule: row.rule,
+            announcement: row.announcement.as_deref().and_then(AnnouncementClass::parse),
             due_at: is_waiting.then_some(Micros(row.due_at)),
         }
     }
@@ -166,6 +170,7 @@ pub struct NumberFilter {
     /// Matches entries whose number, user data or stored columns contain this text.
     pub search: Option<String>,
     pub status: Option<NumberStatus>,
+    pub announcement: Option<AnnouncementClass>,
 }
 
 /// Lists a campaign's numbers in list order, starting after position `after`.
@@ -191,6 +196,9 @@ pub async fn numbers(
         let contains = |column| compare::contains(connection.get_database_backend(), column, text);
         let matches = [Column::ToShown, Column::Userdata, Column::Cells].map(contains);
         find = find.filter(matches.into_iter().fold(Condition::any(), Condition::add));
+    }
+    if let Some(class) = filter.announcement {
+        find = find.filter(Column::Announcement.eq(class.as_str()));
     }
     let find = match filter.status {
         None => find,

@@ -3,6 +3,7 @@ use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use serde_json::Value;
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::campaign::PastCall;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::records::call_quality::Mos;
@@ -69,6 +70,8 @@ pub struct Cdr {
     pub no_media: bool,
     /// The estimated audio quality.
     pub mos: Option<Mos>,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    pub announcement: Option<AnnouncementClass>,
 }
 
 impl Cdr {
@@ -117,6 +120,7 @@ pub struct CallFilter {
     pub request_id: Option<RequestId>,
     pub result: Option<u8>,
     pub kind: Option<RequestKind>,
+    pub announcement: Option<AnnouncementClass>,
     pub agent: Option<String>,
     pub queue: Option<String>,
     /// Whether to return only the customer's leg of a contact-centre call.
@@ -159,6 +163,7 @@ impl TryFrom<Model> for Cdr {
             role: row.role,
             no_media: row.no_media.unwrap_or(false),
             mos: row.mos.map(|mos| narrow(mos.into(), "mos").map(Mos)).transpose()?,
+            announcement: row.announcement.as_deref().and_then(AnnouncementClass::parse),
         })
     }
 }
@@ -220,6 +225,7 @@ fn row(account: &AccountId, record: &Cdr) -> ActiveModel {
         role: Set(record.role.clone()),
         no_media: Set(Some(record.no_media)),
         mos: Set(record.mos.map(|mos| mos.0.cast_signed())),
+        announcement: Set(record.announcement.map(|class| class.as_str().to_owned())),
     }
 }
 
@@ -334,6 +340,7 @@ pub async fn list(
         (Column::Kind, filter.kind.map(RequestKind::as_str)),
         (Column::Agent, filter.agent.as_deref()),
         (Column::Queue, filter.queue.as_deref()),
+        (Column::Announcement, filter.announcement.map(AnnouncementClass::as_str)),
     ] {
         if let Some(value) = value {
             find = find.filter(column.eq(value));

@@ -13,7 +13,7 @@ pub(crate) const COLUMNS: &str = "c.call_id, c.conversation_id, c.request_id, c.
     c.kind, c.from_number, c.to_number, c.trunk, c.started_at, c.ring_at, c.answered_at, \
     c.ended_at, c.duration_s, c.result, c.reason, c.cause, c.fault, c.sip_code, c.q850, \
     c.input_key, c.rule, c.leg, c.bye_type, c.hangup_reason, c.agent, c.queue, c.role, c.no_media, \
-    c.mos";
+    c.mos, c.announcement";
 
 /// Runs a statement that selects [`COLUMNS`].
 pub(crate) async fn read(
@@ -64,6 +64,7 @@ fn decode(row: &QueryResult) -> Result<Cdr, StoreError> {
         role: row.try_get_by_index(26)?,
         no_media: row.try_get_by_index(27)?,
         mos: row.try_get_by_index(28)?,
+        announcement: row.try_get_by_index(29)?,
         account: String::new(),
         figures: None,
     })

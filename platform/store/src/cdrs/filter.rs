@@ -89,6 +89,9 @@ pub struct CdrFilter {
     /// The queue of that visit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub visited_queue: Option<String>,
+    /// The class of any leg's carrier announcement.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub announcement: Option<String>,
 }
 
 /// What an agent did with a call, as agent reports count it.
@@ -132,7 +135,7 @@ pub(super) enum SearchIndex {
 /// leg is not the customer's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum LegGroup {
-    /// Callee, caller ID, trunk and cause.
+    /// Callee, caller ID, trunk, cause and announcement.
     Dialled,
     Number,
     Agent,
@@ -207,6 +210,7 @@ impl CdrFilter {
             (LegGroup::Dialled, "from_number", &self.from_number),
             (LegGroup::Dialled, "trunk", &self.trunk),
             (LegGroup::Dialled, "cause", &self.cause),
+            (LegGroup::Dialled, "announcement", &self.announcement),
             (LegGroup::Agent, "agent", &self.agent),
             (LegGroup::Queue, "queue", &self.queue),
         ];

@@ -6,6 +6,7 @@
 //! that limit, the search returns what it has found, with a cursor to resume from. No page is slow,
 //! and no total is computed.
 
+pub mod announcement_counts;
 pub mod call_counts;
 pub mod calls;
 pub(crate) mod columns;

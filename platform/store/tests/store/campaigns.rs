@@ -47,6 +47,7 @@ fn rules() -> Rules {
         },
         zones: Zones::with_default(Tz::Asia__Shanghai),
         retries: Vec::new(),
+        announcement_retries: Vec::new(),
         caps: Caps::default(),
         caller_ids: CallerIdRules {
             numbers: vec![CALLER_ID.to_owned()],

@@ -141,6 +141,7 @@ pub(crate) fn ending(attempt: &Attempt) -> AttemptEnding {
             queue: None,
             role: None,
             no_media: false,
+            announcement: None,
             mos: None,
         }],
         conversation: Some(EndedConversation {

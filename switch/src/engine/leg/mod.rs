@@ -265,6 +265,11 @@ impl Leg {
             }
             (LegCommand::SendDtmf(digits), Some(media)) => media.send_dtmf(digits),
             (LegCommand::Tap(taps), Some(media)) => media.set_taps(taps),
+            (LegCommand::TapEarlyMedia(tap), _) => {
+                if let Some(media) = &self.media {
+                    media.tap_early_media(tap);
+                }
+            }
             (LegCommand::StopPlay(_) | LegCommand::SendDtmf(_) | LegCommand::Tap(_), None)
             | (LegCommand::TransferResult(_) | LegCommand::Reconnect { .. }, _)
             | (LegCommand::Identify(_), _)

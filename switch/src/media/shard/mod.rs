@@ -268,6 +268,9 @@ impl Shard {
             Command::Tap(key, taps) => {
                 self.with_leg(key, |leg| leg.set_taps(taps));
             }
+            Command::TapEarlyMedia(key, tap) => {
+                self.with_leg(key, |leg| leg.tap_early_media(tap));
+            }
             Command::InfoDtmf(key, dtmf) => {
                 self.with_leg(key, |leg| leg.on_info_dtmf(dtmf));
             }
@@ -279,7 +282,8 @@ impl Shard {
             }
             Command::Close(key) => {
                 if let Some(leg_index) = self.by_key.get(&key).copied() {
-                    if self.recordings.is_recording(leg_index) {
+                    let is_tapped = matches!(&self.entries[leg_index as usize], Some(LegEntry::Live(leg)) if leg.has_early_tap());
+                    if is_tapped || self.recordings.is_recording(leg_index) {
                         self.read_up_to(READS_TO_DRAIN, leg_index, Port::Rtp);
                     }
                     self.end(leg_index);

@@ -1,6 +1,9 @@
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use yunling_switch_contract::{Codec, DtmfSource, EventKind, LegId, PlayEnd, PlayId, PlayMode};
+use yunling_switch_contract::{
+    Codec, DtmfSource, EventKind, LegId, PlayEnd, PlayId, PlayMode, TAP_FRAME, Tap, TapTrack,
+};
 
 use super::super::{MediaParams, Phase};
 use super::rig::{Peer, Rig, TIMEOUT, prompt};
@@ -127,4 +130,45 @@ fn a_silent_peer_that_holds_us_is_not_lost() {
     assert!(rig.has_no_events());
     leg.connect(peer.params());
     assert!(matches!(rig.next_event_kind(), EventKind::MediaLost { .. }));
+}
+
+/// Collects the first code of each inbound frame that is not silent.
+#[derive(Debug, Default)]
+struct Probe(parking_lot::Mutex<Vec<u8>>);
+
+impl Tap for Probe {
+    fn on_frame(&self, track: TapTrack, frame: &[u8; TAP_FRAME]) {
+        if track == TapTrack::Inbound && frame[0] != Codec::Pcmu.silence() {
+            self.0.lock().push(frame[0]);
+        }
+    }
+
+    fn fill_frame(&self, _: &mut [u8]) -> usize {
+        0
+    }
+}
+
+#[tokio::test]
+async fn an_early_tap_gets_the_last_packet_and_nothing_after_the_answer() {
+    let rig = Rig::new(1);
+    for is_answered in [false, true] {
+        let (leg, probe) = (rig.open("callee"), Arc::new(Probe::default()));
+        let mut carrier = Peer::new(leg.local_addr());
+        // A refused play shows that the commands before it have run.
+        leg.tap_early_media(Arc::clone(&probe) as _);
+        leg.connect(early_params(&carrier));
+        leg.play(PlayId(1), vec![prompt(1, 160).0], PlayMode::Once);
+        rig.expect_finished(PlayId(1), PlayEnd::Refused);
+        carrier.send(8, &[1; 160]);
+        assert!(matches!(rig.next_event_kind(), EventKind::EarlyAudio));
+        if is_answered {
+            leg.connect(carrier.params());
+            leg.tap_early_media(Arc::clone(&probe) as _);
+            leg.play(PlayId(2), vec![prompt(1, 160).0], PlayMode::Once);
+            rig.expect_finished(PlayId(2), PlayEnd::Completed);
+        }
+        carrier.send(8, &[2; 160]);
+        leg.close().await;
+        assert_eq!(probe.0.lock().len(), if is_answered { 1 } else { 2 });
+    }
 }

@@ -9,6 +9,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use yunling_domain::campaign::{CallerIdRules, Caps, ContentTemplate};
 use yunling_domain::centre::Routing;
+use yunling_domain::numbers::NumberClass;
 use yunling_domain::policy::{CallerIdDetails, RouteTable, voice_destinations};
 use yunling_domain::speech::Pronunciations;
 use yunling_domain::time::calendar::Calendar;
@@ -275,8 +276,13 @@ fn application(
     let url = |url: &Option<crate::config::yaml::Parsed<crate::config::documents::CallbackUrl>>| {
         url.as_ref().map(|url| Arc::<str>::from(url.as_str()))
     };
-    let allowed_classes: Option<BTreeSet<_>> =
+    let listed: Option<BTreeSet<_>> =
         doc.destinations.as_ref().map(|classes| classes.iter().map(|class| class.0.0).collect());
+    let mut allowed_classes = listed.unwrap_or_else(voice_destinations);
+    // A privacy number forwards to a mobile.
+    if allowed_classes.contains(&NumberClass::Mobile) {
+        allowed_classes.insert(NumberClass::Privacy);
+    }
     Application {
         id: ApplicationId::new(sid),
         name: doc.name.as_ref().map_or_else(|| sid.to_owned(), ToString::to_string),
@@ -292,7 +298,7 @@ fn application(
         origins: doc.origins.iter().flatten().map(ToString::to_string).collect(),
         semantic_status: doc.semantic_status.unwrap_or(false),
         answerime: doc.answerime.unwrap_or(false),
-        allowed_classes: allowed_classes.unwrap_or_else(voice_destinations),
+        allowed_classes,
         caller_ids: caller_ids
             .iter()
             .map(|caller_id_doc| caller_id(caller_id_doc, sid, trunks))
@@ -357,6 +363,7 @@ fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
         user_phone: doc.user_phone.unwrap_or(false),
         media_from: doc.media_from.iter().flatten().map(|range| range.0).collect(),
         relatch: doc.relatch.unwrap_or(false),
+        hang_up_on_announcement: doc.hang_up_on_announcement.unwrap_or(false),
         srtp: doc.srtp.unwrap_or(SrtpName::Off),
         from_domain: doc.from_domain.as_ref().map(ToString::to_string),
         session_timer: doc.session_timer,

@@ -194,6 +194,8 @@ pub struct Trunk {
     pub media_from: Vec<Cidr>,
     /// Whether media re-latches when its source address changes.
     pub relatch: bool,
+    /// Whether a call ends as soon as a carrier announcement is recognised.
+    pub hang_up_on_announcement: bool,
     /// Whether media is encrypted.
     pub srtp: SrtpName,
     /// The From domain; `None` uses this node's address.

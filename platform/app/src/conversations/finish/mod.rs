@@ -151,6 +151,7 @@ fn base_cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
         fault: Some(leg.fault.name().to_owned()),
         sip_code: termination.and_then(|termination| termination.sip_code),
         q850: termination.and_then(|termination| termination.q850),
+        announcement: termination.and_then(|termination| termination.announcement),
         input_key: None,
         media_stats: leg.media_stats.clone(),
         no_media: leg.no_media,

@@ -118,6 +118,7 @@ fn callback(
         answered_at: leg.answered_at,
         ended_at: leg.ended_at,
         reason: leg.cause.reason(),
+        announcement: leg.termination.as_ref().and_then(|termination| termination.announcement),
         userdata: request.userdata.as_deref(),
         input_key,
         zone: config.account(&row.account).map_or(app.settings().zone.0, |account| account.zone),

@@ -1,6 +1,7 @@
 //! The timeline's view of one waiting, live or ended leg.
 
 use serde_json::Value;
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::i18n::{FailedCall, LocalisedText, describe_failure};
 use yunling_domain::records::call_quality::Mos;
 use yunling_domain::{CallId, Micros};
@@ -44,6 +45,8 @@ pub struct Leg {
     pub failure_reason: Option<LocalisedText>,
     /// The final SIP status, once the leg has ended.
     pub sip_code: Option<u16>,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    pub announcement: Option<AnnouncementClass>,
     /// `None` if no media flowed.
     pub quality: Option<Quality>,
     /// The estimated audio quality, once the leg has ended.
@@ -71,6 +74,7 @@ impl Leg {
             cause: &record.cause,
             hangup_reason: record.hangup_reason.as_deref(),
             sip_code: record.sip_code,
+            announcement: record.announcement,
             rule: record.rule.as_deref(),
             was_dialled: record.was_dialled(),
         };
@@ -92,6 +96,7 @@ impl Leg {
             outcome: Some(record.cause.clone()),
             failure_reason: record.answered_at.is_none().then(|| describe_failure(&failed)),
             sip_code: record.sip_code,
+            announcement: record.announcement,
             quality: record.media_stats.as_ref().and_then(Quality::from_stats),
             mos: record.mos,
         }
@@ -119,6 +124,7 @@ impl Leg {
             outcome: None,
             failure_reason: None,
             sip_code: None,
+            announcement: None,
             quality: None,
             mos: None,
         }

@@ -4,6 +4,7 @@ use yunling_domain::batch::{Pace, RATE_WINDOW_MS, pace};
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_domain::{Micros, RequestId};
 use yunling_store::batches::{BatchProgress, BatchState};
+use yunling_store::cdrs::announcement_counts::{self, AnnouncementCounts};
 use yunling_store::{Page, PageRequest, batches};
 
 use crate::auth::{Granted, ReadCalls, ScopeKind};
@@ -17,6 +18,8 @@ pub struct BatchView {
     pub pace: Pace,
     /// When calling resumes, if the batch is running but outside calling hours.
     pub closed_until: Option<Micros>,
+    /// Calls counted by carrier announcement. Not loaded for lists.
+    pub announcements: Option<AnnouncementCounts>,
 }
 
 impl BatchView {
@@ -30,7 +33,12 @@ impl BatchView {
             None
         };
         let recent = if is_running && closed_until.is_none() { progress.recent } else { 0 };
-        Self { pace: pace(batch.created_at, recent, remaining, now), closed_until, progress }
+        Self {
+            pace: pace(batch.created_at, recent, remaining, now),
+            closed_until,
+            progress,
+            announcements: None,
+        }
     }
 }
 
@@ -59,7 +67,10 @@ pub(crate) async fn view<S: ScopeKind>(
     let now = app.clock().now();
     let since = now.plus_ms(-RATE_WINDOW_MS);
     let found = batches::get(app.store().reader(), principal.account(), id, since).await?;
-    found.map(|progress| BatchView::new(app, progress, now)).ok_or_else(|| not_found(id))
+    let progress = found.ok_or_else(|| not_found(id))?;
+    let counts =
+        announcement_counts::for_batch(app.store().reader(), principal.account(), id).await?;
+    Ok(BatchView { announcements: Some(counts), ..BatchView::new(app, progress, now) })
 }
 
 /// Returns one page of the account's batches, newest first.

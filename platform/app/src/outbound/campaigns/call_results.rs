@@ -1,7 +1,7 @@
 //! Applies ended calls' results to their numbers, and closes the numbers of a cancelled campaign.
 
 use yunling_domain::campaign::{
-    CallResult, FinishedCallback, FinishedCallbackInput, NumberResult, RetryCounts, Rule, Rules,
+    CallResult, FinishedCallback, FinishedCallbackInput, NumberResult, Retry, Rule,
 };
 use yunling_domain::{AccountId, Micros, RequestId};
 use yunling_store::campaigns::cross_tenant::{
@@ -49,9 +49,10 @@ async fn apply_chunk(app: &App, campaign: &Campaign, max_rows: u32) -> Result<us
                 let mut counts = CountDelta::default();
                 for call in &calls {
                     let mut tries = call.tries;
-                    tries.record(call.result, rules.has_confirmation_key);
+                    let retry =
+                        tries.record_call(&rules, call.result, call.announcement, call.ended_at);
                     let dialled = call.result.was_dialled();
-                    let next = next_state(&rules, call, tries);
+                    let next = next_state(call, retry);
                     next.store(tx, &id, call.n, tries, dialled).await?;
                     if let NumberUpdate::Done { result, .. } = next {
                         counts.add_result(result);
@@ -67,12 +68,12 @@ async fn apply_chunk(app: &App, campaign: &Campaign, max_rows: u32) -> Result<us
 }
 
 /// Returns a number's state after a call.
-fn next_state(rules: &Rules, call: &UnappliedResult, tries: RetryCounts) -> NumberUpdate {
+fn next_state(call: &UnappliedResult, retry: Option<Retry>) -> NumberUpdate {
     let Some(result) = NumberResult::from_last_call(call.result) else {
         debug_assert_eq!(call.result, CallResult::Requeued);
         return NumberUpdate::Undialled(call.ended_at.plus_ms(REQUEUE_DELAY_MS));
     };
-    match tries.next_retry(&rules.retries, call.result, rules.has_confirmation_key, call.ended_at) {
+    match retry {
         Some(retry) => NumberUpdate::Retry {
             due_at: retry.at,
             rule: Rule::RetryDelay.name(),

@@ -237,3 +237,51 @@ async fn the_calls_of_batches_and_notices_count_for_a_campaigns_caps() {
     assert_eq!(plan.never, BTreeMap::new());
     assert_eq!(run_feed(&world).await.queued, 1);
 }
+
+#[tokio::test]
+async fn an_announcements_rule_replaces_the_results_rule() {
+    use yunling_domain::announcement::AnnouncementClass::{Busy, Nonexistent, SwitchedOff};
+    use yunling_domain::campaign::RetryRule;
+    use yunling_domain::conversation::Summary;
+
+    use super::{redial, report, tests};
+    use crate::conversations::finish::{ConversationDetails, finish};
+
+    let world = World::open().await;
+    let rule = |on, after_min| RetryRule { on, after_min, other_caller_id: false };
+    let rules = CampaignDefinition {
+        retries: vec![tests::retry("no_answer", &[10])],
+        announcement_retries: vec![rule(Nonexistent, vec![]), rule(SwitchedOff, vec![60, 60])],
+        ..definition()
+    };
+    let id = start_campaign(&world, &rules, &list_of(3)).await;
+    // (minutes waited, each number that is then called with its announcement)
+    let rounds: [(i64, &[_]); 5] = [
+        (0, &[('0', Some(Nonexistent)), ('1', Some(SwitchedOff)), ('2', Some(Busy))]),
+        (11, &[('2', None)]),
+        (50, &[('1', Some(SwitchedOff))]),
+        (61, &[('1', Some(SwitchedOff))]),
+        (61, &[]),
+    ];
+    for (minutes, calls) in rounds {
+        world.clock.advance_ms(minutes * 60_000);
+        run_feed(&world).await;
+        let attempts = open_attempts(&world, &id).await;
+        assert_eq!(attempts.len(), calls.len(), "{calls:?}");
+        for (attempt, (last_digit, class)) in attempts.into_iter().zip(calls) {
+            assert!(attempt.queued.to_number.ends_with(*last_digit));
+            let mut leg = tests::leg(&attempt, CallResult::NoAnswer, world.app.clock().now());
+            leg.termination.as_mut().unwrap().announcement = *class;
+            let details =
+                ConversationDetails::new(attempt, Summary::Notice { input_key: None }, vec![leg]);
+            finish(&world.app, &details, &[]).await.unwrap();
+        }
+        run_feed(&world).await;
+    }
+    let results = report::get_report(&world.app, &world.principal(), &id).await.unwrap();
+    assert_eq!(results.announcements, [(Nonexistent, 1), (SwitchedOff, 1)].into());
+    assert_eq!(results.calls(CallResult::NoAnswer), 6);
+    let (principal, request) = (world.principal(), redial::Redial::default());
+    let draft = redial::redial_campaign(&world.app, &principal, &id, &request, None).await.unwrap();
+    assert_eq!(draft.outcome.progress.campaign.total, 2, "the nonexistent number is left out");
+}

@@ -111,7 +111,9 @@ async fn matching_entries(
         let Some(last) = rows.last() else { return Ok(entries) };
         after = Some(last.n);
         for row in rows {
-            if !row.result.is_some_and(|result| results.contains(&result)) {
+            let is_given_up =
+                row.announcement.is_some_and(|class| campaign.rules.gives_up_after(class));
+            if is_given_up || !row.result.is_some_and(|result| results.contains(&result)) {
                 continue;
             }
             let variables: Variables = serde_json::from_value(row.variables).unwrap_or_default();

@@ -5,6 +5,7 @@ use yunling_domain::{Lang, Micros, RequestId, csv, i18n};
 use yunling_store::campaigns::{
     self, CampaignProgress, HourlyStats, NumberFilter, NumberRow, OutcomeCounts,
 };
+use yunling_store::cdrs::announcement_counts::{self, AnnouncementCounts};
 use yunling_store::{MAX_PAGE_SIZE, StoreError};
 
 use super::{not_found, query};
@@ -20,6 +21,8 @@ pub struct CampaignResults {
     pub outcomes: OutcomeCounts,
     /// Calls per hour, oldest first.
     pub hours: Vec<HourlyStats>,
+    /// Numbers counted by the carrier's announcement on their last call.
+    pub announcements: AnnouncementCounts,
 }
 
 impl CampaignResults {
@@ -79,7 +82,8 @@ pub async fn get_report(
     let progress = query::get_campaign(app, principal, id).await?.progress;
     let outcomes = campaigns::outcomes(reader, account, id).await?;
     let hours = campaigns::hourly_stats(reader, account, id).await?;
-    Ok(CampaignResults { progress, outcomes, hours })
+    let announcements = announcement_counts::for_campaign(reader, account, id).await?;
+    Ok(CampaignResults { progress, outcomes, hours, announcements })
 }
 
 /// Returns up to `limit` of a campaign's numbers in list order, starting after position `after`.
@@ -131,7 +135,8 @@ pub async fn export_numbers(
         list_numbers(app, principal, id, &NumberFilter::default(), after, MAX_PAGE_SIZE).await?;
     let mut text = String::new();
     if after.is_none() {
-        let header = ["number", "userdata", "state", "result", "rule", "calls", "nextAt"];
+        let header =
+            ["number", "userdata", "state", "result", "rule", "calls", "nextAt", "announcement"];
         csv::push_record(&mut text, header);
     }
     let format_time = |at: Micros| at.rfc3339(chrono_tz::UTC);
@@ -148,6 +153,7 @@ pub async fn export_numbers(
                 row.rule.as_deref().unwrap_or_default(),
                 &calls,
                 &next_at,
+                row.announcement.map_or("", |class| class.as_str()),
             ],
         );
     }

@@ -118,7 +118,7 @@ pub(super) async fn open_attempts(world: &World, id: &RequestId) -> Vec<Attempt>
     all.into_iter().filter(|item| item.state != attempts::AttemptState::Ended).collect()
 }
 
-fn leg(attempt: &Attempt, result: CallResult, start: Micros) -> LegRecord {
+pub(super) fn leg(attempt: &Attempt, result: CallResult, start: Micros) -> LegRecord {
     let answered = result.is_answered();
     let (reason, fault, code) = match result {
         CallResult::Confirmed | CallResult::Answered => (None, Fault::None, None),

@@ -15,6 +15,7 @@ use crate::{App, AppError};
 type Label = (&'static str, &'static str);
 
 const RESULT: Label = ("呼叫结果", "Call result");
+const ANNOUNCEMENT: Label = ("运营商提示", "Carrier announcement");
 const WAITING: Label = ("等待", "Waiting");
 const IN_PROGRESS: Label = ("正在呼叫", "In progress");
 const CALL_STATS: [Label; 5] = [
@@ -77,6 +78,7 @@ pub async fn numbers(
         CALL_STATS[0],
         ("下次呼叫", "Next call"),
         ("用户数据", "User data"),
+        ANNOUNCEMENT,
     ]);
     book.sheet(title, &header);
     let mut after = None;
@@ -94,6 +96,7 @@ pub async fn numbers(
                 row.calls.into(),
                 row.due_at.into(),
                 row.userdata.into(),
+                row.announcement.map(|class| Cell::from(class.label(lang))).into(),
             ]);
             book.row(cells);
         }
@@ -176,6 +179,16 @@ pub async fn summary(
     for hour in &results.hours {
         let stats = call_stats(hour.calls, hour.answered, hour.confirmed, hour.talk_s);
         book.row([Cell::from(hour.at)].into_iter().chain(stats));
+    }
+
+    if !results.announcements.is_empty() {
+        book.sheet(
+            ("按运营商提示", "By announcement"),
+            &[ANNOUNCEMENT, numbers, ("占比", "Share")],
+        );
+        for (class, &count) in &results.announcements {
+            book.row([Cell::from(class.label(lang)), count.into(), share(count, campaign.total)]);
+        }
     }
     Ok(book.finish(&name))
 }

@@ -1,5 +1,6 @@
 //! Reads the current state of a click-to-call conversation: waiting, under way or ended.
 
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::conversation::CallStatus;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ApplicationId, CallId, ConversationId, Micros};
@@ -63,6 +64,8 @@ pub struct LegView {
     pub cause: Option<String>,
     /// The final SIP status, once the leg has ended.
     pub sip_code: Option<u16>,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    pub announcement: Option<AnnouncementClass>,
 }
 
 /// Returns a conversation by ID.
@@ -144,6 +147,7 @@ fn legs_from_live(live: &ConversationState) -> Vec<LegView> {
         ended_at: leg.ended_at,
         cause: leg.outcome.as_ref().map(|outcome| outcome.cause.as_str().to_owned()),
         sip_code: leg.outcome.as_ref().and_then(|outcome| outcome.termination.sip_code),
+        announcement: leg.outcome.as_ref().and_then(|outcome| outcome.termination.announcement),
     };
     live.legs.iter().map(view).collect()
 }
@@ -161,6 +165,7 @@ fn legs_from_cdrs(calls: &[Cdr]) -> Vec<LegView> {
         ended_at: Some(record.ended_at),
         cause: Some(record.cause.clone()),
         sip_code: record.sip_code,
+        announcement: record.announcement,
     };
     calls.iter().enumerate().map(view).collect()
 }
@@ -178,6 +183,7 @@ fn legs_from_attempts(attempts: &[Attempt]) -> Vec<LegView> {
         ended_at: attempt.ended_at,
         cause: None,
         sip_code: None,
+        announcement: None,
     };
     attempts.iter().enumerate().map(view).collect()
 }

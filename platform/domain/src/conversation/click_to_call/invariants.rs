@@ -7,6 +7,7 @@ use proptest::prelude::*;
 use proptest::test_runner::TestCaseError;
 
 use super::*;
+use crate::announcement::AnnouncementClass;
 use crate::conversation::*;
 use crate::{EndKind, Micros, Termination};
 
@@ -324,6 +325,7 @@ fn leg_inputs() -> impl Strategy<Value = LegInput> {
         3 => any::<bool>().prop_map(|early_media| LegInput::Ringing { code: 180, early_media }),
         2 => Just(LegInput::EarlyAudio),
         1 => Just(LegInput::EarlyAudioStopped),
+        1 => any::<bool>().prop_map(|hangs_up| LegInput::Announcement { class: AnnouncementClass::Busy, hangs_up }),
         6 => Just(LegInput::Answered),
         6 => (1..6_u32).prop_map(|play| LegInput::PlayFinished { play, end: PlayEnd::Completed }),
         2 => terminations().prop_map(LegInput::Ended),

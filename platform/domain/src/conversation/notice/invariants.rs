@@ -7,6 +7,7 @@ use proptest::test_runner::TestCaseError;
 
 use super::*;
 use crate::Micros;
+use crate::announcement::AnnouncementClass;
 use crate::contents::KeyRule;
 use crate::conversation::*;
 use crate::event::EventBody;
@@ -25,6 +26,8 @@ struct Observer {
     /// The current leg was answered before we hung up.
     answered: bool,
     hung_up: bool,
+    /// The first announcement of the current leg.
+    announcement: Option<AnnouncementClass>,
     awaiting_keys: bool,
     last_play: u32,
     contents_played: u8,
@@ -46,6 +49,7 @@ impl Observer {
             callee_reached: false,
             answered: false,
             hung_up: false,
+            announcement: None,
             awaiting_keys: false,
             last_play: 0,
             contents_played: 0,
@@ -76,6 +80,10 @@ impl Observer {
             Input::Leg(CALLEE, LegInput::Answered) if self.leg_up => {
                 self.callee_reached = true;
                 self.answered |= !self.hung_up;
+            }
+            Input::Leg(CALLEE, LegInput::Announcement { class, .. }) if self.leg_up => {
+                self.callee_reached = true;
+                self.announcement.get_or_insert(*class);
             }
             Input::Leg(CALLEE, LegInput::Ended(_)) => self.leg_up = false,
             Input::Timer(timer)
@@ -123,7 +131,8 @@ impl Observer {
                 prop_assert_ne!(self.awaiting_keys, on, "AwaitDtmf repeated the current setting");
                 self.awaiting_keys = on;
             }
-            Output::HangUp { .. } => {
+            Output::HangUp { reason, .. } => {
+                prop_assert!(!(self.answered && reason == HangUpReason::Announcement));
                 prop_assert!(self.leg_up, "hung up without a leg");
                 prop_assert!(!self.hung_up, "hung up twice");
                 self.hung_up = true;
@@ -178,6 +187,9 @@ impl Observer {
             prop_assert_eq!(leg.answered_at.is_some(), self.answered);
             prop_assert_eq!(usize::from(leg.attempts), self.dials);
             prop_assert!(!(self.answered && leg.crossed_answer));
+            let announcement = self.announcement.filter(|_| !self.answered);
+            prop_assert_eq!(leg.termination.announcement, announcement);
+            prop_assert!(announcement.is_none() || leg.fault != crate::Fault::Trunk);
         }
         Ok(())
     }
@@ -295,6 +307,8 @@ fn inputs() -> impl Strategy<Value = Input> {
         2 => terminations().prop_map(|end| Input::Leg(CALLEE, LegInput::Ended(end))),
         2 => prop::sample::select(scripts::TIMERS.to_vec()).prop_map(Input::Timer),
         1 => Just(Input::Leg(CALLEE, LegInput::MediaLost { silent_ms: 30_000 })),
+        2 => (prop::sample::select(AnnouncementClass::ALL.to_vec()), any::<bool>())
+            .prop_map(|(class, hangs_up)| Input::Leg(CALLEE, LegInput::Announcement { class, hangs_up })),
         1 => Just(Input::Cancel),
         1 => Just(Input::Shutdown),
     ]

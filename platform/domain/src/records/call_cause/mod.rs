@@ -72,12 +72,16 @@ pub fn classify(termination: &Termination, leg: &LegDetails) -> Classification {
     }
     let (call_cause, fault) = match leg.hang_up_reason {
         Some(HangUpReason::RingTimeout) => (CallCause::TimeOut, Fault::Callee),
+        // Left alone, the call would have rung out.
+        Some(HangUpReason::Announcement) => (CallCause::NoAnswer, Fault::Callee),
         Some(HangUpReason::NoReply) => (CallCause::Failed, Fault::Trunk),
         Some(HangUpReason::PlatformFault) => (CallCause::Failed, Fault::Platform),
         Some(_) => (CallCause::Failed, Fault::Client),
         None => classify_unrequested(termination, leg.saw_18x),
     };
-    Classification { call_cause, fault }
+    // A trunk that announces the callee's state has worked, whatever status follows.
+    let is_explained = fault == Fault::Trunk && termination.announcement.is_some();
+    Classification { call_cause, fault: if is_explained { Fault::Callee } else { fault } }
 }
 
 /// Whether the next trunk may be dialled: only on 5xx, 408 or no reply, and before any 18x or
@@ -88,7 +92,7 @@ pub fn classify(termination: &Termination, leg: &LegDetails) -> Classification {
 /// confirm the end (487, or a failure that allows failover anyway), because until then the phone
 /// may be about to ring.
 pub fn may_fail_over(termination: &Termination, leg: &LegDetails) -> bool {
-    if leg.saw_18x || leg.answered {
+    if leg.saw_18x || leg.answered || termination.announcement.is_some() {
         return false;
     }
     let gave_up_on_silence = match leg.hang_up_reason {

@@ -4,9 +4,11 @@ use poem_openapi::{Enum, Object};
 use yunling_app::AppError;
 use yunling_app::outbound::campaigns::query::CampaignView;
 use yunling_app::outbound::campaigns::{CampaignDefinition, ContentInput, RetryInput, WindowInput};
-use yunling_domain::campaign::{Caps, CooldownRule, RetryOn, Rules, Window};
+use yunling_domain::announcement::AnnouncementClass;
+use yunling_domain::campaign::{Caps, CooldownRule, RetryOn, RetryRule, Rules, Window};
 use yunling_domain::{Micros, Number};
 
+use crate::api::admin::conventions::announcement::Announcement;
 use crate::api::admin::conventions::query::{format_time, parse_time_range};
 
 /// A campaign's message, schedule, retries and caller IDs.
@@ -77,6 +79,8 @@ pub(super) struct NewCampaign {
     /// Makes the campaign recurring: minute, hour, day of month, month and day of week, in `zone`. Each
     /// run calls the whole list.
     cron: Option<String>,
+    /// Retry rules for carrier announcements, at most one per class. They take precedence over `retries`.
+    announcement_retries: Option<Vec<AnnouncementRetry>>,
 }
 
 /// One item of the message.
@@ -120,6 +124,19 @@ pub(super) struct ZoneOfPrefix {
 pub(super) struct CampaignRetry {
     on: RetryAfter,
     /// The delay before each retry, in minutes. Each entry adds one retry.
+    after_min: Vec<u32>,
+    /// Whether the retry uses a different caller ID.
+    #[oai(default)]
+    other_caller_id: bool,
+}
+
+/// The retry rule for one carrier announcement.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+pub(super) struct AnnouncementRetry {
+    on: Announcement,
+    /// The delay before each retry, in minutes. Without any, the number is not called again.
+    #[oai(default)]
     after_min: Vec<u32>,
     /// Whether the retry uses a different caller ID.
     #[oai(default)]
@@ -217,6 +234,12 @@ impl NewCampaign {
             zone: self.zone,
             zones: self.zones.into_iter().map(|entry| (entry.prefix, entry.zone)).collect(),
             retries: self.retries.into_iter().map(CampaignRetry::into_input).collect(),
+            announcement_retries: self
+                .announcement_retries
+                .into_iter()
+                .flatten()
+                .map(AnnouncementRetry::into_rule)
+                .collect(),
             caps: self.caps.map_or_else(Caps::default, Into::into),
             cron: self.cron,
             ..CampaignDefinition::default()
@@ -275,6 +298,9 @@ impl NewCampaign {
             zone: Some(rules.zones.default_zone().name().to_owned()),
             zones: zones.collect(),
             retries: retries.collect(),
+            announcement_retries: (!rules.announcement_retries.is_empty()).then(|| {
+                rules.announcement_retries.iter().map(AnnouncementRetry::from_rule).collect()
+            }),
             caps: Some(rules.caps.into()),
             caller_ids: Some(CampaignCallerIds::from_rules(rules)),
             cron: campaign.cron.clone(),
@@ -299,6 +325,18 @@ impl CampaignRetry {
             after_min: self.after_min,
             other_caller_id: self.other_caller_id,
         }
+    }
+}
+
+impl AnnouncementRetry {
+    fn into_rule(self) -> RetryRule<AnnouncementClass> {
+        let Self { on, after_min, other_caller_id } = self;
+        RetryRule { on: on.into(), after_min, other_caller_id }
+    }
+
+    fn from_rule(rule: &RetryRule<AnnouncementClass>) -> Self {
+        let RetryRule { on, after_min, other_caller_id } = rule.clone();
+        Self { on: on.into(), after_min, other_caller_id }
     }
 }
 

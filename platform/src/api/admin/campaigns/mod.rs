@@ -44,6 +44,7 @@ use super::conventions::query::parse_page;
 use super::conventions::spelling::SpellChecked;
 use super::conventions::url_warnings;
 use super::media::AudioResponse;
+use crate::api::admin::conventions::announcement::Announcement;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::localized;
 use crate::api::language::request_language;
@@ -314,6 +315,8 @@ impl CampaignsApi {
         search: Query<Option<String>>,
         /// Only rows with this state or outcome.
         status: Query<Option<CampaignNumberStatus>>,
+        /// Filter by carrier announcement.
+        announcement: Query<Option<Announcement>>,
     ) -> Result<Json<CampaignNumberPage>, Problem> {
         let limit = limit.0.unwrap_or(DEFAULT_PAGE_SIZE);
         if !(1..=MAX_PAGE_SIZE).contains(&limit) {
@@ -321,7 +324,7 @@ impl CampaignsApi {
             return Err(AppError::field(BAD_PARAMETER, "limit", expected).into());
         }
         let id = RequestId::new(campaign_id.0);
-        let filter = number_filter(search.0, status.0)?;
+        let filter = number_filter(search.0, status.0, announcement.0)?;
         let columns = query::get_campaign(&app, &principal.0, &id).await?.progress.campaign.columns;
         let rows = report::list_numbers(&app, &principal.0, &id, &filter, after.0, limit).await?;
         let is_full = rows.len() == limit as usize;
@@ -334,8 +337,8 @@ impl CampaignsApi {
 
     /// Download a campaign's numbers
     ///
-    /// Returns all numbers as CSV with the columns number, userdata, state, result, rule, calls and
-    /// nextAt. Requires the `calls:read` scope.
+    /// Returns all numbers as CSV with the columns number, userdata, state, result, rule, calls,
+    /// nextAt and announcement. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/numbers.csv",
         method = "get",
@@ -546,9 +549,11 @@ impl CampaignsApi {
 fn number_filter(
     search: Option<String>,
     status: Option<CampaignNumberStatus>,
+    announcement: Option<Announcement>,
 ) -> Result<NumberFilter, Problem> {
     let search = validate_search_text("search", search)?;
-    Ok(NumberFilter { search, status: status.map(CampaignNumberStatus::to_stored) })
+    let status = status.map(CampaignNumberStatus::to_stored);
+    Ok(NumberFilter { search, status, announcement: announcement.map(Into::into) })
 }
 
 async fn store_list(
@@ -566,6 +571,7 @@ async fn store_list(
         added: uploaded.added,
         rejected: uploaded.counts.rejected,
         duplicates: uploaded.counts.duplicates,
+        notes: uploaded.notes.into(),
     }))
 }
 

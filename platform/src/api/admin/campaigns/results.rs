@@ -14,6 +14,7 @@ use yunling_domain::campaign::NumberResult;
 use super::number_filter;
 use super::view::{Campaign, CampaignNumberStatus};
 use crate::api::admin::Problem;
+use crate::api::admin::conventions::announcement::Announcement;
 use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
 use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::spelling::SpellChecked;
@@ -100,6 +101,7 @@ impl CampaignResultsApi {
         operation_id = "downloadCampaignNumbersXlsx",
         tag = "Tags::Campaigns"
     )]
+    #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     async fn download_campaign_numbers_xlsx(
         &self,
         principal: ScopedPrincipal<ReadCalls>,
@@ -113,9 +115,11 @@ impl CampaignResultsApi {
         status: Query<Option<CampaignNumberStatus>>,
         /// The language of the file. Default: `zh`.
         language: Query<Option<FileLanguage>>,
+        /// Filter by carrier announcement.
+        announcement: Query<Option<Announcement>>,
     ) -> Result<XlsxFile, Problem> {
         let (id, lang) = (RequestId::new(campaign_id.0), FileLanguage::or_default(language.0));
-        let filter = number_filter(search.0, status.0)?;
+        let filter = number_filter(search.0, status.0, announcement.0)?;
         Ok(xlsx::numbers(&app, &principal.0, &id, &filter, lang).await?.into())
     }
 

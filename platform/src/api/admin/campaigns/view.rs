@@ -11,6 +11,8 @@ use yunling_domain::i18n;
 use yunling_store::campaigns::{CampaignProgress, CampaignState, NumberRow, NumberStatus};
 
 use super::definition::NewCampaign;
+use crate::api::admin::conventions::announcement::{Announcement, AnnouncementCount};
+use crate::api::admin::conventions::list_preview::ImportNotes;
 use crate::api::admin::conventions::query::format_time;
 use crate::api::language::request_language;
 
@@ -181,6 +183,8 @@ pub(super) struct CampaignNumber {
     next_at: Option<String>,
     /// The row's value for each of the page's `columns`.
     values: Option<Vec<String>>,
+    /// The carrier's announcement on the last call.
+    announcement: Option<Announcement>,
 }
 
 impl CampaignNumber {
@@ -193,6 +197,7 @@ impl CampaignNumber {
             userdata: row.userdata,
             rule: row.rule,
             calls: row.calls,
+            announcement: row.announcement.map(Into::into),
             next_at: row.due_at.map(format_time),
         }
     }
@@ -256,6 +261,8 @@ pub(super) struct UploadedList {
     pub(super) rejected: u32,
     /// The number of duplicate rows. The first occurrence is kept.
     pub(super) duplicates: u32,
+    #[oai(flatten)]
+    pub(super) notes: ImportNotes,
 }
 
 /// A campaign dry run, which assumes free channels and no answered calls.
@@ -372,6 +379,8 @@ pub(super) struct CampaignReport {
     mean_talk_s: f64,
     /// The hours that had calls, oldest first.
     hours: Vec<ReportHour>,
+    /// Numbers by the carrier's announcement on their last call.
+    announcements: Option<Vec<AnnouncementCount>>,
 }
 
 /// Calls by outcome.
@@ -439,6 +448,7 @@ impl From<&CampaignResults> for CampaignReport {
             talk_s: report.talk_s(),
             mean_talk_s: ratio(talk_s, answered),
             hours: hours.collect(),
+            announcements: Some(AnnouncementCount::list(&report.announcements)),
         }
     }
 }

@@ -18,6 +18,7 @@ use yunling_store::cdrs::calls::{CallFilter, Cdr};
 
 use super::conditions::{CallType, parse_number};
 use crate::api::admin::Problem;
+use crate::api::admin::conventions::announcement::Announcement;
 use crate::api::admin::conventions::principal::ScopedPrincipal;
 use crate::api::admin::conventions::query::{format_time, parse_page, parse_time_range};
 use crate::api::tags::Tags;
@@ -74,6 +75,8 @@ struct Call {
     agent_no: Option<String>,
     /// The queue that the call came through.
     queue: Option<String>,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    announcement: Option<Announcement>,
 }
 
 impl From<Cdr> for Call {
@@ -98,6 +101,7 @@ impl From<Cdr> for Call {
             fault: record.fault,
             sip_code: record.sip_code,
             q850: record.q850,
+            announcement: record.announcement.map(Into::into),
             input_key: record.input_key,
             rule: record.rule,
             figures: record.media_stats.map(Any),
@@ -134,6 +138,7 @@ impl From<Attempt> for Call {
             fault: None,
             sip_code: None,
             q850: None,
+            announcement: None,
             input_key: None,
             rule: queued.rule,
             figures: None,
@@ -241,6 +246,8 @@ impl CallsApi {
         agent: Query<Option<String>>,
         /// Filter by queue.
         queue: Query<Option<String>>,
+        /// Filter by carrier announcement.
+        announcement: Query<Option<Announcement>>,
     ) -> Result<Json<CallPage>, Problem> {
         if result.0.is_some_and(|result| result > 1) {
             return Err(AppError::field(BAD_PARAMETER, "result", "expected 0 or 1").into());
@@ -255,6 +262,7 @@ impl CallsApi {
             kind: call_type.0.map(Into::into),
             agent: agent.0,
             queue: queue.0,
+            announcement: announcement.0.map(Into::into),
             customers_only: false,
             started: parse_time_range(since.0.as_deref(), until.0.as_deref())?,
         };

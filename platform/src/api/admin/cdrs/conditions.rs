@@ -3,6 +3,7 @@
 use poem_openapi::{Enum, Object};
 use serde_json::json;
 use yunling_app::AppError;
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
 use yunling_domain::records::call_cause::CallCause;
@@ -13,6 +14,7 @@ use yunling_domain::{ApplicationId, Number, RequestId};
 use yunling_store::RequestKind;
 use yunling_store::cdrs::{AgentOutcome, CdrFilter, QueueExit};
 
+use crate::api::admin::conventions::announcement::Announcement;
 use crate::api::admin::conventions::query::{format_time, parse_time_range};
 
 /// Record filters, combined with AND. Unknown filters are rejected, because ignoring one would match
@@ -86,6 +88,9 @@ pub(crate) struct Conditions {
     /// Filter by how a wait in a queue ended. `queue` then names the queue of that wait.
     #[oai(skip_serializing_if_is_none)]
     pub(crate) queue_exit: Option<VisitEnd>,
+    /// Filter by carrier announcement.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) announcement: Option<Announcement>,
 }
 
 /// Audio quality. `poor` means a low `mos`, including an answered leg without media.
@@ -234,6 +239,9 @@ impl Conditions {
             agent: self.agent,
             queue,
             trunk: self.trunk,
+            announcement: self
+                .announcement
+                .map(|class| AnnouncementClass::from(class).as_str().to_owned()),
             cause: self.cause.map(|cause| CallCause::from(cause).as_str().to_owned()),
             application: self.application.map(ApplicationId::new),
             request_id: self.request_id.map(RequestId::new),
@@ -265,6 +273,7 @@ pub(crate) fn filter_to_json(filter: &CdrFilter) -> serde_json::Value {
         "queueExit": filter.queue_exit,
         "trunk": filter.trunk,
         "cause": filter.cause,
+        "announcement": filter.announcement,
         "result": filter.result,
         "byeType": filter.bye_type.map(ByeType::number),
         "outcome": filter.outcome,

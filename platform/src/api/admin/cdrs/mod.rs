@@ -26,6 +26,7 @@ use super::conventions::body::JsonBody;
 use super::conventions::idempotent::{IdempotentResponse, request_key};
 use super::conventions::principal::ScopedPrincipal;
 use super::conventions::query::{format_time, parse_page};
+use crate::api::admin::conventions::announcement::Announcement;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -123,6 +124,8 @@ struct CallDetailLeg {
     mos: Option<String>,
     /// The disposition that this leg's agent chose. Left out if there is none.
     disposition: Option<String>,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    announcement: Option<String>,
 }
 
 impl From<CdrObject> for CallDetailRecord {
@@ -284,6 +287,8 @@ impl CdrsApi {
         queue_exit: Query<Option<VisitEnd>>,
         /// Adds `summary` to each record.
         summary: Query<Option<bool>>,
+        /// Filter by carrier announcement.
+        announcement: Query<Option<Announcement>>,
     ) -> Result<Json<CdrPage>, Problem> {
         let conditions = Conditions {
             application: application.0,
@@ -312,6 +317,7 @@ impl CdrsApi {
             agent_outcome: agent_outcome.0,
             direction: direction.0,
             queue_exit: queue_exit.0,
+            announcement: announcement.0,
         };
         let filter = conditions.into_filter()?;
         let (page, skip) = page_and_offset(limit.0, cursor.0.as_deref(), page_no.0, page_size.0)?;

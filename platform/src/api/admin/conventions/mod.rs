@@ -1,5 +1,6 @@
 //! Authentication, request bodies, queries and errors that the admin operations share.
 
+pub(crate) mod announcement;
 pub(crate) mod audio_body;
 pub(crate) mod bilingual;
 pub(crate) mod body;

@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 use serde_json::{Value, json};
 use yunling_app::centre::agents;
 use yunling_app::ports::{AgentRef, Centre};
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::centre::acd::Release;
 use yunling_domain::centre::{Name, PhoneType, acd};
 use yunling_domain::conversation::centre::{
@@ -122,12 +123,15 @@ impl Task<'_> {
             .map_or("", |number| if number.class() == NumberClass::Mobile { "2" } else { "1" });
         let area = number.as_ref().and_then(|number| self.context.app.config().area_name(number));
         let cause = |name| if call.name == name { call.cause } else { "" };
+        let outcome = self.machine.leg_outcome(call.party).filter(|_| call.name == "failed");
+        let announcement = outcome.and_then(|outcome| outcome.termination.announcement);
         json!({
             "eventName": call.name,
             "agentNumber": pstn.map_or(&*agent.number, Number::national),
             "callSid": self.leg(call.party).row.call_id,
             "failedCause": cause("failed"),
             "failedSide": call.failed_side(),
+            "announcement": announcement.map_or("", AnnouncementClass::as_str),
             "completedCause": cause("completed"),
             "callType": call_type,
             "callSubtype": (call.subtype as u8).to_string(),

@@ -40,6 +40,11 @@ pub(crate) struct Model {
     pub(crate) calls: i16,
     /// The caller ID that the next call must not use.
     pub(crate) avoid: Option<String>,
+    /// The `AnnouncementClass` of the last call.
+    pub(crate) announcement: Option<String>,
+    /// A JSON object that counts the calls under each announcement's retry rule.
+    #[sea_orm(column_type = "Text", nullable)]
+    pub(crate) announcement_counts: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

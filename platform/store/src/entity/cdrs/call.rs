@@ -54,6 +54,8 @@ pub(crate) struct Model {
     pub(crate) no_media: Option<bool>,
     /// The estimated mean opinion score, in hundredths.
     pub(crate) mos: Option<i16>,
+    /// An `AnnouncementClass`.
+    pub(crate) announcement: Option<String>,
 }
 
 fn sqlite_boolean<'de, D: Deserializer<'de>>(value: D) -> Result<Option<bool>, D::Error> {

@@ -12,8 +12,8 @@ pub(crate) const SOFT_VERSION: &str = "2014-06-30";
 /// A tenant's client of a node's API.
 #[derive(Clone)]
 pub(crate) struct Api {
-    base: String,
-    client: reqwest::Client,
+    pub(super) base: String,
+    pub(super) client: reqwest::Client,
     account: String,
     password: String,
     /// A user's access token, sent instead of the account's credentials.

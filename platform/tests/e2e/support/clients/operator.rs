@@ -32,6 +32,13 @@ impl Operator {
         }
     }
 
+    /// Posts a file, which must be accepted.
+    pub(crate) async fn upload(&self, path: &str, file: Vec<u8>) {
+        let request = self.api.client.post(format!("{}{path}", self.api.base));
+        let response = request.bearer_auth(&self.token).body(file).send().await.unwrap();
+        assert!(response.status().is_success(), "{:?}", response.text().await);
+    }
+
     /// One row of the jobs page.
     pub(crate) async fn queue(&self, name: &str) -> Value {
         let jobs = self.request(Method::GET, "/api/v1/jobs").await;

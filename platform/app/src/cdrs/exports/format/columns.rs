@@ -4,7 +4,7 @@ use yunling_domain::records::cdr::{CdrLegObject, CdrObject};
 
 use super::localised;
 
-const COLUMN_COUNT: usize = 27;
+const COLUMN_COUNT: usize = 28;
 
 /// The API's columns. There is one row per leg, and each repeats its conversation's fields.
 pub(super) const NAMES: [&str; COLUMN_COUNT] = [
@@ -35,10 +35,11 @@ pub(super) const NAMES: [&str; COLUMN_COUNT] = [
     "recordingDuration",
     "agentNo",
     "queue",
+    "announcement",
 ];
 
 /// Only localised tables have these, because programs depend on the API's columns.
-const EXTRA: [&str; 10] = [
+const EXTRA: [&str; 11] = [
     "mos",
     "disposition",
     "customer",
@@ -49,12 +50,16 @@ const EXTRA: [&str; 10] = [
     "waitDuration",
     "lastStep",
     "dispositions",
+    "lastAnnouncement",
 ];
 
 fn extra<'a>(record: &'a CdrObject, leg: &'a CdrLegObject, index: usize) -> Option<&'a str> {
     match EXTRA[index] {
         "mos" => leg.mos.as_deref(),
         "disposition" => leg.disposition.as_deref(),
+        "lastAnnouncement" => {
+            record.cdrs.first().filter(|_| record.result != "0")?.announcement.as_deref()
+        }
         name => record.summary.as_deref().map(|summary| match name {
             "customer" => summary.customer.as_str(),
             "hotline" => &summary.hotline,
@@ -163,6 +168,7 @@ pub(super) fn rows(record: &CdrObject) -> impl Iterator<Item = [&str; COLUMN_COU
             &record.recording_duration,
             &leg.agent_no,
             &leg.queue,
+            leg.announcement.as_deref().unwrap_or_default(),
         ]
     })
 }

@@ -1,12 +1,13 @@
 //! The headers and values of localised tables, in the console's terms.
 
 use yunling_domain::Lang;
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::i18n::call_type_label;
 use yunling_domain::records::call_outcome::CallOutcome;
 use yunling_domain::records::cdr::CdrObject;
 
 /// The API's name of each column, and its Chinese and English header.
-const HEADERS: [(&str, &str, &str); 25] = [
+const HEADERS: [(&str, &str, &str); 26] = [
     ("startTime", "开始时间", "Start time"),
     ("callType", "类型", "Type"),
     ("from", "主叫号码", "Caller ID"),
@@ -32,10 +33,11 @@ const HEADERS: [(&str, &str, &str); 25] = [
     ("requestId", "请求 ID", "Request ID"),
     ("mos", "音质（MOS）", "Audio quality (MOS)"),
     ("disposition", "通话小结", "Disposition"),
+    ("announcement", "运营商提示", "Carrier announcement"),
 ];
 
 /// The same for a table with one row per conversation.
-const SUMMARY_HEADERS: [(&str, &str, &str); 15] = [
+const SUMMARY_HEADERS: [(&str, &str, &str); 16] = [
     ("startTime", "开始时间", "Start time"),
     ("callType", "类型", "Type"),
     ("customer", "客户号码", "Customer"),
@@ -51,6 +53,7 @@ const SUMMARY_HEADERS: [(&str, &str, &str); 15] = [
     ("userData", "用户数据", "User data"),
     ("recordingUrl", "录音地址", "Recording URL"),
     ("conversationSid", "通话 ID", "Conversation ID"),
+    ("lastAnnouncement", "运营商提示", "Carrier announcement"),
 ];
 
 /// Returns each column's API name and header.
@@ -76,6 +79,9 @@ pub(super) fn value<'a>(
             (None, None) => return value,
         },
         ("callType", _) => return call_type_label(value, language),
+        ("announcement" | "lastAnnouncement", _) => {
+            return AnnouncementClass::parse(value).map_or(value, |class| class.label(language));
+        }
         ("cause", "completed") => ("接听后结束", "Completed"),
         ("cause", "no-answer") => ("无人接听", "No answer"),
         ("cause", "time-out") => ("振铃超时", "Ring timeout"),

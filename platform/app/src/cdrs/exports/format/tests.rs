@@ -3,6 +3,7 @@ use std::io::Read as _;
 use std::path::Path;
 
 use yunling_domain::Micros;
+use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::records::cdr::{CdrInput, CdrLegInput};
 
 use super::*;
@@ -47,6 +48,7 @@ fn record(n: u32) -> CdrObject {
             agent: None,
             queue: None,
             no_media: false,
+            announcement: Some(AnnouncementClass::SwitchedOff),
             mos: Some(yunling_domain::records::call_quality::Mos(438)),
             disposition: None,
         }],
@@ -126,6 +128,7 @@ fn csv_round_trips() {
     assert_eq!(rows.len(), 11);
     assert_eq!(rows[0].fields, columns::NAMES);
     assert_eq!(rows[1].fields[..3], ["CV0", "CA0", "0"]);
+    assert_eq!(rows[1].fields[27], "switched_off");
     // A value that looks like a formula is marked as text.
     assert_eq!(rows[1].fields[22], "'=\"订单\", <b>");
 }
@@ -222,6 +225,7 @@ fn a_localised_workbook_has_headers_dates_and_names() {
     assert!(matches!(cell(10, 0), Data::DateTime(_)), "{:?}", cell(10, 0));
     assert_eq!(cell(10, 5), Data::Float(9.0));
     assert_eq!(cell(10, 23), Data::Float(4.38));
+    assert_eq!(cell(10, 25), Data::String("关机".to_owned()));
     for (row, column, text) in
         [(0, 0, "开始时间"), (10, 1, "语音通知"), (10, 2, "01080001001"), (10, 7, "=\"订单\", <b>")]
     {

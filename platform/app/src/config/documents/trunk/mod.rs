@@ -81,6 +81,9 @@ document! {
         pub codecs: Option<Vec<CodecName>>,
         /// Further addresses or CIDR ranges that may send inbound calls, besides `uri`.
         pub accept_from: Option<Vec<Parsed<Cidr>>>,
+        /// Hangs up as soon as a carrier announcement, such as “switched off”, is recognised.
+        /// Default: false.
+        pub hang_up_on_announcement: Option<bool>,
         /// Whether calls can use the trunk. Default: true.
         pub enabled: Option<bool>,
     }

@@ -5,6 +5,7 @@ use proptest::prelude::{ProptestConfig, any, prop, proptest};
 use proptest::test_runner::RngSeed;
 
 use super::*;
+use crate::announcement::AnnouncementClass;
 use crate::conversation::CallStatus;
 
 pub(super) const AGENTS: [&str; 4] = ["a", "b", "d", "s"];
@@ -102,6 +103,12 @@ fn step(rig: &mut Rig, (kind, selector, choice): (u8, u8, u8)) {
         }
         13..=14 => {
             let input = match choice % 6 {
+                0 if choice % 4 == 0
+                    && phone.status == CallStatus::Ringing
+                    && party != Party::FIRST =>
+                {
+                    LegInput::Announcement { class: AnnouncementClass::SwitchedOff, hangs_up: true }
+                }
                 0 => rig::RINGING,
                 1 => LegInput::Dtmf('1'),
                 2 => LegInput::MediaLost { silent_ms: 30_000 },

@@ -93,6 +93,10 @@ fn parse_input(text: &str) -> Input {
             CALLEE,
             LegInput::Ringing { code: code.parse().unwrap(), early_media: rest == ["media"] },
         ),
+        ["announced", class, rest @ ..] => Input::Leg(
+            CALLEE,
+            LegInput::Announcement { class: parse_name(class), hangs_up: rest == ["hang_up"] },
+        ),
         ["answered"] => Input::Leg(CALLEE, LegInput::Answered),
         ["key", key] => Input::Leg(CALLEE, LegInput::Dtmf(key.parse().unwrap())),
         ["mark", play, mark] => {

@@ -5,6 +5,27 @@ use super::{Plan, Script, default_plan};
 pub(super) fn scripts() -> Vec<Script> {
     vec![
         Script {
+            name: "a 503 after an announcement is the callee's state, and tries no other trunk",
+            plan: Plan { trunks: 2, ..default_plan() },
+            lines: "
+                0 start -> dial 0, arm no_reply 4000, arm ring 60000
+                100 trying -> disarm no_reply
+                5000 announced switched_off ->
+                5000 ended rejected 503 -> disarm ring, finished 1 failed callee attempts 1 plays 0 reason 2
+            ",
+        },
+        Script {
+            name: "hanging up on an announcement is not a cancellation",
+            plan: Plan { trunks: 2, ..default_plan() },
+            lines: "
+                0 start -> dial 0, arm no_reply 4000, arm ring 60000
+                500 ringing 183 media -> disarm no_reply
+                5000 announced nonexistent hang_up -> disarm ring, hang_up announcement
+                5010 cancel ->
+                5030 ended cancelled 487 -> finished 1 no-answer callee attempts 1 plays 0 reason 1
+            ",
+        },
+        Script {
             name: "rings unanswered until the ring timeout",
             plan: Plan { trunks: 2, ..default_plan() },
             lines: "

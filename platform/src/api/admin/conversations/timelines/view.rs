@@ -13,6 +13,7 @@ use super::live::CallPosition;
 use crate::api::admin::callbacks::deliveries::CallbackDelivery;
 use crate::api::admin::cdrs::CallSummary;
 use crate::api::admin::cdrs::conditions::InboundResult;
+use crate::api::admin::conventions::announcement::Announcement;
 use crate::api::admin::conventions::bilingual::Bilingual;
 use crate::api::admin::conventions::query::format_time;
 
@@ -118,6 +119,8 @@ struct TimelineLeg {
     mos: Option<f64>,
     /// Whether `mos` is low enough for the CDR filter `quality=poor`.
     is_poor_quality: Option<bool>,
+    /// The carrier's announcement, if the call was not answered and one was recognised.
+    announcement: Option<Announcement>,
 }
 
 /// Reception statistics for a leg (RFC 3550).
@@ -215,6 +218,7 @@ impl From<Leg> for TimelineLeg {
             outcome: leg.outcome,
             reason: leg.failure_reason.map(Bilingual::from),
             sip_code: leg.sip_code,
+            announcement: leg.announcement.map(Into::into),
             quality: leg.quality.map(MediaQuality::from),
             mos: leg.mos.map(Mos::value),
             is_poor_quality: leg.mos.map(Mos::is_poor),
