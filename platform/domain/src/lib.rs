@@ -5,6 +5,7 @@
 //! as docs/spec/RESOLUTIONS.md) settles what the API's specification leaves open.
 
 pub mod admission;
+pub mod announcement;
 pub mod batch;
 pub mod callback;
 pub mod campaign;
