@@ -131,6 +131,7 @@ fn upload_summary(summary: &UploadedDoNotCall) -> AnyView {
     let reasons = import::rejected_table(&summary.reasons);
     view! {
         <p class="num">{summary.added}{t(" 个新号码，", " new, ")}{summary.known}{t(" 个已存在，", " already listed, ")}{summary.duplicates}{t(" 个重复，", " duplicates, ")}{summary.rejected}{t(" 行需要检查。", " rows to check.")}</p>
+        {import::warning_list(summary.warnings.clone())}
         {reasons}
     }
     .into_any()

@@ -11,13 +11,16 @@ use yunling_console_pure::lists;
 use crate::api::types::{ListPreview, PreviewColumn, PreviewRow, RejectedLine};
 use crate::api::{Raw, Request};
 use crate::components::{
-    Download, Load, Mutation, Tone, badge, column, column_with, description_list, file, icon, load,
-    nothing, save_file, table,
+    Callout, Download, Load, Mutation, Tone, badge, column, column_with, description_list, file,
+    icon, load, nothing, save_file, table,
 };
 use crate::lang::t;
 
 /// The server's limit for a list.
 const MAX_MIB: u32 = 16;
+
+/// How many skipped rows are shown.
+const MAX_SKIPPED: usize = 100;
 
 /// How long typing must pause before pasted text is previewed.
 const DEBOUNCE: Duration = Duration::from_millis(400);
@@ -110,6 +113,10 @@ impl Import {
     /// The preview of the current list, untracked.
     pub fn preview(self) -> Option<ListPreview> {
         self.preview.get_untracked()
+    }
+
+    pub fn is_empty(self) -> bool {
+        self.file().is_none() && self.pasted.read().is_empty()
     }
 
     /// Empties the field and removes the preview.
@@ -241,26 +248,26 @@ fn input_of(event: &web_sys::Event) -> Option<HtmlInputElement> {
     event.target()?.dyn_into().ok()
 }
 
-/// What an import would do: its counts, the children, and the rejected rows.
+/// What an import would do: its counts and warnings, the children, and the rows left out.
 #[component]
 pub fn ImportPreview(
     counts: Vec<(&'static str, u64)>,
     rejected: u64,
     reasons: Vec<RejectedLine>,
+    #[prop(default = None)] warnings: Option<Vec<String>>,
+    #[prop(default = None)] skipped: Option<Vec<RejectedLine>>,
     #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
     let counts = counts.into_iter().chain([(t("导入失败的行", "Rejected rows"), rejected)]);
     let counts =
         counts.map(|(name, count)| (name, view! { <span class="num">{count}</span> }.into_any()));
-    let truncated = (rejected > reasons.len() as u64).then(|| {
-        view! { <p class="soft">{t("仅显示前 ", "Only the first ")}{reasons.len()}{t(" 行。", " are shown.")}</p> }
-    });
     view! {
         <section class="import" aria-label=t("导入预览", "Import preview")>
             {description_list(counts.collect())}
+            {warning_list(warnings)}
             {children.map(|children| children())}
-            {rejected_table(&reasons)}
-            {truncated}
+            {titled_lines(t("导入失败的行", "Rejected rows"), &reasons, rejected)}
+            {skipped_table(skipped)}
         </section>
     }
 }
@@ -307,7 +314,7 @@ fn numbers_preview(preview: ListPreview, texts_title: &'static str) -> AnyView {
     columns.retain(|column| !column.title.is_empty());
     let rows = (!preview.rows.is_empty()).then(|| table(&preview.rows, &columns, None));
     view! {
-        <ImportPreview counts rejected=preview.rejected reasons=preview.reasons>
+        <ImportPreview counts rejected=preview.rejected reasons=preview.reasons warnings=preview.warnings skipped=preview.skipped>
             <p class="list-summary">{roles}</p>
             {rows}
         </ImportPreview>
@@ -326,6 +333,32 @@ fn role_badge(column_info: &PreviewColumn, is_stored: bool) -> AnyView {
         _ => (Tone::Neutral, t("忽略", "ignored")),
     };
     badge(tone, &format!("{} → {label}", column_info.name))
+}
+
+pub fn warning_list(warnings: Option<Vec<String>>) -> AnyView {
+    let callout =
+        |warning: String| view! { <Callout tone=Tone::Warn>{warning}</Callout> }.into_any();
+    warnings.into_iter().flatten().map(callout).collect_view().into_any()
+}
+
+/// The rows that an import leaves out on purpose.
+pub fn skipped_table(skipped: Option<Vec<RejectedLine>>) -> AnyView {
+    let lines = skipped.unwrap_or_default();
+    let shown = &lines[..lines.len().min(MAX_SKIPPED)];
+    titled_lines(t("跳过的行", "Skipped rows"), shown, lines.len() as u64)
+}
+
+fn titled_lines(title: &'static str, lines: &[RejectedLine], total: u64) -> AnyView {
+    let title = match lines.len() as u64 {
+        0 => return nothing(),
+        shown if shown < total => format!(
+            "{title}{}{shown}{}",
+            t("（仅显示前 ", " (only the first "),
+            t(" 行）", " are shown)")
+        ),
+        _ => title.to_owned(),
+    };
+    view! { <p class="soft">{title}</p>{rejected_table(lines)} }.into_any()
 }
 
 /// Rejected rows with their reasons.

@@ -21,6 +21,9 @@ export default async ({ account, application, api, go, open, signIn, until, pict
   await page.getByLabel("Contact list").setInputFiles(WORKBOOK);
   await preview.locator("td.num").first().waitFor();
   await picture(page, "batch-new-en");
+  await page.getByLabel("Contact list").setInputFiles(WORKBOOK.replace("list-workbook", "list-filtered"));
+  await preview.getByRole("note").getByText("hidden or filtered rows are skipped").waitFor();
+  await preview.getByRole("cell", { name: "the row is hidden or filtered out" }).waitFor();
   await page.getByRole("button", { name: "Paste numbers" }).click();
   await preview.waitFor({ state: "detached" });
   await page.getByLabel("Contact list").fill("138 0010 0000，13900100000, 13800100000\n12");

@@ -9,7 +9,9 @@ use crate::api::types::{AgentImportAction, AgentImportReport, ImportedAgent};
 use crate::components::{Callout, Column, Form, Mutation, Tone, badge, checkbox, column, table};
 use crate::lang::t;
 use crate::names::Kind;
-use crate::pages::import::{Import, ImportPreview, ListField, rejected_table};
+use crate::pages::import::{
+    Import, ImportPreview, ListField, rejected_table, skipped_table, warning_list,
+};
 
 /// `on_done` runs when the user leaves the result, whose passwords are shown only once.
 #[component]
@@ -82,7 +84,7 @@ fn preview(report: AgentImportReport) -> AnyView {
     let ignored = note(t("不导入的列：", "Ignored columns: "), &report.ignored_columns);
     let rows = (!report.agents.is_empty()).then(|| table(&report.agents, &columns(), None));
     let (counts, rejected) = (counts(&report), report.reasons.len() as u64);
-    view! { <ImportPreview counts rejected reasons=report.reasons>{new_skills}{ignored}{rows}</ImportPreview> }
+    view! { <ImportPreview counts rejected reasons=report.reasons warnings=report.warnings skipped=report.skipped>{new_skills}{ignored}{rows}</ImportPreview> }
         .into_any()
 }
 
@@ -120,6 +122,8 @@ fn ImportResult(report: AgentImportReport, on_done: Callback<()>) -> impl IntoVi
     view! {
         <p role="status"><strong>{imported}</strong><span class="soft">{counts}</span></p>
         {rejected}
+        {warning_list(report.warnings)}
+        {skipped_table(report.skipped)}
         <Passwords generated=report.generated on_done/>
     }
 }

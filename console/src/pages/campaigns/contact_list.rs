@@ -10,7 +10,7 @@ use crate::api::operations::{
 use crate::api::types::Campaign;
 use crate::components::{Form, FormValues, Load, Mutation, Tone, badge, choice, load, toast};
 use crate::lang::t;
-use crate::pages::import::{Import, NumbersField};
+use crate::pages::import::{Import, NumbersField, warning_list};
 use crate::pages::reports::XlsxButton;
 use crate::session;
 
@@ -55,6 +55,9 @@ pub fn ContactList(
             import.progress(move || polled_campaign.get()?.stored_numbers)
         })
     };
+    // The upload clears the preview, which the user may not have waited for.
+    let warnings = RwSignal::new(None);
+    let last_warnings = move || warning_list(warnings.get().filter(|_| import.is_empty()));
     let send = move |values: FormValues| {
         let request = match values.text("way").as_str() {
             "add" => add_campaign_numbers(&id.get_value()),
@@ -64,6 +67,7 @@ pub fn ContactList(
         mutation.run(request.send(), move |list| {
             toast(&format!("{}{}", list.added, t(" 个新号码", " new numbers")));
             import.clear();
+            warnings.set(list.warnings);
             revision.update(|count| *count += 1);
             campaign.reload();
         });
@@ -78,7 +82,7 @@ pub fn ContactList(
             </Form>
         }
     });
-    view! { {counts}{form} }
+    view! { {counts}{last_warnings}{form} }
 }
 
 /// The choice between appending and replacing. A list whose numbers have been called cannot be

@@ -340,5 +340,5 @@ fn preview(file: CalendarImport) -> AnyView {
         let replaces = (year.stored || year.configured).then(|| badge(Tone::Warn, t("将替换该年的现有日期", "Replaces the year's current dates")));
         view! { <h3 class="stack">{year_title(year.year)}{replaces}</h3>{period_table(&year.periods)} }
     }).collect_view();
-    view! { <ImportPreview counts rejected=file.rejected reasons=file.reasons>{years}</ImportPreview> }.into_any()
+    view! { <ImportPreview counts rejected=file.rejected reasons=file.reasons warnings=file.warnings>{years}</ImportPreview> }.into_any()
 }
