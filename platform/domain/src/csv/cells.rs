@@ -21,6 +21,8 @@ const NUMBER_HEADERS: [&[&str]; 2] = [
 /// Suffixes of other number headers, as in `家长手机号` or `Work Phone`.
 const HEADER_SUFFIXES: [&str; 8] =
     ["手机", "手机号", "手机号码", "电话", "电话号码", "phone", "phonenumber", "mobile"];
+/// Headers of the number column, if no other header decides it.
+const PRIVACY_HEADERS: [&str; 4] = ["隐私号", "隐私号码", "虚拟号", "虚拟号码"];
 const NOTE_HEADERS: [&str; 7] = ["note", "notes", "remark", "reason", "备注", "原因", "说明"];
 /// The labels of a report's author, in its title or footer.
 const AUTHOR_LABELS: [&str; 7] =
@@ -76,6 +78,7 @@ pub(crate) fn number_column(cells: &[impl AsRef<str>]) -> Option<usize> {
         let is_only_match = names.iter().filter(|name| has_suffix(name)).count() == 1;
         find_known(&names)
             .or_else(|| names.iter().position(has_suffix).filter(|_| is_only_match && !is_title))
+            .or_else(|| names.iter().position(|name| PRIVACY_HEADERS.contains(&name.as_str())))
     })
 }
 

@@ -90,6 +90,7 @@ fn an_untidy_file_gives_the_same_entries() {
         "greeting，家长电话,金额,userdata\nhello,13800100001,1,a",
         "\"双11\"名单\n电话,95588\n01080001099\nto,greeting,金额,userdata\n13800100001,hello,1,a",
         "制表人电话,01080001099\nto\tgreeting\t金额\tuserdata\n13800100001\thello\t1\ta",
+        "隐私号,greeting,金额,userdata\n13800100001,hello,1,a",
         "Mobile;greeting;金额;userdata\n=\"13800100001\";hello;1;a",
     ] {
         let list = read_list(text).unwrap();
