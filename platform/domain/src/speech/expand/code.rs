@@ -97,7 +97,9 @@ fn is_mixed_code(code: &str, mut start: Cursor) -> bool {
         let is_measure = code.contains(char::is_lowercase) || start.has_label(QUANTITY_LABELS);
         return !is_product && (runs().count() > 1 || (!is_measure && code.len() > 3));
     }
-    if code == "PM10" || (start.follows("/") && is_one_of(code, "m2 m3")) {
+    // The G-10G of 5G-10G.
+    let is_unit = start.is_after_digit() && code.split('-').all(has_number_ending);
+    if is_unit || code == "PM10" || (start.follows("/") && is_one_of(code, "m2 m3")) {
         return false;
     }
     let letters = start.take_word();

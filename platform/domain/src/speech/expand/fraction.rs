@@ -47,7 +47,9 @@ pub(super) fn read(cursor: &mut Cursor) -> Option<String> {
     } else if start.follows("第 已还 重试 完成 剩余 已用")
         && let Some(unit) = cursor.take("期 页 次 步 批 件 节")
     {
-        format!("{part}{unit}，共{total}{unit}")
+        // The pause keeps what follows from being said of the total.
+        let pause = if cursor.peek().is_some_and(char::is_alphanumeric) { "，" } else { "" };
+        format!("{part}{unit}，共{total}{unit}{pause}")
     } else if start.has_label(POSITION_LABELS) {
         cursor.join(&[&part, cursor.localise("，共", "out of"), &total])
     } else if start.follows("第") {

@@ -1,12 +1,13 @@
 //! Numbers with a unit that is written as a sign or an abbreviation: rates, temperatures and sizes.
 
-use super::amount;
 use super::cursor::Cursor;
 use super::number::Number;
 use super::vocabulary::{
     CALENDAR_UNITS, COUNT_UNITS, DURATION_UNITS, MONEY_UNITS, SIZE_UNITS, Translations, Words,
     inflect, mentions,
 };
+use super::{Class, amount};
+use crate::speech::Kind;
 
 /// Chinese says these before the number.
 const RATES: Translations = &[
@@ -105,7 +106,7 @@ const UNITS_BY_TOPIC: &[(Words, (Words, &str, &str))] = &[
     ),
     ("限高 限宽 高度 长度 宽度 深度 水位 距离", ("M", "米", "metres")),
     (
-        "高 长 宽 深 距 水位 海拔 能见度 前方 范围 处 跑 泳 缆 管 × * visibility away deep high long wide level waves",
+        "高 长 宽 深 距 水位 海拔 能见度 前方 步行 向前 直行 附近 半径 东 南 西 北 范围 处 跑 泳 缆 管 × * visibility away deep high long wide level waves",
         ("m", "米", "metres"),
     ),
     (
@@ -132,6 +133,13 @@ pub(super) fn read(cursor: &mut Cursor) -> Option<String> {
     if let Some(rate) = cursor.take_translated(RATES) {
         return Some(say_rate(cursor, &number, rate));
     }
+    if let Some(words) = cursor.attempt(|cursor| read_thousands(cursor, &number)) {
+        return Some(words);
+    }
+    if cursor.take("/F").is_some() {
+        let floor = number.say(cursor);
+        return Some(if cursor.is_chinese() { floor + "楼" } else { format!("floor {floor}") });
+    }
     if let Some(degrees) = take_degrees(cursor) {
         return Some(
             cursor.join(&[&say_temperature(&start, &number), inflect(degrees, number.is_one())]),
@@ -140,7 +148,8 @@ pub(super) fn read(cursor: &mut Cursor) -> Option<String> {
     // Seat 32L, 5g of data and "5m late" are not litres, grams and metres.
     let is_letter = (cursor.precedes("L") && mentions(start.clause(), "座 座位 seat"))
         || cursor.precedes("L座 L钢 L不锈钢 g流量 g网络 g套餐 m流量 m宽带")
-        || (cursor.precedes("m") && (!cursor.is_chinese() || number.is_digits()))
+        || (cursor.precedes("m")
+            && (!cursor.is_chinese() || (number.is_digits() && number.magnitude() < 100.0)))
         || (cursor.precedes("g m") && mentions(start.clause(), "流量 宽带 内存 data"));
     let is_letter = is_letter && !cursor.precedes("m² m³ m2 m3 m/");
     let is_quoted = start.follows("\" “");
@@ -171,7 +180,27 @@ pub(super) fn say_lower_limit(number: &Number, mut end: Cursor) -> Option<String
     }
 }
 
+/// A salary of 12K. Both limits of 8-12K share the letter, so there it stays.
+fn read_thousands(cursor: &mut Cursor, number: &Number) -> Option<String> {
+    let letter = cursor.take("k K").filter(|_| !cursor.is_at_digit())?;
+    let is_shared = cursor.previous().is_some_and(|low| low.class == Class::Range);
+    if is_shared
+        || number.is_negative
+        || !mentions(cursor.clause(), "薪 工资 待遇 月入 收入 预算 salary pay budget")
+    {
+        return (number.written.len() < 4).then(|| cursor.join(&[&number.say(cursor), letter]));
+    }
+    cursor.say(Kind::Number, &format!("{:.0}", number.magnitude() * 1000.0))
+}
+
 fn take_unit_by_topic(cursor: &mut Cursor, clause: &str) -> Option<&'static str> {
+    // Seat 12F is not a floor.
+    if cursor.precedes("F")
+        && mentions(clause, "车 车厢 座位 座号 航班 排")
+        && !mentions(clause, "车库 停车")
+    {
+        return None;
+    }
     // 1h30m and 12m30s
     let precedes_seconds = cursor
         .sees(|end| end.take("m").and(end.skip_spaces().take_field(0..=59)).and(end.take("s")));
@@ -244,6 +273,9 @@ mod tests {
         流量1200m³/s => 流量一千二百立方米每秒
         保额300w => 保额三百万
         功率300w => 功率三百瓦
+        月薪8K-12K => 月薪八千到一万二千
+        月薪8-12K => 月薪八到十二K
+        座位05车12F => 座位零五车十二F
     ";
 
     const ENGLISH: &str = "

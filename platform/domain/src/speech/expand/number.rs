@@ -9,7 +9,7 @@ pub(super) const ORDINAL_ENDINGS: Words = "st nd rd th";
 const ERROR_CODES: Words = "错误码 返回码 状态码 故障码 代码 error code";
 /// 2 is read as 两 before these.
 const LIANG_UNITS: Words = "块 万 亿 千 百 个 件 次 位 名 人 张 笔 台 份 条 只 天 周 年 岁 秒 点 米 克 斤 吨 倍 小 公 分钟 \
-    片 粒 瓶 盒 箱 袋 套 辆 间 晚 项 种 家 桌 课时 学分 大 节 场 杯 包 本 手 罐 磅 剂 针 颗 支 根 桶 遍 趟 滴";
+    片 粒 瓶 盒 箱 袋 套 辆 间 晚 项 种 家 桌 课时 学分 大 节 场 杯 包 本 手 罐 磅 剂 针 颗 支 根 桶 遍 趟 滴 部";
 
 /// A number as written.
 pub(super) struct Number<'a> {

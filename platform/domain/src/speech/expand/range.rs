@@ -64,7 +64,8 @@ fn is_range(start: &Cursor, [low, high]: [&Number; 2], end: &Cursor) -> bool {
     let extra_digits = high.written.len().saturating_sub(low.written.len());
     // 6-12室 and 人民路12-15号 may each be one place.
     let is_address = end.precedes("室 房 床 诊室 柜 车位 号柜 号床 号车位 号房")
-        || start.follows("路 街 巷 弄 道");
+        || (start.follows("路 街 巷 弄 道")
+            && !mentions(end.rest_of_clause(), "停 施工 封闭 检修 沿线 路段 之间 一带"));
     if is_address && low.written.len() < 3 && end.precedes(PLACES) {
         return false;
     }
@@ -236,7 +237,7 @@ mod tests {
         5日-3℃ => 五日零下三摄氏度
         1000-2000 => 一千到二千
         B1-3层 => B一到三层
-        8k-12k => 八k，一二k
+        8k-12k => 八k到十二k
         1#-3#楼 => 一号到三号楼
         2026年12月-2027年2月 => 二零二六年十二月到二零二七年二月
         1/2-1片 => 二分之一到一片
@@ -247,6 +248,7 @@ mod tests {
         住在6-12室 => 住在六杠十二室
         课本P56-58 => 课本P五十六到五十八
         5元/斤-8元/斤 => 五元每斤到八元每斤
+        5G-10G => 五G到十G
     ";
 
     const ENGLISH: &str = "

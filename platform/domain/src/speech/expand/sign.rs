@@ -49,6 +49,8 @@ const NAMES: Translations = &[
 /// Punctuation, which is named only inside an address or a code.
 const PUNCTUATION: Translations =
     &[(".", "点", "dot"), (":", "冒号", "colon"), ("?", "问号", "question mark")];
+/// A Roman numeral comes before these.
+const GRADES: Words = "类 级 期 型";
 const KEY_VERBS: Words = "按 拨 拨打 输入 回复 press dial enter";
 const CURRENCY_NAMES: Words =
     "人民币 美元 欧元 日元 港元 港币 英镑 澳元 CNY RMB USD EUR JPY HKD GBP";
@@ -120,9 +122,17 @@ fn read_in_context(cursor: &mut Cursor) -> Option<&'static str> {
         // Brackets, and the steps of a menu: 设置>账户.
         "<" | ">" if !precedes_number && !cursor.precedes("=") => ("，", ","),
         "'" | "′" if is_between_digits => ("分", "feet"),
-        "+" if follows_time(&start) && cursor.take_field(1..=1).is_some() => {
+        "+" if follows_time(&start)
+            && cursor.take_field(1..=1).is_some()
+            && !cursor.precedes("小时 h hour") =>
+        {
+            cursor.take("天 日 day");
             (if start.is_after_digit() { "，次日" } else { "次日" }, "the next day")
         }
+        "I" if cursor.precedes(GRADES) => ("一", "one"),
+        "II" if cursor.precedes(GRADES) => ("二", "two"),
+        "III" if cursor.precedes(GRADES) => ("三", "three"),
+        "IV" if cursor.precedes(GRADES) => ("四", "four"),
         "+" if start.follows("A B O AB rh") && mentions(start.clause(), "血 blood") => {
             ("阳性", "positive")
         }
