@@ -109,8 +109,8 @@ fn sections(page: AnnouncementSampleList, list: Samples, choose: Callback<String
 
 fn conflict_advice() -> &'static str {
     t(
-        "有样本声音相同但类别不同，这类提示音将无法识别。请修改或删除标错的样本。",
-        "Some samples sound the same but have different labels, so calls get neither. Relabel or delete the wrong one.",
+        "有样本声音相同但类别不同，可能导致无法识别。请修改或删除标错的样本。",
+        "Some samples sound the same but have different labels, which can prevent recognition. Relabel or delete the wrong one.",
     )
 }
 
@@ -125,9 +125,6 @@ fn sample_table(
             short_id(&sample.id).to_owned().into_any()
         }),
         column(t("录音", "Audio"), "clip", |sample| player(sample.id.clone())),
-        column(t("时长", "Length"), "num", |sample| {
-            time::format_duration(sample.length_ms as f64 / 1000.0).into_any()
-        }),
         column(t("线路", "Trunks"), "wide", |sample| {
             let trunks = sample.trunks.clone();
             (move || {
@@ -294,5 +291,9 @@ fn ImportForm(list: Samples, open: RwSignal<bool>) -> impl IntoView {
         "通过“导出样本”得到的 JSON 文件。现有样本保持不变。",
         "A JSON file from Export samples. Your existing samples stay as they are.",
     ));
-    view! { <Form mutation submit=t("导入", "Import") on_submit>{field.view(Some(mutation))}</Form> }
+    let position = move || {
+        let path = mutation.failure()?.problem.field.clone().filter(|field| field != "body")?;
+        Some(format!("{}{path}", t("文件中出错的位置：", "The error in the file is at ")))
+    };
+    view! { <Form mutation submit=t("导入", "Import") on_submit>{field.view(Some(mutation))}{position}</Form> }
 }
