@@ -105,6 +105,7 @@ impl Leg {
         requested_at: Duration,
         now: Instant,
     ) -> bool {
+        self.taps.take_if(|taps| taps.is_early() && params.phase == super::Phase::Answered);
         let previous = self.sockets.srtp.take();
         self.sockets.srtp = params.srtp.map(|keys| Srtp::new(keys, previous));
         let is_first = match &mut self.session {
@@ -119,9 +120,6 @@ impl Leg {
                 true
             }
         };
-        if self.has_early_tap() && self.is_answered() {
-            self.taps = None;
-        }
         self.update_detector();
         is_first
     }
@@ -241,17 +239,13 @@ impl Leg {
     }
 
     pub(super) fn tap_early_media(&mut self, tap: Arc<dyn Tap>) {
-        if !self.is_answered() {
+        if !self.session.as_ref().is_some_and(MediaSession::is_answered) {
             self.taps = Some(Taps::early(tap));
         }
     }
 
     pub(super) fn has_early_tap(&self) -> bool {
         self.taps.as_ref().is_some_and(|taps| taps.is_early())
-    }
-
-    fn is_answered(&self) -> bool {
-        self.session.as_ref().is_some_and(MediaSession::is_answered)
     }
 
     pub(super) fn set_webrtc(&mut self, webrtc: Box<WebRtc>) {

@@ -43,7 +43,7 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                 field("cron", "定期重复", "Recurrence (cron)").hint("分 时 日 月 周，例如 0 9 * * 1 表示每周一 09:00。", "Minute, hour, day, month, weekday: 0 9 * * 1 is 09:00 every Monday.").advanced(),
                 section("重拨与频次", "Retries and limits"),
                 field("retries", "重拨", "Retries").hint("每种结果各一条规则。", "One rule per call result."),
-                field("announcementRetries", "按运营商提示重拨", "Retries by carrier announcement").hint("优先于上面的规则。不填间隔表示不再呼叫，适用于空号。", "These override the rules above. A rule without intervals never calls the number again."),
+                field("announcementRetries", "按运营商提示重拨（无间隔则不再呼叫）", "Retries by carrier announcement (no interval: never)").hint("优先于上面的规则。不填间隔表示不再呼叫，适用于空号。", "These override the rules above. A rule without intervals never calls the number again."),
                 field("caps", "每个号码的呼叫上限", "Call limit per number").hint("账号内所有外呼任务合计。", "Counted across all campaigns in the account."),
                 section("来电显示", "What customers see"),
                 field("callerIds", "显示号码", "Caller IDs").hint("默认使用应用的第一个显示号码。", "Default: the application's first caller ID."),

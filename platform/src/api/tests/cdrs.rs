@@ -204,7 +204,7 @@ async fn click_to_call_is_found_by_the_agents_whose_phones_it_called() {
     write_due(&world.app, &ExportLimits::default()).await.unwrap();
     let file = format!("/api/v1/cdr-exports/{}/file", response.body["id"].as_str().unwrap());
     let file = world.get(&file).await.text;
-    let agents: Vec<&str> = file.lines().filter_map(|line| line.rsplit(',').nth(1)).collect();
+    let agents: Vec<&str> = file.lines().filter_map(|line| line.split(',').nth(25)).collect();
     assert_eq!(agents, ["agentNo", "1002", "", "1002", "1001"], "{file}");
 }
 

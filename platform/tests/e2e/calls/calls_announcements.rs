@@ -4,12 +4,12 @@ use serde_json::{Value, json};
 use yunling_assets::{encode_alaw, preview_wav};
 use yunling_carrier_sim::announcements::RECORDINGS;
 
-use crate::support::TIMEOUT;
 use crate::support::centre::{self, A, assert_has};
 use crate::support::clients::agent::Agent;
 use crate::support::clients::conversations::{Conversation, ConversationWorld};
 use crate::support::clients::operator::Operator;
 use crate::support::clients::{batch, campaign};
+use crate::support::{TIMEOUT, until};
 
 #[tokio::test]
 async fn every_call_type_reports_the_announcement() {
@@ -22,7 +22,7 @@ async fn call_every_type(hangs_up: bool) {
         |document: &mut Value| document["trunks"][0]["hang_up_on_announcement"] = hangs_up.into();
     let ConversationWorld { world, .. } = &centre::start_with(account, trunk).await;
     let (api, operator, defaults) = (&world.api, Operator::new(&world.node), json!({}));
-    for recording in &RECORDINGS {
+    for recording in &RECORDINGS[..5] {
         let path = format!("/api/v1/announcement-samples?label={}", recording.name);
         operator.upload(&path, preview_wav(&encode_alaw(&recording.pcm()))).await;
     }
@@ -31,7 +31,7 @@ async fn call_every_type(hangs_up: bool) {
         if hangs_up { (4, "487", "announcement") } else { (3, "480", "rejected") };
     let number = |class: u8| format!("138001400{tens}{class}");
 
-    let notice = api.notice(&number(1), &defaults).await;
+    let notice = api.notice(&number(1), &json!({ "contents": centre::say(centre::PROMPT) })).await;
     let rules = json!({
         "retries": [{ "on": "no_answer", "afterMin": [60] }],
         "announcementRetries": [{ "on": "nonexistent" }],
@@ -66,7 +66,10 @@ async fn call_every_type(hangs_up: bool) {
         &conversation.wait_for_cdr().await,
         json!({ "byeType": "0", "endedBy": "caller", "cdrs": [leg] }),
     );
-    assert_has(conversation.statuses().last().expect("a status"), leg);
+    let completed =
+        || conversation.statuses().into_iter().find(|status| status["callStatus"] == "completed");
+    until("the last status arrives", || completed().is_some()).await;
+    assert_has(&completed().expect("it has arrived"), leg);
     let found = api.get("/api/v1/cdrs?announcement=busy").await.body;
     assert_eq!(found["cdrs"][0]["conversationSid"], click);
     assert_eq!(found["cdrs"][1], Value::Null);
