@@ -196,7 +196,7 @@ const everyForm = async ({ url, api, application, go, operator, open, signIn, pi
     name: "every row", appid: application, contents: SAY.map((item) => ({ ...item, lang: "zh" })), windows: WEEK,
     holidays: ["2031-10-01", "2031-10-02"], callerIds: { numbers },
     retries: [{ on: "busy", afterMin: [10, 60] }, { on: "no_answer", afterMin: [30], otherCallerId: true }],
-    announcementRetries: [{ on: "switched_off", afterMin: [120, 240], otherCallerId: true }, { on: "nonexistent" }],
+    announcementRetries: [{ on: "nonexistent" }, { on: "switched_off", afterMin: [120, 240], otherCallerId: true }],
     zones: [{ prefix: "+86991", zone: "Asia/Urumqi" }, { prefix: "+852", zone: "Asia/Hong_Kong" }],
   }, (body) => body.definition);
 
