@@ -172,7 +172,7 @@ impl Node {
             node.spawn_task(cluster.watch());
         }
         node.spawn_task(request_log::run_writer(node.app.clone()));
-        node.spawn_task(yunling_app::announcements::run_maintenance(node.app.clone()));
+        node.spawn_task(yunling_app::media::announcements::run_maintenance(node.app.clone()));
         node.spawn_task(mail::run_sender(node.app.clone()));
         if roles.calls {
             node.spawn_task(recordings::run_maintenance(node.app.clone()));

@@ -11,7 +11,6 @@ use yunling_domain::error_code::SHUTTING_DOWN;
 use yunling_store::{Store, StoreError};
 
 use crate::accounts::sign_in::SignInContext;
-use crate::announcements::Announcements;
 use crate::cdrs::exports::ExportContext;
 use crate::compliance::caller_id_pools::Rotation;
 use crate::config::settings::Settings;
@@ -22,6 +21,7 @@ use crate::conversations::live::LiveEventLogs;
 use crate::conversations::sip_trace::SipTraces;
 use crate::jobs::RunningJobs;
 use crate::mail::MailOutbox;
+use crate::media::announcements::Announcements;
 use crate::media::import::ImportLimiter;
 use crate::media::speech::Synthesis;
 use crate::outbound::batches::submit::BatchCapacity;

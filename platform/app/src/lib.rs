@@ -10,7 +10,6 @@
 //! `cargo xtask deps` checks.
 
 pub mod accounts;
-pub mod announcements;
 pub mod auth;
 pub mod callbacks;
 pub mod cdrs;

@@ -6,7 +6,8 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use yunling_app::{App, announcements};
+use yunling_app::App;
+use yunling_app::media::announcements;
 use yunling_assets::{EncodedAudio, PromptPacks, phrase};
 use yunling_carrier_sim::announcements::RECORDINGS;
 use yunling_domain::Lang;

@@ -37,6 +37,7 @@ journeys! {
     an_owner_works_in_a_sub_account
     an_operator_takes_in_a_customer
     an_operator_sets_holidays_and_areas
+    an_announcement_is_labelled_and_recognised
     a_campaign_goes_from_its_list_to_its_report
     settings_are_changed_after_a_look_at_the_changes
     settings_have_chinese_names

@@ -20,7 +20,7 @@ const CRATE_RULES: &[CrateRule] = &[
     CrateRule {
         name: "yunling-domain",
         imports: &[],
-        test_imports: &["yunling-fuzz"],
+        test_imports: &["yunling-carrier-sim", "yunling-fuzz"],
         never_links: IMPURE,
     },
     CrateRule {

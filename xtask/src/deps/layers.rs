@@ -14,8 +14,7 @@ const CRATES: &[Layers] = &[
         root: "platform/app/src/",
         order: &[
             "secrets", "config", "auth", "requests", "mail", "jobs", "accounts", "callbacks",
-            "trunks", "compliance", "media", "announcements", "provisioning", "recordings", "cdrs",
-            "conversations",
+            "trunks", "compliance", "media", "provisioning", "recordings", "cdrs", "conversations",
             "outbound::notices", "outbound::click_to_call", "centre::agents", "outbound::batches",
             "outbound::campaigns", "centre::ivr", "centre::voicemail", "centre::reports", "system",
             "testing",

@@ -1,5 +1,6 @@
-//! Applications' audio files, and rendering messages to audio.
+//! Applications' audio files, rendering messages to audio, and samples of carriers' announcements.
 
+pub mod announcements;
 pub mod call_prompts;
 pub mod import;
 pub(crate) mod query;

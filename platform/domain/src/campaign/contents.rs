@@ -8,6 +8,9 @@ use super::notation::ends_with_marker;
 use crate::Lang;
 use crate::contents::{Content, ContentError, KeyRule, NoticeSpec, check_text_total};
 
+/// Filling stops here, because a repeated placeholder multiplies the size of its value.
+const MAX_FILLED_BYTES: usize = 64 << 10;
+
 /// A row's placeholder values, by name.
 pub type Variables = BTreeMap<String, String>;
 
@@ -135,6 +138,10 @@ impl ContentTemplate {
                         text.pop();
                     }
                     text.push_str(value);
+                    if text.len() > MAX_FILLED_BYTES {
+                        let error = ContentError::TextTooLong { found: text.chars().count() };
+                        return Err(FillError::Content { index, error });
+                    }
                 }
             }
         }

@@ -6,12 +6,18 @@ use crate::Lang;
 use crate::numbers::fold_to_ascii;
 
 const MAX_NAME_CHARS: usize = 32;
+/// How much of the text before a placeholder is examined.
+const CONTEXT_BYTES: usize = 64;
 /// In English, these in or just before `${name}` make its `$` a currency.
-const MONEY_WORDS: &str = "amount amt balance bill bonus charge cost credit debit deposit discount due \
-    fare fee fine limit money owe paid pay premium price refund rent salary save spent sum tax total usd worth";
+const MONEY_WORDS: &str = "amount amt balance bill bonus charge comes cost credit debit deposit discount due \
+    fare fee fine limit money owe paid pay premium price purchase receive refund rent salary save \
+    spent sum tax total transfer usd withdr worth";
 /// A name that ends in one of these is never money: `${due_date}`, `${payment_id}`.
 const OTHER_NAMES: &str =
     "code otp pin name date time day days month year _id number no phone card account _count";
+
+/// The last characters of Chinese field names: 验证码, 姓名, 金额, 单号, 日期, 时间, 地址, 数量.
+const FIELD_ENDINGS: [char; 8] = ['码', '名', '额', '号', '期', '间', '址', '量'];
 
 /// A placeholder that would not be filled in (a client error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -28,11 +34,16 @@ impl ContentTemplate {
         if self.kind != "text" {
             return Ok(());
         }
+        // In 【金额】{金额}, the first is a label.
+        let used = self.placeholders().unwrap_or_default();
+        let is_unused_variable = |name: &str| variables.contains_key(name) && !used.contains(name);
         let mut is_in_braces = false;
         for (at, c) in self.content.char_indices() {
             is_in_braces = c == '{' || (is_in_braces && c != '}');
             let (before, rest) = self.content.split_at(at);
-            if !is_in_braces && let Some(found) = foreign_placeholder(before, rest, variables) {
+            if !is_in_braces
+                && let Some(found) = foreign_placeholder(before, rest, is_unused_variable)
+            {
                 return Err(ForeignPlaceholder(found.to_owned()));
             }
         }
@@ -41,7 +52,11 @@ impl ContentTemplate {
 }
 
 /// Returns the placeholder that `text` starts with.
-fn foreign_placeholder<'a>(before: &str, text: &'a str, variables: &Variables) -> Option<&'a str> {
+fn foreign_placeholder<'a>(
+    before: &str,
+    text: &'a str,
+    is_variable: impl Fn(&str) -> bool,
+) -> Option<&'a str> {
     let inner =
         text.strip_prefix(['｛', '#', '＃', '%', '％', '$', '＄', '@', '[', '【', '<', '«'])?;
     let open = fold_to_ascii(text.chars().next()?);
@@ -54,19 +69,22 @@ fn foreign_placeholder<'a>(before: &str, text: &'a str, variables: &Variables) -
     let is_name = name.starts_with(char::is_alphabetic)
         && !name.contains('键')
         && !name.starts_with('楼')
+        && !name.ends_with('按')
         && !before.ends_with('按');
     let rest = match open {
         '{' => closed('}').unwrap_or(after),
         '«' => closed('»').filter(|_| is_name)?,
-        '[' | '【' | '<' => {
-            after.strip_prefix([']', '】', '>']).filter(|_| variables.contains_key(name))?
-        }
+        '[' | '【' | '<' => after.strip_prefix([']', '】', '>']).filter(|_| is_variable(name))?,
         _ if is_attached => return None,
+        // A hashtag, such as #双十一#.
+        '#' if latin.is_empty() && !is_variable(name) && !name.ends_with(FIELD_ENDINGS) => {
+            return None;
+        }
         '%' if let Some(rest) = strip_conversion(inner) => rest,
         _ if is_name && let Some(rest) = closed(open) => rest,
         '$' if latin.starts_with(char::is_lowercase) => after_latin,
         '$' if let Some(rest) = strip_bracketed_name(inner) => rest,
-        _ if latin.starts_with(char::is_alphabetic) && variables.contains_key(latin) => after_latin,
+        _ if latin.starts_with(char::is_alphabetic) && is_variable(latin) => after_latin,
         _ => return None,
     };
     Some(&text[..text.len() - rest.len()])
@@ -95,6 +113,7 @@ pub(super) fn ends_with_marker(
     (name, value): (&str, &str),
     lang: Lang,
 ) -> bool {
+    let before = &before[before.floor_char_boundary(before.len().saturating_sub(CONTEXT_BYTES))..];
     if let Some(rest) = before.strip_suffix('#') {
         // It is spoken in {楼}#{室} and in "order #{id}".
         let is_spoken = rest.ends_with(|c: char| c.is_ascii_alphanumeric())
@@ -167,6 +186,7 @@ mod tests {
             (Lang::Zh, "{n}#{code}", "3#4821"),
             (Lang::En, "${name}, your payment code is ${code}", "Li, your payment code is 4821"),
             (Lang::En, "Send ${amount}", "Send $12.50"),
+            (Lang::En, "We received ${n}", "We received $3"),
             (Lang::En, "You owe ${n}", "You owe $3"),
             (Lang::En, "Pay ${amount} yuan, due in ${n} days", "Pay 12.50 yuan, due in 3 days"),
             (Lang::En, "$${amount} for order #{code}", "$12.50 for order #4821"),
@@ -174,6 +194,13 @@ mod tests {
             let (content, _) = text(template, lang).fill(0, &variables()).expect(template);
             assert_eq!(content.text(), expected);
         }
+    }
+
+    #[test]
+    fn a_repeated_long_value_is_refused_before_it_is_multiplied() {
+        let variables = [("a".to_owned(), "1".repeat(32_000))].into();
+        let result = text(&"${a}".repeat(8_000), Lang::En).fill(0, &variables);
+        assert!(result.is_err_and(|error| error.to_string().contains("96000")));
     }
 
     #[test]
@@ -186,7 +213,7 @@ mod tests {
                 Err(ForeignPlaceholder(found.to_owned()))
             );
         }
-        for ordinary in "3#楼和4#楼 按#号键或#键 拨*100# {n}%至{n}% 5%discount $12 ${code} 【物业】 [注意] a@code.example {#a#}".split(' ') {
+        for ordinary in "3#楼和4#楼 按#号键或#键 拨*100# {n}%至{n}% 5%discount $12 ${code} 【物业】 [注意] a@code.example {#a#} 【code】{code} 参加#双十一#活动 以#号结束重听请按#".split(' ') {
             assert_eq!(check(ordinary), Ok(()), "{ordinary}");
         }
     }

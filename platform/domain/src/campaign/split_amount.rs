@@ -69,6 +69,7 @@ pub(super) struct SplitAmountDetector<'a> {
 /// What the rows that are unambiguous in a column have after it.
 #[derive(Default, Clone, Copy)]
 struct Evidence {
+    ambiguous_rows: usize,
     has_rows: bool,
     has_numbers: bool,
     has_others: bool,
@@ -137,6 +138,8 @@ impl<'a> SplitAmountDetector<'a> {
             _ if seen.has_numbers => false,
             // A split would leave the row without a value that it needs.
             _ if is_whole && self.used.contains(&(fields.len() - 1)) => false,
+            // Several rows that all fill the column, as 50,302 and 80,415 do under 金额,宿舍.
+            Kind::Unknown if is_whole && !seen.has_rows && seen.ambiguous_rows > 1 => false,
             Kind::Unknown if is_unsupported => true,
             _ => seen.has_others || !(is_whole || (is_next_used && !is_amount)),
         }
@@ -152,8 +155,11 @@ impl<'a> SplitAmountDetector<'a> {
         let mut evidence = vec![Evidence::default(); self.header.len()];
         let rows = Records::new(self.text).flatten().map(|record| record.fields);
         for fields in rows.filter(|fields| fields.iter().any(|field| is_number(field))) {
-            let columns = evidence.iter_mut().enumerate().take(fields.len());
-            for (column, seen) in columns.filter(|(column, _)| halves(&fields, *column).is_none()) {
+            for (column, seen) in evidence.iter_mut().enumerate().take(fields.len()) {
+                if halves(&fields, column).is_some() {
+                    seen.ambiguous_rows += 1;
+                    continue;
+                }
                 let next = fields.get(column + 1);
                 let is_numeric = next.is_some_and(|cell| is_numeric(cell));
                 seen.has_rows = true;

@@ -107,7 +107,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn damage_is_told_from_values_that_resemble_it() {
+    fn damage_is_distinguished_from_values_that_resemble_it() {
         let cases: [(Option<Damage>, &[&str]); 7] = [
             (
                 Some(Damage::ErrorValue),

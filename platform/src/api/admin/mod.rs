@@ -53,6 +53,7 @@ pub(super) fn operations() -> impl OpenApi {
         (
             system::SystemApi,
             system::jobs::JobsApi,
+            system::announcements::AnnouncementsApi,
             system::calendar::CalendarApi,
             system::mobile_areas::MobileAreasApi,
         ),

@@ -240,6 +240,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             ("trunk", "carrier-a"),
             ("prefix", "139"),
             ("year", "2027"),
+            ("sampleId", "0"),
         ];
         let path_in = |account: &'static str| {
             let mut values = vec![("accountSid", account)];

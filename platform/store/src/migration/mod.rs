@@ -41,6 +41,8 @@ mod m20261228_000035_inbound_calls;
 mod m20261228_000036_missed_calls;
 mod m20261228_000038_reference_tables;
 mod m20261228_000039_campaign_columns;
+mod m20261228_000040_call_announcements;
+mod m20261228_000041_announcement_samples;
 mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.
@@ -86,6 +88,8 @@ impl MigratorTrait for Migrator {
             Box::new(m20261228_000036_missed_calls::Migration),
             Box::new(m20261228_000038_reference_tables::Migration),
             Box::new(m20261228_000039_campaign_columns::Migration),
+            Box::new(m20261228_000040_call_announcements::Migration),
+            Box::new(m20261228_000041_announcement_samples::Migration),
         ]
     }
 }

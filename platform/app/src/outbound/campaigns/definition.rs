@@ -222,6 +222,7 @@ fn contents(
             },
             fallback: None,
         };
+        speech::check_notation(&item, &Default::default(), &format!("contents[{index}].content"))?;
         speech::resolve(app, account, index, item)
     });
     let times = definition.times.unwrap_or(DEFAULT_TIMES);
@@ -239,7 +240,6 @@ fn contents(
     };
     contents.placeholders().map_err(|error| unspeakable(&error))?;
     for (index, item) in contents.contents.iter().enumerate() {
-        speech::check_notation(item, &Default::default(), &format!("contents[{index}].content"))?;
         let is_literal = item.kind == "voice" && !item.content.contains('{');
         if is_literal {
             require_media(&format!("contents[{index}].content"), item.content.trim(), application)?;

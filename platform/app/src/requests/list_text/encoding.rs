@@ -88,7 +88,8 @@ fn is_chinese(c: char) -> bool {
 
 /// Chinese in UTF-8 is often valid GBK too. GBK that is valid UTF-8 reads as a jumble of alphabets.
 fn is_utf8_chinese(cell: &[u8]) -> bool {
-    let is_other_alphabet = |c| matches!(c, '\u{100}'..='\u{1fff}' | '\u{a000}'..='\u{f8ff}');
+    let is_other_alphabet =
+        |c| matches!(c, '\u{100}'..='\u{1fff}' | '\u{2800}'..='\u{2fff}' | '\u{a000}'..='\u{fefe}');
     str::from_utf8(cell)
         .is_ok_and(|text| text.contains(is_chinese) && !text.contains(is_other_alphabet))
 }
@@ -134,6 +135,7 @@ mod tests {
             ([gbk(old), "\u{feff}a".into()].concat(), format!("{old}\u{feff}a"), 1),
             ([gbk("张三,"), "北京".into()].concat(), "张三,北京".to_owned(), 1),
             (gbk(old), old.to_owned(), 0),
+            (gbk("张三,琚光华,濮凤华"), "张三,琚光华,濮凤华".to_owned(), 0),
         ];
         for (file, text, warnings) in cases {
             for charset in [None, Some("GBK"), Some("UTF-8")] {

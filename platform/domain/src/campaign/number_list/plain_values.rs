@@ -28,6 +28,8 @@ impl Usage {
         match self {
             Self::Message(_) if is_scientific(displayed) => plain.len() <= MAX_EXACT_DIGITS,
             Self::Message(kinds) => kinds.iter().any(needs),
+            // 1,217.00 is the same number as 1217, which a `digits` item can read too.
+            Self::Flow if accepts("number", displayed) && needs(&"digits") => true,
             Self::Flow => is_scientific(displayed) || FLOW_KINDS.iter().any(needs),
         }
     }
@@ -97,6 +99,8 @@ mod tests {
             ("digits", "0217", "217", Some("0217")),
             ("flow", "0217", "217", Some("0217")),
             ("digits", "217.00", "217", Some("217")),
+            ("flow", "217.00", "217", Some("217")),
+            ("flow", "3.50", "3.5", Some("3.50")),
             ("text", "1.23E+05", "123456", Some("123456")),
             ("digits", damaged, digits, None),
             ("flow", damaged, digits, Some(digits)),

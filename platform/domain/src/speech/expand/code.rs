@@ -84,7 +84,7 @@ fn read_dotted(cursor: &mut Cursor) -> Option<String> {
     (code.matches('.').count() > 1).then(|| sign::spell_with_names(cursor, code))
 }
 
-/// CA1234 and 3U8881, but not seat 12A, 24-hour, 21st, 7x24 or SUV200元.
+/// CA1234 and 3U8881, but not 12A, 24-hour, 21st, 7x24 or SUV200元.
 fn is_mixed_code(code: &str, mut start: Cursor) -> bool {
     let runs = || code.split(|c: char| !c.is_ascii_digit()).filter(|run| !run.is_empty());
     let is_long = runs().any(|run| run.len() > 3);

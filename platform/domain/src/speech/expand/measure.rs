@@ -145,7 +145,7 @@ pub(super) fn read(cursor: &mut Cursor) -> Option<String> {
             cursor.join(&[&say_temperature(&start, &number), inflect(degrees, number.is_one())]),
         );
     }
-    // Seat 32L, 5g of data and "5m late" are not litres, grams and metres.
+    // 座位32L, 5g of data and "5m late" are not litres, grams and metres.
     let is_letter = (cursor.precedes("L") && mentions(start.clause(), "座 座位 seat"))
         || cursor.precedes("L座 L钢 L不锈钢 g流量 g网络 g套餐 m流量 m宽带")
         || (cursor.precedes("m")
@@ -194,7 +194,7 @@ fn read_thousands(cursor: &mut Cursor, number: &Number) -> Option<String> {
 }
 
 fn take_unit_by_topic(cursor: &mut Cursor, clause: &str) -> Option<&'static str> {
-    // Seat 12F is not a floor.
+    // 座位12F is not a floor.
     if cursor.precedes("F")
         && mentions(clause, "车 车厢 座位 座号 航班 排")
         && !mentions(clause, "车库 停车")

@@ -9,7 +9,7 @@ use poem_openapi::{
     ApiExtractor, ApiExtractorType, ApiResponse, ExtractParamOptions, Object, OpenApi,
 };
 use yunling_app::App;
-use yunling_app::announcements::{self, SampleView, file};
+use yunling_app::media::announcements::{self, SampleView, file};
 
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::audio_body::AudioBody;
