@@ -47,7 +47,7 @@ async fn call_every_type(hangs_up: bool) {
     assert_has(&result, json!({ "result": "1", "reason": "1", "announcement": "switched_off" }));
     assert_has(
         &api.call(&notice.call_id).await,
-        json!({ "fault": "callee", "announcement": "switched_off" }),
+        json!({ "callCause": "no-answer", "announcement": "switched_off" }),
     );
 
     let is_finished = |progress: &Value| progress["state"] == "finished";

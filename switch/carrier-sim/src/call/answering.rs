@@ -6,7 +6,6 @@ use super::{Call, FinalResponse, MediaError, milliseconds};
 use crate::commands::{Behaviour, RingMode};
 use crate::events::Event;
 use crate::handset::Scenario;
-use crate::media::sounds::Sound;
 use crate::media::tone::Tone;
 use crate::network::{ALLOW, Network};
 use crate::sip::message::Message;
@@ -71,8 +70,7 @@ impl Call {
         if let Some(media) = self.media.as_mut().filter(|_| mode == RingMode::EarlyMedia) {
             if let Scenario::Plays { early_media, .. } = self.handset.scenario() {
                 let (once, looped) = early_media.audio();
-                media.sender().play(Sound::from_pcm(&once));
-                media.sender().set_background(Sound::from_pcm(&looped));
+                media.play_announcement(&once, &looped);
             } else {
                 media.sender().set_background(network.sounds.ringback.clone());
             }

@@ -40,6 +40,8 @@ use crate::sip::sdp::MediaParams;
 const FRAME_TIME: Duration = Duration::from_millis(20);
 /// The most frames sent at once after a stall. The rest are skipped.
 const MAX_CATCH_UP_FRAMES: u32 = 5;
+/// The same for an announcement, which is not recognised with a gap in it.
+const MAX_ANNOUNCEMENT_CATCH_UP_FRAMES: u32 = 100;
 
 /// Buffers that all calls share.
 pub(crate) struct Scratch {
@@ -101,6 +103,7 @@ pub(crate) struct Media {
     sending: bool,
     muted: bool,
     next_due: Instant,
+    max_catch_up_frames: u32,
     last_received: Instant,
     spacing: SpacingHistogram,
     last_arrival: Option<(u16, i64)>,
@@ -156,6 +159,7 @@ impl Media {
             sending: false,
             muted: false,
             next_due: now,
+            max_catch_up_frames: MAX_CATCH_UP_FRAMES,
             last_received: now,
             spacing: SpacingHistogram::default(),
             last_arrival: None,
@@ -196,6 +200,13 @@ impl Media {
         self.last_received = now;
     }
 
+    /// Plays `once`, and then repeats `looped`.
+    pub(crate) fn play_announcement(&mut self, once: &[i16], looped: &[i16]) {
+        self.sender.play(sounds::Sound::from_pcm(once));
+        self.sender.set_background(sounds::Sound::from_pcm(looped));
+        self.max_catch_up_frames = MAX_ANNOUNCEMENT_CATCH_UP_FRAMES;
+    }
+
     /// Stops or resumes sending.
     pub(crate) fn mute(&mut self, muted: bool) {
         self.muted = muted;
@@ -222,7 +233,7 @@ impl Media {
             let lateness = now.saturating_duration_since(self.next_due);
             self.counts.sent_late_max = self.counts.sent_late_max.max(lateness);
         }
-        for _ in 0..MAX_CATCH_UP_FRAMES {
+        for _ in 0..self.max_catch_up_frames {
             if now < self.next_due {
                 return;
             }
