@@ -96,7 +96,7 @@ pub(crate) struct Registration {
 pub(super) enum TaskMessage {
     AddParty(Box<AddParty>),
     Stream(StreamMessage),
-    /// An announcement is certain, on a trunk that hangs up at once.
+    /// A ringing leg's announcement is certain.
     Announcement(Party, AnnouncementClass),
     Centre(Message, Option<Box<super::Invite>>, Option<oneshot::Sender<Result<(), Refused>>>),
 }

@@ -1,5 +1,7 @@
 //! The simulated carrier's announcements, as each type of call reports them.
 
+use std::time::Duration;
+
 use serde_json::{Value, json};
 use yunling_assets::{encode_alaw, preview_wav};
 use yunling_carrier_sim::announcements::RECORDINGS;
@@ -41,7 +43,7 @@ async fn call_every_type(hangs_up: bool) {
     let click = api.click_to_call(&number(4), "13800100001", &defaults).await;
     let _phone = A.answering_phone(world).await;
     let mut agent = Agent::login(world, A).await;
-    agent.act_with("callOut", json!({ "userNumber": number(5) })).await;
+    agent.act_with("callOut", json!({ "userNumber": "13800140045" })).await;
 
     let result = world.customer.wait_for_result(&notice.request_id).await.json();
     assert_has(&result, json!({ "result": "1", "reason": "1", "announcement": "switched_off" }));
@@ -74,6 +76,17 @@ async fn call_every_type(hangs_up: bool) {
     assert_eq!(found["cdrs"][0]["conversationSid"], click);
     assert_eq!(found["cdrs"][1], Value::Null);
 
-    let failed = agent.expect("up/2° initiated/1 ringing/1 failed/1").await;
-    assert_has(&failed, json!({ "failedCause": "no-answer", "announcement": "unreachable" }));
+    agent.expect("up/2° initiated/1 ringing/1").await;
+    if !hangs_up {
+        // Listening stops once the class is certain, or at the ring timeout.
+        while world.node.metric("yunling_early_media_listeners").await > 0.0 {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+        agent.act("hangup").await;
+    }
+    let cause = if hangs_up { "no-answer" } else { "canceled" };
+    assert_has(
+        &agent.expect("failed/1").await,
+        json!({ "failedCause": cause, "announcement": "unreachable" }),
+    );
 }

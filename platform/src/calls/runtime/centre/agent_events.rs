@@ -123,8 +123,7 @@ impl Task<'_> {
             .map_or("", |number| if number.class() == NumberClass::Mobile { "2" } else { "1" });
         let area = number.as_ref().and_then(|number| self.context.app.config().area_name(number));
         let cause = |name| if call.name == name { call.cause } else { "" };
-        let outcome = self.machine.leg_outcome(call.party).filter(|_| call.name == "failed");
-        let announcement = outcome.and_then(|outcome| outcome.termination.announcement);
+        let announcement = self.announcement(call.party).filter(|_| call.name == "failed");
         json!({
             "eventName": call.name,
             "agentNumber": pstn.map_or(&*agent.number, Number::national),

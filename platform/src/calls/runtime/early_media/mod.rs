@@ -19,12 +19,21 @@ use super::task::Task;
 /// The early media of a leg's current attempt.
 pub(super) enum EarlyMedia {
     Absent,
-    Listening(Listener),
+    /// With the announcement, once it is certain.
+    Listening(Listener, Option<AnnouncementClass>),
     /// The leg was answered, or is not listened to.
     Ignored,
 }
 
 impl Task<'_> {
+    /// Returns a leg's announcement. An agent who hangs up on one is notified before the leg ends.
+    pub(super) fn announcement(&self, party: Party) -> Option<AnnouncementClass> {
+        match self.leg(party).early_media {
+            EarlyMedia::Listening(_, class) => class,
+            _ => self.machine.leg_outcome(party)?.termination.announcement,
+        }
+    }
+
     /// Starts or stops listening, before the state machine gets the event. Returns whether the event
     /// is the end of a leg that heard an announcement.
     pub(super) async fn follow_early_media(
@@ -38,8 +47,9 @@ impl Task<'_> {
             EventKind::Ringing { early_media: true, .. } | EventKind::EarlyAudio
                 if matches!(early_media, EarlyMedia::Absent) =>
             {
-                self.leg_mut(party).early_media =
-                    self.listen(party).map_or(EarlyMedia::Ignored, EarlyMedia::Listening);
+                self.leg_mut(party).early_media = self
+                    .listen(party)
+                    .map_or(EarlyMedia::Ignored, |listener| EarlyMedia::Listening(listener, None));
             }
             EventKind::Answered { .. } => *early_media = EarlyMedia::Ignored,
             EventKind::Ended { termination, .. } => {
@@ -47,7 +57,7 @@ impl Task<'_> {
                     termination.kind,
                     TerminationKind::CancelledAfterAnswer | TerminationKind::NoCommonMedia
                 );
-                if let EarlyMedia::Listening(listener) =
+                if let EarlyMedia::Listening(listener, _) =
                     std::mem::replace(early_media, EarlyMedia::Absent)
                     && !was_picked_up
                     && let Some(verdict) = Box::pin(listener.finish()).await
@@ -60,9 +70,12 @@ impl Task<'_> {
         false
     }
 
-    /// Ends a leg whose announcement is certain.
+    /// Records that an announcement is certain, and ends the leg if its trunk is set to.
     pub(super) fn on_announcement(&mut self, party: Party, class: AnnouncementClass) {
-        if matches!(self.leg(party).early_media, EarlyMedia::Listening(_)) {
+        let leg = self.leg_mut(party);
+        let EarlyMedia::Listening(_, certain) = &mut leg.early_media else { return };
+        *certain = Some(class);
+        if leg.trunk().is_some_and(|trunk| trunk.hang_up_on_announcement) {
             let input = LegInput::Announcement { class, hangs_up: true };
             self.feed(self.clock.now(), Input::Leg(party, input));
         }
@@ -70,16 +83,13 @@ impl Task<'_> {
 
     fn listen(&self, party: Party) -> Option<Listener> {
         let (leg, announcements) = (self.leg(party), self.context.app.announcements());
-        let (trunk, samples) = (leg.trunk()?, announcements.samples());
-        if samples.is_empty() && !announcements.is_capturing() {
+        let samples = announcements.samples();
+        if leg.trunk().is_none() || (samples.is_empty() && !announcements.is_capturing()) {
             return None;
         }
-        let live = trunk.hang_up_on_announcement.then(|| Arc::clone(&self.live));
-        let (listener, tap) = self.context.matchers.listen(samples, move |class| {
-            if let Some(live) = live {
-                live.report_announcement(party, class);
-            }
-        })?;
+        let live = Arc::clone(&self.live);
+        let on_certain = move |class| live.report_announcement(party, class);
+        let (listener, tap) = self.context.matchers.listen(samples, on_certain)?;
         // Not retried, because a busy engine has more urgent commands.
         let sent = self.context.engine.send(Command::TapEarlyMedia { leg: leg.id.clone(), tap });
         sent.inspect_err(|_| listener::count_skipped("limit")).ok().map(|()| listener)
