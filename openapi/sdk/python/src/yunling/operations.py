@@ -641,6 +641,113 @@ class Operations:
             query={"since": since, "until": until, "limit": limit, "cursor": cursor},
         )
 
+    def list_announcement_samples(
+        self,
+    ) -> Pages[t.AnnouncementSample, t.AnnouncementSampleList]:
+        """List announcement samples
+
+        Returns up to 100 unlabelled clips, most often heard first, and then up to 200 labelled
+        samples. For platform operators only.
+        """
+        return self._transport.pages(
+            "samples",
+            "GET",
+            "/api/v1/announcement-samples",
+        )
+
+    def add_announcement_sample(
+        self,
+        body: Binary,
+        *,
+        label: str | None = None,
+    ) -> t.AnnouncementSample:
+        """Add an announcement sample
+
+        The body is a recording of one announcement, in any format that the media library accepts.
+        Uploading the same file again has no effect. For platform operators only.
+
+        :param label: `switched_off`, `nonexistent`, `out_of_credit`, `busy`, `unreachable`, `call_reminder`,
+            `restricted`, `voicemail` or `not_an_announcement`.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/announcement-samples",
+            data=body,
+            media_type="application/octet-stream",
+            query={"label": label},
+        )
+
+    def export_announcement_samples(
+        self,
+    ) -> Answer:
+        """Export announcement samples
+
+        Returns a JSON file of the labelled samples, which any installation can import. For platform
+        operators only.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/announcement-samples/export",
+        )
+
+    def import_announcement_samples(
+        self,
+        body: Binary,
+    ) -> t.AnnouncementSampleImport:
+        """Import announcement samples
+
+        The body is an exported file of at most 32 MiB and 200 samples. If one sample is invalid,
+        none is imported. Importing a file again has no effect. For platform operators only.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/announcement-samples/import",
+            data=body,
+            media_type="application/octet-stream",
+        )
+
+    def delete_announcement_sample(
+        self,
+        sample_id: str,
+    ) -> None:
+        """Delete an announcement sample
+
+        Existing call records are not changed. For platform operators only.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/announcement-samples/{part(sample_id)}",
+        )
+
+    def label_announcement_sample(
+        self,
+        sample_id: str,
+        body: t.AnnouncementSampleLabel,
+    ) -> t.AnnouncementSample:
+        """Label an announcement sample
+
+        Sets or changes the label. It applies to later calls of every account, on every node. For
+        platform operators only.
+        """
+        return self._transport.json(
+            "PATCH",
+            f"/api/v1/announcement-samples/{part(sample_id)}",
+            json=body,
+        )
+
+    def play_announcement_sample(
+        self,
+        sample_id: str,
+    ) -> Answer:
+        """Play an announcement sample
+
+        Returns the sample's audio, and records that in the audit log. For platform operators only.
+        """
+        return self._transport.file(
+            "GET",
+            f"/api/v1/announcement-samples/{part(sample_id)}/audio.wav",
+        )
+
     def list_api_keys(
         self,
         *,
@@ -1413,6 +1520,7 @@ class Operations:
         call_type: t.CallType | None = None,
         agent: str | None = None,
         queue: str | None = None,
+        announcement: t.CarrierAnnouncement | None = None,
     ) -> Pages[t.Call, t.CallPage]:
         """List call records
 
@@ -1431,12 +1539,13 @@ class Operations:
         :param call_type: Filter by call type. Not indexed: combine it with a time range.
         :param agent: Filter by agent number.
         :param queue: Filter by queue.
+        :param announcement: Filter by carrier announcement.
         """
         return self._transport.pages(
             "calls",
             "GET",
             "/api/v1/calls",
-            query={"application": application, "requestId": request_id, "to": to, "from": from_, "result": result, "since": since, "until": until, "limit": limit, "cursor": cursor, "callType": call_type, "agent": agent, "queue": queue},
+            query={"application": application, "requestId": request_id, "to": to, "from": from_, "result": result, "since": since, "until": until, "limit": limit, "cursor": cursor, "callType": call_type, "agent": agent, "queue": queue, "announcement": announcement},
         )
 
     def get_call(
@@ -1554,6 +1663,7 @@ class Operations:
         after: int | None = None,
         search: str | None = None,
         status: t.CampaignNumberStatus | None = None,
+        announcement: t.CarrierAnnouncement | None = None,
     ) -> Pages[t.CampaignNumber, t.CampaignNumberPage]:
         """List a campaign's numbers
 
@@ -1564,12 +1674,13 @@ class Operations:
         :param after: The `nextAfter` of the previous page.
         :param search: Only rows whose number, user data or stored columns contain this text.
         :param status: Only rows with this state or outcome.
+        :param announcement: Filter by carrier announcement.
         """
         return self._transport.pages(
             "numbers",
             "GET",
             f"/api/v1/campaigns/{part(campaign_id)}/numbers",
-            query={"limit": limit, "after": after, "search": search, "status": status},
+            query={"limit": limit, "after": after, "search": search, "status": status, "announcement": announcement},
         )
 
     def add_campaign_numbers(
@@ -1618,8 +1729,8 @@ class Operations:
     ) -> Answer:
         """Download a campaign's numbers
 
-        Returns all numbers as CSV with the columns number, userdata, state, result, rule, calls and
-        nextAt. Requires the `calls:read` scope.
+        Returns all numbers as CSV with the columns number, userdata, state, result, rule, calls,
+        nextAt and announcement. Requires the `calls:read` scope.
         """
         return self._transport.file(
             "GET",
@@ -1633,6 +1744,7 @@ class Operations:
         search: str | None = None,
         status: t.CampaignNumberStatus | None = None,
         language: t.FileLanguage | None = None,
+        announcement: t.CarrierAnnouncement | None = None,
     ) -> Answer:
         """Download a campaign's numbers as XLSX
 
@@ -1642,11 +1754,12 @@ class Operations:
         :param search: Only rows whose number, user data or stored columns contain this text.
         :param status: Only rows with this state or outcome.
         :param language: The language of the file. Default: `zh`.
+        :param announcement: Filter by carrier announcement.
         """
         return self._transport.file(
             "GET",
             f"/api/v1/campaigns/{part(campaign_id)}/numbers.xlsx",
-            query={"search": search, "status": status, "language": language},
+            query={"search": search, "status": status, "language": language, "announcement": announcement},
         )
 
     def preview_campaign_numbers(
@@ -2014,6 +2127,7 @@ class Operations:
         direction: t.CdrDirection | None = None,
         queue_exit: t.CdrQueueExit | None = None,
         summary: bool | None = None,
+        announcement: t.CarrierAnnouncement | None = None,
     ) -> Pages[t.CallDetailRecord, t.CdrPage]:
         """Search CDRs
 
@@ -2053,12 +2167,13 @@ class Operations:
         :param direction: Filter by direction.
         :param queue_exit: Filter by how a wait in a queue ended. `queue` then names the queue of that wait.
         :param summary: Adds `summary` to each record.
+        :param announcement: Filter by carrier announcement.
         """
         return self._transport.pages(
             "cdrs",
             "GET",
             "/api/v1/cdrs",
-            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "agent": agent, "queue": queue, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor, "outcome": outcome, "userData": user_data, "toSuffix": to_suffix, "fromSuffix": from_suffix, "quality": quality, "number": number, "inboundOutcome": inbound_outcome, "missed": missed, "flow": flow, "step": step, "agentOutcome": agent_outcome, "direction": direction, "queueExit": queue_exit, "summary": summary},
+            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "agent": agent, "queue": queue, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor, "outcome": outcome, "userData": user_data, "toSuffix": to_suffix, "fromSuffix": from_suffix, "quality": quality, "number": number, "inboundOutcome": inbound_outcome, "missed": missed, "flow": flow, "step": step, "agentOutcome": agent_outcome, "direction": direction, "queueExit": queue_exit, "summary": summary, "announcement": announcement},
         )
 
     def push_cdrs(
@@ -4221,6 +4336,22 @@ class Operations:
         return self._transport.file(
             "POST",
             "/api/v1/speech",
+            json=body,
+        )
+
+    def preview_speech_words(
+        self,
+        body: t.SpeechRequest,
+    ) -> t.SpokenWords:
+        """Preview the words of a text
+
+        Returns the text with its variables and the account's pronunciations applied, and with numbers
+        and signs written as words. It needs no provider, and does not count towards the
+        text-to-speech limit. Requires the `media:write` scope.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/speech/words",
             json=body,
         )
 

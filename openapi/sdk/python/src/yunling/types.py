@@ -226,12 +226,20 @@ class AgentImportReport(TypedDict):
     agents: list[ImportedAgent]
     """The valid rows, in file order."""
     generated: AgentPasswords
+    hiddenRows: NotRequired[int]
+    """The count of hidden or filtered rows that were skipped."""
     ignoredColumns: list[str]
     """The headers of columns that are not read."""
     newSkills: list[str]
     """The display names of the skills that the import creates."""
     reasons: list[RejectedLine]
-    """The skipped rows."""
+    """The rejected rows, with their reasons."""
+    skipped: NotRequired[list[RejectedLine]]
+    """Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+    with different values, and titles with a number. At most 1,000 of each kind.
+    """
+    warnings: NotRequired[list[str]]
+    """What to check in the file, such as a second phone column or a sheet that was not read."""
 
 
 class AgentPassword(TypedDict):
@@ -355,6 +363,12 @@ class AgentWritten(TypedDict):
     """Callback URLs that this server blocks. They do not prevent saving."""
 
 
+class AnnouncementCount(TypedDict):
+    """The count of numbers with one carrier announcement."""
+    announcement: CarrierAnnouncement
+    count: int
+
+
 class AnnouncementDocument(TypedDict):
     """An announcement for waiting callers. `{position}` is their position, and `{wait_min}` is the wait in minutes, estimated from recent calls."""
     after_s: NotRequired[int]
@@ -363,6 +377,61 @@ class AnnouncementDocument(TypedDict):
     """The repeat interval, in seconds. Default: play once."""
     say: list[SayDocument]
     """The message to play."""
+
+
+class AnnouncementRetry(TypedDict):
+    """The retry rule for one carrier announcement."""
+    afterMin: NotRequired[list[int]]
+    """The delay before each retry, in minutes. Without any, the number is not called again."""
+    on: CarrierAnnouncement
+    otherCallerId: NotRequired[bool]
+    """Whether the retry uses a different caller ID."""
+
+
+class AnnouncementSample(TypedDict):
+    """A clip of a carrier's early media."""
+    conflictsWith: list[str]
+    """The IDs of samples that sound the same but have another label. Calls that match both get no
+    class.
+    """
+    createdAt: str
+    heard: int
+    """The number of calls in which it was captured before it was labelled."""
+    id: str
+    label: NotRequired[str]
+    """Absent for a captured clip that has not been labelled."""
+    lastHeardAt: NotRequired[str]
+    lengthMs: int
+    """The duration, in milliseconds."""
+    trunks: list[str]
+    """The trunks of those calls, most frequent first."""
+
+
+class AnnouncementSampleImport(TypedDict):
+    """The result of an import of samples."""
+    added: int
+    conflicts: list[str]
+    """The IDs of the file's samples that sound the same as one with another label."""
+    skipped: list[str]
+    """The IDs of stored samples that the file labels differently. Their labels were not changed."""
+    unchanged: int
+
+
+class AnnouncementSampleLabel(TypedDict):
+    """A sample's label."""
+    label: str
+    """`switched_off`, `nonexistent`, `out_of_credit`, `busy`, `unreachable`, `call_reminder`,
+    `restricted`, `voicemail` or `not_an_announcement`.
+    """
+
+
+class AnnouncementSampleList(TypedDict):
+    """All announcement samples."""
+    capture: bool
+    """The node setting `announcements.capture`."""
+    keepDays: int
+    """The days after which an unlabelled clip is deleted, unless it is heard again."""
+    samples: list[AnnouncementSample]
 
 
 class ApiKey(TypedDict):
@@ -531,6 +600,8 @@ class AuditPage(TypedDict):
 
 class Batch(TypedDict):
     """A batch voice notification."""
+    announcements: NotRequired[list[AnnouncementCount]]
+    """Numbers by the carrier's announcement on their last call. Absent from lists."""
     application: str
     """The appid."""
     closedUntil: NotRequired[str]
@@ -656,10 +727,18 @@ class CalendarImport(TypedDict):
     """The result of reading a calendar file."""
     duplicates: int
     """Rows that the file repeats."""
+    hiddenRows: NotRequired[int]
+    """The count of hidden or filtered rows that were skipped."""
     reasons: list[RejectedLine]
     """The first 100 rejected rows."""
     rejected: int
     """Rejected rows."""
+    skipped: NotRequired[list[RejectedLine]]
+    """Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+    with different values, and titles with a number. At most 1,000 of each kind.
+    """
+    warnings: NotRequired[list[str]]
+    """What to check in the file, such as a second phone column or a sheet that was not read."""
     years: list[CalendarYear]
     """The file's years."""
 
@@ -695,6 +774,8 @@ Call = TypedDict(
     {
         # The agent on this leg.
         "agentNo": 'NotRequired[str]',
+        # The carrier's announcement, if the call was not answered and one was recognised.
+        "announcement": 'NotRequired[CarrierAnnouncement]',
         "answeredAt": 'NotRequired[str]',
         # The appid.
         "application": 'str',
@@ -818,6 +899,8 @@ CallDetailLeg = TypedDict(
     {
         # The number of the agent whose phone was called.
         "agentNo": 'str',
+        # The carrier's announcement, if the call was not answered and one was recognised.
+        "announcement": 'NotRequired[str]',
         "answerTime": 'str',
         # The leg's position, from `0`. In click-to-call, `0` is the caller and `1` the callee.
         "callSeq": 'str',
@@ -919,6 +1002,8 @@ class CallPosition(TypedDict):
 CallRecord = TypedDict(
     "CallRecord",
     {
+        # The carrier's announcement, if the call was not answered and one was recognised.
+        "announcement": 'NotRequired[str]',
         "answertime": 'str',
         "appid": 'str',
         # `completed`, `no-answer`, `time-out` or `failed`.
@@ -1239,6 +1324,8 @@ class CampaignCounts(TypedDict):
 
 class CampaignNumber(TypedDict):
     """One number of a campaign."""
+    announcement: NotRequired[CarrierAnnouncement]
+    """The carrier's announcement on the last call."""
     calls: int
     """The number of dialled calls that have ended."""
     nextAt: NotRequired[str]
@@ -1303,6 +1390,8 @@ class CampaignRedial(TypedDict):
 
 class CampaignReport(TypedDict):
     """A campaign's results so far."""
+    announcements: NotRequired[list[AnnouncementCount]]
+    """Numbers by the carrier's announcement on their last call."""
     answerRate: float
     """The answer rate, 0 to 1."""
     calls: CallCounts
@@ -1403,6 +1492,8 @@ CdrConditions = TypedDict(
         "agent": 'NotRequired[str]',
         # With `agent`: filter by what that agent did with the call.
         "agentOutcome": 'NotRequired[CdrAgentOutcome]',
+        # Filter by carrier announcement.
+        "announcement": 'NotRequired[CarrierAnnouncement]',
         # Filter by application.
         "application": 'NotRequired[str]',
         # Filter by click-to-call hang-up reason, 0 to 5.
@@ -1765,6 +1856,8 @@ class ConversationEnvelope(TypedDict):
 ConversationLeg = TypedDict(
     "ConversationLeg",
     {
+        # The carrier's announcement, if the call was not answered and one was recognised.
+        "announcement": 'NotRequired[str]',
         "answerTime": 'str',
         # `0` the caller, `1` the callee, `2`… third parties.
         "callSeq": 'str',
@@ -2466,6 +2559,8 @@ class ListPreview(TypedDict):
     """The detected columns. Empty for a do-not-call file without a header."""
     duplicates: int
     """Numbers that the file repeats."""
+    hiddenRows: NotRequired[int]
+    """The count of hidden or filtered rows that were skipped."""
     numbers: int
     """Distinct valid numbers."""
     reasons: list[RejectedLine]
@@ -2474,10 +2569,16 @@ class ListPreview(TypedDict):
     """Rejected rows."""
     rows: list[PreviewRow]
     """The first 5 numbers."""
+    skipped: NotRequired[list[RejectedLine]]
+    """Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+    with different values, and titles with a number. At most 1,000 of each kind.
+    """
     stored: NotRequired[list[str]]
     """For a campaign only: the columns that are stored and shown with the results."""
     to: NotRequired[str]
     """For a batch only: all valid numbers, separated by commas, to send as its `to`."""
+    warnings: NotRequired[list[str]]
+    """What to check in the file, such as a second phone column or a sheet that was not read."""
 
 
 # An active conversation.
@@ -2828,6 +2929,8 @@ class MobileAreaImport(TypedDict):
     changed: int
     duplicates: int
     """Rows that the file repeats."""
+    hiddenRows: NotRequired[int]
+    """The count of hidden or filtered rows that were skipped."""
     reasons: list[RejectedLine]
     """The first 100 rejected rows."""
     rejected: int
@@ -2835,7 +2938,13 @@ class MobileAreaImport(TypedDict):
     removed: int
     rows: list[MobileArea]
     """The lowest 5 prefixes."""
+    skipped: NotRequired[list[RejectedLine]]
+    """Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+    with different values, and titles with a number. At most 1,000 of each kind.
+    """
     unchanged: int
+    warnings: NotRequired[list[str]]
+    """What to check in the file, such as a second phone column or a sheet that was not read."""
 
 
 class MobileAreaPage(TypedDict):
@@ -2976,6 +3085,8 @@ class NewCalendarYear(TypedDict):
 
 class NewCampaign(TypedDict):
     """A campaign's message, schedule, retries and caller IDs."""
+    announcementRetries: NotRequired[list[AnnouncementRetry]]
+    """Retry rules for carrier announcements, at most one per class. They take precedence over `retries`."""
     appid: str
     """The application."""
     callerIds: NotRequired[CampaignCallerIds]
@@ -3994,6 +4105,12 @@ class SpeechRequest(TypedDict):
     """A value for each `{name}` in the text."""
 
 
+class SpokenWords(TypedDict):
+    """A text as it is spoken."""
+    words: str
+    """What the text-to-speech provider receives."""
+
+
 class StepDocument(TypedDict):
     """A step. Set exactly one field besides `title`."""
     ask: NotRequired[AskStepDocument]
@@ -4124,6 +4241,8 @@ class TimelineLeg(TypedDict):
     """One party's leg."""
     agentNo: NotRequired[str]
     """The agent on this leg."""
+    announcement: NotRequired[CarrierAnnouncement]
+    """The carrier's announcement, if the call was not answered and one was recognised."""
     answeredAt: NotRequired[str]
     callId: str
     endedAt: NotRequired[str]
@@ -4244,6 +4363,8 @@ class TrunkDocument(TypedDict):
     """The domain of From and of the identity header. Default: `domain`, otherwise our address."""
     from_user: NotRequired[str]
     """The From user, in place of the caller ID. The identity header keeps the caller ID."""
+    hang_up_on_announcement: NotRequired[bool]
+    """Hangs up as soon as a carrier announcement, such as “switched off”, is recognised. Default: false."""
     home_area: NotRequired[str]
     """The trunk's area code, such as `010`. Mobiles from other areas are dialled with a leading 0."""
     identity: NotRequired[Literal["none", "p_asserted_identity", "remote_party_id"]]
@@ -4372,12 +4493,20 @@ class UploadedDoNotCall(TypedDict):
     """The count of numbers added."""
     duplicates: int
     """Numbers that the file repeats."""
+    hiddenRows: NotRequired[int]
+    """The count of hidden or filtered rows that were skipped."""
     known: int
     """The count of numbers that were already listed."""
     reasons: list[RejectedLine]
     """The first 10,000 rejected rows."""
     rejected: int
     """Rows that were rejected in whole or in part, including a header row."""
+    skipped: NotRequired[list[RejectedLine]]
+    """Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+    with different values, and titles with a number. At most 1,000 of each kind.
+    """
+    warnings: NotRequired[list[str]]
+    """What to check in the file, such as a second phone column or a sheet that was not read."""
 
 
 class UploadedList(TypedDict):
@@ -4386,10 +4515,18 @@ class UploadedList(TypedDict):
     """The count of numbers added."""
     duplicates: int
     """The number of duplicate rows. The first occurrence is kept."""
+    hiddenRows: NotRequired[int]
+    """The count of hidden or filtered rows that were skipped."""
     rejected: int
     """The number of rejected rows. `rejected.csv` gives the reasons."""
+    skipped: NotRequired[list[RejectedLine]]
+    """Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+    with different values, and titles with a number. At most 1,000 of each kind.
+    """
     total: int
     """The count of numbers now in the campaign."""
+    warnings: NotRequired[list[str]]
+    """What to check in the file, such as a second phone column or a sheet that was not read."""
 
 
 class UsageCounts(TypedDict):
@@ -4626,6 +4763,8 @@ class CampaignFinishedCallback(TypedDict):
 
 
 class CaptchaResultCallback(TypedDict):
+    announcement: NotRequired[str]
+    """Addition: the carrier's announcement, a value of `CarrierAnnouncement`. Left out unless the call was unanswered and one was recognised."""
     answerime: NotRequired[str]
     """The same as `answertime`. Present if the application enables this misspelt name."""
     answertime: str
@@ -4682,6 +4821,8 @@ ConversationStatusCallback = TypedDict(
     {
         # The account.
         "accountSid": 'str',
+        # Addition: the carrier's announcement, a value of `CarrierAnnouncement`. Left out unless the call was unanswered and one was recognised.
+        "announcement": 'NotRequired[str]',
         # The SoftVersion of the request's path.
         "apiVersion": 'str',
         # The application.
@@ -4715,6 +4856,8 @@ ConversationStatusCallback = TypedDict(
 
 
 class NoticeResultCallback(TypedDict):
+    announcement: NotRequired[str]
+    """Addition: the carrier's announcement, a value of `CarrierAnnouncement`. Left out unless the call was unanswered and one was recognised."""
     answerime: NotRequired[str]
     """The same as `answertime`. Present if the application enables this misspelt name."""
     answertime: str
@@ -4840,6 +4983,10 @@ CampaignNumberStatus = Literal["waiting", "out", "confirmed", "answered", "busy"
 
 # Ends a conversation in any state. This action is idempotent.
 CancelCall = dict[str, Any]
+
+
+# What the carrier announced instead of connecting the call.
+CarrierAnnouncement = Literal["switched_off", "nonexistent", "out_of_credit", "busy", "unreachable", "call_reminder", "restricted", "voicemail"]
 
 
 # `handled` means that the agent took or placed the call, and `missed` that they declined it or let

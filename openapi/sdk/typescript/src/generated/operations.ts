@@ -697,6 +697,135 @@ export class Operations {
   }
 
   /**
+   * List announcement samples
+   *
+   * Returns up to 100 unlabelled clips, most often heard first, and then up to 200 labelled
+   * samples. For platform operators only.
+   */
+  listAnnouncementSamples(
+    options?: CallOptions,
+  ): Pages<t.AnnouncementSample, t.AnnouncementSampleList> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/announcement-samples`,
+      options,
+    }, "samples");
+  }
+
+  /**
+   * Add an announcement sample
+   *
+   * The body is a recording of one announcement, in any format that the media library accepts.
+   * Uploading the same file again has no effect. For platform operators only.
+   */
+  addAnnouncementSample(
+    body: Binary,
+    parameters?: {
+      /**
+       * `switched_off`, `nonexistent`, `out_of_credit`, `busy`, `unreachable`, `call_reminder`,
+       * `restricted`, `voicemail` or `not_an_announcement`.
+       */
+      label?: string;
+    },
+    options?: CallOptions,
+  ): Promise<t.AnnouncementSample> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/announcement-samples`,
+      bytes: body,
+      mediaType: "application/octet-stream",
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Export announcement samples
+   *
+   * Returns a JSON file of the labelled samples, which any installation can import. For platform
+   * operators only.
+   */
+  exportAnnouncementSamples(
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/announcement-samples/export`,
+      options,
+    });
+  }
+
+  /**
+   * Import announcement samples
+   *
+   * The body is an exported file of at most 32 MiB and 200 samples. If one sample is invalid,
+   * none is imported. Importing a file again has no effect. For platform operators only.
+   */
+  importAnnouncementSamples(
+    body: Binary,
+    options?: CallOptions,
+  ): Promise<t.AnnouncementSampleImport> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/announcement-samples/import`,
+      bytes: body,
+      mediaType: "application/octet-stream",
+      options,
+    });
+  }
+
+  /**
+   * Delete an announcement sample
+   *
+   * Existing call records are not changed. For platform operators only.
+   */
+  deleteAnnouncementSample(
+    sampleId: string,
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/announcement-samples/${part(sampleId)}`,
+      options,
+    });
+  }
+
+  /**
+   * Label an announcement sample
+   *
+   * Sets or changes the label. It applies to later calls of every account, on every node. For
+   * platform operators only.
+   */
+  labelAnnouncementSample(
+    sampleId: string,
+    body: t.AnnouncementSampleLabel,
+    options?: CallOptions,
+  ): Promise<t.AnnouncementSample> {
+    return this.#transport.json({
+      method: "PATCH",
+      path: () => `/api/v1/announcement-samples/${part(sampleId)}`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Play an announcement sample
+   *
+   * Returns the sample's audio, and records that in the audit log. For platform operators only.
+   */
+  playAnnouncementSample(
+    sampleId: string,
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/announcement-samples/${part(sampleId)}/audio.wav`,
+      options,
+    });
+  }
+
+  /**
    * List API keys
    *
    * Secrets are not returned. Requires the `keys:manage` scope.
@@ -1579,6 +1708,8 @@ export class Operations {
       agent?: string;
       /** Filter by queue. */
       queue?: string;
+      /** Filter by carrier announcement. */
+      announcement?: t.CarrierAnnouncement;
     },
     options?: CallOptions,
   ): Pages<t.Call, t.CallPage> {
@@ -1725,6 +1856,8 @@ export class Operations {
       search?: string;
       /** Only rows with this state or outcome. */
       status?: t.CampaignNumberStatus;
+      /** Filter by carrier announcement. */
+      announcement?: t.CarrierAnnouncement;
     },
     options?: CallOptions,
   ): Pages<t.CampaignNumber, t.CampaignNumberPage> {
@@ -1785,8 +1918,8 @@ export class Operations {
   /**
    * Download a campaign's numbers
    *
-   * Returns all numbers as CSV with the columns number, userdata, state, result, rule, calls and
-   * nextAt. Requires the `calls:read` scope.
+   * Returns all numbers as CSV with the columns number, userdata, state, result, rule, calls,
+   * nextAt and announcement. Requires the `calls:read` scope.
    */
   downloadCampaignNumbers(
     campaignId: string,
@@ -1814,6 +1947,8 @@ export class Operations {
       status?: t.CampaignNumberStatus;
       /** The language of the file. Default: `zh`. */
       language?: t.FileLanguage;
+      /** Filter by carrier announcement. */
+      announcement?: t.CarrierAnnouncement;
     },
     options?: CallOptions,
   ): Promise<Response> {
@@ -2271,6 +2406,8 @@ export class Operations {
       queueExit?: t.CdrQueueExit;
       /** Adds `summary` to each record. */
       summary?: boolean;
+      /** Filter by carrier announcement. */
+      announcement?: t.CarrierAnnouncement;
     },
     options?: CallOptions,
   ): Pages<t.CallDetailRecord, t.CdrPage> {
@@ -4765,6 +4902,25 @@ export class Operations {
     return this.#transport.file({
       method: "POST",
       path: () => `/api/v1/speech`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Preview the words of a text
+   *
+   * Returns the text with its variables and the account's pronunciations applied, and with numbers
+   * and signs written as words. It needs no provider, and does not count towards the
+   * text-to-speech limit. Requires the `media:write` scope.
+   */
+  previewSpeechWords(
+    body: t.SpeechRequest,
+    options?: CallOptions,
+  ): Promise<t.SpokenWords> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/speech/words`,
       json: body,
       options,
     });

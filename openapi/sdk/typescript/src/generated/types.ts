@@ -234,12 +234,21 @@ export interface AgentImportReport {
   /** The valid rows, in file order. */
   agents: ImportedAgent[];
   generated: AgentPasswords;
+  /** The count of hidden or filtered rows that were skipped. */
+  hiddenRows?: number;
   /** The headers of columns that are not read. */
   ignoredColumns: string[];
   /** The display names of the skills that the import creates. */
   newSkills: string[];
-  /** The skipped rows. */
+  /** The rejected rows, with their reasons. */
   reasons: RejectedLine[];
+  /**
+   * Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+   * with different values, and titles with a number. At most 1,000 of each kind.
+   */
+  skipped?: RejectedLine[];
+  /** What to check in the file, such as a second phone column or a sheet that was not read. */
+  warnings?: string[];
 }
 
 /** An agent's new passwords. */
@@ -371,6 +380,12 @@ export interface AgentWritten {
   warnings?: string[];
 }
 
+/** The count of numbers with one carrier announcement. */
+export interface AnnouncementCount {
+  announcement: CarrierAnnouncement;
+  count: number;
+}
+
 /** An announcement for waiting callers. `{position}` is their position, and `{wait_min}` is the wait in minutes, estimated from recent calls. */
 export interface AnnouncementDocument {
   /** Seconds before the first announcement. Default: 30. */
@@ -379,6 +394,63 @@ export interface AnnouncementDocument {
   every_s?: number;
   /** The message to play. */
   say: SayDocument[];
+}
+
+/** The retry rule for one carrier announcement. */
+export interface AnnouncementRetry {
+  /** The delay before each retry, in minutes. Without any, the number is not called again. */
+  afterMin?: number[];
+  on: CarrierAnnouncement;
+  /** Whether the retry uses a different caller ID. */
+  otherCallerId?: boolean;
+}
+
+/** A clip of a carrier's early media. */
+export interface AnnouncementSample {
+  /**
+   * The IDs of samples that sound the same but have another label. Calls that match both get no
+   * class.
+   */
+  conflictsWith: string[];
+  createdAt: string;
+  /** The number of calls in which it was captured before it was labelled. */
+  heard: number;
+  id: string;
+  /** Absent for a captured clip that has not been labelled. */
+  label?: string;
+  lastHeardAt?: string;
+  /** The duration, in milliseconds. */
+  lengthMs: number;
+  /** The trunks of those calls, most frequent first. */
+  trunks: string[];
+}
+
+/** The result of an import of samples. */
+export interface AnnouncementSampleImport {
+  added: number;
+  /** The IDs of the file's samples that sound the same as one with another label. */
+  conflicts: string[];
+  /** The IDs of stored samples that the file labels differently. Their labels were not changed. */
+  skipped: string[];
+  unchanged: number;
+}
+
+/** A sample's label. */
+export interface AnnouncementSampleLabel {
+  /**
+   * `switched_off`, `nonexistent`, `out_of_credit`, `busy`, `unreachable`, `call_reminder`,
+   * `restricted`, `voicemail` or `not_an_announcement`.
+   */
+  label: string;
+}
+
+/** All announcement samples. */
+export interface AnnouncementSampleList {
+  /** The node setting `announcements.capture`. */
+  capture: boolean;
+  /** The days after which an unlabelled clip is deleted, unless it is heard again. */
+  keepDays: number;
+  samples: AnnouncementSample[];
 }
 
 /** An API key, without its secret. */
@@ -559,6 +631,8 @@ export interface AuditPage {
 
 /** A batch voice notification. */
 export interface Batch {
+  /** Numbers by the carrier's announcement on their last call. Absent from lists. */
+  announcements?: AnnouncementCount[];
   /** The appid. */
   application: string;
   /** When the batch resumes automatically, if it is waiting for the allowed calling hours. */
@@ -690,10 +764,19 @@ export type CalendarDayKind = "holiday" | "workday";
 export interface CalendarImport {
   /** Rows that the file repeats. */
   duplicates: number;
+  /** The count of hidden or filtered rows that were skipped. */
+  hiddenRows?: number;
   /** The first 100 rejected rows. */
   reasons: RejectedLine[];
   /** Rejected rows. */
   rejected: number;
+  /**
+   * Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+   * with different values, and titles with a number. At most 1,000 of each kind.
+   */
+  skipped?: RejectedLine[];
+  /** What to check in the file, such as a second phone column or a sheet that was not read. */
+  warnings?: string[];
   /** The file's years. */
   years: CalendarYear[];
 }
@@ -723,6 +806,8 @@ export interface CalendarYear {
 export interface Call {
   /** The agent on this leg. */
   agentNo?: string;
+  /** The carrier's announcement, if the call was not answered and one was recognised. */
+  announcement?: CarrierAnnouncement;
   answeredAt?: string;
   /** The appid. */
   application: string;
@@ -849,6 +934,8 @@ export interface CallDestination {
 export interface CallDetailLeg {
   /** The number of the agent whose phone was called. */
   agentNo: string;
+  /** The carrier's announcement, if the call was not answered and one was recognised. */
+  announcement?: string;
   answerTime: string;
   /** The leg's position, from `0`. In click-to-call, `0` is the caller and `1` the callee. */
   callSeq: string;
@@ -951,6 +1038,8 @@ export interface CallPosition {
 
 /** A queued, active or ended call. */
 export interface CallRecord {
+  /** The carrier's announcement, if the call was not answered and one was recognised. */
+  announcement?: string;
   answertime: string;
   appid: string;
   /** `completed`, `no-answer`, `time-out` or `failed`. */
@@ -1289,6 +1378,8 @@ export interface CampaignCounts {
 
 /** One number of a campaign. */
 export interface CampaignNumber {
+  /** The carrier's announcement on the last call. */
+  announcement?: CarrierAnnouncement;
   /** The number of dialled calls that have ended. */
   calls: number;
   /** When the number is next evaluated. */
@@ -1359,6 +1450,8 @@ export interface CampaignRedial {
 
 /** A campaign's results so far. */
 export interface CampaignReport {
+  /** Numbers by the carrier's announcement on their last call. */
+  announcements?: AnnouncementCount[];
   /** The answer rate, 0 to 1. */
   answerRate: number;
   calls: CallCounts;
@@ -1451,6 +1544,9 @@ export interface CaptchaRequest {
   userdata?: string | number;
 }
 
+/** What the carrier announced instead of connecting the call. */
+export type CarrierAnnouncement = "switched_off" | "nonexistent" | "out_of_credit" | "busy" | "unreachable" | "call_reminder" | "restricted" | "voicemail";
+
 /**
  * `handled` means that the agent took or placed the call, and `missed` that they declined it or let
  * it ring out.
@@ -1466,6 +1562,8 @@ export interface CdrConditions {
   agent?: string;
   /** With `agent`: filter by what that agent did with the call. */
   agentOutcome?: CdrAgentOutcome;
+  /** Filter by carrier announcement. */
+  announcement?: CarrierAnnouncement;
   /** Filter by application. */
   application?: string;
   /** Filter by click-to-call hang-up reason, 0 to 5. */
@@ -1886,6 +1984,8 @@ export interface ConversationEnvelope {
 
 /** One leg. */
 export interface ConversationLeg {
+  /** The carrier's announcement, if the call was not answered and one was recognised. */
+  announcement?: string;
   answerTime: string;
   /** `0` the caller, `1` the callee, `2`… third parties. */
   callSeq: string;
@@ -2622,6 +2722,8 @@ export interface ListPreview {
   columns: PreviewColumn[];
   /** Numbers that the file repeats. */
   duplicates: number;
+  /** The count of hidden or filtered rows that were skipped. */
+  hiddenRows?: number;
   /** Distinct valid numbers. */
   numbers: number;
   /** The first 100 rejected rows. */
@@ -2630,10 +2732,17 @@ export interface ListPreview {
   rejected: number;
   /** The first 5 numbers. */
   rows: PreviewRow[];
+  /**
+   * Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+   * with different values, and titles with a number. At most 1,000 of each kind.
+   */
+  skipped?: RejectedLine[];
   /** For a campaign only: the columns that are stored and shown with the results. */
   stored?: string[];
   /** For a batch only: all valid numbers, separated by commas, to send as its `to`. */
   to?: string;
+  /** What to check in the file, such as a second phone column or a sheet that was not read. */
+  warnings?: string[];
 }
 
 /** An active conversation. */
@@ -3002,6 +3111,8 @@ export interface MobileAreaImport {
   changed: number;
   /** Rows that the file repeats. */
   duplicates: number;
+  /** The count of hidden or filtered rows that were skipped. */
+  hiddenRows?: number;
   /** The first 100 rejected rows. */
   reasons: RejectedLine[];
   /** Rejected rows. */
@@ -3009,7 +3120,14 @@ export interface MobileAreaImport {
   removed: number;
   /** The lowest 5 prefixes. */
   rows: MobileArea[];
+  /**
+   * Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+   * with different values, and titles with a number. At most 1,000 of each kind.
+   */
+  skipped?: RejectedLine[];
   unchanged: number;
+  /** What to check in the file, such as a second phone column or a sheet that was not read. */
+  warnings?: string[];
 }
 
 /** A page of the stored mobile areas. */
@@ -3158,6 +3276,8 @@ export interface NewCalendarYear {
 
 /** A campaign's message, schedule, retries and caller IDs. */
 export interface NewCampaign {
+  /** Retry rules for carrier announcements, at most one per class. They take precedence over `retries`. */
+  announcementRetries?: AnnouncementRetry[];
   /** The application. */
   appid: string;
   /** Caller ID selection. Default: the application's first caller ID. */
@@ -4244,6 +4364,12 @@ export interface SpeechRequest {
   variables?: Record<string, string>;
 }
 
+/** A text as it is spoken. */
+export interface SpokenWords {
+  /** What the text-to-speech provider receives. */
+  words: string;
+}
+
 /** A step. Set exactly one field besides `title`. */
 export interface StepDocument {
   /** Sends an HTTP request to your backend. */
@@ -4379,6 +4505,8 @@ export interface TimelineHead {
 export interface TimelineLeg {
   /** The agent on this leg. */
   agentNo?: string;
+  /** The carrier's announcement, if the call was not answered and one was recognised. */
+  announcement?: CarrierAnnouncement;
   answeredAt?: string;
   callId: string;
   endedAt?: string;
@@ -4502,6 +4630,8 @@ export interface TrunkDocument {
   from_domain?: string;
   /** The From user, in place of the caller ID. The identity header keeps the caller ID. */
   from_user?: string;
+  /** Hangs up as soon as a carrier announcement, such as “switched off”, is recognised. Default: false. */
+  hang_up_on_announcement?: boolean;
   /** The trunk's area code, such as `010`. Mobiles from other areas are dialled with a leading 0. */
   home_area?: string;
   /** The header that carries the caller ID in addition to From. Default: P-Asserted-Identity. */
@@ -4644,12 +4774,21 @@ export interface UploadedDoNotCall {
   added: number;
   /** Numbers that the file repeats. */
   duplicates: number;
+  /** The count of hidden or filtered rows that were skipped. */
+  hiddenRows?: number;
   /** The count of numbers that were already listed. */
   known: number;
   /** The first 10,000 rejected rows. */
   reasons: RejectedLine[];
   /** Rows that were rejected in whole or in part, including a header row. */
   rejected: number;
+  /**
+   * Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+   * with different values, and titles with a number. At most 1,000 of each kind.
+   */
+  skipped?: RejectedLine[];
+  /** What to check in the file, such as a second phone column or a sheet that was not read. */
+  warnings?: string[];
 }
 
 /** The result of a contact list upload. */
@@ -4658,10 +4797,19 @@ export interface UploadedList {
   added: number;
   /** The number of duplicate rows. The first occurrence is kept. */
   duplicates: number;
+  /** The count of hidden or filtered rows that were skipped. */
+  hiddenRows?: number;
   /** The number of rejected rows. `rejected.csv` gives the reasons. */
   rejected: number;
+  /**
+   * Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+   * with different values, and titles with a number. At most 1,000 of each kind.
+   */
+  skipped?: RejectedLine[];
   /** The count of numbers now in the campaign. */
   total: number;
+  /** What to check in the file, such as a second phone column or a sheet that was not read. */
+  warnings?: string[];
 }
 
 /** Totals of ended calls, counted when they started. */
@@ -4929,6 +5077,8 @@ export interface CampaignFinishedCallback {
 }
 
 export interface CaptchaResultCallback {
+  /** Addition: the carrier's announcement, a value of `CarrierAnnouncement`. Left out unless the call was unanswered and one was recognised. */
+  announcement?: string;
   /** The same as `answertime`. Present if the application enables this misspelt name. */
   answerime?: string;
   /** When it was answered. */
@@ -4968,6 +5118,8 @@ export interface ConversationRecordCallback {
   cdrs: Array<{
     /** Addition: the number of the agent whose phone was called. */
     agentNo?: string;
+    /** Addition: the carrier's announcement, a value of `CarrierAnnouncement`. Left out unless the call was unanswered and one was recognised. */
+    announcement?: string;
     /** When the call was answered. */
     answerTime?: string;
     /** `0` the caller, `1` the callee, `2`… third parties. */
@@ -5018,6 +5170,8 @@ export interface ConversationRecordCallback {
 export interface ConversationStatusCallback {
   /** The account. */
   accountSid: string;
+  /** Addition: the carrier's announcement, a value of `CarrierAnnouncement`. Left out unless the call was unanswered and one was recognised. */
+  announcement?: string;
   /** The SoftVersion of the request's path. */
   apiVersion: string;
   /** The application. */
@@ -5049,6 +5203,8 @@ export interface ConversationStatusCallback {
 }
 
 export interface NoticeResultCallback {
+  /** Addition: the carrier's announcement, a value of `CarrierAnnouncement`. Left out unless the call was unanswered and one was recognised. */
+  announcement?: string;
   /** The same as `answertime`. Present if the application enables this misspelt name. */
   answerime?: string;
   /** When it was answered. */
