@@ -76,6 +76,9 @@ fn watch(
         }
     });
     let in_flight = StoredValue::new(None::<(RequestKey, AbortHandle)>);
+    // Nothing may subscribe to the resource. A subscriber's check for changes clears its dirty flag,
+    // and a request that was due after the one in flight would never be sent.
+    let response = RwSignal::new(None::<(RequestKey, Body)>);
     let resource = LocalResource::new(move || {
         let key = latest.try_get();
         ScopedFuture::new_untracked(async move {
@@ -83,7 +86,8 @@ fn watch(
             let key = key.filter(|key| latest.try_get_untracked().as_ref() == Some(key))?;
             let (body, handle) = abortable(make_request.try_with_value(|make| make())?.text());
             in_flight.set_value(Some((key.clone(), handle)));
-            Some((key, body.await.ok()?))
+            response.try_set(body.await.ok().map(|body| (key, body)));
+            Some(())
         })
     });
     let answered = RwSignal::new(None::<RequestKey>);
@@ -95,7 +99,7 @@ fn watch(
         if let Some((_, handle)) = in_flight.get_value().filter(|(sent, _)| *sent != key) {
             handle.abort();
         }
-        let Some((_, body)) = resource.get().flatten().filter(|(sent, _)| *sent == key) else {
+        let Some((_, body)) = response.get().filter(|(sent, _)| *sent == key) else {
             return;
         };
         // On a transient failure, leave the current data visible and marked as busy, and retry.

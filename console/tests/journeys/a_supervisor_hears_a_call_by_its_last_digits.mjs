@@ -85,11 +85,14 @@ export default async (world) => {
   const cells = (title) => page.locator(`td[data-title=${title}]`).allInnerTexts();
   const lists = (...numbers) => until(`the list is ${numbers}`, async () => `${(await cells("客户号码")).sort()}` === `${numbers.sort()}`);
   const choose = (name, label) => page.getByRole("combobox", { name, exact: true }).selectOption({ label });
+  // The unfiltered list is still loading when the next filter is chosen.
+  await page.route(/\/cdrs\?limit=50&summary=true$/, () => {});
   for (const [outcome, ...callers] of [["IVR 放弃", CALLERS.leftMenu], ["排队放弃", CALLERS.leftQueue], ["已留言", CALLERS.voicemail], ["全部未接来电", CALLERS.leftMenu, CALLERS.leftQueue, CALLERS.voicemail, ON_HOLIDAY]]) {
     await page.getByRole("button", { name: "清除" }).click();
     await choose("结果", outcome);
     await lists(...callers);
   }
+  await page.unrouteAll({ behavior: "ignoreErrors" });
   await page.getByRole("button", { name: "清除" }).click();
   await choose("队列", "售后服务");
   await lists(CALLERS.support, CALLERS.transferred);
