@@ -142,6 +142,8 @@ fn read_in_context(cursor: &mut Cursor) -> Option<&'static str> {
         "+" if is_lower_bound(&start, cursor) => ("以上", "plus"),
         "·" if start.previous().is_some_and(|price| price.gap.contains('/')) => ("每", "per"),
         "|" => ("，", ","),
+        // Part of a name such as $HOME, not a currency.
+        "$" if cursor.rest().bytes().take_while(u8::is_ascii_uppercase).count() > 3 => ("$", "$"),
         _ => return None,
     };
     Some(cursor.localise(zh, en))
@@ -405,6 +407,7 @@ mod tests {
         18+ => eighteen plus
         2 x $5 => two times five dollars
         ~5 min => about five minutes
+        $HOME is full => $HOME is full
         No. 12 => number twelve
         blood type O- => blood type O negative
     ";

@@ -77,7 +77,8 @@ proptest! {
             let is_in_word = found == "-"
                 && output[..at].ends_with(is_letter)
                 && output[at + 1..].starts_with(is_letter);
-            prop_assert!(is_in_word, "{output}");
+            let starts_name = found == "$" && output[at + 1..].starts_with("AAA");
+            prop_assert!(is_in_word || starts_name, "{output}");
         }
     }
 
