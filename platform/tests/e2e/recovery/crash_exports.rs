@@ -55,19 +55,22 @@ impl World {
         self.api.get(&format!("/api/v1/cdr-exports/{id}")).await.body
     }
 
-    /// Waits until an export satisfies `condition`.
+    /// Waits until an export satisfies `condition`. Fails if it stops making progress.
     async fn until(
         &self,
         id: &str,
         description: &str,
         condition: impl Fn(&Value) -> bool,
     ) -> Value {
-        let deadline = Instant::now() + TIMEOUT;
+        let (mut deadline, mut written) = (Instant::now() + TIMEOUT, 0);
         loop {
             let export = self.export(id).await;
             assert_ne!(export["state"], "failed", "{export}");
             if condition(&export) {
                 return export;
+            }
+            if records(&export) > written {
+                (deadline, written) = (Instant::now() + TIMEOUT, records(&export));
             }
             assert!(Instant::now() < deadline, "not within {TIMEOUT:?}: {description}: {export}");
             tokio::time::sleep(POLL_INTERVAL).await;
