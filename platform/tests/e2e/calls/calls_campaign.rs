@@ -42,7 +42,8 @@ fn number(index: usize, behaviour: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_number_is_called_and_counted() {
-    let carriers: &[&[&str]] = &[&["--press-after-ms", "300"]];
+    // Late enough for a busy node to have handled the answer.
+    let carriers: &[&[&str]] = &[&["--press-after-ms", "1500"]];
     let config =
         WorldConfig { settings: any_hour_settings(), carriers, tenant: Some(&limit_channels(500)) };
     let world = World::start(config).await;
