@@ -49,7 +49,9 @@ async fn every_number_is_called_and_counted() {
     let world = World::start(config).await;
     let numbers: Vec<String> =
         (0..NUMBERS).map(|index| number(index, BEHAVIOURS[index % BEHAVIOURS.len()].0)).collect();
-    let fields = json!({ "finishedUrl": world.customer.url("/over") });
+    // The message must outlast the key press.
+    let contents = json!([{ "type": "digits", "content": "12345678{code}" }]);
+    let fields = json!({ "contents": contents, "finishedUrl": world.customer.url("/over") });
     let id = start(&world.api, &numbers, &fields).await;
     let done = wait_until(&world.api, &id, "finished", TIMEOUT, |progress| {
         progress["state"] == "finished"
