@@ -4,13 +4,14 @@
 //! the last port of a block owns the block.
 
 use std::net::{Ipv4Addr, UdpSocket};
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 use std::sync::{Mutex, PoisonError};
 
-/// Keeps the listener ports away from 20000, where the RTP ports of `yunling dev` start.
-const FIRST_PORT: u16 = 10_500;
+const FIRST_PORT: u16 = 10_000;
+/// In no block: `yunling dev` runs beside the tests, and takes these for its first 1,000 calls.
+const DEV_RTP_PORTS: Range<u16> = 20_000..22_000;
 const BLOCK_SIZE: u16 = 1_000;
-const BLOCK_COUNT: u16 = 22;
+const BLOCK_COUNT: u16 = 20;
 /// The number of listener ports at the start of a block.
 const LISTENER_PORTS: u16 = 10;
 
@@ -29,7 +30,7 @@ impl Ports {
             if n > 0 && n.is_multiple_of(BLOCK_COUNT) {
                 std::thread::sleep(std::time::Duration::from_millis(100));
             }
-            let first = FIRST_PORT + (start + n) % BLOCK_COUNT * BLOCK_SIZE;
+            let first = first_port((start + n) % BLOCK_COUNT);
             if let Ok(guard) = UdpSocket::bind((Ipv4Addr::LOCALHOST, first + BLOCK_SIZE - 1)) {
                 return Self { first, _guard: guard };
             }
@@ -53,6 +54,11 @@ impl Ports {
     pub fn rtp(&self) -> String {
         format!("{}-{}", self.first + LISTENER_PORTS, self.first + BLOCK_SIZE - 3)
     }
+}
+
+fn first_port(block: u16) -> u16 {
+    let port = FIRST_PORT + block * BLOCK_SIZE;
+    port.checked_sub(DEV_RTP_PORTS.start).map_or(port, |offset| DEV_RTP_PORTS.end + offset)
 }
 
 /// Reserves consecutive RTP/RTCP port pairs until the process exits.

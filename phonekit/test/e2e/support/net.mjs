@@ -18,8 +18,8 @@ export async function listen(server) {
 
 /** Returns the first of 1,000 ports, reserved by the rule of xtask/ports until the process exits. */
 export async function claimPorts() {
-  for (let block = 0; block < 22; block++) {
-    const first = 10_500 + ((process.pid + block) % 22) * 1000;
+  for (let block = 0; block < 10; block++) {
+    const first = 22_000 + ((process.pid + block) % 10) * 1000;
     if (await bindUdp(first + 999).catch(() => undefined)) return first;
   }
   throw new Error("all blocks of ports are in use");

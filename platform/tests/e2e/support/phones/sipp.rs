@@ -234,9 +234,14 @@ impl Sipp {
         media_port: u16,
         steps: &[SippStep],
     ) -> Self {
-        let sipp =
+        let mut sipp =
             Self::spawn(name, folder, port, media_port, steps, &["-i", "127.0.0.1", "-t", "u1"]);
-        crate::support::until(&format!("{name} listens"), || is_udp_bound(port)).await;
+        crate::support::until(&format!("{name} listens"), || {
+            let status = sipp.child.try_wait().unwrap();
+            assert_eq!(status, None, "{name}: sipp exited; are six ports from {port} free?");
+            is_udp_bound(port)
+        })
+        .await;
         sipp
     }
 
