@@ -6,7 +6,7 @@ use super::vocabulary::{MONEY_UNITS, QUANTITY_LABELS, Words, is_one_of, last_men
 use super::{Class, amount, date, measure, sign};
 
 /// What follows one of these is a code, even if it looks like a date or a range.
-const LABELS: Words = "验证码 校验码 动态码 密码 号码 件码 货码 餐码 票码 取码 换码 编码 代码 口令 末4位 后4位 后6位 尾数 尾号 单号 编号 卡号 \
+pub(super) const LABELS: Words = "验证码 校验码 动态码 密码 号码 件码 货码 餐码 票码 取码 换码 编码 代码 口令 末4位 后4位 后6位 尾数 尾号 单号 编号 卡号 \
     账号 工号 学号 房号 证号 户号 批号 型号 票号 位号 合同号 手机号 热线 分机 致电 货架 车次 \
     code pin otp password passcode extension ext ext. shelf locker reference ref id";
 /// A number without a unit is a code if its clause has one of these.
@@ -19,6 +19,11 @@ const SUFFIXES: Words = "室 房 号房 病房 诊室 包厢 包间 教室 会�
     热线 急救 报警 尾号 是您 为您的 】";
 /// 199-30 before one of these is a discount.
 pub(super) const COUPONS: Words = "券 优惠 的券 的优惠 满减 神券 红包 消费券 代金券 元券 元优惠";
+/// Names that start with digits.
+const NAMES: Words = "4050人员 4050补贴 4050社保 84消毒 401(k) 403(b) 457(b) 501(c)";
+const EMERGENCY_NUMBERS: Words = "110 119 120 122 112 911 999";
+const EMERGENCY_TOPICS: Words =
+    "紧急 遇险 求助 联系 通知 呼叫 到场 emergency emergencies dial contact";
 const COUNTS: Words = "个 次 条 位 分钟 小时 天 秒 % digits times";
 const LIST_SEPARATORS: Words = ", ， 、 / 和 或 及 与 至 到 换到 改为 改到 调整为 变更为 and or to";
 /// A whole number with this many digits and no unit is a code.
@@ -141,11 +146,17 @@ fn is_plain_code(code: &str, start: Cursor, end: &Cursor) -> bool {
         && !has_unit
         && !code.ends_with('0')
         && start.follows("您的 你的 您家 您在"))
-        || (code == "4050" && end.precedes("人员 补贴 社保"));
+        || start.precedes(NAMES);
     let is_masked = start.follows("**")
         || end.precedes("**")
         || (start.follows("*") && code.len() == 4 && !is_factor);
-    if is_name || is_masked || start.is_after_digit() || (code.len() >= 3 && precedes_suffix(*end))
+    // Issues and court cases: 第2026148期, 民初12034号.
+    let is_serial = code.len() >= 5 && !code.ends_with("0000") && end.precedes("期 号");
+    if is_name
+        || is_serial
+        || is_masked
+        || start.is_after_digit()
+        || (code.len() >= 3 && precedes_suffix(*end))
     {
         return true;
     }
@@ -153,7 +164,9 @@ fn is_plain_code(code: &str, start: Cursor, end: &Cursor) -> bool {
         return code.len() > 2 || !has_unit;
     }
     let ends_lettered_range = start.is_just_after(Class::Range)
-        && start.previous().is_some_and(|low| low.written.starts_with(char::is_uppercase));
+        && start.previous().is_some_and(|low| {
+            low.written.starts_with(char::is_uppercase) && low.written.contains(char::is_numeric)
+        });
     if !has_unit && (start.is_just_after(Class::Code) || ends_lettered_range) {
         return true;
     }
@@ -171,10 +184,19 @@ fn is_plain_code(code: &str, start: Cursor, end: &Cursor) -> bool {
         code.len() >= 5 && !code.ends_with("00") && !mentions(start.clause(), QUANTITY_LABELS);
     code.len() >= MIN_UNLABELLED_DIGITS
         || is_irregular
+        || is_emergency_number(code, &start)
+        // 请于1230前 may be a time or a date.
+        || (start.follows("于 在") && end.precedes("前 之前"))
         || has_hint(&start)
         || continues_list(&start)
         || end.precedes("# 取件 取餐")
         || (end.precedes("is ， （ (") && mentions(end.rest(), "code 验证码"))
+}
+
+fn is_emergency_number(code: &str, start: &Cursor) -> bool {
+    is_one_of(code, EMERGENCY_NUMBERS)
+        && (mentions(start.clause(), EMERGENCY_TOPICS)
+            || mentions(start.rest_of_clause(), EMERGENCY_TOPICS))
 }
 
 /// Whether a word such as 室 follows this number, or the list that it is in.
@@ -258,6 +280,12 @@ mod tests {
         工单2026-03 => 工单二零二六，零三
         人民路12-3号 => 人民路十二杠三号
         1/2号电梯 => 一、二号电梯
+        第2026148期开奖 => 第二零二六一四八期开奖
+        民初12034号 => 民初一二零三四号
+        84消毒液 => 八四消毒液
+        请于1230前到达 => 请于一二三零前到达
+        已通知119到场 => 已通知一一九到场
+        通知您缴费120 => 通知您缴费一百二十
     ";
 
     const ENGLISH: &str = "
@@ -273,6 +301,8 @@ mod tests {
         Your code is 123-456 => Your code is one two three, four five six
         Apt 4-B => apartment four B
         a 24-hour, 6-digit code => a twenty four hour, six digit code
+        In an emergency use 911 => In an emergency use nine one one
+        Your 401(k) => Your four zero one(k)
     ";
 
     #[test]

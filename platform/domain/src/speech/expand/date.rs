@@ -20,13 +20,13 @@ const MONTHS: [Words; 12] = [
     "November nov",
     "December dec",
 ];
-const WORDS_BEFORE: Words = "于 在 自 从 日 日期 假期 暖期 热期 产期 租期 工期 周期 账期 期限 次年 放假 期间 春节 清明节 劳动节 端午节 中秋节 国庆节 元旦 国庆 五一 时间 截止 截至 截止到 有效期 期至 期到 延至 迟至 迟到 改到 改至 预计 预约 预约的 \
+const WORDS_BEFORE: Words = "于 在 自 从 日 日期 假期 暖期 热期 产期 租期 工期 周期 账期 期限 次年 放假 期间 春节 清明节 劳动节 端午节 中秋节 国庆节 元旦 国庆 五一 开学 离店 退房 出发 返程 时间 截止 截至 截止到 有效期 期至 期到 延至 迟至 迟到 改到 改至 预计 预约 预约的 \
     原定 最晚 最迟 今天 明天 后天 今年 明年 on by due until till before after from since through date dated expires starting";
 /// These end like one of [`WORDS_BEFORE`], but compare numbers.
 const COMPARISONS: Words =
     "高于 低于 大于 小于 等于 少于 多于 相当于 控制在 保持在 维持在 稳定在 每日 版本 version";
 const WORDS_AFTER: Words = "日 前 之前 以前 起 后 之后 止 停 到期 过期 截止 开 放假 上班 上课 恢复 生效 发货 送达 出发 入住 \
-    退房 举行 举办 召开 考试 检修 施工 闭 暂停 休 期间 结束 还款 扣款 复诊 体检 面试 报到 返校 交房 交付 到货 入学 缴费 上门 上线 搬迁 正式 活动 会员日 大促";
+    退房 离店 返程 抵达 值班 举行 举办 召开 考试 检修 施工 闭 暂停 休 期间 结束 还款 扣款 复诊 体检 面试 报到 返校 交房 交付 到货 入学 缴费 上门 上线 搬迁 正式 活动 会员日 大促";
 /// Anywhere in the clause, these say that it is about days and not about hours or prices.
 const DAY_TOPICS: Words = "放假 假期 寒假 暑假 调休 休假 请假 休市 停课 停业 日期 有效期 档期";
 const SCORES: Words = "排名 名次 成绩 听写 答对 正确 出勤 人数 在线 已售 已签到 已做 已答 已打卡 库存 视力 尺码 rank ranked correct size vision";
@@ -112,7 +112,11 @@ fn compact<'a>(cursor: &mut Cursor<'a>) -> Option<Date<'a>> {
     let digits = cursor.take_digits(6..=8).filter(|run| run.starts_with("20") && run.len() != 7)?;
     let (month, day) = (digits[4..6].parse().ok()?, digits[6..].parse().ok());
     let is_valid = (1..=12).contains(&month) && day.is_none_or(|day| (1..=31).contains(&day));
-    let is_expected = cursor.precedes("账单 账期")
+    // 202612期 alone may be an issue's number.
+    let mut topic = *cursor;
+    topic.take("期 的");
+    let is_expected = (topic.precedes(MONTHLY) && !start.has_label(QUANTITY_LABELS))
+        || cursor.precedes("账单 账期")
         || start.has_label("账期 所属期 月份")
         || (has_evidence(&start, cursor) && !measure::has_unit(cursor));
     (is_valid && is_expected && !code::follows_hint(&start)).then_some(Date {
@@ -376,6 +380,12 @@ mod tests {
         请假1.5 => 请假一点五
         您已预订12/24的房间 => 您已预订十二月二十四日的房间
         已预订3/5-3/12 => 已预订三月五日到三月十二日
+        您202612期社保 => 您二零二六年十二月期社保
+        202612月账单 => 二零二六年十二月账单
+        202611电费未缴 => 二零二六年十一月电费未缴
+        您有202612积分 => 您有二十万二千六百一十二积分
+        1/2离店 => 一月二日离店
+        开学：2/3 => 开学：二月三日
     ";
 
     const ENGLISH: &str = "

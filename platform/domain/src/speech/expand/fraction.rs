@@ -2,7 +2,7 @@
 
 use super::cursor::Cursor;
 use super::number;
-use super::vocabulary::{PLACES, Words};
+use super::vocabulary::{PLACES, QUANTITY_LABELS, Words};
 
 const WORDS_BEFORE: Words = "到账 完成 占 剩 剩余 超过 不足 不到 达到 约 仅 只有 已用 使用 用去 每次 服 服用 付 退 退还 返还 已还 \
     缴纳 收取 扣除 减 减少 减免 增加 下降 进度 比例 额的 款的 费的 量的 价的 数的 低于 高于 少于 了 第 评分 得分 \
@@ -39,6 +39,9 @@ pub(super) fn read(cursor: &mut Cursor) -> Option<String> {
     let (part, total) = (cursor.cardinal(numerator), cursor.cardinal(denominator));
     let is_common = numerator < denominator && denominator <= 4;
     let ends_clause = !cursor.rest().trim_start().starts_with(char::is_alphanumeric);
+    // Without such a label, 下次复查1/4 may be a date.
+    let is_quantity = start.before().is_empty()
+        || (cursor.is_chinese() && (start.has_label(QUANTITY_LABELS) || start.follows("的 副本")));
     let words = if cursor.since(start) == "24/7" && !cursor.is_chinese() {
         format!("{part} {total}")
     } else if numerator > denominator || (start.follows("第") && numerator + 1 == denominator) {
@@ -54,9 +57,7 @@ pub(super) fn read(cursor: &mut Cursor) -> Option<String> {
         cursor.join(&[&part, cursor.localise("，共", "out of"), &total])
     } else if start.follows("第") {
         return None;
-    } else if is_expected(&start, cursor)
-        || (is_common && ends_clause && (cursor.is_chinese() || start.before().is_empty()))
-    {
+    } else if is_expected(&start, cursor) || (is_common && ends_clause && is_quantity) {
         say(cursor, numerator, denominator)
     } else {
         return None;
@@ -97,6 +98,9 @@ mod tests {
         评分4.8/5 => 评分四点八斜杠五
         需2/3业主同意 => 需三分之二业主同意
         完成1/3后付款 => 完成三分之一后付款
+        下次复查1/4 => 下次复查一斜杠四
+        中奖概率1/3 => 中奖概率三分之一
+        是去年的1/3 => 是去年的三分之一
     ";
 
     const ENGLISH: &str = "

@@ -6,7 +6,8 @@ use super::{Class, amount, code, date, measure, phone, range, sign, time};
 use crate::speech::Kind;
 
 pub(super) const ORDINAL_ENDINGS: Words = "st nd rd th";
-const ERROR_CODES: Words = "错误码 返回码 状态码 故障码 代码 error code";
+const ERROR_CODES: Words =
+    "错误码 返回码 状态码 故障码 退出码 响应码 结果码 异常码 代码 error errno code";
 /// 2 is read as 两 before these.
 const LIANG_UNITS: Words = "块 万 亿 千 百 个 件 次 位 名 人 张 笔 台 份 条 只 天 周 年 岁 秒 点 米 克 斤 吨 倍 小 公 分钟 \
     片 粒 瓶 盒 箱 袋 套 辆 间 晚 项 种 家 桌 课时 学分 大 节 场 杯 包 本 手 罐 磅 剂 针 颗 支 根 桶 遍 趟 滴 部";
@@ -187,7 +188,8 @@ fn joins_previous(dash: &Cursor, number: &Number, end: &Cursor) -> bool {
         return !(follows_label && is_quantity(number, end));
     }
     let follows_letter = dash.before().ends_with(|c: char| c.is_ascii_alphabetic());
-    let is_value = dash.follows(QUANTITY_LABELS) || end.precedes("元 % ℃ °");
+    let is_value =
+        dash.follows(QUANTITY_LABELS) || dash.follows("errno") || end.precedes("元 % ℃ °");
     dash.follows("LPR") || (follows_letter && !is_value)
 }
 
@@ -197,14 +199,15 @@ fn is_in_address(dash: &Cursor, number: &Number, end: &Cursor) -> bool {
     let is_part = !is_quantity(number, end) || end.precedes("层- 楼-");
     end.precedes(PLACES)
         || end.precedes("月 年 期")
-        || (follows_place && is_part && !dash.follows(ERROR_CODES))
+        || (follows_place && is_part && !dash.follows(ERROR_CODES) && !dash.follows("楼层"))
 }
 
 /// A code, a phone number, a date or a time.
 fn cannot_be_negative(dash: &Cursor, next: &Cursor, number: &Number) -> bool {
     // Five digits may only look like a hotline.
     let is_phone = number.written.len() != 5 && next.sees(phone::read);
-    let is_date = number.is_digits() && next.sees(date::read);
+    let is_date =
+        (number.is_digits() || dash.follows("通知 提醒 提示 公告")) && next.sees(date::read);
     number.is_padded()
         || next.sees(time::read)
         || ((is_phone || is_date) && !dash.has_label(QUANTITY_LABELS))
@@ -290,6 +293,11 @@ mod tests {
         剧场有1,250座 => 剧场有一千二百五十座
         分别为5，-3，-2，8 => 分别为五，负三，负二，八
         5、-3、8 => 五、负三、八
+        退出码-1 => 退出码负一
+        响应码-1001 => 响应码负一零零一
+        楼层-2 => 楼层负二
+        取件码-1234 => 取件码，一二三四
+        通知-3.15停水 => 通知，三月十五日停水
     ";
 
     const ENGLISH: &str = "
@@ -300,6 +308,7 @@ mod tests {
         12,500 points => twelve thousand five hundred points
         Take .5 mg => Take zero point five milligrams
         Hurry—3 days left => Hurry, three days left
+        errno-2 => errno minus two
     ";
 
     #[test]

@@ -14,7 +14,19 @@ const JOURNEYS: Words =
 const NUMERALS: Words = "一 二 两 三 四 五 六 七 八 九 十";
 
 pub(super) fn read(cursor: &mut Cursor) -> Option<String> {
-    cursor.attempt(read_lower_limit).or_else(|| read_lettered(cursor))
+    [read_lower_limit, read_lettered, read_grades].into_iter().find_map(|form| cursor.attempt(form))
+}
+
+/// Reads the `K-` of grades K-5.
+fn read_grades(cursor: &mut Cursor) -> Option<String> {
+    let start = *cursor;
+    let low = cursor.take("K TK prek pre-k")?;
+    cursor.take_one_of("-")?;
+    let is_school = start.has_label("grade grades")
+        || cursor.sees(|end| {
+            end.take_field(1..=12).and(end.take("school schools students classes 年级"))
+        });
+    (is_school && cursor.is_at_digit()).then(|| cursor.join(&[low, cursor.localise("到", "to")]))
 }
 
 /// Reads the `3-` of 3-5天, where both numbers share a unit.
@@ -162,7 +174,9 @@ fn joins_words(cursor: &Cursor, next: &Cursor) -> bool {
 
 fn joins_values(previous: Previous, dash: &str, mut next: Cursor) -> bool {
     // 3月5日（周五）上午-…
-    let unit = strip_last(previous.gap, DAY_PARTS).unwrap_or(previous.gap);
+    let unit = strip_last(previous.gap, DAY_PARTS)
+        .or_else(|| strip_last(previous.gap, "utc gmt"))
+        .unwrap_or(previous.gap);
     let unit = if unit.ends_with([')', '）']) {
         unit.split(['(', '（']).next().unwrap_or(unit)
     } else {
@@ -262,6 +276,9 @@ mod tests {
         10–15% => ten to fifteen percent
         1st-3rd => first to third
         open 9-5 => open nine to five
+        Grades K-5 => Grades K to five
+        K-12 schools => K to twelve schools
+        Gate K-5 => Gate K, five
     ";
 
     #[test]

@@ -2,8 +2,11 @@
 
 use super::cursor::Cursor;
 use super::number::Number;
-use super::vocabulary::{PLACES, Translations, WEEKDAYS, Words, inflect, is_chinese, mentions};
-use super::{Class, abbreviation, amount, code, measure, range, time};
+use super::vocabulary::{
+    MONEY_UNITS, PLACES, QUANTITY_LABELS, Translations, WEEKDAYS, Words, inflect, is_chinese,
+    mentions,
+};
+use super::{Class, abbreviation, amount, code, date, measure, range, time};
 
 /// What a sign is called where nothing tells its meaning.
 const NAMES: Translations = &[
@@ -139,6 +142,9 @@ fn read_in_context(cursor: &mut Cursor) -> Option<&'static str> {
         "+" if start.follows("0") && cursor.precedes("天 单 人 家 个 件 款 种") => {
             ("多", "plus")
         }
+        "+" if precedes_number && start.has_label("眼 屈光度 球镜 柱镜 远视") => {
+            ("正", "plus")
+        }
         "+" if is_lower_bound(&start, cursor) => ("以上", "plus"),
         "·" if start.previous().is_some_and(|price| price.gap.contains('/')) => ("每", "per"),
         "|" => ("，", ","),
@@ -214,6 +220,8 @@ fn read_dash(start: &Cursor, end: &mut Cursor) -> Reading {
         Some(if is_estimate { ("约", "about") } else { ("，", ",") })
     } else if start.is_after_digit() && end.is_at_digit() {
         mentions(start.clause(), "比分 score won lost").then_some(("比", "to"))
+    } else if may_be_minus(start, *end) {
+        None
     } else if follows_word && precedes_word && start.peek() == Some('-') {
         // Only the hyphen of an English word such as check-in stays.
         let follows_value = start.previous().is_some_and(|value| value.gap.is_empty());
@@ -229,6 +237,24 @@ fn read_dash(start: &Cursor, end: &mut Cursor) -> Reading {
     } else {
         Some(("，", ","))
     }
+}
+
+/// The hyphen of "due - $35" may be a pause or a minus sign. Only its name suits both.
+fn may_be_minus(start: &Cursor, mut end: Cursor) -> bool {
+    if end.since(*start) != "-" || start.follows("-") {
+        return false;
+    }
+    let has_currency = amount::take_currency(end.skip_spaces()).is_some();
+    let is_date = end.sees(date::read);
+    Number::take(&mut end).is_some_and(|number| {
+        let is_value = has_currency
+            || !number.is_digits()
+            || end.precedes(MONEY_UNITS)
+            || end.precedes("% ‰ ℃ ℉ ° 度");
+        let is_labelled =
+            start.follows(QUANTITY_LABELS) || (start.follows("码") && !start.follows(code::LABELS));
+        !is_date && (is_value || (is_labelled && !measure::has_unit(&end)))
+    })
 }
 
 /// 100元-20元 falls, so it is not a range.
@@ -396,6 +422,11 @@ mod tests {
         A-C区 => A到C区
         成人80元/儿童40元 => 成人八十元、儿童四十元
         卡**** 1234 => 卡，尾号一二三四
+        应缴 - 35元 => 应缴 杠 三十五元
+        积分 - 200 => 积分 杠 二百
+        拒绝码-3 => 拒绝码杠三
+        物业费——35元 => 物业费，三十五元
+        左眼+0.50D => 左眼正零点五零D
     ";
 
     const ENGLISH: &str = "
@@ -410,6 +441,11 @@ mod tests {
         $HOME is full => $HOME is full
         No. 12 => number twelve
         blood type O- => blood type O negative
+        due - $35 => due dash thirty five dollars
+        due-$35 => due dash thirty five dollars
+        Change - 3.5% => Change dash three point five percent
+        Tonight - 5°C => Tonight dash five degrees Celsius
+        Amount due—$35 => Amount due, thirty five dollars
     ";
 
     #[test]

@@ -4,13 +4,75 @@ use super::cursor::Cursor;
 use super::vocabulary::{Words, inflect, is_one_of, mentions};
 use super::{Class, measure};
 use crate::speech::value::{Time, TimeOfDay};
-use crate::speech::{en, tokens_to_text, zh};
+use crate::speech::{Kind, en, tokens_to_text, zh};
 
 pub(super) const RATIO_LABELS: Words = "比 比例 比分 比率 ratio score odds";
 pub(super) const DURATION_LABELS: Words =
     "时长 用时 耗时 历时 成绩 配速 倒计时 剩余时间 duration lasted took";
 
 pub(super) fn read(cursor: &mut Cursor) -> Option<String> {
+    let forms = [read_zone, read_relative_day, read_military, read_clock];
+    forms.into_iter().find_map(|form| cursor.attempt(form))
+}
+
+/// UTC-5, GMT+05:30, and the end of 2027-01-09T23:00:00+08:00.
+fn read_zone(cursor: &mut Cursor) -> Option<String> {
+    let name = cursor.take("utc gmt").or_else(|| ends_timestamp(cursor).then_some("UTC"))?;
+    let sign = cursor.take_translated(&[("+", "加", "plus"), ("-", "减", "minus")])?;
+    let (hours, minutes) = match cursor.take_digits(4..=4) {
+        Some(digits) => (digits[..2].parse().ok()?, digits[2..].parse().ok()?),
+        None => (cursor.take_field(0..=14)?, take_sixtieths(cursor, ":").unwrap_or(0)),
+    };
+    // 09:00 UTC-11:00 UTC is a range.
+    if hours > 14 || cursor.precedes("utc gmt") || cursor.continues_with(":") {
+        return None;
+    }
+    let whole = cursor.join(&[name, sign, &cursor.cardinal(hours)]);
+    let (hour, minute) = (cursor.localise("小时", "hours"), cursor.localise("分", "minutes"));
+    Some(if minutes == 0 {
+        whole
+    } else {
+        cursor.join(&[&whole, hour, &cursor.cardinal(minutes), minute])
+    })
+}
+
+/// Without its T and its seconds, 09:00-11:00 is a range. A plus sign never starts one.
+fn ends_timestamp(cursor: &Cursor) -> bool {
+    let rest = cursor.before().trim_end_matches(|c: char| c.is_ascii_digit() || ":.".contains(c));
+    let has_seconds = cursor.before()[rest.len()..].matches(':').count() == 2;
+    has_seconds && (rest.ends_with('T') || cursor.precedes("+0"))
+}
+
+/// T-1日 is the day before the trade.
+fn read_relative_day(cursor: &mut Cursor) -> Option<String> {
+    let letter = cursor.take("T D")?;
+    cursor.take_one_of("-")?;
+    let days = cursor.take_field(1..=99)?;
+    cursor
+        .precedes("日 天 交易日 工作日 个交易日 个工作日 day days")
+        .then(|| cursor.join(&[letter, cursor.localise("减", "minus"), &cursor.cardinal(days)]))
+}
+
+/// "At 1500 hours" may be a time or an engine's age. "Fifteen hundred" is right for both.
+fn read_military(cursor: &mut Cursor) -> Option<String> {
+    let start = Some(*cursor).filter(|start| !start.is_chinese())?;
+    let (hour, minute) = cursor.take_digits(4..=4)?.split_at(2);
+    let mut end = *cursor;
+    end.attempt(|end| end.take("- to and").and(end.skip_spaces().take_digits(4..=4)));
+    let is_expected = end.precedes("hrs hours h")
+        && start.has_label("at by from to until before between and eta time -");
+    if !is_expected || hour > "24" || minute > "59" {
+        return None;
+    }
+    let unit = cursor.take("hrs h").map_or("", |_| "hours");
+    let say = |pair: &str| {
+        if pair < "10" { Some(cursor.spell(pair)) } else { cursor.say(Kind::Number, pair) }
+    };
+    let minute = if minute == "00" { "hundred".to_owned() } else { say(minute)? };
+    Some(cursor.join(&[&say(hour)?, &minute, unit]))
+}
+
+fn read_clock(cursor: &mut Cursor) -> Option<String> {
     let start = *cursor;
     let half_day = cursor.take("上午").map(|_| 0).or_else(|| cursor.take("下午").map(|_| 12));
     let compact = cursor.attempt(take_compact);
@@ -124,6 +186,12 @@ mod tests {
         请9:00点到 => 请九点整到
         今晚7.30到9.30 => 今晚七点三十分到九点三十分
         起飞时间由0830调整为1015 => 起飞时间由八点三十分调整为十点十五分
+        时区GMT-8 => 时区GMT减八
+        时间2027-01-09T23:00:00+0800 => 时间二零二七年一月九日，二十三点整UTC加八
+        1月9日09:00:00-11:00 => 一月九日九点整到十一点整
+        从2027-01-09T09:00:00-2027-01-10 => 从二零二七年一月九日，九点整到二零二七年一月十日
+        T-1日净值 => T减一日净值
+        货架T-1 => 货架T，一
     ";
 
     const ENGLISH: &str = "
@@ -136,6 +204,15 @@ mod tests {
         12:00 PM => noon
         at 7:00 tonight => at seven o'clock tonight
         at 下午3:05 => at three oh five p.m.
+        UTC-5 => UTC minus five
+        GMT-08:00 => GMT minus eight
+        UTC+05:30 => UTC plus five hours thirty minutes
+        2027-01-09T23:00:00-05:00 => January ninth twenty twenty seven, eleven p.m. UTC minus five
+        09:00 UTC-13:00 UTC => nine a.m. UTC to one p.m. UTC
+        at 1430 hrs => at fourteen thirty hours
+        from 0800-1700 hrs => from zero eight hundred to seventeen hundred hours
+        at 1500 hours of use => at fifteen hundred hours of use
+        You flew 1430 hrs => You flew one thousand four hundred and thirty hours
     ";
 
     #[test]
