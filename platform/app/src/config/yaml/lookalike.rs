@@ -23,7 +23,11 @@ pub(super) fn add_hint(text: &str, stage: Stage, error: FileError) -> FileError 
     let found = structural_lines(text).find_map(|(line, number)| {
         let column = error.column.filter(|_| number == error_line);
         let is_near = number == error_line || number + 1 == error_line;
+        // A wrong field or value has an exact position, and other lines may be Chinese text.
+        let is_suspect =
+            is_misread || number == error_line || error.problem.starts_with("missing field");
         let (at, cause) = around_key(line)
+            .filter(|_| is_suspect)
             .or_else(|| at_error(line, column?, stage))
             .or_else(|| missing_space(line).filter(|_| is_misread && is_near))?;
         Some((number, line[..at].chars().count() + 1, cause))
@@ -50,8 +54,12 @@ fn structural_lines(text: &str) -> impl Iterator<Item = (&str, usize)> {
         if block_indent.is_some_and(|key| indent > key || indent == line.len()) {
             return false;
         }
-        block_indent =
-            line.trim_end_matches([' ', '-', '+']).ends_with(['|', '>']).then_some(indent);
+        let before_comment =
+            line.split(" #").next().filter(|_| !line.starts_with('#')).unwrap_or("");
+        block_indent = before_comment
+            .trim_end_matches([' ', '-', '+'])
+            .ends_with(['|', '>'])
+            .then_some(indent);
         true
     })
 }
@@ -79,7 +87,7 @@ fn missing_space(line: &str) -> Option<Typo> {
     (is_key && is_joined && !is_address).then(|| (at, MISSING_SPACE.to_owned()))
 }
 
-/// Finds a tab or code fence at the error's position, or a lookalike in the unquoted text around it.
+/// Finds a tab, code fence or asterisk at the error, or a lookalike in the unquoted text around it.
 fn at_error(line: &str, column: usize, stage: Stage) -> Option<Typo> {
     const DELIMITERS: [char; 8] = [',', '[', ']', '{', '}', '"', '\'', '#'];
     let (at, character) = line.char_indices().nth(column.checked_sub(1)?)?;
@@ -88,6 +96,9 @@ fn at_error(line: &str, column: usize, stage: Stage) -> Option<Typo> {
     }
     if line[at..].starts_with("```") {
         return Some((at, "found a Markdown code fence: delete this line".to_owned()));
+    }
+    if stage == Stage::Syntax && line[..at].ends_with('*') {
+        return Some((at - 1, "found a bare asterisk: put it in quotes".to_owned()));
     }
     let before = line[..at].rsplit(DELIMITERS).next()?.rsplit(": ").next()?;
     let after = line[at..].split(DELIMITERS).next()?.split(": ").next()?;

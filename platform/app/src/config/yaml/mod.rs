@@ -254,6 +254,8 @@ mod tests {
             ("set: a\n\u{200b}accounts: []", 2, "invisible character"),
             ("set:a\naccounts: []", 1, "space after the colon"),
             ("```yaml\nset: a\n```", 1, "code fence"),
+            ("keys:\n  *: back", 2, "bare asterisk"),
+            ("accounts: # <list>\n  \t- sid: a", 2, "found a tab"),
             ("{ set：a }", 1, "full-width colon"),
             ("set:\u{a0}a\naccounts: []", 1, "no-break space"),
         ];
@@ -271,6 +273,8 @@ mod tests {
     #[test]
     fn chinese_punctuation_in_values_is_not_blamed() {
         let error = parse::<Sample>("t.yaml", "# 注意：\ntitle: A：售前，售后\n").unwrap_err();
+        assert!(error.problem.starts_with("unknown field `title`"), "{error}");
+        let error = parse::<Sample>("t.yaml", "title:\n  【春节】值班\n").unwrap_err();
         assert!(error.problem.starts_with("unknown field `title`"), "{error}");
         let error = parse::<Sample>("t.yaml", "title:\t|\n  \u{3000}“您好”\n").unwrap_err();
         assert!(error.problem.starts_with("unknown field `title`"), "{error}");
