@@ -10,8 +10,12 @@ use super::unreadable;
 use super::worksheet::{Cell, CellType};
 use super::xml::{self, Elements, attributes};
 
-/// Format IDs have 16 bits. Excel itself allows about 250 formats.
+/// Format IDs have 16 bits.
 const MAX_FORMATS: usize = 1 << 16;
+/// What cells use is parsed and cached. Excel itself allows about 250 formats and 65,490 styles,
+/// but some programs write a style for every cell.
+const MAX_USED_FORMATS: usize = 1_000;
+const MAX_USED_STYLES: usize = 1 << 20;
 
 pub(super) struct CellDecoder<'a> {
     epoch: Epoch,
@@ -48,6 +52,9 @@ impl<'a> CellDecoder<'a> {
             return Ok(cell.is_formula.then(|| CellText::unformatted(NO_RESULT)));
         };
         let (format, epoch) = (self.format(cell.style), self.epoch);
+        if self.used_formats.len() > MAX_USED_FORMATS || self.used_styles.len() > MAX_USED_STYLES {
+            return Err("the workbook uses too many cell formats: save it as CSV".to_owned());
+        }
         let number = |number: Option<f64>| match number.filter(|number| number.is_finite()) {
             Some(number) => format.number(number, epoch),
             None => CellText::unformatted(single_line(value)),

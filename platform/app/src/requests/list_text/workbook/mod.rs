@@ -31,6 +31,7 @@ pub(super) fn read(file: &[u8], max_mib: usize) -> Result<Vec<Sheet>, String> {
     let mut decoder = CellDecoder::new(&strings, &styles, manifest.epoch);
     let (mut sheets, mut remaining_bytes) = (Vec::new(), max_mib << 20);
     for entry in manifest.sheets {
+        // Unknown until a formula gives 0, because finding out takes a second pass.
         let mut has_results = (!manifest.recalculates_on_load).then_some(true);
         let mut second_reader = package.clone();
         let mut worksheet = Worksheet::new(package.stream(&entry.path)?);
@@ -39,7 +40,9 @@ pub(super) fn read(file: &[u8], max_mib: usize) -> Result<Vec<Sheet>, String> {
         while let Some(mut cell) = worksheet.next_cell()? {
             if cell.is_zero_result() {
                 let check = || is_calculated(&mut second_reader, &entry.path);
-                cell.value.take_if(|_| !*has_results.get_or_insert_with(check));
+                if !*has_results.get_or_insert_with(check) {
+                    cell.value = None;
+                }
             }
             let Some(text) = decoder.decode(&cell)? else { continue };
             if Some(cell.position) <= last || !cell.position.is_in_range() {

@@ -99,6 +99,7 @@ impl<'a> Package<'a> {
             let [id, kind, target] = attributes(&tag, ["Id", "Type", "Target"]);
             let path = match target.strip_prefix('/') {
                 Some(absolute) => absolute.to_owned(),
+                // The folder is cut short, because every link copies it.
                 None => format!("{folder:.255}{}", target.trim_start_matches("./")),
             };
             Relationship { id: id.into_owned(), kind: split_path(&kind).1.to_owned(), path }

@@ -50,22 +50,42 @@ pub(super) fn format(section: &Section, days: f64, epoch: Epoch) -> Option<CellT
     Some(match moment.iso().filter(|_| !is_duration) {
         Some(iso) if is_ambiguous(section) => CellText::unformatted(iso),
         Some(plain) => CellText { displayed, plain },
+        None if is_ambiguous_month(section) => {
+            CellText::unformatted(moment.at.format("%Y-%m").to_string())
+        }
         None => CellText::unformatted(displayed),
     })
 }
 
-/// Whether the text alone would not identify the date: `1/5/27`, or `05/01` for 5 January.
+/// Whether the text alone would not identify the date: `1/5/27`, `1.5` or `05/01` for 5 January.
 fn is_ambiguous(section: &Section) -> bool {
-    let is_numeric = (1..=2).any(|width| section.has(&Token::Date(Unit::Month, width)))
-        && section.shows(Unit::Day)
-        && !section.letters().any(|letter| letter == '月');
+    let is_numeric = has_numeric_month(section) && section.shows(Unit::Day);
     let is_in_order = section.tokens.iter().find_map(|token| match token {
         Token::Date(Unit::Year, width) => Some(*width > 2),
-        Token::Date(Unit::Month, _) => Some(!section.shows(Unit::Year)),
+        Token::Date(Unit::Month, _) => Some(!section.shows(Unit::Year) && !has_point(section)),
         Token::Date(Unit::Day, _) => Some(false),
         _ => None,
     });
     section.has_other_calendar || (is_numeric && is_in_order == Some(false))
+}
+
+/// Whether a month would pass for a day or a decimal: `01/27` or `2027.1` for January 2027.
+fn is_ambiguous_month(section: &Section) -> bool {
+    has_numeric_month(section)
+        && section.shows(Unit::Year)
+        && (has_short_field(section, Unit::Year) || has_point(section))
+}
+
+fn has_numeric_month(section: &Section) -> bool {
+    has_short_field(section, Unit::Month) && !section.letters().any(|letter| letter == '月')
+}
+
+fn has_short_field(section: &Section, unit: Unit) -> bool {
+    (1..=2).any(|width| section.has(&Token::Date(unit, width)))
+}
+
+fn has_point(section: &Section) -> bool {
+    section.tokens.iter().any(|token| token.literal() == ".")
 }
 
 /// A value, rounded to the seconds or their decimals that its section shows.

@@ -171,6 +171,15 @@ fn a_workbook_that_cannot_be_read_whole_is_refused() {
 }
 
 #[test]
+fn the_formats_in_use_are_limited() {
+    let rows = Vec::from_iter((0..=1_000).map(|n| format!("<row><c s='{n}'><v>1</v></c></row>")));
+    let styles = Vec::from_iter((0..=1_000).map(|n| format!("<xf numFmtId='{n}'/>"))).concat();
+    let file = |rows: &[String]| Files::new(&[rows.concat().as_bytes()]).with_styles(&styles).zip();
+    assert_eq!(read(&file(&rows[1..])).unwrap().len(), 1);
+    assert!(read(&file(&rows)).unwrap_err().contains("too many cell formats"));
+}
+
+#[test]
 fn any_sheet_is_read_or_refused() {
     let target = Target {
         name: "workbooks",
