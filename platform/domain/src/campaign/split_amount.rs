@@ -76,6 +76,8 @@ struct Evidence {
     has_short_rows: bool,
     /// Some programs end every row with a comma.
     has_long_rows: bool,
+    /// The column itself has an unsplit amount of 1,000 or more, so its writer splits none.
+    has_thousands: bool,
 }
 
 impl<'a> SplitAmountDetector<'a> {
@@ -100,14 +102,19 @@ impl<'a> SplitAmountDetector<'a> {
     pub(super) fn find(&self, fields: &[String], from: usize) -> Option<(usize, String)> {
         self.header.iter().enumerate().skip(from).find_map(|(column, name)| {
             let (first, rest) = halves(fields, column)?;
-            self.is_split(fields, column, first, rest).then(|| {
-                let reason = format!(
-                    "{name}: the comma in {first},{rest} is ambiguous: write the amount without commas \
-                     or in quotes, or write {first}.00 if {rest} belongs to the next column"
-                );
-                (column, reason)
-            })
+            self.is_split(fields, column, first, rest)
+                .then(|| (column, describe(name, first, rest)))
         })
+    }
+
+    /// Describes an amount that [`Self::find`] accepts although both readings are plausible, as
+    /// those of `1,234.50` are under `金额,余额`.
+    pub(super) fn doubt(&self, fields: &[String], column: usize) -> Option<String> {
+        let (first, rest) = halves(fields, column)?;
+        let is_doubtful =
+            matches!(self.kinds[column..], [Kind::Quantity, Kind::Quantity | Kind::Unknown, ..])
+                && !self.evidence.get_or_init(|| self.read_evidence())[column].has_thousands;
+        is_doubtful.then(|| describe(&self.header[column], first, rest))
     }
 
     fn is_split(&self, fields: &[String], column: usize, first: &str, rest: &str) -> bool {
@@ -163,6 +170,7 @@ impl<'a> SplitAmountDetector<'a> {
                 let next = fields.get(column + 1);
                 let is_numeric = next.is_some_and(|cell| is_numeric(cell));
                 seen.has_rows = true;
+                seen.has_thousands |= magnitude(&fields[column]).is_some_and(|value| value >= 1e3);
                 seen.has_numbers |= is_numeric;
                 // An empty cell is no evidence, but a row that omits the column is.
                 seen.has_others |= !is_numeric && next.is_none_or(|cell| !cell.trim().is_empty());
@@ -172,6 +180,13 @@ impl<'a> SplitAmountDetector<'a> {
         }
         evidence
     }
+}
+
+fn describe(name: &str, first: &str, rest: &str) -> String {
+    format!(
+        "{name}: the comma in {first},{rest} is ambiguous: write the amount without commas \
+         or in quotes, or write {first}.00 if {rest} belongs to the next column"
+    )
 }
 
 /// Returns the cell and the next one, if joining them with a comma would form a quantity.
@@ -201,7 +216,11 @@ fn strip_unit(text: &str) -> &str {
 
 /// Whether the cell is a quantity, unlike an order number or a date.
 fn is_numeric(cell: &str) -> bool {
-    strip_unit(cell.trim()).replace(',', "").parse::<f64>().is_ok_and(|value| value.abs() < 1e7)
+    magnitude(cell).is_some_and(|value| value < 1e7)
+}
+
+fn magnitude(cell: &str) -> Option<f64> {
+    strip_unit(cell.trim()).replace(',', "").parse().ok().map(f64::abs)
 }
 
 fn is_digits(text: &str) -> bool {

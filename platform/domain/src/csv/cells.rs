@@ -15,6 +15,7 @@ const NUMBER_HEADERS: [&[&str]; 2] = [
         "客户手机", "客户手机号", "被叫", "被叫号码", "电话号", "联系号码", "客户号码", "外呼号码", "座机",
         "座机号", "座机号码", "固话", "cell", "phoneno", "mobileno", "telno", "cellnumber",
         "contactnumber", "telephonenumber", "mobilephonenumber", "cellphonenumber",
+        "號碼", "電話", "電話號碼", "手機", "手機號", "手機號碼", "聯絡電話", "聯繫電話",
     ],
 ];
 

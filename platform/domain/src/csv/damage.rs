@@ -14,9 +14,9 @@ const ERROR_VALUES: [&str; 22] = [
 const ERROR_PREFIXES: [&str; 2] = ["Err:5", "错误:5"];
 /// What programs and databases write for a missing value. `Nan` and `Null` are people's names.
 #[rustfmt::skip]
-const NULL_VALUES: [&str; 17] = [
+const NULL_VALUES: [&str; 18] = [
     "null", "NULL", "(null)", "(NULL)", "\\N", "None", "undefined", "NaN", "nan", "NaT", "<NA>",
-    "N/A", "n/a", "inf", "-inf", "Infinity", "-Infinity",
+    "N/A", "n/a", "inf", "-inf", "Infinity", "-Infinity", "[object Object]",
 ];
 /// An empty cell in a date format.
 const NULL_DATES: [&str; 6] =
@@ -57,7 +57,10 @@ impl Damage {
             Some(Self::Hashes)
         } else if is_scientific(cell) {
             Some(Self::Scientific)
-        } else if contains_any(cell, &REPLACEMENTS) || has_lost_character(cell) || is_mojibake(cell)
+        } else if contains_any(cell, &REPLACEMENTS)
+            || has_lost_character(cell)
+            || is_mojibake(cell)
+            || is_gbk_as_utf8(cell)
         {
             Some(Self::Garbled)
         } else {
@@ -102,6 +105,15 @@ fn is_mojibake(cell: &str) -> bool {
     cell.chars().all(is_western) && cell.chars().count() >= 4 && letters.count() >= 2
 }
 
+/// Some names in GBK, such as 郑伟, are valid UTF-8, in which they are a jumble of alphabets.
+fn is_gbk_as_utf8(cell: &str) -> bool {
+    // Greek, Cyrillic, Armenian, Hebrew and Arabic, which follow Latin.
+    const ALPHABET_STARTS: [char; 5] = ['\u{370}', '\u{400}', '\u{530}', '\u{590}', '\u{600}'];
+    let mut alphabets = cell.chars().map(|c| ALPHABET_STARTS.partition_point(|start| *start <= c));
+    cell.chars().all(|c| c.len_utf8() == 2)
+        && alphabets.next().is_some_and(|first| alphabets.any(|other| other != first))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -116,7 +128,10 @@ mod tests {
             (Some(Damage::NoResult), &[NO_RESULT, "=B2*C2", "=TODAY()"]),
             (Some(Damage::Hashes), &["##", "########"]),
             (Some(Damage::Scientific), &["1.39E+10", "1E+11", "1.2345678E7", "-2.5e-05"]),
-            (Some(Damage::Garbled), &["张\u{fffd}", "锟斤拷", "?????", "刘?", "ÀîËÄ", "æŽå››"]),
+            (
+                Some(Damage::Garbled),
+                &["张\u{fffd}", "锟斤拷", "?????", "刘?", "\u{5a3}\u{3b0}", "ÀîËÄ", "æŽå››"],
+            ),
             (
                 Some(Damage::Null),
                 &["null", "NaN", "n/a", "inf", "\\N", "1900/1/0", "0000-00-00 00:00:00"],
@@ -134,6 +149,7 @@ mod tests {
                     "Why?",
                     "Nan",
                     "Éloïse",
+                    "Иван",
                     "————",
                 ],
             ),

@@ -94,6 +94,13 @@ fn is_utf8_chinese(cell: &[u8]) -> bool {
         .is_ok_and(|text| text.contains(is_chinese) && !text.contains(is_other_alphabet))
 }
 
+/// Read as UTF-8, a name such as 小谢 in GBK is two or three letters of other alphabets.
+fn is_gbk_name(cell: &[u8]) -> bool {
+    let text = str::from_utf8(cell).unwrap_or_default();
+    let name = text.trim_matches(|c: char| c.is_ascii() && !c.is_alphanumeric());
+    matches!(name.chars().count(), 2 | 3) && name.chars().all(|c| c.len_utf8() == 2)
+}
+
 /// Decodes cell by cell. A cell that fits both encodings takes that of the cell before it.
 fn decode_mixed(file: &[u8]) -> Result<String, String> {
     let (mut text, mut encoding) = (String::with_capacity(file.len()), GB18030);
@@ -105,6 +112,8 @@ fn decode_mixed(file: &[u8]) -> Result<String, String> {
             let start = cell.utf8_chunks().next().map_or("", |chunk| chunk.valid());
             let is_cut_off = encoding == UTF_8 && is_utf8_chinese(start.as_bytes());
             encoding = if is_cut_off { UTF_8 } else { GB18030 };
+        } else if is_gbk_name(cell) {
+            encoding = GB18030;
         }
         let Some(decoded) = decode_as(encoding, cell).or_else(|| decode_as(UTF_8, cell)) else {
             let line = text.replace("\r\n", "\n").matches(['\r', '\n']).count() + 1;
@@ -134,6 +143,7 @@ mod tests {
             (["\u{feff}".into(), new.into(), gbk(old)].concat(), format!("{new}{old}"), 1),
             ([gbk(old), "\u{feff}a".into()].concat(), format!("{old}\u{feff}a"), 1),
             ([gbk("张三,"), "北京".into()].concat(), "张三,北京".to_owned(), 1),
+            ([new.into(), gbk("郑伟\n张三")].concat(), format!("{new}郑伟\n张三"), 1),
             (gbk(old), old.to_owned(), 0),
             (gbk("张三,琚光华,濮凤华"), "张三,琚光华,濮凤华".to_owned(), 0),
         ];

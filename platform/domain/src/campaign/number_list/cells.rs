@@ -32,10 +32,9 @@ impl Cells {
         self.iter().chain(std::iter::repeat("")).take(header.iter().count())
     }
 
-    /// Finds a column of this header as a placeholder does: exactly, or else in any letter case.
+    /// Finds a column of this header as a placeholder does.
     pub fn position(&self, name: &str) -> Option<usize> {
-        let exact = self.iter().position(|cell| cell == name);
-        exact.or_else(|| self.iter().position(|cell| cell.eq_ignore_ascii_case(name)))
+        super::header::find_column(&Vec::from_iter(self.iter()), name)
     }
 
     /// Returns a cell's value, or `None` if it may be incomplete or is damaged.

@@ -5,6 +5,8 @@ use std::collections::{BTreeSet, HashSet};
 use std::iter::{once, repeat_n};
 
 use super::cells::{INCOMPLETE, MAX_STORED_COLUMNS};
+use super::header::find_column;
+use super::labels::reason_not_to_call;
 use super::plain_values::PlainValues;
 use super::{Cells, Entry, NumberListError, REJECTED_HEADERS, REJECTED_LABELS, check_row};
 use crate::Number;
@@ -12,8 +14,8 @@ use crate::campaign::split_amount::SplitAmountDetector;
 use crate::campaign::{CampaignContents, Variables};
 use crate::centre::reply::{MAX_NAME_BYTES, MAX_VALUE_BYTES, MAX_VARIABLES};
 use crate::csv::{
-    CellScan, Column, ColumnRole, Damage, Record, Sheet, is_author_label, is_number,
-    is_phone_header, number_column, phone_number, push_record, quote, quote_all, strip_text_marker,
+    CellScan, Column, ColumnRole, Damage, Record, Sheet, is_number, is_phone_header, number_column,
+    phone_number, push_record, quote, quote_all, strip_text_marker,
 };
 use crate::numbers::NumberError;
 use crate::requests::parameter::{MAX_USERDATA_BYTES, validate_userdata};
@@ -48,10 +50,7 @@ impl Columns {
         placeholders: &BTreeSet<&str>,
     ) -> Result<Self, NumberListError> {
         let names: Vec<String> = header.fields.iter().map(|name| name.trim().to_owned()).collect();
-        let find = |wanted: &str| {
-            let exact = names.iter().position(|name| name == wanted);
-            exact.or_else(|| names.iter().position(|name| name.eq_ignore_ascii_case(wanted)))
-        };
+        let find = |wanted: &str| find_column(&names, wanted);
         let placeholders = placeholders.iter().map(|placeholder| match find(placeholder) {
             Some(column) => Ok(((*placeholder).to_owned(), column)),
             None => Err(missing_column(placeholder, &names)),
@@ -64,7 +63,9 @@ impl Columns {
         let mut columns = Self {
             list_columns: (0..names.len()).filter(is_list_column).collect(),
             number: number_column(&names).ok_or(NumberListError::NoNumbers)?,
-            userdata: find(USERDATA_HEADER),
+            // Undecorated, so that a column named `User Data` stays out of callbacks.
+            userdata: find(USERDATA_HEADER)
+                .filter(|column| names[*column].eq_ignore_ascii_case(USERDATA_HEADER)),
             // Case-sensitive, because a column named `Area` more often holds a region than an area
             // code.
             area: names.iter().position(|name| name == AREA_HEADER),
@@ -159,8 +160,13 @@ impl Columns {
     pub(super) fn split_detector<'a>(
         &'a self,
         text: &'a str,
-        contents: &CampaignContents,
+        amounts: &[usize],
     ) -> SplitAmountDetector<'a> {
+        SplitAmountDetector::new(text, &self.names, self.used(), amounts)
+    }
+
+    /// Returns the columns that are spoken as money or a number.
+    pub(super) fn amounts(&self, contents: &CampaignContents) -> Vec<usize> {
         let names = contents.amount_placeholders();
         let is_amount = |name: &str| {
             let in_yuan = format!("{{{name}}}元");
@@ -168,8 +174,29 @@ impl Columns {
                 || contents.contents.iter().any(|item| item.content.contains(&in_yuan))
         };
         let amounts = self.placeholders.iter().filter(|(name, _)| is_amount(name));
-        let amounts: Vec<usize> = amounts.map(|(_, column)| *column).collect();
-        SplitAmountDetector::new(text, &self.names, self.used(), &amounts)
+        amounts.map(|(_, column)| *column).collect()
+    }
+
+    /// Whether the row is the header of a joined file, in which a column that is used has moved.
+    pub(super) fn is_reordered_header(&self, fields: &[String]) -> bool {
+        let has_moved = |column: usize| {
+            let name = &self.names[column];
+            cell(fields, column) != name && fields.iter().any(|field| field.trim() == name)
+        };
+        let variables = self.placeholders.iter().chain(&self.extra).map(|(_, column)| *column);
+        // If the number has moved too, the rows below are rejected one by one.
+        is_phone_header(cell(fields, self.number)) && variables.chain(self.userdata).any(has_moved)
+    }
+
+    /// Warns about an accepted row whose spoken amount may still have been split.
+    pub(super) fn split_warning(
+        &self,
+        record: &Record,
+        detector: &SplitAmountDetector<'_>,
+    ) -> Option<String> {
+        let mut variables = self.placeholders.iter().chain(&self.extra);
+        let problem = variables.find_map(|(_, column)| detector.doubt(&record.fields, *column))?;
+        Some(doubtful_values(record.line, &problem))
     }
 
     /// Warns about further columns of phone numbers, by their headers or by the first `rows`.
@@ -199,7 +226,7 @@ impl Columns {
     pub(super) fn damage_warning(&self, Record { line, fields }: &Record) -> Option<String> {
         let passed_on = self.extra.iter().map(|(_, column)| *column).chain(self.userdata);
         let (_, problem) = self.damage(fields, passed_on).next()?;
-        Some(format!("doubtful values are imported as they are, first on line {line}: {problem}"))
+        Some(doubtful_values(*line, &problem))
     }
 
     fn damage(
@@ -224,8 +251,8 @@ impl Columns {
     }
 
     fn read_number(&self, fields: &[String]) -> Result<Number, String> {
-        if fields.iter().take(self.number).any(|field| is_author_label(field)) {
-            return Err("the row names the author of the list, who is not called".to_owned());
+        if let Some(reason) = reason_not_to_call(&self.names, fields, self.number) {
+            return Err(reason.to_owned());
         }
         let value = cell(fields, self.number);
         phone_number(value).map_err(|error| {
@@ -333,6 +360,10 @@ impl Columns {
 
 fn cell(fields: &[String], column: usize) -> &str {
     fields.get(column).map_or("", |field| strip_text_marker(field).trim())
+}
+
+fn doubtful_values(line: u32, problem: &str) -> String {
+    format!("doubtful values are imported as they are, first on line {line}: {problem}")
 }
 
 fn missing_column(placeholder: &str, names: &[String]) -> NumberListError {

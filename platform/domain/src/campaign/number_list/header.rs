@@ -6,14 +6,17 @@ use std::iter::repeat_n;
 
 use super::NumberListError;
 use crate::csv::{
-    CsvError, MAX_TITLE_ROWS, Record, Records, Resemblance, Sheet, is_author_label, is_number,
-    is_phone_header, number_column, quote_all,
+    CsvError, MAX_TITLE_ROWS, Record, Records, Resemblance, Sheet, fold, is_author_label,
+    is_number, is_phone_header, number_column, quote_all,
 };
 
 /// A sheet without a header is a list, and not notes with a few contacts, from this many numbers.
 const MIN_HEADERLESS_NUMBERS: usize = 5;
 /// The rows that are read to find the header and to check what is below it.
 const TOP_ROWS: usize = 100;
+
+/// What templates add to a column's name. Another unit, such as 万元, would change its meaning.
+const DECORATIONS: [&str; 5] = [" ", "*", "(必填)", "(选填)", "(元)"];
 
 type Row = Result<Record, CsvError>;
 
@@ -70,6 +73,15 @@ pub(super) fn resemblance(sheet: &Sheet) -> Resemblance {
     }
 }
 
+/// Finds a column by its exact name, or else in another letter case, or else as `*金 额（元）`.
+pub(super) fn find_column(names: &[impl AsRef<str>], wanted: &str) -> Option<usize> {
+    let names = || names.iter().map(|name| name.as_ref().trim());
+    let bare = |name| DECORATIONS.iter().fold(fold(name), |name, part| name.replace(part, ""));
+    (names().position(|name| name == wanted))
+        .or_else(|| names().position(|name| name.eq_ignore_ascii_case(wanted)))
+        .or_else(|| names().position(|name| bare(name).eq_ignore_ascii_case(wanted)))
+}
+
 pub(super) fn without_blanks(records: Records<'_>) -> impl Iterator<Item = Row> {
     records.filter(|record| !record.as_ref().is_ok_and(|record| width(record) == 0))
 }
@@ -104,8 +116,7 @@ fn best_header<'a>(rows: &'a [Row], placeholders: &BTreeSet<&str>) -> Option<(us
         if !has_data && rows[..index].iter().flatten().any(has_unlabelled_number) {
             return None;
         }
-        let has_column =
-            |name: &&str| fields.iter().any(|cell| cell.trim().eq_ignore_ascii_case(name));
+        let has_column = |name: &&str| find_column(fields, name).is_some();
         let is_label = fields.iter().any(|cell| is_author_label(cell))
             || fields.get(column + 1).is_some_and(|next| next.trim().starts_with(char::is_numeric));
         Some(((placeholders.iter().all(has_column), has_data, !is_label), index, record))

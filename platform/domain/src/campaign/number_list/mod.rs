@@ -4,6 +4,7 @@
 mod cells;
 mod columns;
 mod header;
+mod labels;
 mod plain_values;
 
 use std::collections::HashMap;
@@ -11,6 +12,7 @@ use std::collections::HashMap;
 pub use self::cells::Cells;
 use self::columns::Columns;
 use self::header::{Top, without_blanks};
+use self::plain_values::trim_amounts;
 use super::contents::{CampaignContents, Variables};
 use crate::Number;
 use crate::contents::Content;
@@ -142,6 +144,13 @@ pub enum NumberListError {
     UnknownDelimiter { line: u32 },
     #[error("the header on line {line} has more than {MAX_TITLE_ROWS} rows above it: delete them")]
     LateHeader { line: u32 },
+    #[error(
+        "line {line} is a second header with the columns in another order: upload each part as its own file"
+    )]
+    ReorderedHeader { line: u32 },
+    /// Many programs export such a table under the name .xls.
+    #[error("the file is HTML or XML: open it in Excel or WPS and save it as .xlsx or CSV")]
+    Markup,
     /// A column that the campaign uses is ambiguous.
     #[error("two columns are named {0:?}")]
     DuplicateColumn(String),
@@ -202,15 +211,17 @@ pub fn read(
     let mut records = without_blanks(records);
     // Invalid placeholders were rejected when the campaign was created.
     let placeholders = contents.placeholders().unwrap_or_default();
-    let top = Top::read(&mut records, &placeholders)?;
+    let top = Top::read(&mut records, &placeholders)
+        .map_err(|error| if is_markup(&sheet.text) { NumberListError::Markup } else { error })?;
     let mut columns = Columns::from_header(&top.header, &placeholders)?;
     if contents.keeps_columns {
         columns.include_extra_columns();
     }
-    let detector = may_split_amounts.then(|| columns.split_detector(&sheet.text, contents));
+    let amounts = columns.amounts(contents);
+    let detector = may_split_amounts.then(|| columns.split_detector(&sheet.text, &amounts));
     let mut plain_values = columns.plain_values(sheet, contents);
     let mut list = NumberList::start(&top, &columns, notes);
-    let (mut first_rows, mut damage_warning) = (HashMap::new(), None);
+    let (mut first_rows, mut damage_warning, mut split_warning) = (HashMap::new(), None, None);
     for record in top.rows.into_iter().chain(records) {
         let line = record.as_ref().map_or_else(|error| error.line, |record| record.line);
         if list.notes.skip_if_hidden(sheet, line) {
@@ -220,7 +231,7 @@ pub fn read(
             return Err(NumberListError::TooLong { limit });
         }
         let record = match record {
-            Ok(record) => plain_values.apply(record),
+            Ok(record) => trim_amounts(plain_values.apply(record), &amounts),
             Err(CsvError { problem, text, .. }) => {
                 let (reason, row) = (problem.to_string(), columns.malformed_row(&text));
                 list.rejected.push(RejectedRow { line, reason, row });
@@ -230,17 +241,26 @@ pub fn read(
         match columns.entry(&record.fields, detector.as_ref(), contents, &has_media) {
             Ok(entry) => {
                 damage_warning = damage_warning.or_else(|| columns.damage_warning(&record));
+                split_warning =
+                    split_warning.or_else(|| columns.split_warning(&record, detector.as_ref()?));
                 list.add(entry, line, &mut first_rows);
+            }
+            Err(_) if columns.is_reordered_header(&record.fields) => {
+                return Err(NumberListError::ReorderedHeader { line });
             }
             Err(reason) => {
                 list.rejected.push(RejectedRow { line, reason, row: columns.row(&record.fields) });
             }
         }
     }
-    if let Some(warning) = damage_warning {
+    for warning in damage_warning.into_iter().chain(split_warning) {
         list.notes.warn(warning);
     }
     Ok(list)
+}
+
+fn is_markup(text: &str) -> bool {
+    text.trim_start().starts_with('<') && text.trim_end().ends_with('>')
 }
 
 #[cfg(test)]

@@ -14,6 +14,10 @@ const TYPED_KINDS: [&str; 4] = ["money", "number", "time", "digits"];
 const FLOW_KINDS: [&str; 2] = ["money", "time"];
 /// Excel replaces further digits with zeros.
 const MAX_EXACT_DIGITS: usize = 15;
+/// Below this, an `f64` holds an amount with four decimals.
+const MAX_EXACT_AMOUNT: f64 = 1e11;
+/// The largest error that is put down to binary arithmetic.
+const MAX_NOISE: f64 = 5e-9;
 
 enum Usage {
     /// With the typed items that read the column.
@@ -77,6 +81,27 @@ impl<'a> PlainValues<'a> {
         }
         record
     }
+}
+
+/// Removes the surplus decimals with which programs export amounts: `12.5000` and `0E-8` from a
+/// decimal type, and `91.57999999999998` from a binary one. A real fraction of a cent stays.
+pub(super) fn trim_amounts(mut record: Record, amounts: &[usize]) -> Record {
+    for column in amounts {
+        let Some(cell) = record.fields.get_mut(*column) else { continue };
+        let text = strip_text_marker(cell).trim();
+        // Three decimals may be a European thousand.
+        let is_long = text.split_once('.').is_some_and(|(_, decimals)| decimals.len() > 3);
+        if ((is_long && !is_scientific(text)) || text.starts_with("0E-"))
+            && let Ok(value) = text.parse::<f64>()
+            && value.abs() < MAX_EXACT_AMOUNT
+        {
+            let rounded = (value * 100.0).round() / 100.0;
+            if (value - rounded).abs() < MAX_NOISE {
+                *cell = format!("{rounded:.2}");
+            }
+        }
+    }
+    record
 }
 
 #[cfg(test)]

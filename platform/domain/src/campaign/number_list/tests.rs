@@ -157,6 +157,8 @@ fn unusable_file_is_rejected_as_a_whole() {
         ("to,to,greeting,金额\n", NumberListError::DuplicateColumn("to".to_owned())),
         ("to,greeting，金额\n", NumberListError::JoinedColumns("greeting，金额".to_owned())),
         ("to,greeting\n", NumberListError::NoColumn("金额".to_owned())),
+        ("to,greeting,金额(万元)", NumberListError::NoColumn("金额".to_owned())),
+        ("<table><tr><td>手机号</td></tr></table>\n", NumberListError::Markup),
         (long.as_str(), NumberListError::TooLong { limit: 20 }),
     ];
     for (text, expected) in cases {
@@ -335,4 +337,73 @@ fn hidden_and_conflicting_rows_are_skipped_with_their_lines() {
 fn unused_columns_may_share_a_name() {
     let list = read_plain("号码,备注,备注,备注_2\n13800100001,a,b,c");
     assert_eq!(Vec::from_iter(list.stored.iter()), ["备注", "备注_3", "备注_2"]);
+}
+
+#[test]
+fn an_amount_with_two_plausible_readings_gets_a_warning() {
+    for (next, first, second, warnings) in [
+        ("余额", "1,234.50", "8,20", 1),
+        ("天数", "1,234", "8.00,20", 1),
+        ("余额", "1,234.50", "1800,20", 0),
+        ("余额", "1.0000,234.50", "8,20", 0),
+        ("房号", "85,502", "8,301", 0),
+    ] {
+        let text = format!("号码,金额,{next}\n13800100001,{first}\n13800100002,{second}");
+        for message in ["{金额}元", ""] {
+            let list = read_spoken(message, &text);
+            assert_eq!((list.entries.len(), list.notes.warnings().len()), (2, warnings), "{text}");
+        }
+    }
+}
+
+#[test]
+fn footers_and_examples_are_not_called() {
+    for (header, label, entries) in [
+        ("姓名", "联系电话", 0),
+        ("姓名", "物业服务热线：", 0),
+        ("序号,姓名", "如有疑问请致电,", 0),
+        ("姓名", "例：张三", 0),
+        ("序号,姓名", "示例,张三", 0),
+        ("姓名", "小王手机", 1),
+        ("来源", "客服热线", 1),
+        ("姓名,标签", "张三,联系电话", 1),
+    ] {
+        let list = read_plain(&format!("{header},号码\n{label},01080001099"));
+        assert_eq!((list.entries.len(), list.rejected.len()), (entries, 1 - entries), "{label}");
+    }
+}
+
+#[test]
+fn joined_files_must_have_their_columns_in_one_order() {
+    let joined = |second| {
+        format!("to,greeting,金额,余额\n13800100001,hello,1,2\n{second}\n13800100002,hello,3,4")
+    };
+    assert_eq!(read_list(&joined("to,greeting,金额,余额")).unwrap().entries.len(), 2);
+    assert_eq!(
+        read_list(&joined("to,greeting,余额,金额")),
+        Err(NumberListError::ReorderedHeader { line: 3 })
+    );
+}
+
+#[test]
+fn a_placeholder_finds_its_decorated_column() {
+    for header in ["*金额", "金\u{3000}额", "金额（元）", "金额 (必填)", "金额,金额(元)"]
+    {
+        let list = read_spoken("{金额}", &format!("手機號碼,{header}\n13800100001,8"));
+        assert_eq!(list.entries[0].variables["金额"], "8", "{header}");
+    }
+}
+
+#[test]
+fn an_exported_amount_loses_only_its_surplus_decimals() {
+    for (written, expected) in [
+        ("91.57999999999998", "91.58"),
+        ("-12.5000", "-12.50"),
+        ("0E-8", "0.00"),
+        ("0.5283", "0.5283"),
+        ("1.000", "1.000"),
+    ] {
+        let list = read_spoken("{a}元{b}", &format!("号码,a,b\n13800100001,{written},{written}"));
+        assert_eq!(Vec::from_iter(list.entries[0].variables.values()), [expected, written]);
+    }
 }
