@@ -13,7 +13,8 @@ use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL, METHOD_NOT_ALLOWED, UN
 
 use super::admin::Problem;
 use super::language::problem_language;
-use super::{allowed_methods, ctc, voice};
+use super::spec::paths;
+use super::{ctc, voice};
 use crate::http::RequestId;
 
 /// Middleware that turns errors into responses.
@@ -49,9 +50,9 @@ impl<E: Endpoint> Endpoint for RenderErrorsEndpoint<E> {
             Err(error) if error.is_from_response() => Ok(error.into_response()),
             Err(error) => {
                 let mut response =
-                    api.error_response(app.as_ref(), &id, lang, to_app_error(&error));
+                    api.error_response(app.as_ref(), &id, lang, to_app_error(&error, &path));
                 if response.status() == StatusCode::METHOD_NOT_ALLOWED
-                    && let Some(methods) = allowed_methods::allow_header(&path)
+                    && let Some(methods) = paths::allow_header(&path)
                 {
                     response.headers_mut().insert(header::ALLOW, methods);
                 }
@@ -107,7 +108,7 @@ fn url_contains_nul(request: &Request) -> bool {
 }
 
 /// Maps a poem error to one of our error codes.
-fn to_app_error(error: &Error) -> AppError {
+fn to_app_error(error: &Error, path: &str) -> AppError {
     if let Some(Problem(app_error)) = error.downcast_ref() {
         app_error.clone()
     } else if error.is::<NotFoundError>() || error.is::<poem::error::ParsePathError>() {
@@ -115,9 +116,9 @@ fn to_app_error(error: &Error) -> AppError {
     } else if error.is::<MethodNotAllowedError>() {
         AppError::new(METHOD_NOT_ALLOWED)
     } else if let Some(ParseParamError { name, reason }) = error.downcast_ref() {
-        AppError::field(BAD_PARAMETER, *name, reason.clone())
+        bad_parameter(path, name, reason)
     } else if let Some(ParsePathError { name, reason }) = error.downcast_ref() {
-        AppError::field(BAD_PARAMETER, *name, reason.clone())
+        bad_parameter(path, name, reason)
     } else if error.status() == StatusCode::NOT_FOUND {
         AppError::new(UNKNOWN_PATH)
     } else if error.status().is_client_error() {
@@ -126,4 +127,11 @@ fn to_app_error(error: &Error) -> AppError {
         tracing::error!(%error, "internal error while handling a request");
         AppError::new(INTERNAL)
     }
+}
+
+/// Says what the parameter accepts, because poem-openapi's `reason` only names its type.
+fn bad_parameter(path: &str, name: &str, reason: &str) -> AppError {
+    let detail = paths::expected_value(path, name)
+        .map_or_else(|| reason.to_owned(), |expected| format!("expected {expected}"));
+    AppError::field(BAD_PARAMETER, name, detail)
 }

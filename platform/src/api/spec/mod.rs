@@ -5,6 +5,7 @@ mod chinese;
 mod errors;
 mod generators;
 mod parameters;
+pub(super) mod paths;
 mod summaries;
 mod viewer;
 

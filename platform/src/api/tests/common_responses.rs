@@ -115,6 +115,29 @@ async fn details_follow_accept_language_and_fixed_messages_do_not() {
 }
 
 #[tokio::test]
+async fn unreadable_parameter_is_told_its_valid_values() {
+    let world = World::open().await;
+    let authorization = basic(ACCOUNT, TOKEN);
+    for (path, field, en, zh) in [
+        ("cdrs", "announcement", "expected one of switched_off, ", "应为以下之一：switched_off"),
+        ("campaigns/x/numbers", "status", "expected one of ", "应为以下之一："),
+        ("calls", "limit", "expected a whole number from 1 to 500", "应为 1 到 500 的整数"),
+        ("cdrs", "summary", "expected true or false", "应为 true 或 false"),
+    ] {
+        for (language, start) in [("en", en), ("zh", zh)] {
+            let headers = [
+                ("accept-language", language.as_bytes()),
+                ("authorization", authorization.as_bytes()),
+            ];
+            let url = format!("/api/v1/{path}?{field}=x");
+            let problem = world.send(Method::GET, &url, &headers, Vec::new()).await.body;
+            assert_eq!(problem["field"], field);
+            assert!(problem["detail"].as_str().unwrap().starts_with(start), "{problem}");
+        }
+    }
+}
+
+#[tokio::test]
 async fn database_outage_is_server_error_without_internal_details() {
     let world = World::open().await;
     world.app.store().clone().close().await.unwrap();
