@@ -9,6 +9,7 @@ use std::sync::Arc;
 use super::members::{Member, MemberRole, ReportedCall};
 use super::{AgentCallKind, AgentEvent, Centre, Effect, LegRole, QueueVisit, Stage};
 use crate::EndKind;
+use crate::announcement::AnnouncementClass;
 use crate::centre::acd::{AcdRequest, Exit, Release};
 use crate::centre::operation::Supervision;
 use crate::conversation::core::Core;
@@ -331,6 +332,10 @@ impl Centre {
 
 /// Whether the phone rang and was not picked up. A busy or unreachable phone does not count.
 fn is_miss(outcome: &LegOutcome) -> bool {
+    // Other announcements do count: a phone that stays switched off would delay every caller.
+    if outcome.termination.announcement == Some(AnnouncementClass::Busy) {
+        return false;
+    }
     let is_declined = outcome.termination.kind == EndKind::Rejected
         && (outcome.ring_at.is_some() || outcome.termination.sip_code == Some(603));
     is_declined || matches!(outcome.cause, CallCause::NoAnswer | CallCause::TimeOut)

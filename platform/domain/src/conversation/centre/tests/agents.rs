@@ -1,6 +1,7 @@
 //! Agent settings and status events.
 
 use super::*;
+use crate::announcement::AnnouncementClass;
 
 #[test]
 fn each_status_change_emits_one_event() {
@@ -142,4 +143,22 @@ fn without_a_free_channel_pstn_agents_wait_and_others_do_not() {
         Rig::queue(json!({}), json!({"a": {"phone": "pstn"}, "b": {"phone": "pstn"}, "d": {}}));
     rig.call("q").rings("a:0").signal("a", crate::conversation::LegInput::Ended(full)).rings("d:0");
     rig.call("q").rings("d:0").after(6).rings("a:1 d:0");
+}
+
+#[test]
+fn a_phone_that_is_announced_as_busy_has_not_missed_the_call() {
+    for (class, activity) in [
+        (AnnouncementClass::Busy, Activity::Ready),
+        (AnnouncementClass::SwitchedOff, Activity::Paused),
+    ] {
+        let announced = |hangs_up| {
+            let mut rig = Rig::offered(json!({}));
+            rig.signal("a", LegInput::Ringing { code: 183, early_media: true });
+            rig.signal("a", LegInput::Announcement { class, hangs_up });
+            rig
+        };
+        announced(true).rings("b:0").has_activity("a", activity);
+        announced(false).reject("a", 480).rings("b:0").has_activity("a", activity);
+        announced(false).after(20).rings("b:0").has_activity("a", activity);
+    }
 }
