@@ -44,12 +44,22 @@ pub struct Call {
     pub user_area: String,
     pub user_data: String,
     pub queue_title: String,
+    call_subtype: String,
+    announcement: String,
     /// JSON text.
     pub variables: String,
     #[serde(skip)]
     pub started_at: String,
     #[serde(skip)]
     pub was_connected: bool,
+}
+
+impl Call {
+    /// The carrier's announcement for the customer's number, but not for the agent's own phone.
+    pub fn customer_announcement(&self) -> Option<&str> {
+        let is_customer_leg = self.call_subtype == "1";
+        (is_customer_leg && !self.announcement.is_empty()).then_some(&self.announcement)
+    }
 }
 
 #[derive(Clone, Copy, Default)]

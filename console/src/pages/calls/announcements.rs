@@ -23,6 +23,14 @@ pub fn note(class: Option<&str>) -> Option<AnyView> {
     Some(view! { <span class="soft">{text}</span> }.into_any())
 }
 
+/// A result, with the class under it if there is one.
+pub fn with_note(result: AnyView, class: Option<&str>) -> AnyView {
+    match note(class) {
+        Some(note) => view! { <span class="stack">{result}{note}</span> }.into_any(),
+        None => result,
+    }
+}
+
 /// The counts by class. Each links to `list`, a URL with a query, filtered by its class.
 pub fn counts(counts: Option<Vec<AnnouncementCount>>, list: &str) -> Option<AnyView> {
     let entries = counts.filter(|counts| !counts.is_empty())?.into_iter().map(|entry| {

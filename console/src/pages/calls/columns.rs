@@ -111,11 +111,12 @@ fn result(cdr: &CallDetailRecord) -> AnyView {
     let party =
         if cdr.call_type == "click" && cdr.bye_type == "0" { t("主叫", "Caller: ") } else { "" };
     let label = format!("{party}{}", super::conditions::outcome_label(outcome.as_str()));
-    let last_leg = cdr.cdrs.first().filter(|_| outcome != CdrOutcome::Answered);
-    match super::announcements::note(last_leg.and_then(|leg| leg.announcement.as_deref())) {
-        Some(note) => view! { <span class="stack">{badge(tone, &label)}{note}</span> }.into_any(),
-        None => badge(tone, &label),
-    }
+    // The row names the customer, so it must not show the state of an agent's phone.
+    let customer = cdr.summary.as_ref().map(|call| &call.customer);
+    let last_leg =
+        cdr.cdrs.first().filter(|leg| outcome != CdrOutcome::Answered && Some(&leg.to) == customer);
+    let class = last_leg.and_then(|leg| leg.announcement.as_deref());
+    super::announcements::with_note(badge(tone, &label), class)
 }
 
 /// The names of the columns that are not shown.

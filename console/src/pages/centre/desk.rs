@@ -10,6 +10,7 @@ use crate::components::{
     column, description_list, error_view, id_chip, nothing, skeleton, table,
 };
 use crate::lang::t;
+use crate::pages::calls::announcements;
 use crate::phone::{self, Call, Connection, phone};
 use crate::{labels, session, time};
 
@@ -113,7 +114,10 @@ fn columns() -> Vec<Column<Call>> {
             "ringing" => badge(Tone::Busy, t("振铃中", "Ringing")),
             "connected" => badge(Tone::Busy, t("通话中", "Talking")),
             _ if call.was_connected => badge(Tone::Good, t("已接通", "Answered")),
-            _ => badge(Tone::Bad, t("未接通", "Not answered")),
+            _ => announcements::with_note(
+                badge(Tone::Bad, t("未接通", "Not answered")),
+                call.customer_announcement(),
+            ),
         }),
         column("", "", |call| {
             if call.call_state != "idle" || call.user_number.is_empty() {

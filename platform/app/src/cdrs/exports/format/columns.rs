@@ -58,7 +58,10 @@ fn extra<'a>(record: &'a CdrObject, leg: &'a CdrLegObject, index: usize) -> Opti
         "mos" => leg.mos.as_deref(),
         "disposition" => leg.disposition.as_deref(),
         "lastAnnouncement" => {
-            record.cdrs.first().filter(|_| record.result != "0")?.announcement.as_deref()
+            // The row names the customer, so it must not show the state of an agent's phone.
+            let customer = &record.summary.as_ref()?.customer;
+            let last_leg = record.cdrs.first().filter(|_| record.result != "0");
+            last_leg.filter(|leg| leg.to == *customer)?.announcement.as_deref()
         }
         name => record.summary.as_deref().map(|summary| match name {
             "customer" => summary.customer.as_str(),

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use yunling_domain::Micros;
 use yunling_domain::announcement::AnnouncementClass;
-use yunling_domain::records::cdr::{CdrInput, CdrLegInput};
+use yunling_domain::records::cdr::{CdrInput, CdrLegInput, CdrSummary};
 
 use super::*;
 
@@ -230,5 +230,16 @@ fn a_localised_workbook_has_headers_dates_and_names() {
         [(0, 0, "开始时间"), (10, 1, "语音通知"), (10, 2, "01080001001"), (10, 7, "=\"订单\", <b>")]
     {
         assert_eq!(cell(row, column), Data::String(text.to_owned()));
+    }
+}
+
+#[test]
+fn a_conversation_row_has_only_the_customers_announcement() {
+    let layout = Layout::new(Some(Lang::Zh), true);
+    for (customer, expected) in [("13800138000", "关机"), ("13900139000", "")] {
+        let summary = CdrSummary { customer: customer.to_owned(), ..CdrSummary::default() };
+        let record =
+            CdrObject { result: "1".to_owned(), summary: Some(Box::new(summary)), ..record(0) };
+        assert_eq!(layout.rows(&record).next().unwrap().last(), Some(&expected));
     }
 }
