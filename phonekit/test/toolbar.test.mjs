@@ -151,4 +151,6 @@ test("the toolbar says that audio is connecting, and which side of a callOut fai
   }
   const announced = callEvent("failed", "1", "idle", { callType: "4", failedCause: "no-answer", failedSide: "other", announcement: "switched_off" });
   assert.deepEqual(lines(await show(["call", announced])), ["lastCall · announced.switched_off"]);
+  const missed = callEvent("failed", "2", "idle", { callType: "1", failedCause: "no-answer", failedSide: "agent", announcement: "switched_off" });
+  assert.deepEqual(lines(await show(["call", missed])), ["lastCall · no-answer"]);
 });

@@ -125,7 +125,8 @@ function summary(state: AgentState, t: Translate): string {
 function outcome(call: CallEvent): TextKey {
   const wasDialled = !isIncoming({ ...call, callState: "ringing" });
   if (wasDialled && call.failedSide === "agent" && call.failedCause !== "canceled") return "ownPhoneFailed";
-  if (call.announcement) return `announced.${call.announcement}`;
+  // On an incoming call, the announcement is about the agent's own phone.
+  if (wasDialled && call.announcement) return `announced.${call.announcement}`;
   return call.failedCause || "completed";
 }
 
