@@ -2,7 +2,6 @@
 //! OpenAPI document generated from both.
 
 mod admin;
-mod allowed_methods;
 mod body;
 mod ctc;
 mod dial_script;

@@ -115,7 +115,7 @@ async fn details_follow_accept_language_and_fixed_messages_do_not() {
 }
 
 #[tokio::test]
-async fn unreadable_parameter_is_told_its_valid_values() {
+async fn parameter_errors_list_the_valid_values() {
     let world = World::open().await;
     let authorization = basic(ACCOUNT, TOKEN);
     for (path, field, en, zh) in [
