@@ -23,6 +23,8 @@ const MIN_ID: f64 = 1e10;
 const MIN_INEXACT: f64 = 1e15;
 /// Longer texts are not formatted, because `@@@` would multiply them.
 const MAX_FORMATTED_TEXT_BYTES: usize = 4_096;
+const SIGN_SUFFIXES: [&str; 11] =
+    ["欠", "借", "贷", "亏", "退", "降", "减", "CR", "Cr", "DR", "Dr"];
 
 pub(super) struct CellText {
     pub(super) displayed: String,
@@ -109,7 +111,7 @@ impl NumberFormat {
 
     fn signed_number(&self, section: &Section, value: f64) -> CellText {
         let mut displayed = number::format(section, value.abs());
-        if value < 0.0 && !self.names_the_sign(section, value) {
+        if value < 0.0 && !self.names_the_sign(&displayed, value) {
             displayed = with_minus(&displayed);
         }
         if let Some(numerals) = section.numerals {
@@ -123,11 +125,15 @@ impl NumberFormat {
         CellText { displayed, plain }
     }
 
-    /// Whether a negative number's section has a word that positive ones lack, such as 欠费.
-    fn names_the_sign(&self, section: &Section, value: f64) -> bool {
+    /// Whether a negative number's text has a word that positive ones lack, such as 欠费. A word
+    /// after the digits is a unit, unless it is one of [`SIGN_SUFFIXES`].
+    fn names_the_sign(&self, displayed: &str, value: f64) -> bool {
         let positive = [-value, f64::MIN_POSITIVE].map(|value| self.section(value));
         let common: String = positive.into_iter().flatten().flat_map(Section::letters).collect();
-        section.letters().any(|letter| !common.contains(letter) && !"元万亿".contains(letter))
+        let (prefix, rest) =
+            displayed.split_once(|c: char| c.is_ascii_digit()).unwrap_or((displayed, ""));
+        prefix.chars().any(|c| c.is_alphabetic() && !common.contains(c))
+            || SIGN_SUFFIXES.iter().any(|word| rest.contains(word) && !common.contains(word))
     }
 }
 
