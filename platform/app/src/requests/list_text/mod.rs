@@ -66,7 +66,7 @@ impl ListFile {
                 .to_owned())
         } else {
             let text = encoding::decode(file, self.charset.as_deref(), &mut notes);
-            text.map(|text| Sheet { text, ..Sheet::default() })
+            text.and_then(text_sheet)
         };
         Ok((sheet.map_err(bad_file)?, notes))
     }
@@ -91,6 +91,16 @@ impl ListFile {
 
 fn bad_file(problem: String) -> AppError {
     AppError::field(BAD_PARAMETER, "body", problem)
+}
+
+/// Rejects the HTML and XML tables that many programs export under the name .xls.
+fn text_sheet(text: String) -> Result<Sheet, String> {
+    const ROW_ENDS: [&str; 3] = ["</tr>", "</TR>", "</Row>"];
+    if text.trim_start().starts_with('<') && ROW_ENDS.iter().any(|end| text.contains(end)) {
+        return Err("the file is HTML or XML: open it in Excel or WPS and save it as .xlsx or CSV"
+            .to_owned());
+    }
+    Ok(Sheet { text, ..Sheet::default() })
 }
 
 fn read_sheets(file: &[u8], max_mib: usize) -> Result<Vec<Sheet>, String> {
@@ -185,6 +195,14 @@ mod tests {
             let file = ListFile { bytes: bytes.into(), charset: Some(charset.to_owned()) };
             assert_eq!(file.text().unwrap(), text, "{charset}");
         }
+    }
+
+    #[test]
+    fn an_html_table_is_rejected() {
+        let text = |file: &str| ListFile::from(file.as_bytes()).text();
+        let error = text("<TABLE>\n<TR><TD>\n13800100001\n</TD></TR></TABLE>\n").unwrap_err();
+        assert!(format!("{error:?}").contains("HTML or XML"), "{error:?}");
+        assert!(text("<名单>\n13800100001,<b>VIP</b>").is_ok());
     }
 
     #[test]

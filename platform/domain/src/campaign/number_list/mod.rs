@@ -148,9 +148,6 @@ pub enum NumberListError {
         "line {line} is a second header with the columns in another order: upload each part as its own file"
     )]
     ReorderedHeader { line: u32 },
-    /// Many programs export such a table under the name .xls.
-    #[error("the file is HTML or XML: open it in Excel or WPS and save it as .xlsx or CSV")]
-    Markup,
     /// A column that the campaign uses is ambiguous.
     #[error("two columns are named {0:?}")]
     DuplicateColumn(String),
@@ -211,8 +208,7 @@ pub fn read(
     let mut records = without_blanks(records);
     // Invalid placeholders were rejected when the campaign was created.
     let placeholders = contents.placeholders().unwrap_or_default();
-    let top = Top::read(&mut records, &placeholders)
-        .map_err(|error| if is_markup(&sheet.text) { NumberListError::Markup } else { error })?;
+    let top = Top::read(&mut records, &placeholders)?;
     let mut columns = Columns::from_header(&top.header, &placeholders)?;
     if contents.keeps_columns {
         columns.include_extra_columns();
@@ -257,10 +253,6 @@ pub fn read(
         list.notes.warn(warning);
     }
     Ok(list)
-}
-
-fn is_markup(text: &str) -> bool {
-    text.trim_start().starts_with('<') && text.trim_end().ends_with('>')
 }
 
 #[cfg(test)]

@@ -158,7 +158,6 @@ fn unusable_file_is_rejected_as_a_whole() {
         ("to,greeting，金额\n", NumberListError::JoinedColumns("greeting，金额".to_owned())),
         ("to,greeting\n", NumberListError::NoColumn("金额".to_owned())),
         ("to,greeting,金额(万元)", NumberListError::NoColumn("金额".to_owned())),
-        ("<table><tr><td>手机号</td></tr></table>\n", NumberListError::Markup),
         (long.as_str(), NumberListError::TooLong { limit: 20 }),
     ];
     for (text, expected) in cases {
