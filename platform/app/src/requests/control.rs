@@ -21,7 +21,7 @@ pub(crate) async fn apply<S: RunState>(
     principal: &Granted<SendNotices>,
     id: &RequestId,
     action: &str,
-    write: impl for<'t> FnOnce(&'t DatabaseTransaction) -> WriteFuture<'t, S> + Send + 'static,
+    write: impl for<'t> FnOnce(&'t DatabaseTransaction) -> WriteFuture<'t, S> + Clone + Send + 'static,
 ) -> Result<(), AppError> {
     let noun = S::TABLE;
     let entry = AuditEntry {
@@ -63,7 +63,7 @@ pub(crate) async fn pause_for<S: RunState>(
     app: &App,
     (account, id): (&AccountId, &RequestId),
     reason: &'static str,
-    pause: impl for<'t> FnOnce(&'t DatabaseTransaction) -> WriteFuture<'t, S> + Send + 'static,
+    pause: impl for<'t> FnOnce(&'t DatabaseTransaction) -> WriteFuture<'t, S> + Clone + Send + 'static,
 ) -> Result<(), AppError> {
     let entry = AuditEntry {
         at: app.clock().now(),

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use serde_json::json;
-use tokio::sync::oneshot;
+use tokio::sync::watch;
 use yunling_app::ports::Clock as _;
 use yunling_app::requests::click_to_call_spec::ClickToCallSpec;
 use yunling_domain::conversation::RecordMode;
@@ -211,20 +211,20 @@ async fn initiated_callback_is_always_followed_by_completed() {
 }
 
 /// Blocks the store's writer until the result is dropped.
-async fn hold_writer(exchange: &Exchange) -> oneshot::Sender<()> {
-    let ((held, is_held), (release, released)) = (oneshot::channel(), oneshot::channel());
+async fn hold_writer(exchange: &Exchange) -> watch::Sender<()> {
+    let ((held, mut is_held), (release, mut released)) = (watch::channel(()), watch::channel(()));
     let writer = exchange.rig.app.store().writer().clone();
     tokio::spawn(async move {
         let holding = writer.write(WritePriority::Live, move |_| {
             Box::pin(async move {
                 let _ = held.send(());
-                let _ = released.await;
+                let _ = released.changed().await;
                 Ok::<_, StoreError>(())
             })
         });
         holding.await
     });
-    is_held.await.expect("the writer is blocked");
+    is_held.changed().await.expect("the writer is blocked");
     release
 }
 

@@ -90,6 +90,9 @@ pub enum Unavailability {
     /// transaction.
     #[error("transaction rolled back")]
     RolledBack,
+    /// PostgreSQL aborted the statement to resolve a deadlock.
+    #[error("deadlock")]
+    Deadlock,
     /// The connection was lost during a commit, and the server did not return in time to confirm
     /// the outcome. The caller must check by key, or write again.
     #[error("commit outcome unknown")]
@@ -124,6 +127,10 @@ impl StoreError {
                 | Self::Overloaded { .. }
                 | Self::TooSlow { .. }
         )
+    }
+
+    pub(crate) fn is_deadlock(&self) -> bool {
+        matches!(self, Self::Unavailable { reason: Unavailability::Deadlock, .. })
     }
 
     pub(crate) fn unavailable(reason: Unavailability, detail: impl ToString) -> Self {
@@ -209,6 +216,7 @@ fn from_postgres_code(code: &str, message: &str) -> StoreError {
     let reason = match code {
         "53100" => return StoreError::Full(message.to_owned()),
         "25006" => Unavailability::ReadOnly,
+        "40P01" => Unavailability::Deadlock,
         "55P03" => Unavailability::Locked,
         // The statement timed out or an operator cancelled it. The connection is still usable.
         "57014" => Unavailability::RolledBack,
@@ -252,8 +260,9 @@ mod tests {
             from_postgres_code("57P01", "m"),
             StoreError::Unavailable { reason: Unavailability::NoConnection, .. }
         ));
+        assert!(from_postgres_code("40P01", "m").is_deadlock());
         assert!(matches!(
-            from_postgres_code("40P01", "m"),
+            from_postgres_code("40001", "m"),
             StoreError::Unavailable { reason: Unavailability::RolledBack, .. }
         ));
         assert!(matches!(from_postgres_code("42601", "m"), StoreError::Statement(_)));

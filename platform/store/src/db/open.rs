@@ -27,7 +27,7 @@ pub struct OpenOptions {
     pub readers: u32,
     /// The number of writer connections on PostgreSQL; SQLite has one. Several connections can lock
     /// rows in different orders. Under load, some transactions then wait a second for deadlock
-    /// detection, and one operation in each fails.
+    /// detection, and one operation in each is retried.
     pub writers: u32,
     /// The capacity of the live queue, and also of the queue for call endings. Beyond it, callers
     /// get [`StoreError::Overloaded`].

@@ -24,6 +24,9 @@ const WINDOW_ROUND_TRIPS: u32 = 4;
 const MAX_WINDOW: Duration = Duration::from_millis(20);
 /// A bulk operation yields to other writes for at most this many transactions.
 const MAX_BULK_SKIPS: u32 = 8;
+/// Operations that share a transaction take their locks in arrival order, so two connections can
+/// deadlock however each operation orders its own.
+const MAX_DEADLOCK_RETRIES: u32 = 3;
 
 /// The state of the connection after a transaction.
 pub(super) enum ConnectionState {
@@ -86,6 +89,9 @@ enum Step {
     Applied(Applied),
     /// It failed and was rolled back. Its caller has been notified.
     RolledBack,
+    /// It was rolled back to resolve a deadlock. The other connection may be waiting for an earlier
+    /// operation's lock, so the transaction must commit before the retry.
+    Deadlocked,
     /// It failed and aborted the whole transaction (SQLite does so on some failures, such as a full
     /// disk). Its caller has been notified.
     TransactionLost(StoreError),
@@ -124,13 +130,14 @@ impl<'q> BatchRunner<'q> {
             match execute_with_savepoint(self.queue, &tx, &mut savepoint, job, step_timeout).await {
                 Step::Applied(operation) => applied.push(operation),
                 Step::RolledBack => {}
+                Step::Deadlocked => return self.commit(tx, applied).await,
                 Step::TransactionLost(error) => return fail_all(applied, &error),
             }
         }
         if let Some(job) = self.next_bulk_job(!has_immediate_write) {
             match execute_with_savepoint(self.queue, &tx, &mut savepoint, job, step_timeout).await {
                 Step::Applied(operation) => applied.push(operation),
-                Step::RolledBack => {}
+                Step::RolledBack | Step::Deadlocked => {}
                 Step::TransactionLost(error) => return fail_all(applied, &error),
             }
         }
@@ -156,7 +163,7 @@ impl<'q> BatchRunner<'q> {
     async fn commit(&mut self, tx: DatabaseTransaction, applied: Vec<Applied>) -> ConnectionState {
         let step_timeout = self.step_timeout;
         if applied.is_empty() {
-            // Every operation failed and has been replied to.
+            // Every operation failed, and has been replied to or requeued.
             let ended = with_timeout(step_timeout, tx.rollback()).await;
             return if ended.is_ok() {
                 ConnectionState::Reusable
@@ -230,7 +237,10 @@ async fn run(
     tx: &DatabaseTransaction,
 ) -> Executed {
     let (name, started) = (operation.name(), Instant::now());
-    let done = operation.run(tx).await;
+    let done = operation.run(tx, ticket.retries < MAX_DEADLOCK_RETRIES).await;
+    if done.failure.as_ref().is_some_and(StoreError::is_deadlock) {
+        tracing::warn!(operation = name, retries = ticket.retries, "a write deadlocked");
+    }
     let busy_us = u64::try_from(started.elapsed().as_micros()).unwrap_or(u64::MAX);
     metrics::counter!("yunling_store_operations_total", "operation" => name)
         .increment(ticket.writes() as u64);
@@ -239,7 +249,7 @@ async fn run(
     done
 }
 
-/// Replies to a failed operation. A group's writes are queued again individually.
+/// Replies to a failed operation, or queues its retries.
 fn fail(queue: &Queue, mut done: Executed, ticket: QueueTicket) {
     queue.requeue(ticket, std::mem::take(&mut done.retries));
     done.respond(Ok(()));
@@ -280,7 +290,7 @@ async fn execute_with_savepoint(
     match rolled_back {
         Ok(_) if !is_read_only(&failure) => {
             *savepoint = Savepoint::Fresh;
-            Step::RolledBack
+            if failure.is_deadlock() { Step::Deadlocked } else { Step::RolledBack }
         }
         _ => Step::TransactionLost(failure),
     }

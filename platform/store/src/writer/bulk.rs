@@ -27,7 +27,7 @@ impl Writer {
     /// [`BulkStopped`] at the first chunk that fails.
     pub async fn write_rows<R, F>(&self, rows: Vec<R>, write_chunk: F) -> Result<(), BulkStopped>
     where
-        R: Send + 'static,
+        R: Clone + Send + 'static,
         F: for<'t> Fn(&'t DatabaseTransaction, Vec<R>) -> BoxFuture<'t, Result<(), StoreError>>
             + Clone
             + Send

@@ -118,7 +118,7 @@ impl<W: MergeableWrite> Operation for Group<W> {
         enclosing_function(type_name::<W>())
     }
 
-    fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Executed> {
+    fn run(self: Box<Self>, tx: &DatabaseTransaction, may_retry: bool) -> BoxFuture<'_, Executed> {
         Box::pin(async move {
             let writing: BoxFuture<'_, _> = Box::pin(async {
                 let outcomes = W::write_all(tx, &self.writes).await?;
@@ -126,7 +126,9 @@ impl<W: MergeableWrite> Operation for Group<W> {
                 Ok(outcomes)
             });
             match run_guarded(self.limit_ms, writing).await {
-                Err(error) if self.writes.len() > 1 => Executed::retry(error, self.split()),
+                Err(error) if self.writes.len() > 1 || (may_retry && error.is_deadlock()) => {
+                    Executed::retry(error, self.split())
+                }
                 outcomes => Executed::new(outcomes.as_ref().err().cloned(), move |committed| {
                     self.respond(committed.and(outcomes));
                 }),

@@ -64,7 +64,8 @@ impl Writer {
     /// disk).
     ///
     /// A failed operation is rolled back without affecting the rest of its transaction. Once
-    /// queued, it runs even if the caller stops waiting. It may await only the database.
+    /// queued, it runs even if the caller stops waiting. It may await only the database. After a
+    /// deadlock it is rolled back and runs again, so any other effect must be safe to repeat.
     ///
     /// # Errors
     /// The operation's own error; [`StoreError::Overloaded`] at once if the priority's queue is
@@ -76,6 +77,7 @@ impl Writer {
     where
         T: Send + 'static,
         F: for<'t> FnOnce(&'t DatabaseTransaction) -> BoxFuture<'t, Result<T, StoreError>>
+            + Clone
             + Send
             + 'static,
     {
@@ -97,6 +99,7 @@ impl Writer {
     where
         T: Send + 'static,
         F: for<'t> FnOnce(&'t DatabaseTransaction) -> BoxFuture<'t, Result<T, StoreError>>
+            + Clone
             + Send
             + 'static,
     {

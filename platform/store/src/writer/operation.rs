@@ -15,8 +15,9 @@ pub(super) trait Operation: Any + Send {
     /// The function that queued it, for the metrics.
     fn name(&self) -> &'static str;
 
-    /// Runs the operation. Never panics: a panic inside it becomes a failure.
-    fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Executed>;
+    /// Runs the operation. Never panics: a panic inside it becomes a failure. With `may_retry`, a
+    /// deadlock returns the operation in [`Executed::retries`] instead of failing its caller.
+    fn run(self: Box<Self>, tx: &DatabaseTransaction, may_retry: bool) -> BoxFuture<'_, Executed>;
 
     /// Fails the operation without running it.
     fn fail(self: Box<Self>, error: StoreError);
@@ -26,7 +27,7 @@ pub(super) trait Operation: Any + Send {
 pub(super) struct Executed {
     /// The operation's own error. If set, it must be rolled back.
     pub(super) failure: Option<StoreError>,
-    /// The writes of a group that failed, each to be tried alone.
+    /// What to queue again: a deadlocked operation, or each write of a failed group.
     pub(super) retries: Vec<Box<dyn Operation>>,
     respond: Box<dyn FnOnce(Result<(), StoreError>) + Send>,
 }
@@ -39,7 +40,7 @@ impl Executed {
         Self { failure, retries: Vec::new(), respond: Box::new(respond) }
     }
 
-    /// A failed group whose writes are requeued as `retries`, each of which responds to its caller.
+    /// A failed operation that is requeued as `retries`, each of which responds to its caller.
     pub(super) fn retry(failure: StoreError, retries: Vec<Box<dyn Operation>>) -> Self {
         Self { retries, ..Self::new(Some(failure), drop) }
     }
@@ -52,7 +53,7 @@ impl Executed {
 }
 
 type AnyResult = Result<Box<dyn Any + Send>, StoreError>;
-type AnyClosure = Box<dyn FnOnce(&DatabaseTransaction) -> BoxFuture<'_, AnyResult> + Send>;
+type AnyClosure = Box<dyn FnMut(&DatabaseTransaction) -> BoxFuture<'_, AnyResult> + Send>;
 
 /// A caller's closure and its reply channel. Their types are erased, so that the code that runs
 /// them is compiled once instead of once per call site.
@@ -68,11 +69,12 @@ impl ClosureOperation {
     where
         T: Send + 'static,
         F: for<'t> FnOnce(&'t DatabaseTransaction) -> BoxFuture<'t, Result<T, StoreError>>
+            + Clone
             + Send
             + 'static,
     {
         let (reply, receiver) = oneshot::channel();
-        let closure: AnyClosure = Box::new(move |tx| Box::pin(erase_output(closure(tx))));
+        let closure: AnyClosure = Box::new(move |tx| Box::pin(erase_output(closure.clone()(tx))));
         let operation = Self { name: type_name::<F>(), closure, reply, timeout_ms };
         (Box::new(operation), Response { receiver, output: PhantomData })
     }
@@ -87,14 +89,24 @@ impl Operation for ClosureOperation {
         enclosing_function(self.name)
     }
 
-    fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Executed> {
+    fn run(
+        mut self: Box<Self>,
+        tx: &DatabaseTransaction,
+        may_retry: bool,
+    ) -> BoxFuture<'_, Executed> {
         Box::pin(async move {
-            let Self { closure, reply, timeout_ms, .. } = *self;
-            let outcome = run_guarded(timeout_ms, async move { closure(tx).await }).await;
-            Executed::new(outcome.as_ref().err().cloned(), move |committed| {
-                // The caller may have stopped waiting.
-                let _ = reply.send(committed.and(outcome));
-            })
+            match run_guarded(self.timeout_ms, async { (self.closure)(tx).await }).await {
+                Err(error) if may_retry && error.is_deadlock() => {
+                    Executed::retry(error, vec![self])
+                }
+                outcome => {
+                    let reply = self.reply;
+                    Executed::new(outcome.as_ref().err().cloned(), move |committed| {
+                        // The caller may have stopped waiting.
+                        let _ = reply.send(committed.and(outcome));
+                    })
+                }
+            }
         })
     }
 

@@ -128,11 +128,13 @@ pub(super) struct QueueTicket {
     queued_at: Instant,
     /// The arrival order across all priorities.
     seq: u64,
+    /// How many times the operation has been requeued.
+    pub(super) retries: u32,
 }
 
 impl QueueTicket {
     fn new(priority: WritePriority, urgency: Urgency, permits: OwnedSemaphorePermit) -> Self {
-        Self { priority, urgency, permits, queued_at: Instant::now(), seq: 0 }
+        Self { priority, urgency, permits, queued_at: Instant::now(), seq: 0, retries: 0 }
     }
 
     /// How many callers the operation has.
@@ -276,11 +278,12 @@ impl Queue {
         self.epoch + Duration::from_millis(u64::try_from(next_ms).unwrap_or(0))
     }
 
-    /// Puts the writes of a failed group at the front of its queue.
+    /// Puts the retries of a failed operation at the front of its queue.
     pub(super) fn requeue(&self, mut ticket: QueueTicket, retries: Vec<Box<dyn Operation>>) {
         let mut state = self.state.lock();
+        ticket.retries += 1;
         for operation in retries.into_iter().rev() {
-            let permits = ticket.permits.split(1).expect("each write of a group has a permit");
+            let permits = ticket.permits.split(1).expect("each write has a permit");
             state
                 .jobs_mut(ticket.priority)
                 .push_front(Job { operation, ticket: QueueTicket { permits, ..ticket } });

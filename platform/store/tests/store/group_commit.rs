@@ -10,7 +10,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::Config;
 use sea_orm::ConnectionTrait;
-use tokio::sync::Barrier;
+use tokio::sync::{Barrier, watch};
 use yunling_store::{
     BULK_ROWS, DatabaseTransaction, OpenOptions, Store, StoreError, WritePriority,
 };
@@ -140,8 +140,8 @@ async fn check(store: &Store, behaviours: &[Behaviour]) {
 
 /// Keeps the writer busy until released, so that a test can fill the queue behind it.
 fn block_writer(store: &Store) -> (tokio::task::JoinHandle<Result<(), StoreError>>, WriterBlocker) {
-    let (entered_tx, entered) = tokio::sync::oneshot::channel();
-    let (release, released) = tokio::sync::oneshot::channel::<()>();
+    let (entered_tx, entered) = watch::channel(());
+    let (release, mut released) = watch::channel(());
     let store = store.clone();
     let task = tokio::spawn(async move {
         store
@@ -149,24 +149,24 @@ fn block_writer(store: &Store) -> (tokio::task::JoinHandle<Result<(), StoreError
             .write(WritePriority::Live, move |_| {
                 Box::pin(async move {
                     entered_tx.send(()).unwrap();
-                    let _ = released.await;
+                    let _ = released.changed().await;
                     Ok(())
                 })
             })
             .await
     });
-    (task, WriterBlocker { entered: Some(entered), _release: release })
+    (task, WriterBlocker { entered, _release: release })
 }
 
 struct WriterBlocker {
-    entered: Option<tokio::sync::oneshot::Receiver<()>>,
+    entered: watch::Receiver<()>,
     /// Releases the writer when dropped.
-    _release: tokio::sync::oneshot::Sender<()>,
+    _release: watch::Sender<()>,
 }
 
 impl WriterBlocker {
     async fn entered(&mut self) {
-        self.entered.take().unwrap().await.unwrap();
+        self.entered.changed().await.unwrap();
     }
 }
 

@@ -202,7 +202,7 @@ async fn update_auth_state(
     app: &App,
     user: &User,
     audit_action: Option<(&'static str, String)>,
-    change: impl FnOnce(&mut UserAuthState) -> bool + Send + 'static,
+    change: impl FnOnce(&mut UserAuthState) -> bool + Clone + Send + 'static,
 ) -> Result<(), AppError> {
     let (account, email, now) = (user.account.clone(), user.email.to_string(), app.clock().now());
     let writer = app.store().writer();

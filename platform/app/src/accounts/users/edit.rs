@@ -45,7 +45,7 @@ pub(super) struct Edit {
 pub(super) async fn edit(
     app: &App,
     target: EditTarget<'_>,
-    decide: impl FnOnce(Option<StoredDoc>) -> Result<Edit, AppError> + Send + 'static,
+    decide: impl FnOnce(Option<StoredDoc>) -> Result<Edit, AppError> + Clone + Send + 'static,
 ) -> Result<(), AppError> {
     let now = app.clock().now();
     let EditTarget { account, email, actor } = target;
@@ -162,6 +162,7 @@ pub(super) fn new_stored_doc(account: &AccountId, doc: &UserDoc) -> StoredDoc {
 }
 
 /// A validated and hashed password.
+#[derive(Clone)]
 pub(super) struct NewPassword {
     hash: PasswordHash,
     fingerprint: Fingerprint,

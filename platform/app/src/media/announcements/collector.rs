@@ -50,6 +50,7 @@ pub(super) async fn run(app: &App) {
     }
 }
 
+#[derive(Clone)]
 struct Group {
     clip: Clip,
     /// The calls that are not yet counted in the database.

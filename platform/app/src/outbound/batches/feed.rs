@@ -253,7 +253,7 @@ async fn add_up_batch(
 }
 
 /// Stored caller IDs by callee, for the next numbers of a batch that uses a pool.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct CallerIds(HashMap<String, String>);
 
 impl CallerIds {

@@ -203,6 +203,7 @@ async fn store_media(app: &App, plan: &mut Plan) -> Result<(), StoreError> {
 }
 
 /// One write of the transaction.
+#[derive(Clone)]
 enum Change {
     Put { resource: Box<NewResource>, credential: Option<Box<Credential>> },
     Delete { kind: ResourceKind, account: String, key: String },

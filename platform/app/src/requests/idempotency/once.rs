@@ -82,7 +82,7 @@ impl IdempotentRequest {
     ) -> Result<IdempotentOutcome<T>, AppError>
     where
         T: Serialize + DeserializeOwned,
-        F: for<'t> FnOnce(&'t DatabaseTransaction) -> Work<'t> + Send + 'static,
+        F: for<'t> FnOnce(&'t DatabaseTransaction) -> Work<'t> + Clone + Send + 'static,
     {
         let now = self.app.clock().now();
         let idempotency = self.idempotency.clone();

@@ -152,12 +152,12 @@ async fn the_same_key_gets_the_same_response_and_one_batch() {
 async fn discards_a_batch_if_the_client_disconnects() {
     let world = Arc::new(World::open().await);
     let writer = world.app.store().writer();
-    let (release_tx, release_rx) = tokio::sync::oneshot::channel::<()>();
-    let (entered_tx, entered_rx) = tokio::sync::oneshot::channel::<()>();
+    let (release_tx, mut release_rx) = tokio::sync::watch::channel(());
+    let (entered_tx, mut entered_rx) = tokio::sync::watch::channel(());
     let blocking_write = writer.write(WritePriority::Live, move |_| {
         Box::pin(async move {
             entered_tx.send(()).unwrap();
-            release_rx.await.ok();
+            release_rx.changed().await.ok();
             Ok::<_, yunling_store::StoreError>(())
         })
     });
@@ -166,7 +166,7 @@ async fn discards_a_batch_if_the_client_disconnects() {
         async move { send(&world, &batch("13800100001"), Some("k")).await }
     });
     let disconnect = async {
-        entered_rx.await.unwrap();
+        entered_rx.changed().await.unwrap();
         while world.app.store().writer().waiting(WritePriority::Live) == 0 {
             tokio::task::yield_now().await;
         }
