@@ -24,16 +24,17 @@ pub(crate) struct Api {
 #[derive(Debug)]
 pub(crate) struct Reply {
     pub(crate) status: u16,
-    pub(crate) headers: reqwest::header::HeaderMap,
     /// `null` if the body is not JSON.
     pub(crate) body: Value,
+    /// Last, because the test summary shows only the start of a failure's message.
+    pub(crate) headers: reqwest::header::HeaderMap,
 }
 
 impl Reply {
     async fn from_response(response: reqwest::Response) -> Result<Self, reqwest::Error> {
         let (status, headers) = (response.status().as_u16(), response.headers().clone());
         let bytes = response.bytes().await?;
-        Ok(Self { status, headers, body: serde_json::from_slice(&bytes).unwrap_or_default() })
+        Ok(Self { status, body: serde_json::from_slice(&bytes).unwrap_or_default(), headers })
     }
 }
 
