@@ -84,6 +84,10 @@ async fn batch_resumes_when_disk_space_is_freed() {
         .map(|n| format!("138{n:06}{}", ["10", "55", "13", "00", "12", "10"][n % 6]))
         .collect();
     let id = batch::send(&world.api, &to, &json!({})).await;
+    // SQLite reuses its write-ahead log, so a full disk can still take about 20,000 numbers.
+    let padding = (to.len()..100_000).map(|n| format!("137{n:08}"));
+    let too_many: Vec<String> = to.iter().cloned().chain(padding).collect();
+    let second_batch = batch::body(&too_many, &json!({}));
     for min_results in [60, 200] {
         let has_enough = |callbacks: &[Callback]| {
             (results::count_events(callbacks) >= min_results).then_some(())
@@ -91,10 +95,9 @@ async fn batch_resumes_when_disk_space_is_freed() {
         world.customer.wait_until("some results", TIMEOUT, has_enough).await;
         let full = disk.fill();
         // Another batch is refused as a whole, with a clear error.
-        post_until_refused(&world.api).await;
-        let second_batch = batch::body(&to, &json!({}));
         let refused = world.api.send(Method::POST, &batch::path(), Some(&second_batch)).await;
         assert_eq!(refused.body["errorCode"], DATABASE_UNAVAILABLE, "{refused:?}");
+        post_until_refused(&world.api).await;
         wait_until_unhealthy(&world.node, "database").await;
         assert!(
             results::count_events(&world.customer.callbacks()) < to.len(),
