@@ -17,6 +17,8 @@ use crate::support::audio::sound::{Law, RATE_HZ};
 pub(crate) const DTMF_PAYLOAD_TYPE: u8 = 101;
 /// PCMA (RFC 3551).
 const PCMA_PAYLOAD_TYPE: u8 = 8;
+/// RFC 5761 §4.
+const RTCP_PACKET_TYPES: std::ops::RangeInclusive<u8> = 192..=223;
 const HEADER_BYTES: usize = 12;
 const FRAME_SAMPLES: usize = RATE_HZ / 50;
 /// The events of RFC 4733, by code.
@@ -118,6 +120,10 @@ async fn run(
             received = socket.recv_from(&mut packet) => {
                 // Ignore errors caused by sending to a closed port.
                 let Ok((length, from)) = received else { continue };
+                // RTCP for the endpoint one port below arrives here, and is not from our peer.
+                if RTCP_PACKET_TYPES.contains(&packet[1]) {
+                    continue;
+                }
                 peer.get_or_insert(from);
                 shared.lock().receive(&packet[..length]);
             }
