@@ -36,9 +36,29 @@ pub const DEMO_MENU: &str = "demo-menu";
 pub const QUEUE_POSITION: &str = "queue-position";
 /// Please leave a message after the tone. The tone is not included.
 pub const LEAVE_MESSAGE: &str = "leave-message";
+/// Rate our service, from key 1 (very satisfied) to key 5 (very dissatisfied).
+pub const SURVEY_MENU: &str = "survey-menu";
+/// Thank you for your feedback, goodbye.
+pub const SURVEY_THANKS: &str = "survey-thanks";
+/// The agent has signed in.
+pub const SIGNED_IN: &str = "signed-in";
+/// The agent has signed out.
+pub const SIGNED_OUT: &str = "signed-out";
+/// The agent has paused.
+pub const PAUSED: &str = "paused";
+/// The agent is ready for calls.
+pub const READY: &str = "ready";
+/// A colleague's call is being picked up.
+pub const PICKED_UP: &str = "picked-up";
+/// There is no call to pick up.
+pub const NOTHING_TO_PICK_UP: &str = "nothing-to-pick-up";
+/// A feature code was refused.
+pub const NOT_POSSIBLE: &str = "not-possible";
+/// Press 1 to connect the call.
+pub const PRESS_TO_ACCEPT: &str = "press-to-accept";
 
 /// Every phrase. The default packs have them all.
-pub const ALL: [&str; 18] = [
+pub const ALL: [&str; 28] = [
     CODE_IS,
     ONE_MINUTE_LEFT,
     CONFIRM,
@@ -57,4 +77,14 @@ pub const ALL: [&str; 18] = [
     DEMO_MENU,
     QUEUE_POSITION,
     LEAVE_MESSAGE,
+    SURVEY_MENU,
+    SURVEY_THANKS,
+    SIGNED_IN,
+    SIGNED_OUT,
+    PAUSED,
+    READY,
+    PICKED_UP,
+    NOTHING_TO_PICK_UP,
+    NOT_POSSIBLE,
+    PRESS_TO_ACCEPT,
 ];

@@ -14,7 +14,7 @@ import synthesis
 import takes
 
 PACK_RATE_HZ = 16_000
-VERSION = "1.1.0"
+VERSION = "1.2.0"
 
 # Chosen by ear and by a recogniser (README.md): one voice, one style row and speed for all units.
 VOICES = {
@@ -40,6 +40,9 @@ PHONEMES = {"en": {"am": "ˈA ˈɛm", "pm": "pˈi ˈɛm"}, "zh": {}}
 # times, and the last one is kept.
 REPEATED = {"en": {"letter-a", "am"}, "zh": set()}
 
+# The voices run through a menu's options, so a bar marks a pause.
+PAUSE_MARK = "| "
+PAUSE_MS = 250
 PHRASES = {
     "zh": {
         "code-is": "您的验证码是",
@@ -60,6 +63,17 @@ PHRASES = {
         "demo-menu": "欢迎致电。销售咨询请按一，技术支持请按二，留言请按三",
         "queue-position": "您当前的排队位置是",
         "leave-message": "请在提示音后留言",
+        "survey-menu": "请对本次服务进行评价。| 非常满意请按一，| 满意请按二，| "
+        "一般请按三，| 不满意请按四，| 非常不满意请按五",
+        "survey-thanks": "感谢您的评价，再见",
+        "signed-in": "签入成功，您已上线",
+        "signed-out": "签出成功，您已下线",
+        "paused": "您已暂停接听来电",
+        "ready": "您已空闲，可以接听来电",
+        "picked-up": "正在为您接入同事的来电",
+        "nothing-to-pick-up": "当前没有可以接听的来电",
+        "not-possible": "当前无法完成此操作",
+        "press-to-accept": "接通电话请按一",
     },
     "en": {
         "code-is": "Your verification code is:",
@@ -81,6 +95,18 @@ PHRASES = {
         "To leave a message, press three.",
         "queue-position": "Your position in the queue is:",
         "leave-message": "Please leave a message after the tone.",
+        "survey-menu": "Please rate our service. | Press one for very satisfied. | "
+        "Two for satisfied. | Three for neutral. | Four for dissatisfied. | "
+        "Or five for very dissatisfied.",
+        "survey-thanks": "Thank you for your feedback. Goodbye.",
+        "signed-in": "You are now signed in.",
+        "signed-out": "You are now signed out.",
+        "paused": "Your calls are paused.",
+        "ready": "You are ready for calls.",
+        "picked-up": "Picking up the call.",
+        "nothing-to-pick-up": "There is no call to pick up.",
+        "not-possible": "That is not possible right now.",
+        "press-to-accept": "Press one to connect the call.",
     },
 }
 
@@ -111,6 +137,14 @@ def speak_unit(voice, lang, settings, token, text):
             voice.say_phonemes(". ".join([phonemes] * 3) + ".", speed, row), synthesis.RATE_HZ
         )
     return voice.say_phonemes(phonemes + ".", speed, row)
+
+
+def speak_phrase(voice: synthesis.Synthesiser, text: str, speed: float) -> np.ndarray:
+    parts = [voice.say(part, speed) for part in text.split(PAUSE_MARK)]
+    if len(parts) == 1:
+        return parts[0]
+    pause = (0, PAUSE_MS * synthesis.RATE_HZ // 1000)
+    return np.concatenate([np.pad(sound.trimmed(part, synthesis.RATE_HZ), pause) for part in parts])
 
 
 def write_wav(folder, file, samples_24k):
@@ -151,11 +185,13 @@ def main():
             continue
         samples = speak_unit(voice, lang, settings, token, text)
         units[token] = {"text": text} | write_wav(options.folder, f"units/{token}.wav", samples)
+    full_stop = "。" if lang == "zh" else ""
     for name, text in PHRASES[lang].items():
         if options.only and name not in options.only:
             continue
-        samples = voice.say(text + ("。" if lang == "zh" else ""), settings["phrase_speed"])
-        phrases[name] = {"text": text} | write_wav(options.folder, f"phrases/{name}.wav", samples)
+        samples = speak_phrase(voice, text + full_stop, settings["phrase_speed"])
+        recording = write_wav(options.folder, f"phrases/{name}.wav", samples)
+        phrases[name] = {"text": text.replace(PAUSE_MARK, "")} | recording
 
     manifest = {
         "format": 1,
