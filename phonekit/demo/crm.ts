@@ -84,6 +84,7 @@ async function start(): Promise<void> {
     agentNo: demo.agentNo,
     pwd: demo.pwd,
     lang,
+    shortcuts: true,
     onConnEvent: (event) => log(`onConnEvent ${event}`, event),
     onStatusEvent(event) {
       log(`onStatusEvent ${event.eventName}`, event);

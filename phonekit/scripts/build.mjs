@@ -61,7 +61,7 @@ const kit = {
   "PhoneKit/js/jssip-3.3.6.min.js": await bundle("src/jssip.ts"),
   "PhoneKit/js/toolbar.js": await bundle("src/toolbar/main.ts"),
   "PhoneKit/template/template.html": inlineIcons(read("src/toolbar/template.html")),
-  "PhoneKit/res/toolbar.css": read("src/toolbar/toolbar.css"),
+  "PhoneKit/res/toolbar.css": read("src/toolbar/toolbar.css") + read("src/toolbar/panels/panels.css"),
   "PhoneKit/res/ringtone.wav": ringtone(),
   "PhoneKit/res/LICENSES.txt": licenses(),
 };

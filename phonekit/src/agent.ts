@@ -1,4 +1,6 @@
+import { notificationPermission } from "./alerts.js";
 import { Connection, REPLY_MS } from "./connection.js";
+import { Drafts } from "./drafts.js";
 import { Failure, failureReply, SUCCESS, success, WARNINGS, within } from "./errors.js";
 import { serverUrl, type AuthData, type Params, type ServerEvent } from "./protocol.js";
 import { currentConversation, initialState, isBusy, isIncoming, reduce, statusTimers, type AgentState } from "./state.js";
@@ -6,9 +8,10 @@ import { CallTarget } from "./target.js";
 import type { Snapshot } from "./toolbar/messages.js";
 import type { Events, InitialParams, Lang, Reply, WarningEvent } from "./types.js";
 import { WebPhone } from "./webphone/phone.js";
+import { testSound } from "./webphone/sound-test.js";
 
 const WEB_PHONE = "3";
-const NEEDS_PHONE = ["callOut", "answer", "monitor", "whisper", "barge"];
+const NEEDS_PHONE = ["callOut", "pickup", "answer", "monitor", "whisper", "barge"];
 const STATUS_CHANGES = ["ready", "pause", "logout"];
 const PREPARE_MS = 8000;
 const RETEST_MS = 1000;
@@ -26,12 +29,15 @@ export interface Host {
 export class Agent {
   readonly server: URL;
   readonly phone: WebPhone;
+  readonly drafts: Drafts;
+  private readonly ringtone: string;
   private readonly connection: Connection;
   private readonly warnings = new Map<WarningEvent["name"], string>();
   private readonly lifetime = new AbortController();
   private readonly target = new CallTarget();
   private state?: AgentState;
   private error?: string;
+  private soundLevel?: number;
   private logins = 0;
   private isDialling = false;
   /** The last `callOut` got no audio. The server reports that only by pausing an agent who was ready. */
@@ -45,7 +51,8 @@ export class Agent {
     const { appSid, agentNo, pwd, token } = params;
     const encryptNumber = String(params.encryptNumber) === "true";
     this.server = serverUrl(String(params.url), location.protocol);
-    const identity = { appSid, agentNo, encryptNumber, page: host.page, lang: host.lang };
+    this.drafts = new Drafts(appSid, String(agentNo));
+    const identity = { appSid, agentNo, encryptNumber, records: "1", page: host.page, lang: host.lang };
     this.connection = new Connection(this.server, identity, token ? { token } : { pwd }, {
       conn: (event) => this.emit("conn", event),
       authenticated: (data) => this.authenticated(data),
@@ -54,8 +61,8 @@ export class Agent {
       replayed: (data, at) => this.update((state) => ({ ...state, ...statusTimers(data, at) })),
       stopped: (reason) => this.stopped(reason),
     });
-    const ringtone = new URL("../res/ringtone.wav", host.scriptUrl || `${this.server.href}PhoneKit/js/`);
-    this.phone = new WebPhone(ringtone.href, this.connection, {
+    this.ringtone = new URL("../res/ringtone.wav", host.scriptUrl || `${this.server.href}PhoneKit/js/`).href;
+    this.phone = new WebPhone(this.ringtone, this.connection, {
       warn: (name, isActive) => this.warn(name, isActive),
       changed: () => host.changed(),
       isDialling: () => this.isDialling,
@@ -67,6 +74,7 @@ export class Agent {
     const options = { signal: this.lifetime.signal, capture: true };
     window.addEventListener("online", () => this.connection.probe(), options);
     document.addEventListener("resume", () => this.connection.probe(), options);
+    window.addEventListener("storage", ({ key }) => key === this.drafts.key && this.host.changed(), options);
     for (const gesture of ["click", "keydown"]) window.addEventListener(gesture, () => this.phone.speaker.unblock(), options);
     const reply = new Promise<Reply<object>>((resolve) => (this.started = resolve));
     // React's StrictMode calls `destroy` straight away, and browsers log a socket that is closed while it connects.
@@ -85,12 +93,14 @@ export class Agent {
   }
 
   snapshot(): Snapshot {
-    const { state, error } = this;
+    const { state, error, audio, soundLevel } = this;
     const warning = [...this.warnings.values()].pop();
-    return { lang: this.host.lang, agentNo: String(this.params.agentNo), isOnline: this.connection.isOnline, state, error, warning, audio: this.audio };
+    const browser = { audio, soundLevel, drafts: this.drafts.all(), notifications: notificationPermission() };
+    return { lang: this.host.lang, agentNo: String(this.params.agentNo), isOnline: this.connection.isOnline, state, error, warning, ...browser };
   }
 
   async perform(op: string, given: Params): Promise<Reply<object>> {
+    if (op === "testSound") return this.testSound();
     const current = currentConversation(this.state);
     const params = this.target.address(op, given, current, Date.now());
     if (op === "answer" && params.conversationSid === current) {
@@ -103,6 +113,7 @@ export class Agent {
     if (this.usesWebPhone && (!this.phone.isAttached || !this.phone.microphone.isAvailable)) await this.preparePhone(op);
     if (op === "callOut") return this.callOut(params);
     if (op === "disposition") return this.setDisposition(params);
+    if (op === "note") return this.saveNote(params);
     return this.connection.request(op, params);
   }
 
@@ -136,6 +147,28 @@ export class Agent {
     const data = { conversationSid, disposition: String(params.disposition) };
     if (reply.statusCode === SUCCESS) this.update((state) => reduce(state, { name: "disposition", data }, Date.now()));
     return reply;
+  }
+
+  private async saveNote(params: Params): Promise<Reply> {
+    const reply = await this.connection.request("note", params);
+    if (reply.statusCode !== SUCCESS) return reply;
+    const data = { conversationSid: String(params.conversationSid), note: String(params.note) };
+    this.drafts.saved(data.conversationSid, data.note);
+    // Until the event arrives, the toolbar would show the previous note.
+    this.update((state) => reduce(state, { name: "note", data }, Date.now()));
+    return reply;
+  }
+
+  private async testSound(): Promise<Reply<object>> {
+    const isInterrupted = (): boolean => isBusy(this.state) || this.lifetime.signal.aborted;
+    const level = (value?: number): void => {
+      this.soundLevel = value;
+      this.host.changed();
+    };
+    if (isInterrupted()) throw new Failure("inCall");
+    const peak = await testSound(this.ringtone, this.phone.microphone, { level, isInterrupted }).finally(level);
+    if (isInterrupted()) throw new Failure("inCall");
+    return success({ level: String(peak) });
   }
 
   private get audio(): Snapshot["audio"] {
@@ -174,13 +207,13 @@ export class Agent {
       if (previous) this.emit("warning", { name: "eventsLost", message: WARNINGS.eventsLost[this.host.lang], isActive: "1" });
       this.isDialling = false;
       if (isBusy(previous)) this.releaseAudio();
-    }
+    } else this.state = { ...previous, pauseReasons: data.pauseReasons };
     this.phone.configure(data);
     this.syncPhone();
     const { phoneType, workStatus, pstnNumber, sipNumber, sipPwd, wsAddr, agentName, pauseCause, isSupervisor } = data;
-    const { statusSeconds = "", wrapUpSeconds = "", lastCall = "", lastDisposition = "" } = data;
-    const history = { statusSeconds, wrapUpSeconds, lastCall, lastDisposition };
-    this.started?.(success({ phoneType, workStatus, pstnNumber, sipNumber, sipPwd, wsAddr, agentName, pauseCause, isSupervisor, ...history }));
+    const { statusSeconds = "", wrapUpSeconds = "", lastCall = "", lastDisposition = "", lastNote = "", extendableSeconds = "", pauseReasons = [] } = data;
+    const shift = { statusSeconds, wrapUpSeconds, lastCall, lastDisposition, lastNote, extendableSeconds, pauseReasons };
+    this.started?.(success({ phoneType, workStatus, pstnNumber, sipNumber, sipPwd, wsAddr, agentName, pauseCause, isSupervisor, ...shift }));
   }
 
   private receive(event: ServerEvent): void {

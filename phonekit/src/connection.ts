@@ -127,6 +127,8 @@ export class Connection {
     const message = parseMessage(text);
     if (message?.type === "ping") void this.ping();
     else if (message?.type === "reply") this.pending.get(message.id)?.resolve(message.reply);
+    // A record has no sequence number of its own.
+    else if (message?.event.name === "record") this.listener.event(message.event);
     else if (message && this.resume) {
       // Resumed events all carry the sequence number of the auth reply.
       if (message.seq <= this.resume.after && message.event.data.isResumed !== "1") return;

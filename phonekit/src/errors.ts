@@ -16,6 +16,7 @@ const FAILURES = {
   overloaded: ["90011", "等待响应的请求过多", "Too many requests are pending"],
   browser: ["90012", "浏览器无法完成此操作", "The browser could not complete the operation"],
   repeated: ["90013", "已忽略重复点击", "A repeated click was ignored"],
+  inCall: ["90014", "通话期间无法测试声音", "Sound cannot be tested during a call"],
 } as const;
 
 export const WARNINGS = {

@@ -1,12 +1,13 @@
 import { Agent } from "./agent.js";
+import { Alerts } from "./alerts.js";
 import { REPLY_MS } from "./connection.js";
 import { Failure, failureReply, success, within } from "./errors.js";
-import { isRecord, OPERATIONS, SERVER_EVENTS, type Params } from "./protocol.js";
+import { isRecord, OPERATIONS, READS, SERVER_EVENTS, type Params, type ServerEvent } from "./protocol.js";
 import { ToolbarHost } from "./toolbar/host.js";
 import type { Events, InitialParams, Lang, PhoneKitApi, Reply } from "./types.js";
 import { chooseDevices, listDevices } from "./webphone/devices.js";
 
-const TOOLBAR_FUNCTIONS: string[] = [...OPERATIONS, "getDevices", "setDevices"];
+const TOOLBAR_FUNCTIONS: string[] = [...OPERATIONS, ...READS, "getDevices", "setDevices", "testSound", "allowNotifications"];
 /** Not initialized, invalid parameter. */
 const MISUSE_CODES = ["90001", "90002"];
 const PUBLISHED_HANDLERS: Partial<Record<keyof Events, keyof InitialParams>> = {
@@ -39,21 +40,30 @@ function language(wanted: unknown): Lang {
 
 /** Touches no browser API until it is used, so server-side rendering can import it. */
 export function createPhoneKit(scriptUrl?: string): PhoneKitApi {
-  const handlers = new Map([...SERVER_EVENTS, "conn", "warning"].map((name) => [name, new Set<unknown>()]));
+  const handlers = new Map([...SERVER_EVENTS, "conn", "warning", "alert"].map((name) => [name, new Set<unknown>()]));
+  const alerts = new Alerts((event) => emit("alert", event));
   let agent: Agent | undefined;
   let started: Promise<Reply<object>> | undefined;
   let toolbars: ToolbarHost | undefined;
   let page: string | undefined;
 
   function emit(name: keyof Events, event: unknown): void {
+    toolbars?.forward({ name, data: event } as ServerEvent);
     const published = PUBLISHED_HANDLERS[name];
     for (const handler of [published && agent?.params[published], ...(handlers.get(name) ?? [])]) notify(handler, event);
   }
 
+  function changed(): void {
+    const snapshot = agent?.snapshot();
+    toolbars?.publish();
+    alerts.update(snapshot?.state, snapshot?.lang ?? "zh", String(agent?.params.alerts ?? toolbars?.hasServed) === "true");
+  }
+
   async function initial(params: InitialParams): Promise<Reply<object>> {
+    if (!page) window.addEventListener("pagehide", () => alerts.hide());
     page ??= crypto.getRandomValues(new Uint32Array(4)).join("-");
     toolbars ??= new ToolbarHost(() => agent, fromToolbar);
-    const next = new Agent(params, { page, scriptUrl, lang: language(params.lang), emit, changed: () => toolbars?.publish() });
+    const next = new Agent(params, { page, scriptUrl, lang: language(params.lang), emit, changed });
     agent?.destroy();
     agent = next;
     const reply = await (started = next.start());
@@ -64,6 +74,11 @@ export function createPhoneKit(scriptUrl?: string): PhoneKitApi {
   function fromToolbar(op: string, params: unknown): Promise<Reply<object>> | undefined {
     agent?.phone.speaker.unblock();
     if (op === "reconnect") return invoke("initial", agent?.params);
+    if (op === "draft" && isRecord(params)) {
+      agent?.drafts.set(String(params.conversationSid), typeof params.note === "string" ? params.note : undefined);
+      changed();
+      return Promise.resolve(success());
+    }
     return TOOLBAR_FUNCTIONS.includes(op) ? invoke(op, params) : undefined;
   }
 
@@ -76,7 +91,11 @@ export function createPhoneKit(scriptUrl?: string): PhoneKitApi {
       case "destroy":
         agent?.destroy();
         agent = undefined;
-        toolbars?.publish();
+        changed();
+        return success();
+      case "allowNotifications":
+        // The prompt can stay open for longer than a reply may take.
+        void globalThis.Notification?.requestPermission().then(changed);
         return success();
       case "getDevices":
         return success(await listDevices());
@@ -117,9 +136,9 @@ export function createPhoneKit(scriptUrl?: string): PhoneKitApi {
   };
 }
 
-/** Drops absent parameters and rejects values that the protocol cannot carry. */
+/** Drops absent parameters and rejects values that the protocol cannot carry. An empty note removes the note. */
 function scalars(params: Params): Params {
-  const entries = Object.entries(params).filter(([, value]) => value != null && value !== "");
+  const entries = Object.entries(params).filter(([name, value]) => value != null && (value !== "" || name === "note"));
   for (const [name, value] of entries) {
     if (!["string", "number", "boolean"].includes(typeof value)) throw new Failure("parameter", `${name} (string, number)`);
   }

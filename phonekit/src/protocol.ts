@@ -5,9 +5,15 @@ import type { Events, Flag, InitialData, Reply } from "./types.js";
 export const OPERATIONS = [
   "login", "logout", "ready", "pause", "callOut", "answer", "hangup", "bridge", "holdCall", "retrieveCall",
   "mute", "unmute", "transfer", "consult", "consultCancel", "consultComplete", "conference",
-  "monitor", "whisper", "barge", "sendDtmf", "disposition",
+  "monitor", "whisper", "barge", "sendDtmf", "disposition", "note", "swap", "transferCancel",
+  "extendWrapUp", "endWrapUp", "pickup", "listCaller", "forceLogout", "forceHangup",
 ] as const;
-export const SERVER_EVENTS = ["status", "call", "hold", "mute", "conference", "control", "supervise", "parties", "disposition"] as const;
+export const READS = ["directory", "queueStatus", "history", "customerHistory"] as const;
+export const SERVER_EVENTS = [
+  "status", "call", "hold", "mute", "conference", "control", "supervise", "parties", "disposition", "note", "wrapUp", "record",
+] as const;
+/** JSON text that pages receive parsed. `variables`, `parties` and `lastCall` are published as text. */
+const JSON_FIELDS = ["pauseReasons", "agents", "queues", "today", "calls", "notes", "record", "call"];
 
 type Name = (typeof SERVER_EVENTS)[number];
 export type Params = Record<string, unknown>;
@@ -40,6 +46,11 @@ export function parseJson(text = ""): unknown {
   }
 }
 
+function parseFields(data: Params): Params {
+  const parse = (name: string, value: unknown): unknown => (JSON_FIELDS.includes(name) && typeof value === "string" ? parseJson(value) : value);
+  return Object.fromEntries(Object.entries(data).map(([name, value]) => [name, parse(name, value)]));
+}
+
 /** Ignores unknown messages, so an old copy of PhoneKit works with a newer server. */
 export function parseMessage(text: string): Message | undefined {
   const value = parseJson(text);
@@ -47,10 +58,10 @@ export function parseMessage(text: string): Message | undefined {
   const { type, id, seq, name, statusCode, statusMsg = "", data } = value;
   if (type === "ping") return { type };
   if (type === "reply" && typeof id === "number" && typeof statusCode === "string") {
-    return { type, id, reply: { statusCode, statusMsg, data: isRecord(data) ? data : {} } as Reply };
+    return { type, id, reply: { statusCode, statusMsg, data: isRecord(data) ? parseFields(data) : {} } as Reply };
   }
   if (type === "event" && typeof seq === "number" && isRecord(data) && SERVER_EVENTS.includes(name as Name)) {
-    return { type, seq, event: { name, data } as ServerEvent };
+    return { type, seq, event: { name, data: parseFields(data) } as ServerEvent };
   }
   return undefined;
 }

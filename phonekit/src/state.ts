@@ -1,4 +1,5 @@
 // The agent's state, derived from server events. It holds no credentials: toolbars receive it.
+import type { PauseReason } from "./lists.js";
 import { isRecord, parseJson, type ServerEvent } from "./protocol.js";
 import type { CallEvent, InitialData, Party, StatusEvent, SuperviseEvent } from "./types.js";
 
@@ -17,16 +18,21 @@ export interface AgentState {
   workStatus: StatusEvent["workStatus"];
   pauseCause: string;
   statusSince: number;
+  pauseReasons?: PauseReason[];
+  wasForcedOut?: boolean;
   wrapupUntil?: number;
+  canExtendWrapUp?: boolean;
   call?: CallEvent;
   callSince?: number;
   /** A consultation or transfer that this agent started. */
   secondCall?: CallEvent;
-  /** Why the last one failed, if the carrier announced it. */
-  secondCallAnnouncement?: CallEvent["announcement"];
+  /** The final event of the last one. */
+  lastSecondCall?: CallEvent;
   lastCall?: CallEvent;
   supervision?: SuperviseEvent;
   isHeld?: boolean;
+  /** When the party who now waits was put on hold. */
+  heldSince?: number;
   isMuted?: boolean;
   isConference?: boolean;
   /** The agent may hold, transfer and consult once the call is connected. */
@@ -35,28 +41,39 @@ export interface AgentState {
   parties?: Party[];
   disposition?: string;
   lastDisposition?: string;
+  note?: string;
+  lastNote?: string;
 }
 
 const NO_CALL = {
   call: undefined, callSince: undefined, secondCall: undefined, parties: undefined, disposition: undefined,
-  isHeld: false, isMuted: false, isConference: false,
+  note: undefined, heldSince: undefined, isHeld: false, isMuted: false, isConference: false,
 };
 
 export function initialState(data: InitialData & { destinations?: string }, now: number): AgentState {
-  const { agentName, phoneType, pauseCause, lastDisposition } = data;
+  const { agentName, phoneType, pauseCause, pauseReasons, lastDisposition, lastNote } = data;
   const workStatus = ({ 0: "", 1: "ready", 2: "pause" } as const)[data.workStatus];
   const last = parseJson(data.lastCall);
   const lastCall = isRecord(last) ? (last as unknown as CallEvent) : undefined;
   const isSupervisor = data.isSupervisor === "1";
   const listed = parseJson(data.destinations);
   const destinations = Array.isArray(listed) ? (listed as Destination[]) : [];
-  return { agentName, destinations, phoneType, pauseCause, workStatus, isSupervisor, lastCall, lastDisposition, statusSince: now, ...statusTimers(data, now) };
+  const status = { workStatus, pauseCause, pauseReasons, statusSince: now, ...statusTimers(data, now) };
+  return { agentName, destinations, phoneType, isSupervisor, lastCall, lastDisposition, lastNote, ...status };
 }
 
 /** The server's timers, if it sends them. */
-export function statusTimers({ statusSeconds, wrapUpSeconds }: InitialData, now: number): Partial<AgentState> {
+export function statusTimers({ statusSeconds, wrapUpSeconds, extendableSeconds }: InitialData, now: number): Partial<AgentState> {
   if (!statusSeconds) return {};
-  return { statusSince: now - Number(statusSeconds) * 1000, wrapupUntil: wrapUpSeconds ? now + Number(wrapUpSeconds) * 1000 : undefined };
+  return { statusSince: secondsBefore(now, statusSeconds), ...wrapUp(wrapUpSeconds, extendableSeconds, now) };
+}
+
+function wrapUp(secondsLeft: string | undefined, extendableSeconds: string | undefined, now: number): Partial<AgentState> {
+  return { wrapupUntil: Number(secondsLeft) > 0 ? now + Number(secondsLeft) * 1000 : undefined, canExtendWrapUp: Number(extendableSeconds) > 0 };
+}
+
+function secondsBefore(now: number, seconds?: string): number {
+  return now - (Number(seconds) || 0) * 1000;
 }
 
 export function currentConversation(state?: AgentState): string | undefined {
@@ -83,12 +100,15 @@ export function reduce(state: AgentState, { name, data }: ServerEvent, now: numb
         pauseCause: data.pauseCause,
         phoneType: data.phoneType || state.phoneType,
         statusSince: now,
-        wrapupUntil: Number(data.wrapupTime) > 0 ? now + Number(data.wrapupTime) * 1000 : undefined,
+        wasForcedOut: data.logoutCause === "forced",
+        ...wrapUp(data.wrapupTime, data.extendableSeconds, now),
       };
+    case "wrapUp":
+      return { ...state, ...wrapUp(data.wrapUpSeconds, data.extendableSeconds, now) };
     case "call":
       return reduceCall(data.isHeld ? { ...state, isHeld: data.isHeld === "1" } : state, data, now);
     case "hold":
-      return { ...state, isHeld: data.isHeld === "1" };
+      return { ...state, isHeld: data.isHeld === "1", heldSince: data.isHeld === "1" ? secondsBefore(now, data.heldSeconds) : state.heldSince };
     case "mute":
       return { ...state, isMuted: data.isMuted === "1" };
     case "conference":
@@ -98,7 +118,7 @@ export function reduce(state: AgentState, { name, data }: ServerEvent, now: numb
     case "parties": {
       const parties = parseJson(data.parties);
       if (!Array.isArray(parties) || data.conversationSid !== currentConversation(state)) return state;
-      return { ...state, parties: parties.filter(isRecord) as unknown as Party[] };
+      return { ...state, parties: parties.filter(isRecord) as unknown as Party[], heldSince: secondsBefore(now, data.heldSeconds) };
     }
     case "disposition":
       return {
@@ -106,6 +126,14 @@ export function reduce(state: AgentState, { name, data }: ServerEvent, now: numb
         ...(data.conversationSid === state.call?.conversationSid && { disposition: data.disposition }),
         ...(data.conversationSid === state.lastCall?.conversationSid && { lastDisposition: data.disposition }),
       };
+    case "note":
+      return {
+        ...state,
+        ...(data.conversationSid === state.call?.conversationSid && { note: data.note }),
+        ...(data.conversationSid === state.lastCall?.conversationSid && { lastNote: data.note }),
+      };
+    case "record":
+      return state;
     case "supervise":
       if (data.state === "ended") return { ...state, ...NO_CALL, supervision: undefined };
       return { ...state, supervision: data, callSince: state.callSince ?? now };
@@ -114,15 +142,16 @@ export function reduce(state: AgentState, { name, data }: ServerEvent, now: numb
 
 function reduceCall(state: AgentState, event: CallEvent, now: number): AgentState {
   const { call } = state;
-  if (event.callState === "idle") return { ...state, ...NO_CALL, lastCall: event, lastDisposition: state.disposition, statusSince: now };
+  if (event.callState === "idle") return { ...state, ...NO_CALL, lastCall: event, lastDisposition: state.disposition, lastNote: state.note, statusSince: now };
   const hasEnded = event.eventName === "completed" || event.eventName === "failed";
   // Subtype 3 also reports a transfer to this agent, directly or after being consulted.
   const isTransferOut =
     event.callSubtype === "3" && call?.callState === "connected" && state.canControl && call.callSid !== event.callSid;
   if (call && (event.callSubtype === "5" || isTransferOut)) {
-    return { ...state, secondCall: hasEnded ? undefined : event, secondCallAnnouncement: event.announcement, isConference: false };
+    return { ...state, secondCall: hasEnded ? undefined : event, lastSecondCall: hasEnded ? event : undefined, isConference: false };
   }
-  const callSince = call?.callState === event.callState ? state.callSince : now - (Number(event.connectedSeconds) || 0) * 1000;
+  const callSince = call?.callState === event.callState ? state.callSince : secondsBefore(now, event.connectedSeconds);
   const canControl = event.canControl !== "0" && event.callSubtype !== "4";
-  return { ...state, call: event, callSince, canControl };
+  const hasReturned = !call && event.conversationSid === state.lastCall?.conversationSid;
+  return { ...state, call: event, callSince, canControl, ...(hasReturned && { note: state.lastNote, disposition: state.lastDisposition }) };
 }

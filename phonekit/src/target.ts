@@ -4,9 +4,9 @@ import type { Params } from "./protocol.js";
 
 const CALL_OPERATIONS = [
   "answer", "hangup", "bridge", "holdCall", "retrieveCall", "mute", "unmute", "transfer", "consult",
-  "consultCancel", "consultComplete", "conference", "sendDtmf",
+  "consultCancel", "consultComplete", "conference", "sendDtmf", "swap", "transferCancel",
 ];
-const STARTS_CALL = ["callOut", "monitor", "whisper", "barge"];
+const STARTS_CALL = ["callOut", "pickup", "monitor", "whisper", "barge"];
 const REPEAT_MS = 1000;
 
 export function isCallOperation(op: string): boolean {
@@ -30,7 +30,8 @@ export class CallTarget {
     const isRepeat = recent && (isRepeatedInput() || (op === "hangup" && recent.op === op && !current));
     if (isRepeat) {
       recent.at = now;
-      if (recent.op !== op) throw new Failure("repeated");
+      // A second swap would undo the first.
+      if (recent.op !== op || op === "swap") throw new Failure("repeated");
     } else this.last = { op, conversationSid: current, at: now };
     const conversationSid = params.conversationSid ?? (isRepeat ? recent.conversationSid : current);
     return isCallOperation(op) && conversationSid ? { ...params, conversationSid } : params;

@@ -1,3 +1,5 @@
+import type { CallHistory, Colleague, CustomerHistory, Directory, PastCall, PauseReason, QueueStatus } from "./lists.js";
+
 export type Lang = "zh" | "en";
 export type Flag = "0" | "1" | "";
 /** 1: SIP phone. 2: PSTN phone. 3: WebPhone. */
@@ -24,6 +26,10 @@ export interface InitialParams {
   encryptNumber?: boolean | "true" | "false";
   /** Defaults to the page's language, else `zh`. */
   lang?: Lang;
+  /** Shows each `alert` in the tab's title and as a desktop notification. Defaults to true if the page has a toolbar. */
+  alerts?: boolean;
+  /** Makes the toolbar's shortcuts work in the whole page. */
+  shortcuts?: boolean;
   onStatusEvent?: (event: StatusEvent) => void;
   onCallEvent?: (event: CallEvent) => void;
   onConnEvent?: (event: ConnEvent) => void;
@@ -47,6 +53,11 @@ export interface InitialData {
   /** The final `CallEvent` of the last call, as JSON text. */
   lastCall?: string;
   lastDisposition?: string;
+  lastNote?: string;
+  /** Seconds that `extendWrapUp` can still add. */
+  extendableSeconds?: string;
+  /** Empty if the account has none of its own. */
+  pauseReasons?: PauseReason[];
 }
 
 export type ConnEvent = "connected" | "disconnected" | "connect_fail" | "auth_fail" | "auth_succ";
@@ -59,6 +70,10 @@ export interface StatusEvent {
   pauseCause: string;
   /** Seconds, when `pauseCause` is `wrapup`. */
   wrapupTime: string;
+  /** Seconds that `extendWrapUp` can add, when `pauseCause` is `wrapup`. */
+  extendableSeconds?: string;
+  /** `forced` if a supervisor signed the agent out. */
+  logoutCause?: "forced" | "";
   readyCause: string;
   timestamp: string;
   phoneType: PhoneType | "";
@@ -76,6 +91,12 @@ export interface CallEvent {
   failedSide?: "agent" | "other" | "";
   /** On `failed`: what the carrier announced, if it was recognised. */
   announcement?: "switched_off" | "nonexistent" | "out_of_credit" | "busy" | "unreachable" | "call_reminder" | "restricted" | "voicemail" | "";
+  /** On `failed`: the cause, in more detail than `failedCause`. More values may be added. */
+  failReason?:
+    | "busy" | "no_answer" | "declined" | "unallocated" | "switched_off" | "suspended" | "unreachable" | "signed_out"
+    | "no_route" | "no_channel" | "blocked" | "no_audio" | "answered_elsewhere" | "cancelled" | "error" | "";
+  /** `1` if a supervisor ended the call. */
+  isForced?: Flag;
   completedCause: "time-limit" | "";
   /** 1: inbound. 2: back-end outbound. 3: dialled on the phone. 4: click-to-dial. */
   callType: "1" | "2" | "3" | "4";
@@ -96,6 +117,11 @@ export interface CallEvent {
   queue: string;
   /** The queue's display name, or else its name. Older servers omit it. */
   queueTitle?: string;
+  /** The number that an inbound customer dialled. */
+  dialledNumber?: string;
+  /** The customer's total time in queues. Empty if the call was never queued. */
+  waitSeconds?: string;
+  isVip?: Flag;
   dispositions: string[];
   /** What the flow collected, as JSON text. */
   variables: string;
@@ -134,19 +160,42 @@ export interface WarningEvent {
   isActive: Flag;
 }
 
+/** A ringing call, an automatic pause or a forced sign-out. */
+export interface AlertEvent {
+  name: "incoming" | "paused" | "signedOut";
+  title: string;
+  message: string;
+  /** `0` when the condition has cleared. */
+  isActive: Flag;
+}
+
+export interface RecordEvent {
+  conversationSid: string;
+  /** The CDR, as `GET /api/v1/cdrs/{id}` returns it, without `recordingUrl`. */
+  record: Record<string, unknown>;
+  /** The call's entry in `history`. */
+  call: PastCall;
+}
+
 export interface Events {
   call: CallEvent;
   status: StatusEvent;
   conn: ConnEvent;
-  hold: { isHeld: Flag };
+  hold: { isHeld: Flag; heldSeconds?: string };
   mute: { isMuted: Flag };
   conference: { conversationSid: string };
   /** The other agent has left the conference, so this one controls the call. */
   control: { conversationSid: string };
   supervise: SuperviseEvent;
   /** Sent once a call has had a third party. `parties` is a list of `Party` as JSON text, the customer first. */
-  parties: { conversationSid: string; parties: string };
+  parties: { conversationSid: string; parties: string; heldSeconds?: string };
   disposition: { conversationSid: string; disposition: string };
+  note: { conversationSid: string; note: string };
+  /** The wrap-up was extended. */
+  wrapUp: { wrapUpSeconds: string; extendableSeconds: string };
+  /** The whole conversation has ended and is stored. Not repeated after a reconnection. */
+  record: RecordEvent;
+  alert: AlertEvent;
   warning: WarningEvent;
 }
 
@@ -170,6 +219,9 @@ type Operation<Params, Data = Record<string, string>> = (params: Params, callbac
 /** Fails with 22012 unless `conversationSid` is the current call. It defaults to the call that the page knows of. */
 type CallOperation<Params = object> = Operation<Params & { conversationSid?: string }>;
 type CallAction = CallOperation & Action;
+type Read<Params, Data> = Operation<Params, Data> & Action<Data>;
+/** With `1`, a colleague who is paused is not rung. `data.errorCause` says why a target is unavailable. */
+type IfAvailable = { ifAvailable?: Flag };
 
 /** Each function calls its callback once, within 10 s, and resolves to the same reply. */
 export interface PhoneKitApi {
@@ -183,7 +235,7 @@ export interface PhoneKitApi {
   logout: Action;
   ready: Action;
   pause: Action & Operation<{ pauseCause?: string; description?: string }>;
-  callOut: Operation<{ userNumber: Scalar; userData?: Scalar }, { conversationSid: string }>;
+  callOut: Operation<{ userNumber: Scalar; userData?: Scalar } & IfAvailable, { conversationSid: string }>;
   answer: CallAction;
   /** Ends, rejects or cancels a call, or stops supervising. */
   hangup: CallAction;
@@ -193,8 +245,12 @@ export interface PhoneKitApi {
   retrieveCall: CallAction;
   mute: CallAction;
   unmute: CallAction;
-  transfer: CallOperation<{ agentNo: Scalar } | { number: Scalar } | { queue: string } | { flow: string }>;
-  consult: CallOperation<{ agentNo: Scalar } | { number: Scalar }>;
+  transfer: CallOperation<({ agentNo: Scalar } & IfAvailable) | { number: Scalar } | { queue: string } | { flow: string }>;
+  /** Takes the customer back while a transfer rings. */
+  transferCancel: CallAction;
+  consult: CallOperation<({ agentNo: Scalar } & IfAvailable) | { number: Scalar }>;
+  /** Changes between the customer and the consulted party, and holds the other. */
+  swap: CallAction;
   consultCancel: CallAction;
   consultComplete: CallAction;
   conference: CallAction;
@@ -204,6 +260,28 @@ export interface PhoneKitApi {
   sendDtmf: CallOperation<{ digits: Scalar }>;
   /** Records the outcome of `conversationSid`, or else of the latest answered call. */
   disposition: Operation<{ disposition: string; conversationSid?: string }>;
+  /** Replaces the agent's note on a call: at most 1,000 characters, or `""` to remove it. */
+  note: Operation<{ note: string; conversationSid?: string }>;
+  /** `seconds` defaults to 30. */
+  extendWrapUp: Action & Operation<{ seconds?: Scalar }>;
+  endWrapUp: Action;
+  /** Takes the call that rings a colleague, or else the one that has rung longest in the agent's queues. */
+  pickup: Action & Operation<{ agentNo?: Scalar; conversationSid?: string }>;
+  /** Adds a call's customer to a list. `vip` requires a supervisor. */
+  listCaller: Operation<{ list: "vip" | "blocked"; conversationSid?: string; remark?: string }>;
+  forceLogout: Operation<{ agentNo: Scalar }>;
+  /** `conversationSid` is the other agent's call, from `directory`. */
+  forceHangup: Operation<{ agentNo: Scalar; conversationSid?: string }>;
+  /** `q` is part of a number or name. */
+  directory: Read<{ q?: string; activity?: Colleague["activity"]; limit?: Scalar; offset?: Scalar }, Directory>;
+  queueStatus: Action<QueueStatus>;
+  history: Read<{ cursor?: string; limit?: Scalar; missed?: Flag }, CallHistory>;
+  /** For the ringing, current or last call. */
+  customerHistory: Read<{ conversationSid?: string }, CustomerHistory>;
+  /** Rings the speaker, then measures the microphone for 3 s. `level` is its peak, from 0 to 100. */
+  testSound: Action<{ level: string }>;
+  /** Asks for permission to show desktop notifications. Call it from a click. */
+  allowNotifications: Action;
   getDevices: Action<Devices>;
   setDevices: Operation<Partial<DeviceChoice>>;
   on<Name extends keyof Events>(name: Name, handler: (event: Events[Name]) => void): void;

@@ -119,7 +119,7 @@ export async function setUp(t) {
     crypto: webcrypto,
     console: { ...console, error: (...parts) => page.errors.push(parts), warn: (text) => page.notices.push(text) },
     location: new URL(ORIGIN),
-    document: Object.assign(new EventTarget(), { hasFocus: () => true, documentElement: { lang: "en" }, currentScript: { src: `${ORIGIN}/PhoneKit/js/PhoneKit.js` } }),
+    document: Object.assign(new EventTarget(), { title: "CRM", hasFocus: () => true, documentElement: { lang: "en" }, currentScript: { src: `${ORIGIN}/PhoneKit/js/PhoneKit.js` } }),
     addEventListener: events.addEventListener.bind(events),
     WebSocket: class extends WebSocket {
       constructor(url, protocol) {
@@ -174,5 +174,5 @@ export function addFrame(page, origin, parent = page.window) {
   const messages = [];
   const source = { parent, postMessage: (message, target) => messages.push({ ...plain(message), target }) };
   page.fire("message", { source, origin, data: { phoneKit: "hello" } });
-  return { messages, invoke: (op) => page.fire("message", { source, origin, data: { phoneKit: "invoke", op } }) };
+  return { messages, invoke: (op, params) => page.fire("message", { source, origin, data: { phoneKit: "invoke", op, params } }) };
 }

@@ -11,7 +11,7 @@ test("initial reports its events, then the published fields", async (t) => {
   assert.deepEqual(Object.keys(data).slice(0, 6), ["phoneType", "workStatus", "pstnNumber", "sipNumber", "sipPwd", "wsAddr"]);
   const { page: id, ...auth } = server.received("auth")[0];
   assert.match(id, /^[\w-]{8,64}$/);
-  assert.deepEqual(auth, { appSid: "app", agentNo: 1001, pwd: "agent-secret", encryptNumber: true, lang: "en" });
+  assert.deepEqual(auth, { appSid: "app", agentNo: 1001, pwd: "agent-secret", encryptNumber: true, records: "1", lang: "en" });
 });
 
 test("url takes every documented form", async (t) => {

@@ -21,11 +21,17 @@ export const callEvent = (eventName, callSubtype, callState, more) => ({
   eventName, callSubtype, callState, callType: "1", callSid: `CA${callSubtype}`, conversationSid: "CV1", ...more,
 });
 
+/** Lists and objects travel as JSON text. */
+export const encode = (data = {}) =>
+  Object.fromEntries(Object.entries(data).map(([name, value]) => [name, typeof value === "string" ? value : JSON.stringify(value)]));
+
 export class MockServer {
   requests = [];
   sipMessages = [];
   /** Operation to reply fields, or to null for no reply. */
   replies = {};
+  /** Operation to a function of its parameters that returns the reply's data. */
+  reads = {};
   auth = {};
   ping = {};
   sipPwd = "sip-secret";
@@ -70,7 +76,7 @@ export class MockServer {
         stream: "s1", seq: String(this.seq), isReplayed: params.stream ? "1" : "0", ...this.auth,
       },
       ping: { sipPwd: this.sipPwd, resumeToken: "renewed-secret", ...this.ping },
-    }[op];
+    }[op] ?? encode(this.reads[op]?.(params));
     socket.send(JSON.stringify({ type: "reply", id, statusCode: "00000", statusMsg: "success", data, ...this.replies[op] }));
     const workStatus = { login: "ready", ready: "ready", pause: "pause", logout: "" }[op];
     if (workStatus === undefined || this.replies[op]) return;

@@ -63,7 +63,7 @@ function watch({ server, page }) {
   return async (...events) => {
     for (const [name, data] of events) server.event(name, data);
     await page.flush();
-    return messages.at(-1).snapshot;
+    return messages.findLast(({ snapshot }) => snapshot).snapshot;
   };
 }
 const lines = ({ state, audio }) => hint(state, (key) => key, audio).map((line) => Object.values(line).join(": "));
@@ -80,7 +80,7 @@ test("a new page shows the wrap-up, last call and disposition, without a call ev
   assert.ok(isAbout(state.statusSince, -100) && isAbout(state.wrapupUntil, 200));
   assert.ok(controls(snapshot, "").redial && controls(snapshot, "").disposition);
   assert.deepEqual([state.lastDisposition, lines(snapshot)], ["Solved", ["lastCall · 139 · completed"]]);
-  assert.deepEqual([page.log, plain(data)], [["connected", "auth_succ", "00000"], { ...data, ...history }]);
+  assert.deepEqual([page.log, plain(data)], [["connected", "auth_succ", "00000"], { ...plain(data), ...history }]);
 });
 
 test("a replayed status event does not restart its timer", async (t) => {
@@ -151,6 +151,10 @@ test("the toolbar says that audio is connecting, and which side of a callOut fai
   }
   const announced = callEvent("failed", "1", "idle", { callType: "4", failedCause: "no-answer", failedSide: "other", announcement: "switched_off" });
   assert.deepEqual(lines(await show(["call", announced])), ["lastCall · announced.switched_off"]);
+  for (const [failReason, outcome] of [["busy", "fail.busy"], ["unallocated", "fail.unallocated"], ["not_yet_defined", "failed"]]) {
+    const failed = callEvent("failed", "1", "idle", { callType: "4", failedCause: "failed", failReason });
+    assert.deepEqual(lines(await show(["call", failed])), [`lastCall · ${outcome}`]);
+  }
   const missed = callEvent("failed", "2", "idle", { callType: "1", failedCause: "no-answer", failedSide: "agent", announcement: "switched_off" });
   assert.deepEqual(lines(await show(["call", missed])), ["lastCall · no-answer"]);
 });

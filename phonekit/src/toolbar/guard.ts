@@ -9,6 +9,9 @@ let shownCall: string | undefined;
 /** Repeating a key of the keypad is normal. */
 const isKey = (button: Element): boolean => button.parentElement?.id === "keys";
 
+/** Opening a panel or a page of a list affects no call. */
+const isHarmless = (button: Element): boolean => isKey(button) || button.matches("nav button, .close, #newer, #older");
+
 function identity(button: HTMLButtonElement): string {
   if (!isVisible(button)) return "";
   const call = button.dataset.op && shownCall;
@@ -25,7 +28,7 @@ export function guarding(call: string | undefined, change: () => void): void {
   shownCall = call;
   change();
   for (const [button, previous] of before) {
-    if (!isKey(button) && identity(button) !== previous) {
+    if (!isHarmless(button) && identity(button) !== previous) {
       clearTimeout(settling.get(button));
       settling.set(button, setTimeout(() => {
         settling.delete(button);

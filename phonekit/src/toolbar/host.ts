@@ -1,15 +1,34 @@
-import type { Reply } from "../types.js";
+import type { ServerEvent } from "../protocol.js";
+import type { InitialParams, Reply } from "../types.js";
 import type { Snapshot, ToHost, ToToolbar } from "./messages.js";
+import { onShortcut } from "./shortcuts.js";
+
+/** These can concern a call that is no longer in the agent's state. */
+const FORWARDED = ["note", "disposition", "record"];
 
 /** Serves toolbars: direct child frames from the page's origin or the server's. */
 export class ToolbarHost {
+  /** Whether the page has had a toolbar. */
+  hasServed = false;
   private readonly frames = new Map<Window, string>();
 
   constructor(
-    private readonly agent: () => { server: URL; snapshot(): Snapshot } | undefined,
+    private readonly agent: () => { server: URL; params: InitialParams; snapshot(): Snapshot } | undefined,
     private readonly invoke: (op: string, params: unknown) => Promise<Reply<object>> | undefined,
   ) {
     window.addEventListener("message", (event) => void this.receive(event));
+    onShortcut((key) => {
+      // Only one toolbar may act.
+      const [frame, origin] = this.openFrames().pop() ?? [];
+      if (!frame || !origin || String(this.agent()?.params.shortcuts) !== "true") return false;
+      frame.postMessage({ phoneKit: "shortcut", key } satisfies ToToolbar, origin);
+      return true;
+    });
+  }
+
+  forward(event: ServerEvent): void {
+    if (!FORWARDED.includes(event.name)) return;
+    for (const [frame, origin] of this.openFrames()) frame.postMessage({ phoneKit: "event", event } satisfies ToToolbar, origin);
   }
 
   publish(): void {
@@ -21,6 +40,10 @@ export class ToolbarHost {
     }
   }
 
+  private openFrames(): [Window, string][] {
+    return [...this.frames].filter(([frame, origin]) => !frame.closed && this.trusts(origin));
+  }
+
   private trusts(origin: string): boolean {
     return origin !== "null" && (origin === location.origin || origin === this.agent()?.server.origin);
   }
@@ -29,14 +52,15 @@ export class ToolbarHost {
     const frame = source as Window | null;
     if (!this.trusts(origin) || frame?.parent !== window) return;
     if (data?.phoneKit === "hello") {
+      this.hasServed = true;
       this.frames.set(frame, origin);
       this.publish();
     } else if (data?.phoneKit === "invoke") {
       const reply = await this.invoke(data.op, data.params);
       if (!reply) return;
       // The reply to a reconnect contains the SIP password.
-      const shared = data.op === "getDevices" ? reply : { ...reply, data: {} };
-      frame.postMessage({ phoneKit: "reply", op: data.op, reply: shared } satisfies ToToolbar, origin);
+      const shared = data.op === "reconnect" ? { ...reply, data: {} } : reply;
+      frame.postMessage({ phoneKit: "reply", id: data.id, op: data.op, reply: shared } satisfies ToToolbar, origin);
     }
   }
 }

@@ -1,10 +1,15 @@
 // Decides what the toolbar shows. Keys are the element IDs of template.html.
+import type { PastCall } from "../lists.js";
 import { isBusy, isIncoming, type AgentState } from "../state.js";
 import type { CallEvent, Party } from "../types.js";
+import { agentLabel, join, seconds } from "./format.js";
+import type { Choice } from "./forms.js";
 import type { Snapshot } from "./messages.js";
-import type { TextKey } from "./text.js";
+import { isTextKey, type TextKey } from "./text.js";
 
-type Translate = (key: TextKey) => string;
+type Translate = (key: string) => string;
+
+const DEFAULT_PAUSES = ["break", "meal", "meeting", "training"];
 
 export function controls(snapshot: Snapshot | undefined, panel: string): Record<string, unknown> {
   const state = snapshot?.state;
@@ -16,20 +21,32 @@ export function controls(snapshot: Snapshot | undefined, panel: string): Record<
   const speaking = (connected && call.canControl !== "0") || (supervision?.state === "connected" && supervision.mode !== "monitor");
   // A WebPhone has no keypad of its own for the flow or queue that it has called.
   const callsInternally = state?.phoneType === "3" && call?.canControl === "0";
-  const consulting = !panel && secondCall?.callSubtype === "5";
+  const hasLists = state && snapshot.drafts;
+  const hasFooter = panel !== "keypad" && panel !== "more";
+  const wrappingUp = hasLists && idle && state.pauseCause === "wrapup";
+  const consulting = hasFooter && secondCall?.callSubtype === "5";
   const consulted = consulting && secondCall.eventName === "answered";
   return {
     presence: !state?.workStatus,
     status: state?.workStatus,
     statusTimer: idle,
-    supervise: state?.isSupervisor && state.workStatus && !call,
-    devices: state && (!state.workStatus || state.phoneType === "3"),
+    more: state,
+    queues: hasLists,
+    notes: hasLists,
+    directory: hasLists,
+    history: hasLists,
+    supervise: state?.isSupervisor,
+    devices: state,
     logout: idle,
     message: !state,
     reconnect: snapshot?.error,
     loginForm: state && !state.workStatus && !busy,
     dialForm: idle,
     party: busy,
+    vipMark: call?.isVip === "1",
+    holdTime: state?.heldSince && (state.isHeld || (state.canControl && state.parties?.some((party) => party.state === "held"))),
+    extendWrapUp: wrappingUp && state.canExtendWrapUp,
+    endWrapUp: wrappingUp,
     holdCall: inControl && !state?.isHeld,
     retrieveCall: inControl && state?.isHeld,
     mute: speaking && !state?.isMuted,
@@ -40,18 +57,30 @@ export function controls(snapshot: Snapshot | undefined, panel: string): Record<
     answer: snapshot?.audio === "ringing" || (isIncoming(call) && call?.eventName !== "answered" && state?.phoneType === "3"),
     bridge: isIncoming(call) && call?.eventName === "answered",
     hangup: busy,
-    hint: !panel,
-    redial: !panel && idle && lastCall?.userNumber,
+    hint: hasFooter,
+    redial: hasFooter && idle && lastCall?.userNumber,
     consultCancel: consulting,
+    transferCancel: hasLists && hasFooter && secondCall?.callSubtype === "3",
+    swap: hasLists && consulted && !state.isConference,
     conference: consulted && !state?.isConference,
     consultComplete: consulted,
-    disposition: !panel && (inControl || (idle && lastCall?.eventName === "completed")) && (call ?? lastCall)?.dispositions?.length,
+    disposition: hasFooter && (inControl || idle) && (call ?? lastCall)?.dispositions?.length,
     keys: panel === "keypad",
     digits: panel === "keypad",
-    targetForm: panel === "transfer" || panel === "consult",
-    superviseForm: panel === "supervise",
-    devicesForm: panel === "devices",
   };
+}
+
+/** The status list and its value. A pause that the agent cannot choose, such as wrap-up, is a hidden entry. */
+export function statuses({ workStatus, pauseCause, pauseReasons }: AgentState, t: Translate): [Choice[], string] {
+  const reasons = pauseReasons?.length ? pauseReasons : DEFAULT_PAUSES.map((name) => ({ name, title: "" }));
+  // The prefix separates a reason that is named `ready` from the status.
+  const choices: Choice[] = [
+    { id: "ready", label: t("ready") },
+    { id: "pause:", label: t("pause") },
+    ...reasons.map(({ name, title }) => ({ id: `pause:${name}`, label: title || t(name) })),
+  ];
+  const value = workStatus === "ready" ? "ready" : `pause:${pauseCause === "ready" ? "" : pauseCause}`;
+  return [choices.some(({ id }) => id === value) ? choices : [...choices, { id: value, label: t(pauseCause), isHidden: true }], value];
 }
 
 export function callLabel(state: AgentState, audio?: Snapshot["audio"]): TextKey {
@@ -97,14 +126,13 @@ export function hint(state: AgentState, t: Translate, audio?: Snapshot["audio"])
   const others = isIncoming(state.call) ? [] : (state.parties ?? []).filter(({ kind }) => kind !== "customer");
   if (others.length === 0) return [{ text: audio === "connecting" && !isBusy(state) ? t("connectingAudio") : summary(state, t) }];
   return others.map((party) => ({
-    text: party.kind === "agent" ? [party.agentNo, party.agentName].filter(Boolean).join(" ") : party.number || t("withheld"),
+    text: party.kind === "agent" ? agentLabel(party) : party.number || t("withheld"),
     detail: t(partyLabel(party, state)),
   }));
 }
 
 function summary(state: AgentState, t: Translate): string {
   const { call, secondCall, lastCall } = state;
-  const join = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join(" · ");
   const colleague = (event?: CallEvent): string | undefined => event?.coAgentNo && `${t("agentNo")} ${event.coAgentNo}`;
   if (secondCall) {
     const consultation = secondCall.eventName !== "answered" ? "calling" : state.isConference ? "conference" : "consulting";
@@ -114,20 +142,34 @@ function summary(state: AgentState, t: Translate): string {
   if (state.isMuted) return t("hintMuted");
   // Once the list has only the customer, the other agent has left.
   const hasLeft = state.parties && !isIncoming(call);
-  if (isBusy(state)) return join(call?.queue && `${t("queue")} ${call.queueTitle || call.queue}`, hasLeft ? "" : colleague(call));
-  if (!state.workStatus) return t("hintSignedOut");
+  if (isBusy(state)) return join(call && callFacts(call, t), hasLeft ? "" : colleague(call));
+  if (!state.workStatus) return t(state.wasForcedOut ? "hintForcedOut" : "hintSignedOut");
   if (state.pauseCause === "no_microphone" && !lastCall) return t("hintNoMicrophone");
   if (state.pauseCause === "no_audio" && !lastCall) return t("hintNoAudio");
   if (lastCall) return join(t("lastCall"), lastCall.userNumberShown, t(outcome(lastCall)));
   return t(state.workStatus === "ready" ? "hintReady" : "hintPaused");
 }
 
+export function callFacts({ queue, queueTitle, dialledNumber, waitSeconds }: CallEvent, t: Translate): string {
+  return join(queue && `${t("queue")} ${queueTitle || queue}`, waitSeconds && `${t("waited")} ${seconds(waitSeconds)}`, dialledNumber && `${t("dialled")} ${dialledNumber}`);
+}
+
+/** Why the party that the agent called was not reached, if that is known. */
+export function failure({ announcement, failReason }: CallEvent): TextKey | undefined {
+  return [`announced.${announcement}`, `fail.${failReason}`].find(isTextKey);
+}
+
+export function pastOutcome({ direction, isMissed, isAnswered, talkSeconds }: PastCall, t: Translate): string {
+  return isMissed === "1" ? t("missedCall") : join(t(direction), isAnswered === "1" ? seconds(talkSeconds) : t("notAnswered"));
+}
+
 function outcome(call: CallEvent): TextKey {
+  if (call.isForced === "1") return "endedBySupervisor";
+  if (call.failReason === "answered_elsewhere") return "fail.answered_elsewhere";
   const wasDialled = !isIncoming({ ...call, callState: "ringing" });
   if (wasDialled && call.failedSide === "agent" && call.failedCause !== "canceled") return "ownPhoneFailed";
-  // On an incoming call, the announcement is about the agent's own phone.
-  if (wasDialled && call.announcement) return `announced.${call.announcement}`;
-  return call.failedCause || "completed";
+  // On an incoming call, the reason is about the agent's own phone.
+  return (wasDialled && failure(call)) || call.failedCause || "completed";
 }
 
 /** The names of the queues or flows, by the label that the agent picks. */
@@ -135,10 +177,4 @@ export function destinations(state: AgentState | undefined, kind: string): Map<s
   const ofKind = state?.destinations?.filter((one) => one.kind === kind) ?? [];
   const isShared = (title: string): boolean => ofKind.filter((one) => one.title === title || one.name === title).length > 1;
   return new Map(ofKind.map(({ name, title }) => [isShared(title) ? `${title} (${name})` : title, name]));
-}
-
-export function duration(ms: number): string {
-  const seconds = Math.max(0, Math.floor(ms / 1000));
-  const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
-  return parts.slice(seconds < 3600 ? 1 : 0).map((part) => String(part).padStart(2, "0")).join(":");
 }
