@@ -7,7 +7,7 @@
 //! - `sdp/` implements offer/answer.
 //! - `media/` is the media plane, which runs on its own threads.
 //! - `trunks/` registers with and probes trunks.
-//! - `phones/` authenticates agents' phones and holds their registrations.
+//! - `phones/` authenticates agents' phones and holds their registrations and subscriptions.
 //! - `random` provides random numbers.
 //! - `recording/` writes files on its own thread.
 //! - `supervision` restarts the tasks that all legs depend on.

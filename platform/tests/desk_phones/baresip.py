@@ -29,6 +29,7 @@ module_path /usr/lib/baresip/modules
 module g711.so
 module aufile.so
 module alsa.so
+module srtp.so
 module_app account.so
 module_app menu.so
 module_app ctrl_tcp.so
@@ -46,8 +47,9 @@ class Baresip(DeskPhone):
                 ip=ip, sip_port=SIP_PORT, control_port=CONTROL_PORT, microphone=settings.microphone
             )
         )
-        refresh = ";regint=60;rwait=5" if settings.registers_often else ""
-        account = f"<{settings.uri(settings.user)}>;auth_pass={settings.password}{refresh}\n"
+        options = ";regint=60;rwait=5" if settings.registers_often else ""
+        options += ";mediaenc=srtp-mand" if settings.requires_srtp else ""
+        account = f"<{settings.uri(settings.user)}>;auth_pass={settings.password}{options}\n"
         (folder / "accounts").write_text(account)
         (folder / ".asoundrc").write_text('pcm.earpiece { type file; slave.pcm null; file "pipe" }')
         os.mkfifo(folder / "pipe")

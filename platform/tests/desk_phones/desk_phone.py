@@ -27,6 +27,7 @@ class Settings:
     microphone: Path
     #: Refresh the registration every few seconds.
     registers_often: bool
+    requires_srtp: bool
 
     def uri(self, user: str) -> str:
         return f"sip:{user}@{self.server}" + (";transport=tcp" if self.transport == "tcp" else "")

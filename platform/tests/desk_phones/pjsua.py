@@ -5,7 +5,9 @@ import socket
 import sys
 from dataclasses import asdict
 from pathlib import Path
+from xml.etree import ElementTree
 
+from checks import until
 from daemons import Daemon
 from desk_phone import SIP_PORT, DeskPhone, Line, Settings
 from hearing import FRAME
@@ -13,6 +15,7 @@ from sip_trace import Trace
 
 CONTROL_PORT = 4444
 WAV_HEADER_BYTES = 44
+LAMPS = {"terminated": "idle", "early": "ringing", "confirmed": "busy"}
 
 
 class Pjsua(DeskPhone):
@@ -45,3 +48,23 @@ class Pjsua(DeskPhone):
 
     def join(self, line: Line, other: Line) -> None:
         line.press("join", other.invite.call_id)
+
+    def watch(self, number: str) -> None:
+        """Subscribes to a colleague's busy lamp, and waits for its first state."""
+        self.press("watch", argument=self.settings.uri(number))
+        until(lambda: self.lamp(number), f"{self.name} has a lamp for {number}")
+
+    def lamp(self, number: str) -> str:
+        """idle, ringing or busy, from the last NOTIFY that the phone accepted."""
+        received = accepted = ""
+        for one in self.trace.messages():
+            if one.method != "NOTIFY" or one.user("From") != number:
+                continue
+            if one.header("Event") == "dialog":
+                received = LAMPS[ElementTree.fromstring(one.body).findtext(".//{*}state", "")]
+            elif one.status == 200:
+                accepted = received
+        return accepted
+
+    def sees(self, number: str, lamp: str) -> None:
+        until(lambda: self.lamp(number) == lamp, f"{self.name} shows {number} as {lamp}")

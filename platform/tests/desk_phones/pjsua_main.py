@@ -42,6 +42,16 @@ def find(call_id: str) -> Call:
     return next(call for call in live if call.getInfo().callIdString == call_id)
 
 
+def watch(uri: str) -> None:
+    config = pj.BuddyConfig()
+    config.uri, config.subscribe = f"<{uri}>", False
+    buddies.append(pj.Buddy())
+    buddies[-1].create(account, config)
+    # Only the C API has dialog events.
+    library = ctypes.CDLL(sys.modules["pjsua2._pjsua2"].__file__)
+    library.pjsua_buddy_subscribe_dlg_event(buddies[-1].getId(), 1)
+
+
 def press(key: str, call_id: str, argument: str) -> None:
     options = with_status(0)
     match key:
@@ -71,6 +81,8 @@ def press(key: str, call_id: str, argument: str) -> None:
             find(call_id).xfer(argument, options)
         case "join":
             find(call_id).xferReplaces(find(argument), options)
+        case "watch":
+            watch(argument)
         case _:
             raise ValueError(f"unknown key {key}")
 
@@ -108,6 +120,13 @@ def register() -> None:
     credentials = pj.AuthCredInfo("digest", "*", OPTIONS["user"], 0, OPTIONS["password"])
     config.sipConfig.authCreds.append(credentials)
     config.mediaConfig.transportConfig.boundAddress = OPTIONS["ip"]
+    if OPTIONS["requires_srtp"]:
+        config.mediaConfig.srtpUse = pj.PJMEDIA_SRTP_MANDATORY
+        config.mediaConfig.srtpSecureSignaling = 0
+        # Offering every suite would make pjsip switch from UDP to TCP.
+        suite = pj.SrtpCrypto()
+        suite.name = "AES_CM_128_HMAC_SHA1_80"
+        config.mediaConfig.srtpOpt.cryptos.append(suite)
     account.create(config)
 
 
@@ -118,6 +137,7 @@ if __name__ == "__main__":
     control = socket.socket(type=socket.SOCK_DGRAM)
     control.bind((OPTIONS["ip"], OPTIONS["control_port"]))
     calls: list[Call] = []
+    buddies: list[Any] = []
     endpoint = pj.Endpoint()
     start_endpoint()
     microphone, earpiece = pj.AudioMediaPlayer(), pj.AudioMediaRecorder()

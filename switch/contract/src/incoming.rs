@@ -20,7 +20,8 @@ pub struct Incoming {
     /// When the INVITE arrived.
     pub at: Instant,
     pub source: Source,
-    /// The Request-URI user, unescaped and without parameters.
+    /// The Request-URI user, unescaped and without parameters. If the INVITE replaces the dialog of
+    /// a [`crate::Lamp::Ringing`], it is that lamp's pickup number instead.
     pub request_user: String,
     /// The To user.
     pub to_user: String,
@@ -62,6 +63,8 @@ pub struct UnroutedRequest<'a> {
 pub enum RequestKind {
     /// A phone's REGISTER.
     Register(PhoneId),
+    /// A phone's SUBSCRIBE.
+    Subscribe(PhoneId),
     /// A phone's INVITE.
     PhoneCall(PhoneId),
     /// A trunk's INVITE.

@@ -37,7 +37,9 @@ pub use peer::{
     Credentials, IdentityHeader, Peer, Refresher, ReliableProvisionals, SessionTimer, SrtpMode,
     TlsTrust, Transport,
 };
-pub use phone::{Binding, DialPhone, PhoneCredential, PhoneId, WebSocket, WebSocketInput};
+pub use phone::{
+    Binding, DialPhone, Lamp, NoLamp, PhoneCredential, PhoneId, WebSocket, WebSocketInput,
+};
 pub use port::PortReservation;
 pub use prompt::{Prompt, SAMPLE_RATE_HZ};
 pub use recording::{Recording, RecordingId};
@@ -152,6 +154,19 @@ pub trait EventSink: Send + Sync + 'static {
     /// The credentials that a phone may use now; empty for an unknown phone.
     fn phone_credentials(&self, _phone: &PhoneId) -> Vec<PhoneCredential> {
         Vec::new()
+    }
+
+    /// Whether a SIP phone's new calls use SRTP.
+    fn phone_srtp(&self, _phone: &PhoneId) -> SrtpMode {
+        SrtpMode::Off
+    }
+
+    /// An agent's busy lamp. Called several times a second while a colleague watches it.
+    ///
+    /// # Errors
+    /// [`NoLamp`] refuses or ends the subscriptions to this agent.
+    fn lamp(&self, _agent: &PhoneId) -> Result<Lamp, NoLamp> {
+        Err(NoLamp::Unknown)
     }
 
     /// Receives all of a phone's bindings when one is added, refreshed or removed. Called before

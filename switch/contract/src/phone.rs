@@ -63,10 +63,32 @@ pub struct DialPhone {
     pub page: Option<String>,
     /// The From user; empty for an anonymous caller.
     pub from: String,
+    /// Text that the phone shows before the number, such as a queue's name. Cut to 32 characters.
+    pub label: Option<String>,
     /// Whether to send `Call-Info: <…>;answer-after=0`.
     pub auto_answer: bool,
     /// As [`crate::Dial::max_forwards`].
     pub max_forwards: u8,
+}
+
+/// What an agent's busy lamp shows on colleagues' phones.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Lamp {
+    Idle,
+    Ringing {
+        /// The number that a colleague dials to take the call.
+        pickup: String,
+    },
+    Busy,
+}
+
+/// Why an agent cannot be watched.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NoLamp {
+    /// There is no such agent.
+    Unknown,
+    /// This node does not have the agent's state. The phone should subscribe again.
+    Unavailable,
 }
 
 /// A SIP WebSocket (RFC 7118) that the HTTP server has accepted.

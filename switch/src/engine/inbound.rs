@@ -8,18 +8,19 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use yunling_switch_contract::{
-    Accept, IncomingId, MediaStats, RequestKind, RouteDecision, SessionTimer, Source, SrtpMode,
-    Termination, TerminationKind, UnroutedRequest,
+    Accept, IncomingId, MediaStats, RequestKind, RouteDecision, SessionTimer, Source, Termination,
+    TerminationKind, UnroutedRequest,
 };
 
 use super::leg::{self, Setup, sleep_until_deadline};
 use super::registry::LegReceivers;
 use super::reporter::LegReporter;
 use super::sip_sender::SipSender;
-use super::{Core, Inbox, Registry, TraceGuard};
+use super::{Core, Inbox, Registry, TraceGuard, lamps};
 use crate::phones::Identity;
 use crate::sip::call::{Hop, InviteServer, Output, Status, validate_invite};
 use crate::sip::compose::Composer;
+use crate::sip::fields::options::REPLACES;
 use crate::sip::fields::uri::user_of;
 use crate::sip::stack::{Message, Method, Target};
 
@@ -50,6 +51,8 @@ pub(super) struct PendingInvite {
     pub server: InviteServer,
     pub inbox: Inbox,
     pub source: Source,
+    /// Replaces the dialled number.
+    pickup: Option<String>,
     _trace: Option<TraceGuard>,
     _slot: OwnedSemaphorePermit,
 }
@@ -112,6 +115,18 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, reply_to: Target) -
             let request =
                 route(core, request, source, RequestKind::Register(identity.phone.clone()))?;
             let (Ok(status) | Err(status)) = core.registrar.register(&request, identity, source);
+            if status.code == 200 {
+                let (call_id, now) = (request.call_id(), Instant::now());
+                core.subscriptions.lock().on_registered(&identity.phone, call_id, source, now);
+            }
+            respond(core, &request, source, &status);
+            return None;
+        }
+        (Method::Subscribe, Some(identity)) if !source.is_websocket() => {
+            let is_ours = core.subscriptions.lock().contains(&identity.phone, &request);
+            let purpose = RequestKind::Subscribe(identity.phone.clone());
+            let request = if is_ours { request } else { route(core, request, source, purpose)? };
+            let (Ok(status) | Err(status)) = lamps::subscribe(core, &request, identity, source);
             respond(core, &request, source, &status);
             return None;
         }
@@ -133,11 +148,10 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, reply_to: Target) -
     };
     if let Some(identity) = identity.filter(is_phone) {
         let request = route(core, request, source, RequestKind::PhoneCall(identity.phone.clone()))?;
-        let authenticated = core.registrar.authenticate(&request, &identity, source);
-        match authenticated
-            .and_then(|_| validate_invite(&request, SessionTimer::default(), SrtpMode::Off))
-        {
-            Ok(()) => offer_to_platform(core, request, source, Source::Phone(identity.phone)),
+        match admit_phone_call(core, &request, &identity, source) {
+            Ok(pickup) => {
+                offer_to_platform(core, request, source, Source::Phone(identity.phone), pickup)
+            }
             Err(status) => respond(core, &request, source, &status),
         }
         return None;
@@ -145,7 +159,7 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, reply_to: Target) -
     // The platform chooses the trunk, so it is enough that one of them could take the call.
     match policies
         .into_iter()
-        .map(|(timer, srtp)| validate_invite(&request, timer, srtp))
+        .map(|(timer, srtp)| validate_invite(&request, timer, srtp, &[]))
         .reduce(Result::or)
     {
         Some(Ok(())) => {
@@ -157,6 +171,7 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, reply_to: Target) -
                 route(core, request, source, purpose)?,
                 reply_to,
                 Source::Trunks(trunks),
+                None,
             );
         }
         Some(Err(status)) => respond(core, &request, reply_to, &status),
@@ -169,6 +184,21 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, reply_to: Target) -
         None => return Some(request),
     }
     None
+}
+
+/// Checks a phone's INVITE. Returns the pickup number if it answers a ringing busy lamp.
+fn admit_phone_call(
+    core: &Core,
+    invite: &Message,
+    identity: &Identity,
+    source: Target,
+) -> Result<Option<String>, Status> {
+    core.registrar.authenticate(invite, identity, source)?;
+    let pickup = core.subscriptions.lock().pickup(&identity.phone, invite)?;
+    let (srtp, replaces) =
+        (core.sink.phone_srtp(&identity.phone), pickup.is_some().then_some(REPLACES));
+    validate_invite(invite, SessionTimer::default(), srtp, replaces.as_slice())?;
+    Ok(pickup)
 }
 
 /// Returns the request unless it is for another node.
@@ -197,7 +227,13 @@ fn respond(core: &Core, request: &Message, reply_to: Target, status: &Status) {
         .send_in_background(response.headers(&status.headers).finish(), Hop::ReplyTo(reply_to));
 }
 
-fn offer_to_platform(core: &Arc<Core>, invite: Message, reply_to: Target, source: Source) {
+fn offer_to_platform(
+    core: &Arc<Core>,
+    invite: Message,
+    reply_to: Target,
+    source: Source,
+    pickup: Option<String>,
+) {
     let slots = match source {
         Source::Trunks(_) => &core.inbound.trunk_slots,
         Source::Phone(_) => &core.inbound.phone_slots,
@@ -210,7 +246,8 @@ fn offer_to_platform(core: &Arc<Core>, invite: Message, reply_to: Target, source
     let trace = core.tracer.follow_pending(&invite);
     let (tag, mut out) = (core.ids.tag_for(&invite), Vec::new());
     let server = InviteServer::start(invite, reply_to, tag, core.timers, &mut out);
-    let pending = Box::new(PendingInvite { server, inbox, source, _trace: trace, _slot: slot });
+    let pending =
+        Box::new(PendingInvite { server, inbox, source, pickup, _trace: trace, _slot: slot });
     tokio::spawn(pending.run(Arc::clone(core), out, Instant::now()));
 }
 
@@ -220,7 +257,9 @@ impl PendingInvite {
         let id = IncomingId(core.inbound.next_id.fetch_add(1, Ordering::Relaxed));
         let (sender, mut decision_rx) = oneshot::channel();
         core.inbound.waiting.lock().insert(id, sender);
-        if !core.sink.incoming(self.server.to_incoming(id, self.source.clone(), arrived)) {
+        let mut incoming = self.server.to_incoming(id, self.source.clone(), arrived);
+        incoming.request_user = self.pickup.take().unwrap_or(incoming.request_user);
+        if !core.sink.incoming(incoming) {
             core.inbound.refuse(id, 503);
         }
         let mut deadline = Some(arrived + core.timers.one_second * DECISION_TIMEOUT_S);

@@ -2,6 +2,7 @@
 //!
 //! - `command_dispatch` dispatches commands to legs.
 //! - `inbound` admits new requests from trunks and phones.
+//! - `lamps` runs the phones' busy lamps.
 //! - `leg` is a leg's task, and `orphans` an orphaned call's.
 //! - `registry` tracks live legs and routes messages to them.
 //! - `out_of_dialog` responds to messages that match no call.
@@ -10,6 +11,7 @@
 
 mod command_dispatch;
 mod inbound;
+mod lamps;
 mod leg;
 mod orphans;
 mod out_of_dialog;
@@ -38,9 +40,9 @@ use yunling_switch_contract::{
 
 use crate::config::{StartError, SwitchConfig, TlsIdentity};
 use crate::media::{Certificate, MediaPlane, MediaStartError};
-use crate::phones::Registrar;
+use crate::phones::{Registrar, Subscriptions};
 use crate::sip::ids::IdSource;
-use crate::sip::stack::{Stack, StackConfig};
+use crate::sip::stack::{Method, Stack, StackConfig};
 use crate::sip::timers::Timers;
 use crate::supervision::TaskSupervisor;
 use crate::trunks::{ServiceRoutes, TrunkContext, TrunkSources, Trunks};
@@ -71,6 +73,7 @@ struct Core {
     registry: Arc<Registry>,
     trunks: Trunks,
     registrar: Arc<Registrar>,
+    subscriptions: parking_lot::Mutex<Subscriptions>,
     phone_dialogs: leg::PhoneDialogs,
     certificate: Certificate,
     webrtc_address: Option<IpAddr>,
@@ -141,6 +144,7 @@ impl Switch {
             sink: Arc::clone(&sink),
             service_routes: ServiceRoutes::default(),
         });
+        let ids = IdSource::new(&config.id_key);
         let core = Arc::new(Core {
             registrar: Registrar::start(
                 Arc::clone(&stack),
@@ -161,7 +165,8 @@ impl Switch {
             stack,
             supervisor,
             media,
-            ids: IdSource::new(&config.id_key),
+            subscriptions: Subscriptions::new(ids.clone(), config.timers).into(),
+            ids,
             timers: config.timers,
             sink,
             registry,
@@ -176,12 +181,16 @@ impl Switch {
         core.registry.set_request_handler(Box::new(move |request, reply_to| {
             inbound::on_request(&weak.upgrade()?, request, reply_to)
         }));
-        let registrar = Arc::downgrade(&core.registrar);
-        core.registry.set_keep_alive_handler(Box::new(move |response, source| {
-            if let Some(registrar) = registrar.upgrade() {
-                registrar.on_keep_alive_reply(response, source);
+        let weak = Arc::downgrade(&core);
+        core.registry.set_response_handler(Box::new(move |response, source| {
+            let Some(core) = weak.upgrade() else { return };
+            if response.cseq_method() == Method::Notify {
+                core.subscriptions.lock().on_response(response, std::time::Instant::now());
+            } else {
+                core.registrar.on_keep_alive_reply(response, source);
             }
         }));
+        lamps::start(&core);
         let (commands, queue) = mpsc::channel(config.command_queue.max(1));
         command_dispatch::run(&core, queue);
         Ok(Self { core, commands })
@@ -237,7 +246,8 @@ impl Switch {
         self.core.registry.hang_up_all();
         let timeout = self.core.timers.teardown + Duration::from_secs(1);
         let idle = self.core.registry.wait_until_idle(timeout);
-        let (idle, ()) = tokio::join!(idle, self.core.trunks.close(timeout));
+        let (idle, (), ()) =
+            tokio::join!(idle, self.core.trunks.close(timeout), lamps::close(&self.core));
         if !idle {
             tracing::warn!(
                 legs = self.live_legs(),

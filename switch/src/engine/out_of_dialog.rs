@@ -100,12 +100,17 @@ pub(crate) fn stateless_response(request: &Message, trust: PeerTrust, tag: u64) 
         Method::Ack => return None,
         Method::Options if !in_dialog && required.is_some() => (420, "Bad Extension"),
         Method::Options if !in_dialog => (200, "OK"),
-        Method::Other | Method::Refer | Method::Notify | Method::Register
+        Method::Other | Method::Refer | Method::Notify | Method::Register | Method::Subscribe
             if trust == PeerTrust::Known =>
         {
             (405, "Method Not Allowed")
         }
-        Method::Other | Method::Refer | Method::Notify | Method::Register | Method::Invite
+        Method::Other
+        | Method::Refer
+        | Method::Notify
+        | Method::Register
+        | Method::Subscribe
+        | Method::Invite
             if !in_dialog =>
         {
             (403, "Forbidden")

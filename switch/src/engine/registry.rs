@@ -128,8 +128,8 @@ impl Drop for Inbox {
 /// Handles a request that belongs to no call, or returns it to be refused.
 pub(super) type OnRequest = Box<dyn Fn(Message, Target) -> Option<Message> + Send + Sync>;
 
-/// Handles a response to a keep-alive, given its source.
-pub(super) type OnKeepAliveReply = Box<dyn Fn(&Message, Target) + Send + Sync>;
+/// Handles a response to a keep-alive or a busy lamp's NOTIFY, given its source.
+pub(super) type OnResponse = Box<dyn Fn(&Message, Target) + Send + Sync>;
 
 enum Route {
     Live(mpsc::Sender<Envelope>),
@@ -147,7 +147,7 @@ pub(crate) struct Registry {
     linger: Duration,
     out_of_dialog: OutOfDialogSender,
     on_request: OnceLock<OnRequest>,
-    on_keep_alive_reply: OnceLock<OnKeepAliveReply>,
+    on_response: OnceLock<OnResponse>,
 }
 
 impl Registry {
@@ -164,7 +164,7 @@ impl Registry {
             linger,
             out_of_dialog,
             on_request: OnceLock::new(),
-            on_keep_alive_reply: OnceLock::new(),
+            on_response: OnceLock::new(),
         }
     }
 
@@ -173,9 +173,9 @@ impl Registry {
         self.on_request.get_or_init(|| handler);
     }
 
-    /// Sets the handler of responses to keep-alives. Only the first call has an effect.
-    pub(super) fn set_keep_alive_handler(&self, handler: OnKeepAliveReply) {
-        self.on_keep_alive_reply.get_or_init(|| handler);
+    /// Sets the handler of responses outside calls. Only the first call has an effect.
+    pub(super) fn set_response_handler(&self, handler: OnResponse) {
+        self.on_response.get_or_init(|| handler);
     }
 
     /// Registers a leg. Returns `None` if its ID is in use.
@@ -324,8 +324,11 @@ impl Registry {
             LateAction::ResendToSource(bytes) => OutOfDialog::Resend(bytes, Hop::ReplyTo(reply_to)),
             LateAction::Ignore => return recipient,
             LateAction::NoSuchCall => match message.start_line() {
-                StartLine::Response { .. } if message.call_id().starts_with(KEEP_ALIVE) => {
-                    if let Some(handler) = self.on_keep_alive_reply.get() {
+                StartLine::Response { .. }
+                    if message.call_id().starts_with(KEEP_ALIVE)
+                        || message.cseq_method() == Method::Notify =>
+                {
+                    if let Some(handler) = self.on_response.get() {
                         handler(&message, message.source(reply_to));
                     }
                     return recipient;

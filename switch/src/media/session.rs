@@ -56,8 +56,10 @@ impl MediaSession {
         let [s0, s1, s2, s3, q0, q1, t0, t1, t2, t3, seed @ ..] = random::bytes::<18>();
         let ssrc = u32::from_be_bytes([s0, s1, s2, s3]);
         let timestamp = u32::from_be_bytes([t0, t1, t2, t3]);
+        // An SRTP peer that misses the packets before an early wrap can decrypt none after it.
+        let sequence = u16::from_be_bytes([q0, q1]) / 2;
         Self {
-            sender: Sender::new(ssrc, u16::from_be_bytes([q0, q1]), timestamp),
+            sender: Sender::new(ssrc, sequence, timestamp),
             receiver: RtpReceiver::new(&params),
             rtcp: RtcpSession::new(&params, u64::from_be_bytes(seed), now),
             relay: Relay::new(),

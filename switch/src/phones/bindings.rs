@@ -15,7 +15,7 @@ const MAX_EXPIRES_S: u32 = 3_600;
 /// The limit per agent, counted separately for SIP phones and browser pages. One more replaces the
 /// oldest.
 const MAX_CONTACTS: usize = 16;
-const MAX_URI_BYTES: usize = 512;
+pub(super) const MAX_URI_BYTES: usize = 512;
 
 /// One binding.
 #[derive(Debug, Clone)]
@@ -27,7 +27,7 @@ pub(crate) struct Contact {
     pub user_agent: String,
     credential: String,
     /// Call-ID and CSeq of its last REGISTER.
-    registration: (String, u32),
+    pub registration: (String, u32),
     expires_at: Instant,
     /// When the contact first registered from this address.
     pub flow_since: Instant,

@@ -4,6 +4,7 @@ mod authenticator;
 mod bindings;
 mod identity;
 mod reachability;
+mod subscriptions;
 #[cfg(test)]
 mod tests;
 mod websocket;
@@ -17,6 +18,7 @@ pub(crate) use bindings::{Bindings, Contact};
 pub(crate) use identity::Identity;
 use parking_lot::Mutex;
 use reachability::Reachability;
+pub(crate) use subscriptions::{MAX_SUBSCRIPTIONS, Subscriber, Subscriptions};
 use yunling_switch_contract::{Binding, EventSink, PhoneId};
 
 use crate::random;

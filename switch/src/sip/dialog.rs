@@ -25,7 +25,37 @@ pub(crate) struct Dialog {
     domain: Option<String>,
 }
 
+/// Returns the state of the dialog that accepting a request creates (§12.1.1).
+pub(crate) fn state_from_request(
+    request: &Message,
+    local_tag: String,
+    reply_to: Target,
+) -> DialogState {
+    DialogState {
+        call_id: request.call_id().to_owned(),
+        local_tag,
+        remote_tag: request.from_tag().unwrap_or_default().to_owned(),
+        local_uri: request.uri_of("To").unwrap_or_default().to_owned(),
+        remote_uri: request.uri_of("From").unwrap_or_default().to_owned(),
+        remote_target: request
+            .contact()
+            .map_or_else(|| format!("sip:{}", reply_to.address), str::to_owned),
+        routes: request.headers("Record-Route").flat_map(fields::list).map(str::to_owned).collect(),
+        local_cseq: 0,
+        origin: None,
+    }
+}
+
 impl Dialog {
+    pub(crate) fn new(
+        state: DialogState,
+        ids: CallIds,
+        local: LocalEndpoint,
+        trunk: Target,
+    ) -> Self {
+        Self { state, ids, local, trunk, domain: None }
+    }
+
     /// Creates the dialog from a response to our INVITE (§12.1.2). Without a Contact, the remote
     /// target is the INVITE's Request-URI. A peer without a To tag is treated as one that predates
     /// tags.
@@ -76,7 +106,7 @@ impl Dialog {
         trunk: Target,
     ) -> Self {
         state.local_cseq = state.local_cseq.saturating_add(RESTORED_CSEQ_GAP);
-        Self { state, ids, local, trunk, domain: None }
+        Self::new(state, ids, local, trunk)
     }
 
     /// Returns the state that a restarted engine needs.

@@ -10,7 +10,7 @@ use yunling_switch_contract::{
 };
 
 use super::compose::{ALLOW, ALLOW_PHONES, Composer};
-use super::fields::options::{RELIABLE, TIMER};
+use super::fields::options::{RELIABLE, REPLACES, TIMER};
 use super::fields::uri::{bracketed, clean_host, escape_user, user_of};
 use super::ids::{CallIds, IdSource};
 use super::stack::{Message, Method};
@@ -67,6 +67,14 @@ pub(crate) fn host_port(peer: &Peer) -> String {
     port.map_or(host.clone(), |port| format!("{host}:{port}"))
 }
 
+/// Formats a caller's display name. It repeats the number, because some phones show only the name.
+fn display_name(label: &str, number: &str) -> String {
+    /// More would not fit on a display, and could fragment the datagram.
+    const MAX_LABEL_CHARS: usize = 32;
+    let name = format!("{label:.MAX_LABEL_CHARS$} {number}");
+    format!("\"{}\" ", name.trim().replace('\\', "\\\\").replace('"', "\\\""))
+}
+
 /// The contents of one attempt's INVITE, identical across retries and engine restarts.
 #[derive(Debug, Clone)]
 pub(crate) struct Invite {
@@ -76,6 +84,8 @@ pub(crate) struct Invite {
     pub uri: String,
     /// URI of From.
     pub from_uri: String,
+    /// The display name of From, with its quotes and a space. May be empty.
+    from_name: String,
     /// URI of To.
     pub to_uri: String,
     /// User part of Contact.
@@ -130,6 +140,7 @@ impl Invite {
             ),
             to_uri: format!("sip:{to}@{host}{user_phone_param}"),
             from_uri,
+            from_name: String::new(),
             contact_user: user,
             session_timer: peer.session_timer,
             reliable: peer.reliable,
@@ -154,6 +165,7 @@ impl Invite {
             local,
             uri: dialog.remote_target.clone(),
             from_uri: dialog.local_uri.clone(),
+            from_name: String::new(),
             to_uri: dialog.remote_uri.clone(),
             contact_user: escape_user(&user_of(&dialog.local_uri)),
             session_timer: peer.map(|peer| peer.session_timer).unwrap_or_default(),
@@ -179,6 +191,11 @@ impl Invite {
             ids,
             contact_user: escape_user(&user_of(&from_uri)),
             from_uri,
+            from_name: dial
+                .label
+                .as_ref()
+                .map(|label| display_name(label, &dial.from))
+                .unwrap_or_default(),
             to_uri: format!("sip:{}@{host}", escape_user(&dial.phone.user)),
             uri: contact,
             // A WebPhone's call outlives its socket, so a failed refresh must not end it.
@@ -216,7 +233,7 @@ impl Invite {
         let timer = (self.session_timer != SessionTimer::Off).then_some(TIMER);
         let reliable = (self.reliable != ReliableProvisionals::Off).then_some(RELIABLE);
         // Some phones put Replaces in a REFER only if the consulted party advertises it.
-        let replaces = self.is_phone.then_some("replaces");
+        let replaces = self.is_phone.then_some(REPLACES);
         let options: Vec<&str> = timer.into_iter().chain(reliable).chain(replaces).collect();
         (!options.is_empty()).then(|| options.join(", "))
     }
@@ -278,7 +295,10 @@ impl Invite {
             .header("Via", self.local.via(&self.ids.branch("INVITE", cseq)))
             .header("Max-Forwards", self.max_forwards)
             .routes(&self.routes)
-            .header("From", format_args!("<{}>;tag={}", self.from_uri, self.ids.tag))
+            .header(
+                "From",
+                format_args!("{}<{}>;tag={}", self.from_name, self.from_uri, self.ids.tag),
+            )
             .header("Call-ID", &self.ids.call_id)
             .header("CSeq", format_args!("{cseq} {}", method.as_str()))
     }

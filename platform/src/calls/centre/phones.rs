@@ -12,13 +12,14 @@ use yunling_domain::centre::operation::Refused;
 use yunling_domain::{AccountId, Micros, error_code};
 use yunling_store::StoreError;
 use yunling_switch_contract as engine;
-use yunling_switch_contract::{Binding, LegId, PhoneId};
+use yunling_switch_contract::{Binding, LegId, PhoneId, SrtpMode};
 
 use super::stream::{Connection, Subscription};
 use crate::calls::ContactCentres;
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::stream::Stream;
 use crate::calls::context::CallContext;
+use crate::calls::trunks::trunk::srtp_mode;
 
 /// An agent's current WebPhone leg.
 #[derive(Debug)]
@@ -151,6 +152,13 @@ impl ContactCentres {
         if let Some(Err(error)) = self.context().map(|context| context.engine.send(command)) {
             tracing::warn!(%error, leg = %leg.leg, "failed to move a WebPhone call");
         }
+    }
+
+    /// Returns the `srtp` setting of a phone's agent.
+    pub(crate) fn phone_srtp(&self, phone: &PhoneId) -> Option<SrtpMode> {
+        let config = self.app.config();
+        let account = config.account(&AccountId::new(Arc::clone(&phone.account)))?;
+        account.agent_secrets.get(&*phone.user)?.srtp.map(srtp_mode)
     }
 
     /// Applies the registrar's report. WebPhones are tracked by their pages instead.

@@ -95,6 +95,10 @@ impl ContactCentres {
                 let account = config.account(&AccountId::new(Arc::clone(&phone.account)))?;
                 (account, Some(phone.user.to_string()))
             }
+            // The ACD's owner has every agent's lamp.
+            RequestKind::Subscribe(phone) => {
+                (config.account(&AccountId::new(Arc::clone(&phone.account)))?, None)
+            }
             RequestKind::TrunkCall { trunks, users } => {
                 (inbound::find_number(&config, trunks, users.each_ref())?.1, None)
             }

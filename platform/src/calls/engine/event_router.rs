@@ -10,8 +10,9 @@ use yunling_app::App;
 use yunling_app::conversations::sip_trace::SipTraces;
 use yunling_domain::AccountId;
 use yunling_switch_contract::{
-    Binding, ConversationHandle, Event, EventKind, EventSink, Incoming, PhoneCredential, PhoneId,
-    RouteDecision, SipTrace, TrunkEvent, TrunkTrace, UnroutedRequest,
+    Binding, ConversationHandle, Event, EventKind, EventSink, Incoming, Lamp, NoLamp,
+    PhoneCredential, PhoneId, RouteDecision, SipTrace, SrtpMode, TrunkEvent, TrunkTrace,
+    UnroutedRequest,
 };
 
 use crate::calls::trunks::TrunkMonitor;
@@ -129,6 +130,14 @@ impl EventSink for EventRouter {
 
     fn phone_credentials(&self, phone: &PhoneId) -> Vec<PhoneCredential> {
         self.centres.get().map(|centres| centres.phone_credentials(phone)).unwrap_or_default()
+    }
+
+    fn phone_srtp(&self, phone: &PhoneId) -> SrtpMode {
+        self.centres.get().and_then(|centres| centres.phone_srtp(phone)).unwrap_or_default()
+    }
+
+    fn lamp(&self, agent: &PhoneId) -> Result<Lamp, NoLamp> {
+        self.centres.get().ok_or(NoLamp::Unavailable)?.lamp(agent)
     }
 
     fn bindings(&self, phone: &PhoneId, bindings: Vec<Binding>) {

@@ -15,6 +15,14 @@ use yunling_switch_contract::{
     SessionTimer, SrtpMode, TlsTrust, Transport, TrunkConfig,
 };
 
+pub(crate) fn srtp_mode(name: SrtpName) -> SrtpMode {
+    match name {
+        SrtpName::Off => SrtpMode::Off,
+        SrtpName::Optional => SrtpMode::Optional,
+        SrtpName::Required => SrtpMode::Required,
+    }
+}
+
 /// Returns the trunk's address and SIP options.
 pub(crate) fn peer(trunk: &Trunk) -> Peer {
     let transport = match trunk.transport {
@@ -39,11 +47,7 @@ pub(crate) fn peer(trunk: &Trunk) -> Peer {
         user_phone: trunk.user_phone,
         media_from: trunk.media_from.iter().map(|range| range.parts()).collect(),
         relatch: trunk.relatch,
-        srtp: match trunk.srtp {
-            SrtpName::Off => SrtpMode::Off,
-            SrtpName::Optional => SrtpMode::Optional,
-            SrtpName::Required => SrtpMode::Required,
-        },
+        srtp: srtp_mode(trunk.srtp),
         trust: trunk.tls.as_ref().map_or(TlsTrust::System, tls_trust),
         session_timer: trunk.session_timer.map_or_else(SessionTimer::default, session_timer),
         reliable: match trunk.reliable {

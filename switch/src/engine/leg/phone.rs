@@ -231,7 +231,7 @@ impl Leg {
             });
             Session::webrtc(session_id, local, codecs)
         } else {
-            Session::new(session_id, rtp, codecs)
+            Session::new(session_id, rtp, codecs).with_srtp(core.sink.phone_srtp(&dial.phone))
         };
         (self.phone, self.peer_target, self.connection_lost) =
             (Some(phone), Some(flow), core.stack.lost_token(flow));

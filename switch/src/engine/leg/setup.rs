@@ -64,14 +64,15 @@ impl Leg {
         (self.peer_target, self.inbound_flow) =
             (Some(peer_target), Some(reply_to).filter(|reply_to| reply_to.is_reliable()));
         let ids = core.ids.inbound(&accept.leg, &dialog);
+        let mut srtp = peer.map(|peer| peer.srtp).unwrap_or_default();
         if let Source::Phone(id) = pending.source {
+            srtp = core.sink.phone_srtp(&id);
             self.phone = Some(Phone::new(self, id, &ids, reply_to));
         }
         let credentials = peer.and_then(|peer| peer.credentials.clone());
         let servers = [reply_to.address.ip().to_canonical()].into();
         let authorizer = Authorizer::new(credentials, servers, ids.cnonce.clone());
-        let session = Session::new(ids.session_id(), rtp_address, accept.codecs)
-            .with_srtp(peer.map(|peer| peer.srtp).unwrap_or_default());
+        let session = Session::new(ids.session_id(), rtp_address, accept.codecs).with_srtp(srtp);
         self.latching = peer.map(latching).unwrap_or_default();
         let invite =
             Invite::inbound(ids, &dialog, peer, core.stack.local_endpoint_for_source(&reply_to));

@@ -261,6 +261,7 @@ impl Call {
             | Method::Notify
             | Method::Info
             | Method::Register
+            | Method::Subscribe
             | Method::Other => {}
         }
     }

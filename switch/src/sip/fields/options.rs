@@ -9,6 +9,9 @@ pub(crate) const TIMER: &str = "timer";
 /// Reliable provisional responses (RFC 3262).
 pub(crate) const RELIABLE: &str = "100rel";
 
+/// The Replaces header (RFC 3891).
+pub(crate) const REPLACES: &str = "replaces";
+
 /// Whether any of the header values lists this tag. Like all tokens, tags are case-insensitive.
 pub(crate) fn contains<'a>(mut values: impl Iterator<Item = &'a str>, tag: &str) -> bool {
     values.any(|value| params::list(value).any(|entry| entry.eq_ignore_ascii_case(tag)))

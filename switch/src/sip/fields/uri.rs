@@ -107,6 +107,20 @@ pub(crate) fn unescape(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::sip::stack::Message;
+
+    #[test]
+    fn feature_codes_survive_the_parser() {
+        for (sent, user) in
+            [("**1002", "**1002"), ("*53#", "*53#"), ("%2A1%23", "*1#"), ("#1", "#1")]
+        {
+            let invite = Message::parse(&format!(
+                "INVITE sip:{sent}@h;user=phone SIP/2.0\r\nVia: SIP/2.0/UDP h;branch=1\r\n\
+                 From: <sip:a@h>\r\nTo: <sip:{sent}@h>\r\nCall-ID: c\r\nCSeq: 1 INVITE\r\n\r\n"
+            ));
+            assert_eq!(user_of(&invite.request_uri()), user);
+        }
+    }
 
     type Parts<'a> = (&'a str, Option<u16>, Option<Transport>);
 

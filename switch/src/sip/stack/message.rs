@@ -26,6 +26,7 @@ pub(crate) enum Method {
     Refer,
     Notify,
     Register,
+    Subscribe,
     /// A method that the parser knows and we do not support.
     Other,
 }
@@ -99,7 +100,11 @@ impl Message {
     /// either, because a response is built from the same headers (RFC 3261 §8.1.1).
     pub(super) fn from_parser(message: SipMessage) -> Result<Self, MessageError> {
         let (start, headers, body, request) = match message {
-            SipMessage::Request(request) => {
+            SipMessage::Request(mut request) => {
+                // The library does not unescape the user, but escapes it when formatting the URI.
+                if let Some(auth) = &mut request.uri.auth {
+                    auth.user = fields::uri::unescape(&auth.user);
+                }
                 let method = Method::parse(&request.method.to_string());
                 let request_line = Some((request.method, request.uri));
                 (StartLine::Request(method), request.headers, request.body, request_line)

@@ -226,7 +226,7 @@ mod tests {
         assert_eq!(inspect(known), Inspection::Intact);
         assert_eq!(
             crate::sip::stack::Method::VARIANTS.join(" "),
-            "INVITE ACK CANCEL BYE OPTIONS INFO UPDATE PRACK REFER NOTIFY REGISTER OTHER"
+            "INVITE ACK CANCEL BYE OPTIONS INFO UPDATE PRACK REFER NOTIFY REGISTER SUBSCRIBE OTHER"
         );
     }
 }

@@ -12,6 +12,7 @@ mod early;
 mod failures;
 mod hang_ups;
 mod inbound;
+mod lamps;
 mod orphans;
 mod probes;
 mod registrar;

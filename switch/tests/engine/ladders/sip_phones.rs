@@ -3,7 +3,7 @@
 use std::net::UdpSocket;
 
 use yunling_switch_contract::{
-    Command, ConversationHandle, DialPhone, HangUpReason, LegId, Orphan, PhoneId, Source,
+    Command, ConversationHandle, DialPhone, HangUpReason, LegId, Orphan, PhoneId, Source, SrtpMode,
 };
 
 use super::inbound::carrier;
@@ -16,15 +16,20 @@ pub(crate) fn phone_id() -> PhoneId {
 }
 
 pub(crate) fn dial(rig: &Rig, page: Option<&str>) {
-    rig.send(Command::DialPhone(Box::new(DialPhone {
+    rig.send(Command::DialPhone(Box::new(call(rig, page))));
+}
+
+fn call(rig: &Rig, page: Option<&str>) -> DialPhone {
+    DialPhone {
         leg: rig.leg.clone(),
         owner: ConversationHandle(7),
         phone: phone_id(),
         page: page.map(str::to_owned),
         from: String::new(),
+        label: None,
         auto_answer: true,
         max_forwards: yunling_switch_contract::MAX_FORWARDS,
-    })));
+    }
 }
 
 /// Places a call from the phone and answers it. Returns the engine's tag.
@@ -260,4 +265,40 @@ async fn an_orphan_gets_its_bye_behind_a_nat() {
     rig.send(Command::EndOrphan { leg: LegId::new("CA2"), owner: ConversationHandle(7), orphan });
     phone.respond_ok("BYE");
     rig.until("Reaped Ended").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_label_stays_text_and_leaves_the_number_visible() {
+    let mut rig = Rig::start().await;
+    let mut phone = UserAgent::tcp(&rig);
+    phone.register("1001@Acme", "secret", "", 200);
+    for (label, from, expected) in [
+        ("售后", "138", r#""售后 138" <sip:138@"#),
+        ("a\"<b>\r\nX:\0\\", "", r#""a\"<b>  X: \\" <sip:anonymous@"#),
+        (&"长".repeat(99), "139", &format!("\"{} 139\" <sip:139@", "长".repeat(32))),
+    ] {
+        rig.leg = LegId::new(format!("CA-{from}"));
+        let dial = DialPhone { label: Some(label.into()), from: from.into(), ..call(&rig, None) };
+        rig.send(Command::DialPhone(Box::new(dial)));
+        let invite = phone.recv("INVITE");
+        assert!(header(&invite, "From").starts_with(expected), "{invite}");
+        // The ACK shows that we can read the header when it comes back.
+        phone.pick_up(&invite, SDP);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn required_srtp_allows_no_plain_call_in_either_direction() {
+    let rig = Rig::start().await;
+    *rig.events.phone_srtp.lock() = SrtpMode::Required;
+    let mut phone = UserAgent::udp(&rig, "127.0.0.1");
+    phone.identify("1001@Acme");
+    phone.authenticate("INVITE", "secret", "", SDP);
+    assert!(header(&phone.expect(488, "2 INVITE"), "Warning").contains("SRTP"));
+    phone.register("1001@Acme", "secret", "", 200);
+    dial(&rig, None);
+    let invite = phone.recv("INVITE");
+    assert!(invite.contains("RTP/SAVP") && invite.contains("a=crypto:"), "{invite}");
+    phone.pick_up(&invite, SDP);
+    phone.respond_ok("BYE");
 }

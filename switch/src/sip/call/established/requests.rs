@@ -204,6 +204,7 @@ impl Call {
             | Method::Refer
             | Method::Notify
             | Method::Register
+            | Method::Subscribe
             | Method::Other => self.on_other_request(request, reply_to, out),
         }
     }

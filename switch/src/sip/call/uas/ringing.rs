@@ -65,9 +65,13 @@ impl Ringing {
 impl Call {
     /// Turns a new call into the inbound call of `server`, which may already be cancelled.
     pub(crate) fn accept(&mut self, mut server: InviteServer, now: Instant, out: &mut Vec<Output>) {
-        if let Err(status) =
-            validate_invite(server.request(), self.invite.session_timer, self.session.srtp_mode())
-        {
+        if let Err(status) = validate_invite(
+            server.request(),
+            self.invite.session_timer,
+            self.session.srtp_mode(),
+            // Admission has checked what is replaced.
+            &[options::REPLACES],
+        ) {
             server.reject(&status, Termination::new(TerminationKind::Rejected), now, out);
         }
         self.inbound_invite = Some(server.to_finished());
@@ -143,7 +147,13 @@ impl Call {
             Method::Update | Method::Options | Method::Info if in_dialog => {
                 self.reply(request, self.ok_response(request).finish(), reply_to, out);
             }
-            Method::Refer | Method::Notify | Method::Register | Method::Other if in_dialog => {
+            Method::Refer
+            | Method::Notify
+            | Method::Register
+            | Method::Subscribe
+            | Method::Other
+                if in_dialog =>
+            {
                 self.on_other_request(request, reply_to, out);
             }
             _ => ringing.server.on_message(request, reply_to, now, out),

@@ -10,7 +10,7 @@ use crate::sip::call::{
     Hop, OutgoingMessage, Output, Purpose, RetransmitCache, SentReply, termination_from,
 };
 use crate::sip::compose::Composer;
-use crate::sip::fields;
+use crate::sip::dialog::state_from_request;
 use crate::sip::stack::{Message, Method, StartLine, Target};
 use crate::sip::timers::Timers;
 use crate::sip::transaction::{ClientTransaction, TimerAction};
@@ -64,26 +64,12 @@ impl InviteServer {
     /// Returns the dialog that a 2xx would confirm (§12.1.1).
     pub(crate) fn dialog(&self) -> DialogState {
         let invite = &self.request;
-        let from = invite.uri_of("From").unwrap_or_default();
         DialogState {
-            call_id: invite.call_id().to_owned(),
-            local_tag: self.tag.clone(),
-            remote_tag: invite.from_tag().unwrap_or_default().to_owned(),
-            local_uri: invite.uri_of("To").unwrap_or_default().to_owned(),
-            remote_uri: from.to_owned(),
-            remote_target: invite
-                .contact()
-                .map_or_else(|| format!("sip:{}", self.reply_to.address), str::to_owned),
-            routes: invite
-                .headers("Record-Route")
-                .flat_map(fields::list)
-                .map(str::to_owned)
-                .collect(),
-            local_cseq: 0,
             origin: Some(DialogOrigin {
                 udp: (!self.reply_to.is_reliable()).then_some(self.reply_to.address),
                 invite: Some((invite.cseq(), invite.headers("Via").map(str::to_owned).collect())),
             }),
+            ..state_from_request(invite, self.tag.clone(), self.reply_to)
         }
     }
 

@@ -51,11 +51,13 @@ pub(crate) fn validate_invite(
     invite: &Message,
     timer: SessionTimer,
     srtp: SrtpMode,
+    extra_options: &[&str],
 ) -> Result<(), Status> {
     if invite.header("Max-Forwards").is_some_and(|hops| hops.parse() == Ok(0u32)) {
         return Err(Status::new(483));
     }
-    if let Some(unsupported) = options::unsupported(invite.headers("Require"), &SUPPORTED_OPTIONS) {
+    let supported = [&SUPPORTED_OPTIONS, extra_options].concat();
+    if let Some(unsupported) = options::unsupported(invite.headers("Require"), &supported) {
         return Err(Status::new(420).with_header("Unsupported", unsupported));
     }
     match invite.sdp() {

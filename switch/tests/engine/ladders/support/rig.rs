@@ -10,8 +10,9 @@ use tokio::sync::Notify;
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
 use yunling_switch_contract::{
     Accept, Binding, Codec, Command, ConversationHandle, Credentials, Dial, DialogState, Engine,
-    Event, EventKind, EventSink, HangUpReason, Incoming, LegId, Peer, PhoneCredential, PhoneId,
-    Play, PlayId, PlayItem, PlayMode, Prompt, SipTrace, Source, Transport, TrunkEvent,
+    Event, EventKind, EventSink, HangUpReason, Incoming, Lamp, LegId, NoLamp, Peer,
+    PhoneCredential, PhoneId, Play, PlayId, PlayItem, PlayMode, Prompt, SipTrace, Source, SrtpMode,
+    Transport, TrunkEvent,
 };
 
 /// How long a test waits for an expected event.
@@ -27,6 +28,9 @@ pub(crate) struct Events {
     pub bindings: Mutex<Vec<Binding>>,
     pub incoming: Mutex<Vec<Incoming>>,
     pub trace: Mutex<Vec<SipTrace>>,
+    /// The lamp of every agent.
+    pub lamp: Mutex<Option<Lamp>>,
+    pub phone_srtp: Mutex<SrtpMode>,
     panic_at: Mutex<Option<&'static str>>,
 }
 
@@ -43,6 +47,14 @@ impl EventSink for Events {
         } else {
             Vec::new()
         }
+    }
+
+    fn phone_srtp(&self, _phone: &PhoneId) -> SrtpMode {
+        *self.phone_srtp.lock()
+    }
+
+    fn lamp(&self, _agent: &PhoneId) -> Result<Lamp, NoLamp> {
+        self.lamp.lock().clone().ok_or(NoLamp::Unknown)
     }
 
     fn bindings(&self, _phone: &PhoneId, bindings: Vec<Binding>) {

@@ -155,7 +155,7 @@ document! {
     pub enum SrtpName {
         /// Plain RTP.
         Off,
-        /// Offered, and used if the carrier sends a key.
+        /// Offered, and used if the peer sends a key.
         Optional,
         /// Calls without a key fail.
         Required,
