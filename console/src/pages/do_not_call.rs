@@ -3,13 +3,13 @@
 use leptos::prelude::*;
 
 use super::account::audit::actor;
-use super::import::{self, Import, NumbersField};
+use super::import::NumbersUpload;
 use super::reports::XlsxButton;
 use crate::api::operations::{
     add_do_not_call, download_do_not_call_xlsx, list_do_not_call, preview_do_not_call,
     remove_do_not_call, upload_do_not_call,
 };
-use crate::api::types::{DoNotCall, DoNotCallPage as Entries, NewDoNotCall, UploadedDoNotCall};
+use crate::api::types::{DoNotCall, DoNotCallPage as Entries, NewDoNotCall};
 use crate::components::{
     ActionButton, Column, Dialog, EmptyState, Filters, Form, FormValues, Listing, Load, Mutation,
     PageHeader, column, column_with, cursor, icon, load, nothing, text, toast,
@@ -32,7 +32,10 @@ pub fn DoNotCallPage() -> impl IntoView {
             <button type="button" on:click=move |_| is_upload_open.set(true)>{icon("upload")}{t("导入号码", "Import numbers")}</button>
             <button type="button" class="main" on:click=move |_| is_add_open.set(true)>{icon("plus")}{t("添加号码", "Add a number")}</button>
             <Dialog open=is_add_open title=t("添加号码", "Add a number")><AddForm open=is_add_open list/></Dialog>
-            <Dialog open=is_upload_open title=t("导入号码", "Import numbers")><UploadForm list/></Dialog>
+            <Dialog open=is_upload_open title=t("导入号码", "Import numbers")>
+                <NumbersUpload columns=vec![t("备注", "note").to_owned()] texts_title=t("备注", "Note")
+                    preview=preview_do_not_call upload=upload_do_not_call on_uploaded=move || list.reload()/>
+            </Dialog>
         }
     });
     let empty = || {
@@ -98,41 +101,4 @@ fn AddForm(open: RwSignal<bool>, list: Load<Entries>) -> impl IntoView {
             {text("note", t("备注", "Note")).view(Some(mutation))}
         </Form>
     }
-}
-
-#[component]
-fn UploadForm(list: Load<Entries>) -> impl IntoView {
-    let (mutation, import) = (Mutation::new(), Import::for_numbers());
-    let summary = RwSignal::new(None::<UploadedDoNotCall>);
-    let upload = move |_| {
-        let Some(request) = import.attach(upload_do_not_call()) else { return };
-        mutation.run(request.send(), move |uploaded| {
-            toast(t("已上传", "Uploaded"));
-            summary.set(Some(uploaded));
-            list.reload();
-        });
-    };
-    move || {
-        match summary.get() {
-        Some(summary) => upload_summary(&summary),
-        None => view! {
-            <Form mutation submit=t("上传", "Upload") on_submit=upload>
-                <NumbersField import mutation label=t("号码表", "Number list") columns=vec![t("备注", "note").to_owned()]
-                    texts_title=t("备注", "Note") preview=preview_do_not_call/>
-                {move || mutation.is_busy().then(|| import.progress(|| None))}
-            </Form>
-        }
-        .into_any(),
-    }
-    }
-}
-
-fn upload_summary(summary: &UploadedDoNotCall) -> AnyView {
-    let reasons = import::rejected_table(&summary.reasons);
-    view! {
-        <p class="num">{summary.added}{t(" 个新号码，", " new, ")}{summary.known}{t(" 个已存在，", " already listed, ")}{summary.duplicates}{t(" 个重复，", " duplicates, ")}{summary.rejected}{t(" 行需要检查。", " rows to check.")}</p>
-        {import::warning_list(summary.warnings.clone())}
-        {reasons}
-    }
-    .into_any()
 }

@@ -8,11 +8,11 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::HtmlInputElement;
 use yunling_console_pure::lists;
 
-use crate::api::types::{ListPreview, PreviewColumn, PreviewRow, RejectedLine};
+use crate::api::types::{ListPreview, PreviewColumn, PreviewRow, RejectedLine, UploadedDoNotCall};
 use crate::api::{Raw, Request};
 use crate::components::{
-    Callout, Download, Load, Mutation, Tone, badge, column, column_with, description_list, file,
-    icon, load, nothing, save_file, table,
+    Callout, Download, Form, Load, Mutation, Tone, badge, column, column_with, description_list,
+    file, icon, load, nothing, save_file, table, toast,
 };
 use crate::lang::t;
 
@@ -329,6 +329,7 @@ fn role_badge(column_info: &PreviewColumn, is_stored: bool) -> AnyView {
         "userdata" => (Tone::Good, t("用户数据", "user data")),
         "area" => (Tone::Good, t("区号", "area code")),
         "note" => (Tone::Good, t("备注", "note")),
+        "expiry" => (Tone::Good, t("到期时间", "expiry")),
         _ if is_stored => (Tone::Good, t("随结果显示", "shown with results")),
         _ => (Tone::Neutral, t("忽略", "ignored")),
     };
@@ -368,4 +369,49 @@ pub fn rejected_table(lines: &[RejectedLine]) -> AnyView {
         column(t("原因", "Reason"), "wide", |line| line.reason.clone().into_any()),
     ];
     if lines.is_empty() { nothing() } else { table(lines, &columns, None) }
+}
+
+/// Uploads numbers to the do-not-call list or a caller list, and shows the result.
+#[component]
+pub fn NumbersUpload(
+    /// The template's columns besides the number.
+    columns: Vec<String>,
+    texts_title: &'static str,
+    #[prop(into)] preview: Callback<(), Request<ListPreview>>,
+    #[prop(into)] upload: Callback<(), Request<UploadedDoNotCall>>,
+    #[prop(into)] on_uploaded: Callback<()>,
+) -> impl IntoView {
+    let (mutation, import) = (Mutation::new(), Import::for_numbers());
+    let summary = RwSignal::new(None::<UploadedDoNotCall>);
+    let upload = move |_| {
+        let Some(request) = import.attach(upload.run(())) else { return };
+        mutation.run(request.send(), move |uploaded| {
+            toast(t("已上传", "Uploaded"));
+            summary.set(Some(uploaded));
+            on_uploaded.run(());
+        });
+    };
+    move || {
+        let columns = columns.clone();
+        match summary.get() {
+        Some(summary) => upload_summary(&summary),
+        None => view! {
+            <Form mutation submit=t("上传", "Upload") on_submit=upload>
+                <NumbersField import mutation label=t("号码表", "Number list") columns texts_title preview/>
+                {move || mutation.is_busy().then(|| import.progress(|| None))}
+            </Form>
+        }
+        .into_any(),
+    }
+    }
+}
+
+fn upload_summary(summary: &UploadedDoNotCall) -> AnyView {
+    let reasons = rejected_table(&summary.reasons);
+    view! {
+        <p class="num">{summary.added}{t(" 个新号码，", " new, ")}{summary.known}{t(" 个已存在，", " already listed, ")}{summary.duplicates}{t(" 个重复，", " duplicates, ")}{summary.rejected}{t(" 行需要检查。", " rows to check.")}</p>
+        {warning_list(summary.warnings.clone())}
+        {reasons}
+    }
+    .into_any()
 }

@@ -1,8 +1,10 @@
-//! Do-not-call lists, per-callee caps and number masking.
+//! Do-not-call lists, caller lists, per-callee caps and number masking.
 
 pub mod callee_caps;
 pub mod caller_id_pools;
+pub mod caller_lists;
 pub mod do_not_call;
+pub mod list_upload;
 pub(crate) mod number_privacy;
 pub mod policy;
 

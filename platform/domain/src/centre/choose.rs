@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::caller_list::{self, CallerList};
 use crate::Number;
 use crate::numbers::{NumberError, fold_to_ascii, is_invisible};
 
@@ -24,6 +25,13 @@ pub(super) fn find<'a, T>(by: &str, cases: &'a BTreeMap<String, T>, value: &str)
 
 /// Describes the cases that no call can match, or that send one number to two steps.
 pub fn problems<T: PartialEq>(by: &str, cases: &BTreeMap<String, T>) -> Vec<String> {
+    if by == caller_list::VARIABLE {
+        let unknown =
+            cases.keys().filter(|case| !case.is_empty() && CallerList::parse(case).is_none());
+        return unknown
+            .map(|case| format!("the case {case:?} is no list: expected vip or blocked"))
+            .collect();
+    }
     let mut seen = BTreeMap::new();
     let problems = cases.iter().filter(|_| holds_number(by)).filter_map(|(case, step)| {
         match Pattern::parse(case) {

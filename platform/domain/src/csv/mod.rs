@@ -5,6 +5,7 @@ mod cells;
 mod damage;
 mod delimiter;
 pub mod do_not_call;
+pub mod expiry;
 pub mod mobile_areas;
 mod notes;
 mod records;
@@ -62,8 +63,10 @@ pub enum ColumnRole {
     Userdata,
     /// The callee's area code.
     Area,
-    /// The note of a do-not-call entry.
+    /// The note of a do-not-call entry or a listed caller.
     Note,
+    /// When a listed caller's entry ends.
+    Expiry,
     /// Not used.
     Ignored,
 }
@@ -77,6 +80,7 @@ impl ColumnRole {
             Self::Userdata => "userdata",
             Self::Area => "area",
             Self::Note => "note",
+            Self::Expiry => "expiry",
             Self::Ignored => "ignored",
         }
     }

@@ -1,4 +1,5 @@
 //! Do-not-call lists and caller-ID history.
 
 pub mod caller_ids;
+pub mod caller_lists;
 pub mod do_not_call;

@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 use yunling_domain::error_code::{BAD_PARAMETER, UNKNOWN_REFERENCE};
 
 use super::simulator::{self, Call, Simulation};
-use crate::auth::ReadSettings;
+use crate::auth::{ReadSettings, Scope};
+use crate::compliance::caller_lists;
 use crate::config::documents::{Document, FlowDoc, StepDoc, fields};
 use crate::config::snapshot::{compile, current_rows};
 use crate::config::yaml;
@@ -54,7 +55,7 @@ pub async fn simulate(
     principal: &Granted<ReadSettings>,
     flow: Option<String>,
     draft: Option<Value>,
-    call: Call<'_>,
+    mut call: Call<'_>,
 ) -> Result<Simulation, AppError> {
     let mut routing = app.config().routing_of(principal.account());
     let name = match (flow, draft) {
@@ -80,6 +81,10 @@ pub async fn simulate(
             ));
         }
     };
+    if call.caller_list.is_none() && principal.scopes().includes(Scope::ReadNumbers) {
+        call.caller_list =
+            caller_lists::list_of(app, principal.account(), call.caller, call.called).await;
+    }
     Ok(simulator::simulate(routing, &name, call)?)
 }
 

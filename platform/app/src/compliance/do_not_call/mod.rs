@@ -10,12 +10,11 @@ use yunling_store::compliance::do_not_call;
 use yunling_store::compliance::do_not_call::DoNotCallEntry;
 use yunling_store::{MAX_PAGE_SIZE, Page, PageRequest, StoreError, WritePriority};
 
+use super::list_upload::clean_note;
 use crate::auth::{Granted, ReadCalls, SendNotices};
 use crate::requests::fields::parse_dialable_number;
 use crate::requests::xlsx::{Cell, Spreadsheet, XlsxDocument};
 use crate::{App, AppError};
-
-const MAX_NOTE_CHARS: usize = 200;
 
 /// Parses a number into its stored form.
 ///
@@ -23,11 +22,6 @@ const MAX_NOTE_CHARS: usize = 200;
 /// `BAD_NUMBER`.
 fn parse_number(field: &str, text: &str) -> Result<String, AppError> {
     Ok(parse_dialable_number(field, text)?.stored())
-}
-
-/// Trims and truncates a note, and removes NUL characters.
-fn clean_note(text: &str) -> String {
-    text.trim().chars().filter(|c| *c != '\0').take(MAX_NOTE_CHARS).collect()
 }
 
 /// Returns one page of the list, newest first, optionally filtered to one `number`.

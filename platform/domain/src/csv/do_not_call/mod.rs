@@ -1,5 +1,5 @@
 //! Finds the numbers in a do-not-call file. A missed number would be called, so everything that
-//! looks like one is either returned or reported.
+//! looks like one is either returned or reported. Caller lists are read in the same way.
 
 use std::collections::HashSet;
 
@@ -25,6 +25,21 @@ const ATTRIBUTE_WORDS: [&str; 30] = [
 /// How many of a row's problems are described. The others are counted.
 const MAX_PROBLEMS: usize = 5;
 
+/// In a caller list these headers mark the only number columns, because a table of calls also has
+/// the number that was called.
+#[rustfmt::skip]
+const CALLER_HEADERS: [&str; 10] = [
+    "来电号码", "呼入号码", "主叫", "主叫号码", "黑名单号码", "vip号码", "caller", "callerid",
+    "callernumber", "callingnumber",
+];
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ListKind {
+    DoNotCall,
+    /// Blocked or VIP callers, whose entries may expire.
+    Callers,
+}
+
 /// A non-empty row. It has numbers, a problem, or both.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Row {
@@ -34,6 +49,8 @@ pub struct Row {
     pub numbers: Vec<Number>,
     /// The note stored with each number.
     pub note: String,
+    /// The cell in a caller list's expiry column.
+    pub expiry: String,
     /// The reason that all or part of the row is not added.
     pub problem: Option<String>,
     /// The named columns, if this is a header row.
@@ -41,9 +58,9 @@ pub struct Row {
 }
 
 /// A list has numbers below a header, or in most of its rows.
-pub fn resemblance(sheet: &Sheet) -> Resemblance {
+pub fn resemblance(sheet: &Sheet, kind: ListKind) -> Resemblance {
     let (mut total, mut with_numbers, mut has_header) = (0, 0, false);
-    for row in rows(&sheet.text) {
+    for row in rows_of(&sheet.text, kind) {
         total += 1;
         with_numbers += usize::from(!row.numbers.is_empty());
         has_header |= !row.columns.is_empty();
@@ -56,10 +73,14 @@ pub fn resemblance(sheet: &Sheet) -> Resemblance {
     }
 }
 
-/// Parses the rows of a text.
+/// Parses the rows of a do-not-call file.
 pub fn rows(text: &str) -> impl Iterator<Item = Row> {
+    rows_of(text, ListKind::DoNotCall)
+}
+
+pub fn rows_of(text: &str, kind: ListKind) -> impl Iterator<Item = Row> {
     let (mut header, mut has_numbers) = (None, false);
-    let header_line = find_plain_header(text).unwrap_or(0);
+    let header_line = find_plain_header(text, kind).unwrap_or(0);
     Records::new(text).lenient().filter_map(move |record| {
         let record = match record {
             Ok(record) => record,
@@ -82,7 +103,7 @@ pub fn rows(text: &str) -> impl Iterator<Item = Row> {
         }
         has_numbers |= !row.numbers.is_empty();
         if (!has_numbers || (header.is_none() && record.line == header_line))
-            && let Some(found) = Header::detect(&cells)
+            && let Some(found) = Header::detect(&cells, kind)
         {
             row.columns = found.columns(&cells);
             header = Some(found);
@@ -97,11 +118,11 @@ fn trimmed_cells(record: &Record) -> Vec<&str> {
 }
 
 /// Returns the line of a header that is beyond doubt, because a phone number is directly below it.
-fn find_plain_header(text: &str) -> Option<u32> {
+fn find_plain_header(text: &str, kind: ListKind) -> Option<u32> {
     let top: Vec<Record> = Records::new(text).take(MAX_TITLE_ROWS + 2).flatten().collect();
     top.iter().zip(top.iter().skip(1)).find_map(|(record, below)| {
         let cells = trimmed_cells(record);
-        let column = Header::detect(&cells).and(number_column(&cells))?;
+        let column = Header::detect(&cells, kind)?.caller.or(number_column(&cells))?;
         let says_no_phone = cells.iter().any(|cell| contains_any(cell, &["无", "没"]));
         (!says_no_phone && CellScan::new(below.fields.get(column)?).is_bare())
             .then_some(record.line)
@@ -124,21 +145,32 @@ enum Holds {
 }
 
 struct Header {
+    /// Empty if no name marks a number column, so that the cells decide.
     holds: Vec<Holds>,
     note: Option<usize>,
+    caller: Option<usize>,
+    expiry: Option<usize>,
 }
 
 impl Header {
-    fn detect(cells: &[&str]) -> Option<Self> {
+    fn detect(cells: &[&str], kind: ListKind) -> Option<Self> {
         if cells.iter().any(|cell| cell.chars().filter(|c| c.is_numeric()).count() > 4) {
             return None;
         }
         // A lone cell that mentions phones is more likely a title.
         let is_title = cells.iter().filter(|name| !name.is_empty()).count() == 1;
+        let is_callers = kind == ListKind::Callers;
+        let names_caller =
+            |cell: &&str| CALLER_HEADERS.contains(&&*strip_decoration(&normalise_header(cell)));
+        let caller = cells.iter().position(names_caller).filter(|_| is_callers);
+        let expiry =
+            cells.iter().position(|name| is_callers && !is_title && super::expiry::is_header(name));
         let classify = |cell: &&str| {
             let name = normalise_header(cell);
             let is_attribute = contains_any(&strip_decoration(&name), &ATTRIBUTE_WORDS);
-            if number_column(&[cell]).is_some() || (!is_title && is_phone_header(cell)) {
+            if caller.is_some() {
+                if names_caller(cell) { Holds::Numbers } else { Holds::Other }
+            } else if number_column(&[cell]).is_some() || (!is_title && is_phone_header(cell)) {
                 Holds::Numbers
             } else if !is_title && !is_attribute && contains_any(&name, &HEADER_KEYWORDS) {
                 Holds::PerhapsNumbers
@@ -146,14 +178,19 @@ impl Header {
                 Holds::Other
             }
         };
-        let holds: Vec<Holds> = cells.iter().map(classify).collect();
+        let mut holds: Vec<Holds> = cells.iter().map(classify).collect();
+        if holds.iter().all(|holds| *holds == Holds::Other) {
+            holds.clear();
+        }
         let note = cells.iter().position(|name| is_note_header(name));
-        holds.iter().any(|holds| *holds != Holds::Other).then_some(Self { holds, note })
+        (!holds.is_empty() || expiry.is_some()).then_some(Self { holds, note, caller, expiry })
     }
 
     fn columns(&self, cells: &[&str]) -> Vec<Column> {
         let column = |(index, name): (usize, &&str)| {
-            let role = if self.holds[index] != Holds::Other {
+            let role = if self.expiry == Some(index) {
+                ColumnRole::Expiry
+            } else if self.holds.get(index).is_some_and(|holds| *holds != Holds::Other) {
                 ColumnRole::Number
             } else if self.note == Some(index) {
                 ColumnRole::Note
@@ -172,8 +209,12 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
     // Without a header, a service number beside a phone number is more likely a customer ID.
     let has_phone = scans.iter().any(|scan| !scan.numbers.is_empty() || !scan.invalid.is_empty());
     let note_column = header.and_then(|header| header.note);
+    let expiry_column = header.and_then(|header| header.expiry);
     let mut reader = RowReader::default();
     for (column, (cell, scan)) in cells.iter().zip(scans).enumerate() {
+        if expiry_column == Some(column) {
+            continue;
+        }
         let holds = header.and_then(|header| header.holds.get(column).copied());
         let is_number_column = match holds {
             Some(holds) => holds != Holds::Other,
@@ -193,7 +234,11 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
             _ => reader.read_other(cell, scan, holds.is_some()),
         }
     }
-    reader.finish(note_column.and_then(|column| cells.get(column).copied()))
+    let cell = |column: Option<usize>| cells.get(column?).copied();
+    Row {
+        expiry: cell(expiry_column).unwrap_or_default().to_owned(),
+        ..reader.finish(cell(note_column))
+    }
 }
 
 /// Whether a cell beside a phone number is a service number only by chance, as the count 120 is.

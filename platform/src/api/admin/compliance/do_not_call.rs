@@ -6,8 +6,8 @@ use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::App;
 use yunling_app::auth::{ReadCalls, SendNotices};
-use yunling_app::compliance::do_not_call::upload::UploadReport;
 use yunling_app::compliance::do_not_call::{self, upload};
+use yunling_app::compliance::list_upload::UploadReport;
 use yunling_domain::Number;
 use yunling_store::compliance::do_not_call::DoNotCallEntry;
 
@@ -71,16 +71,16 @@ struct AddedDoNotCall {
     added: bool,
 }
 
-/// The result of a do-not-call upload.
+/// The result of an upload to the do-not-call list or a caller list.
 #[derive(Debug, Object)]
-struct UploadedDoNotCall {
+pub(super) struct UploadedDoNotCall {
     /// The count of numbers added.
     added: u64,
     /// The count of numbers that were already listed.
     known: u64,
     /// Numbers that the file repeats.
     duplicates: u64,
-    /// Rows that were rejected in whole or in part, including a header row.
+    /// Rows that were rejected in whole or in part, including a do-not-call file's header row.
     rejected: u64,
     /// The first 10,000 rejected rows.
     reasons: Vec<RejectedLine>,
@@ -102,7 +102,7 @@ impl From<UploadReport> for UploadedDoNotCall {
 }
 
 #[derive(ApiResponse)]
-enum RemoveResponse {
+pub(super) enum RemoveResponse {
     /// The number was removed.
     #[oai(status = 204)]
     Removed,
