@@ -30,7 +30,7 @@ type WebSocket = WebSocketStream<TcpStream>;
 
 /// Arguments of `agents`. Standard input: `login NUMBER TOKEN` adds an agent; `call` connects the
 /// agents in pairs; `report` prints `[clock, audio heard]` in milliseconds for each; `events N`
-/// times N status changes.
+/// times N status changes; `queue-status` counts the agents whose queue status is out of date.
 #[derive(clap::Args)]
 pub(crate) struct Agents {
     /// The node's HTTP address
@@ -73,6 +73,10 @@ impl Agents {
                     json!({ "at": "report", "legs": legs.collect::<Vec<_>>() })
                 }
                 ["events", count] => time_events(&agents, count.parse()?).await?,
+                ["queue-status"] => {
+                    let stale = agents.iter().filter(|agent| !agent.cti.shows_queue_status());
+                    json!({ "at": "queue_status", "stale": stale.count() })
+                }
                 _ => bail!("unknown command {command:?}"),
             };
             control::emit(&reply);

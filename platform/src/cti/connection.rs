@@ -10,17 +10,21 @@ use poem::web::Data;
 use poem::web::websocket::{Message, WebSocket, WebSocketStream};
 use poem::{IntoResponse, Request, Response, handler};
 use serde_json::{Map, Value, json};
+use tokio::task::JoinSet;
 use yunling_app::AppError;
 use yunling_app::accounts::sign_in::ClientInfo;
 use yunling_app::centre::agents;
+use yunling_app::centre::agents::history::VisibleNumbers;
 use yunling_app::centre::agents::session;
 use yunling_app::centre::agents::session::AgentSession;
 use yunling_app::ports::AgentRef;
 use yunling_app::requests::json_body;
 use yunling_domain::centre::acd::{Activity, AgentView};
 use yunling_domain::centre::operation::{Action, Params};
+use yunling_domain::records::note::mask_numbers;
 use yunling_domain::{Lang, error_code};
 
+use super::reads::{self, Reader};
 use super::{Endpoint, Handshake, Server, send, socket_config};
 use crate::calls::ContactCentres;
 use crate::calls::centre::stream::{Subscription, flag};
@@ -35,6 +39,7 @@ const REVOCATION_CHECK_TIMEOUT: Duration = Duration::from_secs(1);
 const IDLE_TIMEOUT: Duration = Duration::from_secs(18);
 const MAX_REQUEST_BYTES: usize = 8 * 1024;
 const MAX_REQUESTS_PER_S: u32 = 20;
+const MAX_PENDING_READS: usize = 8;
 const MAX_ID_BYTES: usize = 64;
 
 #[handler]
@@ -114,6 +119,17 @@ fn parse(bytes: &[u8]) -> ParsedRequest {
     (id, request)
 }
 
+fn check_rate(requests_this_second: u32) -> Result<(), AppError> {
+    if requests_this_second > MAX_REQUESTS_PER_S {
+        return Err(AppError::field(
+            error_code::OVERLOADED,
+            "op",
+            format!("expected at most {MAX_REQUESTS_PER_S} requests a second"),
+        ));
+    }
+    Ok(())
+}
+
 fn reply(id: &Value, result: Result<Value, AppError>, lang: Lang) -> Message {
     let (code, message, data) = match result {
         Ok(data) => ("00000".to_owned(), "success".to_owned(), data),
@@ -129,7 +145,11 @@ fn reply(id: &Value, result: Result<Value, AppError>, lang: Lang) -> Message {
                 .field
                 .as_ref()
                 .map_or(summary.to_owned(), |field| format!("{summary} ({field}: {detail})"));
-            (error.code.number.to_string(), message, json!({ "errorDetail": error.detail }))
+            let mut data = json!({ "errorDetail": error.detail });
+            if let Some(cause) = error.cause {
+                data["errorCause"] = json!(cause);
+            }
+            (error.code.number.to_string(), message, data)
         }
     };
     Message::Text(json!({ "type": "reply", "id": id, "statusCode": code, "statusMsg": message, "data": data }).to_string())
@@ -224,7 +244,11 @@ impl Connection {
             params.text("appSid", MAX_ID_BYTES)?.unwrap_or_default().trim(),
         )?;
         let session = session::authenticate(&centres.app, params, client).await?;
+        let records = params.flag("records")?.then(|| VisibleNumbers::for_page(tokenises_numbers));
         let (subscription, view) = centres.connect(&session.agent, &page, resume)?;
+        centres.with_agent_stream(&session.agent, |stream| {
+            stream.set_records(subscription.id, records)
+        });
         let connection = Self { centres, session, subscription, page, tokenises_numbers, lang };
         let data = connection.auth_reply_data(&view, &handshake.base_url);
         Ok((connection, data))
@@ -270,13 +294,22 @@ impl Connection {
                 json!({ "kind": kind, "name": name, "title": title.as_deref().unwrap_or(name) })
             });
             data["destinations"] = json!(destinations.collect::<Value>().to_string());
+            let reasons = account.routing.offered_pause_reasons().into_iter();
+            let reasons =
+                reasons.map(|reason| json!({ "name": reason.name, "title": reason.title }));
+            data["pauseReasons"] = json!(reasons.collect::<Value>().to_string());
         }
         if let Some(until) = wrap_up_until {
             let left_ms = until.ms_since(now).max(0).unsigned_abs();
             data["wrapUpSeconds"] = json!(left_ms.div_ceil(1_000).to_string());
+            data["extendableSeconds"] = json!(view.wrap_up_extendable_s.to_string());
         }
         if let Some(event) = &snapshot.last_call {
             data["lastCall"] = json!(event.data(self.tokenises_numbers).to_string());
+        }
+        if let Some(note) = &snapshot.last_note {
+            data["lastNote"] =
+                json!(if self.tokenises_numbers { mask_numbers(note) } else { note.clone() });
         }
         if let Some(disposition) = &snapshot.last_disposition {
             data["lastDisposition"] = json!(disposition);
@@ -292,7 +325,7 @@ impl Connection {
         data
     }
 
-    /// Serves the connection. Events wait while a request runs, so that its reply is sent first.
+    /// Serves the connection. Events wait while an operation runs, so that its reply is sent first.
     async fn run(&mut self, socket: &mut WebSocketStream) -> Option<()> {
         let mut heartbeat = tokio::time::interval_at(
             tokio::time::Instant::now() + HEARTBEAT_INTERVAL,
@@ -300,6 +333,7 @@ impl Connection {
         );
         let (mut last_received_at, mut window_start, mut requests) =
             (Instant::now(), Instant::now(), 0);
+        let mut pending_reads = JoinSet::new();
         loop {
             let message = tokio::select! {
                 biased;
@@ -310,6 +344,7 @@ impl Connection {
                     Message::Text(frame.to_string())
                 }
                 _ = heartbeat.tick() => Box::pin(self.heartbeat()).await?,
+                Some(reply) = pending_reads.join_next() => reply.ok()?,
                 received = receive(socket) => {
                     let (id, request) = received?;
                     last_received_at = Instant::now();
@@ -320,7 +355,18 @@ impl Connection {
                     if Box::pin(self.is_revoked()).await {
                         return None;
                     }
-                    reply(&id, Box::pin(self.perform(request, requests)).await, self.lang)
+                    let result = match check_rate(requests).and(request) {
+                        Ok((op, params)) if !reads::NAMES.contains(&op.as_str()) => {
+                            Box::pin(self.perform(&op, params)).await
+                        }
+                        Ok((op, params)) if pending_reads.len() < MAX_PENDING_READS => {
+                            pending_reads.spawn(self.read(id, op, params));
+                            continue;
+                        }
+                        Ok(_) => Err(AppError::new(error_code::OVERLOADED)),
+                        Err(error) => Err(error),
+                    };
+                    reply(&id, result, self.lang)
                 }
                 () = tokio::time::sleep_until((last_received_at + IDLE_TIMEOUT).into()) => return None,
             };
@@ -343,20 +389,24 @@ impl Connection {
         tokio::time::timeout(REVOCATION_CHECK_TIMEOUT, checking).await.unwrap_or(false)
     }
 
-    async fn perform(
+    fn read(
         &self,
-        request: Result<(String, Map<String, Value>), AppError>,
-        requests_this_second: u32,
-    ) -> Result<Value, AppError> {
-        if requests_this_second > MAX_REQUESTS_PER_S {
-            return Err(AppError::field(
-                error_code::OVERLOADED,
-                "op",
-                format!("expected at most {MAX_REQUESTS_PER_S} requests a second"),
-            ));
-        }
-        let ((op, params), agent) = (request?, &self.session.agent);
-        match op.as_str() {
+        id: Value,
+        op: String,
+        params: Map<String, Value>,
+    ) -> impl Future<Output = Message> + use<> {
+        let reader = Reader {
+            centres: Arc::clone(&self.centres),
+            agent: self.session.agent.clone(),
+            tokenises_numbers: self.tokenises_numbers,
+        };
+        let lang = self.lang;
+        async move { reply(&id, Box::pin(reader.read(&op, Params(&params))).await, lang) }
+    }
+
+    async fn perform(&self, op: &str, params: Map<String, Value>) -> Result<Value, AppError> {
+        let agent = &self.session.agent;
+        match op {
             "ping" => Ok(self.with_credentials(json!({}))),
             "attach" => {
                 let flag = |name| Params(&params).flag(name);
@@ -374,7 +424,7 @@ impl Connection {
             }
             _ => {
                 let (action, actor) =
-                    (Action::parse(&op, Params(&params))?, format!("agent {}", agent.number));
+                    (Action::parse(op, Params(&params))?, format!("agent {}", agent.number));
                 let conversation = agents::perform_operation(
                     &self.centres.app,
                     agent,

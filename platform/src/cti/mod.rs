@@ -3,6 +3,8 @@
 
 mod connection;
 mod files;
+mod history;
+mod reads;
 mod sip_socket;
 
 use std::sync::Arc;

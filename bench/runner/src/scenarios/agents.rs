@@ -76,6 +76,11 @@ fn measure_signed_in(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> R
         let p99 = latency["p99_ms"].as_f64().context("p99_ms is missing")?;
         let label = format!("request to event, {count} agents: p99 ms");
         rows.push(Row::new('b', label, p99, latency).target(Target::AtMost(50.0)));
+        agents.process.send_line("queue-status")?;
+        let stale = agents.process.wait_for("queue_status", TIMEOUT)?["stale"].as_f64();
+        let stale = stale.context("stale is missing")?;
+        let label = "agents without a current queue status";
+        rows.push(Row::new('b', label, stale, Value::Null).target(Target::AtMost(0.0)));
     }
     Ok(())
 }

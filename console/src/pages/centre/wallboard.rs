@@ -30,8 +30,10 @@ const STALE_MS: f64 = 10_000.0;
 #[derive(Clone, Copy)]
 struct Actions {
     supervising: Mutation,
-    is_confirming: RwSignal<bool>,
-    agent_to_sign_out: RwSignal<String>,
+    is_confirming_sign_out: RwSignal<bool>,
+    is_confirming_hang_up: RwSignal<bool>,
+    /// The agent to sign out or disconnect, and their call when the button was pressed.
+    target: RwSignal<(String, Option<String>)>,
 }
 
 #[component]
@@ -42,8 +44,9 @@ pub fn WallboardPage() -> impl IntoView {
     let inbound = load(|| get_inbound_report().param("interval", "day")).poll(10);
     let actions = Actions {
         supervising: Mutation::new(),
-        is_confirming: RwSignal::new(false),
-        agent_to_sign_out: RwSignal::default(),
+        is_confirming_sign_out: RwSignal::new(false),
+        is_confirming_hang_up: RwSignal::new(false),
+        target: RwSignal::default(),
     };
     let shown = [("", t("全部", "All")), ("on_duty", t("隐藏未签入", "Hide signed out"))];
     let fields = vec![
@@ -94,7 +97,8 @@ pub fn WallboardPage() -> impl IntoView {
         </PageHeader>
         <Filters fields/>
         <div class="wall" node_ref=wall><WallHeader board/>{board.show(render)}</div>
-        <Dialog open=actions.is_confirming title=t("强制签出", "Force sign-out")><SignOutForm actions board/></Dialog>
+        <Dialog open=actions.is_confirming_sign_out title=force_label(false)><ForceForm actions board is_hang_up=false/></Dialog>
+        <Dialog open=actions.is_confirming_hang_up title=force_label(true)><ForceForm actions board is_hang_up=true/></Dialog>
     }
 }
 
@@ -166,6 +170,7 @@ fn callers(queues: &[QueueState]) -> AnyView {
                 {caller_link(&caller.number, &caller.conversation_id)}<strong>{time::elapsed(&caller.since)}</strong>
                 <span class="soft">{queue_title(queue)}</span>
                 <span class="soft">{if caller.is_ringing { t("振铃中", "Ringing") } else { t("排队中", "Waiting") }}</span>
+                {(caller.earlier_wait_ms >= 1_000).then(|| view! { <span class="soft">{t("此前已等", "Earlier wait")}</span><span class="soft">{crate::pages::reports::duration(caller.earlier_wait_ms)}</span> })}
             </li>
         }
     });
@@ -216,20 +221,43 @@ fn agent_columns(actions: Actions) -> Vec<Column<AgentState>> {
     ];
     if can_supervise() {
         let own = own_agent();
-        columns.push(column_with("", "", move |agent| buttons(agent, own.as_deref(), actions)));
+        columns.push(column_with("", "", move |agent| {
+            let supervision = supervision_buttons(agent, own.as_deref(), actions.supervising);
+            view! { <span class="stack">{supervision}{force_buttons(agent, actions)}</span> }
+                .into_any()
+        }));
     }
     columns
 }
 
-fn buttons(state: &AgentState, own_agent: Option<&str>, actions: Actions) -> AnyView {
-    let (agent, mutation) = (state.agent_no.clone(), actions.supervising);
-    if state.is_signed_in && state.conversation_id.is_none() {
-        let open_confirmation = move |_| {
-            actions.agent_to_sign_out.set(agent.clone());
-            actions.is_confirming.set(true);
-        };
-        return view! { <button type="button" class="danger" on:click=open_confirmation>{t("强制签出", "Force sign-out")}</button> }.into_any();
+fn force_label(is_hang_up: bool) -> &'static str {
+    if is_hang_up {
+        t("强制挂断", "Force disconnect")
+    } else {
+        t("强制签出", "Force sign-out")
     }
+}
+
+fn force_buttons(state: &AgentState, actions: Actions) -> AnyView {
+    let button = |is_hang_up, is_confirming: RwSignal<bool>| {
+        let target = (state.agent_no.clone(), state.conversation_id.clone());
+        let confirm = move |_| {
+            actions.target.set(target.clone());
+            is_confirming.set(true);
+        };
+        view! { <button type="button" class="danger" on:click=confirm>{force_label(is_hang_up)}</button> }.into_any()
+    };
+    let hang_up =
+        state.conversation_id.is_some().then(|| button(true, actions.is_confirming_hang_up));
+    let sign_out = state.is_signed_in.then(|| match state.is_signing_out {
+        true => badge(Tone::Warn, t("通话后签出", "Signing out")),
+        false => button(false, actions.is_confirming_sign_out),
+    });
+    (hang_up, sign_out).into_any()
+}
+
+fn supervision_buttons(state: &AgentState, own_agent: Option<&str>, mutation: Mutation) -> AnyView {
+    let agent = state.agent_no.clone();
     if state.activity != "talking" || own_agent.is_none_or(|own| own == agent) {
         return nothing();
     }
@@ -242,20 +270,37 @@ fn buttons(state: &AgentState, own_agent: Option<&str>, actions: Actions) -> Any
         let agent = agent.clone();
         view! { <button type="button" title=hint disabled=move || mutation.is_busy() on:click=move |_| mutation.run(phone().perform(mode, json!({ "agentNo": agent })), drop)>{label}</button> }
     });
-    view! { <span class="stack">{buttons}</span> }.into_any()
+    buttons.into_any()
 }
 
 #[component]
-fn SignOutForm(actions: Actions, board: Load<Wallboard>) -> impl IntoView {
-    let (mutation, agent) = (Mutation::new(), actions.agent_to_sign_out.get_untracked());
-    let message = view! { <p>{t("将签出坐席 ", "This signs out agent ")}{names::view(Kind::Agent, &agent)}{t("，并记入审计日志。", " and is recorded in the audit log.")}</p> };
+fn ForceForm(actions: Actions, board: Load<Wallboard>, is_hang_up: bool) -> impl IntoView {
+    let (mutation, (agent, call)) = (Mutation::new(), actions.target.get_untracked());
+    let (intro, done) = match (is_hang_up, &call) {
+        (true, _) => {
+            (t("将挂断坐席 ", "This disconnects agent "), t("已挂断", "Agent disconnected"))
+        }
+        (false, None) => {
+            (t("将签出坐席 ", "This signs out agent "), t("坐席已签出", "Agent signed out"))
+        }
+        (false, Some(_)) => (
+            t("当前通话结束后将签出坐席 ", "When the current call ends, this signs out agent "),
+            t("坐席将在通话后签出", "The agent will be signed out after the call"),
+        ),
+    };
+    let message = view! { <p>{intro}{names::view(Kind::Agent, &agent)}{t("，并记入审计日志。", " and is recorded in the audit log.")}</p> };
     let on_submit = move |_: FormValues| {
-        let action = AgentAction { action: "logout".to_owned(), ..AgentAction::default() };
+        let action = AgentAction {
+            action: if is_hang_up { "forceHangup" } else { "forceLogout" }.to_owned(),
+            conversation_sid: call.clone(),
+            ..AgentAction::default()
+        };
         mutation.run(perform_agent_action(&agent, &action).send(), move |_| {
-            actions.is_confirming.set(false);
-            toast(t("坐席已签出", "Agent signed out"));
+            actions.is_confirming_sign_out.set(false);
+            actions.is_confirming_hang_up.set(false);
+            toast(done);
             board.reload();
         });
     };
-    view! { <Form mutation submit=t("强制签出", "Force sign-out") on_submit>{message}</Form> }
+    view! { <Form mutation submit=force_label(is_hang_up) on_submit>{message}</Form> }
 }

@@ -33,6 +33,7 @@ fn render(report: AgentReport, agent: String) -> AnyView {
         return view! { <History agent since until/> }.into_any();
     }
     let rows = table(&agents, &columns(&Calls::since(&since)), None);
+    let pauses = pause_times(&agents);
     let note = t(
         "通话数和通话时长含外呼与转接；保持和平均处理时长只统计队列通话。",
         "Calls and time on calls include outbound and transferred calls. Hold and handle time cover queue calls only.",
@@ -40,8 +41,32 @@ fn render(report: AgentReport, agent: String) -> AnyView {
     view! {
         {chart(agents)}
         <Section title=t("按坐席", "By agent")>{rows}<p class="table-note">{note}</p></Section>
+        {pauses}
     }
     .into_any()
+}
+
+/// One row per agent, because a program may send any number of different reasons.
+fn pause_times(agents: &[AgentSummary]) -> Option<AnyView> {
+    let mut paused = agents.to_vec();
+    paused.retain(|summary| !summary.pause_ms.is_empty());
+    paused.first()?;
+    let columns = [
+        column(t("坐席工号", "Agent"), "num", |summary: &AgentSummary| {
+            summary.agent_no.clone().into_any()
+        }),
+        column(t("姓名", "Name"), "", |summary| summary.name.clone().into_any()),
+        column(t("暂停", "Paused"), "num", |summary| time_in(summary, "paused")),
+        column(t("各原因时长", "Time per reason"), "", |summary| {
+            let times = summary.pause_ms.iter().map(|(cause, ms)| {
+                let cause = if cause.is_empty() { t("未选原因", "no reason") } else { cause };
+                format!("{} {}", labels::pause_reason(cause), duration(*ms))
+            });
+            times.collect::<Vec<_>>().join(" · ").into_any()
+        }),
+    ];
+    let rows = table(&paused, &columns, None);
+    Some(view! { <Section title=t("按暂停原因", "By pause reason")>{rows}</Section> }.into_any())
 }
 
 fn chart(mut agents: Vec<AgentSummary>) -> AnyView {

@@ -1,4 +1,4 @@
-//! One agent's state: sign-in, calls, wrap-up (after-call work) and missed calls.
+//! One agent's state: sign-in, calls, pauses and missed calls.
 //!
 //! An agent is *on duty* if signed in, or configured to take calls on their PSTN phone while signed
 //! off. After a failed offer, queues *skip* the agent for a while. A *page* is a browser tab that
@@ -6,22 +6,26 @@
 
 use std::sync::Arc;
 
-use super::{Activity, AgentView, Assignment, Effect, Release, SignIn, StatusEvent};
+use super::wrap_up::WrapUp;
+use super::{Activity, AgentView, Assignment, Effect, Release, SignIn, StatusEvent, WrapUpTime};
 use crate::centre::operation::{Refused, StatusChange};
-use crate::centre::{Agent, Name, PhoneType, Routing};
+use crate::centre::{Agent, PhoneType, Routing};
 use crate::{ApplicationId, ConversationId, Micros};
 
 /// Lets the last call's BYE or CANCEL arrive before the next INVITE.
-const RING_GUARD_MS: i64 = 300;
+pub(super) const RING_GUARD_MS: i64 = 300;
 const RETRY_SKIP_MS: i64 = 5_000;
 const OFF_DUTY_SKIP_MS: i64 = 60_000;
 const UNREACHABLE_AFTER_MS: i64 = 10_000;
+/// An agent who answers nothing after this many automatic returns has probably left.
+const MAX_AUTO_RETURNS: u32 = 3;
 
 // Causes of automatic pauses.
 const MISSED: &str = "missed";
 const UNREACHABLE: &str = "unreachable";
 const NO_AUDIO: &str = "no_audio";
 const NO_MICROPHONE: &str = "no_microphone";
+pub const AUTOMATIC_PAUSES: [&str; 4] = [MISSED, UNREACHABLE, NO_AUDIO, NO_MICROPHONE];
 
 #[derive(Debug)]
 pub(super) struct AgentState {
@@ -32,6 +36,8 @@ pub(super) struct AgentState {
     /// The outbound queue entry (such as a call-back) whose customer is being dialled for this
     /// agent. It blocks offers from queues, but not direct calls.
     pub(super) held_for: Option<ConversationId>,
+    /// Calls to feature codes in progress. They also block only offers from queues.
+    pub(super) code_calls: u8,
     pub(super) is_sip_registered: bool,
     /// Set while the agent is signed in on a SIP phone that is not registered.
     pub(super) no_sip_since: Option<Micros>,
@@ -43,18 +49,15 @@ pub(super) struct AgentState {
     /// The earliest time to ring. A queue may choose the agent sooner.
     pub(super) ring_from: Micros,
     pub(super) is_talking: bool,
-    wrap_up: Option<WrapUp>,
+    pub(super) wrap_up: Option<WrapUp>,
+    /// A supervisor has signed the agent out, which waits for the end of their call.
+    pub(super) is_signing_out: bool,
+    /// Automatic returns since the agent last took a call or changed their status.
+    auto_returns: u32,
     missed_calls: u32,
     skip_until: Option<Micros>,
     last_reported: (Activity, Option<SignIn>),
     activity_since: Micros,
-}
-
-#[derive(Debug)]
-struct WrapUp {
-    since: Micros,
-    until: Micros,
-    queue_visit: Option<(ConversationId, u16)>,
 }
 
 impl AgentState {
@@ -64,6 +67,7 @@ impl AgentState {
             sign_in: None,
             calls: Vec::new(),
             held_for: None,
+            code_calls: 0,
             is_sip_registered: false,
             no_sip_since: None,
             has_microphone: true,
@@ -73,6 +77,8 @@ impl AgentState {
             ring_from: now,
             is_talking: false,
             wrap_up: None,
+            is_signing_out: false,
+            auto_returns: 0,
             missed_calls: 0,
             skip_until: None,
             last_reported: (Activity::SignedOff, None),
@@ -89,7 +95,7 @@ impl AgentState {
         let Some(SignIn { phone, pause, .. }) = &self.sign_in else { return self.is_on_duty() };
         let is_reloading = *phone == PhoneType::Browser
             && self.no_page_since.is_some_and(|since| now.ms_since(since) < UNREACHABLE_AFTER_MS);
-        !matches!(pause.as_deref(), Some(MISSED | UNREACHABLE | NO_AUDIO | NO_MICROPHONE))
+        pause.as_deref().is_none_or(|cause| !AUTOMATIC_PAUSES.contains(&cause))
             && (self.is_phone_available(*phone) || is_reloading || self.is_talking)
     }
 
@@ -127,6 +133,7 @@ impl AgentState {
     pub(super) fn is_free(&self) -> bool {
         self.activity() == Activity::Ready
             && self.held_for.is_none()
+            && self.code_calls == 0
             && self.skip_until.is_none()
             && self.phone().is_some()
     }
@@ -152,7 +159,7 @@ impl AgentState {
 
     pub(super) fn mark_bridged(&mut self, now: Micros, effects: &mut Vec<Effect>) {
         self.finish_wrap_up(now, effects);
-        (self.is_talking, self.missed_calls) = (true, 0);
+        (self.is_talking, self.missed_calls, self.auto_returns) = (true, 0, 0);
         self.calls_today += 1;
     }
 
@@ -172,30 +179,18 @@ impl AgentState {
             Release::Withdrawn => 0,
             Release::Unavailable | Release::NoChannel => RETRY_SKIP_MS,
             Release::NoAudio => {
-                self.pause(NO_AUDIO, effects);
+                self.pause(NO_AUDIO, now, effects);
                 0
             }
             Release::Missed { queue } => self.record_miss(
                 routing.queues.get(queue).map_or(1, |queue| queue.pause_after_missed),
+                now,
                 effects,
             ),
             Release::Talked { queue_visit: visit } => {
-                let wrap_up_s =
-                    |queue: &Name| routing.queues.get(queue).map(|queue| queue.wrap_up_s);
-                let seconds = match visit {
-                    Some((queue, _)) => wrap_up_s(queue),
-                    None => self.config.queues.keys().filter_map(wrap_up_s).max(),
-                };
                 self.idle_since = now;
-                if let Some(seconds @ 1..) = seconds.filter(|_| self.is_on_duty()) {
-                    let visit = visit.as_ref().map(|(_, visit)| (id.clone(), *visit));
-                    self.end_wrap_up(now, effects);
-                    self.wrap_up = Some(WrapUp {
-                        since: now,
-                        until: now.plus_ms(i64::from(seconds) * 1_000),
-                        queue_visit: visit,
-                    });
-                    self.emit_status("completed", Some(seconds), effects);
+                if self.is_on_duty() && !self.is_signing_out {
+                    self.start_wrap_up(id, visit.as_ref(), routing, now, effects);
                 }
                 0
             }
@@ -204,19 +199,27 @@ impl AgentState {
     }
 
     /// Counts a missed call and returns how long to skip the agent, in milliseconds.
-    fn record_miss(&mut self, pause_after: u32, effects: &mut Vec<Effect>) -> i64 {
+    fn record_miss(&mut self, pause_after: u32, now: Micros, effects: &mut Vec<Effect>) -> i64 {
         self.missed_calls += 1;
         if self.missed_calls < pause_after {
             return RETRY_SKIP_MS;
         }
         self.missed_calls = 0;
-        self.pause(MISSED, effects);
+        self.pause(MISSED, now, effects);
         if self.sign_in.is_some() { 0 } else { OFF_DUTY_SKIP_MS }
     }
 
-    fn pause(&mut self, cause: &str, effects: &mut Vec<Effect>) {
-        if let Some(SignIn { pause: pause @ None, .. }) = &mut self.sign_in {
-            *pause = Some(cause.to_owned());
+    /// Ends an automatic pause.
+    fn resume(&mut self, now: Micros, effects: &mut Vec<Effect>) {
+        if let Some(sign_in) = &mut self.sign_in {
+            (sign_in.pause, sign_in.auto_paused_at, self.idle_since) = (None, None, now);
+            self.emit_status("ready", None, effects);
+        }
+    }
+
+    fn pause(&mut self, cause: &str, now: Micros, effects: &mut Vec<Effect>) {
+        if let Some(SignIn { pause: pause @ None, auto_paused_at, .. }) = &mut self.sign_in {
+            (*pause, *auto_paused_at) = (Some(cause.to_owned()), Some(now));
             self.emit_status("pause", None, effects);
         }
     }
@@ -239,9 +242,17 @@ impl AgentState {
                 if phone != PhoneType::Sip && !self.is_phone_available(phone) {
                     return Err(Refused::NoPhone);
                 }
-                let pause = (!is_ready)
-                    .then(|| current.and_then(|current| current.pause).unwrap_or_default());
-                let next_sign_in = Some(SignIn { application: application.clone(), phone, pause });
+                let kept = current.filter(|_| !is_ready);
+                let next_sign_in = Some(SignIn {
+                    application: application.clone(),
+                    phone,
+                    auto_paused_at: kept
+                        .as_ref()
+                        .filter(|kept| kept.phone == phone)
+                        .and_then(|kept| kept.auto_paused_at),
+                    pause: (!is_ready)
+                        .then(|| kept.and_then(|kept| kept.pause).unwrap_or_default()),
+                });
                 // Pages repeat `login` after a reload, which must not end wrap-up.
                 if next_sign_in == self.sign_in {
                     return Ok(());
@@ -249,7 +260,19 @@ impl AgentState {
                 (self.skip_until, self.no_sip_since) = (None, None);
                 ("login", next_sign_in)
             }
-            (StatusChange::Logout, None) => return Ok(()),
+            (StatusChange::Logout | StatusChange::ForceLogout, None) => return Ok(()),
+            (StatusChange::ForceLogout, _) => {
+                self.is_signing_out = true;
+                return Ok(());
+            }
+            (_, None) if !self.is_on_duty() => return Err(Refused::SignedOff),
+            (StatusChange::ExtendWrapUp(seconds), _) => {
+                return self.extend_wrap_up(seconds, now, effects);
+            }
+            (StatusChange::EndWrapUp, _) => {
+                self.finish_wrap_up(now, effects);
+                return Ok(());
+            }
             (_, None) => return Err(Refused::SignedOff),
             (StatusChange::Logout, _) if is_in_call => return Err(Refused::InCall),
             (StatusChange::Logout, _) => {
@@ -262,47 +285,51 @@ impl AgentState {
                 return Err(Refused::NoPhone);
             }
             (StatusChange::Ready, Some(current)) => {
-                ("ready", Some(SignIn { pause: None, ..current }))
+                ("ready", Some(SignIn { pause: None, auto_paused_at: None, ..current }))
             }
             (StatusChange::Pause(cause), Some(current)) => {
-                ("pause", Some(SignIn { pause: Some(cause), ..current }))
+                ("pause", Some(SignIn { pause: Some(cause), auto_paused_at: None, ..current }))
             }
         };
         if self.end_wrap_up(now, effects) || next_sign_in != self.sign_in {
             (self.sign_in, self.missed_calls, self.idle_since) = (next_sign_in, 0, now);
+            self.auto_returns = 0;
             self.emit_status(event_name, None, effects);
         }
         Ok(())
     }
 
-    fn end_wrap_up(&mut self, now: Micros, effects: &mut Vec<Effect>) -> bool {
-        let Some(WrapUp { since, queue_visit: visit, .. }) = self.wrap_up.take() else {
-            return false;
-        };
-        effects.extend(visit.map(|(conversation, visit)| Effect::WrappedUp {
-            agent: Arc::clone(&self.config.number),
-            conversation,
-            queue_visit: visit,
-            duration_ms: now.ms_since(since),
-        }));
-        self.idle_since = now;
-        true
-    }
-
-    pub(super) fn finish_wrap_up(&mut self, now: Micros, effects: &mut Vec<Effect>) {
-        if self.end_wrap_up(now, effects) {
-            let is_paused = self.sign_in.as_ref().is_some_and(|sign_in| sign_in.pause.is_some());
-            self.emit_status(if is_paused { "pause" } else { "autoReady" }, None, effects);
+    pub(super) fn tick(&mut self, routing: &Routing, now: Micros, effects: &mut Vec<Effect>) {
+        if self.is_signing_out && self.calls.is_empty() {
+            self.end_wrap_up(now, effects);
+            self.emit_status("logout", None, effects);
+            (self.sign_in, self.is_signing_out) = (None, false);
         }
-    }
-
-    pub(super) fn tick(&mut self, now: Micros, effects: &mut Vec<Effect>) {
         self.skip_until.take_if(|until| *until <= now);
         if self.wrap_up.as_ref().is_some_and(|wrap_up| wrap_up.until <= now) {
             self.finish_wrap_up(now, effects);
         }
         self.check_phone(now, effects);
+        if self.auto_return_at(routing).is_some_and(|at| at <= now) {
+            self.auto_returns += 1;
+            self.resume(now, effects);
+        }
         self.report_change(now, effects);
+    }
+
+    /// Returns when an automatic pause ends by itself. `no_audio` never does, because only another
+    /// customer's call could show whether the audio works again.
+    fn auto_return_at(&self, routing: &Routing) -> Option<Micros> {
+        let sign_in = self.sign_in.as_ref()?;
+        let paused_at = sign_in.auto_paused_at.filter(|_| {
+            sign_in.pause.as_deref() != Some(NO_AUDIO)
+                && self.auto_returns < MAX_AUTO_RETURNS
+                && self.activity() == Activity::Paused
+                && self.is_phone_available(sign_in.phone)
+        })?;
+        let queues = self.config.queues.keys();
+        let after_s = queues.filter_map(|name| routing.queues.get(name)?.resume_after_s).min()?;
+        Some(paused_at.plus_ms(i64::from(after_s) * 1_000))
     }
 
     /// Pauses an agent whose phone cannot take calls, and resumes when the SIP phone or microphone
@@ -317,18 +344,15 @@ impl AgentState {
             Some(PhoneType::Pstn) | None => return,
         };
         if self.is_phone_available(phone) {
-            let pause = self.sign_in.as_mut().map(|sign_in| &mut sign_in.pause);
-            if pause
-                .is_some_and(|pause| pause.take_if(|cause| cause == recoverable_cause).is_some())
-            {
-                self.idle_since = now;
-                self.emit_status("ready", None, effects);
+            let pause = self.sign_in.as_ref().and_then(|sign_in| sign_in.pause.as_deref());
+            if pause == Some(recoverable_cause) {
+                self.resume(now, effects);
             }
         } else if self.activity() == Activity::Ready {
             match gone_since {
-                None => self.pause(NO_MICROPHONE, effects),
+                None => self.pause(NO_MICROPHONE, now, effects),
                 Some(since) if now.ms_since(since) >= UNREACHABLE_AFTER_MS => {
-                    self.pause(UNREACHABLE, effects)
+                    self.pause(UNREACHABLE, now, effects)
                 }
                 Some(_) => {}
             }
@@ -336,19 +360,31 @@ impl AgentState {
     }
 
     /// Emits a status event, unless the agent is signed off.
-    fn emit_status(&self, name: &'static str, wrap_up_s: Option<u32>, effects: &mut Vec<Effect>) {
-        let event = self.sign_in.clone().map(|sign_in| StatusEvent { name, sign_in, wrap_up_s });
+    pub(super) fn emit_status(
+        &self,
+        name: &'static str,
+        wrap_up: Option<WrapUpTime>,
+        effects: &mut Vec<Effect>,
+    ) {
+        let is_forced = self.is_signing_out && name == "logout";
+        let event =
+            self.sign_in.clone().map(|sign_in| StatusEvent { name, sign_in, wrap_up, is_forced });
         effects.extend(event.map(|event| Effect::Status(Arc::clone(&self.config.number), event)));
     }
 
     pub(super) fn report_change(&mut self, now: Micros, effects: &mut Vec<Effect>) {
         let activity = self.activity();
-        if (activity, &self.sign_in) != (self.last_reported.0, &self.last_reported.1) {
-            (self.last_reported, self.activity_since) = ((activity, self.sign_in.clone()), now);
+        // A forced sign-out is stored at once, so that a restart cannot undo it.
+        let sign_in = self.sign_in.as_ref().filter(|_| !self.is_signing_out);
+        if (activity, sign_in) != (self.last_reported.0, self.last_reported.1.as_ref()) {
+            if activity != self.last_reported.0 || self.calls.is_empty() {
+                self.activity_since = now;
+            }
+            self.last_reported = (activity, sign_in.cloned());
             effects.push(Effect::AgentChanged {
                 agent: Arc::clone(&self.config.number),
                 activity,
-                sign_in: self.sign_in.clone(),
+                sign_in: sign_in.cloned(),
             });
         }
     }
@@ -363,6 +399,8 @@ impl AgentState {
             is_sip_registered: self.is_sip_registered,
             conversation: self.calls.first().cloned(),
             calls_today: self.calls_today,
+            is_signing_out: self.is_signing_out,
+            wrap_up_extendable_s: self.wrap_up.as_ref().map_or(0, |wrap_up| wrap_up.extendable_s),
         }
     }
 
