@@ -14,6 +14,7 @@ pub mod export_schedules;
 pub mod exports;
 mod filter;
 pub mod inbound_calls;
+mod notes;
 pub(crate) mod number;
 mod outcome;
 mod purge;
@@ -151,6 +152,11 @@ async fn scan_bound(
 ) -> Result<ScanBound, StoreError> {
     if let Some(text) = &filter.user_data
         && let Some(conversations) = user_data::candidates(connection, account, text).await?
+    {
+        return Ok(ScanBound::Among(conversations));
+    }
+    if let Some(disposition) = &filter.disposition
+        && let Some(conversations) = notes::candidates(connection, account, disposition).await?
     {
         return Ok(ScanBound::Among(conversations));
     }
