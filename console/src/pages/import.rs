@@ -309,7 +309,9 @@ fn numbers_preview(preview: ListPreview, texts_title: &'static str) -> AnyView {
         named.map(|column| role_badge(column, stored.contains(&column.name))).collect_view();
     let mut columns = vec![
         column(t("号码", "Number"), "num", |row: &PreviewRow| row.number.clone().into_any()),
-        column_with(texts_title, "wide", |row: &PreviewRow| row.texts.join(" · ").into_any()),
+        column_with(texts_title, "wide", |row: &PreviewRow| {
+            row.texts.join(" · ").trim_start_matches(" · ").to_owned().into_any()
+        }),
     ];
     columns.retain(|column| !column.title.is_empty());
     let rows = (!preview.rows.is_empty()).then(|| table(&preview.rows, &columns, None));

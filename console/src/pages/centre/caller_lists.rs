@@ -106,7 +106,7 @@ pub fn CallerListsPage() -> impl IntoView {
             <button type="button" class="main" on:click=add>{icon("plus")}{t("添加号码", "Add a number")}</button>
             {editor.dialog()}
             <Dialog open=is_upload_open title=t("导入号码", "Import numbers")>
-                <p>{list_badge(shown_list())}</p>
+                <p class="caller-list-name">{list_badge(shown_list())}</p>
                 <NumbersUpload columns=vec![t("备注", "remark").to_owned(), t("到期时间", "expires").to_owned()]
                     texts_title=t("备注和到期时间", "Remark and expiry")
                     preview=move || preview_listed_callers().param("list", name())
@@ -200,7 +200,7 @@ fn EntryForm(editor: Editor) -> impl IntoView {
         editor.save(mutation, &new);
     };
     view! {
-        <p>{list_badge(list)}</p>
+        <p class="caller-list-name">{list_badge(list)}</p>
         <Form mutation submit=t("保存", "Save") on_submit>{fields.map(|field| field.view(Some(mutation)))}</Form>
     }
 }
