@@ -50,7 +50,8 @@ fn render(report: AgentReport, agent: String) -> AnyView {
 fn pause_times(agents: &[AgentSummary]) -> Option<AnyView> {
     let mut paused = agents.to_vec();
     paused.retain(|summary| !summary.pause_ms.is_empty());
-    paused.first()?;
+    // Waits for the display names, so that the keys do not flash.
+    paused.first().and(names::loaded(Kind::PauseReason))?;
     let columns = [
         column(t("坐席工号", "Agent"), "num", |summary: &AgentSummary| {
             summary.agent_no.clone().into_any()

@@ -63,7 +63,7 @@ struct AgentQueueStatus {
     today: AgentDayTotals,
 }
 
-/// An agent's figures in today's agent report.
+/// An agent's totals in today's agent report.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct AgentDayTotals {
