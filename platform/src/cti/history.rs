@@ -5,7 +5,6 @@ use yunling_app::AppError;
 use yunling_app::centre::agents::history::{History, PastCall, VisibleNumbers};
 use yunling_domain::ConversationId;
 use yunling_domain::centre::operation::Params;
-use yunling_domain::error_code::BAD_PARAMETER;
 use yunling_store::{Cursor, PageRequest};
 
 use super::reads::Reader;
@@ -17,14 +16,7 @@ const MAX_PARAM_BYTES: usize = 256;
 
 impl Reader {
     pub(super) async fn own_calls(&self, params: Params<'_>) -> Result<Value, AppError> {
-        let limit = params
-            .text("limit", MAX_PARAM_BYTES)?
-            .map_or(Some(DEFAULT_PAGE_SIZE), |limit| limit.parse().ok())
-            .filter(|limit| (1..=MAX_PAGE_SIZE).contains(limit))
-            .ok_or_else(|| {
-                let expected = format!("expected a whole number from 1 to {MAX_PAGE_SIZE}");
-                AppError::field(BAD_PARAMETER, "limit", expected)
-            })?;
+        let limit = params.integer("limit", 1, MAX_PAGE_SIZE)?.unwrap_or(DEFAULT_PAGE_SIZE);
         let after = params.text("cursor", MAX_PARAM_BYTES)?.as_deref().map(Cursor::decode);
         let page = PageRequest { after: after.transpose()?, limit };
         let calls = self.history().own_calls(params.flag("missed")?, &page).await?;

@@ -1,4 +1,4 @@
-//! An agent's latest calls, which have no CDR until everybody else has left them too.
+//! An agent's latest calls, which have no CDR until the other parties have left them too.
 
 use yunling_app::centre::agents::notes::NotedCall;
 use yunling_app::ports::CallCustomer;
@@ -139,7 +139,26 @@ impl RecentCalls {
     /// Returns the customer of the latest call, which must be `id` if that is given.
     pub(super) fn customer(&self, id: Option<&ConversationId>) -> Result<CallCustomer, Refused> {
         let latest = self.0.last().filter(|_| id.is_none_or(|id| self.is_latest(id)));
-        let RecentCall { target, stage, number, .. } = latest.ok_or(Refused::NoCall)?;
+        latest.ok_or(Refused::NoCall)?.customer()
+    }
+
+    /// Returns the customer of any recent call. Without an ID it is never one that only rang, so
+    /// that blocking the last caller does not block the next.
+    pub(super) fn recent_customer(
+        &self,
+        id: Option<&ConversationId>,
+    ) -> Result<CallCustomer, Refused> {
+        let call = self.0.iter().rfind(|call| match id {
+            Some(id) => call.target.call.conversation == *id,
+            None => call.stage > Stage::Rung,
+        });
+        call.ok_or(Refused::NoCall)?.customer()
+    }
+}
+
+impl RecentCall {
+    fn customer(&self) -> Result<CallCustomer, Refused> {
+        let Self { target, stage, number, .. } = self;
         // Otherwise an agent could look up any number by dialling it and cancelling.
         if *stage == Stage::Requested {
             return Err(Refused::CallState);
@@ -197,6 +216,15 @@ mod tests {
         calls.requested(&id(2), &ApplicationId::new("a"), false, Micros(0));
         let target = calls.target(None, &NoteEdit::Text(String::new()));
         assert_eq!(target.map(|target| target.call.conversation), Some(id(2)));
+    }
+
+    #[test]
+    fn a_ringing_caller_is_listed_only_by_id() {
+        let calls = calls([(1, Stage::Answered), (2, Stage::Rung)]);
+        for (requested, expected) in [(None, "1"), (Some(1), "1"), (Some(2), "2")] {
+            let customer = calls.recent_customer(requested.map(id).as_ref());
+            assert_eq!(customer.map(|customer| customer.number), Ok(expected.to_owned()));
+        }
     }
 
     #[test]

@@ -121,7 +121,7 @@ impl<'a> History<'a> {
     }
 
     /// Returns the history of the customer of the agent's current or last call. It takes no number,
-    /// so that an agent cannot look up anybody else.
+    /// so that an agent cannot look up other customers.
     pub async fn customer_calls(
         &self,
         id: Option<&ConversationId>,

@@ -162,7 +162,7 @@ impl StoredCall {
             .partition(|leg| leg.agent.as_deref() == Some(&*reader.agent.number));
         let answered = || own.iter().filter(|leg| leg.answered_at.is_some());
         let is_answered = !is_missed && self.record.result == "0" && answered().next().is_some();
-        // An agent who dials is on the line before anybody else.
+        // An agent who dials is on the line before the other parties.
         let others_from = others.iter().filter_map(|leg| leg.answered_at).min();
         let talk_s =
             answered().map(|leg| duration_s(leg.answered_at.max(others_from), leg.ended_at));
