@@ -14,6 +14,7 @@ pub use delivery::{
 use jobs::{JobContext, Jobs};
 pub use jobs::{admin, prepare, run_feeds, tables};
 use tokio::sync::Notify;
+use tokio::task::JoinHandle;
 use yunling_app::App;
 use yunling_store::StoreError;
 
@@ -22,6 +23,7 @@ use yunling_store::StoreError;
 pub struct Workers {
     deliveries: Deliveries,
     jobs: Jobs,
+    cdr_batches: JoinHandle<()>,
 }
 
 impl Workers {
@@ -35,12 +37,14 @@ impl Workers {
         let context = JobContext::new(app.clone(), Arc::clone(&wake));
         let jobs = Jobs::start(context, retry_receiver).await?;
         let settings = DeliverySettings::from_app(&app);
-        let deliveries = Deliveries::start_with(app, wake, &settings, retry_sender)?;
-        Ok(Self { deliveries, jobs })
+        let deliveries = Deliveries::start_with(app.clone(), wake, &settings, retry_sender)?;
+        let cdr_batches = tokio::spawn(delivery::cdr_batches::run(app));
+        Ok(Self { deliveries, jobs, cdr_batches })
     }
 
     /// Stops, giving work in progress a few seconds to finish.
     pub async fn stop(self) {
+        self.cdr_batches.abort();
         self.deliveries.stop().await;
         self.jobs.stop().await;
     }

@@ -3,6 +3,7 @@
 
 mod acknowledged;
 mod attempt;
+pub(crate) mod cdr_batches;
 mod current_url;
 mod deliverer;
 mod endpoint_queues;

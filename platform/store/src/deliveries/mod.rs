@@ -6,6 +6,7 @@ mod deliverer;
 pub mod endpoints;
 mod failing;
 mod pending;
+pub mod pending_cdrs;
 mod resend;
 mod url_source;
 

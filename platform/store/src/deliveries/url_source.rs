@@ -22,6 +22,8 @@ pub enum UrlSource {
     Recording,
     #[strum(serialize = "agent_url")]
     Agent,
+    #[strum(serialize = "note_url")]
+    Note,
 }
 
 impl UrlSource {

@@ -76,15 +76,14 @@ pub(super) async fn write_slice(
     Ok(SliceOutcome::Continue(app.clock().now()))
 }
 
-/// Builds a `cdr.batch` callback with these records.
+/// Builds a `cdr.batch` callback with these records, each as JSON.
 pub(crate) fn batch_callback(
     id: String,
     application: ApplicationId,
     url: String,
-    records: &[&CdrObject],
+    records: &[String],
     now: Micros,
 ) -> NewDelivery {
-    let texts: Vec<String> = records.iter().map(|record| record.to_json()).collect();
     NewDelivery {
         id,
         application,
@@ -93,7 +92,7 @@ pub(crate) fn batch_callback(
         kind: "cdr.batch".to_owned(),
         url,
         url_source: Some(UrlSource::Cdr),
-        body: format!("{{\"cdrs\":[{}]}}", texts.join(",")),
+        body: format!("{{\"cdrs\":[{}]}}", records.join(",")),
         created_at: now,
     }
 }
@@ -109,12 +108,12 @@ pub(crate) fn push_url(
     application.cdr_url.as_deref().map(str::to_owned)
 }
 
-/// Groups records by application, preserving their order.
-pub(crate) fn by_application(records: &[CdrObject]) -> BTreeMap<ApplicationId, Vec<&CdrObject>> {
-    let mut groups: BTreeMap<ApplicationId, Vec<&CdrObject>> = BTreeMap::new();
+/// Groups records as JSON by application, preserving their order.
+pub(crate) fn by_application(records: &[CdrObject]) -> BTreeMap<ApplicationId, Vec<String>> {
+    let mut groups: BTreeMap<ApplicationId, Vec<String>> = BTreeMap::new();
     for record in records {
         let application = ApplicationId::new(record.app_sid.as_str());
-        groups.entry(application).or_default().push(record);
+        groups.entry(application).or_default().push(record.to_json());
     }
     groups
 }
