@@ -76,7 +76,7 @@ try {
  show(el, 'calling');
  const a = await json(ask('', {action: 'click2call', caller: el.dataset.caller || d.caller,
   callee: el.dataset.dial, userData: el.dataset.userData}));
- if (!a.conversationSid) return end(el, a.statusMsg);
+ if (!a.conversationSid) return end(el, a.statusMsg, {code: a.statusCode});
  live.set(el, a.conversationSid);
  await follow(el, a.conversationSid);
 } catch { end(el, 'failed'); }

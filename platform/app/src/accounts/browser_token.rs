@@ -12,7 +12,7 @@ use yunling_domain::error_code::{
 use yunling_domain::requests::click_to_call_parameter::validate_user_data;
 use yunling_domain::{AccountId, ApplicationId, Micros};
 
-use crate::auth::{AuthFailure, BrowserGrant, Dial, Granted, Principal, Scope, Scopes};
+use crate::auth::{AuthFailure, BrowserGrant, Dial, Granted, LinkGrant, Principal, Scope, Scopes};
 use crate::config::snapshot::ConfigSnapshot;
 use crate::requests::fields::{bad_field, parameter_error, parse_dialable_number};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
@@ -24,7 +24,9 @@ pub const DEFAULT_TTL_S: u32 = 600;
 pub const MAX_TTL_S: u32 = 3_600;
 const MAX_SUBJECT_CHARS: usize = 64;
 /// Issued tokens are about 300 characters long.
-const MAX_BYTES: usize = 2_048;
+const MAX_BYTES: usize = 4_096;
+/// How long a link's page can follow and end its call after the link has expired.
+const LINK_GRACE_S: i64 = 4 * 3_600;
 /// The operation name under which idempotency keys are stored.
 const OPERATION_ID: &str = "mintBrowserToken";
 /// The label from which the signing key is derived.
@@ -54,7 +56,7 @@ pub struct BrowserToken {
 }
 
 /// A token's payload. Field names are short because it is sent with every request.
-#[derive(Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 struct Claims {
     #[serde(rename = "a")]
     account: String,
@@ -75,6 +77,8 @@ struct Claims {
     agent_no: Option<String>,
     #[serde(rename = "t", default, skip_serializing_if = "Option::is_none")]
     agent_stamp: Option<String>,
+    #[serde(rename = "l", default, skip_serializing_if = "Option::is_none")]
+    link: Option<LinkGrant>,
 }
 
 /// Returns a digest that changes with the agent's password, with their user, and when that user is
@@ -123,9 +127,7 @@ fn sign(
     if config.application(principal.account(), application).is_none() {
         return Err(AppError::new(UNKNOWN_APPLICATION));
     }
-    let credential = principal.credential().ok_or_else(|| {
-        AppError::new(SCOPE_MISSING).with_detail("expected the account's token or an API key of it")
-    })?;
+    let credential = issuing_credential(principal)?;
     let ttl_s = request.ttl_s.unwrap_or(DEFAULT_TTL_S);
     if !(1..=MAX_TTL_S).contains(&ttl_s) {
         return Err(bad_field("ttlS", format!("expected 1 to {MAX_TTL_S}, found {ttl_s}")));
@@ -152,11 +154,7 @@ fn sign(
         .map_err(parameter_error)?;
     let subject = match &request.subject {
         Some(subject) => validate_subject(subject)?,
-        None => {
-            let mut bytes = [0; 16];
-            app.random().fill(&mut bytes);
-            hex::encode(bytes)
-        }
+        None => unique_subject(app),
     };
     let expires_at = app.clock().now().plus_ms(i64::from(ttl_s) * 1_000);
     let claims = Claims {
@@ -172,14 +170,51 @@ fn sign(
             .agent_no
             .as_ref()
             .map(|number| agent_stamp(&config, principal.account(), number)),
+        link: None,
     };
-    let claims = serde_json::to_vec(&claims).map_err(|error| {
+    Ok(BrowserToken { token: encode(app, &claims)?, subject, expires_at })
+}
+
+/// Issues the token of a click-to-dial link.
+pub(crate) fn sign_link(
+    app: &App,
+    principal: &Granted<Dial>,
+    application: &ApplicationId,
+    link: LinkGrant,
+) -> Result<String, AppError> {
+    let claims = Claims {
+        account: principal.account().to_string(),
+        application: application.to_string(),
+        credential: issuing_credential(principal)?.to_owned(),
+        subject: unique_subject(app),
+        expires_s: link.expires_at.second() + LINK_GRACE_S,
+        link: Some(link),
+        ..Claims::default()
+    };
+    encode(app, &claims)
+}
+
+/// Returns the credential whose revocation invalidates the principal's tokens.
+pub(crate) fn issuing_credential(principal: &Granted<Dial>) -> Result<&str, AppError> {
+    principal.credential().ok_or_else(|| {
+        AppError::new(SCOPE_MISSING).with_detail("expected the account's token or an API key of it")
+    })
+}
+
+fn unique_subject(app: &App) -> String {
+    let mut bytes = [0; 16];
+    app.random().fill(&mut bytes);
+    hex::encode(bytes)
+}
+
+fn encode(app: &App, claims: &Claims) -> Result<String, AppError> {
+    let claims = serde_json::to_vec(claims).map_err(|error| {
         tracing::error!(%error, "failed to serialise a browser token's claims");
         AppError::new(INTERNAL)
     })?;
     let body = URL_SAFE_NO_PAD.encode(claims);
     let signature = URL_SAFE_NO_PAD.encode(hmac::sign(&key(app), body.as_bytes()));
-    Ok(BrowserToken { token: format!("{PREFIX}{body}.{signature}"), subject, expires_at })
+    Ok(format!("{PREFIX}{body}.{signature}"))
 }
 
 fn validate_subject(text: &str) -> Result<String, AppError> {
@@ -240,8 +275,16 @@ pub fn authenticate(
         user_data: claims.user_data,
         agent_no: claims.agent_no,
         agent_stamp: claims.agent_stamp,
+        link: claims.link,
     };
     Ok((principal, browser_grant))
+}
+
+/// Authenticates a token for the account and application that it names.
+pub(crate) fn read(app: &App, token: &str) -> Result<(AccountId, BrowserGrant), AppError> {
+    let claims = verify(app, token).ok_or_else(|| AppError::new(UNAUTHORIZED))?;
+    let (principal, grant) = authenticate(app, token, &claims.account, &claims.application)?;
+    Ok((principal.account, grant))
 }
 
 fn verify(app: &App, token: &str) -> Option<Claims> {

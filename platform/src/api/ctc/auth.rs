@@ -64,7 +64,10 @@ impl CtcCredentials {
         if let Some(token) = self.bearer() {
             let (principal, browser_grant) =
                 browser_token::authenticate(app, token, account, application)?;
-            self.check_origin(app, account, application)?;
+            // A link's page is served by this server, whose origin is not in the list.
+            if browser_grant.link.is_none() {
+                self.check_origin(app, account, application)?;
+            }
             return Ok(CtcIdentity {
                 actor: Actor::Credential(principal),
                 browser_grant: Some(browser_grant),

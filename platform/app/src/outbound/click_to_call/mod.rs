@@ -3,6 +3,7 @@
 pub mod add_party;
 pub mod cancel;
 pub mod get;
+pub mod link;
 pub mod list;
 pub mod submit;
 

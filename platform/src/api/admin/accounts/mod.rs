@@ -2,6 +2,7 @@
 
 pub(crate) mod api_keys;
 pub(crate) mod browser_tokens;
+pub(crate) mod dial_links;
 pub(crate) mod invitations;
 pub(crate) mod me;
 pub(crate) mod my_secrets;

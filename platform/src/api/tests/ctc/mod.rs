@@ -1,6 +1,8 @@
 //! Shared helpers for the click-to-call tests.
 
+mod cdr_batches;
 pub(crate) mod inputs;
+mod links;
 pub(crate) mod pages;
 pub(crate) mod privacy;
 pub(crate) mod recordings;
@@ -31,10 +33,15 @@ pub(super) const ORIGIN: &str = "https://crm.example.com";
 
 /// Opens a world with a fake conversation runtime, in which pages from `ORIGIN` may dial.
 pub(super) async fn open() -> (World, Arc<FakeConversations>) {
+    open_with("").await
+}
+
+/// [`open`], with one more line in the application's settings.
+async fn open_with(setting: &str) -> (World, Arc<FakeConversations>) {
     let world = World::open().await;
     let application_settings = format!(
         "notice_url: \"http://127.0.0.1:9000/cdr\"\n        cdr_url: \"http://127.0.0.1:9000/ctc-cdr\"\n        \
-         status_url: \"http://127.0.0.1:9000/status\"\n        origins: [\"{ORIGIN}\"]"
+         status_url: \"http://127.0.0.1:9000/status\"\n        origins: [\"{ORIGIN}\"]\n        {setting}"
     );
     let text = TENANTS.replace("notice_url: \"http://127.0.0.1:9000/cdr\"", &application_settings);
     let document = documents::read("tenants.yaml", &text, world.folder.path(), &|_| None).unwrap();
@@ -168,12 +175,13 @@ pub(super) async fn finish_click_to_call(world: &World, sid: &str) {
     };
     let details = ConversationDetails {
         attempt: attempt.clone(),
-        dispositions: Default::default(),
+        notes: Default::default(),
         summary: Summary::MultiLeg {
             ending: Ending { bye_type: ByeType::CalleeHungUp, by: EndedBy::Callee },
             hangup_reason: "hung_up",
         },
         bridged_at: Some(at.plus_ms(1_000)),
+        survey: None,
         legs: vec![
             leg(Party::CALLER, click.caller_call.clone(), "+8613800100001", "13800100001"),
             leg(Party::CALLEE, CallId::new(format!("CA-{sid}")), "+8613800100002", "13800100002"),

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use yunling_domain::error_code::UNKNOWN_APPLICATION;
 use yunling_domain::{ApplicationId, ConversationId, RequestId};
 
+use super::link;
 use crate::auth::{BrowserGrant, Dial, Granted};
 use crate::compliance::caller_id_pools;
 use crate::requests::idempotency::Idempotency;
@@ -74,8 +75,14 @@ async fn decide_and_store(
     principal: &Granted<Dial>,
     application: &ApplicationId,
     request: &ClickToCallRequest,
-    metadata: ClickToCallMetadata,
+    mut metadata: ClickToCallMetadata,
 ) -> Result<Accepted, AppError> {
+    let (link_request, link_key) =
+        link::fixed_request(app, principal.account(), metadata.browser_grant.as_ref())
+            .await?
+            .unzip();
+    let request = link_request.as_ref().unwrap_or(request);
+    metadata.idempotency = link_key.or(metadata.idempotency);
     if let Some(idempotency) = &metadata.idempotency
         && let Some(earlier) =
             idempotency::find_response(app, principal.account(), OPERATION_ID, idempotency).await?

@@ -89,7 +89,7 @@ impl ClickToCallRequest {
         Ok(Self::from_fields(&fields))
     }
 
-    fn from_fields(fields: &Map<String, Value>) -> Self {
+    pub(crate) fn from_fields(fields: &Map<String, Value>) -> Self {
         let field = |name: &str| FieldText::from_json(fields.get(name));
         let ringback_mode = match field("ringbackMode") {
             FieldText::Absent => field("ringback_mode"),

@@ -21,9 +21,9 @@ use crate::requests::fields::{
 
 /// A validated click2call.
 #[derive(Debug)]
-pub(super) struct CheckedClickToCall {
-    pub(super) caller: Number,
-    pub(super) callee: Number,
+pub(crate) struct CheckedClickToCall {
+    pub(crate) caller: Number,
+    pub(crate) callee: Number,
     pub(super) callee_raw: String,
     pub(super) caller_cli: Option<Number>,
     pub(super) caller_pool: Option<String>,
@@ -53,7 +53,7 @@ pub(crate) struct CheckedAddCall {
     pub(crate) timeout_s: u32,
 }
 
-pub(super) fn validate_click_to_call(
+pub(crate) fn validate_click_to_call(
     request: &ClickToCallRequest,
     (account, application): (&Account, &Application),
     principal: &Granted<Dial>,
