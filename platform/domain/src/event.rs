@@ -269,6 +269,14 @@ pub enum EventBody {
     },
     /// A `menu` or `collect` step ran out of tries.
     NoValidInput,
+    /// The customer entered a satisfaction survey.
+    SurveyOffered,
+    /// A flow's `rate` step stored the customer's score.
+    Rated {
+        score: u8,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        label: Option<String>,
+    },
     /// The call was sent straight to an agent, or else to an outside number.
     Transferring {
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -320,6 +328,8 @@ impl EventBody {
             | Self::RoutingStopped
             | Self::HoursChecked { .. }
             | Self::NoValidInput
+            | Self::SurveyOffered
+            | Self::Rated { .. }
             | Self::Transferring { .. }
             | Self::VoicemailStarted
             | Self::RecordingStarted { .. }

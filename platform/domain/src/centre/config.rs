@@ -13,6 +13,7 @@ use chrono_tz::Tz;
 use serde::{Deserialize, Serialize};
 
 use crate::campaign::{ContentTemplate, Variables};
+use crate::centre::presence::PauseReason;
 use crate::centre::{Flow, Schedule, ScheduleState};
 use crate::contents::Content;
 use crate::time::calendar::Calendar;
@@ -33,6 +34,7 @@ pub struct Routing {
     pub queues: BTreeMap<Name, Arc<Queue>>,
     pub agents: BTreeMap<Name, Arc<Agent>>,
     pub schedules: BTreeMap<Name, Arc<Schedule>>,
+    pub pause_reasons: BTreeMap<Name, PauseReason>,
     /// The platform's national calendar; empty if it has none.
     pub calendar: Arc<Calendar>,
 }
@@ -78,6 +80,15 @@ impl Routing {
         let mut seen = BTreeSet::new();
         let all = queues.into_iter().flat_map(|queue| &queue.dispositions).map(String::as_str);
         all.filter(|disposition| seen.insert(*disposition)).collect()
+    }
+
+    /// Returns an agent's `when_unanswered`, and adds the agent to `tried`. It is followed once, and
+    /// never to an agent who was tried, so colleagues can cover for each other without a loop.
+    pub fn next_after_unanswered(&self, agent: &str, tried: &mut Vec<Name>) -> Option<Destination> {
+        let agent = self.agents.get(agent).filter(|agent| !tried.contains(&agent.number))?;
+        tried.push(Arc::clone(&agent.number));
+        let next = agent.when_unanswered.clone();
+        next.filter(|next| !matches!(next, Destination::Agent(next) if tried.contains(next)))
     }
 
     /// Resolves the digits or name that a phone dialled.
@@ -129,6 +140,10 @@ impl Prompt {
     ) -> Self {
         let mut prompt = Self { library: library.cloned(), ..Self::default() };
         for (index, item) in template.into_iter().enumerate() {
+            if item.kind == "phrase" {
+                prompt.contents.push((Content::Phrase(item.content.clone()), item.lang));
+                continue;
+            }
             match item.fill(index, variables) {
                 Ok(content) => prompt.contents.push(content),
                 Err(_) => {
@@ -167,6 +182,8 @@ pub struct Queue {
     /// The number of missed calls after which an agent is paused.
     #[serde(default = "or::<1>")]
     pub pause_after_missed: u32,
+    /// The time after which an automatic pause ends.
+    pub resume_after_s: Option<u32>,
     #[serde(default)]
     pub welcome: PromptTemplate,
     pub music: Option<String>,
@@ -182,14 +199,22 @@ pub struct Queue {
     pub schedule: Option<Name>,
     pub when_closed: Option<Destination>,
     pub call_back: Option<CallBackOffer>,
+    /// The keys with which a caller leaves the queue.
+    #[serde(default)]
+    pub exit_keys: BTreeMap<char, Destination>,
     #[serde(default)]
     pub service_level: ServiceLevel,
     #[serde(default)]
     pub wrap_up_s: u32,
+    /// The total time that an agent may add to one wrap-up.
+    #[serde(default = "or::<120>")]
+    pub wrap_up_extension_s: u32,
     #[serde(default)]
     pub dispositions: Vec<String>,
     /// `None` means on.
     pub record: Option<bool>,
+    /// The flow that the customer enters when the last agent hangs up.
+    pub survey: Option<Name>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -243,6 +268,11 @@ pub struct Agent {
     pub reached_off_duty: bool,
     #[serde(default)]
     pub auto_answer: bool,
+    /// A call to `pstn_number` counts as answered only once the agent presses the confirm key.
+    #[serde(default)]
+    pub confirm_answer: bool,
+    pub when_unanswered: Option<Destination>,
+    pub direct_ring_s: Option<u32>,
     pub caller_id: Option<Number>,
     pub caller_id_pool: Option<Name>,
     /// The agent's tier in each queue. Agents in a lower-numbered tier are offered calls first.
@@ -253,6 +283,14 @@ pub struct Agent {
 }
 
 impl Agent {
+    /// Short enough that the caller is still on the line for `when_unanswered`.
+    const RING_BEFORE_FORWARD_S: u32 = 20;
+
+    /// The ring timeout of a direct call. `None` means the platform's.
+    pub fn direct_ring_timeout_s(&self) -> Option<u32> {
+        self.direct_ring_s.or(self.when_unanswered.as_ref().map(|_| Self::RING_BEFORE_FORWARD_S))
+    }
+
     pub fn works_for(&self, application: &ApplicationId) -> bool {
         self.applications.as_ref().is_none_or(|allowed| allowed.contains(application))
     }

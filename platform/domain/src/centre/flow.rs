@@ -30,6 +30,12 @@ pub struct Flow {
     pub step_titles: BTreeMap<Name, String>,
 }
 
+impl Flow {
+    pub fn has_rate_step(&self) -> bool {
+        self.steps.values().any(|step| matches!(step, Step::Rate { .. }))
+    }
+}
+
 #[derive(Deserialize)]
 struct StoredFlow {
     name: Name,
@@ -143,6 +149,11 @@ pub enum Step {
         #[serde(default = "or::<120>")]
         max_s: u32,
         next: Option<Name>,
+    },
+    Rate {
+        score: u8,
+        label: Option<String>,
+        next: Name,
     },
     HangUp {
         #[serde(default)]

@@ -4,6 +4,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use super::caller_list::{self, CallerList, Screening};
 use super::choose;
 use super::reply::MAX_VARIABLES;
 pub use super::reply::Reply;
@@ -78,6 +79,7 @@ pub struct Context {
     pub now: Micros,
     /// `caller`, `called`, and the variables that steps have set.
     pub variables: Variables,
+    pub screening: Screening,
     /// DTMF keys pressed before a step collects them.
     pub type_ahead: VecDeque<char>,
     /// Timeline events, for the owner of the context to drain.
@@ -85,6 +87,12 @@ pub struct Context {
 }
 
 impl Context {
+    /// Returns the value that a `choose` step tests.
+    fn value_of(&self, name: &str) -> &str {
+        let list = self.screening.list.filter(|_| name == caller_list::VARIABLE);
+        self.variables.get(name).map_or(list.map_or("", CallerList::name), String::as_str)
+    }
+
     pub(crate) fn merge_variables(&mut self, variables: Variables) {
         for (name, value) in variables {
             let has_capacity =
@@ -329,8 +337,11 @@ impl Ivr {
                     }
                 }
                 Step::Choose { by, cases, otherwise } => {
-                    choose::find(by, cases, context.variables.get(by).map_or("", String::as_str))
-                        .unwrap_or(otherwise)
+                    choose::find(by, cases, context.value_of(by)).unwrap_or(otherwise)
+                }
+                Step::Rate { score, label, next } => {
+                    context.events.push(EventBody::Rated { score: *score, label: label.clone() });
+                    next
                 }
                 Step::HangUp { say } if say.is_empty() => break,
                 Step::Play { say, .. }

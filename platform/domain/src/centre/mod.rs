@@ -3,12 +3,16 @@
 //! a call.
 
 pub mod acd;
+pub mod caller_list;
 pub mod choose;
 mod config;
+pub mod fail_reason;
+pub mod feature_code;
 mod flow;
 pub mod ivr;
 mod names;
 pub mod operation;
+pub mod presence;
 mod prompts;
 pub(crate) mod reply;
 mod schedule;

@@ -6,13 +6,17 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use crate::centre::caller_list::CallerList;
 use crate::centre::{Destination, Name, PhoneType};
+use crate::records::note;
 use crate::{ConversationId, Number, error_code};
 
 const MAX_NAME_BYTES: usize = 64;
 const MAX_TEXT_BYTES: usize = 256;
 const MAX_CAUSE_CHARS: usize = 64;
 const MAX_DIGITS: usize = 32;
+const DEFAULT_EXTENSION_S: u32 = 30;
+const MAX_EXTENSION_S: u32 = 600;
 
 /// An operation and its target call.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,9 +24,15 @@ pub struct Action {
     pub operation: Operation,
     /// If given, the operation applies to no other call.
     pub conversation: Option<ConversationId>,
+    /// Refuses to call a colleague who is paused or cannot be rung.
+    pub if_available: bool,
 }
 
 impl Action {
+    pub const fn new(operation: Operation) -> Self {
+        Self { operation, conversation: None, if_available: false }
+    }
+
     /// Parses an operation by its name in the public API, with its `conversationSid`.
     pub fn parse(name: &str, params: Params<'_>) -> Result<Self, BadParam> {
         let operation = Operation::parse(name, params)?;
@@ -30,7 +40,8 @@ impl Action {
             Operation::Status(_) | Operation::CallOut { .. } => None,
             _ => params.text("conversationSid", MAX_NAME_BYTES)?,
         };
-        Ok(Self { operation, conversation: conversation.map(|id| ConversationId::new(id.trim())) })
+        let conversation = conversation.map(|id| ConversationId::new(id.trim()));
+        Ok(Self { operation, conversation, if_available: params.flag("ifAvailable")? })
     }
 }
 
@@ -43,13 +54,26 @@ pub enum Operation {
         number: String,
         user_data: Option<String>,
     },
+    /// Signs out another agent or, without one, the agent that a REST request addresses.
+    ForceLogout(Option<Name>),
     Answer,
+    /// Takes the call that rings this colleague, or else one that rings in the agent's queues.
+    Pickup(Option<Name>),
     Call(CallControl),
+    /// A supervisor disconnects this agent or, if `None`, the one that the request addresses.
+    ForceHangUp(Option<Name>),
     Supervise {
         mode: Supervision,
         agent: Name,
     },
     Disposition(String),
+    /// An empty note removes the agent's earlier one.
+    Note(String),
+    /// Puts the call's customer on a list.
+    ListCaller {
+        list: CallerList,
+        remark: Option<String>,
+    },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,6 +83,9 @@ pub enum StatusChange {
     Logout,
     Ready,
     Pause(String),
+    ExtendWrapUp(u32),
+    EndWrapUp,
+    ForceLogout,
 }
 
 /// An operation on the agent's current call.
@@ -75,6 +102,11 @@ pub enum CallControl {
     ConsultComplete,
     Conference,
     SendDtmf(String),
+    /// Changes between the customer and the consulted party.
+    Swap,
+    TransferCancel,
+    /// [`Operation::ForceHangUp`], as the disconnected agent's call receives it.
+    ForcedHangUp,
 }
 
 impl CallControl {
@@ -93,6 +125,9 @@ impl CallControl {
             Self::ConsultComplete => "consultComplete",
             Self::Conference => "conference",
             Self::SendDtmf(_) => "sendDtmf",
+            Self::Swap => "swap",
+            Self::TransferCancel => "transferCancel",
+            Self::ForcedHangUp => "forceHangup",
         }
     }
 }
@@ -167,12 +202,32 @@ impl Params<'_> {
         self.text(field, max_bytes)?.ok_or_else(|| bad_param(field, "is required"))
     }
 
+    fn note(self) -> Result<String, BadParam> {
+        if self.0.get("note").is_none_or(Value::is_null) {
+            return Err(bad_param("note", "is required"));
+        }
+        let text = self.text("note", usize::MAX)?.unwrap_or_default().trim().replace("\r\n", "\n");
+        if text.encode_utf16().count() > note::MAX_LENGTH {
+            let limit = note::MAX_LENGTH;
+            return Err(bad_param("note", format!("expected at most {limit} characters")));
+        }
+        Ok(text)
+    }
+
     pub fn flag(self, field: &str) -> Result<bool, BadParam> {
         let values = [("true", true), ("1", true), ("false", false), ("0", false)];
         Ok(self.one_of(field, &values)?.unwrap_or(false))
     }
 
-    fn one_of<T: Copy>(self, field: &str, values: &[(&str, T)]) -> Result<Option<T>, BadParam> {
+    pub fn integer(self, field: &str, min: u32, max: u32) -> Result<Option<u32>, BadParam> {
+        let Some(text) = self.text(field, MAX_NAME_BYTES)? else { return Ok(None) };
+        match text.trim().parse() {
+            Ok(value) if (min..=max).contains(&value) => Ok(Some(value)),
+            _ => Err(bad_param(field, format!("expected a whole number from {min} to {max}"))),
+        }
+    }
+
+    pub fn one_of<T: Copy>(self, field: &str, values: &[(&str, T)]) -> Result<Option<T>, BadParam> {
         let Some(text) = self.text(field, MAX_NAME_BYTES)? else { return Ok(None) };
         let found = values.iter().find(|(name, _)| *name == text.trim());
         let names: Vec<&str> = values.iter().map(|(name, _)| *name).collect();
@@ -219,6 +274,8 @@ impl Operation {
             ConsultCancel,
             ConsultComplete,
             Conference,
+            CallControl::Swap,
+            CallControl::TransferCancel,
         ];
         if let Some(control) = parameterless.into_iter().find(|control| control.name() == name) {
             return Ok(Self::Call(control));
@@ -242,6 +299,13 @@ impl Operation {
                 })
             }
             "logout" => Self::Status(StatusChange::Logout),
+            "forceLogout" => Self::ForceLogout(
+                params.text("agentNo", MAX_NAME_BYTES)?.map(|agent| agent.trim().into()),
+            ),
+            "extendWrapUp" => Self::Status(StatusChange::ExtendWrapUp(
+                params.integer("seconds", 1, MAX_EXTENSION_S)?.unwrap_or(DEFAULT_EXTENSION_S),
+            )),
+            "endWrapUp" => Self::Status(StatusChange::EndWrapUp),
             "ready" => Self::Status(StatusChange::Ready),
             "pause" => {
                 let cause = params
@@ -261,6 +325,15 @@ impl Operation {
                 user_data: params.text("userData", MAX_TEXT_BYTES)?,
             },
             "answer" => Self::Answer,
+            "pickup" => {
+                Self::Pickup(params.text("agentNo", MAX_NAME_BYTES)?.map(|text| text.trim().into()))
+            }
+            "listCaller" => Self::ListCaller {
+                list: params
+                    .one_of("list", &CallerList::ALL.map(|list| (list.name(), list)))?
+                    .ok_or_else(|| bad_param("list", "is required"))?,
+                remark: params.text("remark", usize::MAX)?,
+            },
             "transfer" => match params.destination("agentNo")? {
                 Some(to) => Self::Call(CallControl::Transfer(to)),
                 None => {
@@ -276,6 +349,9 @@ impl Operation {
                 }
                 _ => return Err(bad_param("agentNo", "expected agentNo or number")),
             },
+            "forceHangup" => Self::ForceHangUp(
+                params.text("agentNo", MAX_NAME_BYTES)?.map(|agent| agent.trim().into()),
+            ),
             "sendDtmf" => {
                 let digits = params.required("digits", MAX_DIGITS)?;
                 if !digits.chars().all(|key| matches!(key, '0'..='9' | '*' | '#')) {
@@ -283,6 +359,7 @@ impl Operation {
                 }
                 Self::Call(CallControl::SendDtmf(digits))
             }
+            "note" => Self::Note(params.note()?),
             "disposition" => Self::Disposition(params.required("disposition", MAX_TEXT_BYTES)?),
             _ => return Err(bad_param("op", "unknown operation")),
         })

@@ -15,6 +15,7 @@ fn step_items(step: &Step) -> impl Iterator<Item = &ContentTemplate> {
         Step::Hours { .. }
         | Step::Choose { .. }
         | Step::Ask { .. }
+        | Step::Rate { .. }
         | Step::Stream { .. }
         | Step::Queue { .. }
         | Step::Transfer { .. } => Vec::new(),

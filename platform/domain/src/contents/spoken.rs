@@ -32,6 +32,8 @@ pub enum Content {
     Number(String),
     /// Digits and letters, read one by one.
     Digits(String),
+    /// A phrase of the prompt pack. Only flows and queues play these.
+    Phrase(String),
 }
 
 impl Content {
@@ -60,22 +62,23 @@ impl Content {
             Self::Money(_) => "money",
             Self::Number(_) => "number",
             Self::Digits(_) => "digits",
+            Self::Phrase(_) => "phrase",
         }
     }
 
     /// Returns the item's `content` in the public API.
     pub fn text(&self) -> &str {
         match self {
-            Self::Voice { name } => name,
+            Self::Voice { name } | Self::Phrase(name) => name,
             Self::Text { text, .. } => text,
             Self::Time(text) | Self::Money(text) | Self::Number(text) | Self::Digits(text) => text,
         }
     }
 
-    /// Returns the input for the speech grammar, or `None` for an audio file or free text.
+    /// Returns the input for the speech grammar, or `None` for a recording or free text.
     pub fn grammar_input(&self) -> Option<(Kind, &str)> {
         match self {
-            Self::Voice { .. } | Self::Text { .. } => None,
+            Self::Voice { .. } | Self::Text { .. } | Self::Phrase(_) => None,
             Self::Time(text) => Some((Kind::Time, text)),
             Self::Money(text) => Some((Kind::Money, text)),
             Self::Number(text) => Some((Kind::Number, text)),

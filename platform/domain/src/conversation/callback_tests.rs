@@ -29,6 +29,7 @@ fn sample() -> CdrInput<'static> {
         announcement: None,
         mos: None,
         disposition: None,
+        note: None,
     };
     let callee = CdrLegInput {
         seq: 1,

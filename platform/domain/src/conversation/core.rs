@@ -53,6 +53,10 @@ impl Core {
                 self.hang_up(party, HangUpReason::RingTimeout);
                 return None;
             }
+            Input::Timer(Timer::ConfirmPrompt(party)) => {
+                self.with_leg(party, Leg::ask_for_confirm_key);
+                return None;
+            }
             Input::Timer(timer) => Event::Timer(timer),
             Input::Add(addition) => return Some(Event::Add(addition)),
             Input::Centre(_) => return None,

@@ -30,6 +30,9 @@ pub enum LegInput {
         /// At least 1.
         trunks: usize,
     },
+    /// The leg counts as answered only once its party presses the confirm key, which a voicemail
+    /// cannot do.
+    ConfirmKeyRequired,
     /// The leg is waiting for a free channel, so its no-reply and ring timers do not run.
     WaitingForChannel,
     /// The INVITE was sent, which starts the no-reply and ring timers.
@@ -84,6 +87,8 @@ pub enum Timer {
     NoReply(Party),
     /// Runs from the INVITE until the answer.
     Ring(Party),
+    /// The request for the confirm key is due again.
+    ConfirmPrompt(Party),
     /// An 18x announced early media that has not arrived. On expiry, the ringback tone is played
     /// instead.
     EarlyAudio(Party),

@@ -9,6 +9,11 @@ use crate::event::EventBody;
 use crate::records::call_cause::{LegDetails, classify, may_fail_over};
 use crate::{EndKind, Micros, Termination};
 
+const CONFIRM_KEY: char = '1';
+/// How long a party has to press the confirm key after picking up.
+const CONFIRM_MS: u32 = 10_000;
+const CONFIRM_PROMPT_GAP_MS: u32 = 2_000;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DialOptions {
     /// How many trunks may be tried, in order; at least 1.
@@ -35,6 +40,7 @@ pub(super) struct Leg {
     late_response: LateResponse,
     /// Whether the current trunk has replied.
     has_reply: bool,
+    needs_confirm_key: bool,
     /// Counts only if the leg ends unanswered.
     announcement: Option<AnnouncementClass>,
     audio_sources: Vec<Party>,
@@ -46,6 +52,10 @@ pub(super) struct Leg {
 enum Stage {
     /// An INVITE is pending.
     Dialling,
+    /// Picked up, perhaps by a voicemail. To the call logic, the leg is still ringing.
+    Confirming {
+        picked_up_at: Micros,
+    },
     /// We have cancelled and are waiting for the leg to end.
     Cancelling,
     /// Answered.
@@ -110,6 +120,7 @@ impl Leg {
             hung_up: None,
             late_response: LateResponse::Absent,
             has_reply: false,
+            needs_confirm_key: false,
             announcement: None,
             audio_sources: Vec::new(),
             plays: 0,
@@ -130,7 +141,7 @@ impl Leg {
 
     /// Whether the leg is unanswered and has had an 18x.
     pub(super) fn is_ringing(&self) -> bool {
-        matches!(self.stage, Stage::Dialling) && self.ring_at.is_some()
+        matches!(self.stage, Stage::Dialling | Stage::Confirming { .. }) && self.ring_at.is_some()
     }
 
     fn dial_trunk(&self, effects: &mut Effects) {
@@ -189,13 +200,23 @@ impl Leg {
                 }
                 None
             }
-            (Stage::Dialling, LegInput::Answered) => {
-                self.disarm_timers(effects);
-                self.answered_at = Some(effects.now);
-                self.stage = Stage::Up;
-                effects.emit(self.party, EventBody::Answered);
-                self.set_status(CallStatus::Answered, effects);
-                Some(LegEvent::Answered)
+            (Stage::Dialling, LegInput::ConfirmKeyRequired) => {
+                self.needs_confirm_key = true;
+                None
+            }
+            (Stage::Dialling, LegInput::Answered) if self.needs_confirm_key => {
+                Some(self.start_confirming(effects))
+            }
+            (Stage::Dialling, LegInput::Answered) => Some(self.on_answered(effects.now, effects)),
+            (Stage::Confirming { .. }, LegInput::PlayFinished { .. }) => {
+                effects.arm(Timer::ConfirmPrompt(self.party), CONFIRM_PROMPT_GAP_MS);
+                None
+            }
+            (&mut Stage::Confirming { picked_up_at }, LegInput::Dtmf(CONFIRM_KEY)) => {
+                effects.push(Output::StopPlay { party: self.party, play: self.plays });
+                effects.push(Output::AwaitDtmf { party: self.party, on: false });
+                // The carrier charges from the pick-up.
+                Some(self.on_answered(picked_up_at, effects))
             }
             (Stage::Cancelling, LegInput::Ringing { .. }) => {
                 if self.late_response == LateResponse::Absent {
@@ -222,11 +243,42 @@ impl Leg {
         }
     }
 
+    fn on_answered(&mut self, at: Micros, effects: &mut Effects) -> LegEvent {
+        self.disarm_timers(effects);
+        self.answered_at = Some(at);
+        self.stage = Stage::Up;
+        effects.emit(self.party, EventBody::Answered);
+        self.set_status(CallStatus::Answered, effects);
+        LegEvent::Answered
+    }
+
+    /// Returns the event that makes the waiting party hear ringback, and not a voicemail.
+    fn start_confirming(&mut self, effects: &mut Effects) -> LegEvent {
+        self.stage = Stage::Confirming { picked_up_at: effects.now };
+        effects.disarm(Timer::NoReply(self.party));
+        effects.arm(Timer::Ring(self.party), CONFIRM_MS);
+        effects.push(Output::AwaitDtmf { party: self.party, on: true });
+        self.ask_for_confirm_key(effects);
+        if self.ring_at.is_some() {
+            return LegEvent::EarlyAudioStopped;
+        }
+        self.ring_at = Some(effects.now);
+        self.set_status(CallStatus::Ringing, effects);
+        LegEvent::Ringing { early_media: false }
+    }
+
+    /// This play is not stored in `playing`, so the call logic neither sees nor stops it.
+    pub(super) fn ask_for_confirm_key(&mut self, effects: &mut Effects) {
+        self.plays += 1;
+        let kind = PromptKind::PressToAccept;
+        effects.push(Output::Play { party: self.party, play: self.plays, kind });
+    }
+
     /// Hangs up, unless the leg is already ending. If it is being cancelled for lack of a response,
     /// this prevents failover.
     pub(super) fn hang_up(&mut self, reason: HangUpReason, effects: &mut Effects) {
         match self.stage {
-            Stage::Dialling => {
+            Stage::Dialling | Stage::Confirming { .. } => {
                 self.disarm_timers(effects);
                 self.stage = Stage::Cancelling;
             }
@@ -332,6 +384,7 @@ impl Leg {
         effects.disarm(Timer::NoReply(self.party));
         effects.disarm(Timer::Ring(self.party));
         effects.disarm(Timer::EarlyAudio(self.party));
+        effects.disarm(Timer::ConfirmPrompt(self.party));
     }
 
     fn set_status(&self, status: CallStatus, effects: &mut Effects) {

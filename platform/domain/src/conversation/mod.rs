@@ -73,6 +73,14 @@ impl Conversation {
         }
     }
 
+    /// Returns a contact-centre call's satisfaction survey.
+    pub fn survey(&self) -> Option<Box<crate::records::survey::Survey>> {
+        match &self.logic {
+            CallLogic::Centre(logic) => logic.survey(),
+            CallLogic::Notice(_) | CallLogic::ClickToCall(_) => None,
+        }
+    }
+
     /// Returns the party that a contact-centre call's flow or queue acts on: the customer, or the
     /// second line of an agent's phone.
     pub fn routed_party(&self) -> Party {

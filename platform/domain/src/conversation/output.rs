@@ -116,6 +116,16 @@ pub enum PromptKind {
     Closed,
     /// The call-back is confirmed.
     CallBackPromised,
+    /// Asks for the confirm key.
+    PressToAccept,
+    // The results of feature codes.
+    SignedIn,
+    SignedOut,
+    Paused,
+    Ready,
+    PickedUp,
+    NothingToPickUp,
+    NotPossible,
 }
 
 impl PromptKind {
@@ -191,6 +201,8 @@ pub enum HangUpReason {
     AnsweredElsewhere,
     /// The carrier announced that the callee cannot be reached.
     Announcement,
+    /// The caller is blocked, or withheld their number from a hotline that requires it.
+    Blocked,
 }
 
 impl HangUpReason {

@@ -52,6 +52,14 @@ pub fn event_title(body: &EventBody, names: &Routing) -> LocalisedText {
         EventBody::HoursChecked { schedule, state, day } => {
             super::centre::describe_hours(names.schedule_label(schedule), *state, day.as_deref())
         }
+        EventBody::SurveyOffered => LocalisedText::new("邀请客户评价", "survey offered"),
+        EventBody::Rated { score, label } => {
+            let label = label.as_ref().map(|label| format!(" · {label}")).unwrap_or_default();
+            LocalisedText::new(
+                format!("客户评价 {score} 分{label}"),
+                format!("rated {score} out of 5{label}"),
+            )
+        }
         EventBody::NoValidInput => {
             LocalisedText::new("超时或按错，不再重试", "no valid input after the last try")
         }
@@ -243,6 +251,8 @@ pub const fn event_symbol(body: &EventBody) -> char {
         EventBody::FlowStep { .. }
         | EventBody::HoursChecked { .. }
         | EventBody::NoValidInput
+        | EventBody::SurveyOffered
+        | EventBody::Rated { .. }
         | EventBody::Transferring { .. }
         | EventBody::VoicemailStarted
         | EventBody::QueueEntered { .. }
@@ -273,6 +283,7 @@ const fn describe_hang_up(reason: HangUpReason) -> (&'static str, &'static str) 
         HangUpReason::Requested => ("按请求挂机", "requested"),
         HangUpReason::OtherPartyLeft => ("另一方已挂机", "the other party left"),
         HangUpReason::AnsweredElsewhere => ("其他坐席已接听", "another agent answered"),
+        HangUpReason::Blocked => ("来电已拦截", "caller blocked"),
         HangUpReason::Announcement => ("已识别运营商提示音", "carrier announcement recognised"),
         HangUpReason::MediaLost => ("无媒体流", "media timeout"),
         HangUpReason::PlatformFault => ("平台原因", "platform error"),
@@ -296,6 +307,14 @@ const fn describe_prompt(kind: PromptKind) -> (&'static str, &'static str) {
         PromptKind::AgentsBusy => ("坐席全忙提示", "agents busy message"),
         PromptKind::Closed => ("非工作时间提示", "after-hours message"),
         PromptKind::CallBackPromised => ("回呼确认提示", "call-back confirmation"),
+        PromptKind::PressToAccept => ("按键接听提示", "request for the confirm key"),
+        PromptKind::PickedUp => ("代接提示", "pickup confirmation"),
+        PromptKind::SignedIn
+        | PromptKind::SignedOut
+        | PromptKind::Paused
+        | PromptKind::Ready
+        | PromptKind::NothingToPickUp
+        | PromptKind::NotPossible => ("功能码提示", "feature code result"),
         PromptKind::HoldMusic => ("等待音乐", "hold music"),
         PromptKind::LastMinute => ("最后一分钟提示音", "one-minute warning"),
     }

@@ -126,6 +126,12 @@ impl Number {
         self.e164().unwrap_or_else(|| self.national.clone())
     }
 
+    /// Returns the landline that has the number `local` in this number's area.
+    pub(crate) fn neighbour(&self, local: &str) -> Option<Self> {
+        let area = self.national.strip_suffix(grammar::strip_area_code(&self.national)?)?;
+        Self::parse_voice(&format!("{area}{local}")).ok()
+    }
+
     pub const fn class(&self) -> NumberClass {
         self.class
     }

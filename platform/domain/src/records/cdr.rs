@@ -15,6 +15,7 @@ use crate::conversation::Ending;
 use crate::records::call_outcome::CallOutcome;
 use crate::records::call_quality::Mos;
 use crate::records::inbound_outcome::InboundOutcome;
+use crate::records::survey::SurveyObject;
 
 /// The inputs to a finished conversation's CDR.
 #[derive(Debug, Clone)]
@@ -92,6 +93,8 @@ pub struct CdrLegInput<'a> {
     pub mos: Option<Mos>,
     /// `disposition`.
     pub disposition: Option<&'a str>,
+    /// `note`.
+    pub note: Option<&'a str>,
     /// `announcement`.
     pub announcement: Option<AnnouncementClass>,
 }
@@ -132,6 +135,8 @@ pub struct CdrObject {
     /// Known for the stored records of inbound calls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inbound_outcome: Option<InboundOutcome>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub survey: Option<Box<SurveyObject>>,
     /// For people, so it is not pushed.
     #[serde(skip)]
     pub summary: Option<Box<CdrSummary>>,
@@ -154,7 +159,12 @@ pub struct CdrSummary {
     pub wait_duration: String,
     /// An inbound call's last flow step.
     pub last_step: String,
+    pub survey_status: String,
+    pub survey_score: String,
+    pub survey_label: String,
     pub dispositions: String,
+    /// One paragraph per agent, with their name if there are several.
+    pub notes: String,
 }
 
 /// One leg of a call detail record.
@@ -197,6 +207,9 @@ pub struct CdrLegObject {
     /// The class of the carrier's announcement; left out if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub announcement: Option<String>,
+    /// The note of this leg's agent; left out if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
 }
 
 impl CdrObject {
@@ -223,6 +236,7 @@ impl CdrObject {
             input_key: input.input_key.unwrap_or_default().to_owned(),
             outcome: None,
             inbound_outcome: None,
+            survey: None,
             summary: None,
         }
     }
@@ -255,6 +269,7 @@ impl CdrLegObject {
             no_media: leg.no_media.then(|| "1".to_owned()),
             mos: leg.mos.map(|mos| mos.to_string()),
             disposition: leg.disposition.map(str::to_owned),
+            note: leg.note.map(str::to_owned),
             announcement: leg.announcement.map(|class| class.as_str().to_owned()),
         }
     }
@@ -292,6 +307,7 @@ mod tests {
             no_media: false,
             mos: None,
             disposition: None,
+            note: None,
             announcement: None,
         }
     }

@@ -29,10 +29,12 @@ pub enum InboundOutcome {
     Unanswered,
     /// A fault, a routing error or an API request ended the call.
     Failed,
+    /// The call was rejected unanswered. It counts towards no total or rate.
+    Blocked,
 }
 
 impl InboundOutcome {
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::Answered,
         Self::SelfService,
         Self::IvrAbandoned,
@@ -42,6 +44,7 @@ impl InboundOutcome {
         Self::Closed,
         Self::Unanswered,
         Self::Failed,
+        Self::Blocked,
     ];
 
     /// Returns the name used in the database and the API.
@@ -55,7 +58,7 @@ impl InboundOutcome {
 
     /// Whether the customer should be called back.
     pub const fn is_missed(self) -> bool {
-        !matches!(self, Self::Answered | Self::SelfService | Self::CallBack)
+        !matches!(self, Self::Answered | Self::SelfService | Self::CallBack | Self::Blocked)
     }
 
     pub const fn label(self, lang: Lang) -> &'static str {
@@ -69,6 +72,7 @@ impl InboundOutcome {
             Self::Closed => ("非工作时间", "Outside hours"),
             Self::Unanswered => ("坐席未接", "No agent answered"),
             Self::Failed => ("系统中断", "Interrupted"),
+            Self::Blocked => ("已拦截", "Blocked"),
         };
         match lang {
             Lang::Zh => zh,
@@ -142,15 +146,20 @@ pub fn classify<'a>(
             EventBody::QueueEntered { queue, .. } => {
                 (last_queue, latest) = (Some(&**queue), Some(Outcome::QueueAbandoned));
             }
-            EventBody::QueueLeft { exit, wait_ms: visit_ms, .. } => {
+            EventBody::QueueLeft { queue, exit, wait_ms: visit_ms } => {
                 wait_ms += visit_ms;
-                latest = Some(match exit {
-                    Exit::Answered => Outcome::Answered,
-                    Exit::Abandoned => Outcome::QueueAbandoned,
-                    Exit::CallBack => Outcome::CallBack,
-                    Exit::Closed => Outcome::Closed,
-                    Exit::Full | Exit::TimedOut | Exit::NoAgents => Outcome::Unanswered,
-                });
+                latest = match exit {
+                    Exit::Answered => Some(Outcome::Answered),
+                    Exit::Abandoned => Some(Outcome::QueueAbandoned),
+                    Exit::CallBack => Some(Outcome::CallBack),
+                    Exit::Closed => Some(Outcome::Closed),
+                    Exit::Full | Exit::TimedOut | Exit::NoAgents => Some(Outcome::Unanswered),
+                    // The destination decides. A key in the welcome follows no `QueueEntered`.
+                    Exit::Key => {
+                        last_queue = Some(&**queue);
+                        None
+                    }
+                };
             }
             // Logs from before `Transferring` show a transfer only by its dialling.
             EventBody::Transferring { .. } | EventBody::Dialling { .. }
@@ -164,6 +173,7 @@ pub fn classify<'a>(
     let has_caller_left =
         end.by == EndedBy::Caller || end.hangup_reason == HangUpReason::MediaLost.name();
     let outcome = match latest {
+        _ if end.hangup_reason == HangUpReason::Blocked.name() => Outcome::Blocked,
         _ if end.reached_person => Outcome::Answered,
         // Until a person answers, only a voicemail is recorded.
         _ if end.has_recording => Outcome::Voicemail,
@@ -206,6 +216,7 @@ mod tests {
             "transfer" => EventBody::Transferring { agent: None },
             "abandon" => left(Exit::Abandoned),
             "late" => left(Exit::TimedOut),
+            "exit_key" => left(Exit::Key),
             "shut" => left(Exit::Closed),
             "call_back" => left(Exit::CallBack),
             "bot" => EventBody::StreamStarted { stream: String::new(), listen_only: false },
@@ -243,6 +254,9 @@ mod tests {
             (queued, "menu key", Outcome::QueueAbandoned),
             (queued, "queue ring late bye", Outcome::Unanswered),
             (dropped, "menu key transfer bye", Outcome::Unanswered),
+            (queued, "queue ring exit_key bye", Outcome::SelfService),
+            (queued, "queue exit_key transfer", Outcome::Unanswered),
+            (queued, "exit_key menu", Outcome::IvrAbandoned),
             (queued, "queue call_back", Outcome::CallBack),
             (InboundEnd { has_recording: true, ..queued }, "queue late bye", Outcome::Voicemail),
             (
@@ -252,6 +266,7 @@ mod tests {
             ),
             (InboundEnd { reached_person: true, ..crashed }, "", Outcome::Answered),
             (InboundEnd { queue: Some("q"), ..crashed }, "", Outcome::Failed),
+            (InboundEnd { hangup_reason: "blocked", ..dropped }, "", Outcome::Blocked),
             (dropped, "ask error bye", Outcome::Failed),
             (InboundEnd { by: EndedBy::Api, ..HUNG_UP }, "menu", Outcome::Failed),
         ] {

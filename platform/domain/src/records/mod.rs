@@ -5,4 +5,6 @@ pub mod call_outcome;
 pub mod call_quality;
 pub mod cdr;
 pub mod inbound_outcome;
+pub mod note;
+pub mod survey;
 pub mod termination;

@@ -98,6 +98,8 @@ fn treatment(key: &str, kind: BodyKind) -> Treatment {
     match key.as_str() {
         _ if is_secret => Treatment::Remove,
         "callee" => Treatment::Mask,
+        // It may quote a masked number, and must not outlive its call.
+        "note" => Treatment::Remove,
         _ => Treatment::Keep,
     }
 }

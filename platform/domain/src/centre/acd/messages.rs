@@ -8,6 +8,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::Pickup;
+use crate::centre::operation::Refused;
+use crate::centre::presence::Unavailable;
 use crate::centre::{Agent, Name, PhoneType, Queue, Skills, Strategy};
 use crate::{ApplicationId, ConversationId, Micros, Number};
 
@@ -23,6 +26,10 @@ pub enum AcdRequest {
     Position,
     /// Reserve an agent for a direct call. The response is [`AcdEvent::Reserved`].
     Reserve(Name),
+    /// The same for a call that the agent asked for, which no pause blocks.
+    ReserveOwn(Name),
+    /// The response is [`AcdEvent::PickerReserved`].
+    ReservePicker(Pickup),
     /// Mark an agent busy, whatever their state.
     Occupy(Name),
     /// The agent is now talking.
@@ -43,10 +50,13 @@ pub struct QueueTicket {
     #[serde(rename = "visit")]
     pub seq: u16,
     pub application: ApplicationId,
-    /// 1 to 10, or [`QueueTicket::BACKGROUND_PRIORITY`].
+    /// 1 to 10, 11 to 20 for a VIP, or [`QueueTicket::BACKGROUND_PRIORITY`].
     pub priority: u32,
     pub skills: Skills,
     pub entered_at: Micros,
+    /// The call's wait in earlier queues. `entered_at` has been moved back by this much.
+    #[serde(skip)]
+    pub earlier_wait_ms: i64,
     /// The agent who last handled this number.
     pub last_agent: Option<Name>,
     /// The agent who transferred the call here, and is offered it last.
@@ -60,6 +70,18 @@ impl QueueTicket {
     pub const DEFAULT_PRIORITY: u32 = 5;
     /// The priority of customers who have not been dialled yet, who wait behind every caller.
     pub const BACKGROUND_PRIORITY: u32 = 0;
+    const MAX_FLOW_PRIORITY: u32 = 10;
+
+    pub const fn is_vip(&self) -> bool {
+        self.priority > Self::MAX_FLOW_PRIORITY
+    }
+
+    /// Puts the customer ahead of all but VIPs, among whom a flow's priority still counts.
+    pub const fn promote_to_vip(&mut self) {
+        if !self.is_vip() {
+            self.priority += Self::MAX_FLOW_PRIORITY;
+        }
+    }
 
     pub fn new(queue: Name, application: ApplicationId, entered_at: Micros) -> Self {
         Self {
@@ -69,6 +91,7 @@ impl QueueTicket {
             priority: Self::DEFAULT_PRIORITY,
             skills: Skills::new(),
             entered_at,
+            earlier_wait_ms: 0,
             last_agent: None,
             transferred_by: None,
             caller: None,
@@ -115,11 +138,12 @@ pub enum AcdEvent {
         ticket_seq: u16,
         exit: Exit,
     },
+    PickerReserved(Pickup, Result<Assignment, Refused>),
     Position {
         position: usize,
         wait_min: i64,
     },
-    Reserved(Option<Assignment>),
+    Reserved(Result<Assignment, Unavailable>),
 }
 
 /// A reserved agent and the phone to ring.
@@ -142,6 +166,8 @@ pub enum Exit {
     #[serde(rename = "nobody")]
     NoAgents,
     Closed,
+    /// The caller pressed one of the queue's `exit_keys`.
+    Key,
 }
 
 impl Exit {
@@ -154,6 +180,7 @@ impl Exit {
             Self::TimedOut => "late",
             Self::NoAgents => "nobody",
             Self::Closed => "closed",
+            Self::Key => "key",
         }
     }
 }
@@ -213,7 +240,21 @@ pub struct StatusEvent {
     pub name: &'static str,
     /// The state after the event. For `logout`, the state before it.
     pub sign_in: SignIn,
-    pub wrap_up_s: Option<u32>,
+    pub wrap_up: Option<WrapUpTime>,
+    /// Whether a supervisor caused this `logout`.
+    pub is_forced: bool,
+}
+
+impl StatusEvent {
+    /// Published as an event of its own, because the published status events have no such name.
+    pub const WRAP_UP_EXTENDED: &str = "wrapUp";
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct WrapUpTime {
+    pub left_s: u32,
+    /// The seconds that the agent may still add.
+    pub extendable_s: u32,
 }
 
 /// The stored state of a signed-in agent.
@@ -223,6 +264,9 @@ pub struct SignIn {
     pub phone: PhoneType,
     /// The cause, while paused.
     pub pause: Option<String>,
+    /// When the platform began the pause. `None` if a person chose it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub auto_paused_at: Option<Micros>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -236,6 +280,9 @@ pub enum Activity {
 }
 
 impl Activity {
+    pub const ALL: [Self; 6] =
+        [Self::SignedOff, Self::Ready, Self::Paused, Self::Ringing, Self::Talking, Self::WrapUp];
+
     pub const fn name(self) -> &'static str {
         match self {
             Self::SignedOff => "signed_off",
@@ -260,6 +307,9 @@ pub struct AgentView {
     pub is_sip_registered: bool,
     pub conversation: Option<ConversationId>,
     pub calls_today: u32,
+    /// A forced sign-out is waiting for the end of the call.
+    pub is_signing_out: bool,
+    pub wrap_up_extendable_s: u32,
 }
 
 /// A queue's current state.
@@ -285,6 +335,8 @@ pub struct CallerView {
     /// In national form.
     pub number: Option<String>,
     pub since: Micros,
+    /// The wait in earlier queues.
+    pub earlier_wait_ms: i64,
     pub is_ringing: bool,
 }
 

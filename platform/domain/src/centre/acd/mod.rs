@@ -10,19 +10,24 @@
 
 mod agent;
 mod messages;
+mod pickup;
 mod queue;
+mod wrap_up;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+pub use self::agent::AUTOMATIC_PAUSES;
 use self::agent::AgentState;
 pub use self::messages::{
     AcdEvent, AcdRequest, Activity, AgentView, Assignment, CallerView, Decision, DialConditions,
-    Effect, Exit, QueueTicket, QueueView, Reason, Release, SignIn, StatusEvent,
+    Effect, Exit, QueueTicket, QueueView, Reason, Release, SignIn, StatusEvent, WrapUpTime,
 };
+pub use self::pickup::Pickup;
 use self::queue::{Match, QueueState};
 use crate::centre::operation::{Refused, StatusChange};
+use crate::centre::presence::Unavailable;
 use crate::centre::{Name, Routing};
 use crate::{ApplicationId, ConversationId, Micros};
 
@@ -103,7 +108,8 @@ impl Acd {
     /// Restores an agent's stored state after a restart.
     pub fn restore(&mut self, number: &str, sign_in: Option<SignIn>, calls_today: u32) {
         self.with_agent(number, |agent, _| {
-            (agent.sign_in, agent.calls_today, agent.no_sip_since) = (sign_in, calls_today, None)
+            (agent.sign_in, agent.calls_today, agent.no_sip_since) = (sign_in, calls_today, None);
+            agent.is_signing_out = false;
         });
     }
 
@@ -200,11 +206,19 @@ impl Acd {
                     wait_min: queue.wait_min(now.ms_since(queue.entries[index].waiting_since)),
                 });
             }
-            AcdRequest::Reserve(number) => {
-                return Some(AcdEvent::Reserved(
-                    self.with_agent(&number, |agent, effects| agent.reserve(id, now, effects).ok())
-                        .flatten(),
-                ));
+            AcdRequest::Reserve(number) if self.blocks_calls(&number) => {
+                return Some(AcdEvent::Reserved(Err(Unavailable::Paused)));
+            }
+            AcdRequest::Reserve(number) | AcdRequest::ReserveOwn(number) => {
+                let reserved = self.with_agent(&number, |agent, effects| {
+                    let reserved = agent.reserve(id, now, effects);
+                    reserved.map_err(|_| agent.view().unavailable().unwrap_or(Unavailable::Busy))
+                });
+                return Some(AcdEvent::Reserved(reserved.unwrap_or(Err(Unavailable::Unknown))));
+            }
+            AcdRequest::ReservePicker(pickup) => {
+                let reserved = self.reserve_picker(id, &pickup, now);
+                return Some(AcdEvent::PickerReserved(pickup, reserved));
             }
             AcdRequest::Occupy(number) => self.with_agent(&number, |agent, effects| {
                 agent.finish_wrap_up(now, effects);
@@ -255,6 +269,12 @@ impl Acd {
             }
         }
         None
+    }
+
+    fn blocks_calls(&self, number: &str) -> bool {
+        let sign_in =
+            self.agent_index(number).and_then(|index| self.agents[index].sign_in.as_ref());
+        self.routing.pause_blocks_calls(sign_in)
     }
 
     fn find_entry(&mut self, id: &ConversationId) -> Option<(&mut QueueState, usize)> {
@@ -312,7 +332,7 @@ impl Acd {
     /// Runs timers, routes every call that can be routed, and returns the effects.
     pub fn evaluate(&mut self, now: Micros) -> Vec<Effect> {
         self.start_day(now);
-        self.agents.iter_mut().for_each(|agent| agent.tick(now, &mut self.effects));
+        self.agents.iter_mut().for_each(|agent| agent.tick(&self.routing, now, &mut self.effects));
         for queue in self.queues.iter_mut().filter(|queue| queue.config.when_nobody.is_some()) {
             if !queue.members.iter().any(|(index, _)| self.agents[*index].can_serve(now)) {
                 self.effects.extend(
@@ -331,6 +351,7 @@ impl Acd {
                 (
                     ticket.priority == QueueTicket::BACKGROUND_PRIORITY,
                     Reverse(queue.config.priority),
+                    !ticket.is_vip(),
                     ticket.entered_at,
                 )
             });
@@ -387,6 +408,7 @@ impl Acd {
                 conversation: entry.id.clone(),
                 number: entry.ticket.caller.as_ref().map(|number| number.national().to_owned()),
                 since: entry.waiting_since,
+                earlier_wait_ms: entry.ticket.earlier_wait_ms,
                 is_ringing: !entry.offered_agents.is_empty(),
             });
             QueueView {

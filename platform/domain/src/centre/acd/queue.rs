@@ -165,7 +165,8 @@ impl QueueState {
             let last_agent = last_agent
                 .filter(|(index, _)| agents[*index].config.works_for(&ticket.application));
             let skills_waived = self.config.any_skill_after_s.is_some_and(|after_s| {
-                now.ms_since(ticket.entered_at) >= i64::from(after_s) * 1_000
+                let waited_here_ms = now.ms_since(ticket.entered_at) - ticket.earlier_wait_ms;
+                waited_here_ms >= i64::from(after_s) * 1_000
             });
             let needs = (&ticket.skills, &ticket.application, skills_waived);
             if last_agent.is_none() && unservable_needs.contains(&needs) {

@@ -57,6 +57,7 @@ impl Centre {
         if !self.is_connected() {
             return groups;
         }
+        let swapped_out = self.swapped_out_party();
         let has_second_line = self.second_line().is_some();
         let is_conference =
             self.secondary_target().is_some_and(|target| target.role == MemberRole::IN_CONFERENCE);
@@ -65,6 +66,7 @@ impl Centre {
             let line =
                 GroupLine { party, first_line: self.first_line_of(member).party, is_holding };
             match member.role {
+                _ if swapped_out == Some(party) => {}
                 MemberRole::SecondLine { .. } | MemberRole::Consulted { .. }
                     if has_second_line && !is_conference =>
                 {
@@ -77,8 +79,10 @@ impl Centre {
                 _ => {}
             }
         }
-        let is_customer_excluded =
-            self.secondary_target().is_some() && !is_conference && !has_second_line;
+        let is_customer_excluded = self.secondary_target().is_some()
+            && !is_conference
+            && !has_second_line
+            && swapped_out.is_none();
         groups.has_customer = !self.is_held
             && !is_customer_excluded
             && groups.main.iter().any(|line| !line.is_holding);
@@ -135,7 +139,9 @@ impl Centre {
         let tones = lines.map(|member| {
             let has_failed = member.role == MemberRole::SecondLine { has_failed: true }
                 || matches!(self.stage, Stage::CustomerNotReached);
-            let music = groups.is_left_on_hold(member.party).then_some(PromptKind::HoldMusic);
+            let is_waiting = groups.is_left_on_hold(member.party)
+                || self.swapped_out_party() == Some(member.party);
+            let music = is_waiting.then_some(PromptKind::HoldMusic);
             (member.party, if has_failed { Some(PromptKind::BusyTone) } else { music })
         });
         let ringback = early_media_route.is_none().then_some(PromptKind::RingbackTone);

@@ -5,14 +5,15 @@
 
 use std::sync::Arc;
 
-use super::members::{Member, MemberRole};
+use super::members::{HungUpBy, Member, MemberRole};
 use super::{AgentEvent, Centre, Command, Effect, LegRole, Stage};
 use crate::centre::acd::{AcdRequest, Assignment, Release};
 use crate::centre::operation::{CallControl, Refused, Supervision};
+use crate::centre::presence::Unavailable;
 use crate::centre::{Destination, Name};
-use crate::conversation::HangUpReason;
 use crate::conversation::core::Core;
 use crate::conversation::leg::LegEvent;
+use crate::conversation::{HangUpReason, Party};
 use crate::event::EventBody;
 
 const MAX_MEMBERS: usize = 8;
@@ -38,28 +39,35 @@ impl Centre {
         }
     }
 
-    pub(super) fn on_reserved(&mut self, mut assignment: Option<Assignment>, core: &mut Core) {
+    pub(super) fn on_reserved(
+        &mut self,
+        mut assignment: Result<Assignment, Unavailable>,
+        core: &mut Core,
+    ) {
         let Some(role) = self.reserving_role.take() else { return };
-        if let Some(Assignment { agent, .. }) =
-            assignment.take_if(|reserved| !reserved.agent.works_for(&self.application))
+        if let Ok(Assignment { agent, .. }) = &assignment
+            && !agent.works_for(&self.application)
         {
             core.push_effect(Effect::Acd(AcdRequest::Release(
                 Arc::clone(&agent.number),
                 Release::Withdrawn,
             )));
+            assignment = Err(Unavailable::Unknown);
         }
         let is_command = std::mem::take(&mut self.is_reply_pending);
         if is_command {
             core.push_effect(Effect::CommandReply(
-                assignment.as_ref().map(drop).ok_or(Refused::TargetUnavailable),
+                assignment.as_ref().map(drop).or(Err(Refused::TargetUnavailable)),
             ));
         }
         match assignment {
-            Some(assignment) => self.add_agent(assignment, role, core),
-            None if role == MemberRole::Offered => self.fall_back(core),
-            None if matches!(role, MemberRole::Supervisor { .. }) => {}
+            Ok(assignment) => self.add_agent(assignment, role, core),
+            Err(cause) if role == MemberRole::Offered => {
+                self.on_direct_call_failed(cause.into(), core)
+            }
+            Err(_) if matches!(role, MemberRole::Supervisor { .. }) => {}
             // A refused command must change nothing, so any hold stays.
-            None => self.after_secondary_call(false, is_command, core),
+            Err(_) => self.after_secondary_call(false, is_command, core),
         }
     }
 
@@ -84,8 +92,24 @@ impl Centre {
             .filter(|_| is_owner)
             .map(|secondary| (secondary.party, secondary.role.clone()));
         let routed_second_line = self.routed_second_line().filter(|_| is_owner);
+        let is_swapped = self.swapped_out_party().is_some();
         match (control, secondary) {
-            (CallControl::HangUp, _) => self.leave(party, HangUpReason::Requested, core),
+            (CallControl::HangUp, _) => self.hang_up_member(party, HungUpBy::Agent, core),
+            (CallControl::ForcedHangUp, _) => {
+                // Otherwise the agent would stay on the phone, in that line's call.
+                if is_owner && self.second_line_has_own_call() {
+                    self.end_second_line(HangUpReason::Requested, core);
+                }
+                self.hang_up_member(party, HungUpBy::Supervisor, core)
+            }
+            (CallControl::Swap, Some((consulted, MemberRole::CONSULTED))) => {
+                self.swap(member, consulted, core)?
+            }
+            (CallControl::Hold(on), Some((consulted, MemberRole::CONSULTED)))
+                if on == is_swapped =>
+            {
+                self.swap(member, consulted, core)?
+            }
             (CallControl::Bridge, _) if member.awaits_bridge && core.is_up(party) => {
                 self.accept_offer(party, core)
             }
@@ -123,7 +147,8 @@ impl Centre {
             (CallControl::ConsultCancel, None) if routed_second_line.is_some() => {
                 self.end_second_line(HangUpReason::Requested, core)
             }
-            (CallControl::ConsultCancel, Some((secondary, _))) => {
+            (CallControl::ConsultCancel, Some((secondary, _)))
+            | (CallControl::TransferCancel, Some((secondary, MemberRole::Transfer))) => {
                 self.leave(secondary, HangUpReason::Requested, core)
             }
             (CallControl::ConsultComplete, secondary)
@@ -156,6 +181,7 @@ impl Centre {
                 }
             }
             (CallControl::SendDtmf(digits), secondary) if is_owner => {
+                let secondary = secondary.filter(|_| !is_swapped);
                 core.push_effect(Effect::SendDtmf(
                     secondary.map_or(self.customer(), |(secondary, _)| secondary),
                     digits,
@@ -169,8 +195,29 @@ impl Centre {
         Ok(())
     }
 
+    fn hang_up_member(&mut self, party: Party, by: HungUpBy, core: &mut Core) {
+        if let Some(member) = self.member_mut(party) {
+            member.hung_up_by = Some(by);
+        }
+        self.leave(party, HangUpReason::Requested, core);
+    }
+
+    /// Moves the owner to the other side of a consultation. Only the phone can end its own hold, or
+    /// change between its lines.
+    fn swap(&mut self, owner: &Member, consulted: Party, core: &mut Core) -> Result<(), Refused> {
+        if owner.is_holding || self.second_line().is_some() || !core.is_up(consulted) {
+            return Err(Refused::CallState);
+        }
+        if let Some(consulted) = self.member_mut(consulted) {
+            consulted.is_swapped_out = !consulted.is_swapped_out;
+        }
+        self.set_hold(false, core);
+        Ok(())
+    }
+
     fn accepts_dtmf(&self) -> bool {
         matches!(self.stage, Stage::Flow | Stage::Voicemail { .. } | Stage::Waiting(_))
+            || self.queue_with_exit_keys().is_some()
     }
 
     pub(super) fn set_hold(&mut self, on: bool, core: &mut Core) {

@@ -29,8 +29,11 @@ impl Centre {
                 core,
             ),
             Destination::Agent(agent) => {
+                core.push_effect(Effect::Acd(match role {
+                    MemberRole::Supervisor { .. } => AcdRequest::ReserveOwn(agent),
+                    _ => AcdRequest::Reserve(agent),
+                }));
                 self.reserving_role = Some(role);
-                core.push_effect(Effect::Acd(AcdRequest::Reserve(agent)));
             }
             Destination::Queue(_) | Destination::Flow(_) => {}
         }
@@ -44,11 +47,16 @@ impl Centre {
             }
             _ => false,
         };
-        let is_consulted = role == MemberRole::CONSULTED
-            || (role == MemberRole::Offered && self.second_line_call.is_some());
-        let colleague = self.owner().filter(|_| is_consulted).and_then(Member::agent);
+        let colleague = self.consulting_agent(&role);
         let target = phone_target(&assignment, auto_answer, colleague);
         self.add_member(target, Some(assignment), role, core);
+    }
+
+    /// The agent who consults a new member, and is displayed to them instead of the customer.
+    pub(super) fn consulting_agent(&self, role: &MemberRole) -> Option<Name> {
+        let is_consulted = *role == MemberRole::CONSULTED
+            || (*role == MemberRole::Offered && self.second_line_call.is_some());
+        self.owner().filter(|_| is_consulted).and_then(Member::agent)
     }
 
     /// The ring timeout of the current destination.
@@ -85,7 +93,7 @@ impl Centre {
         let info = LegInfo {
             role: leg_role,
             endpoint,
-            is_inbound: false,
+            is_inbound: target == Target::Incoming,
             agent: member.agent(),
             queue: self.queue_visit_key(&member).map(|(queue, _)| queue),
         };
@@ -200,6 +208,13 @@ impl Centre {
 
     pub(super) fn on_member_event(&mut self, party: Party, event: LegEvent, core: &mut Core) {
         let Some(member) = self.member_mut(party).cloned() else { return };
+        // A phone that has dialled the pickup code still displays that code.
+        if event == LegEvent::Answered
+            && member.is_picker
+            && self.consulting_agent(&member.role).is_none()
+        {
+            core.push_effect(Effect::ScreenPop(party));
+        }
         match (event, &member.role) {
             (LegEvent::Ringing { .. }, _) => {
                 self.report_ringing(party, core);
@@ -267,7 +282,7 @@ impl Centre {
         );
         let Some(member) = self.member_mut(party) else { return };
         member.awaits_bridge = false;
-        let needs_tone = member.answers_silently();
+        let answer_prompt = member.answer_prompt();
         match (&self.stage, &self.queue_visit) {
             (Stage::Waiting(_), Some(visit)) if !visit.queue.agent_hears.is_empty() => core
                 .play_prompt(
@@ -278,8 +293,10 @@ impl Centre {
                         &self.context.variables,
                     ),
                 ),
-            _ if needs_tone => core.play(party, PromptKind::Beep),
-            _ => self.connect(party, core),
+            _ => match answer_prompt {
+                Some(kind) => core.play(party, kind),
+                None => self.connect(party, core),
+            },
         }
     }
 
@@ -296,6 +313,7 @@ impl Centre {
             self.close_visit(Exit::Answered, core);
         }
         (self.stage, self.ivr, self.hops) = (Stage::Connected, None, 0);
+        self.unanswered.tried_agents.clear();
         core.effects.disarm(Timer::MaxDuration);
         core.effects.push(Output::AwaitDtmf { party: routed_party, on: false });
         if self.second_line_call.is_some() {
@@ -335,7 +353,11 @@ impl Centre {
     }
 }
 
-fn phone_target(assignment: &Assignment, auto_answer: bool, colleague: Option<Name>) -> Target {
+pub(super) fn phone_target(
+    assignment: &Assignment,
+    auto_answer: bool,
+    colleague: Option<Name>,
+) -> Target {
     match assignment.agent.pstn_number.clone() {
         Some(to) if assignment.phone == PhoneType::Pstn => {
             Target::Number { to, caller_id_agent: None }

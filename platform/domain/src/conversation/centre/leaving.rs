@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::members::{Member, MemberRole, ReportedCall};
+use super::members::{HungUpBy, Member, MemberRole, ReportedCall};
 use super::{AgentCallKind, AgentEvent, Centre, Effect, LegRole, QueueVisit, Stage};
 use crate::EndKind;
 use crate::announcement::AnnouncementClass;
@@ -42,7 +42,7 @@ impl Centre {
                 {
                     self.hops = 0;
                 }
-                self.fall_back(core);
+                self.on_direct_call_failed(self.fail_reason(&member, reason, core), core);
             }
             MemberRole::CallingAgent => self.on_originator_left(party, core),
             MemberRole::Transfer | MemberRole::Consulted { .. } => self.after_secondary_call(
@@ -109,7 +109,7 @@ impl Centre {
                 self.undo_answer(owner.party, core)
             }
             false if is_unintended_exit => self.return_to_queue(core),
-            false => self.end_after(owner.party, core),
+            false => self.survey_or_end_after(owner, core),
         }
     }
 
@@ -253,7 +253,7 @@ impl Centre {
             .reported_call
             .as_ref()
             .is_some_and(|reported_call| reported_call.subtype == AgentCallKind::Customer);
-        let final_event = match outcome(
+        let (name, cause) = match outcome(
             member.reported_call.as_ref().map_or(party, |reported_call| reported_call.party),
         )
         .map(|outcome| outcome.cause)
@@ -266,6 +266,8 @@ impl Centre {
             None if reason == HangUpReason::RingTimeout => ("failed", "time-out"),
             None => ("failed", "canceled"),
         };
+        let fail_reason = (!member.is_bridged).then(|| self.fail_reason(&member, reason, core));
+        let final_event = (name, cause, fail_reason);
         core.effects.disarm(Timer::Bridge(party));
         core.hang_up(party, reason);
         for index in 0..self.members.len() {
@@ -287,7 +289,7 @@ impl Centre {
             .as_ref()
             .filter(|secondary_call| secondary_call.subtype == AgentCallKind::ConsultOut)
         {
-            self.emit_call_event(&member, secondary_call, ("completed", ""), false, core);
+            self.emit_call_event(&member, secondary_call, ("completed", "", None), false, core);
         }
         if let Some(reported_call) = &member.reported_call {
             self.emit_call_event(&member, reported_call, final_event, true, core);
@@ -295,7 +297,9 @@ impl Centre {
         member.notify_supervisor("ended", core);
         let is_missed = match &own_outcome {
             Some(outcome) => is_miss(outcome),
-            None => matches!(reason, HangUpReason::RingTimeout | HangUpReason::Requested),
+            None => {
+                reason == HangUpReason::RingTimeout || member.hung_up_by == Some(HungUpBy::Agent)
+            }
         };
         let end_kind = own_outcome.as_ref().map(|outcome| outcome.termination.kind);
         let release = match (self.queue_visit_key(&member), &self.stage) {
@@ -314,6 +318,7 @@ impl Centre {
             }
             // The queue must not immediately offer the agent the customer they just declined.
             _ if is_missed && member.role == MemberRole::Transfer => Release::Unavailable,
+            _ if member.hung_up_by == Some(HungUpBy::Supervisor) => Release::Unavailable,
             _ => Release::Withdrawn,
         };
         if let Some(agent) = member.agent() {

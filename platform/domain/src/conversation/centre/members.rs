@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use super::{AgentCallKind, AgentEvent, CallEvent, Centre, Effect, PartyView};
 use crate::centre::acd::{AcdRequest, Assignment};
+use crate::centre::fail_reason::FailReason;
 use crate::centre::operation::Supervision;
 use crate::centre::{Destination, Name, PhoneType};
 use crate::conversation::core::Core;
@@ -44,6 +45,13 @@ impl MemberRole {
     pub(super) const IN_CONFERENCE: Self = Self::Consulted { is_in_conference: true };
 }
 
+/// The sender of the command that ends a member's leg.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum HungUpBy {
+    Agent,
+    Supervisor,
+}
+
 /// An agent, supervisor or outside number in the call. A phone with two lines is two members.
 #[derive(Debug, Clone)]
 pub(super) struct Member {
@@ -54,6 +62,9 @@ pub(super) struct Member {
     /// Set for an outside number.
     pub(super) number: Option<Number>,
     pub(super) is_muted: bool,
+    /// Read through [`Centre::swapped_out_party`], as it only applies during a consultation.
+    pub(super) is_swapped_out: bool,
+    pub(super) hung_up_by: Option<HungUpBy>,
     /// The phone has put this line on hold.
     pub(super) is_holding: bool,
     /// The SIP phone has answered, but has never sent audio.
@@ -67,6 +78,8 @@ pub(super) struct Member {
     pub(super) is_bridged: bool,
     /// The SIP phone auto-answers, so the call waits for the `bridge` command.
     pub(super) awaits_bridge: bool,
+    /// The agent has taken the place of a ringing colleague.
+    pub(super) is_picker: bool,
     /// The call that this member's own call events report.
     pub(super) reported_call: Option<ReportedCall>,
     /// The transfer or consultation that this member started, which their call events also report.
@@ -99,6 +112,8 @@ impl Member {
             assignment,
             number: None,
             is_muted: false,
+            is_swapped_out: false,
+            hung_up_by: None,
             is_holding: false,
             has_no_audio: false,
             refer_failed_at: None,
@@ -106,6 +121,7 @@ impl Member {
             is_ready_to_bridge: false,
             is_bridged: false,
             awaits_bridge: false,
+            is_picker: false,
             reported_call: None,
             reported_secondary_call: None,
             reported_hold: false,
@@ -124,10 +140,16 @@ impl Member {
         })
     }
 
+    /// The sound that signals to the agent that they are connected, if they need one.
+    pub(super) fn answer_prompt(&self) -> Option<PromptKind> {
+        let beep = self.answers_silently().then_some(PromptKind::Beep);
+        self.is_picker.then_some(PromptKind::PickedUp).or(beep)
+    }
+
     /// Beeps on auto-answer, so that a colleague cannot open an agent's microphone unnoticed.
     pub(super) fn announce_auto_answer(&self, core: &mut Core) {
-        if self.answers_silently() {
-            core.effects.push(Output::Announce { party: self.party, kind: PromptKind::Beep });
+        if let Some(kind) = self.answer_prompt() {
+            core.effects.push(Output::Announce { party: self.party, kind });
         }
     }
 
@@ -172,6 +194,13 @@ impl Centre {
         })
     }
 
+    /// The consulted party, while they wait and the owner is back with the customer.
+    pub(super) fn swapped_out_party(&self) -> Option<Party> {
+        self.secondary_target()
+            .filter(|target| target.role == MemberRole::CONSULTED && target.is_swapped_out)
+            .map(|target| target.party)
+    }
+
     /// Returns the queue and number of the queue visit (one stay in a queue) that a member serves.
     pub(super) fn queue_visit_key(&self, member: &Member) -> Option<(Name, u16)> {
         let visit = match member.role {
@@ -185,7 +214,7 @@ impl Centre {
         &self,
         member: &Member,
         reported: &ReportedCall,
-        (name, cause): (&'static str, &'static str),
+        (name, cause, fail_reason): (&'static str, &'static str, Option<FailReason>),
         is_last: bool,
         core: &mut Core,
     ) {
@@ -208,6 +237,9 @@ impl Centre {
                 is_bridged,
                 can_control: member.role != MemberRole::CallingAgent,
                 cause,
+                fail_reason,
+                is_forced: is_last && member.hung_up_by == Some(HungUpBy::Supervisor),
+                waited_ms: self.waited_ms,
                 co_agent,
                 phone,
                 is_own_leg: party == member.party,
@@ -226,7 +258,7 @@ impl Centre {
                 .chain(&member.reported_secondary_call)
                 .filter(|reported| reported.party == party)
             {
-                self.emit_call_event(member, reported, (name, ""), false, core);
+                self.emit_call_event(member, reported, (name, "", None), false, core);
             }
         }
     }

@@ -9,7 +9,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::campaign::Variables;
-use crate::centre::acd::{AcdEvent, AcdRequest, Assignment, Exit, QueueTicket};
+use crate::centre::acd::{AcdEvent, AcdRequest, Assignment, Exit, Pickup, QueueTicket};
+use crate::centre::caller_list::Screening;
+use crate::centre::fail_reason::FailReason;
 use crate::centre::operation::{CallControl, Refused, Supervision};
 use crate::centre::{Destination, Name, PhoneType, Prompt, Routing, ivr};
 use crate::conversation::{DialOptions, Party};
@@ -24,6 +26,7 @@ pub struct Plan {
     pub application: ApplicationId,
     /// `caller` (the customer), `called`, and any data for the screen pop.
     pub variables: Variables,
+    pub screening: Screening,
     /// Whether to record a call that is connected outside a queue.
     pub record: bool,
     /// Timeouts for legs that have no `ring_s`.
@@ -63,6 +66,8 @@ pub enum Message {
     /// An agent's command. Produces exactly one [`Effect::CommandReply`], unless the call is
     /// ending.
     Command(Name, Command),
+    /// An agent takes a colleague's ringing call. The reply is that of a command.
+    Pickup(Pickup),
     /// A SIP phone held or resumed a leg.
     PhoneHold(Party, bool),
     /// A SIP phone sent REFER. `None` is a target that cannot be dialled.
@@ -282,6 +287,12 @@ pub struct CallEvent {
     pub can_control: bool,
     /// `failedCause` or `completedCause`.
     pub cause: &'static str,
+    /// Set on `failed`.
+    pub fail_reason: Option<FailReason>,
+    /// Whether a supervisor has disconnected the agent.
+    pub is_forced: bool,
+    /// The customer's total time in queues, if they have been in one.
+    pub waited_ms: Option<i64>,
     pub co_agent: Option<Name>,
     pub phone: PhoneType,
     /// The queue and the queue visit's number.

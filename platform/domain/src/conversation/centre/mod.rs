@@ -18,14 +18,18 @@ mod control;
 mod ending;
 mod joining;
 mod leaving;
+mod legs;
 mod members;
 mod messages;
 mod parties;
 mod phone;
+mod pickup;
 mod queue;
 mod route;
 mod second_line;
 mod stream;
+mod survey;
+mod unanswered;
 
 use self::members::{Member, MemberRole};
 pub use self::messages::{
@@ -34,6 +38,8 @@ pub use self::messages::{
 };
 use self::queue::{PlayedPrompts, QueueVisitState, Waiting};
 use self::second_line::SecondLineCall;
+use self::survey::SurveyState;
+use self::unanswered::Unanswered;
 use crate::campaign::Variables;
 use crate::centre::acd::{AcdEvent, Exit, QueueTicket};
 use crate::centre::ivr::{Context, Ivr};
@@ -45,6 +51,7 @@ use crate::conversation::{
     PlayEnd, PromptKind, Summary, Timer,
 };
 use crate::event::EventBody;
+use crate::records::survey::Survey;
 use crate::{ApplicationId, Micros};
 
 /// A caller who only listens may send no media, so silence ends an unconnected call only after this
@@ -52,8 +59,6 @@ use crate::{ApplicationId, Micros};
 const SILENT_CALLER_MS: u32 = 3_600_000;
 /// How long an agent hears the busy tone after their call has failed.
 const BUSY_TONE_MS: u32 = 2_000;
-/// The switch needs 2 s to give up on an unresponsive phone and call the agent's next one.
-const PHONE_NO_REPLY_MS: u32 = 2_500;
 
 #[derive(Debug)]
 pub(super) struct Centre {
@@ -76,11 +81,15 @@ pub(super) struct Centre {
     next_visit_number: u16,
     next_ticket_seq: u16,
     played_prompts: PlayedPrompts,
+    survey: Box<SurveyState>,
     second_line_call: Option<Box<SecondLineCall>>,
     /// When a voice agent (a two-way stream) or an outbound call's flow took the call. This counts
     /// as connected, although no agent answered.
     served_at: Option<Micros>,
     hops: u32,
+    unanswered: Box<Unanswered>,
+    /// The customer's total time in queues. `None` until they enter one.
+    waited_ms: Option<i64>,
     /// Whether the customer is held by `holdCall`. A hold from the phone itself is
     /// [`Member::is_holding`].
     is_held: bool,
@@ -133,13 +142,13 @@ enum Stage {
 
 impl Centre {
     pub(super) fn new(plan: Plan) -> Self {
-        let Plan { origin, routing, application, variables, record, dial } = plan;
+        let Plan { origin, routing, application, variables, screening, record, dial } = plan;
         Self {
             origin,
             application,
             record,
             dial_options: dial,
-            context: Context { routing, variables, ..Context::default() },
+            context: Context { routing, variables, screening, ..Context::default() },
             stage: Stage::Dialling,
             customer: None,
             legs: Vec::new(),
@@ -149,9 +158,12 @@ impl Centre {
             next_visit_number: 0,
             next_ticket_seq: 0,
             played_prompts: PlayedPrompts::default(),
+            survey: Box::default(),
             second_line_call: None,
             served_at: None,
             hops: 0,
+            unanswered: Box::default(),
+            waited_ms: None,
             is_held: false,
             hears_hold_music: false,
             has_had_third_party: false,
@@ -167,6 +179,10 @@ impl Centre {
 
     pub(super) fn variables(&self) -> &Variables {
         &self.context.variables
+    }
+
+    pub(super) fn survey(&self) -> Option<Box<Survey>> {
+        self.survey.result()
     }
 
     pub(super) fn phase(&self) -> ConversationPhase {
@@ -275,6 +291,10 @@ impl Centre {
             Message::JoinStream { max_s, otherwise } => self.join_stream(max_s, otherwise, core),
             Message::CallBackStored(is_stored) => self.on_call_back_stored(is_stored, core),
             Message::Command(agent, command) => self.on_command(&agent, command, core),
+            Message::Pickup(pickup) => self.on_pickup(pickup, core),
+            Message::Acd(AcdEvent::PickerReserved(pickup, reserved)) => {
+                self.on_picker_reserved(&pickup, reserved, core)
+            }
             Message::PhoneHold(party, is_held) => self.on_phone_hold(party, is_held, core),
             Message::Forwarded(party, to) => self.on_forwarded(party, to),
             Message::Refer(party, control) => self.on_refer(party, control, core),
@@ -287,6 +307,7 @@ impl Centre {
         if self.customer.is_none() || core.is_ending() {
             return;
         }
+        self.update_survey();
         let groups = self.audio_groups(core);
         self.hears_hold_music = self.is_connected() && !groups.has_customer;
         self.route_audio(&groups, core);
@@ -294,11 +315,14 @@ impl Centre {
         self.report_parties(&groups, core);
     }
 
-    /// Advances the clock, and adds the elapsed talk or hold time to the customer's queue visit, if
-    /// it was answered.
+    /// Advances the clock, and adds the elapsed time to the customer's wait, or to the talk or hold
+    /// time of their answered queue visit.
     fn advance_clock(&mut self, core: &Core) {
         let elapsed_ms = core.effects.now.ms_since(self.context.now).max(0);
         self.context.now = self.context.now.max(core.effects.now);
+        if matches!(self.stage, Stage::Waiting(_)) && !self.is_connected() {
+            *self.waited_ms.get_or_insert(0) += elapsed_ms;
+        }
         let (owner, hears_hold_music) =
             (self.owner().and_then(Member::agent), self.hears_hold_music);
         if self.is_connected()
@@ -306,72 +330,6 @@ impl Centre {
             && visit.record.exit == Some(Exit::Answered)
         {
             visit.record.add_time(owner, hears_hold_music, elapsed_ms);
-        }
-    }
-
-    fn start(&mut self, core: &mut Core) {
-        match self.origin.clone() {
-            Origin::Inbound(to) => {
-                self.customer =
-                    Some(self.add_leg(Target::Incoming, LegInfo::customer(true), None, core));
-                match to {
-                    Some(to) => self.route_to(to, None, core),
-                    None => self.request_route(core),
-                }
-            }
-            Origin::Outbound { customer, ticket, .. } => {
-                let info = LegInfo { queue: Some(ticket.queue), ..LegInfo::customer(false) };
-                self.customer = Some(self.add_leg(
-                    Target::Number { to: customer, caller_id_agent: None },
-                    info,
-                    None,
-                    core,
-                ));
-            }
-            Origin::Flow { customer, .. } => {
-                let target = Target::Number { to: customer, caller_id_agent: None };
-                self.customer = Some(self.add_leg(target, LegInfo::customer(false), None, core));
-            }
-            Origin::Agent { assignment, is_dialled_from_phone, .. } => {
-                self.add_originating_agent(assignment, is_dialled_from_phone, core)
-            }
-        }
-    }
-
-    fn add_leg(
-        &mut self,
-        target: Target,
-        info: LegInfo,
-        ring_s: Option<u32>,
-        core: &mut Core,
-    ) -> Party {
-        let party = core.next_party().expect("the leg limit was already checked");
-        let is_inbound = info.is_inbound;
-        let no_reply_ms = match target {
-            Target::Phone { .. } => self.dial_options.no_reply_ms.max(PHONE_NO_REPLY_MS),
-            Target::Incoming | Target::Number { .. } => self.dial_options.no_reply_ms,
-        };
-        self.legs.push(info.clone());
-        core.push_effect(Effect::NewLeg { party, target, info });
-        let options = DialOptions {
-            ring_ms: ring_s.map_or(self.dial_options.ring_ms, |seconds| seconds * 1_000),
-            no_reply_ms,
-            ..self.dial_options
-        };
-        if is_inbound {
-            core.accept();
-        } else {
-            core.dial(options);
-        }
-        party
-    }
-
-    fn update_leg(&mut self, party: Party, core: &mut Core, change: impl FnOnce(&mut LegInfo)) {
-        let info = &mut self.legs[usize::from(party.0)];
-        let before = info.clone();
-        change(info);
-        if *info != before {
-            core.push_effect(Effect::LegChanged(party, info.clone()));
         }
     }
 
@@ -388,60 +346,6 @@ impl Centre {
     /// Returns the second line while it leaves a voicemail.
     pub(super) fn second_line_in_voicemail(&self) -> Option<Party> {
         self.routed_second_line().filter(|_| matches!(self.stage, Stage::Voicemail { .. }))
-    }
-
-    fn on_routed_event(&mut self, party: Party, event: LegEvent, core: &mut Core) {
-        if matches!(event, LegEvent::Dtmf(_)) {
-            self.hops = 0;
-            core.effects.disarm(Timer::MaxDuration);
-        }
-        match (&self.stage, event) {
-            (Stage::Dialling, LegEvent::Ringing { .. }) => self.report_ringing(party, core),
-            (Stage::Dialling, LegEvent::Answered) => match (self.owner(), self.origin.clone()) {
-                (Some(owner), _) => self.connect(owner.party, core),
-                (None, Origin::Outbound { greeting, mut ticket, .. }) => {
-                    // The customer has answered, and now waits like any caller.
-                    if ticket.priority == QueueTicket::BACKGROUND_PRIORITY {
-                        ticket.priority = QueueTicket::DEFAULT_PRIORITY;
-                    }
-                    self.play_welcome(ticket, greeting, core);
-                }
-                (None, Origin::Flow { flow, .. }) => {
-                    self.mark_served();
-                    self.route_to(Destination::Flow(flow), None, core);
-                }
-                (None, Origin::Agent { .. } | Origin::Inbound(_)) => {}
-            },
-            (Stage::Answering(to), LegEvent::Answered) => self.route_to(to.clone(), None, core),
-            (Stage::RingingDirect { .. }, LegEvent::Answered) => {
-                if let Some(member) = self
-                    .members
-                    .iter()
-                    .find(|member| member.role == MemberRole::Offered && member.is_ready_to_bridge)
-                {
-                    self.connect(member.party, core);
-                }
-            }
-            (Stage::Flow | Stage::FlowStream | Stage::Voicemail { .. }, LegEvent::Dtmf(key)) => {
-                self.run_flow(ivr::Input::Key(key), core)
-            }
-            (Stage::Flow, LegEvent::Played(..)) => self.run_flow(ivr::Input::Played, core),
-            (Stage::Voicemail { max_s }, LegEvent::Played(..)) => {
-                self.record_voicemail(*max_s, core)
-            }
-            (Stage::Welcome(ticket), LegEvent::Played(..)) => {
-                // A call-back retains its queue position.
-                let entered_at =
-                    if self.is_dialled_into_queue() { ticket.entered_at } else { self.context.now };
-                self.enqueue(QueueTicket { entered_at, ..ticket.clone() }, core);
-            }
-            (Stage::Waiting(_), LegEvent::Played(..)) => self.on_announced(core),
-            (Stage::Waiting(_), LegEvent::Dtmf(key)) => self.on_queue_dtmf(key, core),
-            (Stage::Goodbye, LegEvent::Played(..)) => {
-                self.hang_up_routed_party(EndedBy::Platform, HangUpReason::Normal, core)
-            }
-            _ => {}
-        }
     }
 }
 

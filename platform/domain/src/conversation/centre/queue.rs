@@ -12,8 +12,10 @@ use std::sync::Arc;
 use super::members::MemberRole;
 use super::{Centre, Effect, Origin, QueueVisit, Stage};
 use crate::centre::acd::{AcdRequest, Assignment, Decision, Exit, QueueTicket, Release};
+use crate::centre::caller_list::CallerList;
+use crate::centre::fail_reason::FailReason;
 use crate::centre::ivr::Ivr;
-use crate::centre::{Name, Prompt, Queue};
+use crate::centre::{Destination, Name, Prompt, Queue};
 use crate::contents::Content;
 use crate::conversation::core::Core;
 use crate::conversation::{HangUpReason, Output, Party, PromptKind, Timer};
@@ -115,10 +117,16 @@ impl Centre {
             return self.enqueue(ticket, core);
         }
         self.stage = Stage::Welcome(ticket);
+        if self.queue_with_exit_keys().is_some() {
+            core.effects.push(Output::AwaitDtmf { party: self.routed_party(), on: true });
+        }
         core.play_prompt(self.routed_party(), prompt);
     }
 
-    fn open_visit(&mut self, queue: Arc<Queue>, ticket: QueueTicket, core: &mut Core) {
+    fn open_visit(&mut self, queue: Arc<Queue>, mut ticket: QueueTicket, core: &mut Core) {
+        if self.context.screening.list == Some(CallerList::Vip) && self.second_line_call.is_none() {
+            ticket.promote_to_vip();
+        }
         self.update_leg(self.routed_party(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
         let number = self.next_visit_number;
         self.next_visit_number = number.wrapping_add(1);
@@ -147,6 +155,10 @@ impl Centre {
         let Some(queue) = self.context.routing.queues.get(&ticket.queue).cloned() else {
             return self.fall_back(core);
         };
+        // The customer goes ahead of callers who have waited less in total.
+        let earlier_wait_ms = self.waited_ms.unwrap_or(0);
+        let entered_at = ticket.entered_at.plus_ms(-earlier_wait_ms);
+        let ticket = QueueTicket { entered_at, earlier_wait_ms, ..ticket };
         // A customer who has just been called back is not offered another call-back at once.
         let first_offer_s = if self.is_dialled_into_queue() { CALL_BACK_REPEAT_S } else { 0 };
         self.open_visit(queue, ticket, core);
@@ -180,7 +192,8 @@ impl Centre {
             core.effects.arm(Timer::MaxWait, max_wait_s * 1_000);
         }
         let offer = queue.call_back.as_ref().filter(|_| ticket.caller.is_some());
-        core.effects.push(Output::AwaitDtmf { party: routed_party, on: offer.is_some() });
+        let has_keys = offer.is_some() || !queue.exit_keys.is_empty();
+        core.effects.push(Output::AwaitDtmf { party: routed_party, on: has_keys });
         let next_allowed = |index| {
             let key = (Arc::clone(&queue.name), index);
             self.played_prompts.announcements.get(&key).filter(|_| is_customer).copied()
@@ -283,7 +296,37 @@ impl Centre {
         );
     }
 
-    pub(super) fn on_queue_dtmf(&self, key: char, core: &mut Core) {
+    /// The queue that the routed party can now leave with a key. A campaign's greeting is not part
+    /// of the queue.
+    pub(super) fn queue_with_exit_keys(&self) -> Option<&Arc<Queue>> {
+        let queue = match &self.stage {
+            Stage::Welcome(ticket) if !self.is_dialled_into_queue() => {
+                self.context.routing.queues.get(&ticket.queue)
+            }
+            Stage::Waiting(_) => self.queue_visit.as_ref().map(|visit| &visit.queue),
+            _ => None,
+        };
+        queue.filter(|queue| !queue.exit_keys.is_empty())
+    }
+
+    /// The caller has chosen the destination, so a flow step's `otherwise` does not apply.
+    fn leave_by_key(&mut self, to: Destination, core: &mut Core) {
+        if let Stage::Welcome(ticket) = &self.stage {
+            // A visit begins after the welcome.
+            let queue = Arc::clone(&ticket.queue);
+            core.log_event(EventBody::QueueLeft { queue, exit: Exit::Key, wait_ms: 0 });
+        } else {
+            self.leave_queue(Exit::Key, core);
+        }
+        self.ivr = None;
+        self.context.type_ahead.clear();
+        self.route_to(to, None, core);
+    }
+
+    pub(super) fn on_queue_dtmf(&mut self, key: char, core: &mut Core) {
+        if let Some(to) = self.queue_with_exit_keys().and_then(|queue| queue.exit_keys.get(&key)) {
+            return self.leave_by_key(to.clone(), core);
+        }
         if let (Stage::Waiting(Waiting { is_call_back_offered: true, .. }), Some(visit)) =
             (&self.stage, &self.queue_visit)
             && visit.queue.call_back.as_ref().is_some_and(|offer| offer.key == key)
@@ -338,6 +381,8 @@ impl Centre {
 
     pub(super) fn divert(&mut self, exit: Exit, core: &mut Core) {
         self.leave_queue(exit, core);
+        self.unanswered.reason =
+            Some(if exit == Exit::Full { FailReason::Busy } else { FailReason::NoAnswer });
         if self.ivr.as_ref().is_some_and(Ivr::has_otherwise) {
             core.effects.push(Output::AwaitDtmf { party: self.routed_party(), on: true });
             return self.fall_back(core);
@@ -348,7 +393,7 @@ impl Centre {
             Exit::TimedOut => visit.queue.when_late.clone(),
             Exit::NoAgents => visit.queue.when_nobody.clone(),
             Exit::Closed => visit.queue.when_closed.clone(),
-            Exit::Answered | Exit::Abandoned | Exit::CallBack => None,
+            Exit::Answered | Exit::Abandoned | Exit::CallBack | Exit::Key => None,
         });
         match to {
             Some(to) => self.route_to(to, None, core),

@@ -3,12 +3,13 @@
 //! counted to stop routing loops.
 
 use super::members::MemberRole;
-use super::{Centre, Effect, Stage};
+use super::{Centre, Effect, Origin, Stage};
 use crate::centre::acd::QueueTicket;
 use crate::centre::ivr::{Action, Ivr, MAX_HOPS};
-use crate::centre::{Destination, ivr};
+use crate::centre::{Destination, Name, ivr};
 use crate::conversation::core::Core;
-use crate::conversation::{EndedBy, HangUpReason, Output, PromptKind, Timer};
+use crate::conversation::leg::LegEvent;
+use crate::conversation::{EndedBy, HangUpReason, Output, Party, PromptKind, Timer};
 use crate::event::EventBody;
 
 const ROUTE_REQUEST_TIMEOUT_S: u32 = 5;
@@ -37,7 +38,7 @@ impl Centre {
             Destination::Agent(_) | Destination::Number(_) => {
                 let agent = if let Destination::Agent(agent) = &to { Some(agent) } else { None };
                 core.log_event(EventBody::Transferring { agent: agent.cloned() });
-                self.stage = self.ringing_direct_stage(ring_s);
+                self.start_direct_call(agent.cloned(), ring_s);
                 if !core.is_up(routed_party) {
                     core.push_effect(Effect::Ring(routed_party));
                 }
@@ -46,8 +47,69 @@ impl Centre {
         }
     }
 
-    pub(super) fn ringing_direct_stage(&self, ring_s: Option<u32>) -> Stage {
-        Stage::RingingDirect { ring_s: ring_s.unwrap_or(self.dial_options.ring_ms.div_ceil(1_000)) }
+    pub(super) fn on_routed_event(&mut self, party: Party, event: LegEvent, core: &mut Core) {
+        if matches!(event, LegEvent::Dtmf(_)) {
+            self.hops = 0;
+            self.unanswered.tried_agents.clear();
+            core.effects.disarm(Timer::MaxDuration);
+        }
+        match (&self.stage, event) {
+            (Stage::Dialling, LegEvent::Ringing { .. }) => self.report_ringing(party, core),
+            (Stage::Dialling, LegEvent::Answered) => match (self.owner(), self.origin.clone()) {
+                (Some(owner), _) => self.connect(owner.party, core),
+                (None, Origin::Outbound { greeting, mut ticket, .. }) => {
+                    // The customer has answered, and now waits like any caller.
+                    if ticket.priority == QueueTicket::BACKGROUND_PRIORITY {
+                        ticket.priority = QueueTicket::DEFAULT_PRIORITY;
+                    }
+                    self.play_welcome(ticket, greeting, core);
+                }
+                (None, Origin::Flow { flow, .. }) => {
+                    self.mark_served();
+                    self.route_to(Destination::Flow(flow), None, core);
+                }
+                (None, Origin::Agent { .. } | Origin::Inbound(_)) => {}
+            },
+            (Stage::Answering(to), LegEvent::Answered) => self.route_to(to.clone(), None, core),
+            (Stage::RingingDirect { .. }, LegEvent::Answered) => {
+                if let Some(member) = self
+                    .members
+                    .iter()
+                    .find(|member| member.role == MemberRole::Offered && member.is_ready_to_bridge)
+                {
+                    self.connect(member.party, core);
+                }
+            }
+            (Stage::Flow | Stage::FlowStream | Stage::Voicemail { .. }, LegEvent::Dtmf(key)) => {
+                self.run_flow(ivr::Input::Key(key), core)
+            }
+            (Stage::Flow, LegEvent::Played(..)) => self.run_flow(ivr::Input::Played, core),
+            (Stage::Voicemail { max_s }, LegEvent::Played(..)) => {
+                self.record_voicemail(*max_s, core)
+            }
+            (Stage::Welcome(ticket), LegEvent::Played(..)) => {
+                // A call-back retains its queue position.
+                let entered_at =
+                    if self.is_dialled_into_queue() { ticket.entered_at } else { self.context.now };
+                self.enqueue(QueueTicket { entered_at, ..ticket.clone() }, core);
+            }
+            (Stage::Waiting(_), LegEvent::Played(..)) => self.on_announced(core),
+            (Stage::Welcome(_) | Stage::Waiting(_), LegEvent::Dtmf(key)) => {
+                self.on_queue_dtmf(key, core)
+            }
+            (Stage::Goodbye, LegEvent::Played(..)) => {
+                self.hang_up_routed_party(EndedBy::Platform, HangUpReason::Normal, core)
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn start_direct_call(&mut self, agent: Option<Name>, ring_s: Option<u32>) {
+        let ring_s = ring_s
+            .or_else(|| self.context.routing.agents.get(agent.as_ref()?)?.direct_ring_timeout_s())
+            .unwrap_or(self.dial_options.ring_ms.div_ceil(1_000));
+        self.stage = Stage::RingingDirect { ring_s };
+        (self.unanswered.called_agent, self.unanswered.reason) = (agent, None);
     }
 
     /// Counts a routing hop. If the call is looping or has no legs left, hangs up the routed party
@@ -102,7 +164,7 @@ impl Centre {
     fn apply_action(&mut self, action: Option<Action>, core: &mut Core) {
         std::mem::take(&mut self.context.events)
             .into_iter()
-            .for_each(|event| core.log_event(event));
+            .for_each(|event| self.on_flow_event(event, core));
         let Some(action) = action else { return };
         let routed_party = self.routed_party();
         if matches!(std::mem::replace(&mut self.stage, Stage::Flow), Stage::Voicemail { .. }) {

@@ -13,7 +13,7 @@ use crate::centre::acd::{AcdRequest, Exit};
 use crate::centre::operation::{CallControl, Refused};
 use crate::centre::{Destination, PhoneType};
 use crate::conversation::core::Core;
-use crate::conversation::{HangUpReason, Party, Timer};
+use crate::conversation::{HangUpReason, Output, Party, Timer};
 use crate::event::EventBody;
 
 /// A second line's call to a flow or queue. While it lasts, the stage, flow and queue visit in
@@ -117,7 +117,7 @@ impl Centre {
         member.role = MemberRole::CONSULTED;
         let secondary_call = ReportedCall::new(party, AgentCallKind::ConsultOut, member.agent());
         if let Some(owner) = self.owner() {
-            self.emit_call_event(owner, &secondary_call, ("initiated", ""), false, core);
+            self.emit_call_event(owner, &secondary_call, ("initiated", "", None), false, core);
         }
         if let Some(owner) = self.owner_mut() {
             owner.reported_secondary_call = Some(secondary_call);
@@ -161,6 +161,7 @@ impl Centre {
         }
         core.effects.disarm(Timer::KeyWindow);
         (self.ivr, self.hops) = (None, 0);
+        self.unanswered.tried_agents.clear();
         self.context.type_ahead.clear();
     }
 
@@ -218,6 +219,9 @@ impl Centre {
             core.push_effect(Effect::ScreenPop(member.party));
         }
         self.is_held = false;
+        if self.active_visit().is_some_and(|visit| !visit.queue.exit_keys.is_empty()) {
+            core.effects.push(Output::AwaitDtmf { party: self.customer(), on: true });
+        }
         core.stop_play(self.customer());
         self.announce(core);
     }
@@ -264,7 +268,9 @@ impl Centre {
             self.queue_visit = None;
         }
         (self.customer, self.is_held, self.transferred_by) = (Some(customer), false, None);
+        self.waited_ms = None;
         self.context.variables.insert("caller".to_owned(), String::new());
+        self.context.screening.list = None;
         destination
             .into_iter()
             .for_each(|to| core.push_effect(Effect::ContinueSecondLine(customer, to)));
@@ -300,7 +306,7 @@ impl Centre {
         match (is_up, &target.number) {
             (true, _) => self.bridge_member(line, core),
             (false, Some(_)) => self.stage = Stage::Dialling,
-            (false, None) => self.stage = self.ringing_direct_stage(None),
+            (false, None) => self.start_direct_call(target.agent(), None),
         }
     }
 }

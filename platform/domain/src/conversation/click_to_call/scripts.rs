@@ -388,6 +388,7 @@ pub(in crate::conversation) fn format_timer(timer: Timer) -> String {
         Timer::Extension => "extension".to_owned(),
         Timer::LegEnd => "leg_end".to_owned(),
         Timer::LastMinute => "last_minute".to_owned(),
+        Timer::ConfirmPrompt(party) => format!("confirm_prompt {party}"),
         Timer::MaxDuration => "max_duration".to_owned(),
     }
 }

@@ -124,6 +124,8 @@ pub fn may_fail_over(termination: &Termination, leg: &LegDetails) -> bool {
 fn classify_unrequested(termination: &Termination, saw_18x: bool) -> (CallCause, Fault) {
     match (termination.q850, termination.sip_code) {
         _ if termination.kind == EndKind::RemoteCancel => (CallCause::NoAnswer, Fault::Caller),
+        // The callee picked up, and hung up without pressing the confirm key.
+        _ if termination.kind == EndKind::RemoteBye => (CallCause::NoAnswer, Fault::Callee),
         (Some(18 | 19), _) => (CallCause::NoAnswer, Fault::Callee),
         (Some(17 | 20 | 21), _) => (CallCause::Failed, Fault::Callee),
         (_, Some(480 | 408 | 487)) if saw_18x => (CallCause::NoAnswer, Fault::Callee),

@@ -30,6 +30,75 @@ fn wrap_up_ends_in_ready_or_in_an_earlier_pause() {
 }
 
 #[test]
+fn wrap_up_is_extended_up_to_the_queues_limit() {
+    let mut rig = Rig::talking(json!({"wrap_up_s": 5, "wrap_up_extension_s": 40}));
+    assert_eq!(rig.try_op("a", "extendWrapUp"), Err(Refused::CallState));
+    rig.bye("c0").after(2).op("a", "extendWrapUp").op("a", "extendWrapUp seconds=600");
+    assert_eq!(rig.try_op("a", "extendWrapUp"), Err(Refused::CallState));
+    rig.after(42).received("a", "completed/2 completed:5 wrapUp:33 wrapUp:43");
+    assert_eq!(rig.after(1).received("a", "autoReady").wrap_ups_ms, [45_000]);
+}
+
+#[test]
+fn ending_wrap_up_keeps_a_pause_and_can_be_repeated() {
+    let mut rig = Rig::talking(json!({"wrap_up_s": 5}));
+    rig.op("a", "pause").bye("c0").after(2).op("a", "endWrapUp").op("a", "endWrapUp");
+    assert_eq!(rig.received("a", "pause completed/2 completed:5 pause").wrap_ups_ms, [2_000]);
+}
+
+#[test]
+fn a_forced_sign_out_waits_for_the_call_and_cannot_be_undone() {
+    let mut rig = Rig::talking(json!({"wrap_up_s": 5}));
+    rig.op("b", "forceLogout").op("b", "forceLogout").received("b", "logout");
+    rig.op("a", "forceLogout").op("a", "login").op("a", "ready").after(1).hears("c0=a, a=c0");
+    rig.call("q").bye("c0").after(9).received("a", "completed/2 logout").rings("");
+    rig.op("a", "login").rings("a:1");
+}
+
+#[test]
+fn an_automatic_pause_ends_by_itself_three_times() {
+    let mut rig = Rig::queue(json!({"resume_after_s": 10}), json!({"a": {}}));
+    rig.call("q");
+    for _ in 0..3 {
+        // A page that reloads repeats its status.
+        rig.reject("a", 603).op("a", "login workStatus=2").after(9).rings("").after(1).rings("a:0");
+    }
+    rig.reject("a", 603).after(15).rings("");
+    rig.op("a", "ready").reject("a", 603).after(10).rings("a:0");
+}
+
+#[test]
+fn no_agent_returns_from_a_chosen_pause_or_to_a_broken_phone() {
+    let offered = || Rig::offered(json!({"resume_after_s": 5}));
+    for op in ["pause pauseCause=meal", "pause pauseCause=missed"] {
+        offered().reject("a", 603).op("a", op).after(9).has_activity("a", Activity::Paused);
+    }
+    let mut rig = offered();
+    rig.reject("a", 603).acd.set_sip_registered("a", false);
+    rig.after(9).has_activity("a", Activity::Paused).acd.set_sip_registered("a", true);
+    rig.after(1).has_activity("a", Activity::Ready);
+
+    let mut rig = Rig::queue(json!({"resume_after_s": 5}), json!({"a": {"phone": "browser"}}));
+    rig.call("q").signal("a", LegInput::Ended(Termination::new(EndKind::MediaFailed)));
+    rig.after(9).has_activity("a", Activity::Paused);
+}
+
+#[test]
+fn a_pause_reason_can_block_every_call_but_the_agents_own() {
+    let mut rig = Rig::new(json!({
+        "queues": {"q": {}},
+        "agents": {"a": {}, "b": {}},
+        "pause_reasons": {"meal": {"blocks_calls": true}, "tickets": {}},
+    }));
+    rig.op("b", "pause pauseCause=meal").call("q").answer("a").call("b").rings("");
+    for op in ["transfer agentNo=b", "consult agentNo=b"] {
+        assert_eq!(rig.try_op("a", op), Err(Refused::TargetUnavailable));
+    }
+    rig.op("b", "monitor agentNo=a").answer("b").bye("b");
+    rig.op("b", "pause pauseCause=tickets").op("a", "transfer agentNo=b").rings("b:0");
+}
+
+#[test]
 fn the_agent_can_end_wrap_up_early() {
     for (op, events) in [
         ("ready", "ready"),

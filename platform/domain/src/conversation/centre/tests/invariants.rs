@@ -11,12 +11,15 @@ use super::properties::{AGENTS, DESTINATIONS, centre, pick};
 use super::runtime::{Call, Phone};
 use super::*;
 use crate::conversation::Outcome;
+use crate::conversation::centre::AgentCallKind;
 
 /// The ACD may ring a phone this long after it chose the agent.
 const OFFER_DELAY_MS: i64 = 300;
 /// The time after which an agent without a phone is paused, plus one tick.
 const PAUSE_MS: i64 = 10_100;
-const CONTROLS: [&str; 6] = [
+const CONTROLS: [&str; 8] = [
+    "swap",
+    "transferCancel",
     "holdCall",
     "retrieveCall",
     "bridge",
@@ -194,6 +197,29 @@ impl Simulation {
             (13, Some((call, party, _)), _) => {
                 self.rig.input(call, Input::Leg(party, LegInput::MediaLost { silent_ms: 30_000 }))
             }
+            (14, Some((_, _, agent)), _) => {
+                let consult = || format!("consult agentNo={}", pick(&AGENTS, choice));
+                _ = self
+                    .rig
+                    .try_op(&agent, "swap")
+                    .or_else(|_| self.rig.try_op(&agent, &consult()));
+            }
+            (15, Some((call, party, agent)), _) if choice < 128 => {
+                self.permit_on_hang_up(call, party);
+                _ = self.rig.try_op("s", &format!("forceHangup agentNo={agent}"));
+            }
+            (16, ..) if self.customers().next().is_some() => {
+                let customer = pick(&self.customers().collect::<Vec<_>>(), selector).name.clone();
+                self.rig.press(&customer, pick(&["2", "3"], choice));
+            }
+            (17, _, Some((call, party, colleague))) if !colleague.is_empty() => {
+                let picker = pick(&AGENTS, choice);
+                let is_permitted = self.permitted_legs.contains(&(call, party));
+                if !self.broken_since.contains_key(picker) {
+                    _ = self.rig.try_pickup_code(picker, &colleague);
+                    self.permit(call, |candidate| is_permitted && candidate.party > party);
+                }
+            }
             (_, _, Some((call, party, _))) => {
                 self.rig.input(call, Input::Leg(party, LegInput::Answered))
             }
@@ -205,6 +231,7 @@ impl Simulation {
 
     fn check(&mut self) {
         self.customers_hear_something();
+        self.consulted_parties_hear_something();
         self.customers_are_connected_only_by_routing_or_on_request();
         self.only_calls_with_media_count_as_answered();
         self.unavailable_agents_are_not_rung_and_are_notified();
@@ -215,6 +242,19 @@ impl Simulation {
         for customer in self.customers() {
             let hears_audio = customer.playing.is_some() || self.hears_live_party(customer);
             assert!(hears_audio, "{} hears silence", customer.name);
+        }
+    }
+
+    fn consulted_parties_hear_something(&self) {
+        for phone in self.rig.phones.iter().filter(|phone| phone.is_up() && !phone.is_holding) {
+            let last_event = self.rig.last_events.get(&phone.name);
+            if last_event.is_some_and(|(_, event)| {
+                event.subtype == AgentCallKind::ConsultIn && event.is_bridged && !phone.is_handler
+            }) && self.customers().any(|customer| customer.call == phone.call)
+            {
+                let hears_audio = phone.playing.is_some() || self.hears_live_party(phone);
+                assert!(hears_audio, "{} hears silence", phone.name);
+            }
         }
     }
 
@@ -288,7 +328,7 @@ proptest! {
     #[test]
     fn no_customer_is_left_in_silence_or_with_the_wrong_party(
         strategy in any::<u8>(),
-        steps in prop::collection::vec((0..20_u8, any::<u8>(), any::<u8>()), 1..200),
+        steps in prop::collection::vec((0..26_u8, any::<u8>(), any::<u8>()), 1..200),
     ) {
         let mut simulation = Simulation {
             rig: centre(strategy),

@@ -3,17 +3,24 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 mod agents;
+mod caller_lists;
 mod callers;
 mod calls;
+mod confirm_key;
 mod desk_phones;
 mod flows;
 mod invariants;
 mod known_failures;
+mod pickup;
 mod properties;
+mod queue_exits;
 mod queues;
 mod rig;
 mod runtime;
 mod streams;
+mod surveys;
+mod swap;
+mod unanswered;
 mod web_phones;
 
 use serde_json::{Value, json};

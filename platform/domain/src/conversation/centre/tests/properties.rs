@@ -12,7 +12,10 @@ pub(super) const AGENTS: [&str; 4] = ["a", "b", "d", "s"];
 pub(super) const DESTINATIONS: [&str; 8] = ["q", "q", "r", "f", "a", "b", "s", OUTSIDE];
 const STRATEGIES: [&str; 5] =
     ["longest_idle", "round_robin", "fewest_calls", "best_skilled", "ring_all"];
-const CONTROLS: [&str; 16] = [
+const CONTROLS: [&str; 19] = [
+    "swap",
+    "transferCancel",
+    "sendDtmf digits=23",
     "hangup",
     "bridge",
     "holdCall",
@@ -30,7 +33,9 @@ const CONTROLS: [&str; 16] = [
     "consult number=13800100002",
     "sendDtmf digits=1",
 ];
-const OPERATIONS: [&str; 10] = [
+const OPERATIONS: [&str; 12] = [
+    "forceHangup agentNo=a",
+    "forceHangup agentNo=b",
     "login",
     "logout",
     "ready",
@@ -54,22 +59,33 @@ pub(super) fn centre(strategy: u8) -> Rig {
                 "strategy": pick(&STRATEGIES, strategy), "ring_s": 5, "pause_after_missed": 3,
                 "call_back": {"after_s": 0, "say": voice_prompt("offer"), "key": "1"},
                 "max_waiting": 3, "when_full": {"queue": "r"}, "when_nobody": {"agent": "s"},
+                "exit_keys": {"2": {"queue": "r"}, "3": {"agent": "a"}}, "survey": "g",
+                "survey": "f",
             },
             "r": {
                 "welcome": voice_prompt("hello"), "agent_hears": voice_prompt("sales"), "wrap_up_s": 2,
                 "max_wait_s": 4, "when_late": {"flow": "f"},
+                "exit_keys": {"2": {"flow": "f"}, "3": {"number": OUTSIDE}},
             },
         },
         "flows": {"f": {"steps": {
             "start": {"play": {"say": voice_prompt("hello"), "next": "ring"}},
             "ring": {"transfer": {"to": {"agent": "b"}, "ring_s": 5, "otherwise": "wait"}},
             "wait": {"queue": {"queue": "q"}},
+        }}, "g": {"steps": {
+            // No menu, as its wait for a key is silent.
+            "start": {"play": {"say": voice_prompt("survey"), "next": "rate"}},
+            "rate": {"rate": {"score": 1, "next": "complain"}},
+            "complain": {"queue": {"queue": "r"}},
         }}},
         "agents": {
-            "a": {"queues": {"q": 1, "r": 1}},
-            "b": {"auto_answer": true},
+            "a": {"queues": {"q": 1, "r": 1}, "when_unanswered": {"agent": "b"}},
+            "b": {"auto_answer": true, "when_unanswered": {"agent": "a"}, "direct_ring_s": 5},
             "d": {"phone": "browser", "auto_answer": true, "queues": {"q": 1, "r": 2}},
-            "s": {"reached_off_duty": true, "queues": {}},
+            "s": {
+                "reached_off_duty": true, "confirm_answer": true, "queues": {},
+                "when_unanswered": {"queue": "q"},
+            },
         },
     }))
 }
@@ -110,7 +126,7 @@ fn step(rig: &mut Rig, (kind, selector, choice): (u8, u8, u8)) {
                     LegInput::Announcement { class: AnnouncementClass::SwitchedOff, hangs_up: true }
                 }
                 0 => rig::RINGING,
-                1 => LegInput::Dtmf('1'),
+                1 => LegInput::Dtmf(pick(&['1', '1', '2', '3'], choice / 6)),
                 2 => LegInput::MediaLost { silent_ms: 30_000 },
                 _ if phone.status == CallStatus::Answered => {
                     LegInput::Ended(Termination::new(EndKind::RemoteBye))
@@ -120,6 +136,8 @@ fn step(rig: &mut Rig, (kind, selector, choice): (u8, u8, u8)) {
             rig.input(call, Input::Leg(party, input));
         }
         15 if choice < 32 => _ = rig.add_outbound_customer(),
+        15 if choice < 96 => _ = rig.try_pickup_code(pick(&AGENTS, choice), actor),
+        15 if choice < 128 => _ = rig.try_op(agent, "pickup"),
         15 if rig.acd.agent(agent).unwrap().conversation.is_none() => {
             _ = rig.keypad(agent, pick(&DESTINATIONS, choice))
         }

@@ -28,6 +28,8 @@ pub(super) struct Rig {
     /// The caller's number. If `None`, the first caller is `CUSTOMER` and each later one has a new
     /// number.
     pub(super) caller: Option<&'static str>,
+    /// Applies to the next call only.
+    pub(super) screening: crate::centre::caller_list::Screening,
     pub(super) last_agent: Option<&'static str>,
     pub(super) is_store_down: bool,
     /// Delays ACD notices, timers and engine events, to stage races.
@@ -95,6 +97,7 @@ impl Rig {
             queues: documents(&config["queues"], "name", json!({})),
             agents: documents(&config["agents"], "number", agent),
             schedules: documents(&config["schedules"], "name", json!({})),
+            pause_reasons: documents(&config["pause_reasons"], "name", json!({"title": ""})),
             calendar: Arc::default(),
         });
         self.acd.configure(&self.routing, self.now);
@@ -146,6 +149,7 @@ impl Rig {
             routing: Arc::clone(&self.routing),
             application: ApplicationId::new("app"),
             variables: [("caller".to_owned(), caller)].into(),
+            screening: std::mem::take(&mut self.screening),
             record: false,
             dial: DialOptions { trunks: 1, ring_ms: 60_000, no_reply_ms: 4_000 },
         });
@@ -225,12 +229,24 @@ impl Rig {
                     },
                 );
             }
+            Operation::Pickup(colleague) => self.pick_up(&crate::centre::acd::Pickup {
+                picker: agent.into(),
+                colleague,
+                is_dialled_from_phone: false,
+            })?,
             Operation::Call(control) => self.command(agent, agent, Command::Control(control))?,
             Operation::Supervise { mode, agent: target_agent } => self.command(
                 agent,
                 &target_agent,
                 Command::Supervise { mode, agent: Arc::clone(&target_agent) },
             )?,
+            Operation::ForceHangUp(Some(target)) => {
+                self.command(&target, &target, Command::Control(CallControl::ForcedHangUp))?
+            }
+            Operation::ForceLogout(_) => {
+                let change = crate::centre::operation::StatusChange::ForceLogout;
+                self.acd.change_status(agent, change, &ApplicationId::new("app"), self.now)?
+            }
             other => panic!("the runtime handles {other:?}"),
         }
         self.flush();

@@ -104,7 +104,7 @@ impl Rig {
                 }
                 acd::Effect::Status(agent, event) => {
                     let detail =
-                        event.wrap_up_s.map(|seconds| seconds.to_string()).or(event.sign_in.pause);
+                        event.wrap_up.map(|time| time.left_s.to_string()).or(event.sign_in.pause);
                     self.record_event(
                         &agent,
                         format!("{}:{}", event.name, detail.unwrap_or_default()),
@@ -235,8 +235,19 @@ impl Rig {
                     Target::Phone { colleague, .. } => colleague.clone(),
                     Target::Incoming | Target::Number { .. } => None,
                 };
+                let view = agent.as_ref().and_then(|agent| self.acd.agent(agent));
+                if matches!(target, Target::Number { .. })
+                    && view.is_some_and(|view| view.agent.confirm_answer)
+                {
+                    let input = Input::Leg(party, LegInput::ConfirmKeyRequired);
+                    self.in_flight.push_back((call, input));
+                }
+                let has_first_line = self
+                    .phones
+                    .iter()
+                    .any(|phone| phone.call == call && phone.agent == agent && phone.is_live());
                 let name = match info.agent {
-                    Some(_) if info.is_inbound && party != Party::FIRST => "line".to_owned(),
+                    Some(_) if info.is_inbound && has_first_line => "line".to_owned(),
                     Some(agent) => {
                         let is_busy =
                             self.phones.iter().any(|phone| phone.name == *agent && phone.is_live());
@@ -297,6 +308,7 @@ impl Rig {
                         "unexpected {event:?} after idle"
                     ),
                 }
+                assert_eq!(event.fail_reason.is_some(), name == "failed");
                 let mark = if name == "answered" && !event.is_bridged { "°" } else { "" };
                 self.record_event(&agent, format!("{name}/{subtype}{mark}:{}", event.cause));
             }
