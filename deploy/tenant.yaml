@@ -166,11 +166,15 @@ accounts:
     #     name: 李雷
     #     password_env: AGENT_1001_PASSWORD
     #     phone: browser                         # | sip (needs sip_password) | pstn (needs pstn_number)
+    #     srtp: optional                         # encrypts a SIP phone's audio; default: off
     #     queues: { support: 1 }                 # first tier
     #     skills: { billing: 7 }
     #
     # skills:                                    # display names; a skill works without one
     #   - { name: billing, title: 账单 }
+    #
+    # pause_reasons:                             # replace the phone bar's own
+    #   - { name: lunch, title: 午餐, blocks_calls: true }
     #
     # flows:
     #   - name: main

@@ -118,7 +118,12 @@ impl Centre {
         centre.acd.configure(&routing, centre.now);
         for number in routing.agents.keys() {
             let application = ApplicationId::new(APPLICATION);
-            let sign_in = SignIn { application, phone: PhoneType::Browser, pause: None };
+            let sign_in = SignIn {
+                application,
+                phone: PhoneType::Browser,
+                pause: None,
+                auto_paused_at: None,
+            };
             centre.acd.restore(number, Some(sign_in), 0);
             centre.acd.set_page_attached(number, true, centre.now);
         }

@@ -26,6 +26,8 @@ pub struct ErrorDetails {
     pub detail: String,
     /// Seconds after which a retry may succeed.
     pub retry_after_s: Option<u32>,
+    /// Tells programs which of the code's causes applies.
+    pub cause: Option<&'static str>,
 }
 
 impl Deref for AppError {
@@ -40,19 +42,25 @@ impl AppError {
     /// Creates an error with the code's default message.
     pub fn new(code: ErrorCode) -> Self {
         let detail = code.en.to_owned();
-        Self(Box::new(ErrorDetails { code, field: None, detail, retry_after_s: None }))
+        Self(Box::new(ErrorDetails { code, field: None, detail, retry_after_s: None, cause: None }))
     }
 
     /// Creates an error about one field.
     pub fn field(code: ErrorCode, field: impl Into<String>, detail: impl Into<String>) -> Self {
         let (field, detail) = (Some(field.into()), detail.into());
-        Self(Box::new(ErrorDetails { code, field, detail, retry_after_s: None }))
+        Self(Box::new(ErrorDetails { code, field, detail, retry_after_s: None, cause: None }))
     }
 
     /// Replaces the message.
     #[must_use]
     pub fn with_detail(mut self, detail: impl Into<String>) -> Self {
         self.0.detail = detail.into();
+        self
+    }
+
+    #[must_use]
+    pub fn with_cause(mut self, cause: &'static str) -> Self {
+        self.0.cause = Some(cause);
         self
     }
 

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use tokio::io::AsyncRead;
 use tokio::sync::broadcast::Receiver;
 use yunling_domain::centre::acd::{AgentView, QueueView};
-use yunling_domain::centre::operation::Action;
+use yunling_domain::centre::operation::{Action, Refused};
 use yunling_domain::centre::{Destination, Name, ivr};
 pub use yunling_domain::conversation::ConversationPhase;
 use yunling_domain::conversation::{AddRefusal, CallStatus, LegOutcome, Party};
@@ -315,6 +315,15 @@ pub struct LiveLeg {
 pub type OperationFuture<'a> =
     Pin<Box<dyn Future<Output = Result<Option<ConversationId>, AppError>> + Send + 'a>>;
 
+/// The other party of an agent's call.
+#[derive(Debug, Clone)]
+pub struct CallCustomer {
+    pub conversation: ConversationId,
+    /// A phone number, or what was dialled in an internal call. Empty if withheld.
+    pub number: String,
+    pub is_masked: bool,
+}
+
 /// An agent who acts for an application.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AgentRef {
@@ -376,6 +385,19 @@ pub trait Centre: Send + Sync + 'static {
     fn accepts_calls(&self, account: &AccountId) -> bool;
     /// One agent's state.
     fn agent(&self, account: &AccountId, number: &str) -> Option<AgentView>;
+    /// The customer of an agent's latest call, which must be `id` if that is given.
+    fn customer(
+        &self,
+        agent: &AgentRef,
+        id: Option<&ConversationId>,
+    ) -> Result<CallCustomer, Refused>;
+
+    /// Returns the customer of any recent call; by default, of the latest that did not only ring.
+    fn recent_customer(
+        &self,
+        agent: &AgentRef,
+        id: Option<&ConversationId>,
+    ) -> Result<CallCustomer, Refused>;
     /// Every agent's state.
     fn agents(&self, account: &AccountId) -> Vec<AgentView>;
     /// Every queue's state.

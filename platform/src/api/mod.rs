@@ -4,6 +4,7 @@
 mod admin;
 mod body;
 mod ctc;
+mod dial_link;
 mod dial_script;
 mod fallback;
 pub(crate) mod files;
@@ -58,6 +59,8 @@ pub(crate) fn mount(
         .at("/docs/docs.js", spec::docs_script())
         .nest("/docs/guides", guides::routes())
         .at("/dial.js", dial_script::script())
+        .at("/dial-link", poem::get(dial_link::page))
+        .at("/dial-link.js", dial_link::script())
         .at("/record/:node/:day/:file", files::recording_link::endpoint())
         .at("/export/:file", files::export_link::endpoint())
         .nest_no_strip("/Accounts", Arc::clone(&operations))

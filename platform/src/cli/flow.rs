@@ -65,6 +65,12 @@ mod tests {
     }
 
     #[test]
+    fn the_survey_example_passes() {
+        let scenarios = example("survey-scenarios.yaml");
+        Flow::Test { file: vec![example("survey.yaml")], scenarios }.run().unwrap();
+    }
+
+    #[test]
     fn a_failure_names_its_line_field_and_cause() {
         let tenants = documents::load_without_secrets(&[example("hotline.yaml")]).unwrap();
         for (rest, expected) in [

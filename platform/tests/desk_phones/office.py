@@ -102,6 +102,7 @@ class Office:
         transport: str = "udp",
         ip: str | None = None,
         nat: Nat | None = None,
+        requires_srtp: bool = False,
     ) -> DeskPhone:
         """Starts a phone and waits until it has registered."""
         settings = Settings(
@@ -114,6 +115,7 @@ class Office:
             voice=Sound[f"AGENT_{agent}"],
             microphone=self.rig.microphones[agent],
             registers_often=bool(nat),
+            requires_srtp=requires_srtp,
         )
         phone = (model or self.model)(settings)
         self.stack.callback(phone.close)
@@ -148,6 +150,11 @@ class Office:
         queue = next(queue for queue in self._document["queues"] if queue["name"] == name)
         with self.rig.configuration_lock:
             self.api.put_queue(name, queue | fields)
+
+    def change_agent(self, number: str, **fields: object) -> None:
+        agent = next(agent for agent in self._document["agents"] if agent["number"] == number)
+        with self.rig.configuration_lock:
+            self.api.put_agent(number, agent | fields)
 
     def act(self, agent: str, action: str) -> None:
         self.api.perform_agent_action(agent, {"action": action})

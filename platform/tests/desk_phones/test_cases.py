@@ -7,7 +7,9 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import ClassVar
 
+import encryption
 import failed_calls
+import feature_codes
 import forwarding
 import lost_phones
 import second_line
@@ -18,7 +20,7 @@ from office import Office, Rig
 from pjsua import Pjsua
 
 #: The slowest first.
-MODULES = (lost_phones, failed_calls, transfers, second_line, forwarding)
+MODULES = (lost_phones, feature_codes, failed_calls, transfers, encryption, second_line, forwarding)
 AT_ONCE = 16
 
 

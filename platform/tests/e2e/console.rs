@@ -28,6 +28,7 @@ macro_rules! journeys {
 
 journeys! {
     first_sign_in
+    a_link_dials_only_when_pressed
     a_notice_is_tried_and_watched
     call_records_are_searched_both_ways_and_exported
     a_supervisor_hears_a_call_by_its_last_digits
@@ -49,6 +50,7 @@ journeys! {
     a_voicemail_reaches_the_inbox
     every_page_agrees_with_a_scripted_shift
     an_agent_takes_a_call_and_supervises_another
+    an_agent_serves_a_vip_by_keyboard
     agents_are_imported_and_sign_in_by_number
     errors_are_shown_in_chinese
     the_keyboard_is_enough

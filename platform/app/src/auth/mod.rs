@@ -201,4 +201,15 @@ pub struct BrowserGrant {
     /// A digest of that agent's password and user when the token was issued. If it changes, the
     /// token is revoked.
     pub agent_stamp: Option<String>,
+    pub link: Option<LinkGrant>,
+}
+
+/// The only call that a click-to-dial link's token may place.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct LinkGrant {
+    /// The click2call fields.
+    #[serde(rename = "f")]
+    pub fields: serde_json::Map<String, serde_json::Value>,
+    #[serde(rename = "e")]
+    pub expires_at: Micros,
 }

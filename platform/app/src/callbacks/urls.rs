@@ -11,6 +11,7 @@ pub fn application_url(application: &Application, source: UrlSource) -> Option<&
         UrlSource::Notice => application.notice_url.as_deref(),
         UrlSource::Status => application.status_url.as_deref(),
         UrlSource::Agent => application.agent_url.as_deref(),
+        UrlSource::Note => application.note_url.as_deref(),
         UrlSource::Cdr => application.cdr_url.as_deref(),
         UrlSource::Recording => application.recording_url.as_deref(),
     }
@@ -21,6 +22,7 @@ fn keys(source: UrlSource) -> (&'static str, &'static str) {
     match source {
         UrlSource::Notice | UrlSource::Cdr => ("cdr", "cdrInherited"),
         UrlSource::Agent => ("agent", "agentInherited"),
+        UrlSource::Note => ("note", "noteInherited"),
         UrlSource::Status => ("status", "statusInherited"),
         UrlSource::Recording => ("recording", "recordingInherited"),
     }

@@ -5,11 +5,14 @@ use std::collections::{BTreeSet, HashMap};
 
 use yunling_domain::conversation::ByeType;
 use yunling_domain::records::cdr::{CdrEnding, CdrInput, CdrLegInput, CdrObject};
+use yunling_domain::records::note::{AgentNote, CallNotes};
+use yunling_domain::records::survey::Survey;
 use yunling_domain::{AccountId, CallId, ConversationId, RequestId};
 use yunling_store::cdrs::calls;
 use yunling_store::cdrs::calls::Cdr;
 use yunling_store::cdrs::inbound_calls::{self, InboundCall};
-use yunling_store::centre::dispositions::{self, Dispositions};
+use yunling_store::centre::dispositions;
+use yunling_store::centre::surveys;
 use yunling_store::conversations::recordings::Recording;
 use yunling_store::conversations::{conversation_ends, conversation_starts};
 use yunling_store::{RequestKind, StoreError, campaigns, requests};
@@ -61,8 +64,10 @@ pub(crate) struct CdrDetails {
     user_data: HashMap<RequestId, String>,
     /// The user data of campaign calls whose list rows have their own.
     own_user_data: HashMap<CallId, String>,
-    dispositions: HashMap<ConversationId, Dispositions>,
+    /// Already masked for the reader.
+    notes: HashMap<ConversationId, CallNotes>,
     inbound: HashMap<ConversationId, InboundCall>,
+    surveys: HashMap<ConversationId, Survey>,
     has_summaries: bool,
     /// The customers of calls that ended before they were dialled.
     undialled: HashMap<RequestId, String>,
@@ -143,20 +148,30 @@ pub(crate) fn build_records(
                 .iter()
                 .zip(&numbers)
                 .map(|(leg, (from, to))| {
-                    leg_input(leg, from, to, details.dispositions.get(conversation))
+                    let notes = details.notes.get(conversation);
+                    leg_input(leg, from, to, notes.and_then(|notes| note_of(leg, legs, notes)))
                 })
                 .collect(),
             zone,
         });
         let inbound = details.inbound.get(conversation);
+        let survey = details.surveys.get(conversation);
         let summary = details.has_summaries.then(|| {
             let show = if unmasked_call.is_some() { number_privacy::mask_stored } else { national };
             let undialled = details.undialled.get(&row.request_id).map(|number| show(number));
-            Box::new(summary::summarise(&record, legs, inbound, undialled.as_deref(), &routing))
+            Box::new(summary::summarise(
+                &record,
+                legs,
+                inbound,
+                survey,
+                undialled.as_deref(),
+                &routing,
+            ))
         });
         CdrObject {
             outcome: legs.last().map(yunling_store::cdrs::outcome),
             inbound_outcome: inbound.map(|call| call.outcome),
+            survey: survey.map(|survey| Box::new(survey.into())),
             summary,
             ..record
         }
@@ -173,14 +188,22 @@ pub(crate) const fn callee_answered(bye_type: ByeType) -> bool {
     }
 }
 
+/// Returns the note that belongs on a leg. An agent's note is on the legs that they answered, or
+/// else on their last.
+pub(crate) fn note_of<'a>(leg: &Cdr, legs: &[Cdr], notes: &'a CallNotes) -> Option<&'a AgentNote> {
+    let note = notes.get(leg.agent.as_ref()?)?;
+    let mut own = legs.iter().filter(|other| other.agent == leg.agent);
+    (leg.answered_at.is_some() || own.all(|own| own.answered_at.is_none() && own.leg <= leg.leg))
+        .then_some(note)
+}
+
 /// Returns a leg's fields for a record. `from` and `to` are already masked for the reader.
 pub(crate) fn leg_input<'a>(
     leg: &'a Cdr,
     from: &'a str,
     to: &'a str,
-    dispositions: Option<&'a Dispositions>,
+    note: Option<&'a AgentNote>,
 ) -> CdrLegInput<'a> {
-    let answered_by = leg.agent.as_ref().filter(|_| leg.answered_at.is_some());
     CdrLegInput {
         seq: leg.leg,
         call: leg.call_id.as_str(),
@@ -198,7 +221,8 @@ pub(crate) fn leg_input<'a>(
         queue: leg.queue.as_deref(),
         no_media: leg.no_media,
         mos: leg.mos,
-        disposition: answered_by.and_then(|agent| dispositions?.get(agent)).map(String::as_str),
+        disposition: note.map(|note| note.disposition.as_str()).filter(|text| !text.is_empty()),
+        note: note.map(|note| note.text.as_str()).filter(|text| !text.is_empty()),
     }
 }
 
@@ -247,10 +271,13 @@ pub(crate) async fn load_details(
     let with_agents =
         details.legs.iter().filter(|(_, legs)| legs.iter().any(|leg| leg.agent.is_some()));
     let with_agents: Vec<&ConversationId> = with_agents.map(|(id, _)| id).collect();
-    details.dispositions = dispositions::for_conversations(reader, account, &with_agents).await?;
+    details.notes = dispositions::for_conversations(reader, account, &with_agents).await?;
     let inbound = rows.iter().filter(|row| row.kind == RequestKind::Inbound);
     let inbound: Vec<&ConversationId> = inbound.map(|row| &row.conversation_id).collect();
     details.inbound = inbound_calls::for_conversations(reader, account, &inbound).await?;
+    let in_centre = rows.iter().filter(|row| row.role.is_some());
+    let in_centre: Vec<&ConversationId> = in_centre.map(|row| &row.conversation_id).collect();
+    details.surveys = surveys::for_conversations(reader, account, &in_centre).await?;
     if visibility.summary {
         let undialled = details.legs.values().filter(|legs| !legs.iter().any(summary::is_customer));
         let undialled: Vec<RequestId> = undialled.map(|legs| legs[0].request_id.clone()).collect();
@@ -275,6 +302,11 @@ pub(crate) async fn load_details(
         let masked = conversation_starts::list_masked(reader, account, &multi_leg).await?;
         details.caller_call_if_masked =
             masked.into_iter().map(|start| (start.conversation, start.caller_call)).collect();
+        for (conversation, notes) in &mut details.notes {
+            if details.caller_call_if_masked.contains_key(conversation) {
+                notes.values_mut().for_each(AgentNote::mask);
+            }
+        }
     }
     Ok(details)
 }

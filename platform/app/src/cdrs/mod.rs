@@ -3,6 +3,7 @@
 pub(crate) mod compose;
 pub mod count;
 pub mod exports;
+pub mod live_batches;
 pub mod push;
 mod query;
 pub mod retention;

@@ -8,6 +8,7 @@ use yunling_store::centre::retention;
 use yunling_store::{Cursor, StoreError, WritePriority};
 
 use crate::App;
+use crate::compliance::caller_lists;
 
 /// With their event logs, callbacks and requests, this is about 500 rows.
 const CALLS_PER_WRITE: u64 = 100;
@@ -22,6 +23,8 @@ pub async fn expire(app: &App) -> Result<u64, StoreError> {
     for (account, before) in cutoffs(app).await? {
         deleted += expire_account(app, &account, before).await?;
     }
+    let before = app.clock().now().plus_days(-i64::from(app.settings().recordings.keep_days));
+    caller_lists::purge(app, deleted_accounts(app.store().reader(), before).await?).await?;
     Ok(deleted)
 }
 

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use yunling_domain::callback::duration_s;
 use yunling_domain::centre::Routing;
 use yunling_domain::records::cdr::{CdrLegObject, CdrObject, CdrSummary};
+use yunling_domain::records::survey::{Survey, SurveyObject};
 use yunling_domain::{AccountId, ConversationId};
 use yunling_store::cdrs::calls::{self, Cdr};
 use yunling_store::cdrs::inbound_calls::InboundCall;
@@ -35,7 +36,7 @@ pub async fn for_conversations(
     Ok(records.filter_map(|record| Some((record.conversation_sid, *record.summary?))).collect())
 }
 
-pub(super) fn is_customer(leg: &Cdr) -> bool {
+pub(crate) fn is_customer(leg: &Cdr) -> bool {
     match leg.role.as_deref() {
         Some(role) => role == "customer",
         None => leg.kind != RequestKind::ClickToCall || leg.leg == 1,
@@ -56,6 +57,7 @@ pub(super) fn summarise(
     record: &CdrObject,
     legs: &[Cdr],
     inbound: Option<&InboundCall>,
+    survey: Option<&Survey>,
     undialled: Option<&str>,
     routing: &Routing,
 ) -> CdrSummary {
@@ -78,6 +80,7 @@ pub(super) fn summarise(
         (None, Some((leg, _))) if record.result == "0" => {
             let handled_at = handlers().filter_map(|(leg, _)| leg.answered_at).min();
             duration_s(leg.answered_at.max(handled_at), leg.ended_at)
+                - survey.map_or(0, |survey| survey.excluded_s(leg.ended_at))
         }
         (None, None) => {
             handlers().nth(1).map_or(0, |(leg, _)| duration_s(leg.answered_at, legs[0].0.ended_at))
@@ -86,6 +89,7 @@ pub(super) fn summarise(
     };
     let last_step = inbound.and_then(|call| call.flow.as_deref().zip(call.step.as_deref()));
     let wait_s = inbound.filter(|call| call.queue.is_some()).map(|call| call.wait_ms / 1_000);
+    let survey = survey.map(SurveyObject::from).unwrap_or_default();
     CdrSummary {
         call_type: record.call_type.clone(),
         start_time: legs.first().map(|(_, shown)| shown.start_time.clone()).unwrap_or_default(),
@@ -96,8 +100,25 @@ pub(super) fn summarise(
         talk_duration: talk_s.to_string(),
         wait_duration: wait_s.map(|seconds| seconds.to_string()).unwrap_or_default(),
         last_step: last_step.map_or("", |(flow, step)| routing.step_label(flow, step)).to_owned(),
+        survey_status: survey.status,
+        survey_score: survey.score,
+        survey_label: survey.label,
         dispositions: in_order(legs.iter().filter_map(|(_, shown)| shown.disposition.clone())),
+        notes: notes(record, routing),
     }
+}
+
+fn notes(record: &CdrObject, routing: &Routing) -> String {
+    let mut notes: Vec<(&str, &str)> = Vec::new();
+    for leg in record.cdrs.iter().rev() {
+        let note = leg.note.as_deref().map(|note| (leg.agent_no.as_str(), note));
+        notes.extend(note.filter(|note| !notes.contains(note)));
+    }
+    if let [(_, note)] = notes[..] {
+        return note.to_owned();
+    }
+    let named = notes.iter().map(|(agent, note)| format!("{}: {note}", routing.agent_label(agent)));
+    named.collect::<Vec<_>>().join("\n")
 }
 
 fn in_order(names: impl Iterator<Item = String>) -> String {

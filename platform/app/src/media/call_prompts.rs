@@ -44,7 +44,8 @@ pub async fn prompt_audio(
     default_audio(app, kind).map(PlaybackItem::Audio).into_iter().collect()
 }
 
-fn default_audio(app: &App, kind: PromptKind) -> Option<EncodedAudio> {
+/// Returns a prompt's built-in audio, if it has any.
+pub fn default_audio(app: &App, kind: PromptKind) -> Option<EncodedAudio> {
     let pack_phrase = |name| app.packs().get(LANG).phrase(name).cloned();
     match kind {
         PromptKind::RingbackTone | PromptKind::RingbackVoice => Some(tones::ringback()),
@@ -54,6 +55,14 @@ fn default_audio(app: &App, kind: PromptKind) -> Option<EncodedAudio> {
         PromptKind::AgentsBusy => pack_phrase(phrase::AGENTS_BUSY),
         PromptKind::Closed => pack_phrase(phrase::CLOSED),
         PromptKind::CallBackPromised => pack_phrase(phrase::CALL_BACK_PROMISED),
+        PromptKind::PressToAccept => pack_phrase(phrase::PRESS_TO_ACCEPT),
+        PromptKind::SignedIn => pack_phrase(phrase::SIGNED_IN),
+        PromptKind::SignedOut => pack_phrase(phrase::SIGNED_OUT),
+        PromptKind::Paused => pack_phrase(phrase::PAUSED),
+        PromptKind::Ready => pack_phrase(phrase::READY),
+        PromptKind::PickedUp => pack_phrase(phrase::PICKED_UP),
+        PromptKind::NothingToPickUp => pack_phrase(phrase::NOTHING_TO_PICK_UP),
+        PromptKind::NotPossible => pack_phrase(phrase::NOT_POSSIBLE),
         PromptKind::QueueMusic | PromptKind::HoldMusic => Some(tones::hold_music()),
         PromptKind::LastMinute => pack_phrase(phrase::ONE_MINUTE_LEFT),
         PromptKind::Greeting

@@ -119,6 +119,10 @@ async fn render_prerecorded(
     content: &Content,
     lang: Lang,
 ) -> Result<Vec<PlaybackItem>, AppError> {
+    if let Content::Phrase(name) = content {
+        let audio = app.packs().get(lang).phrase(name).cloned();
+        return Ok(vec![PlaybackItem::Audio(audio.ok_or_else(|| AppError::new(UNKNOWN_MEDIA))?)]);
+    }
     match content.grammar_input() {
         Some((kind, text)) => render_value(app, kind, text, lang),
         None => Ok(vec![render_file(app, application, content.text()).await?]),

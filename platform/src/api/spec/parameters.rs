@@ -41,7 +41,7 @@ pub(super) fn complete_schemas(document: &mut Value) {
         }
     }
     // poem-openapi does not describe `deny_unknown_fields`.
-    for name in ["MissedCallReturn", "MissedCallUpdate", "VoicemailUpdate"] {
+    for name in ["MissedCallReturn", "MissedCallUpdate", "NewListedCaller", "VoicemailUpdate"] {
         document["components"]["schemas"][name]["additionalProperties"] = false.into();
     }
     bound_numbers(document);
@@ -63,6 +63,9 @@ fn parameter_constraints(location: &str, name: &str) -> Value {
         ("query", "limit") => json!({ "minimum": 1, "maximum": 500, "default": 50 }),
         ("query", "pageNo" | "pageSize") => json!({ "minimum": 1 }),
         ("query", "hours") => json!({ "minimum": 1, "maximum": 744 }),
+        ("query", "activity") => {
+            json!({ "enum": ["signed_off", "ready", "paused", "ringing", "talking", "wrap_up"] })
+        }
         ("query", "cursor") => json!({ "format": "cursor" }),
         ("query", "to" | "from" | "number") | ("path", "number") => {
             json!({ "format": "phone-number" })

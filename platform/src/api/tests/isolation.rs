@@ -45,7 +45,8 @@ const REAUTH_OPERATIONS: [&str; 4] =
     ["changeMyPassword", "beginSecondFactor", "confirmSecondFactor", "removeSecondFactor"];
 
 /// Operations that need the scope `calls:dial`.
-const DIAL_OPERATIONS: [&str; 10] = [
+const DIAL_OPERATIONS: &[&str] = &[
+    "createDialLink",
     "createFlowCall",
     "startMediaStream",
     "stopMediaStream",
@@ -93,6 +94,7 @@ fn operations() -> Vec<Operation> {
         "deleteQueue",
         "deleteSchedule",
         "deleteSkill",
+        "deletePauseReason",
         "deleteCallerIdPool",
         "deleteMessageTemplate",
         "deletePronunciation",
@@ -207,6 +209,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             ("batchId", batch.as_str()),
             ("campaignId", campaign.as_str()),
             ("number", "13800100001"),
+            ("entry", "13800100001"),
             ("cdrId", attempt.queued.call_id.as_str()),
             ("exportId", export.as_str()),
             ("scheduleId", schedule.as_str()),
@@ -227,6 +230,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             ("template", "bill"),
             ("word", "SQL"),
             ("skill", "cantonese"),
+            ("pauseReason", "lunch"),
             ("inboundNumber", "01080002000"),
             ("agentNumber", "1001"),
             ("agentNo", "1001"),

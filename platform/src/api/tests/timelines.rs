@@ -49,7 +49,8 @@ async fn timeline_is_the_same_for_every_id_of_a_notice() {
         "summary": {
             "callType": "notice", "customer": "13800100001", "hotline": "01080001001",
             "startTime": summary["summary"]["startTime"], "talkDuration": "15", "waitDuration": "",
-            "queues": "", "agents": "", "lastStep": "", "dispositions": "",
+            "queues": "", "agents": "", "lastStep": "", "dispositions": "", "notes": "",
+            "surveyStatus": "", "surveyScore": "", "surveyLabel": "",
         },
     });
     assert_eq!(summary, &expected);

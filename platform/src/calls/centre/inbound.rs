@@ -8,6 +8,7 @@ use yunling_app::config::documents::IdentityName;
 use yunling_app::config::snapshot::{Account, ConfigSnapshot, InboundNumber, Trunk};
 use yunling_app::ports::Centre;
 use yunling_domain::centre::acd::Assignment;
+use yunling_domain::centre::feature_code::FeatureCode;
 use yunling_domain::centre::{PhoneType, acd};
 use yunling_domain::conversation::centre::{Command, Message, Origin};
 use yunling_domain::numbers::from_trunk;
@@ -179,6 +180,14 @@ fn accept_from_phone(
         return Err(TRYING);
     }
     let agent = agents::agent_ref(app, account, &view.agent, None).or(Err(403_u16))?;
+    // A lamp key may name a colleague by their SIP user, `1002.<account sid>`.
+    let dialled = incoming.request_user.trim_end_matches(&format!(".{}", account.id));
+    let reasons = account.routing.offered_pause_reasons();
+    let reasons: Vec<_> = reasons.iter().map(|reason| reason.name.to_string()).collect();
+    if let Some(code) = FeatureCode::parse(dialled, &reasons) {
+        let is_started = super::feature_codes::start(context, agent, code, incoming);
+        return if is_started { Ok(()) } else { Err(486) };
+    }
     let to = super::operations::resolve_destination(app, &agent, &incoming.request_user).map_err(
         |error| match error.code {
             code if code == error_code::BAD_NUMBER => 404_u16,

@@ -1,19 +1,22 @@
 //! Stores the contact centre's changes in order, so that no call waits for the database.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::Value;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
+use yunling_app::centre::agents::notes::NoteChange;
 use yunling_domain::centre::Name;
 use yunling_domain::centre::acd::{Activity, SignIn};
 use yunling_domain::conversation::centre::QueueVisit;
 use yunling_domain::{AccountId, ConversationId, Micros};
-use yunling_store::centre::dispositions::{self, AnsweredCall};
 use yunling_store::centre::{agents as stored, queue_calls, visits};
 use yunling_store::deliveries::NewDelivery;
 use yunling_store::{DatabaseTransaction, StoreError, WritePriority, deliveries};
+
+use super::queue_status::TotalsCache;
 
 const CAPACITY: usize = 200_000;
 const BATCH_SIZE: usize = 100;
@@ -25,7 +28,7 @@ pub(crate) enum Entry {
     QueueVisit(ConversationId, QueueVisit),
     /// The agent, the conversation, the number of its queue visit, and milliseconds of wrap-up.
     WrapUp(Name, ConversationId, u16, i64),
-    Disposition(Name, AnsweredCall, String),
+    Note(NoteChange),
     Bindings(Name, Value, Micros),
     QueueCallDone(ConversationId),
     Callback(NewDelivery),
@@ -33,11 +36,16 @@ pub(crate) enum Entry {
     Flush(CancellationToken),
 }
 
-pub(crate) struct Journal(mpsc::Sender<(AccountId, Entry)>);
+pub(crate) struct Journal {
+    sender: mpsc::Sender<(AccountId, Entry)>,
+    pub(crate) totals: Arc<TotalsCache>,
+}
 
 impl Journal {
     pub(super) fn start(app: App) -> Self {
         let (sender, mut entries) = mpsc::channel(CAPACITY);
+        let totals = Arc::<TotalsCache>::default();
+        let journal = Self { sender, totals: Arc::clone(&totals) };
         tokio::spawn(async move {
             let mut batch = Vec::new();
             while entries.recv_many(&mut batch, BATCH_SIZE).await > 0 {
@@ -49,20 +57,21 @@ impl Journal {
                         }
                     }
                 }
-                for (_, entry) in batch.drain(..) {
+                for (account, entry) in batch.drain(..) {
                     match entry {
                         Entry::Flush(done) => done.cancel(),
-                        Entry::Callback(_) => app.wake().deliveries(),
+                        Entry::Period(agent, ..) => totals.invalidate(&account, &agent),
+                        Entry::Callback(_) | Entry::Note(_) => app.wake().deliveries(),
                         _ => {}
                     }
                 }
             }
         });
-        Self(sender)
+        journal
     }
 
     pub(crate) fn add(&self, account: &AccountId, entry: Entry) {
-        if self.0.try_send((account.clone(), entry)).is_err() {
+        if self.sender.try_send((account.clone(), entry)).is_err() {
             metrics::counter!("yunling_centre_changes_dropped_total").increment(1);
         }
     }
@@ -111,9 +120,7 @@ async fn store(
         Entry::WrapUp(agent, id, visit, ms) => {
             visits::add_wrap_up(tx, account, (&id, visit), &agent, ms).await
         }
-        Entry::Disposition(agent, call, disposition) => {
-            dispositions::set(tx, account, &agent, &call, &disposition).await
-        }
+        Entry::Note(change) => change.store(tx, account).await,
         Entry::Bindings(agent, bindings, at) => {
             stored::set_bindings(tx, account, &agent, node, bindings, at).await
         }

@@ -5,14 +5,21 @@
 //! order by the journal.
 
 mod acd_ownership;
+mod feature_codes;
 mod gauges;
+mod hold_timer;
 mod inbound;
 pub(super) mod journal;
+mod lamps;
 pub(super) mod loops;
+mod notes;
 mod operations;
 mod outbound;
 mod phones;
+mod queue_status;
 mod recent;
+mod recent_calls;
+pub(crate) mod records;
 mod revocation;
 mod sip_routing;
 mod start;
@@ -72,6 +79,7 @@ impl std::fmt::Debug for ContactCentres {
 struct AccountState {
     routing: Arc<yunling_domain::centre::Routing>,
     acd: Acd,
+    queue_snapshot: queue_status::QueueSnapshot,
     streams: HashMap<Name, Stream>,
     /// Queue calls, by the conversation ID of their next or current attempt.
     outbound: HashMap<ConversationId, outbound::PendingQueueCall>,

@@ -4,28 +4,25 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use yunling_app::centre::agents;
-use yunling_app::ports::{AgentRef, Centre, OperationFuture, PortFuture};
+use yunling_app::ports::{AgentRef, CallCustomer, Centre, OperationFuture, PortFuture};
 use yunling_app::{App, AppError};
 use yunling_domain::centre::Destination;
-use yunling_domain::centre::acd::{Activity, AgentView, QueueView};
-use yunling_domain::centre::operation::{Action, CallControl, Operation, Refused};
+use yunling_domain::centre::acd::{Activity, AgentView, Pickup, QueueView};
+use yunling_domain::centre::operation::{Action, CallControl, Operation, Refused, StatusChange};
 use yunling_domain::conversation::centre::{Command, Message, Origin};
+use yunling_domain::records::note::NoteEdit;
 use yunling_domain::{AccountId, ConversationId, Number, error_code};
 use yunling_store::StoreError;
-use yunling_store::centre::dispositions;
 use yunling_store::centre::queue_calls::QueueCall;
 
 use super::acd_ownership;
 use crate::calls::ContactCentres;
-use crate::calls::centre::journal::Entry;
 use crate::calls::centre::start::CallStart;
 use crate::calls::context::CallContext;
 use crate::calls::runtime::CentreCall;
 
 /// How long a status change waits to be stored before the agent gets the response.
 const STORE_TIMEOUT: Duration = Duration::from_millis(20);
-/// The same limit for a disposition, which a CRM may read back immediately.
-const DISPOSITION_TIMEOUT: Duration = Duration::from_millis(500);
 
 impl Centre for ContactCentres {
     fn take_acd_ownership<'a>(
@@ -39,7 +36,7 @@ impl Centre for ContactCentres {
         &'a self,
         agent: &'a AgentRef,
         page: Option<&'a str>,
-        Action { operation, conversation: requested_id }: Action,
+        Action { operation, conversation: requested_id, .. }: Action,
     ) -> OperationFuture<'a> {
         Box::pin(async move {
             self.wait_for_start().await?;
@@ -64,6 +61,24 @@ impl Centre for ContactCentres {
                         .await
                         .map(Some);
                 }
+                // `agents::perform_operation` does this itself.
+                Operation::ListCaller { .. } => {}
+                Operation::ForceLogout(target) => {
+                    let target = target.as_ref().unwrap_or(number);
+                    self.with_state(account, |state, now| {
+                        state.acd.change_status(target, StatusChange::ForceLogout, application, now)
+                    })?;
+                    self.journal.flush(STORE_TIMEOUT).await;
+                }
+                Operation::Pickup(colleague) => {
+                    if let Some(page) = page {
+                        self.with_agent_stream(agent, |stream| stream.prefer_page(page));
+                    }
+                    let picker = Arc::clone(number);
+                    let pickup = Pickup { picker, colleague, is_dialled_from_phone: false };
+                    let id = self.pick_up(account, pickup, requested_id.as_ref(), None).await?;
+                    return Ok(Some(id));
+                }
                 Operation::Answer => {
                     if requested_id.is_some() && requested_id != self.current_call(account, number)
                     {
@@ -72,7 +87,20 @@ impl Centre for ContactCentres {
                     self.answer(agent, page)?;
                 }
                 Operation::Disposition(disposition) => {
-                    self.set_disposition(agent, requested_id.as_ref(), disposition).await?
+                    let edit = NoteEdit::Disposition(disposition);
+                    self.edit_note(agent, requested_id.as_ref(), edit).await?
+                }
+                Operation::Note(text) => {
+                    self.edit_note(agent, requested_id.as_ref(), NoteEdit::Text(text)).await?
+                }
+                Operation::ForceHangUp(target) => {
+                    let target = target.unwrap_or_else(|| Arc::clone(number));
+                    let id = self.current_call(account, &target).filter(matches_request);
+                    let id = id.ok_or(Refused::NoCall)?;
+                    let message =
+                        Message::Command(target, Command::Control(CallControl::ForcedHangUp));
+                    let context = self.ready().await?;
+                    context.conversations.send_agent_command(account, &id, message, None).await?;
                 }
                 Operation::Call(control) => {
                     let current = self.current_call(account, number);
@@ -150,6 +178,22 @@ impl Centre for ContactCentres {
             .map(acd_ownership::without_placeholder_call)
     }
 
+    fn customer(
+        &self,
+        agent: &AgentRef,
+        id: Option<&ConversationId>,
+    ) -> Result<CallCustomer, Refused> {
+        self.with_agent_stream(agent, |stream| stream.recent.calls.customer(id))
+    }
+
+    fn recent_customer(
+        &self,
+        agent: &AgentRef,
+        id: Option<&ConversationId>,
+    ) -> Result<CallCustomer, Refused> {
+        self.with_agent_stream(agent, |stream| stream.recent.calls.recent_customer(id))
+    }
+
     fn agents(&self, account: &AccountId) -> Vec<AgentView> {
         self.with_state(account, |state, _| state.acd.agents())
             .into_iter()
@@ -175,47 +219,6 @@ impl Centre for ContactCentres {
 impl ContactCentres {
     pub(super) fn current_call(&self, account: &AccountId, agent: &str) -> Option<ConversationId> {
         self.agent(account, agent)?.conversation
-    }
-
-    /// Sets the disposition of the given call, or else of the agent's latest answered call.
-    async fn set_disposition(
-        &self,
-        agent: &AgentRef,
-        requested_id: Option<&ConversationId>,
-        disposition: String,
-    ) -> Result<(), AppError> {
-        let AgentRef { account, number, .. } = agent;
-        let mut call = self
-            .with_agent_stream(agent, |stream| stream.recent.last_answered(requested_id).cloned());
-        if let (None, Some(id)) = (&call, requested_id) {
-            let reader = self.app.store().reader();
-            call = dispositions::answered_call(reader, account, number, id).await?;
-        }
-        let call = call.ok_or(Refused::NoCall)?;
-        let queue = call.queue_visit.as_ref().map(|(queue, _)| &**queue);
-        let is_listed = self.app.config().account(account).is_some_and(|account| {
-            account.routing.dispositions(number, queue).contains(&disposition.as_str())
-        });
-        if !is_listed {
-            return Err(AppError::field(
-                error_code::BAD_PARAMETER,
-                "disposition",
-                "expected one of the call's dispositions",
-            ));
-        }
-        // Under one lock, so that concurrent pages leave the same value in the journal, the CDR and
-        // the stream.
-        self.with_agent_stream(agent, |stream| {
-            let (id, value) = (&call.conversation, &disposition);
-            self.journal
-                .add(account, Entry::Disposition(Arc::clone(number), call.clone(), value.clone()));
-            if let Some(context) = self.context() {
-                context.conversations.set_disposition(agent, id, value);
-            }
-            stream.publish_disposition(self, agent, id, value);
-        });
-        self.journal.flush(DISPOSITION_TIMEOUT).await;
-        Ok(())
     }
 }
 
@@ -271,5 +274,10 @@ async fn call_out(
         call,
     )
     .spawn(context);
-    on_stored.await.unwrap_or_else(|_| Err(AppError::new(error_code::INTERNAL))).map(|()| id)
+    on_stored.await.unwrap_or_else(|_| Err(AppError::new(error_code::INTERNAL)))?;
+    let now = context.app.clock().now();
+    context.centres.with_agent_stream(agent, |stream| {
+        stream.recent.calls.requested(&id, &agent.application, is_masked, now)
+    });
+    Ok(id)
 }

@@ -59,21 +59,8 @@ impl TotalsCache {
 impl ContactCentres {
     /// Invalidates the totals of the agents whose legs have just been stored.
     pub(crate) fn invalidate_totals(&self, ended: &ConversationDetails) {
-        let row = &ended.attempt.queued;
-        if !row.is_multi_leg() {
-            return;
-        }
-        let config = self.app.config();
-        let Some(account) = config.account(&row.account) else { return };
-        for leg in &ended.legs {
-            // A click-to-call knows its agent only by their phone number.
-            let by_phone =
-                || Some(Name::from(account.agent_phones.agent_at(&leg.number)?.as_str()));
-            if let Some(agent) =
-                leg.info.as_ref().and_then(|info| info.agent.clone()).or_else(by_phone)
-            {
-                self.journal.totals.invalidate(&row.account, &agent);
-            }
+        for agent in self.agents_of(ended) {
+            self.journal.totals.invalidate(&ended.attempt.queued.account, &agent);
         }
     }
 

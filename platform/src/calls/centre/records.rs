@@ -17,16 +17,10 @@ impl ContactCentres {
     /// Starts sending the `record` events of a conversation that has been stored.
     pub(crate) fn send_records(self: &Arc<Self>, ended: &ConversationDetails) {
         let row = &ended.attempt.queued;
-        if !row.is_multi_leg() || !self.is_enabled() {
+        if !self.is_enabled() {
             return;
         }
-        let config = self.app.config();
-        let Some(account) = config.account(&row.account) else { return };
-        let agents = ended.legs.iter().filter_map(|leg| {
-            let agent = leg.info.as_ref().and_then(|info| info.agent.clone());
-            agent.or_else(|| Some(account.agent_phones.agent_at(&leg.number)?.as_str().into()))
-        });
-        for number in agents.collect::<BTreeSet<Name>>() {
+        for number in self.agents_of(ended) {
             let (account, application) = (row.account.clone(), row.application.clone());
             let agent = AgentRef { account, application, number };
             for numbers in [false, true].map(VisibleNumbers::for_page) {
@@ -36,6 +30,22 @@ impl ContactCentres {
                 }
             }
         }
+    }
+
+    /// Returns the agents whose phones were part of a conversation.
+    pub(super) fn agents_of(&self, ended: &ConversationDetails) -> BTreeSet<Name> {
+        let row = &ended.attempt.queued;
+        if !row.is_multi_leg() {
+            return BTreeSet::new();
+        }
+        let config = self.app.config();
+        let account = config.account(&row.account);
+        let agents = ended.legs.iter().filter_map(|leg| {
+            let agent = leg.info.as_ref().and_then(|info| info.agent.clone());
+            // A click-to-call knows its agent only by their phone number.
+            agent.or_else(|| Some(account?.agent_phones.agent_at(&leg.number)?.as_str().into()))
+        });
+        agents.collect()
     }
 
     async fn send_record(

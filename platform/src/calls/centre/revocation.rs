@@ -91,6 +91,7 @@ impl ContactCentres {
                         let hang_up = Action {
                             operation: Operation::Call(CallControl::HangUp),
                             conversation: self.current_call(&account, &agent.number),
+                            if_available: false,
                         };
                         let _ = self.operate(&agent, None, hang_up).await;
                     }

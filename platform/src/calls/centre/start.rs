@@ -99,12 +99,15 @@ impl CallStart {
         let request =
             requests::Request { accepted: request, state: requests::RequestState::Accepted };
         let status_target = StatusTarget::for_request(app, &request, &self.id, self.call.is_masked);
-        let logic = self.call.into_logic(
-            app,
-            self.origin,
-            self.queue_call.map(|call| call.variables).unwrap_or_default(),
-            status_target,
-        );
+        let logic = self
+            .call
+            .into_logic(
+                app,
+                self.origin,
+                self.queue_call.map(|call| call.variables).unwrap_or_default(),
+                status_target,
+            )
+            .await;
         let registration = context.conversations.register(&row.queued, &log);
         context.running.spawn(runtime::supervise(
             Arc::clone(context),

@@ -7,15 +7,18 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
+use yunling_app::centre::agents::history::VisibleNumbers;
+use yunling_app::centre::agents::notes::NotedCall;
 use yunling_app::ports::AgentRef;
 use yunling_app::{App, AppError};
 use yunling_domain::centre::acd::StatusEvent;
 use yunling_domain::conversation::Party;
 use yunling_domain::conversation::centre::AgentEvent;
+use yunling_domain::records::note::{NoteEdit, mask_numbers};
 use yunling_domain::{ConversationId, Micros, error_code};
-use yunling_store::centre::dispositions::AnsweredCall;
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 
+use super::hold_timer::HoldTimer;
 use super::recent::{RecentActivity, Snapshot};
 use super::revocation::PhoneAccess;
 use crate::calls::ContactCentres;
@@ -55,6 +58,9 @@ impl Event {
             (data["userNumber"], data["userNumberShown"]) =
                 (json!(user_number), json!(displayed_number));
         }
+        if let (true, Some(Value::String(note))) = (use_token, data.get_mut("note")) {
+            *note = mask_numbers(note);
+        }
         data
     }
 }
@@ -71,6 +77,7 @@ enum Slot {
     Mute,
     Supervise,
     Disposition,
+    Note,
 }
 
 pub(super) struct Connection {
@@ -78,6 +85,8 @@ pub(super) struct Connection {
     pub(super) page: String,
     pub(super) is_attached: bool,
     pub(super) has_microphone: bool,
+    /// Set if the page asked for `record` events.
+    records: Option<VisibleNumbers>,
     events: Option<mpsc::Sender<Arc<Event>>>,
 }
 
@@ -101,6 +110,7 @@ pub(crate) struct Stream {
     /// The leg that the agent's call events describe, and when it was bridged.
     bridged: Option<(Party, Micros)>,
     is_held: bool,
+    hold_timer: HoldTimer,
     next_connection: u64,
     /// The page that attached last is at the end.
     pub(super) connections: Vec<Connection>,
@@ -109,6 +119,8 @@ pub(crate) struct Stream {
     /// Each page's SIP socket, oldest first. Cancelling a token closes its socket.
     sip_sockets: VecDeque<(String, CancellationToken)>,
     pub(super) access: PhoneAccess,
+    /// The leg that is ringing the agent with another party's call.
+    pub(super) offered_leg: Option<(ConversationId, Party)>,
     /// Whether a SIP phone is registered, reachable or not.
     pub(super) has_sip_bindings: bool,
 }
@@ -156,6 +168,7 @@ impl Stream {
                 page: page.to_owned(),
                 is_attached: false,
                 has_microphone: true,
+                records: None,
                 events: Some(sender),
             }),
         }
@@ -218,8 +231,9 @@ impl Stream {
     }
 
     fn resumed_event(&self, event: &Event, now: Micros) -> Arc<Event> {
-        let mut data = event.data(true);
+        let mut data = event.data(false);
         data["isResumed"] = json!("1");
+        self.hold_timer.add_to(event.name, &mut data, now);
         if event.customer.is_some() {
             self.add_call_state(&mut data, now);
         }
@@ -244,37 +258,76 @@ impl Stream {
         agent: &AgentRef,
         event: &StatusEvent,
     ) {
+        if let (StatusEvent::WRAP_UP_EXTENDED, Some(time)) = (event.name, event.wrap_up) {
+            let data = json!({
+                "wrapUpSeconds": time.left_s.to_string(),
+                "extendableSeconds": time.extendable_s.to_string(),
+            });
+            let published = self.publish(centres, agent, event.name, data, None);
+            return self.recent.wrap_up_extended(time.left_s, published.at);
+        }
+        let wrap_up_s = event.wrap_up.map(|time| time.left_s);
         let (work_status, pause_cause) = match (event.name, &event.sign_in.pause) {
             ("logout", _) => ("", ""),
             ("completed", _) => ("pause", "wrapup"),
             (_, Some(cause)) => ("pause", cause.as_str()),
             (_, None) => ("ready", ""),
         };
-        let data = json!({
+        let mut data = json!({
             "eventName": event.name,
             "workStatus": work_status,
             "pauseCause": pause_cause,
-            "wrapupTime": event.wrap_up_s.map(|seconds| seconds.to_string()).unwrap_or_default(),
+            "wrapupTime": wrap_up_s.map(|seconds| seconds.to_string()).unwrap_or_default(),
             "readyCause": if event.name == "autoReady" { "wrapup" } else { "" },
             "phoneType": event.sign_in.phone.code(),
         });
+        if let Some(time) = event.wrap_up {
+            data["extendableSeconds"] = json!(time.extendable_s.to_string());
+        }
+        if event.is_forced {
+            data["logoutCause"] = json!("forced");
+        }
         let published = self.publish(centres, agent, "status", data, None);
-        self.recent.status_changed(event.wrap_up_s, published.at);
+        self.recent.status_changed(wrap_up_s, published.at);
     }
 
-    pub(super) fn publish_disposition(
+    pub(super) fn publish_note(
         &mut self,
         centres: &ContactCentres,
         agent: &AgentRef,
-        id: &ConversationId,
-        disposition: &str,
+        target: &NotedCall,
+        edit: &NoteEdit,
     ) {
-        self.recent.set_disposition(id, disposition);
-        let data = json!({ "conversationSid": id, "disposition": disposition });
-        let event = self.publish(centres, agent, "disposition", data, None);
-        let latest = self.recent.last_answered(None);
-        if self.bridged.is_some() && latest.is_some_and(|call| call.conversation == *id) {
-            self.current.insert(Slot::Disposition, event);
+        let id = &target.call.conversation;
+        self.recent.calls.edit(id, edit);
+        let (name, slot, value) = match edit {
+            NoteEdit::Disposition(value) => ("disposition", Slot::Disposition, value.clone()),
+            NoteEdit::Text(text) if target.is_masked => ("note", Slot::Note, mask_numbers(text)),
+            NoteEdit::Text(text) => ("note", Slot::Note, text.clone()),
+        };
+        let data = json!({ "conversationSid": id, name: value });
+        let event = self.publish(centres, agent, name, data, None);
+        if self.current.contains_key(&Slot::Call) && self.recent.calls.is_latest(id) {
+            self.current.insert(slot, event);
+        }
+    }
+
+    pub(crate) fn set_records(&mut self, id: u64, records: Option<VisibleNumbers>) {
+        if let Some(connection) = self.connections.iter_mut().find(|other| other.id == id) {
+            connection.records = records;
+        }
+    }
+
+    pub(super) fn wants_records(&self, numbers: VisibleNumbers) -> bool {
+        self.connections.iter().any(|connection| connection.records == Some(numbers))
+    }
+
+    /// Sends a `record` event. It takes no number, so that other receivers see no gap.
+    pub(super) fn send_record(&mut self, numbers: VisibleNumbers, data: &Value, at: Micros) {
+        let data = data.to_string().into();
+        let event = Arc::new(Event { seq: self.seq, name: "record", at, data, customer: None });
+        for page in self.connections.iter_mut().filter(|page| page.records == Some(numbers)) {
+            page.events.take_if(|events| events.try_send(Arc::clone(&event)).is_err());
         }
     }
 
@@ -289,13 +342,16 @@ impl Stream {
     ) {
         data["conversationSid"] = json!(id);
         let (mut is_last, mut is_ended) = (false, false);
+        let now = centres.app.clock().now();
+        self.hold_timer.observe(&event, now);
         let (name, slot) = match event {
             AgentEvent::Call(call) => {
-                let now = centres.app.clock().now();
-                if call.is_bridged && self.bridged.get_or_insert((call.party, now)).0 == call.party
-                {
-                    let (conversation, queue_visit) = (id.clone(), call.queue_visit);
-                    self.recent.call_answered(AnsweredCall { conversation, queue_visit, at: now });
+                let is_main_call = match call.is_bridged {
+                    true => self.bridged.get_or_insert((call.party, now)).0 == call.party,
+                    false => self.bridged.is_none(),
+                };
+                if is_main_call {
+                    self.recent.calls.update((id, &*customer), &agent.application, &call, now);
                 }
                 self.add_call_state(&mut data, now);
                 (is_last, is_ended) =
@@ -327,6 +383,7 @@ impl Stream {
                 ("supervise", Slot::Supervise)
             }
         };
+        self.hold_timer.add_to(name, &mut data, now);
         let event = self.publish(centres, agent, name, data, (name == "call").then_some(customer));
         if is_last {
             self.forget_call();
@@ -344,6 +401,7 @@ impl Stream {
 
     pub(super) fn forget_call(&mut self) {
         (self.current, self.bridged, self.is_held) = (BTreeMap::new(), None, false);
+        self.hold_timer = HoldTimer::default();
     }
 
     fn publish(

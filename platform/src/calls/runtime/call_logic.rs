@@ -5,6 +5,7 @@ use std::sync::Arc;
 use serde::de::DeserializeOwned;
 use yunling_app::centre::agents::flow_calls::{FlowSpec, has_flow};
 use yunling_app::compliance::callee_caps::{self, CapCheck};
+use yunling_app::compliance::caller_lists;
 use yunling_app::conversations::status_callbacks::StatusTarget;
 use yunling_app::media::speech::SynthesisedTexts;
 use yunling_app::outbound::campaigns::prepare_call;
@@ -13,6 +14,7 @@ use yunling_app::requests::cache::request_of;
 use yunling_app::requests::click_to_call_spec::{ClickToCallSpec, PromptNames};
 use yunling_app::requests::policy_check::PartySpec;
 use yunling_app::{App, AppError, media};
+use yunling_domain::centre::caller_list::CallerList;
 use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::conversation::{
     ClickToCallPrompts, Conversation, DialOptions, Ringback, click_to_call, notice,
@@ -40,6 +42,7 @@ pub(crate) struct CallLogic {
     /// The destination of status callbacks.
     pub(super) status_target: Option<StatusTarget>,
     pub(super) is_masked: bool,
+    pub(super) is_vip: bool,
     pub(super) user_data: Option<String>,
     pub(super) centre: Option<Box<CentreCall>>,
 }
@@ -72,7 +75,7 @@ pub(super) async fn load(
             }
             RequestKind::ClickToCall => {
                 let request = Request { accepted: request, state: RequestState::Accepted };
-                click_to_call_logic(app, row, grant, &request).map(Ok)
+                click_to_call_logic(app, row, grant, &request).await.map(Ok)
             }
             RequestKind::Flow => flow_logic(app, row, grant, request).await,
             RequestKind::Notice
@@ -146,7 +149,8 @@ async fn flow_logic(
     }
     let request = Request { accepted: request, state: RequestState::Accepted };
     let status_target = StatusTarget::for_request(app, &request, &row.conversation_id, false);
-    let logic = centre::flow_logic(app, row, grant, spec, user_data, status_target)?;
+    let logic =
+        Box::pin(centre::flow_logic(app, row, grant, spec, user_data, status_target)).await?;
     Ok(Ok(CallLogic { cap, ..logic }))
 }
 
@@ -166,13 +170,13 @@ async fn notice_logic(
                 return Err(AppError::new(SPEECH_UNAVAILABLE));
             }
             PreparedCall::Queue { queue, greeting, variables, user_data } => {
-                return centre::campaign_logic(
-                    app, row, grant, queue, greeting, variables, user_data,
-                )
-                .map(Ok);
+                let logic =
+                    centre::campaign_logic(app, row, grant, queue, greeting, variables, user_data);
+                return Box::pin(logic).await.map(Ok);
             }
             PreparedCall::Flow { spec, user_data } => {
-                return centre::flow_logic(app, row, grant, spec, user_data, None).map(Ok);
+                let logic = centre::flow_logic(app, row, grant, spec, user_data, None);
+                return Box::pin(logic).await.map(Ok);
             }
             PreparedCall::Skip(rule) => return Ok(Err(rule)),
         }
@@ -204,18 +208,28 @@ async fn notice_logic(
         cap,
         status_target: None,
         is_masked: false,
+        is_vip: false,
         user_data: None,
         centre: None,
     }))
 }
 
-fn click_to_call_logic(
+async fn click_to_call_logic(
     app: &App,
     row: &NewAttempt,
     grant: &DialGrant,
     request: &Request,
 ) -> Result<CallLogic, AppError> {
     let spec: ClickToCallSpec = parse_spec(&request.accepted)?;
+    // Only an agent's events show it, so other calls skip the lookup.
+    let is_from_agent = app
+        .config()
+        .account(&row.account)
+        .is_some_and(|account| account.agent_phones.agent_at(&row.to_number).is_some());
+    let callee = &request.accepted.to_raw;
+    let is_vip = is_from_agent
+        && Box::pin(caller_lists::list_of(app, &row.account, callee, "")).await
+            == Some(CallerList::Vip);
     let calls = &app.settings().calls;
     let options = DialOptions { trunks: 1, ring_ms: calls.ring_ms, no_reply_ms: calls.no_reply_ms };
     Ok(CallLogic {
@@ -235,6 +249,7 @@ fn click_to_call_logic(
         cap: None,
         status_target: StatusTarget::for_request(app, request, &row.conversation_id, spec.masked),
         is_masked: spec.masked,
+        is_vip,
         user_data: request.accepted.userdata.clone(),
         centre: None,
     })

@@ -49,6 +49,9 @@ impl Task<'_> {
             Box::pin(self.dial_phone(at, party, info)).await;
             return Ok(());
         }
+        if self.needs_confirm_key(party) {
+            self.feed(at, Input::Leg(party, LegInput::ConfirmKeyRequired));
+        }
         let max_wait = &self.context.app.settings().calls.queue_max_wait;
         let wait_s = match self.leg(party).row.priority {
             DialPriority::Interactive => LIVE_WAIT_S,
@@ -240,6 +243,10 @@ impl Task<'_> {
             Some(colleague) => colleague.to_string(),
             None => self.customer_display_number(&agent.number),
         };
+        let label = info.queue.filter(|_| !is_browser).and_then(|name| {
+            let queue = self.centre.as_ref()?.account.routing.queues.get(&name)?;
+            Some(queue.title.as_deref().unwrap_or(&name).to_owned())
+        });
         let leg = &mut self.legs[usize::from(party.0)];
         if !leg.writer.ensure_stored(&leg.row, None).await {
             return self.fail_leg(at, party, EndKind::NoCapacity, "failed to store the leg");
@@ -258,6 +265,7 @@ impl Task<'_> {
             phone: PhoneId { account: agent.account.as_str().into(), user: agent.number },
             page,
             from,
+            label,
             auto_answer: leg.auto_answer,
             max_forwards: self.max_forwards,
         };

@@ -84,10 +84,11 @@ impl Task<'_> {
         });
         let input = ConversationDetails {
             bridged_at: outcome.bridged_at,
+            survey: self.machine.survey(),
             recording,
             is_masked: self.live.view.lock().masked,
             seq: self.outbox.next_seq(),
-            dispositions: self.live.dispositions.lock().clone(),
+            notes: self.live.notes.lock().clone(),
             ..ConversationDetails::new(self.row.clone(), outcome.summary, legs.collect())
         };
         write(self.context, input, &self.live.log).await;
@@ -184,8 +185,10 @@ pub(super) async fn write(context: &CallContext, mut input: ConversationDetails,
     context.traces.on_ended(&input.attempt.queued.conversation_id, has_failed);
     let events = log.events();
     for tries in 0.. {
-        match Box::pin(conversations::finish(&context.app, &input, &events)).await {
-            Ok(true) => return,
+        let stored = Box::pin(conversations::finish(&context.app, &input, &events)).await;
+        context.centres.invalidate_totals(&input);
+        match stored {
+            Ok(true) => return context.centres.send_records(&input),
             Ok(false) => return tracing::warn!("the call was already recorded as ended"),
             Err(error) => {
                 tracing::warn!(%error, tries, "failed to store a call record; retrying")

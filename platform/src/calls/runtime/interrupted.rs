@@ -11,9 +11,10 @@ use yunling_app::requests::click_to_call_spec::ClickToCallSpec;
 use yunling_app::{App, conversations};
 use yunling_domain::conversation::{CallStatus, EndedBy, HangUpReason, LegOutcome, Party, Role};
 use yunling_domain::records::call_cause::CallCause;
+use yunling_domain::records::note::CallNotes;
 use yunling_domain::{CallId, Fault, Micros, Termination};
 use yunling_store::attempts::{self, Attempt, DialPriority};
-use yunling_store::centre::dispositions::{self, Dispositions};
+use yunling_store::centre::dispositions;
 use yunling_store::{StoreError, deliveries, requests};
 
 use super::event_log::EventLog;
@@ -63,7 +64,7 @@ async fn close(
 ) {
     let now = context.app.clock().now();
     let Some(loaded) = StoredConversation::read(context, &row).await else { return };
-    let StoredConversation { mut rows, status_target, is_masked, mut seq, recording, dispositions } =
+    let StoredConversation { mut rows, status_target, is_masked, mut seq, recording, notes } =
         loaded;
     if rows.is_empty() {
         rows.push(row.clone());
@@ -99,7 +100,7 @@ async fn close(
         recording,
         is_masked,
         seq,
-        dispositions,
+        notes,
         ..ConversationDetails::new(row, summary, legs)
     };
     finish::write(context, input, log).await;
@@ -115,7 +116,7 @@ struct StoredConversation {
     /// The sequence number of the next status callback.
     seq: u32,
     recording: Option<RecordingSummary>,
-    dispositions: Dispositions,
+    notes: CallNotes,
 }
 
 impl StoredConversation {
@@ -161,7 +162,7 @@ impl StoredConversation {
         };
         let seq = deliveries::next_seq(reader, account, conversation).await;
         let recording = recordings::summary_for_conversation(app, account, conversation).await;
-        let dispositions = dispositions::for_conversations(reader, account, &[conversation]).await;
+        let notes = dispositions::for_conversations(reader, account, &[conversation]).await;
         Ok(Self {
             rows,
             status_target: request
@@ -175,7 +176,7 @@ impl StoredConversation {
             is_masked,
             seq: ignore_permanent_error(seq)?.unwrap_or_default(),
             recording: ignore_permanent_error(recording)?.flatten(),
-            dispositions: ignore_permanent_error(dispositions)?
+            notes: ignore_permanent_error(notes)?
                 .and_then(|mut all| all.remove(conversation))
                 .unwrap_or_default(),
         })

@@ -59,6 +59,8 @@ pub(super) struct Leg {
     pub(super) music: Music,
     /// The agent whose PSTN phone this leg occupies, if the ACD did not choose that agent.
     pub(super) occupied_agent: Option<Name>,
+    /// A supervisor has disconnected `occupied_agent`.
+    pub(super) is_forced_off: bool,
     pub(super) audio_sources: Vec<LegId>,
     /// Set while the leg is ringing on behalf of an inbound call.
     pub(super) forward: Option<Arc<Forward>>,
@@ -114,6 +116,7 @@ impl Leg {
             consulting_agent: None,
             music: Music::default(),
             occupied_agent: None,
+            is_forced_off: false,
             audio_sources: Vec::new(),
             forward: None,
         }

@@ -27,5 +27,6 @@ pub(super) use centre::{CentreCall, Invite};
 pub(super) use early_media::MatcherPool;
 pub(super) use finish::UndialledReason;
 pub(super) use interrupted::{OrphanEnded, finish_interrupted};
+pub(super) use playback::to_play_item;
 pub(super) use registry::ConversationRegistry;
 pub(super) use supervisor::{Launch, finish_undialled, join_trace, supervise};

@@ -196,7 +196,7 @@ impl Task<'_> {
 }
 
 /// Converts a playback item to the engine's type without copying its audio.
-fn to_play_item(item: &PlaybackItem) -> PlayItem {
+pub(crate) fn to_play_item(item: &PlaybackItem) -> PlayItem {
     match item {
         PlaybackItem::Audio(audio) => PlayItem::Prompt(Prompt::new(
             audio.name.clone(),

@@ -18,9 +18,9 @@ use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::centre::operation::Refused;
 use yunling_domain::conversation::centre::Message;
 use yunling_domain::conversation::{AddRefusal, Party};
+use yunling_domain::records::note::{CallNotes, NoteEdit};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 use yunling_store::attempts::{DialPriority, NewAttempt};
-use yunling_store::centre::dispositions::Dispositions;
 
 use super::event_log::EventLog;
 use super::streams::StreamMessage;
@@ -74,7 +74,7 @@ pub(super) struct LiveConversation {
     /// Whether the ACD must be notified when the conversation ends.
     pub(super) uses_acd: std::sync::atomic::AtomicBool,
     /// For the CDR callback, which must not depend on the journal having stored them.
-    pub(super) dispositions: Mutex<Dispositions>,
+    pub(super) notes: Mutex<CallNotes>,
 }
 
 /// A third party that has passed the outbound policy and the limits.
@@ -148,7 +148,7 @@ impl ConversationRegistry {
             }),
             log: log.clone(),
             uses_acd: row.info.is_some().into(),
-            dispositions: Mutex::default(),
+            notes: Mutex::default(),
         });
         let mut entries = self.entries.lock();
         entries.live.insert(row.conversation_id.clone(), Arc::clone(&live));
@@ -289,10 +289,10 @@ impl ConversationRegistry {
         }
     }
 
-    /// Adds an agent's disposition to the CDR callback, if the conversation is still running.
-    pub(crate) fn set_disposition(&self, agent: &AgentRef, id: &ConversationId, disposition: &str) {
+    /// Adds an agent's edit to the CDR callback, if the conversation is still running.
+    pub(crate) fn edit_note(&self, agent: &AgentRef, id: &ConversationId, edit: &NoteEdit) {
         if let Some(live) = self.get_live(&agent.account, id) {
-            live.dispositions.lock().insert(agent.number.to_string(), disposition.to_owned());
+            live.notes.lock().entry(agent.number.to_string()).or_default().apply(edit);
         }
     }
 

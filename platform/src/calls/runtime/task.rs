@@ -78,6 +78,7 @@ pub(super) struct Task<'a> {
     /// Cached for agents' call events.
     pub(super) customer: Option<Arc<Customer>>,
     pub(super) user_data: Option<String>,
+    pub(super) is_vip: bool,
     /// Recordings that were replaced by a later one and have not ended yet, indexed by number.
     pub(super) earlier_recordings: Vec<Option<RecordingId>>,
     pub(super) streams: Vec<Stream>,
@@ -104,6 +105,7 @@ impl<'a> Task<'a> {
             status_target,
             is_masked,
             user_data,
+            is_vip,
             centre,
         } = logic;
         let Registration { live, commands, .. } = registration;
@@ -142,6 +144,7 @@ impl<'a> Task<'a> {
             centre,
             customer: None,
             user_data,
+            is_vip,
             earlier_recordings: Vec::new(),
             streams: Vec::new(),
             max_forwards: MAX_FORWARDS,

@@ -71,6 +71,9 @@ pub struct CdrFilter {
     /// Whether an inbound call was missed. Other calls never match.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub missed: Option<bool>,
+    /// Whether an inbound call was blocked. Other calls never match.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub blocked: Option<bool>,
     /// An inbound call's last flow.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub flow: Option<String>,
@@ -89,9 +92,18 @@ pub struct CdrFilter {
     /// The queue of that visit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub visited_queue: Option<String>,
+    /// The result of the survey, which must be about [`Self::agent`] and [`Self::queue`] if set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub survey: Option<crate::centre::surveys::SurveyFilter>,
     /// The class of any leg's carrier announcement.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub announcement: Option<String>,
+    /// The disposition of any agent, or of [`Self::agent`] if set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub disposition: Option<String>,
+    /// Text in the same agent's note.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
 }
 
 /// What an agent did with a call, as agent reports count it.
@@ -124,6 +136,8 @@ pub(super) enum SearchIndex {
     Queue,
     Quality,
     From,
+    /// The legs of all agents.
+    AnyAgent,
     /// The legs of contact-centre calls.
     Centre,
     Application,
@@ -163,8 +177,11 @@ impl CdrFilter {
             SearchIndex::To
         } else if self.from_suffix.is_some() {
             SearchIndex::From
+        } else if self.has_note_conditions() {
+            SearchIndex::AnyAgent
         } else if self.has_inbound_conditions()
             || self.queue_exit.is_some()
+            || self.survey.is_some()
             || self.inbound == Some(true)
             || self.kind == Some(RequestKind::Inbound)
         {
@@ -177,9 +194,14 @@ impl CdrFilter {
         vec![index]
     }
 
+    fn has_note_conditions(&self) -> bool {
+        self.disposition.is_some() || self.note.is_some()
+    }
+
     pub(super) fn has_inbound_conditions(&self) -> bool {
         self.inbound_outcome.is_some()
             || self.missed.is_some()
+            || self.blocked.is_some()
             || self.flow.is_some()
             || self.step.is_some()
     }
@@ -229,6 +251,7 @@ impl CdrFilter {
 
     pub(super) fn has_conditions(&self, group: LegGroup) -> bool {
         (group == LegGroup::Quality && self.poor_quality)
+            || (group == LegGroup::Agent && self.has_note_conditions())
             || (group == LegGroup::Number && self.number.is_some())
             || self.leg_conditions(group).chain(self.suffixes(group)).next().is_some()
     }
@@ -246,6 +269,7 @@ impl CdrFilter {
             }
             SearchIndex::Number(_)
             | SearchIndex::Quality
+            | SearchIndex::AnyAgent
             | SearchIndex::Centre
             | SearchIndex::Account => None,
         }

@@ -5,6 +5,7 @@ use yunling_domain::{AccountId, ConversationId, Micros, RequestId};
 use crate::db::{backend, compare};
 use crate::deliveries::DeliveryState;
 use crate::entity::cdrs::{call, inbound_call};
+use crate::entity::centre::call_survey;
 use crate::entity::conversations::{click, conversation, sip_trace, talk};
 use crate::entity::deliveries::delivery;
 use crate::{Cursor, StoreError};
@@ -89,6 +90,15 @@ pub async fn purge(
             conversation::Column::Id,
             conversations(),
             conversation::Column::Account,
+            account,
+        ))
+        .exec(tx)
+        .await?;
+    call_survey::Entity::delete_many()
+        .filter(compare::keys_in_account(
+            call_survey::Column::ConversationId,
+            conversations(),
+            call_survey::Column::Account,
             account,
         ))
         .exec(tx)

@@ -37,7 +37,7 @@ impl SqlBuilder {
 
     /// Appends a condition that is checked row by row, and may reject nearly all of the index's
     /// rows.
-    fn push_scanned(&mut self, sql: &str, values: impl IntoIterator<Item = Value>) {
+    pub(super) fn push_scanned(&mut self, sql: &str, values: impl IntoIterator<Item = Value>) {
         self.is_scanned = true;
         self.push(sql, values);
     }
@@ -67,6 +67,9 @@ impl SqlBuilder {
         if let Some((column, digits)) = filter.indexed_digits(index) {
             let indexed = tail_sql(&format!("c.{column}"));
             self.push(&format!(" AND {indexed} = ?"), [tail(digits).into()]);
+        }
+        if index == SearchIndex::AnyAgent {
+            self.push(" AND c.agent <> ''", []);
         }
         if index == SearchIndex::Centre {
             self.push(" AND c.role IS NOT NULL", []);
@@ -125,9 +128,10 @@ impl SqlBuilder {
         self.push_conversation_conditions(filter, index);
         self.push_inbound_conditions(filter);
         self.push_queue_visit(filter);
+        self.push_survey(filter);
         let main_group = match index {
             SearchIndex::Number(_) => LegGroup::Number,
-            SearchIndex::Agent => LegGroup::Agent,
+            SearchIndex::Agent | SearchIndex::AnyAgent => LegGroup::Agent,
             SearchIndex::Queue => LegGroup::Queue,
             SearchIndex::Quality => LegGroup::Quality,
             SearchIndex::Request
@@ -220,6 +224,9 @@ impl SqlBuilder {
                 self.push(&format!(" AND i.{column} = ?"), [value.into()]);
             }
         }
+        if let Some(is_blocked) = filter.blocked {
+            self.push(" AND (i.outcome = 'blocked') = ?", [is_blocked.into()]);
+        }
         if let Some(is_missed) = filter.missed {
             let outcomes =
                 InboundOutcome::ALL.into_iter().filter(|one| one.is_missed() == is_missed);
@@ -227,6 +234,20 @@ impl SqlBuilder {
             self.push(&format!(" AND i.outcome IN ('{}')", names.join("', '")), []);
         }
         self.push(") IS NOT NULL", []);
+    }
+
+    fn push_survey(&mut self, filter: &CdrFilter) {
+        let Some(survey) = filter.survey else { return };
+        self.push_scanned(
+            " AND (SELECT 1 FROM call_survey AS s WHERE s.conversation_id = c.conversation_id",
+            [],
+        );
+        for (column, value) in [("agent", &filter.agent), ("queue", &filter.queue)] {
+            if let Some(value) = value {
+                self.push(&format!(" AND s.{column} = ?"), [value.as_str().into()]);
+            }
+        }
+        self.push(&format!(" AND {}) IS NOT NULL", survey.condition()), []);
     }
 
     fn push_queue_visit(&mut self, filter: &CdrFilter) {
@@ -300,6 +321,9 @@ impl SqlBuilder {
                 &format!(" AND {}", condition.replace("c.", &format!("{alias}."))),
                 [],
             );
+        }
+        if group == LegGroup::Agent {
+            self.push_note_conditions(alias, filter);
         }
         if group == LegGroup::Quality && index != Some(SearchIndex::Quality) {
             self.push_poor_quality(alias);

@@ -46,7 +46,7 @@ pub async fn start_period(
 }
 
 /// Returns the agents with an open period, each with their sign-in and their number of calls since
-/// `since`.
+/// `since`. A status change during a call splits its period, so adjoining periods count once.
 pub async fn current(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -54,7 +54,9 @@ pub async fn current(
 ) -> Result<Vec<(String, Option<SignIn>, u32)>, StoreError> {
     let sql = "SELECT p.agent, p.sign_in, (SELECT COUNT(*) FROM agent_period AS t \
                WHERE t.account = p.account AND t.agent = p.agent AND t.started_at >= ? \
-               AND t.activity = 'talking') \
+               AND t.activity = 'talking' AND NOT EXISTS (SELECT 1 FROM agent_period AS b \
+               WHERE b.account = t.account AND b.ended_at = t.started_at AND b.id < t.id \
+               AND b.agent = t.agent AND b.activity = 'talking')) \
                FROM agent_period AS p WHERE p.account = ? AND p.ended_at IS NULL";
     let rows: Vec<(String, Option<Value>, i64)> =
         backend::query(connection, sql, values![since.0, account.as_str()]).await?;

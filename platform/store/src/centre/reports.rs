@@ -95,6 +95,8 @@ pub struct AgentTotals {
     pub hold_ms: i64,
     pub wrap_up_ms: i64,
     pub activity_ms: BTreeMap<String, i64>,
+    /// The time paused, by cause.
+    pub pause_ms: BTreeMap<String, i64>,
 }
 
 /// Returns the totals of each agent who was active in `range`. An open period counts until `now`.
@@ -131,15 +133,68 @@ pub async fn agents(
     }
 
     let until = until.min(now.0).max(since);
-    let sql = "SELECT agent, activity, CAST(SUM(CASE WHEN ended_at < ? THEN ended_at ELSE ? END \
+    let sql = "SELECT agent, activity, \
+        CASE WHEN activity = 'paused' THEN COALESCE(sign_in ->> 'pause', '') END AS cause, \
+        CAST(SUM(CASE WHEN ended_at < ? THEN ended_at ELSE ? END \
         - CASE WHEN started_at > ? THEN started_at ELSE ? END) AS BIGINT) / 1000 \
         FROM agent_period WHERE account = ? AND started_at < ? \
-        AND (ended_at > ? OR ended_at IS NULL) GROUP BY agent, activity";
+        AND (ended_at > ? OR ended_at IS NULL) GROUP BY agent, activity, cause";
     let values = values![until, until, since, since, account, until, since];
-    for (agent, activity, ms) in backend::query(connection, sql, values).await? {
-        agents.entry(agent).or_default().activity_ms.insert(activity, ms);
+    let rows: Vec<(String, String, Option<String>, i64)> =
+        backend::query(connection, sql, values).await?;
+    for (agent, activity, cause, ms) in rows {
+        let totals = agents.entry(agent).or_default();
+        *totals.activity_ms.entry(activity).or_default() += ms;
+        totals.pause_ms.extend(cause.map(|cause| (cause, ms)));
     }
     Ok(agents)
+}
+
+/// The part of [`AgentTotals`] that agents see of themselves.
+#[derive(Debug, Clone, Copy)]
+pub struct OwnTotals {
+    pub calls: i64,
+    pub missed: i64,
+    talked_ms: i64,
+    talking_since: Option<Micros>,
+}
+
+impl OwnTotals {
+    /// Returns the time on calls, including the one in progress.
+    pub fn talking_ms(&self, now: Micros) -> i64 {
+        self.talked_ms + self.talking_since.map_or(0, |since| now.ms_since(since).max(0))
+    }
+}
+
+/// Returns one agent's totals from `since` on, by the rules of [`agents`].
+pub async fn own_totals(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    agent: &str,
+    Micros(since): Micros,
+) -> Result<OwnTotals, StoreError> {
+    let account = account.as_str();
+    let sql = format!(
+        "SELECT COUNT(*) FILTER (WHERE {HANDLED_LEG}), COUNT(*) FILTER (WHERE {MISSED_LEG}) \
+         FROM \"call\" AS c WHERE account = ? AND agent = ? AND started_at >= ?"
+    );
+    let mut rows = backend::query(connection, &sql, values![account, agent, since]).await?;
+    let (calls, missed): (i64, i64) = rows.pop().unwrap_or_default();
+
+    // Starts at the period that was open at `since`, so that older ones are not scanned.
+    let sql = "SELECT started_at, ended_at FROM agent_period WHERE account = ? AND agent = ? \
+        AND activity = 'talking' AND started_at >= (SELECT COALESCE(MAX(started_at), 0) \
+        FROM agent_period WHERE account = ? AND agent = ? AND started_at <= ?)";
+    let periods: Vec<(i64, Option<i64>)> =
+        backend::query(connection, sql, values![account, agent, account, agent, since]).await?;
+    let (mut talked_us, mut talking_since) = (0, None);
+    for (start, end) in periods {
+        match end {
+            Some(end) => talked_us += end.max(since) - start.max(since),
+            None => talking_since = Some(Micros(start.max(since))),
+        }
+    }
+    Ok(OwnTotals { calls, missed, talked_ms: talked_us / 1_000, talking_since })
 }
 
 /// A span of time that an agent spent in one activity.

@@ -7,9 +7,9 @@ use crate::StoreError;
 use crate::db::backend;
 use crate::db::backend::values;
 
-/// Deletes old queue visits, dispositions and agent periods and clears old voicemail callers, up to
-/// `limit` rows of each. Returns the number of rows changed. Voicemail audio expires with the
-/// recordings.
+/// Deletes old queue visits, dispositions, notes and agent periods and clears old voicemail
+/// callers, up to `limit` rows of each. Returns the number of rows changed. Voicemail audio expires
+/// with the recordings.
 pub async fn purge(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -25,6 +25,8 @@ pub async fn purge(
         "DELETE FROM call_disposition WHERE (conversation_id, visit, agent) IN (SELECT \
          conversation_id, visit, agent FROM call_disposition \
          WHERE account = ? AND answered_at < ? LIMIT ?)",
+        "DELETE FROM call_note WHERE (conversation_id, agent) IN (SELECT conversation_id, agent \
+         FROM call_note WHERE account = ? AND called_at < ? LIMIT ?)",
         "DELETE FROM agent_period WHERE id IN \
          (SELECT id FROM agent_period WHERE account = ? AND ended_at < ? LIMIT ?)",
         "UPDATE voicemail SET caller = '' WHERE id IN \

@@ -55,7 +55,7 @@ pub async fn inbound(
 ) -> Result<Vec<CallCount>, StoreError> {
     let rows = "SELECT started_at AS at, 1 AS calls, \
         CASE WHEN outcome = 'answered' THEN 1 ELSE 0 END AS answered, talk_s \
-        FROM inbound_call WHERE account = ? AND started_at >= ?";
+        FROM inbound_call WHERE account = ? AND started_at >= ? AND outcome <> 'blocked'";
     by_quarter_hour(connection, account, since, &[rows]).await
 }
 
@@ -80,6 +80,8 @@ pub async fn outbound(
          - MIN(o.answered_at) FILTER (WHERE o.leg > 0) / 1000000 FROM \"call\" AS o \
          WHERE o.conversation_id = c.conversation_id AND o.bye_type >= 3 \
          AND COALESCE(o.role, 'handler') IN ('customer', 'handler')), 0) \
+         - COALESCE((SELECT s.excluded_s FROM call_survey AS s \
+         WHERE s.conversation_id = c.conversation_id), 0) \
          FROM \"call\" AS c \
          WHERE account = ? AND leg = 0 AND started_at >= ? AND kind IN ({TWO_PARTY_KINDS})"
     );

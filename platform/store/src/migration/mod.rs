@@ -43,6 +43,10 @@ mod m20261228_000038_reference_tables;
 mod m20261228_000039_campaign_columns;
 mod m20261228_000040_call_announcements;
 mod m20261228_000041_announcement_samples;
+mod m20261228_000043_call_notes;
+mod m20261228_000044_surveys;
+mod m20261228_000045_caller_lists;
+mod m20261228_000046_cdr_batches;
 mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.
@@ -90,6 +94,10 @@ impl MigratorTrait for Migrator {
             Box::new(m20261228_000039_campaign_columns::Migration),
             Box::new(m20261228_000040_call_announcements::Migration),
             Box::new(m20261228_000041_announcement_samples::Migration),
+            Box::new(m20261228_000043_call_notes::Migration),
+            Box::new(m20261228_000044_surveys::Migration),
+            Box::new(m20261228_000045_caller_lists::Migration),
+            Box::new(m20261228_000046_cdr_batches::Migration),
         ]
     }
 }

@@ -40,6 +40,7 @@ pub(crate) fn assert_unchanged() {
             (UrlSource::Status, "status_url"),
             (UrlSource::Cdr, "cdr_url"),
             (UrlSource::Agent, "agent_url"),
+            (UrlSource::Note, "note_url"),
             (UrlSource::Recording, "recording_url"),
         ],
     );

@@ -9,7 +9,7 @@ use crate::compliance::caller_lists;
 use crate::ports::AgentRef;
 use crate::{App, AppError};
 
-/// Lists the customer of one of the agent's calls, by default the latest.
+/// Lists the customer of one of the agent's calls, by default the latest that did not only ring.
 pub(super) async fn list_customer(
     app: &App,
     agent: &AgentRef,
@@ -18,7 +18,7 @@ pub(super) async fn list_customer(
     list: CallerList,
     remark: Option<&str>,
 ) -> Result<(), AppError> {
-    let (conversation, shown) = match (centre(app)?.customer(agent, requested), requested) {
+    let (conversation, shown) = match (centre(app)?.recent_customer(agent, requested), requested) {
         (Ok(customer), _) => (customer.conversation, Number::parse_voice(&customer.number).ok()),
         (Err(Refused::NoCall), Some(id)) => {
             notes::find_ended_call(app, agent, id).await?.ok_or(Refused::NoCall)?;

@@ -1,11 +1,17 @@
 //! Agents' sessions, operations and live state, and calls dialled into queues.
 
+pub mod directory;
 pub mod flow_calls;
+pub mod history;
 mod ice_servers;
+mod list_caller;
+pub mod notes;
 mod operate;
 pub mod phone_credentials;
 pub mod queue_calls;
+pub mod queue_status;
 pub mod session;
+mod targets;
 
 use yunling_domain::error_code;
 

@@ -6,11 +6,12 @@ use serde_json::{Value, json};
 use yunling_domain::centre::Agent;
 use yunling_domain::centre::acd::{AgentView, QueueView};
 use yunling_domain::centre::operation::{Action, BadParam, Operation, Params, Refused};
+use yunling_domain::centre::presence::Unavailable;
 use yunling_domain::{AccountId, ConversationId, Number, error_code};
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::{StoreError, WritePriority};
 
-use super::centre;
+use super::{centre, targets};
 use crate::accounts::sign_in;
 use crate::auth::{Dial, ReadCalls};
 use crate::config::snapshot::Account;
@@ -24,7 +25,7 @@ fn forbidden() -> AppError {
         .with_detail("requires the role supervisor, admin or owner")
 }
 
-fn agent_not_found() -> AppError {
+pub(super) fn agent_not_found() -> AppError {
     AppError::new(error_code::NOT_FOUND).with_detail("agent not found")
 }
 
@@ -104,6 +105,23 @@ pub async fn perform_operation(
     page: Option<&str>,
     action: Action,
 ) -> Result<Option<ConversationId>, AppError> {
+    let operation = action.operation.clone();
+    if action.if_available
+        && let Some(cause) = targets::unavailable_callee(app, agent, &operation)
+    {
+        return Err(cause.into());
+    }
+    let result = authorise_and_operate(app, agent, actor, page, action).await;
+    result.map_err(|error| targets::explain(app, agent, &operation, error))
+}
+
+async fn authorise_and_operate(
+    app: &App,
+    agent: &AgentRef,
+    actor: &str,
+    page: Option<&str>,
+    action: Action,
+) -> Result<Option<ConversationId>, AppError> {
     let centre = centre(app)?;
     match &action.operation {
         Operation::Supervise { .. } if !is_supervisor(app, agent) => return Err(forbidden()),
@@ -130,14 +148,63 @@ pub async fn perform_operation(
             }
             return result;
         }
+        Operation::ListCaller { list, remark } => {
+            let call = action.conversation.as_ref();
+            super::list_caller::list_customer(app, agent, actor, call, *list, remark.as_deref())
+                .await?;
+            return Ok(None);
+        }
+        Operation::ForceLogout(None) | Operation::ForceHangUp(None) if page.is_some() => {
+            return Err(AppError::field(error_code::BAD_PARAMETER, "agentNo", "is required"));
+        }
+        Operation::ForceLogout(Some(_)) | Operation::ForceHangUp(Some(_))
+            if !is_supervisor(app, agent) =>
+        {
+            return Err(forbidden());
+        }
+        Operation::ForceLogout(target) => {
+            let target = target.as_ref().unwrap_or(&agent.number);
+            app.forward_to_centre(&agent.account, Some(target)).await?;
+            let view = centre.agent(&agent.account, target).ok_or(Unavailable::Unknown)?;
+            if view.sign_in.is_some() && !view.is_signing_out {
+                let detail = view.conversation.map(|id| json!({ "conversationId": id }));
+                let detail = detail.unwrap_or_else(|| json!({}));
+                audit(app, &agent.account, actor, "forceLogout", target, detail).await?;
+            }
+        }
+        Operation::ForceHangUp(target) => {
+            let target = target.as_ref().unwrap_or(&agent.number);
+            return force_hang_up(app, agent, actor, target, action.conversation.as_ref()).await;
+        }
         Operation::CallOut { .. } => app.ensure_accepting_requests()?,
         _ => {}
     }
     centre.operate(agent, page, action).await
 }
 
+/// Audits first, and then ends only the call that the audit entry names.
+async fn force_hang_up(
+    app: &App,
+    agent: &AgentRef,
+    actor: &str,
+    target: &str,
+    requested_id: Option<&ConversationId>,
+) -> Result<Option<ConversationId>, AppError> {
+    app.forward_to_centre(&agent.account, Some(target)).await?;
+    let view = centre(app)?.agent(&agent.account, target).ok_or(Unavailable::Unknown)?;
+    let id = view.conversation.ok_or(Unavailable::NoCall)?;
+    if requested_id.is_some_and(|requested_id| *requested_id != id) {
+        return Err(Refused::NoCall.into());
+    }
+    let detail = json!({ "conversationId": id });
+    audit(app, &agent.account, actor, "forceHangup", target, detail).await?;
+    let operation = Operation::ForceHangUp(Some(target.into()));
+    let action = Action { conversation: Some(id), ..Action::new(operation) };
+    centre(app)?.operate(agent, None, action).await
+}
+
 /// Performs an operation through the REST API. A user acts as their own agent; a supervisor may
-/// also change another agent's status. An API credential acts as any agent.
+/// also change another agent's status, or disconnect them. An API credential acts as any agent.
 pub async fn perform_operation_as(
     app: &App,
     principal: &Granted<Dial>,
@@ -159,7 +226,9 @@ pub async fn perform_operation_as(
     let is_own = user.is_some_and(|user| {
         user.account == account.id && config.user.as_deref() == Some(&*user.email)
     });
-    if !is_own && user.is_some_and(|user| !(is_status && user.role.supervises())) {
+    let is_for_supervisors = is_status
+        || matches!(parsed.operation, Operation::ForceLogout(None) | Operation::ForceHangUp(None));
+    if !is_own && user.is_some_and(|user| !(is_for_supervisors && user.role.supervises())) {
         return Err(forbidden());
     }
     app.forward_to_centre(&account.id, Some(number)).await?;

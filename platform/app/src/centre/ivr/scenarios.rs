@@ -7,6 +7,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use yunling_domain::campaign::Variables;
 use yunling_domain::centre::Routing;
+use yunling_domain::centre::caller_list::CallerList;
 use yunling_domain::time::parse_instant;
 
 use super::simulator::{self, Call, Input, Simulation};
@@ -31,6 +32,7 @@ struct Scenario {
     caller: String,
     #[serde(default)]
     called: String,
+    caller_list: Option<CallerList>,
     #[serde(default)]
     inputs: Vec<Input>,
     expect: Expectation,
@@ -103,6 +105,11 @@ fn build_routing(tenants: &[DocumentFile], account: Option<&str>) -> Result<Arc<
             Flow => drop(routing.flows.insert(name, compile(doc).map_err(invalid)?)),
             Queue => drop(routing.queues.insert(name, compile(doc).map_err(invalid)?)),
             Schedule => drop(routing.schedules.insert(name, compile(doc).map_err(invalid)?)),
+            // Only `when_unanswered` affects the path.
+            ResourceKind::Agent => {
+                routing.agents.insert(name, compile(doc).map_err(invalid)?);
+                continue;
+            }
             Account => {
                 routing.zone = doc
                     .get("zone")
@@ -111,7 +118,7 @@ fn build_routing(tenants: &[DocumentFile], account: Option<&str>) -> Result<Arc<
             }
             _ => continue,
         }
-        // Media and agents do not affect the path, and may be managed in the console.
+        // Media and agents may be managed in the console.
         for (kind, key) in references(*kind, doc) {
             if matches!(kind, Flow | Queue | Schedule)
                 && !account_resources
@@ -140,7 +147,13 @@ impl Scenario {
         if self.expect == Expectation::default() {
             return invalid("expect", "expected at least one expectation");
         }
-        let call = Call { at, caller: &self.caller, called: &self.called, inputs: &self.inputs };
+        let call = Call {
+            at,
+            caller: &self.caller,
+            called: &self.called,
+            caller_list: self.caller_list,
+            inputs: &self.inputs,
+        };
         match simulator::simulate(Arc::clone(routing), &self.flow, call) {
             Ok(simulation) => self.expect.mismatches(&simulation, &path.key("expect")),
             Err(problem) => vec![(path.clone(), format!("{}: {}", problem.field, problem.message))],

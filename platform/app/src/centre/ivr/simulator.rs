@@ -6,6 +6,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use yunling_domain::campaign::Variables;
 use yunling_domain::centre::acd::Exit;
+use yunling_domain::centre::caller_list::CallerList;
 use yunling_domain::centre::ivr::{self, Action, Context, Ivr, MAX_HOPS, Reply};
 use yunling_domain::centre::{Destination, Name, Prompt, Queue, Routing};
 use yunling_domain::event::EventBody;
@@ -22,6 +23,7 @@ pub struct Call<'a> {
     pub at: Micros,
     pub caller: &'a str,
     pub called: &'a str,
+    pub caller_list: Option<CallerList>,
     pub inputs: &'a [Input],
 }
 
@@ -61,7 +63,7 @@ enum State {
     Ask(String),
     Stream(String),
     Queue(Arc<Queue>),
-    Transfer(String),
+    Transfer(Destination),
     Voicemail,
     #[default]
     Ended,
@@ -75,6 +77,7 @@ struct Simulator {
     state: State,
     is_playing: bool,
     hops: u32,
+    tried_agents: Vec<Name>,
     events: Vec<Event>,
 }
 
@@ -89,6 +92,7 @@ pub(super) fn simulate(
         return Err(invalid("inputs", format!("expected at most {MAX_INPUTS} inputs")));
     }
     let mut context = Context { routing, now: call.at, ..Context::default() };
+    context.screening.list = call.caller_list;
     for (name, text) in [("caller", call.caller), ("called", call.called)] {
         if text.len() > MAX_KEYS {
             return Err(invalid(name, format!("expected at most {MAX_KEYS} bytes")));
@@ -112,11 +116,18 @@ pub(super) fn simulate(
         State::Ask(url) => ("ask", Some(url)),
         State::Stream(url) => ("stream", Some(url)),
         State::Queue(queue) => ("queue", Some(queue.name.to_string())),
-        State::Transfer(to) => ("transfer", Some(to)),
+        State::Transfer(to) => ("transfer", Some(target_of(&to))),
         State::Voicemail => ("voicemail", None),
         State::Ended => ("ended", None),
     };
     Ok(Simulation { state, flow, step, target, variables: context.variables, events })
+}
+
+fn target_of(to: &Destination) -> String {
+    match to {
+        Destination::Number(number) => number.national().to_owned(),
+        _ => to.dial_string(),
+    }
 }
 
 impl Simulator {
@@ -153,9 +164,19 @@ impl Simulator {
                 self.hops = 0;
                 self.divert(Exit::TimedOut, queue.when_late.as_ref());
             }
-            (State::Transfer(_), .., Some("no_answer")) => {
+            (State::Queue(queue), Some(keys), ..) if !queue.exit_keys.is_empty() => {
+                self.press(keys)?
+            }
+            (State::Transfer(to), .., Some("no_answer")) => {
                 self.log("transfer_failed", None);
-                self.fall_back(None);
+                let has_otherwise = self.ivr.as_ref().is_some_and(Ivr::has_otherwise);
+                let next = match to {
+                    Destination::Agent(agent) if !has_otherwise => {
+                        self.context.routing.next_after_unanswered(&agent, &mut self.tried_agents)
+                    }
+                    _ => None,
+                };
+                self.fall_back(next.as_ref());
             }
             (state, ..) => {
                 let expected = match state {
@@ -179,7 +200,15 @@ impl Simulator {
             return Err(format!("expected 1 to {MAX_KEYS} keys: 0 to 9, * or #"));
         }
         for key in keys.chars() {
-            if self.ivr.is_some() {
+            self.tried_agents.clear();
+            if let State::Queue(queue) = self.state.clone()
+                && let Some(to) = queue.exit_keys.get(&key).filter(|_| !self.is_playing)
+            {
+                (self.hops, self.ivr) = (0, None);
+                self.context.type_ahead.clear();
+                self.log("key", Some(key.to_string()));
+                self.divert(Exit::Key, Some(to));
+            } else if self.ivr.is_some() {
                 self.hops = 0;
                 self.log("key", Some(key.to_string()));
                 self.feed(ivr::Input::Key(key));
@@ -209,6 +238,7 @@ impl Simulator {
                 EventBody::MenuKey { key, is_valid: false } => {
                     self.log("invalid_key", Some(key.to_string()))
                 }
+                EventBody::Rated { score, .. } => self.log("rate", Some(score.to_string())),
                 EventBody::AskFailed { why: reason } => self.log("ask_failed", Some(reason)),
                 _ => {}
             }
@@ -269,14 +299,11 @@ impl Simulator {
                 ));
                 self.state = State::Queue(Arc::clone(queue));
             }
-            Destination::Agent(agent) => self.ring(agent),
-            Destination::Number(number) => self.ring(number.national()),
+            Destination::Agent(_) | Destination::Number(_) => {
+                self.log("transfer", Some(target_of(to)));
+                self.state = State::Transfer(to.clone());
+            }
         }
-    }
-
-    fn ring(&mut self, to: &str) {
-        self.log("transfer", Some(to.to_owned()));
-        self.state = State::Transfer(to.to_owned());
     }
 
     fn divert(&mut self, exit: Exit, overflow: Option<&Destination>) {

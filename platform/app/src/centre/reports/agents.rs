@@ -1,5 +1,8 @@
 //! The agent report, and an agent's state history.
 
+use std::sync::Arc;
+
+use yunling_domain::centre::Routing;
 use yunling_domain::centre::acd::Activity;
 use yunling_domain::csv;
 use yunling_domain::error_code::NOT_FOUND;
@@ -19,6 +22,8 @@ const HEADER: &str = "agentNo,name,calls,missed,queueCalls,talkMs,holdMs,wrapUpM
 pub struct AgentReport {
     pub window: Window,
     pub agents: Vec<AgentSummary>,
+    /// For the display names of pause reasons.
+    pub routing: Arc<Routing>,
 }
 
 #[derive(Debug)]
@@ -53,7 +58,7 @@ pub async fn report(
             totals,
         }
     });
-    Ok(AgentReport { window, agents: agents.collect() })
+    Ok(AgentReport { window, agents: agents.collect(), routing })
 }
 
 impl AgentReport {

@@ -22,7 +22,9 @@ pub struct InboundStats {
 
 impl InboundStats {
     fn add(&mut self, group: &InboundGroup) {
-        self.calls += group.calls;
+        if group.outcome != InboundOutcome::Blocked.as_str() {
+            self.calls += group.calls;
+        }
         self.talk_s += group.talk_s;
         if InboundOutcome::parse(&group.outcome).is_some_and(|outcome| outcome.is_missed()) {
             self.missed += group.calls;

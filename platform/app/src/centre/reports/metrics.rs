@@ -9,11 +9,13 @@ pub struct QueueStats {
     pub answered_in_target: i64,
     pub abandoned: i64,
     pub short_abandoned: i64,
-    /// Calls that the queue sent elsewhere: it was full, closed or unstaffed, or the wait timed
-    /// out.
+    /// Calls that the queue sent elsewhere: it was full, closed or unstaffed, the wait timed out,
+    /// or the caller pressed an exit key.
     pub diverted: i64,
     /// The diverted calls that found the queue closed.
     pub closed: i64,
+    /// The diverted calls that left by an exit key.
+    pub key_exits: i64,
     pub call_backs: i64,
     pub max_wait_ms: i64,
     pub talk_ms: i64,
@@ -43,6 +45,10 @@ impl QueueStats {
             "closed" => {
                 self.diverted += group.visits;
                 self.closed += group.visits;
+            }
+            "key" => {
+                self.diverted += group.visits;
+                self.key_exits += group.visits;
             }
             _ => self.diverted += group.visits,
         }

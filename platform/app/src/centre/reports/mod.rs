@@ -5,6 +5,7 @@ pub mod inbound;
 mod metrics;
 pub mod missed_calls;
 pub mod queues;
+pub mod surveys;
 pub mod usage;
 pub mod waiting;
 mod window;

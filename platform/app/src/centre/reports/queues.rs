@@ -14,7 +14,7 @@ use crate::{App, AppError, Granted};
 
 const HEADER: &str = "queue,start,offered,answered,answeredInTarget,abandoned,shortAbandoned,\
     diverted,closed,callBacks,maxWaitMs,talkMs,holdMs,wrapUpMs,serviceLevel,abandonRate,\
-    averageSpeedOfAnswerMs,averageHandleMs,targetPercent,targetWithinS,dispositions\r\n";
+    averageSpeedOfAnswerMs,averageHandleMs,targetPercent,targetWithinS,dispositions,keyExits\r\n";
 
 #[derive(Debug)]
 pub struct QueueReport {
@@ -76,9 +76,10 @@ impl QueueReport {
             let mut push = |start: &str, metrics: &QueueStats, dispositions: &str| {
                 let values = cells(metrics);
                 let values = values.iter().chain(&target).map(String::as_str);
+                let last = [dispositions, &metrics.key_exits.to_string()];
                 csv::push_record(
                     &mut text,
-                    [queue.as_str(), start].into_iter().chain(values).chain([dispositions]),
+                    [queue.as_str(), start].into_iter().chain(values).chain(last),
                 );
             };
             for (start, metrics) in &summary.intervals {

@@ -9,6 +9,7 @@ use yunling_store::cdrs::call_counts::Usage;
 use super::agents::{AgentReport, AgentSummary};
 use super::inbound::{InboundReport, InboundStats};
 use super::queues::QueueReport;
+use super::surveys::{SurveyReport, SurveyStats};
 use super::usage::MonthlyUsage;
 use super::{Interval, QueueStats, Window};
 use crate::App;
@@ -41,6 +42,7 @@ const QUEUE_COLUMNS: &[Column<QueueStats>] = &[
     (("目标时间内接听", "Answered within target"), |stats| stats.answered_in_target.into()),
     (("5 秒内放弃", "Abandoned within 5 s"), |stats| stats.short_abandoned.into()),
     (("非工作时间溢出", "Overflowed while closed"), |stats| stats.closed.into()),
+    (("按键转出", "Left by key"), |stats| stats.key_exits.into()),
 ];
 
 const AGENT_COLUMNS: &[Column<AgentSummary>] = &[
@@ -67,6 +69,23 @@ const INBOUND_COLUMNS: &[Column<InboundStats>] = &[
     (("通话时长", "Talk time"), |stats| duration(stats.talk_s * 1_000)),
 ];
 
+const SURVEY_COLUMNS: &[Column<SurveyStats>] = &[
+    (("平均分", "Average score"), |stats| stats.average_score().map(Cell::Decimal).into()),
+    (("满意率", "Satisfaction rate"), |stats| {
+        stats.satisfaction_rate().map(Cell::Percent).into()
+    }),
+    (("参评率", "Response rate"), |stats| stats.response_rate().map(Cell::Percent).into()),
+    (("已邀评", "Offered"), |stats| stats.offered.into()),
+    (("已评价", "Rated"), |stats| stats.rated().into()),
+    (("未评价", "No input"), |stats| stats.no_input().into()),
+    (("未邀评", "Not offered"), |stats| stats.not_offered.into()),
+    (("5 分", "Score 5"), |stats| stats.scores[4].into()),
+    (("4 分", "Score 4"), |stats| stats.scores[3].into()),
+    (("3 分", "Score 3"), |stats| stats.scores[2].into()),
+    (("2 分", "Score 2"), |stats| stats.scores[1].into()),
+    (("1 分", "Score 1"), |stats| stats.scores[0].into()),
+];
+
 const USAGE_COLUMNS: &[Column<Usage>] = &[
     (("呼叫数", "Calls"), |usage| usage.calls.into()),
     (("计费通话数", "Billable calls"), |usage| usage.answered.into()),
@@ -76,6 +95,21 @@ const USAGE_COLUMNS: &[Column<Usage>] = &[
 
 fn duration(ms: impl Into<Option<i64>>) -> Cell {
     ms.into().map_or(Cell::Empty, Cell::DurationMs)
+}
+
+fn built_in_pause_label(cause: &str) -> (&str, &str) {
+    match cause {
+        "" => ("未选原因", "no reason"),
+        "break" => ("小休", "break"),
+        "meal" => ("用餐", "meal"),
+        "meeting" => ("会议", "meeting"),
+        "training" => ("培训", "training"),
+        "missed" => ("漏接", "missed calls"),
+        "unreachable" => ("掉线", "unreachable"),
+        "no_audio" => ("音频未接通", "no audio"),
+        "no_microphone" => ("无麦克风", "no microphone"),
+        other => (other, other),
+    }
 }
 
 fn time_in(agent: &AgentSummary, activity: &str) -> Cell {
@@ -158,6 +192,17 @@ impl AgentReport {
         }
         book.sheet(("统计时段", "Period"), &PERIOD);
         book.row(self.window.cells());
+        let names = &AGENT_COLUMNS[..2];
+        let mut labels = headers(&[], names);
+        labels.extend([("暂停原因", "Pause reason"), ("暂停时长", "Time paused")]);
+        book.sheet(("按暂停原因", "By pause reason"), &labels);
+        for agent in &self.agents {
+            for (cause, ms) in &agent.totals.pause_ms {
+                let (zh, en) = built_in_pause_label(cause);
+                let title = self.routing.pause_title(cause).unwrap_or(book.t(zh, en));
+                book.row(cells(&[], names, agent).into_iter().chain([title.into(), duration(*ms)]));
+            }
+        }
         self.window.finish(book, ("坐席报表", "agent-report"))
     }
 }
@@ -194,6 +239,26 @@ impl InboundReport {
             book.row(row(&[self.window.interval_cell(*start, interval)], stats));
         }
         self.window.finish(book, ("呼入报表", "inbound-report"))
+    }
+}
+
+impl SurveyReport {
+    pub fn to_xlsx(&self, lang: Lang) -> XlsxDocument {
+        let mut book = Spreadsheet::new(lang, self.window.zone);
+        book.sheet(TOTALS, &headers(&PERIOD, SURVEY_COLUMNS));
+        book.row(cells(&self.window.cells(), SURVEY_COLUMNS, &self.total));
+        let labels = [("坐席工号", "Agent number"), ("姓名", "Name")];
+        book.sheet(("按坐席", "By agent"), &headers(&labels, SURVEY_COLUMNS));
+        for (agent, stats) in &self.agents {
+            let first = [agent.as_str().into(), self.agent_name(agent).into()];
+            book.row(cells(&first, SURVEY_COLUMNS, stats));
+        }
+        book.sheet(("按队列", "By queue"), &headers(&[QUEUE], SURVEY_COLUMNS));
+        for (queue, stats) in &self.queues {
+            let title = self.queue_title(queue).unwrap_or(queue);
+            book.row(cells(&[title.into()], SURVEY_COLUMNS, stats));
+        }
+        self.window.finish(book, ("满意度报表", "satisfaction-report"))
     }
 }
 

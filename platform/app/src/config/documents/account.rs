@@ -4,7 +4,8 @@ use super::schema::document;
 use super::secret_source::{SecretField, SecretSource};
 use super::{
     AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, FlowDoc, InboundNumberDoc,
-    MessageTemplateDoc, Positive, PronunciationDoc, QueueDoc, ScheduleDoc, Sid, SkillDoc, UserDoc,
+    MessageTemplateDoc, PauseReasonDoc, Positive, PronunciationDoc, QueueDoc, ScheduleDoc, Sid,
+    SkillDoc, UserDoc,
 };
 use crate::config::yaml::{Parsed, Text, Zone};
 use crate::secrets::PlainSecret;
@@ -77,6 +78,9 @@ document! {
         /// The display names of its skills.
         #[serde(default, skip_serializing)]
         pub skills: Vec<SkillDoc>,
+        /// Its agents' pause reasons.
+        #[serde(default, skip_serializing)]
+        pub pause_reasons: Vec<PauseReasonDoc>,
     }
 }
 

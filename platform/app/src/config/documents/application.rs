@@ -6,7 +6,7 @@ use yunling_domain::NumberClass;
 
 use super::schema::document;
 use super::secret_source::{SecretField, SecretSource};
-use super::{CallbackUrl, MediaName, Positive, Sid, WebOrigin};
+use super::{CallbackUrl, MediaName, Positive, Sid, WebOrigin, Within};
 use crate::config::yaml::{Parsed, Text};
 
 document! {
@@ -58,6 +58,13 @@ document! {
         pub agent_url: Option<Parsed<CallbackUrl>>,
         /// Whether to record forwarded calls and agent calls outside queues. Default: true.
         pub record_agent_calls: Option<bool>,
+        /// Collects the CDRs for `cdr_url` for this many seconds, and sends up to 500 in one
+        /// `cdr.batch` callback. Default: each is sent at once.
+        pub cdr_batch_s: Option<Within<1, 3_600>>,
+        /// Receives each change to a call's notes and dispositions. Default: none are sent.
+        pub note_url: Option<Parsed<CallbackUrl>>,
+        /// The dispositions for calls outside queues, and for queues that have none. Default: none.
+        pub dispositions: Option<Vec<Parsed<Text<64>>>>,
         /// Its media library.
         #[serde(default, skip_serializing)]
         pub media: Vec<MediaFile>,

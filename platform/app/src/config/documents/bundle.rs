@@ -18,8 +18,8 @@ use super::user::password_problem;
 use super::{
     AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, DocumentFile,
     Fields, FlowDoc, InboundNumberDoc, MediaDoc, MediaName, MessageTemplateDoc, Name, Origin,
-    PronunciationDoc, QueueDoc, Resource, ResourceKind, Role, RouteDoc, ScheduleDoc, SecretName,
-    Sid, SkillDoc, TrunkDoc, UserDoc,
+    PauseReasonDoc, PronunciationDoc, QueueDoc, Resource, ResourceKind, Role, RouteDoc,
+    ScheduleDoc, SecretName, Sid, SkillDoc, TrunkDoc, UserDoc,
 };
 use crate::secrets::{PlainSecret, WebhookSecret};
 
@@ -229,6 +229,7 @@ fn identify(
         }
         ResourceKind::CallerIdPool => identify_as::<CallerIdPoolDoc>(doc)?,
         ResourceKind::Skill => identify_as::<SkillDoc>(doc)?,
+        ResourceKind::PauseReason => identify_as::<PauseReasonDoc>(doc)?,
         ResourceKind::Pronunciation => identify_as::<PronunciationDoc>(doc)?,
         ResourceKind::MessageTemplate => identify_as::<MessageTemplateDoc>(doc)?,
         ResourceKind::Schedule => identify_as::<ScheduleDoc>(doc)?,

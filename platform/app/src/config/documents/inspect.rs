@@ -4,8 +4,8 @@ use serde_yaml::{Mapping, Value};
 
 use super::{
     AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, Fields, FlowDoc,
-    InboundNumberDoc, MediaDoc, MessageTemplateDoc, PronunciationDoc, QueueDoc, Reference,
-    ResourceKind, RouteDoc, ScheduleDoc, SkillDoc, TrunkDoc, UserDoc,
+    InboundNumberDoc, MediaDoc, MessageTemplateDoc, PauseReasonDoc, PronunciationDoc, QueueDoc,
+    Reference, ResourceKind, RouteDoc, ScheduleDoc, SkillDoc, TrunkDoc, UserDoc,
 };
 
 /// Returns a stored document's references. An unreadable document has none.
@@ -30,6 +30,7 @@ pub(crate) fn references(kind: ResourceKind, fields: &Fields) -> Vec<Reference> 
         | ResourceKind::User
         | ResourceKind::Application
         | ResourceKind::Skill
+        | ResourceKind::PauseReason
         | ResourceKind::Pronunciation
         | ResourceKind::MessageTemplate
         | ResourceKind::Media => Vec::new(),
@@ -91,6 +92,7 @@ pub(crate) fn to_ordered_mapping(kind: ResourceKind, fields: &Fields) -> Result<
         ResourceKind::Flow => for_type::<FlowDoc>(fields),
         ResourceKind::InboundNumber => for_type::<InboundNumberDoc>(fields),
         ResourceKind::Skill => for_type::<SkillDoc>(fields),
+        ResourceKind::PauseReason => for_type::<PauseReasonDoc>(fields),
         ResourceKind::Pronunciation => for_type::<PronunciationDoc>(fields),
         ResourceKind::MessageTemplate => for_type::<MessageTemplateDoc>(fields),
         ResourceKind::Media => for_type::<MediaDoc>(fields),

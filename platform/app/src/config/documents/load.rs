@@ -228,6 +228,7 @@ impl Loader<'_> {
         self.add_all(at, sid, &account.message_templates);
         self.add_all(at, sid, &account.schedules);
         self.add_all(at, sid, &account.skills);
+        self.add_all(at, sid, &account.pause_reasons);
         self.add_all(at, sid, &account.queues);
         for (index, agent) in account.agents.iter().enumerate() {
             self.agent(&at.key("agents").index(index), sid, agent);

@@ -27,11 +27,13 @@ pub use caller_id::{CallerIdDoc, PhoneNumber};
 pub use caller_id_pool::{CallerIdPoolDoc, RestDoc};
 pub use centre::agent::{AgentDoc, AgentPhone};
 pub use centre::destination::DestinationDoc;
-pub use centre::flow::{
-    AskStep, ChooseStep, CollectStep, FlowDoc, HangUpStep, HoursStep, MenuStep, PlayStep,
-    QueueStep, StepDoc, TransferStep, VoicemailStep,
+pub use centre::flow::{FlowDoc, StepDoc};
+pub use centre::flow_steps::{
+    AskStep, ChooseStep, CollectStep, HangUpStep, HoursStep, MenuStep, PlayStep, QueueStep,
+    RateStep, TransferStep, VoicemailStep,
 };
 pub use centre::inbound_number::InboundNumberDoc;
+pub use centre::pause_reason::PauseReasonDoc;
 pub use centre::queue::{
     AnnouncementDoc, CallBackDoc, DtmfKey, QueueDoc, QueueStrategy, ServiceLevelDoc,
 };

@@ -35,6 +35,7 @@ pub enum ResourceKind {
     Schedule,
     /// A skill's display name.
     Skill,
+    PauseReason,
     /// A contact centre queue.
     Queue,
     /// A contact centre agent.
@@ -67,6 +68,7 @@ impl ResourceKind {
             Self::MessageTemplate => "message_templates",
             Self::Schedule => "schedules",
             Self::Skill => "skills",
+            Self::PauseReason => "pause_reasons",
             Self::Queue => "queues",
             Self::Agent => "agents",
             Self::Flow => "flows",

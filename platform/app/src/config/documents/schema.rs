@@ -14,8 +14,9 @@ use super::{
     AccountDoc, AgentDoc, AgentNumber, ApplicationDoc, AreaCode, CaCertificates, CallbackUrl,
     CallerIdDoc, CallerIdPoolDoc, CertificateFingerprint, DestinationClass, DtmfKey, Email,
     FlowDoc, FromDomain, InboundNumberDoc, MediaDoc, MediaName, MessageTemplateDoc, Name,
-    PhoneNumber, Positive, PronunciationDoc, QueueDoc, RegisterUser, RouteDoc, ScheduleDoc,
-    SecretField, Sid, SkillDoc, StreamUrl, TrunkDoc, TrunkUri, UserDoc, WebOrigin, Within,
+    PauseReasonDoc, PhoneNumber, Positive, PronunciationDoc, QueueDoc, RegisterUser, RouteDoc,
+    ScheduleDoc, SecretField, Sid, SkillDoc, StreamUrl, TrunkDoc, TrunkUri, UserDoc, WebOrigin,
+    Within,
 };
 use crate::config::settings::Cidr;
 use crate::config::yaml::{Parsed, Text, Zone};
@@ -39,6 +40,7 @@ pub fn schemas() -> Schemas {
         MessageTemplateDoc::schema,
         ScheduleDoc::schema,
         SkillDoc::schema,
+        PauseReasonDoc::schema,
         QueueDoc::schema,
         AgentDoc::schema,
         FlowDoc::schema,

@@ -197,6 +197,7 @@ impl<'a> Children<'a> {
                 | ResourceKind::User
                 | ResourceKind::Schedule
                 | ResourceKind::Skill
+                | ResourceKind::PauseReason
                 | ResourceKind::Queue
                 | ResourceKind::Flow
                 | ResourceKind::InboundNumber => {}
@@ -289,8 +290,11 @@ fn application(
         notice_url: url(&doc.notice_url),
         status_url: url(&doc.status_url),
         cdr_url: url(&doc.cdr_url),
+        cdr_batch_s: doc.cdr_batch_s.map(|seconds| seconds.get()),
         inbound_url: url(&doc.inbound_url),
         agent_url: url(&doc.agent_url),
+        note_url: url(&doc.note_url),
+        dispositions: doc.dispositions.iter().flatten().map(ToString::to_string).collect(),
         record_agent_calls: doc.record_agent_calls.unwrap_or(true),
         recording_url: url(&doc.recording_url),
         recording_keep_days: doc.recording_keep_days.map(|days| days.get()),

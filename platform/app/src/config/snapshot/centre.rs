@@ -11,7 +11,7 @@ use yunling_domain::{AccountId, ApplicationId, Micros, Number};
 
 use super::ConfigSnapshot;
 use super::build::unseal_secrets;
-use crate::config::documents::{AgentDoc, AgentNumber, Fields, ResourceKind, SecretName};
+use crate::config::documents::{AgentDoc, AgentNumber, Fields, ResourceKind, SecretName, SrtpName};
 use crate::config::stored::{StoredDoc, StoredSecret};
 use crate::secrets::{Fingerprint, Keyring, PasswordHash, PlainSecret};
 
@@ -33,15 +33,21 @@ pub struct InboundNumber {
     /// Whether callers' numbers are masked.
     #[serde(default)]
     pub mask_numbers: bool,
+    #[serde(default)]
+    pub block_withheld: bool,
+    #[serde(default)]
+    pub admit_blocked: bool,
 }
 
-/// An agent's passwords.
+/// An agent's passwords and media encryption.
 #[derive(Debug)]
 pub struct AgentSecrets {
     /// For PhoneKit.
     pub password: Option<(PasswordHash, Fingerprint)>,
     /// For a SIP phone.
     pub sip_password: Option<PlainSecret>,
+    /// For a SIP phone.
+    pub srtp: Option<SrtpName>,
 }
 
 impl ConfigSnapshot {
@@ -106,6 +112,7 @@ fn add_one(
     match doc.kind {
         ResourceKind::Schedule => drop(routing.schedules.insert(name, compile(fields)?)),
         ResourceKind::Queue => drop(routing.queues.insert(name, compile(fields)?)),
+        ResourceKind::PauseReason => drop(routing.pause_reasons.insert(name, compile(fields)?)),
         ResourceKind::Flow => {
             drop(routing.flows.insert(name, Arc::new(Flow { version, ..compile(fields)? })))
         }
@@ -119,7 +126,9 @@ fn add_one(
             };
             let sip_password =
                 unseal_secrets(doc, SecretName::SipPassword, keyring).into_iter().next();
-            account.agent_secrets.insert(doc.key.clone(), AgentSecrets { password, sip_password });
+            let srtp = Option::deserialize(fields.get("srtp").unwrap_or(&Value::Null))?;
+            let secrets = AgentSecrets { password, sip_password, srtp };
+            account.agent_secrets.insert(doc.key.clone(), secrets);
         }
         ResourceKind::InboundNumber => {
             let did: InboundNumber = compile(fields)?;

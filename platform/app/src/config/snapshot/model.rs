@@ -86,6 +86,8 @@ pub struct Application {
     pub status_url: Option<Arc<str>>,
     /// The default URL for click-to-call CDRs.
     pub cdr_url: Option<Arc<str>>,
+    /// How long a CDR may wait for its batch. `None` sends each at once.
+    pub cdr_batch_s: Option<u32>,
     /// Receives a callback when a recording is available.
     pub recording_url: Option<Arc<str>>,
     /// Recording retention; `None` uses the node's setting.
@@ -111,6 +113,9 @@ pub struct Application {
     pub inbound_url: Option<Arc<str>>,
     /// Receives agent events.
     pub agent_url: Option<Arc<str>>,
+    pub note_url: Option<Arc<str>>,
+    /// For calls outside queues, and for queues that have none.
+    pub dispositions: Vec<String>,
     /// Whether to record contact-centre calls outside queues.
     pub record_agent_calls: bool,
 }

@@ -7,9 +7,10 @@ use yunling_domain::conversation::centre::{LegInfo, LegRole};
 use yunling_domain::conversation::{LegOutcome, Party, Role, Summary};
 use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::records::call_quality::Mos;
+use yunling_domain::records::note::CallNotes;
+use yunling_domain::records::survey::Survey;
 use yunling_domain::{CallId, EndKind, Fault, Micros, Termination};
 use yunling_store::attempts::{Attempt, DialPriority, NewAttempt};
-use yunling_store::centre::dispositions::Dispositions;
 
 use crate::recordings::RecordingSummary;
 
@@ -25,12 +26,13 @@ pub struct ConversationDetails {
     /// The time when the parties were first bridged.
     pub bridged_at: Option<Micros>,
     pub recording: Option<RecordingSummary>,
+    pub survey: Option<Box<Survey>>,
     /// Whether all numbers but the caller's are masked.
     pub is_masked: bool,
     /// The sequence number of the conversation's last callback.
     pub seq: u32,
-    /// The dispositions that agents have chosen so far.
-    pub dispositions: Dispositions,
+    /// The dispositions and notes that agents have given so far.
+    pub notes: CallNotes,
 }
 
 impl ConversationDetails {
@@ -42,9 +44,10 @@ impl ConversationDetails {
             legs,
             bridged_at: None,
             recording: None,
+            survey: None,
             is_masked: false,
             seq: 0,
-            dispositions: Dispositions::new(),
+            notes: CallNotes::new(),
         }
     }
 

@@ -2,9 +2,11 @@
 
 use yunling_store::attempts::{AttemptEnding, NewAttempt, finish_attempts};
 use yunling_store::cdrs::inbound_calls::{self, InboundCall};
+use yunling_store::centre::surveys::{self, CallSurvey};
 use yunling_store::centre::visits;
 use yunling_store::conversations::conversation_ends;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
+use yunling_store::deliveries::pending_cdrs::{self, PendingCdr};
 use yunling_store::requests::trace_contexts::cross_tenant::insert;
 use yunling_store::{
     DatabaseTransaction, MergeableWrite, StoreError, batches, campaigns, requests,
@@ -16,8 +18,10 @@ use super::RequestResult;
 pub(super) struct EndWrite {
     pub(super) row: NewAttempt,
     pub(super) ending: AttemptEnding,
+    pub(super) pending_cdr: Option<Box<PendingCdr>>,
     pub(super) conversation_end: Option<ConversationEnd>,
     pub(super) inbound: Option<Box<InboundCall>>,
+    pub(super) survey: Option<Box<CallSurvey>>,
     pub(super) result: RequestResult,
     pub(super) traceparent: Option<String>,
 }
@@ -29,15 +33,26 @@ impl MergeableWrite for EndWrite {
         let endings: Vec<_> = ends.iter().map(|end| (&end.row.account, &end.ending)).collect();
         let is_new = finish_attempts(tx, &endings).await?;
         let (mut single_requests, mut batch_results) = (Vec::new(), Vec::new());
-        for (Self { row, ending, conversation_end, inbound, result, traceparent }, is_first) in
-            ends.iter().zip(&is_new)
-        {
+        for (end, is_first) in ends.iter().zip(&is_new) {
+            let Self {
+                row,
+                ending,
+                pending_cdr,
+                conversation_end,
+                inbound,
+                survey,
+                result,
+                traceparent,
+            } = end;
             if !is_first {
                 continue;
             }
             let at = ending.ended_at;
             if let (Some(callback), Some(traceparent)) = (ending.deliveries.first(), traceparent) {
                 insert(tx, &callback.id, traceparent, at).await?;
+            }
+            if let Some(cdr) = pending_cdr {
+                pending_cdrs::insert(tx, &row.account, cdr).await?;
             }
             if row.info.is_some() {
                 visits::close(tx, &row.account, &row.conversation_id, at).await?;
@@ -47,6 +62,9 @@ impl MergeableWrite for EndWrite {
             }
             if let Some(inbound) = inbound {
                 inbound_calls::insert(tx, &row.account, inbound).await?;
+            }
+            if let Some(survey) = survey {
+                surveys::insert(tx, &row.account, &row.conversation_id, survey).await?;
             }
             match result {
                 RequestResult::Single => single_requests.push((&row.account, &row.request_id)),

@@ -49,7 +49,7 @@ impl ConversationDetails {
             flow,
             step,
             wait_ms: route.wait_ms,
-            talk_s: duration_s(answered_at, caller.ended_at),
+            talk_s: duration_s(answered_at, caller.ended_at) - self.survey_s(),
         })
     }
 }

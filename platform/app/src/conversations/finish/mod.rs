@@ -7,6 +7,7 @@ mod end;
 mod inbound;
 mod multi_leg;
 mod notice;
+mod survey;
 
 pub use details::{ConversationDetails, LegRecord, role_of};
 use end::EndWrite;
@@ -20,6 +21,7 @@ use yunling_store::cdrs::calls::Cdr;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
 use yunling_store::conversations::{EndedConversation, EventLog};
 use yunling_store::deliveries::NewDelivery;
+use yunling_store::deliveries::pending_cdrs::PendingCdr;
 use yunling_store::{RequestKind, StoreError, Urgency, WritePriority, campaigns, requests};
 
 use crate::App;
@@ -33,6 +35,8 @@ const MAX_CALLEE_CHARS: usize = 32;
 struct Records {
     calls: Vec<Cdr>,
     callbacks: Vec<NewDelivery>,
+    /// Replaces the CDR callback if the application takes CDRs in batches.
+    pending_cdr: Option<Box<PendingCdr>>,
     conversation_end: Option<ConversationEnd>,
     result: RequestResult,
 }
@@ -56,7 +60,7 @@ pub async fn finish(
     let (row, ended_at) = (details.attempt.queued.clone(), details.ended_at());
     let request = request_of(app, &row).await?;
     let kind = request.kind;
-    let Records { calls, callbacks, conversation_end, result } =
+    let Records { calls, callbacks, pending_cdr, conversation_end, result } =
         records(app, details, request).await?;
     // A campaign number that is requeued does not count as a call.
     let counts_as_call =
@@ -81,7 +85,18 @@ pub async fn finish(
     let (conversation_end, traceparent) =
         (conversation_end.filter(|_| counts_as_call), trace_context::current());
     let inbound = details.inbound_call(events).map(Box::new);
-    let end = EndWrite { row, ending, conversation_end, inbound, result, traceparent };
+    let pending_cdr = pending_cdr.filter(|_| counts_as_call);
+    let survey = details.call_survey().map(Box::new);
+    let end = EndWrite {
+        row,
+        ending,
+        pending_cdr,
+        conversation_end,
+        inbound,
+        survey,
+        result,
+        traceparent,
+    };
     let is_first = app.store().writer().merge(WritePriority::Normal, urgency, end).await?;
     if kind != RequestKind::Batch {
         app.request_cache().forget(&details.attempt.queued);
@@ -110,13 +125,13 @@ async fn records(
                 notice::records(app, details, &mut request, None).await?;
             // A campaign's own `cdrUrl` is for its results; the CDR goes to the application.
             request.urls = serde_json::json!({});
-            let Records { calls, callbacks: cdr, conversation_end, .. } =
+            let Records { calls, callbacks: cdr, pending_cdr, conversation_end, .. } =
                 multi_leg::records(app, details, &request, ending, hangup_reason);
             callbacks.extend(cdr);
             for (callback, seq) in callbacks.iter_mut().zip(details.seq..) {
                 callback.seq = seq;
             }
-            Records { calls, callbacks, conversation_end, result }
+            Records { calls, callbacks, pending_cdr, conversation_end, result }
         }
         Summary::MultiLeg { ending, hangup_reason } => {
             multi_leg::records(app, details, &request, ending, hangup_reason)

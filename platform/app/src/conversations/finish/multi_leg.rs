@@ -3,15 +3,17 @@
 use yunling_domain::conversation::{CdrCallback, Ending, Role};
 use yunling_domain::numbers::masked;
 use yunling_domain::records::cdr::{CdrEnding, CdrInput, CdrObject};
+use yunling_domain::records::note::AgentNote;
 use yunling_store::cdrs::calls::Cdr;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
+use yunling_store::deliveries::pending_cdrs::PendingCdr;
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 use yunling_store::requests::NewRequest;
 
 use super::{ConversationDetails, LegRecord, Records, RequestResult, base_cdr};
 use crate::App;
 use crate::callbacks::urls;
-use crate::cdrs::compose::{callee_answered, leg_input};
+use crate::cdrs::compose::{callee_answered, leg_input, note_of};
 use crate::compliance::number_privacy::national;
 
 pub(super) fn records(
@@ -51,8 +53,12 @@ pub(super) fn records(
     };
     let numbers: Vec<_> =
         calls.iter().map(displayed_from).zip(details.legs.iter().map(displayed_to)).collect();
+    let mut notes = details.notes.clone();
+    if details.is_masked {
+        notes.values_mut().for_each(AgentNote::mask);
+    }
     let legs = calls.iter().zip(&numbers).map(|(call, (displayed_from, to))| {
-        leg_input(call, displayed_from, to, Some(&details.dispositions))
+        leg_input(call, displayed_from, to, note_of(call, &calls, &notes))
     });
     let cdr = CdrInput {
         account: row.account.as_str(),
@@ -70,13 +76,25 @@ pub(super) fn records(
         legs: legs.collect(),
         zone: account.map_or(app.settings().zone.0, |account| account.zone),
     };
+    let survey = details.survey.as_deref().map(|survey| Box::new(survey.into()));
     let body = match request.kind {
         yunling_store::RequestKind::ClickToCall => CdrCallback::new(&cdr).to_json(),
         // Contact-centre calls send the full record.
-        _ => CdrObject::new(&cdr).to_json(),
+        _ => CdrObject { survey, ..CdrObject::new(&cdr) }.to_json(),
     };
     let application = config.application(&row.account, &row.application).map(AsRef::as_ref);
-    let target = urls::resolve(&request.urls, UrlSource::Cdr, application);
+    let mut target = urls::resolve(&request.urls, UrlSource::Cdr, application);
+    let batch_s = application.and_then(|application| application.cdr_batch_s);
+    let pending_cdr = batch_s.and_then(|batch_s| {
+        // A request's own `cdrUrl` still gets its one record.
+        let (url, _) = target.take_if(|(_, inherited_from)| inherited_from.is_some())?;
+        Some(Box::new(PendingCdr {
+            conversation: row.conversation_id.clone(),
+            application: row.application.clone(),
+            url,
+            due_at: details.ended_at().plus_ms(i64::from(batch_s) * 1_000),
+        }))
+    });
     let callback = target.map(|(url, url_source)| NewDelivery {
         id: format!("msg_{}", row.conversation_id),
         application: row.application.clone(),
@@ -102,6 +120,7 @@ pub(super) fn records(
     Records {
         calls,
         callbacks: callback.into_iter().collect(),
+        pending_cdr,
         conversation_end,
         result: RequestResult::Single,
     }

@@ -52,7 +52,7 @@ pub(super) async fn records(
         | RequestKind::Queue => RequestResult::Single,
     };
     let callbacks = callback(app, details, request, input_key).into_iter().collect();
-    Ok(Records { calls: vec![call], callbacks, conversation_end: None, result })
+    Ok(Records { calls: vec![call], callbacks, pending_cdr: None, conversation_end: None, result })
 }
 
 /// Whether the call was refused only because its caller ID was removed, and its campaign has another.
@@ -88,7 +88,7 @@ fn campaign_result(details: &ConversationDetails, call: &Cdr) -> campaigns::Camp
         at: leg.started_at,
         answered_at: leg.answered_at,
         ended_at: leg.ended_at,
-        talk_s: call.duration_s,
+        talk_s: call.duration_s.saturating_sub(details.survey_s().try_into().unwrap_or(0)),
         result,
         from_number: Some(leg.caller_id.clone()).filter(|caller_id| !caller_id.is_empty()),
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use yunling_domain::campaign::{NumberResult, Variables};
 use yunling_domain::centre::acd::{AgentView, QueueView};
-use yunling_domain::centre::operation::Action;
+use yunling_domain::centre::operation::{Action, Refused};
 use yunling_domain::conversation::centre::{LegInfo, LegRole};
 use yunling_domain::conversation::{ByeType, EndedBy, Ending, Party, Summary};
 use yunling_domain::records::call_cause::CallCause;
@@ -52,6 +52,21 @@ impl Centre for OneQueue {
     }
     fn agent(&self, _: &AccountId, _: &str) -> Option<AgentView> {
         None
+    }
+    fn customer(
+        &self,
+        _: &AgentRef,
+        _: Option<&ConversationId>,
+    ) -> Result<crate::ports::CallCustomer, Refused> {
+        Err(Refused::NoCall)
+    }
+
+    fn recent_customer(
+        &self,
+        _: &AgentRef,
+        _: Option<&ConversationId>,
+    ) -> Result<crate::ports::CallCustomer, Refused> {
+        Err(Refused::NoCall)
     }
     fn agents(&self, _: &AccountId) -> Vec<AgentView> {
         Vec::new()

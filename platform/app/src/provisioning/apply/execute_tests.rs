@@ -226,6 +226,7 @@ async fn example_contact_centre_applies_unchanged() {
     for kind in [
         ResourceKind::CallerIdPool,
         ResourceKind::Skill,
+        ResourceKind::PauseReason,
         ResourceKind::Pronunciation,
         ResourceKind::MessageTemplate,
         ResourceKind::InboundNumber,

@@ -34,6 +34,7 @@ pub(crate) const fn secrets_of(kind: ResourceKind) -> &'static [(SecretName, Sec
         | ResourceKind::CallerId
         | ResourceKind::CallerIdPool
         | ResourceKind::Skill
+        | ResourceKind::PauseReason
         | ResourceKind::Pronunciation
         | ResourceKind::MessageTemplate
         | ResourceKind::Schedule

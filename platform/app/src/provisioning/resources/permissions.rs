@@ -26,6 +26,7 @@ const fn operator_only_fields(kind: ResourceKind) -> &'static [&'static str] {
         | ResourceKind::Application
         | ResourceKind::CallerIdPool
         | ResourceKind::Skill
+        | ResourceKind::PauseReason
         | ResourceKind::Pronunciation
         | ResourceKind::MessageTemplate
         | ResourceKind::Schedule

@@ -23,6 +23,7 @@ pub enum Cell {
     Empty,
     Text(String),
     Int(i64),
+    Decimal(f64),
     /// A ratio from 0 to 1.
     Percent(f64),
     DurationMs(i64),
@@ -199,6 +200,7 @@ fn push_cell(to: &mut String, cell: &Cell, text_style: Style, zone: Tz) -> usize
             return text.chars().map(|ch| if ch.is_ascii() { 1 } else { 2 }).sum();
         }
         Cell::Int(number) => (Style::General, *number as f64, 10),
+        Cell::Decimal(number) if number.is_finite() => (Style::General, *number, 10),
         Cell::Percent(ratio) if ratio.is_finite() => (Style::Percent, *ratio, 6),
         Cell::DurationMs(ms) => (Style::Duration, (*ms).max(0) as f64 / 86_400_000.0, 11),
         Cell::Time(at) => {
@@ -206,7 +208,7 @@ fn push_cell(to: &mut String, cell: &Cell, text_style: Style, zone: Tz) -> usize
             (Style::Time, parts::serial_date(time.with_timezone(&zone).naive_local()), 19)
         }
         Cell::Date(date) => (Style::Date, parts::serial_date((*date).into()), 10),
-        Cell::Empty | Cell::Text(_) | Cell::Percent(_) => {
+        Cell::Empty | Cell::Text(_) | Cell::Decimal(_) | Cell::Percent(_) => {
             to.push_str("<c/>");
             return 0;
         }

@@ -10,7 +10,8 @@ use super::identify::ApiClient;
 const SECRET_PATH_PREFIXES: [&str; 5] =
     ["/api/v1/sessions", "/api/v1/me", "/api/v1/invitations", "/api/v1/api-keys", "/api/v1/oidc"];
 /// Bodies are not logged for paths that contain these segments.
-const SECRET_PATH_SEGMENTS: [&str; 3] = ["/browser-tokens", "/password-reset", "/rotate"];
+const SECRET_PATH_SEGMENTS: [&str; 4] =
+    ["/browser-tokens", "/dial-links", "/password-reset", "/rotate"];
 /// Includes the query.
 const MAX_PATH_BYTES: usize = 1_000;
 

@@ -1,6 +1,8 @@
 //! Agents' live state and operations.
 
+pub(super) mod directory;
 pub(super) mod flow_calls;
+pub(super) mod history;
 pub(super) mod queue_calls;
 pub(super) mod roster;
 pub(super) mod streams;
@@ -50,6 +52,10 @@ struct AgentState {
     calls_today: u32,
     /// The agent's queues.
     queues: Vec<String>,
+    /// Why a colleague should not ring the agent: `signed_out`, `paused`, `busy` or `unreachable`.
+    unavailable_cause: Option<String>,
+    /// Whether a forced sign-out is waiting for the end of the call.
+    is_signing_out: bool,
 }
 
 /// A queue's live state.
@@ -87,6 +93,8 @@ struct WaitingCaller {
     since: String,
     /// Whether an agent's phone is ringing for the caller.
     is_ringing: bool,
+    /// The caller's wait in earlier queues, which counts towards their position.
+    earlier_wait_ms: i64,
 }
 
 /// The live state of the contact centre.
@@ -105,7 +113,9 @@ struct Wallboard {
 struct AgentAction {
     /// `login`, `logout`, `ready`, `pause`, `callOut`, `answer`, `hangup`, `bridge`, `holdCall`,
     /// `retrieveCall`, `mute`, `unmute`, `transfer`, `consult`, `consultCancel`, `consultComplete`,
-    /// `conference`, `monitor`, `whisper`, `barge`, `sendDtmf` or `disposition`.
+    /// `conference`, `monitor`, `whisper`, `barge`, `sendDtmf`, `disposition`, `note`, `swap`,
+    /// `transferCancel`, `pickup`, `listCaller`, `extendWrapUp`, `endWrapUp`, `forceHangup` or
+    /// `forceLogout`.
     action: String,
     /// Default: the application that the agent signed in to, else their first.
     app_sid: Option<String>,
@@ -119,7 +129,7 @@ struct AgentAction {
     user_number: Option<String>,
     /// For `callOut`: at most 256 bytes.
     user_data: Option<String>,
-    /// The other agent, for `transfer`, `consult`, `monitor`, `whisper` and `barge`.
+    /// The other agent, for `transfer`, `consult`, `pickup` and a supervisor's operations.
     agent_no: Option<String>,
     /// An outside number, for `transfer` and `consult`.
     number: Option<String>,
@@ -129,20 +139,32 @@ struct AgentAction {
     flow: Option<String>,
     /// For `sendDtmf`: 1 to 32 of `0`-`9`, `*` and `#`.
     digits: Option<String>,
-    /// For `disposition`: one of the `dispositions` of the call's queue or, without one, of the
-    /// agent's queues.
+    /// For `listCaller`, which lists the call's customer: `blocked` or `vip`.
+    list: Option<String>,
+    /// For `listCaller`: at most 200 characters.
+    remark: Option<String>,
+    /// For `disposition`: one of the call's `dispositions`, which come from its queue, the agent's
+    /// queues or the application.
     disposition: Option<String>,
+    /// For the action `note`: the agent's note on the call, at most 1,000 characters. An empty one
+    /// removes it.
+    note: Option<String>,
     /// The call that the operation is meant for. It is refused if that is not the agent's current
-    /// call or, for supervision, the other agent's. For `disposition`: any call that the agent
-    /// answered.
+    /// call or, for supervision, the other agent's. For `disposition` and `note`: any call that the
+    /// agent placed, answered or missed.
     conversation_sid: Option<String>,
+    /// For `transfer`, `consult` and `callOut`: `1` refuses a colleague who is paused or cannot be
+    /// rung.
+    if_available: Option<String>,
+    /// For `extendWrapUp`: 1 to 600. Default: 30.
+    seconds: Option<String>,
 }
 
 /// An accepted operation.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct AgentActionResult {
-    /// The new conversation, for `callOut`.
+    /// The conversation, for `callOut` and `pickup`.
     conversation_sid: Option<String>,
 }
 
@@ -165,6 +187,8 @@ impl From<AgentView> for AgentState {
             name: view.agent.name.clone(),
             activity: view.activity.name().to_owned(),
             since: format_time(view.since),
+            unavailable_cause: view.unavailable().map(|cause| cause.name().to_owned()),
+            is_signing_out: view.is_signing_out,
             is_signed_in: view.sign_in.is_some(),
             pause_cause: view.sign_in.and_then(|sign_in| sign_in.pause),
             phone_type: view.phone.map(|phone| phone.code().to_owned()),
@@ -182,6 +206,7 @@ impl From<QueueView> for QueueState {
             conversation_id: caller.conversation.to_string(),
             number: caller.number.unwrap_or_default(),
             since: format_time(caller.since),
+            earlier_wait_ms: caller.earlier_wait_ms,
             is_ringing: caller.is_ringing,
         });
         Self {

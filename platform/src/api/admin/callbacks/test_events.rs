@@ -35,6 +35,8 @@ enum Target {
     Recording,
     #[oai(rename = "agent_url")]
     Agent,
+    #[oai(rename = "note_url")]
+    Note,
 }
 
 impl Target {
@@ -45,6 +47,7 @@ impl Target {
             Self::Cdr => UrlSource::Cdr,
             Self::Recording => UrlSource::Recording,
             Self::Agent => UrlSource::Agent,
+            Self::Note => UrlSource::Note,
         }
     }
 }

@@ -16,6 +16,7 @@ use yunling_store::cdrs::{AgentOutcome, CdrFilter, QueueExit};
 
 use crate::api::admin::conventions::announcement::Announcement;
 use crate::api::admin::conventions::query::{format_time, parse_time_range};
+use crate::api::admin::reports::surveys::SurveyResult;
 
 /// Record filters, combined with AND. Unknown filters are rejected, because ignoring one would match
 /// too many records.
@@ -91,6 +92,18 @@ pub(crate) struct Conditions {
     /// Filter by carrier announcement.
     #[oai(skip_serializing_if_is_none)]
     pub(crate) announcement: Option<Announcement>,
+    /// Filter by survey result. `agent` and `queue` then name whom the survey is about.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) survey: Option<SurveyResult>,
+    /// Filter by any agent's disposition or, with `agent`, by that agent's.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) disposition: Option<String>,
+    /// Filter by text in any agent's note or, with `agent`, in that agent's.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) note: Option<String>,
+    /// Only inbound calls that were blocked, or only those that were not.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) blocked: Option<bool>,
 }
 
 /// Audio quality. `poor` means a low `mos`, including an answered leg without media.
@@ -116,7 +129,7 @@ pub(crate) enum Outcome {
 }
 
 /// What became of an inbound call. `answered` means that a person talked to the caller. All but
-/// `answered`, `self_service` and `call_back` count as missed.
+/// `answered`, `self_service`, `call_back` and `blocked` count as missed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "InboundOutcome", rename_all = "snake_case", remote = "InboundOutcome")]
 pub(crate) enum InboundResult {
@@ -129,6 +142,7 @@ pub(crate) enum InboundResult {
     Closed,
     Unanswered,
     Failed,
+    Blocked,
 }
 
 /// How a wait in a queue ended. `diverted` means that the queue was full, closed or unstaffed, or
@@ -222,14 +236,18 @@ impl Conditions {
             number: parse_party(self.number)?,
             inbound_outcome: self.inbound_outcome.map(InboundOutcome::from),
             missed: self.missed,
+            blocked: self.blocked,
             flow: self.flow,
             step: self.step,
             agent_outcome: self.agent_outcome.map(AgentOutcome::from),
             inbound: self.direction.map(|direction| direction == Direction::Inbound),
             queue_exit: self.queue_exit.map(QueueExit::from),
             visited_queue,
+            survey: self.survey.map(Into::into),
             outcome: self.outcome.map(CallOutcome::from),
             user_data: validate_search_text("userData", self.user_data)?,
+            disposition: validate_search_text("disposition", self.disposition)?,
+            note: validate_search_text("note", self.note)?,
             to_suffix: validate_suffix("toSuffix", self.to_suffix)?,
             from_suffix: validate_suffix("fromSuffix", self.from_suffix)?,
             poor_quality: self.quality == Some(Quality::Poor),
@@ -268,9 +286,11 @@ pub(crate) fn filter_to_json(filter: &CdrFilter) -> serde_json::Value {
         "number": filter.number,
         "inboundOutcome": filter.inbound_outcome,
         "missed": filter.missed,
+        "blocked": filter.blocked,
         "flow": filter.flow,
         "step": filter.step,
         "queueExit": filter.queue_exit,
+        "survey": filter.survey,
         "trunk": filter.trunk,
         "cause": filter.cause,
         "announcement": filter.announcement,
@@ -278,6 +298,8 @@ pub(crate) fn filter_to_json(filter: &CdrFilter) -> serde_json::Value {
         "byeType": filter.bye_type.map(ByeType::number),
         "outcome": filter.outcome,
         "userData": filter.user_data,
+        "disposition": filter.disposition,
+        "note": filter.note,
         "toSuffix": filter.to_suffix,
         "fromSuffix": filter.from_suffix,
         "quality": filter.poor_quality.then_some("poor"),

@@ -26,6 +26,7 @@ use super::conventions::body::JsonBody;
 use super::conventions::idempotent::{IdempotentResponse, request_key};
 use super::conventions::principal::ScopedPrincipal;
 use super::conventions::query::{format_time, parse_page};
+use super::reports::surveys::{CallSurvey, SurveyResult};
 use crate::api::admin::conventions::announcement::Announcement;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
@@ -64,6 +65,7 @@ struct CallDetailRecord {
     outcome: Option<Outcome>,
     /// For inbound calls. Absent from the callback that is sent when a call ends.
     inbound_outcome: Option<InboundResult>,
+    survey: Option<CallSurvey>,
     /// Only in a search with `summary=true`.
     summary: Option<CallSummary>,
 }
@@ -88,7 +90,11 @@ pub(crate) struct CallSummary {
     wait_duration: String,
     /// The display name of an inbound call's last flow step.
     last_step: String,
+    survey_status: String,
+    survey_score: String,
+    survey_label: String,
     dispositions: String,
+    notes: String,
 }
 
 /// A leg of a call detail record.
@@ -126,6 +132,8 @@ struct CallDetailLeg {
     disposition: Option<String>,
     /// The carrier's announcement, if the call was not answered and one was recognised.
     announcement: Option<String>,
+    /// The note of this leg's agent. Left out if there is none.
+    note: Option<String>,
 }
 
 impl From<CdrObject> for CallDetailRecord {
@@ -148,6 +156,7 @@ impl From<CdrObject> for CallDetailRecord {
             input_key: record.input_key,
             outcome: record.outcome.map(Outcome::from),
             inbound_outcome: record.inbound_outcome.map(InboundResult::from),
+            survey: record.survey.map(|survey| (*survey).into()),
             summary: None,
         }
     }
@@ -289,6 +298,14 @@ impl CdrsApi {
         summary: Query<Option<bool>>,
         /// Filter by carrier announcement.
         announcement: Query<Option<Announcement>>,
+        /// Filter by survey result. `agent` and `queue` then name whom the survey is about.
+        survey: Query<Option<SurveyResult>>,
+        /// Filter by any agent's disposition or, with `agent`, by that agent's.
+        disposition: Query<Option<String>>,
+        /// Filter by text in any agent's note or, with `agent`, in that agent's.
+        note: Query<Option<String>>,
+        /// Only inbound calls that were blocked, or only those that were not.
+        blocked: Query<Option<bool>>,
     ) -> Result<Json<CdrPage>, Problem> {
         let conditions = Conditions {
             application: application.0,
@@ -312,12 +329,16 @@ impl CdrsApi {
             number: number.0,
             inbound_outcome: inbound_outcome.0,
             missed: missed.0,
+            blocked: blocked.0,
             flow: flow.0,
             step: step.0,
             agent_outcome: agent_outcome.0,
             direction: direction.0,
             queue_exit: queue_exit.0,
+            survey: survey.0,
             announcement: announcement.0,
+            disposition: disposition.0,
+            note: note.0,
         };
         let filter = conditions.into_filter()?;
         let (page, skip) = page_and_offset(limit.0, cursor.0.as_deref(), page_no.0, page_size.0)?;

@@ -36,7 +36,7 @@ pub(crate) struct ListPreview {
 struct PreviewColumn {
     /// The column's header.
     name: String,
-    /// `number`, `content`, `userdata`, `area`, `note` or `ignored`.
+    /// `number`, `content`, `userdata`, `area`, `note`, `expiry` or `ignored`.
     role: String,
 }
 

@@ -45,6 +45,9 @@ struct Body {
     /// Identifies this request in the operator's log.
     #[oai(rename = "requestId")]
     request_id: String,
+    /// For `target_unavailable`: `unknown`, `signed_out`, `paused`, `busy`, `unreachable` or
+    /// `no_call`.
+    cause: Option<String>,
 }
 
 impl Problem {
@@ -65,6 +68,7 @@ impl Problem {
             field: self.0.field.clone().filter(|_| !is_server_error),
             docs: (!is_server_error).then_some(docs),
             request_id: id.to_string(),
+            cause: self.0.cause.map(str::to_owned),
         };
         let mut response = poem::web::Json(body.to_json())
             .with_status(status)

@@ -227,6 +227,7 @@ impl FlowsApi {
             at: parse_time("at", request.at.as_deref())?.unwrap_or_else(|| app.clock().now()),
             caller: request.caller.as_deref().unwrap_or_default(),
             called: request.called.as_deref().unwrap_or_default(),
+            caller_list: request.caller_list.map(Into::into),
             inputs: &inputs,
         };
         Ok(Json(

@@ -6,6 +6,7 @@ use poem_openapi::Object;
 use serde_json::Value;
 use yunling_app::centre::ivr::simulator::{Event, Input, Simulation};
 
+use crate::api::admin::compliance::caller_lists::ListName;
 use crate::api::language::localized;
 
 /// A call to simulate. Give either `flow` or `document`.
@@ -24,6 +25,10 @@ pub(super) struct FlowSimulationRequest {
     pub(super) called: Option<String>,
     /// At most 200.
     pub(super) inputs: Option<Vec<FlowInput>>,
+    /// Treats the caller as being on this list. Default: their real list, with the `numbers:read`
+    /// scope.
+    #[oai(rename = "callerList")]
+    pub(super) caller_list: Option<ListName>,
 }
 
 /// What happens next. Give exactly one field.
@@ -67,7 +72,8 @@ pub(super) struct FlowSimulation {
 #[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct FlowEvent {
     /// `step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `stream`, `stream_failed`,
-    /// `queue`, `queue_left`, `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
+    /// `queue`, `queue_left`, `transfer`, `transfer_failed`, `voicemail`, `rate`, `warning` or
+    /// `hang_up`.
     #[oai(rename = "type")]
     kind: String,
     flow: String,

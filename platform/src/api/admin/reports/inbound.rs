@@ -12,6 +12,7 @@ use crate::api::admin::conventions::query::format_time;
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct InboundMetrics {
+    /// Excludes blocked calls, which only `outcomes` counts.
     calls: i64,
     /// Calls in which a person talked to the caller.
     answered: i64,

@@ -2,6 +2,7 @@
 
 mod inbound;
 pub(crate) mod missed_calls;
+pub(crate) mod surveys;
 pub(crate) mod usage;
 mod view;
 

@@ -42,6 +42,8 @@ struct QueueMetrics {
     /// Talk, hold and wrap-up time per answered visit.
     #[oai(nullable)]
     average_handle_ms: Option<i64>,
+    /// The part of `diverted` that left by one of the queue's `exit_keys`.
+    key_exits: i64,
 }
 
 impl From<QueueStats> for QueueMetrics {
@@ -54,6 +56,7 @@ impl From<QueueStats> for QueueMetrics {
             short_abandoned: metrics.short_abandoned,
             diverted: metrics.diverted,
             closed: metrics.closed,
+            key_exits: metrics.key_exits,
             call_backs: metrics.call_backs,
             max_wait_ms: metrics.max_wait_ms,
             talk_ms: metrics.talk_ms,
@@ -152,6 +155,8 @@ struct AgentSummary {
     average_handle_ms: Option<i64>,
     /// The time spent `ready`, `paused`, `ringing`, `talking` and in `wrap_up`.
     activity_ms: BTreeMap<String, i64>,
+    /// The time paused, by `pauseCause`. The key is empty for pauses without a reason.
+    pause_ms: BTreeMap<String, i64>,
 }
 
 /// The agents who were signed in or had calls.
@@ -165,7 +170,7 @@ pub(super) struct AgentReport {
 }
 
 impl From<agents::AgentReport> for AgentReport {
-    fn from(agents::AgentReport { window, agents }: agents::AgentReport) -> Self {
+    fn from(agents::AgentReport { window, agents, .. }: agents::AgentReport) -> Self {
         let agents = agents.into_iter().map(|agent| AgentSummary {
             agent_no: agent.number,
             name: agent.name,
@@ -177,6 +182,7 @@ impl From<agents::AgentReport> for AgentReport {
             hold_ms: agent.totals.hold_ms,
             wrap_up_ms: agent.totals.wrap_up_ms,
             activity_ms: agent.totals.activity_ms,
+            pause_ms: agent.totals.pause_ms,
         });
         Self {
             since: format_time(window.range.start),

@@ -165,6 +165,9 @@ collections! {
     "/api/v1/skills" "skill" Account Skill ContactCentre false
         "Skill" "Skills" "a skill" "skills"
         "A skill's display name. Agents, queues and flows can also use a skill that has none.";
+    "/api/v1/pause-reasons" "pauseReason" Account PauseReason ContactCentre false
+        "PauseReason" "PauseReasons" "a pause reason" "pause reasons"
+        "An account's pause reasons replace the built-in ones in the phone bar, which offers the first 50.";
     "/api/v1/flows" "flow" Account Flow ContactCentre false
         "Flow" "Flows" "a flow" "flows"
         "A flow is an IVR made of linked steps that play messages and collect input. Unreachable steps and endless loops are rejected.";

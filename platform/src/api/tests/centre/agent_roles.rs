@@ -38,6 +38,8 @@ async fn roles_limit_actions_and_a_forced_sign_out_is_audited() {
         (&key, "2002", "monitor", StatusCode::FORBIDDEN),
         // Allowed, but there is no call to monitor.
         (&admin, "2002", "monitor", StatusCode::CONFLICT),
+        (&agent, "2002", "forceHangup", StatusCode::FORBIDDEN),
+        (&admin, "2001", "forceHangup", StatusCode::CONFLICT),
         (&admin, "2001", "logout", StatusCode::OK),
     ] {
         let mut body = json!({ "action": action });

@@ -14,7 +14,7 @@ use yunling_domain::{
 };
 use yunling_store::attempts::{self, DialPriority, NewAttempt};
 use yunling_store::cdrs::call_counts;
-use yunling_store::centre::dispositions::{self, AnsweredCall};
+use yunling_store::centre::dispositions::{self, AgentCall};
 use yunling_store::centre::voicemails::{self, VoicemailOrigin};
 use yunling_store::centre::{agents, retention, visits};
 use yunling_store::conversations::conversation_starts;
@@ -29,7 +29,7 @@ const CALLER: &str = "13912345678";
 
 /// Builds leg `n`: 0 is the caller, 1 to 3 are agents who were only rung, and 4 is agent 1004, who
 /// answered.
-fn leg(n: u16, at: Micros) -> NewAttempt {
+pub(super) fn leg(n: u16, at: Micros) -> NewAttempt {
     let (to, info) = match n {
         0 => ("+861080001001".to_owned(), LegInfo::customer(true)),
         _ => {
@@ -59,7 +59,7 @@ fn leg(n: u16, at: Micros) -> NewAttempt {
     }
 }
 
-async fn start_inbound_call(world: &World) {
+pub(super) async fn start_inbound_call(world: &World) {
     let (at, node) = (world.app.clock().now(), world.app.settings().node.0);
     let first = leg(0, at);
     let request = NewRequest {
@@ -231,11 +231,8 @@ async fn retention_purges_old_history_and_keeps_current_agent_state() {
             };
             visits::put(tx, &account, &conversation, &queue_visit).await?;
             visits::add_wrap_up(tx, &account, (&conversation, 0), "1001", 1).await?;
-            let call = AnsweredCall {
-                conversation: conversation.clone(),
-                queue_visit: None,
-                at: Micros(5),
-            };
+            let call =
+                AgentCall { conversation: conversation.clone(), queue_visit: None, at: Micros(5) };
             dispositions::set(tx, &account, "1001", &call, "Solved").await?;
             let voicemail = VoicemailOrigin {
                 conversation,

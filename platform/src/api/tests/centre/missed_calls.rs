@@ -15,7 +15,13 @@ const LIST: &str = "/api/v1/missed-calls";
 const CUSTOMER: &str = "+8613912345678";
 const DAY_S: i64 = 86_400;
 
-async fn add_call(world: &World, id: &str, customer: &str, outcome: InboundOutcome, ago_s: i64) {
+pub(super) async fn add_call(
+    world: &World,
+    id: &str,
+    customer: &str,
+    outcome: InboundOutcome,
+    ago_s: i64,
+) {
     let at = world.app.clock().now().plus_ms(-ago_s * 1_000);
     let call = InboundCall {
         conversation: ConversationId::new(id),
@@ -39,7 +45,7 @@ async fn add_call(world: &World, id: &str, customer: &str, outcome: InboundOutco
 }
 
 /// Completes a click-to-call to 13800100002.
-async fn call_out(world: &World) -> String {
+pub(super) async fn call_out(world: &World) -> String {
     let id = ctc::start_click_to_call(world, &json!({})).await;
     ctc::finish_click_to_call(world, &id).await;
     id
@@ -52,7 +58,7 @@ pub(crate) async fn miss_call(world: &World) -> ConversationId {
     ConversationId::new(id)
 }
 
-async fn open_at_noon() -> World {
+pub(super) async fn open_at_noon() -> World {
     let world = World::open().await;
     let now = world.app.clock().now();
     world.clock.shift_ms(now.day_start(chrono_tz::Asia::Shanghai).ms_since(now) + 36 * 3_600_000);

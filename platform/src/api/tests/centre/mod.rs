@@ -2,8 +2,13 @@
 
 mod agent_imports;
 pub(crate) mod agent_roles;
-pub(crate) mod flows;
+mod agent_status;
+mod caller_lists;
+pub(crate) mod destinations;
+mod flows;
 pub(crate) mod inbound_records;
 pub(crate) mod missed_calls;
-pub(crate) mod reports;
+pub(crate) mod notes;
+mod reports;
+mod surveys;
 pub(crate) mod voicemails;

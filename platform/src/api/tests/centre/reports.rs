@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use yunling_domain::centre::acd::{Activity, Exit};
 use yunling_domain::conversation::centre::{AgentTimes, QueueVisit};
 use yunling_domain::{AccountId, ConversationId, Micros};
-use yunling_store::centre::dispositions::{self, AnsweredCall};
+use yunling_store::centre::dispositions::{self, AgentCall};
 use yunling_store::centre::{agents, visits};
 use yunling_store::{ConnectionTrait as _, StoreError, WritePriority};
 
@@ -31,6 +31,7 @@ async fn busy_day() -> World {
         (3, Some(Exit::Abandoned), 5_000),
         (4, Some(Exit::TimedOut), 60_000),
         (5, None, 0),
+        (6, Some(Exit::Key), 8_000),
         (30, Some(Exit::CallBack), 9_000),
         (600, Some(Exit::Closed), 0),
         (1_440, Some(Exit::Answered), 0),
@@ -62,11 +63,8 @@ async fn busy_day() -> World {
                 visits::put(tx, &account, &conversation, &visit).await?;
             }
             visits::add_wrap_up(tx, &account, (&conversation, 0), "1001", 10_000).await?;
-            let call = AnsweredCall {
-                conversation,
-                queue_visit: Some(("support".into(), 0)),
-                at: minute(0),
-            };
+            let call =
+                AgentCall { conversation, queue_visit: Some(("support".into(), 0)), at: minute(0) };
             dispositions::set(tx, &account, "1001", &call, "=Solved").await?;
             for (at, activity) in periods {
                 agents::start_period(tx, &account, "1001", activity, None, minute(at)).await?;
@@ -82,13 +80,14 @@ async fn busy_day() -> World {
 async fn queue_metrics_follow_their_definitions_in_the_accounts_zone() {
     let world = busy_day().await;
     let total = json!({
-        "offered": 7, "answered": 2, "answeredInTarget": 1, "abandoned": 2, "shortAbandoned": 1,
-        "diverted": 2, "closed": 1, "callBacks": 1, "maxWaitMs": 60_000, "talkMs": 100_000,
-        "holdMs": 10_000, "wrapUpMs": 10_000, "serviceLevel": 0.25, "abandonRate": 0.25,
+        "keyExits": 1,
+        "offered": 8, "answered": 2, "answeredInTarget": 1, "abandoned": 2, "shortAbandoned": 1,
+        "diverted": 3, "closed": 1, "callBacks": 1, "maxWaitMs": 60_000, "talkMs": 100_000,
+        "holdMs": 10_000, "wrapUpMs": 10_000, "serviceLevel": 0.2, "abandonRate": 0.2,
         "averageSpeedOfAnswerMs": 25_000, "averageHandleMs": 60_000,
     });
     for (interval, count, last_level) in
-        [("half_hour", 3, Value::Null), ("hour", 2, Value::Null), ("day", 1, json!(0.25))]
+        [("half_hour", 3, Value::Null), ("hour", 2, Value::Null), ("day", 1, json!(0.2))]
     {
         let response =
             world.get(&format!("/api/v1/reports/queues?{DAY}&interval={interval}")).await;
@@ -101,8 +100,8 @@ async fn queue_metrics_follow_their_definitions_in_the_accounts_zone() {
     }
     let csv = world.get(&format!("/api/v1/reports/queues.csv?{DAY}&queue=support")).await.text;
     let row =
-        "support,total,7,2,1,2,1,2,1,1,60000,100000,10000,10000,0.2500,0.2500,25000,60000,80,20,";
-    assert!(csv.contains(row) && csv.contains("'=Solved: 1"), "{csv}");
+        "support,total,8,2,1,2,1,3,1,1,60000,100000,10000,10000,0.2000,0.2000,25000,60000,80,20,";
+    assert!(csv.contains(row) && csv.contains("'=Solved: 1,1\r\n"), "{csv}");
     assert_eq!(
         world.get(&format!("/api/v1/reports/queues?{DAY}&queue=sales")).await.body["queues"],
         json!([])
@@ -111,7 +110,7 @@ async fn queue_metrics_follow_their_definitions_in_the_accounts_zone() {
     let month = "/api/v1/reports/queues?interval=half_hour&since=2025-01-01T00:00:00Z";
     assert_eq!(
         world.get(&format!("{month}&until=2025-02-01T00:00:00Z")).await.body["total"]["offered"],
-        8
+        9
     );
     assert_eq!(
         world.get(&format!("{month}&until=2025-02-02T00:00:00Z")).await.body["field"],

@@ -90,6 +90,8 @@ pub(crate) async fn outcome_with(
     headers: &[(&str, &[u8])],
 ) -> String {
     let mut headers = headers.to_vec();
+    let needs_list = operation.takes_csv && operation.id.ends_with("ListedCallers");
+    let path = &format!("{path}{}", if needs_list { "?list=blocked" } else { "" });
     let body = if operation.takes_audio {
         std::fs::read(world.folder.path().join("prompt.wav")).unwrap()
     } else if operation.takes_csv {

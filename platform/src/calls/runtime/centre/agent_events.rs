@@ -8,6 +8,7 @@ use yunling_app::centre::agents;
 use yunling_app::ports::{AgentRef, Centre};
 use yunling_domain::announcement::AnnouncementClass;
 use yunling_domain::centre::acd::Release;
+use yunling_domain::centre::fail_reason::FailReason;
 use yunling_domain::centre::{Name, PhoneType, acd};
 use yunling_domain::conversation::centre::{
     AgentCallKind, AgentEvent, CallEvent, LegRole, PartyKind, PartyView,
@@ -122,6 +123,8 @@ impl Task<'_> {
             .as_ref()
             .map_or("", |number| if number.class() == NumberClass::Mobile { "2" } else { "1" });
         let area = number.as_ref().and_then(|number| self.context.app.config().area_name(number));
+        let inbound = self.centre.as_ref().filter(|_| call_type == "1");
+        let inbound = inbound.filter(|centre| centre.new_customer_leg.is_none());
         let cause = |name| if call.name == name { call.cause } else { "" };
         let announcement = self.announcement(call.party).filter(|_| call.name == "failed");
         json!({
@@ -129,6 +132,10 @@ impl Task<'_> {
             "agentNumber": pstn.map_or(&*agent.number, Number::national),
             "callSid": self.leg(call.party).row.call_id,
             "failedCause": cause("failed"),
+            "failReason": call.fail_reason.map_or(json!(""), |reason| json!(reason)),
+            "isForced": flag(call.is_forced),
+            "dialledNumber": inbound.map(|centre| centre.called()).unwrap_or_default(),
+            "waitSeconds": call.waited_ms.map(|ms| (ms / 1_000).to_string()).unwrap_or_default(),
             "failedSide": call.failed_side(),
             "announcement": announcement.map_or("", AnnouncementClass::as_str),
             "completedCause": cause("completed"),
@@ -142,8 +149,9 @@ impl Task<'_> {
             "userData": self.user_data.as_deref().unwrap_or_default(),
             "queue": queue.unwrap_or_default(),
             "queueTitle": queue.and_then(|name| routing.queues.get(name)?.title.as_deref()).or(queue).unwrap_or_default(),
-            "dispositions": routing.dispositions(&agent.number, queue),
+            "dispositions": agents::notes::choices(&self.context.app, agent, queue),
             "variables": json!(self.collected_variables()).to_string(),
+            "isVip": flag(self.is_vip),
             "canControl": flag(call.can_control),
             "isResumed": "0",
         })
@@ -155,6 +163,12 @@ impl Task<'_> {
         if let Some(info) =
             leg.row.info.as_ref().filter(|info| info.is_inbound || info.agent.is_some())
         {
+            if let (LegRole::Offered, false, Some(agent)) =
+                (info.role, info.is_inbound, info.agent.clone())
+            {
+                let leg = (row.conversation_id.clone(), party);
+                centres.track_offered_leg(&self.agent_ref(agent), leg, status);
+            }
             if let (PhoneType::Browser, Some(agent)) = (info.endpoint, info.agent.clone()) {
                 centres.with_agent_stream(&self.agent_ref(agent), |stream| {
                     match (stream.web_leg.as_mut().filter(|web_leg| web_leg.leg == leg.id), status)
@@ -223,8 +237,8 @@ impl Task<'_> {
         let is_bridged = self.leg(Party::CALLEE).is_answered;
         let (party, name, state, cause) = match (party, status) {
             (Party::CALLER, CallStatus::Completed) => {
-                let reported_party =
-                    if self.leg(party).is_answered { Party::CALLEE } else { party };
+                let answered_at = self.machine.leg_outcome(party).and_then(|own| own.answered_at);
+                let reported_party = if answered_at.is_some() { Party::CALLEE } else { party };
                 let hung_up = self.machine.leg_outcome(party).and_then(|outcome| outcome.hung_up);
                 let outcome = self.machine.leg_outcome(reported_party).filter(|outcome| {
                     !matches!(
@@ -250,6 +264,10 @@ impl Task<'_> {
         };
         let subtype =
             if party == Party::CALLER { AgentCallKind::Agent } else { AgentCallKind::Customer };
+        let fail_reason = (name == "failed").then(|| {
+            let outcome = self.machine.leg_outcome(party);
+            outcome.map_or(FailReason::Cancelled, |outcome| FailReason::of_leg(&outcome, true))
+        });
         let event = CallEvent {
             name,
             subtype,
@@ -258,6 +276,9 @@ impl Task<'_> {
             state,
             is_bridged: state == "connected",
             cause,
+            fail_reason,
+            is_forced: state == "idle" && self.leg(Party::CALLER).is_forced_off,
+            waited_ms: None,
             can_control: false,
             co_agent: None,
             phone: PhoneType::Pstn,

@@ -70,7 +70,7 @@ impl Task<'_> {
             Effect::ContinueSecondLine(party, to) => {
                 let call = self.centre();
                 (call.new_customer_leg, call.customer) = (Some(party), to.dial_string());
-                self.customer = None;
+                (self.customer, self.is_vip) = (None, false);
             }
             Effect::LoadPrompt(prompt) => self.centre().pending.prompt = prompt,
             Effect::Acd(mut request) => {
@@ -232,8 +232,16 @@ impl Task<'_> {
         }
         // A notice or click-to-call on an agent's phone supports only `hangup`.
         let is_hang_up = match message {
-            Message::Command(agent, Command::Control(CallControl::HangUp)) => {
-                self.legs.iter().take(2).any(|leg| leg.occupied_agent.as_ref() == Some(&agent))
+            Message::Command(
+                agent,
+                Command::Control(control @ (CallControl::HangUp | CallControl::ForcedHangUp)),
+            ) => {
+                let mut legs = self.legs.iter_mut().take(2);
+                let mut own_leg = legs.find(|leg| leg.occupied_agent.as_ref() == Some(&agent));
+                if let Some(leg) = &mut own_leg {
+                    leg.is_forced_off = control == CallControl::ForcedHangUp;
+                }
+                own_leg.is_some()
             }
             _ => false,
         };

@@ -7,6 +7,7 @@ use yunling_domain::centre::Name;
 use yunling_domain::conversation::Party;
 use yunling_domain::conversation::centre::{LegInfo, LegRole, Target};
 use yunling_domain::{EndKind, Micros, Number};
+use yunling_store::attempts::DialPriority;
 use yunling_switch_contract as engine;
 use yunling_switch_contract::Codec;
 
@@ -119,6 +120,24 @@ impl Task<'_> {
         }
     }
 
+    /// Whether a leg calls the PSTN phone of an agent with `confirm_answer`, even as a plain number.
+    /// An agent who gets a notice, or is dialled as the customer, needs no key.
+    pub(crate) fn needs_confirm_key(&self, party: Party) -> bool {
+        let row = &self.leg(party).row;
+        let info = row.info.as_ref();
+        if row.priority != DialPriority::Interactive
+            || info.is_some_and(|info| info.role == LegRole::Customer)
+        {
+            return false;
+        }
+        let config = self.context.app.config();
+        let Some(account) = config.account(&row.account) else { return false };
+        info.and_then(|info| info.agent.as_deref())
+            .or_else(|| Some(account.agent_phones.agent_at(&row.to_number)?.as_str()))
+            .and_then(|agent| account.routing.agents.get(agent))
+            .is_some_and(|agent| agent.confirm_answer)
+    }
+
     /// Lets the contact centre recognise this leg if a carrier diverts it back to the inbound
     /// number.
     pub(crate) fn register_forward(&mut self, party: Party) {
@@ -143,11 +162,10 @@ impl Task<'_> {
 
     pub(super) async fn switch_display_to_customer(&mut self, party: Party) {
         let leg = self.leg_mut(party);
-        let agent = leg
-            .consulting_agent
-            .take()
-            .and(leg.row.info.as_ref())
-            .and_then(|info| info.agent.clone());
+        // The phone displays a colleague, or the pickup code that it has dialled.
+        let was_consulted = leg.consulting_agent.take().is_some();
+        let info = leg.row.info.as_ref().filter(|info| was_consulted || info.is_inbound);
+        let agent = info.and_then(|info| info.agent.clone());
         if let Some(agent) = agent {
             let (leg, user) = (self.leg(party).id.clone(), self.customer_display_number(&agent));
             self.engine.send_or_hang_up(engine::Command::Identify { leg, user }).await;

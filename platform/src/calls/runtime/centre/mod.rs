@@ -8,13 +8,15 @@ use std::sync::Arc;
 
 use tokio::sync::oneshot;
 use yunling_app::centre::agents::flow_calls::FlowSpec;
+use yunling_app::compliance::caller_lists;
 use yunling_app::config::snapshot::{Account, Application, Trunk};
 use yunling_app::conversations::status_callbacks::StatusTarget;
 use yunling_app::{App, AppError};
 use yunling_domain::campaign::Variables;
 use yunling_domain::centre::acd::QueueTicket;
+use yunling_domain::centre::caller_list::{CallerList, Screening};
 use yunling_domain::centre::operation::Refused;
-use yunling_domain::centre::{Name, Prompt};
+use yunling_domain::centre::{Destination, Name, Prompt};
 use yunling_domain::contents::Content;
 use yunling_domain::conversation::centre::{Origin, Plan};
 use yunling_domain::conversation::{Conversation, DialOptions, Party};
@@ -90,7 +92,7 @@ impl CentreCall {
         })
     }
 
-    pub(crate) fn into_logic(
+    pub(crate) async fn into_logic(
         self,
         app: &App,
         origin: Origin,
@@ -99,12 +101,15 @@ impl CentreCall {
     ) -> CallLogic {
         variables.insert("caller".to_owned(), self.customer.clone());
         variables.insert("called".to_owned(), self.called());
+        let screening =
+            screen(app, &self.account.id, &origin, &self.customer, self.caller_id.as_ref()).await;
         let calls = &app.settings().calls;
         let plan = Plan {
             origin,
             routing: Arc::clone(&self.account.routing),
             application: self.application.id.clone(),
             variables,
+            screening,
             record: self.application.record_agent_calls,
             dial: DialOptions { trunks: 1, ring_ms: calls.ring_ms, no_reply_ms: calls.no_reply_ms },
         };
@@ -119,6 +124,7 @@ impl CentreCall {
             cap: None,
             status_target,
             is_masked: self.is_masked,
+            is_vip: screening.list == Some(CallerList::Vip),
             user_data: self.user_data.clone(),
             centre: Some(Box::new(self)),
         }
@@ -127,6 +133,29 @@ impl CentreCall {
     fn called(&self) -> String {
         self.caller_id.as_ref().map(Number::to_string).unwrap_or_default()
     }
+}
+
+/// Looks the customer up in the caller lists, and applies the inbound number's rules.
+async fn screen(
+    app: &App,
+    account: &AccountId,
+    origin: &Origin,
+    customer: &str,
+    our_number: Option<&Number>,
+) -> Screening {
+    if matches!(origin, Origin::Agent { to, .. } if !matches!(to, Destination::Number(_))) {
+        return Screening::default();
+    }
+    let hotline = our_number.filter(|_| matches!(origin, Origin::Inbound(_)));
+    let list =
+        caller_lists::list_of(app, account, customer, hotline.map_or("", Number::national)).await;
+    let config = app.config();
+    let is_refused =
+        hotline.and_then(|number| config.inbound_number(number)).is_some_and(|(_, rules)| {
+            (list == Some(CallerList::Blocked) && !rules.admit_blocked)
+                || (customer.is_empty() && rules.block_withheld)
+        });
+    Screening { list, is_refused }
 }
 
 /// Builds the state of a call admitted by the dispatcher.
@@ -145,7 +174,7 @@ fn dispatched_call(
 }
 
 /// Builds the call logic for an outbound call that starts in a flow.
-pub(super) fn flow_logic(
+pub(super) async fn flow_logic(
     app: &App,
     row: &NewAttempt,
     grant: &DialGrant,
@@ -154,16 +183,13 @@ pub(super) fn flow_logic(
     status_target: Option<StatusTarget>,
 ) -> Result<CallLogic, AppError> {
     let origin = Origin::Flow { customer: grant.to.clone(), flow };
-    Ok(dispatched_call(app, row, grant, user_data)?.into_logic(
-        app,
-        origin,
-        variables,
-        status_target,
-    ))
+    Ok(dispatched_call(app, row, grant, user_data)?
+        .into_logic(app, origin, variables, status_target)
+        .await)
 }
 
 /// Builds the call logic for a campaign call that goes to a queue.
-pub(super) fn campaign_logic(
+pub(super) async fn campaign_logic(
     app: &App,
     row: &NewAttempt,
     grant: &DialGrant,
@@ -178,7 +204,7 @@ pub(super) fn campaign_logic(
         greeting: Prompt { contents: greeting, ..Prompt::default() },
         ticket: QueueTicket::new(queue, row.application.clone(), app.clock().now()),
     };
-    Ok(call.into_logic(app, origin, variables, None))
+    Ok(call.into_logic(app, origin, variables, None).await)
 }
 
 impl Task<'_> {

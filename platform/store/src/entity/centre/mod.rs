@@ -2,7 +2,10 @@
 
 pub(crate) mod agent_period;
 pub(crate) mod call_disposition;
+pub(crate) mod call_note;
+pub(crate) mod call_survey;
 pub(crate) mod flow_version;
+pub(crate) mod listed_caller;
 pub(crate) mod queue_call;
 pub(crate) mod queue_visit;
 pub(crate) mod registration;

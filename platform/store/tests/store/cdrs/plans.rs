@@ -20,6 +20,10 @@ const INSERT_CALLS_SQL: &str = "INSERT INTO \"call\" (call_id, conversation_id, 
         CASE WHEN n % 2 = 0 THEN '10' || n % 20 END, CASE WHEN n % 2 = 0 THEN 'q' || n % 8 END, \
         CASE WHEN n % 10 = 0 THEN 250 ELSE 438 END FROM numbers";
 
+/// Gives each agent's call a note, because PostgreSQL scans an empty table.
+const INSERT_NOTES_SQL: &str = "INSERT INTO call_note (account, conversation_id, agent, called_at, note) \
+    SELECT account, conversation_id, agent, started_at, 'note' FROM \"call\" WHERE agent IS NOT NULL";
+
 fn some(text: &str) -> Option<String> {
     Some(text.to_owned())
 }
@@ -62,6 +66,7 @@ fn scanning_searches() -> Vec<(CdrFilter, &'static str)> {
         ),
         (CdrFilter { to_suffix: some("38500"), ..any() }, "account_to_number_tail"),
         (CdrFilter { missed: Some(true), ..any() }, "account_centre_started_at_call_id"),
+        (CdrFilter { note: some("refund"), ..any() }, "account_any_agent_started_at_call_id"),
         (CdrFilter { trunk: some("nowhere"), ..any() }, "account_started_at_call_id"),
         (CdrFilter { cause: some("failed"), ..any() }, "account_started_at_call_id"),
         (
@@ -124,6 +129,7 @@ async fn every_search_uses_its_index_order() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     execute(store, INSERT_CALLS_SQL).await.unwrap();
+    execute(store, INSERT_NOTES_SQL).await.unwrap();
     if matches!(store.job_pool(), JobPool::Sqlite(_)) {
         // Simulates a database that has grown since its statistics were gathered.
         check_plans(store, "without statistics").await;

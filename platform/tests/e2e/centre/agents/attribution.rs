@@ -148,13 +148,20 @@ async fn a_page_that_opens_later_gets_the_same_state() {
     let (caller, conversation) = call_in(world, 0).await;
     agent.expect("up/2").await;
     agent.act_with("disposition", disposition("Solved", None)).await;
-    let (mut page, state) = CtiClient::open(&world.node, A).await.unwrap();
+    agent.act_with("note", json!({ "note": caller.number })).await;
+    let mut page = CtiClient::connect(&world.node, "/cti").await.unwrap();
+    let credential = json!({ "pwd": PASSWORD, "records": "1" });
+    let state = page.request("auth", CtiClient::auth(A, &credential)).await.unwrap();
     let resumed = page.until(|frame| frame["name"] == "disposition").await.unwrap();
     assert_has(&resumed["data"], json!({ "disposition": "Solved", "isResumed": "1" }));
+    let resumed = page.until(|frame| frame["name"] == "note").await.unwrap();
+    assert_eq!(text(&resumed["data"], "note"), caller.number);
 
     caller.hang_up().await;
     let idle_frame = page.until(|frame| frame["data"]["callState"] == "idle").await.unwrap();
-    agent.expect("cti.disposition completed/2 completed").await;
+    let record = page.until(|frame| frame["name"] == "record").await.unwrap();
+    assert!(text(&record["data"], "record").contains(r#""disposition":"Solved""#), "{record}");
+    agent.expect("cti.disposition cti.note completed/2 completed").await;
     tokio::time::sleep(Duration::from_secs(1)).await;
     let mut masked_page = CtiClient::connect(&world.node, "/cti").await.unwrap();
     let credential = json!({ "resumeToken": state["resumeToken"], "encryptNumber": true });
@@ -168,6 +175,9 @@ async fn a_page_that_opens_later_gets_the_same_state() {
     );
     assert!(text(&state, "lastCall").contains(&conversation.sid), "{state}");
     assert!(!text(&state, "lastCall").contains(&caller.number), "{state}");
+    assert!(text(&state, "lastNote").contains("****"), "{state}");
+    let history = masked_page.request("history", json!({})).await.unwrap().to_string();
+    assert!(history.contains(&conversation.sid) && !history.contains(&caller.number), "{history}");
 
     agent.act("pause").await;
     let (_, state) = CtiClient::open(&world.node, A).await.unwrap();

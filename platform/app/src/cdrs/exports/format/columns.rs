@@ -4,7 +4,7 @@ use yunling_domain::records::cdr::{CdrLegObject, CdrObject};
 
 use super::localised;
 
-const COLUMN_COUNT: usize = 28;
+const COLUMN_COUNT: usize = 30;
 
 /// The API's columns. There is one row per leg, and each repeats its conversation's fields.
 pub(super) const NAMES: [&str; COLUMN_COUNT] = [
@@ -36,12 +36,13 @@ pub(super) const NAMES: [&str; COLUMN_COUNT] = [
     "agentNo",
     "queue",
     "announcement",
+    "disposition",
+    "note",
 ];
 
 /// Only localised tables have these, because programs depend on the API's columns.
-const EXTRA: [&str; 11] = [
+const EXTRA: [&str; 13] = [
     "mos",
-    "disposition",
     "customer",
     "hotline",
     "queues",
@@ -50,13 +51,15 @@ const EXTRA: [&str; 11] = [
     "waitDuration",
     "lastStep",
     "dispositions",
+    "notes",
     "lastAnnouncement",
+    "surveyScore",
+    "survey",
 ];
 
 fn extra<'a>(record: &'a CdrObject, leg: &'a CdrLegObject, index: usize) -> Option<&'a str> {
     match EXTRA[index] {
         "mos" => leg.mos.as_deref(),
-        "disposition" => leg.disposition.as_deref(),
         "lastAnnouncement" => {
             // The row names the customer, so it must not show the state of an agent's phone.
             let customer = &record.summary.as_ref()?.customer;
@@ -70,7 +73,11 @@ fn extra<'a>(record: &'a CdrObject, leg: &'a CdrLegObject, index: usize) -> Opti
             "agents" => &summary.agents,
             "talkDuration" => &summary.talk_duration,
             "waitDuration" => &summary.wait_duration,
+            "surveyScore" => &summary.survey_score,
+            "survey" if summary.survey_label.is_empty() => &summary.survey_status,
+            "survey" => &summary.survey_label,
             "lastStep" => &summary.last_step,
+            "notes" => &summary.notes,
             _ => &summary.dispositions,
         }),
     }
@@ -107,7 +114,13 @@ impl Layout {
     pub(super) fn is_number(&self, column: usize) -> bool {
         matches!(
             self.name(column),
-            "callSeq" | "duration" | "recordingDuration" | "mos" | "talkDuration" | "waitDuration"
+            "callSeq"
+                | "duration"
+                | "recordingDuration"
+                | "mos"
+                | "surveyScore"
+                | "talkDuration"
+                | "waitDuration"
         )
     }
 
@@ -172,6 +185,8 @@ pub(super) fn rows(record: &CdrObject) -> impl Iterator<Item = [&str; COLUMN_COU
             &leg.agent_no,
             &leg.queue,
             leg.announcement.as_deref().unwrap_or_default(),
+            leg.disposition.as_deref().unwrap_or_default(),
+            leg.note.as_deref().unwrap_or_default(),
         ]
     })
 }

@@ -7,7 +7,7 @@ use yunling_domain::records::call_outcome::CallOutcome;
 use yunling_domain::records::cdr::CdrObject;
 
 /// The API's name of each column, and its Chinese and English header.
-const HEADERS: [(&str, &str, &str); 26] = [
+const HEADERS: [(&str, &str, &str); 27] = [
     ("startTime", "开始时间", "Start time"),
     ("callType", "类型", "Type"),
     ("from", "主叫号码", "Caller ID"),
@@ -34,10 +34,11 @@ const HEADERS: [(&str, &str, &str); 26] = [
     ("mos", "音质（MOS）", "Audio quality (MOS)"),
     ("disposition", "通话小结", "Disposition"),
     ("announcement", "运营商提示", "Carrier announcement"),
+    ("note", "通话备注", "Note"),
 ];
 
 /// The same for a table with one row per conversation.
-const SUMMARY_HEADERS: [(&str, &str, &str); 16] = [
+const SUMMARY_HEADERS: [(&str, &str, &str); 19] = [
     ("startTime", "开始时间", "Start time"),
     ("callType", "类型", "Type"),
     ("customer", "客户号码", "Customer"),
@@ -54,6 +55,9 @@ const SUMMARY_HEADERS: [(&str, &str, &str); 16] = [
     ("recordingUrl", "录音地址", "Recording URL"),
     ("conversationSid", "通话 ID", "Conversation ID"),
     ("lastAnnouncement", "运营商提示", "Carrier announcement"),
+    ("surveyScore", "满意度评分", "Satisfaction score"),
+    ("survey", "满意度", "Satisfaction"),
+    ("notes", "通话备注", "Note"),
 ];
 
 /// Returns each column's API name and header.
@@ -86,6 +90,9 @@ pub(super) fn value<'a>(
         ("cause", "no-answer") => ("无人接听", "No answer"),
         ("cause", "time-out") => ("振铃超时", "Ring timeout"),
         ("cause", "failed") => ("接续失败", "Connection failed"),
+        ("survey", "not_offered") => ("未邀评", "Not offered"),
+        ("survey", "no_input") => ("未评价", "No input"),
+        ("survey", "rated") => ("已评价", "Rated"),
         ("byeType", "0") => ("主叫未接通", "Caller not reached"),
         ("byeType", "1") => ("主叫提前挂断", "Caller abandoned"),
         ("byeType", "2") => ("被叫未接通", "Callee not reached"),

@@ -51,6 +51,7 @@ fn record(n: u32) -> CdrObject {
             announcement: Some(AnnouncementClass::SwitchedOff),
             mos: Some(yunling_domain::records::call_quality::Mos(438)),
             disposition: None,
+            note: None,
         }],
         zone: chrono_tz::Asia::Shanghai,
     })
@@ -240,6 +241,22 @@ fn a_conversation_row_has_only_the_customers_announcement() {
         let summary = CdrSummary { customer: customer.to_owned(), ..CdrSummary::default() };
         let record =
             CdrObject { result: "1".to_owned(), summary: Some(Box::new(summary)), ..record(0) };
-        assert_eq!(layout.rows(&record).next().unwrap().last(), Some(&expected));
+        let column = layout.headers.iter().position(|header| *header == "运营商提示").unwrap();
+        assert_eq!(layout.rows(&record).next().unwrap()[column], expected);
+    }
+}
+
+#[test]
+fn a_conversation_row_has_the_rating_or_why_there_is_none() {
+    let layout = Layout::new(Some(Lang::Zh), true);
+    let column = layout.headers.iter().position(|header| *header == "满意度评分").unwrap();
+    for (survey, expected) in
+        [(["rated", "4", "满意"], ["4", "满意"]), (["no_input", "", ""], ["", "未评价"])]
+    {
+        let [survey_status, survey_score, survey_label] = survey.map(str::to_owned);
+        let summary =
+            CdrSummary { survey_status, survey_score, survey_label, ..CdrSummary::default() };
+        let record = CdrObject { summary: Some(Box::new(summary)), ..record(0) };
+        assert_eq!(layout.rows(&record).next().unwrap()[column..column + 2], expected);
     }
 }

@@ -5,7 +5,8 @@ use crate::config::documents::document::Reference;
 use crate::config::documents::schema::document;
 use crate::config::documents::secret_source::{SecretField, SecretSource};
 use crate::config::documents::{
-    AgentNumber, Document, Email, Name, PhoneNumber, ResourceKind, Sid, Within,
+    AgentNumber, DestinationDoc, Document, Email, Name, PhoneNumber, ResourceKind, Sid, SrtpName,
+    Within,
 };
 use crate::config::yaml::{FieldPath, Parsed, Text};
 
@@ -41,12 +42,26 @@ document! {
         /// The environment variable that holds the SIP phone's password.
         #[serde(skip_serializing)]
         pub sip_password_env: Option<String>,
+        /// SRTP for the agent's SIP phones, with keys in the SDP (SDES). Use it with TLS, which
+        /// protects the keys. Default: off.
+        pub srtp: Option<SrtpName>,
         /// The agent's PSTN phone, mobile or landline. Calls to it are ordinary chargeable calls.
         pub pstn_number: Option<Parsed<PhoneNumber>>,
         /// Whether calls go to the agent's PSTN phone while the agent is signed off. Default: false.
         pub reached_off_duty: Option<bool>,
         /// Whether the phone answers automatically after a tone. Default: false.
         pub auto_answer: Option<bool>,
+        /// The destination of a direct call that the agent does not answer, declines or cannot take.
+        /// Default: the call ends.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pub when_unanswered: Option<DestinationDoc>,
+        /// Seconds for which a direct call rings. Default: 20 with `when_unanswered`, else the
+        /// platform's ring timeout.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pub direct_ring_s: Option<Within<5, 120>>,
+        /// Whether the agent must press 1 to take a call on their PSTN phone, so that its voicemail
+        /// never gets a customer. Default: false.
+        pub confirm_answer: Option<bool>,
         /// The caller ID for the agent's outbound calls. Default: the application's first.
         pub caller_id: Option<Parsed<PhoneNumber>>,
         /// A pool to choose the caller ID from. Takes precedence over `caller_id`.
@@ -120,7 +135,15 @@ impl Document for AgentDoc {
         let problem = needs_number.filter(|_| self.pstn_number.is_none());
         let problem =
             problem.map(|(field, problem)| (FieldPath::root().key(field), problem.to_owned()));
-        problem.into_iter().collect()
+        let mut problems = Vec::from_iter(problem);
+        if let Some(to) = &self.when_unanswered {
+            let field = FieldPath::root().key("when_unanswered");
+            problems.extend(to.problem(&field));
+            if to.agent.as_ref() == Some(&self.number) {
+                problems.push((field, "must not lead back to this agent".to_owned()));
+            }
+        }
+        problems
     }
 
     fn references(&self) -> Vec<Reference> {
@@ -134,6 +157,7 @@ impl Document for AgentDoc {
                     .iter()
                     .map(|pool| (ResourceKind::CallerIdPool, pool.to_string())),
             )
+            .chain(self.when_unanswered.as_ref().and_then(DestinationDoc::reference))
             .chain(self.user.iter().map(|user| (ResourceKind::User, user.to_string())))
             .chain(self.caller_id.iter().map(|id| (ResourceKind::CallerId, id.to_string())))
             .collect()

@@ -152,7 +152,7 @@ mod tests {
             (
                 "a step with two actions",
                 "a: { hang_up: {}, queue: { queue: q } }".to_owned(),
-                "steps.a: expected one of play, menu, collect, hours, choose, ask, stream, queue, transfer, voicemail and hang_up\n",
+                "steps.a: expected one of play, menu, collect, hours, choose, ask, stream, queue, transfer, voicemail, rate and hang_up\n",
             ),
         ];
         for (name, steps, expected) in cases {

@@ -21,6 +21,11 @@ document! {
         pub caller_id_pool: Option<Parsed<Name>>,
         /// Whether to mask callers' numbers in callbacks, events and records. Default: false.
         pub mask_numbers: Option<bool>,
+        /// Whether to reject callers who withhold their number. Default: false.
+        pub block_withheld: Option<bool>,
+        /// Whether blocked callers get through, as a complaints line may require. A flow can then
+        /// branch on `caller_list`. Default: false.
+        pub admit_blocked: Option<bool>,
     }
 }
 

@@ -33,6 +33,9 @@ document! {
         pub ring_s: Option<Within<5, 120>>,
         /// The number of missed calls after which an agent is paused. Default: 1.
         pub pause_after_missed: Option<Within<1, 100>>,
+        /// Seconds after which an automatically paused agent becomes ready, if their phone is
+        /// available. The shortest time among the agent's queues applies. Default: never.
+        pub resume_after_s: Option<Within<5, 3_600>>,
         /// The greeting played before the wait.
         pub welcome: Option<Vec<SayDoc>>,
         /// The hold music, played in a loop. Default: a ringback tone.
@@ -57,14 +60,22 @@ document! {
         pub when_closed: Option<DestinationDoc>,
         /// Offers waiting callers a call-back. Default: no offer.
         pub call_back: Option<CallBackDoc>,
+        /// Keys with which a caller leaves the queue, each with its destination. Default: none.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pub exit_keys: Option<BTreeMap<Parsed<DtmfKey>, DestinationDoc>>,
         /// The service-level target. Default: 80% within 20 seconds.
         pub service_level: Option<ServiceLevelDoc>,
         /// Wrap-up time after each call, in seconds. Default: 0.
         pub wrap_up_s: Option<Within<0, 3_600>>,
+        /// The total seconds that an agent may add to one wrap-up. Default: 120.
+        pub wrap_up_extension_s: Option<Within<0, 3_600>>,
         /// The dispositions that agents can assign to a call. Default: none.
         pub dispositions: Option<Vec<Parsed<Text<64>>>>,
         /// Whether to record calls. Default: true.
         pub record: Option<bool>,
+        /// The flow that the customer enters when the last agent hangs up. Default: none.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pub survey: Option<Parsed<Name>>,
     }
 }
 
@@ -163,7 +174,8 @@ impl QueueDoc {
         names.chain(self.music.iter().map(|music| music.as_str()))
     }
 
-    fn destinations(&self) -> impl Iterator<Item = (&'static str, &DestinationDoc)> {
+    fn destinations(&self) -> impl Iterator<Item = (FieldPath, &DestinationDoc)> {
+        let exit_keys = self.exit_keys.iter().flatten();
         [
             ("when_full", &self.when_full),
             ("when_late", &self.when_late),
@@ -171,8 +183,13 @@ impl QueueDoc {
             ("when_closed", &self.when_closed),
         ]
         .into_iter()
-        .filter_map(|(field, to)| Some((field, to.as_ref()?)))
+        .filter_map(|(field, to)| Some((FieldPath::root().key(field), to.as_ref()?)))
+        .chain(exit_keys.map(|(key, to)| (exit_key_path(key), to)))
     }
+}
+
+fn exit_key_path(key: &Parsed<DtmfKey>) -> FieldPath {
+    FieldPath::root().key("exit_keys").key(key.to_string())
 }
 
 impl Document for QueueDoc {
@@ -191,10 +208,15 @@ impl Document for QueueDoc {
         let mut problems: Vec<_> =
             self.prompts().iter().flat_map(|(at, say)| say::problems(at, say)).collect();
         for (field, to) in self.destinations() {
-            problems.extend(to.problem(&FieldPath::root().key(field)));
+            problems.extend(to.problem(&field));
             if to.queue.as_ref() == Some(&self.name) {
-                problems.push(field_problem(field, "must not lead back to this queue"));
+                problems.push((field, "must not lead back to this queue".to_owned()));
             }
+        }
+        if let (Some(offer), Some(keys)) = (&self.call_back, &self.exit_keys)
+            && keys.contains_key(&offer.key)
+        {
+            problems.push((exit_key_path(&offer.key), "is already the call-back key".to_owned()));
         }
         for (needed, is_set, field) in [
             (self.when_closed.is_some(), self.schedule.is_some(), "schedule"),
@@ -221,6 +243,7 @@ impl Document for QueueDoc {
         );
         references
             .extend(self.schedule.iter().map(|name| (ResourceKind::Schedule, name.to_string())));
+        references.extend(self.survey.iter().map(|name| (ResourceKind::Flow, name.to_string())));
         references.extend(self.destinations().filter_map(|(_, to)| to.reference()));
         references
     }

@@ -1,3 +1,4 @@
+use yunling_assets::phrase;
 use yunling_domain::Lang;
 use yunling_domain::campaign::{CampaignContents, ContentTemplate, FillError, Variables};
 use yunling_domain::contents::MAX_CONTENTS;
@@ -10,7 +11,8 @@ document! {
     /// One item of a message, as in a notification's `contents`.
     #[derive(PartialEq, Eq)]
     pub struct SayDoc {
-        /// `voice`, `text`, `time`, `money`, `number` or `digits`.
+        /// `voice`, `text`, `time`, `money`, `number` or `digits`. With `phrase`, `content` names
+        /// a built-in phrase.
         pub r#type: String,
         /// The value to speak, or for `voice` an audio file in the application's media library.
         /// `{name}` is replaced by that call variable.
@@ -33,7 +35,16 @@ pub(crate) fn problems(at: &FieldPath, say: &[SayDoc]) -> Vec<(FieldPath, String
     {
         return vec![(at.index(index).key("fallback"), "allowed only with type text".to_owned())];
     }
-    let problem = first_problem(say.iter().map(to_content).collect());
+    let (phrases, others): (Vec<_>, Vec<_>) =
+        say.iter().enumerate().partition(|(_, item)| item.r#type == "phrase");
+    let unknown = phrases.iter().find(|(_, item)| !phrase::ALL.contains(&item.content.as_str()));
+    let problem = if let Some((index, _)) = unknown {
+        let names = phrase::ALL.join(", ");
+        Some((*index, format!("expected one of {names}")))
+    } else {
+        first_problem(others.iter().map(|(_, item)| to_content(item)).collect())
+            .map(|(position, problem)| (others[position].0, problem))
+    };
     problem.map(|(index, problem)| (at.index(index).key("content"), problem)).into_iter().collect()
 }
 
