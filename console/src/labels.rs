@@ -5,6 +5,7 @@ use leptos::prelude::AnyView;
 use crate::api::types::Role;
 use crate::components::{Tone, badge};
 use crate::lang::t;
+use crate::names::{self, Kind};
 
 pub fn call_type(kind: &str) -> &'static str {
     match kind {
@@ -49,14 +50,36 @@ pub fn inbound_outcome(outcome: &str) -> &'static str {
         "call_back" => t("已预约回呼", "Call-back requested"),
         "closed" => t("非工作时间", "Outside hours"),
         "unanswered" => t("坐席未接", "No agent answered"),
+        "blocked" => t("已拦截", "Blocked"),
         _ => t("系统中断", "Interrupted"),
     }
+}
+
+pub fn survey_result(result: &str) -> &'static str {
+    match result {
+        "not_offered" => t("未邀评", "Not offered"),
+        "offered" => t("已邀评", "Offered"),
+        "no_input" => t("未评价", "No input"),
+        "rated" => t("已评价", "Rated"),
+        "satisfied" => t("4–5 分", "Score 4–5"),
+        "neutral" => t("3 分", "Score 3"),
+        "dissatisfied" => t("1–2 分", "Score 1–2"),
+        _ => "",
+    }
+}
+
+/// A call's score and its wording, or else why it has none.
+pub fn rating(call: &crate::api::types::CallSummary) -> String {
+    if call.survey_score.is_empty() {
+        return survey_result(&call.survey_status).to_owned();
+    }
+    format!("{}{} {}", call.survey_score, t(" 分", "/5"), call.survey_label)
 }
 
 pub fn inbound_outcome_badge(outcome: &str) -> AnyView {
     let tone = match outcome {
         "answered" => Tone::Good,
-        "self_service" | "call_back" | "closed" => Tone::Neutral,
+        "self_service" | "call_back" | "closed" | "blocked" => Tone::Neutral,
         "voicemail" | "ivr_abandoned" => Tone::Warn,
         _ => Tone::Bad,
     };
@@ -174,16 +197,25 @@ pub fn policy_rule(name: &str) -> &str {
     }
 }
 
-pub fn activity_badge(activity: &str, pause_cause: Option<&str>) -> AnyView {
-    let cause = match pause_cause.unwrap_or_default() {
+/// The display name of one of the account's pause reasons, or of a built-in one. Tracked.
+pub fn pause_reason(cause: &str) -> String {
+    let title = names::of(Kind::PauseReason, cause);
+    let label = match title.as_str() {
         "break" => t("小休", "break"),
         "meal" => t("用餐", "meal"),
         "meeting" => t("会议", "meeting"),
         "training" => t("培训", "training"),
         "missed" => t("漏接", "missed calls"),
         "unreachable" => t("掉线", "unreachable"),
+        "no_audio" => t("音频未接通", "no audio"),
+        "no_microphone" => t("无麦克风", "no microphone"),
         other => other,
     };
+    label.to_owned()
+}
+
+pub fn activity_badge(activity: &str, pause_cause: Option<&str>) -> AnyView {
+    let cause = pause_reason(pause_cause.unwrap_or_default());
     match activity {
         "ready" => badge(Tone::Good, t("空闲", "Ready")),
         "ringing" => badge(Tone::Busy, t("振铃中", "Ringing")),

@@ -21,6 +21,7 @@ pub enum Kind {
     Flow,
     Schedule,
     Skill,
+    PauseReason,
     Application,
     Trunk,
     Account,
@@ -48,6 +49,7 @@ impl Kind {
             Self::Flow => "/api/v1/flows",
             Self::Schedule => "/api/v1/schedules",
             Self::Skill => "/api/v1/skills",
+            Self::PauseReason => "/api/v1/pause-reasons",
             Self::Application => "/api/v1/applications",
             Self::Trunk => "/api/v1/trunk-documents",
             Self::Account => "/api/v1/accounts",
@@ -77,7 +79,8 @@ pub fn documents(kind: Kind) -> Documents {
     loaded(kind).unwrap_or_default()
 }
 
-fn loaded(kind: Kind) -> Option<Documents> {
+/// A kind's documents, tracked. `None` until they arrive.
+pub fn loaded(kind: Kind) -> Option<Documents> {
     if !untrack(|| kind.is_readable()) {
         return Some(Documents::default());
     }

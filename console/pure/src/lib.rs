@@ -19,6 +19,7 @@ mod rows;
 mod search;
 mod short_id;
 mod sse;
+pub mod survey;
 mod wav;
 mod waveform;
 

@@ -199,7 +199,13 @@ fn action_button(
             toast::error(&failure.message());
         }
     });
-    view! { <button type="button" class:main=primary disabled=move || mutation.is_busy() on:click=move |_| on_click(mutation)>{icon(icon_name)}{text}</button> }
+    // The second half of a double click may land on the button that has replaced the first.
+    let click = move |event: web_sys::MouseEvent| {
+        if event.detail() < 2 {
+            on_click(mutation);
+        }
+    };
+    view! { <button type="button" class:main=primary disabled=move || mutation.is_busy() on:click=click>{icon(icon_name)}{text}</button> }
         .into_any()
 }
 

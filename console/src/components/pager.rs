@@ -8,7 +8,7 @@ use crate::lang::t;
 use crate::{router, theme};
 
 /// The query parameter that holds the cursor of each page visited so far.
-const PAGE_PARAM: &str = "page";
+pub(super) const PAGE_PARAM: &str = "page";
 const SEPARATOR: char = '~';
 
 /// The cursor of the current page, tracked; `""` for the first.

@@ -34,7 +34,8 @@ fn tab_list(
         let is_chosen = move || (*selected_key.read() == key).to_string();
         let choose = move |_| {
             if *selected_key.read_untracked() != key && (shared_draft || router::confirm_leave()) {
-                router::set_query(&[(PARAMETER, if key == first { "" } else { key })]);
+                let tab = if key == first { "" } else { key };
+                router::set_query(&[(PARAMETER, tab), (super::pager::PAGE_PARAM, "")]);
             }
         };
         view! { <button type="button" role="tab" aria-selected=is_chosen on:click=choose>{label}</button> }.into_any()

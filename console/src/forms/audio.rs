@@ -5,8 +5,8 @@ use serde_json::json;
 use yunling_console_pure as pure;
 
 use super::SchemaForm;
-use super::control::{select, text_input};
-use super::specs::Widget;
+use super::control::{choice, localised_options, select, text_input};
+use super::specs::{PHRASES, Widget};
 use crate::api::operations::{list_media, preview_media};
 use crate::components::{listen, load};
 use crate::lang::t;
@@ -47,6 +47,10 @@ pub(super) fn picker(form: SchemaForm, at: &str, required: bool, default: &'stat
         match kind.map(|kind| kind.get().unwrap_or_default()).as_deref() {
             None | Some("voice") => {}
             Some("text") => return super::speech::editor(form, &at.get_value(), required),
+            Some("phrase") => {
+                let phrases = localised_options(PHRASES);
+                return choice(form, &at.get_value(), &value(), phrases, required, default);
+            }
             Some("money") => return text_field("12.50"),
             Some("time") => return text_field("2026-01-05 09:30:00"),
             Some(_) => return text_field("123"),

@@ -67,7 +67,9 @@ pub(super) fn control(form: SchemaForm, schema: &Value, props: FieldProps) -> An
     if is_group {
         return view! { <div class="field" role="group" data-field=pure::field_path(&at) aria-label=label.clone()><span class="label">{label.clone()}</span>{input}<small>{note}{group_error(form, at.clone())}</small></div> }.into_any();
     }
-    labelled(form, at, label, hint, required && kind != "boolean", input)
+    let is_survey = at == "/survey";
+    let field = labelled(form, at, label, hint, required && kind != "boolean", input);
+    if is_survey { super::survey::with_template_button(form, field) } else { field }
 }
 
 /// Cannot be switched on while the platform has no national calendar.

@@ -6,8 +6,10 @@ use serde_json::{Value, json};
 use yunling_console_pure as pure;
 
 use super::SchemaForm;
-use super::control::{control, localised_options, select};
-use super::group::{FieldProps, add_button, blank, fieldset, remove_button_for, unset_group};
+use super::control::{localised_options, select};
+use super::group::{
+    FieldProps, add_button, blank, field_view, fieldset, remove_button_for, unset_group,
+};
 use super::references::ReferenceItem;
 use super::sections::fields;
 use super::specs::{self, FieldSpec, Widget};
@@ -43,7 +45,7 @@ pub(super) fn map(form: SchemaForm, schema: &Value, props: FieldProps) -> AnyVie
         let taken = others.map(|other| pure::row_name(other).to_owned()).collect();
         let row = Row { form, map: props.at.clone(), key: key.clone(), taken };
         let value = FieldProps::new(at, value_spec.label().to_owned(), value_spec.widget, true);
-        view! { <li>{key_field(row, key_spec)}{control(form, resolved, value)}{remove}</li> }
+        view! { <li>{key_field(row, key_spec)}{field_view(form, schema, value)}{remove}</li> }
             .into_any()
     });
     let rows = rows.collect_view();

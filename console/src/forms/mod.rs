@@ -11,6 +11,7 @@ mod sections;
 mod specs;
 mod speech;
 mod summary;
+mod survey;
 
 use std::sync::{Arc, OnceLock};
 
@@ -19,7 +20,7 @@ pub use references::DocumentAccount;
 use references::ReferenceList;
 use serde::Deserialize;
 use serde_json::{Map, Value};
-pub use specs::{content_label, field_label, labels};
+pub use specs::{content_label, field_label, labels, phrase_label};
 pub use summary::ChangeTable;
 use yunling_console_pure as pure;
 

@@ -173,6 +173,7 @@ impl SchemaForm {
                 let step = self.steps().into_iter().find(|(name, _)| name == text);
                 step.map_or_else(|| text.to_owned(), |(_, title)| title)
             }
+            Widget::Audio => specs::phrase_label(text).to_owned(),
             Widget::Days => specs::value_label(text).to_owned(),
             _ => specs::choice_label(widget, text).to_owned(),
         }

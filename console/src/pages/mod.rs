@@ -60,6 +60,7 @@ pub fn Pages() -> impl IntoView {
             <Route path=path!("/desk") view=page(|| centre::desk::DeskPage().into_any())/>
             <Route path=path!("/wallboard") view=page(|| centre::wallboard::WallboardPage().into_any())/>
             <Route path=path!("/missed-calls") view=page(|| reports::missed_calls::MissedCallsPage().into_any())/>
+            <Route path=path!("/caller-lists") view=page(|| centre::caller_lists::CallerListsPage().into_any())/>
             <Route path=path!("/voicemail") view=page(|| centre::voicemail::VoicemailPage().into_any())/>
             <Route path=path!("/reports") view=page(|| reports::ReportsPage().into_any())/>
             <Route path=path!("/hotline") view=page(|| hotline::HotlinePage().into_any())/>

@@ -99,7 +99,7 @@ fn stats(
     view! {
         <div class="figures five">
             <StatCard name=t("正在通话", "Live calls") value=live.conversations.to_string() to="/live">{load_meter}{limit}" "{queued}</StatCard>
-            {rate(t("今日呼入接听率", "Inbound answered today"), inbound, t("人工接听", "answered"), "/calls?period=today&callType=inbound")}
+            {rate(t("今日呼入接听率", "Inbound answered today"), inbound, t("人工接听", "answered"), "/calls?period=today&callType=inbound&result=not_blocked")}
             {rate(t("今日呼出接通率", "Outbound answered today"), outbound, t("已接通", "answered"), "/calls?period=today&direction=outbound")}
             <StatCard name=t("今日通话时长", "Talk time today") value=time::format_duration(talk_s) to="/calls?period=today&result=answered">{mean}</StatCard>
             {pending}

@@ -55,6 +55,7 @@ fn targets(
             ("status_url", &document.status_url, t("状态回调地址", "Status callback URL")),
             ("recording_url", &document.recording_url, t("录音回调地址", "Recording callback URL")),
             ("agent_url", &document.agent_url, t("坐席事件回调地址", "Agent events URL")),
+            ("note_url", &document.note_url, t("小结与备注回调地址", "Notes callback URL")),
         ] {
             if url.is_some() {
                 targets

@@ -38,6 +38,14 @@ pub async fn load(handler: fn(&str, Value)) -> Result<(), JsValue> {
     Ok(())
 }
 
+/// Whether the toolbar's note editor has the keyboard focus.
+pub fn is_writing_note() -> bool {
+    ["activeElement", "contentDocument", "activeElement", "id"]
+        .into_iter()
+        .try_fold(JsValue::from(document()), |value, name| Reflect::get(&value, &name.into()))
+        .is_ok_and(|id| id == "noteText")
+}
+
 /// Calls a PhoneKit function and returns the reply's `data`.
 pub async fn invoke(name: &str, params: Value) -> Result<Value, Failure> {
     let call = async {

@@ -5,20 +5,18 @@ mod kit;
 
 use std::sync::OnceLock;
 
-pub use kit::invoke;
+use kit::invoke;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::api::Failure;
 use crate::api::operations::mint_agent_token;
 use crate::lang::t;
-use crate::{router, session, time};
+use crate::{router, session};
 
 /// Set while this tab uses the phone, so that a reload reconnects on any page.
 const IN_USE_KEY: &str = "yunling.phone";
-const MAX_RECENT_CALLS: usize = 20;
 
 static PHONE: OnceLock<Phone> = OnceLock::new();
 
@@ -32,41 +30,11 @@ pub enum Connection {
     Failed(Box<Failure>),
 }
 
-/// The latest event of a call.
-#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub struct Call {
-    pub conversation_sid: String,
-    pub call_type: String,
-    pub call_state: String,
-    pub user_number: String,
-    pub user_number_shown: String,
-    pub user_area: String,
-    pub user_data: String,
-    pub queue_title: String,
-    call_subtype: String,
-    announcement: String,
-    /// JSON text.
-    pub variables: String,
-    #[serde(skip)]
-    pub started_at: String,
-    #[serde(skip)]
-    pub was_connected: bool,
-}
-
-impl Call {
-    /// The carrier's announcement for the customer's number, but not for the agent's own phone.
-    pub fn customer_announcement(&self) -> Option<&str> {
-        let is_customer_leg = self.call_subtype == "1";
-        (is_customer_leg && !self.announcement.is_empty()).then_some(&self.announcement)
-    }
-}
-
 #[derive(Clone, Copy, Default)]
 pub struct Phone {
     pub connection: RwSignal<Connection>,
-    /// Calls since the page loaded, newest first.
-    pub calls: RwSignal<Vec<Call>>,
+    /// The ID of the current or last call.
+    pub conversation: RwSignal<Option<String>>,
     is_busy: RwSignal<bool>,
     is_wrapping_up: RwSignal<bool>,
     is_signed_in: StoredValue<bool>,
@@ -142,7 +110,7 @@ impl Phone {
         }
         set_in_use(false);
         self.connection.set(Connection::Off);
-        self.calls.set(Vec::new());
+        self.conversation.set(None);
         self.is_busy.set(false);
         self.is_wrapping_up.set(false);
         spawn_local(async { drop(invoke("destroy", json!({})).await) });
@@ -154,24 +122,6 @@ impl Phone {
             Connection::Connected(agent) => Some(agent),
             _ => None,
         }
-    }
-
-    fn record_call(self, mut call: Call) {
-        let was_busy = self.is_busy.get_untracked();
-        self.is_busy.set(call.call_state != "idle");
-        call.was_connected = call.call_state == "connected";
-        call.started_at = time::to_rfc3339(time::now());
-        self.calls.update(|calls| {
-            if was_busy
-                && calls.first().is_some_and(|last| last.conversation_sid == call.conversation_sid)
-            {
-                let earlier = calls.remove(0);
-                call.started_at = earlier.started_at;
-                call.was_connected |= earlier.was_connected;
-            }
-            calls.insert(0, call);
-            calls.truncate(MAX_RECENT_CALLS);
-        });
     }
 }
 
@@ -196,9 +146,12 @@ async fn start(lang: &str) -> Result<String, Failure> {
     let agent = params["agentNo"].as_str().unwrap_or_default().to_owned();
     params["url"] = json!(router::base_url());
     params["lang"] = json!(lang);
+    params["alerts"] = json!(true);
+    params["shortcuts"] = json!(true);
     let state = invoke("init", params).await?;
     phone().is_signed_in.set_value(state["workStatus"] != "0");
     phone().phone_type.set_value(state["phoneType"].clone());
+    phone().is_wrapping_up.set(state["pauseCause"] == "wrapup");
     Ok(agent)
 }
 
@@ -225,7 +178,10 @@ pub fn not_linked() -> (&'static str, &'static str) {
 fn handle_event(name: &str, event: Value) {
     let phone = phone();
     match name {
-        "call" => phone.record_call(serde_json::from_value(event).unwrap_or_default()),
+        "call" => {
+            phone.is_busy.set(event["callState"] != "idle");
+            phone.conversation.set(event["conversationSid"].as_str().map(str::to_owned));
+        }
         "status" => {
             phone.is_wrapping_up.set(event["pauseCause"] == "wrapup");
             phone.is_signed_in.set_value(event["workStatus"] != "");
@@ -237,10 +193,7 @@ fn handle_event(name: &str, event: Value) {
             phone.connect();
         }
         // A call that is still in progress is reported again.
-        "warning" if event["name"] == "eventsLost" => {
-            phone.is_busy.set(false);
-            phone.calls.update(|calls| calls.retain(|call| call.call_state == "idle"));
-        }
+        "warning" if event["name"] == "eventsLost" => phone.is_busy.set(false),
         _ => {}
     }
 }
@@ -248,15 +201,23 @@ fn handle_event(name: &str, event: Value) {
 /// PhoneKit's toolbar.
 #[component]
 pub fn Bar() -> impl IntoView {
-    view! { <iframe class="phone-bar" title=t("电话条", "Phone bar") src=router::href("/PhoneKit/template/template.html")></iframe> }
+    view! { <iframe class="phone-bar" title=t("电话条", "Phone bar") src=router::href("/PhoneKit/template/template.html?theme=auto")></iframe> }
 }
 
-/// The phone bar on other pages, during a call and its wrap-up.
+/// The phone bar on other pages, during a call and its wrap-up. It stays while a note is being
+/// written, until the user returns to the page.
 #[component]
 pub fn Dock() -> impl IntoView {
     let phone = phone();
-    let is_shown = Memo::new(move |_| {
-        (phone.is_busy.get() || phone.is_wrapping_up.get()) && router::path() != "/desk"
+    let returned = Trigger::new();
+    let listeners = ["click", "keyup"]
+        .map(|name| window_event_listener_untyped(name, move |_| returned.notify()));
+    on_cleanup(|| listeners.into_iter().for_each(WindowListenerHandle::remove));
+    let is_shown = Memo::new(move |was_shown| {
+        returned.track();
+        let is_writing = was_shown == Some(&true) && kit::is_writing_note();
+        (phone.is_busy.get() || phone.is_wrapping_up.get() || is_writing)
+            && router::path() != "/desk"
     });
     move || is_shown.get().then(|| view! { <div class="phone-dock"><Bar/></div> })
 }

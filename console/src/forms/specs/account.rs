@@ -22,11 +22,14 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                 section("回调", "Callbacks").hint("不对接业务系统时可留空。", "Leave empty unless you integrate your own system."),
                 field("notice_url", "通知结果回调地址", "Result callback URL").widget(URL),
                 field("cdr_url", "话单回调地址", "CDR callback URL").widget(URL),
+                field("cdr_batch_s", "话单合并推送间隔（秒）", "CDR batch interval (seconds)").hint("每次最多合并 500 条话单。留空则逐条推送。", "Sends up to 500 CDRs per callback. Leave empty to send each at once.").advanced(),
                 field("status_url", "状态回调地址", "Status callback URL").widget(URL),
                 field("recording_url", "录音回调地址", "Recording callback URL").widget(URL),
                 field("inbound_url", "呼入路由地址", "Inbound routing URL").hint("呼入号码未设置去向时，由该地址决定。", "Routes calls to inbound numbers that have no destination.").widget(URL),
                 field("agent_url", "坐席事件回调地址", "Agent events URL").hint("接收坐席的状态和通话事件。", "Receives agents' status and call events.").widget(URL),
+                field("note_url", "小结与备注回调地址", "Notes callback URL").hint("坐席每次修改通话小结或备注时推送。", "Receives each change to a call's disposition or note.").widget(URL),
                 section("通话", "Calls"),
+                field("dispositions", "通话小结选项", "Dispositions").hint("用于外呼、直线来电，以及未设置小结选项的队列。", "For outbound and direct calls, and for queues that have none."),
                 field("record_agent_calls", "坐席通话录音", "Record agent calls").hint("适用于呼叫转移和不经队列的坐席通话。", "For forwarded calls and agent calls outside queues."),
                 field("origins", "允许的网页来源", "Allowed origins")
                     .hint("使用浏览器令牌拨号的网页来源，例如 https://crm.example.com。", "Origins of pages that dial with browser tokens, such as https://crm.example.com.")
@@ -123,6 +126,9 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                         .widget(Widget::Reference("caller-id-pools")),
                     field("mask_numbers", "主叫号码脱敏", "Mask caller numbers")
                         .hint("用于回调、事件和话单。", "In callbacks, events and call records."),
+                    field("block_withheld", "拒接隐藏号码的来电", "Reject withheld numbers"),
+                    field("admit_blocked", "放行黑名单来电", "Let blocked callers through")
+                        .hint("例如投诉热线。", "For a complaints line, for example."),
                 ]
             }
         }

@@ -1,14 +1,16 @@
 //! Field specs for agents, queues, business hours and prompts.
 
 use super::{
-    CONTENT_TYPES, FieldSpec, GENERAL, IDENTIFIER, LANGUAGES, REQUIRED_SKILLS, SKILL, TITLE,
-    Widget, field, section,
+    FieldSpec, GENERAL, IDENTIFIER, LANGUAGES, REQUIRED_SKILLS, SAY_TYPES, SKILL, TITLE, Widget,
+    field, section,
 };
 
 const QUEUE_TIERS: Widget = Widget::Map(&[
     field("", "队列", "Queue").widget(Widget::Reference("queues")),
     field("", "梯队", "Tier"),
 ]);
+const EXIT_KEYS: Widget =
+    Widget::Map(&[field("", "按键", "Key").widget(super::flow::KEYS), field("", "转到", "Go to")]);
 const SKILL_LEVELS: Widget = Widget::Map(&[SKILL, field("", "熟练度", "Level")]);
 
 pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
@@ -44,8 +46,14 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                     section("接听电话", "Phone"),
                     field("phone", "接听方式", "Phone type")
                         .hint("网页电话只需电脑和耳麦。", "The WebPhone needs only a headset."),
-                    field("sip_password", "SIP 话机密码", "SIP phone password")
-                        .hint("使用 SIP 话机时必填。", "Required for a SIP phone."),
+                    field("sip_password", "SIP 话机密码", "SIP phone password").hint(
+                        "使用 SIP 话机时必填。话机功能码：*11 签入，*12 签出，*13 暂停（可加暂停原因的序号），*14 空闲，** 加工号代接同事，*8 代接所属队列。",
+                        "Required for a SIP phone. Feature codes: *11 sign in, *12 sign out, *13 pause (optionally with a reason's number), *14 ready, ** and an agent number to pick up their call, *8 to pick up in own queues.",
+                    ),
+                    field("srtp", "SIP 话机通话加密（SRTP）", "SIP phone encryption (SRTP)").hint(
+                        "须与话机上的设置一致，并建议使用 TLS。",
+                        "Must match the phone's own setting. Use it with TLS.",
+                    ),
                     field("pstn_number", "普通电话号码", "PSTN phone number").hint(
                         "手机或固话，使用普通电话时必填。",
                         "A mobile or landline. Required for a PSTN phone.",
@@ -57,6 +65,18 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                         "签出后转接到普通电话",
                         "Use PSTN phone when signed out",
                     ),
+                    field("confirm_answer", "普通电话按 1 接听", "Press 1 to answer on PSTN phone")
+                        .hint(
+                            "防止客户被接入手机的语音信箱。10 秒内未按键算作未接。",
+                            "Stops a mobile's voicemail from getting a customer. No key within 10 s counts as a missed call.",
+                        ),
+                    section("直呼来电", "Direct calls"),
+                    field("when_unanswered", "未接时转到", "When not answered").hint(
+                        "无人接听、占线、拒接或已签出时生效，不影响队列来电。",
+                        "No answer, busy, declined or signed out. Not for queue calls.",
+                    ),
+                    field("direct_ring_s", "直呼振铃时长（秒）", "Direct ring time (seconds)")
+                        .hint("设置了去向时默认 20 秒。", "20 by default if a destination is set."),
                     section("外呼", "Outbound calls"),
                     field("caller_id", "外呼显示号码", "Outbound caller ID")
                         .widget(Widget::Reference("caller-ids"))
@@ -102,6 +122,9 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                     field("max_wait_s", "最长等待时间（秒）", "Max wait (seconds)").on_new_line(),
                     field("when_late", "排队超时后转到", "On queue timeout"),
                     field("when_nobody", "无人值班时转到", "When no agents are on duty").on_new_line(),
+                    field("exit_keys", "按键转出", "Exit keys").hint("客户排队时按键即可离开队列。请在欢迎语或排队播报中说明。", "A waiting caller presses one to leave the queue. Name them in the greeting or an announcement.").widget(EXIT_KEYS),
+                    section("通话结束后", "After the call"),
+                    field("survey", "满意度评价", "Satisfaction survey").hint("坐席挂机后，客户转入此语音导航。", "The customer enters this flow when the agent hangs up.").widget(Widget::Reference("flows")),
                     section("技能与优先级", "Skills and priority"),
                     REQUIRED_SKILLS.advanced(),
                     field("any_skill_after_s", "放宽技能要求的等待时长（秒）", "Ignore skills after (seconds)").advanced(),
@@ -109,12 +132,28 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                     field("same_agent_days", "优先上次坐席（天）", "Last-agent routing (days)").hint("这些天内再次来电，优先找上次接听的坐席。", "Prefers the agent who served the caller within this period.").advanced(),
                     section("坐席接听", "Agents"),
                     field("pause_after_missed", "自动置忙的漏接次数", "Missed calls before auto-pause").advanced(),
+                    field("resume_after_s", "自动恢复空闲（秒）", "End auto-pause after (seconds)").hint("仅用于漏接或掉线造成的暂停，且电话须可用。", "Only after missed calls or a lost connection, and if the phone is available.").advanced(),
+                    field("wrap_up_extension_s", "话后整理最多延长（秒）", "Max wrap-up extension (seconds)").hint("0 表示不可延长。", "0 allows none.").advanced(),
                     field("agent_hears", "坐席接听提示音", "Agent whisper").hint("接通前只播放给坐席。", "Only the agent hears it, before the call connects.").advanced(),
                     field("dispositions", "通话小结选项", "Dispositions").hint("供坐席在通话后选择。", "Agents choose one after a call.").advanced(),
                     section("服务质量", "Service"),
                     field("call_back", "预约回拨", "Call-back offer").hint("客户按键后可挂机，轮到时自动回拨。", "Callers can hang up and are called when it is their turn.").advanced(),
                     field("service_level", "服务水平", "Service level").advanced(),
                     section("业务系统集成", "Integration"),
+                    IDENTIFIER,
+                ]
+            }
+        }
+        "PauseReasonDocument" => {
+            const {
+                &[
+                    TITLE,
+                    field("position", "排序", "Position")
+                        .hint("1 到 100，数值小的在前。", "1 to 100, lowest first."),
+                    field("blocks_calls", "免打扰", "Do not disturb").hint(
+                        "暂停期间，直呼、转接和咨询也不振铃。",
+                        "Direct calls, transfers and consultations do not ring either.",
+                    ),
                     IDENTIFIER,
                 ]
             }
@@ -149,7 +188,7 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
         "SayDocument" => {
             const {
                 &[
-                    field("type", "类型", "Type").widget(CONTENT_TYPES),
+                    field("type", "类型", "Type").widget(Widget::Choice(SAY_TYPES)),
                     field("content", "内容", "Content").widget(Widget::Audio),
                     field("lang", "语言", "Language").widget(LANGUAGES),
                     field("fallback", "备用语音文件", "Fallback audio")

@@ -13,7 +13,7 @@ pub fn default(schema: &str, field: &str) -> &'static str {
 
         ("TrunkDocument", "number_format") => "national",
         ("TrunkDocument", "identity") => "p_asserted_identity",
-        ("TrunkDocument", "srtp") => "off",
+        ("TrunkDocument" | "AgentDocument", "srtp") => "off",
         ("TrunkDocument", "reliable") => "supported",
         ("TrunkDocument", "probe_s") => "30",
         ("TrunkDocument", "register_expires_s") => "3600",
@@ -46,12 +46,16 @@ pub fn default(schema: &str, field: &str) -> &'static str {
         ("AgentDocument", "caller_id") | ("BatchNoticeRequest", "from") => {
             t("应用的首个号码", "Application's first")
         }
+        ("AgentDocument", "when_unanswered") => t("挂断", "Hang up"),
         ("QueueDocument", "strategy") => "longest_idle",
         ("QueueDocument" | "QueueStepDocument", "priority") => "5",
         ("QueueDocument", "ring_s") => "20",
         ("QueueDocument", "wrap_up_s") => "0",
         ("QueueDocument", "pause_after_missed") | ("CollectStepDocument", "min_digits") => "1",
         ("QueueDocument", "schedule") => t("全天开放", "Always open"),
+        ("QueueDocument", "resume_after_s") => t("不自动恢复", "Never"),
+        ("QueueDocument", "wrap_up_extension_s") => "120",
+        ("PauseReasonDocument", "position") => "50",
         ("QueueDocument", "any_skill_after_s") => t("不放宽", "Never"),
         ("QueueDocument", "music") => t("回铃音", "Ringback tone"),
         ("QueueDocument", "service_level") => t("20 秒内接听 80%", "80% within 20 seconds"),

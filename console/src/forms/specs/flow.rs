@@ -20,7 +20,7 @@ const ALLOWED_NEXT: FieldSpec = link("next", "允许的下一步", "Allowed next
     "您的系统用步骤标识从中选择；未选择时转到第一个。",
     "Your system chooses one by its identifier. The first is the default.",
 );
-const KEYS: Widget = Widget::Choice(&[
+pub(super) const KEYS: Widget = Widget::Choice(&[
     ("1", "1", "1"),
     ("2", "2", "2"),
     ("3", "3", "3"),
@@ -56,6 +56,7 @@ const STEP: &[FieldSpec] = &[
     field("hang_up", "挂断", "Hang up"),
     field("collect", "收号", "Collect digits"),
     field("choose", "按条件分流", "Condition"),
+    field("rate", "记录评分", "Store rating"),
     field("ask", "HTTP 请求", "HTTP request"),
     field("stream", "语音机器人（媒体流）", "Voice agent (media stream)"),
 ];
@@ -111,7 +112,7 @@ const HOURS: &[FieldSpec] = &[
 const CHOOSE: &[FieldSpec] = &[
     section("判断依据", "What is checked"),
     field("by", "判断变量", "Variable")
-        .hint("客户号码填 caller，热线号码填 called，也可填之前步骤保存的变量。", "Enter caller for the customer's number, called for the hotline, or a variable of an earlier step.")
+        .hint("客户号码填 caller，热线号码填 called，来电名单填 caller_list（取值 vip 或 blocked），也可填之前步骤保存的变量。", "Enter caller for the customer's number, called for the hotline, caller_list (vip or blocked), or a variable of an earlier step.")
         .widget(Widget::Example("caller")),
     THEN,
     field("cases", "条件", "Conditions")
@@ -179,6 +180,14 @@ const VOICEMAIL: &[FieldSpec] = &[
     link("next", "留言结束后", "After the message"),
 ];
 
+const RATE: &[FieldSpec] = &[
+    section("记录什么", "What is stored"),
+    field("score", "分数", "Score").hint("1 到 5，5 分最满意。", "1 to 5, where 5 is best."),
+    field("label", "评价名称", "Label").hint("显示在话单中。", "Shown in call records."),
+    THEN,
+    NEXT,
+];
+
 pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
     match schema {
         "FlowDocument" => FLOW,
@@ -188,6 +197,7 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
         "CollectStepDocument" => COLLECT,
         "HoursStepDocument" => HOURS,
         "ChooseStepDocument" => CHOOSE,
+        "RateStepDocument" => RATE,
         "AskStepDocument" => ASK,
         "StreamStepDocument" => STREAM,
         "QueueStepDocument" => QUEUE,

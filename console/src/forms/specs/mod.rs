@@ -173,15 +173,36 @@ pub fn days() -> Vec<(String, String)> {
     days.map(|day| (day.to_owned(), value_label(day).to_owned())).to_vec()
 }
 
-/// The types of a message item.
-const CONTENT_TYPES: Widget = Widget::Choice(&[
+/// The types of a message item. Only flows and queues play the last.
+const SAY_TYPES: &[(&str, &str, &str)] = &[
     ("voice", "语音文件", "Audio file"),
     ("text", "文本（语音合成）", "Text to speech"),
     ("money", "金额", "Amount"),
     ("number", "数值", "Number"),
     ("digits", "逐位播报", "Digits"),
     ("time", "日期或时间", "Date or time"),
-]);
+    ("phrase", "内置提示音", "Built-in phrase"),
+];
+const CONTENT_TYPES: Widget = Widget::Choice(SAY_TYPES.split_at(SAY_TYPES.len() - 1).0);
+
+/// The built-in phrases that suit a flow or queue.
+pub const PHRASES: &[(&str, &str, &str)] = &[
+    (
+        "survey-menu",
+        "请评价：1 非常满意 … 5 非常不满意",
+        "Rate us: 1 very satisfied … 5 very dissatisfied",
+    ),
+    ("survey-thanks", "感谢您的评价，再见", "Thank you for your feedback. Goodbye."),
+    ("invalid-choice", "您的输入有误，请重新输入", "That is not a valid choice."),
+    ("goodbye", "感谢您的来电，再见", "Thank you for calling. Goodbye."),
+    ("hold", "坐席正忙，请稍候", "All agents are busy. Please hold."),
+    ("transfer", "正在为您转接，请稍候", "Please hold while we transfer your call."),
+    ("leave-message", "请在提示音后留言", "Please leave a message after the tone."),
+];
+
+pub fn phrase_label(name: &str) -> &str {
+    choice_label(Widget::Choice(PHRASES), name)
+}
 
 /// The label of a message item's type.
 pub fn content_label(kind: &str) -> &str {

@@ -13,7 +13,7 @@ use crate::{labels, router, time};
 const STORAGE_KEY: &str = "yunling.calls.hidden-columns";
 /// The columns that are hidden by default.
 const DEFAULT_HIDDEN: &str =
-    "wait step disposition quality cause conversation request application user_data";
+    "wait step disposition survey quality cause conversation request application user_data";
 
 /// A column with the name under which its visibility is stored.
 type NamedColumn = (&'static str, Column<CallDetailRecord>);
@@ -52,6 +52,8 @@ fn all() -> Vec<NamedColumn> {
             "disposition",
             call(t("通话小结", "Disposition"), "names", |call| call.dispositions.clone()),
         ),
+        ("note", column(t("通话备注", "Note"), "", note)),
+        ("survey", call(t("满意度", "Satisfaction"), "names", labels::rating)),
         ("quality", column(t("最低 MOS", "Lowest MOS"), "num labelled", lowest_mos)),
         ("key", column(t("按键", "Key"), "num labelled", |cdr| text(&cdr.input_key))),
         (
@@ -85,6 +87,13 @@ fn text(text: &str) -> AnyView {
 
 fn duration(seconds: &str) -> String {
     seconds.parse().map(time::format_duration).unwrap_or_default()
+}
+
+fn note(cdr: &CallDetailRecord) -> AnyView {
+    let notes = cdr.summary.as_ref().map(|call| &call.notes).filter(|notes| !notes.is_empty());
+    notes
+        .map(|notes| view! { <span class="call-note" title=notes.clone()>{notes.clone()}</span> })
+        .into_any()
 }
 
 fn talk_time(cdr: &CallDetailRecord) -> AnyView {
@@ -137,9 +146,10 @@ pub fn visible(
     let hidden = hidden.get();
     let is_searched = |name: &str| match name {
         "user_data" => !router::query_param("userData").is_empty(),
-        "quality" => !router::query_param("quality").is_empty(),
+        "quality" | "disposition" | "note" => !router::query_param(name).is_empty(),
         _ => false,
     };
+    let has_notes = rows.iter().flat_map(|cdr| &cdr.cdrs).any(|leg| leg.note.is_some());
     let recording = column_with(t("录音", "Recording"), "", move |cdr: &CallDetailRecord| {
         (!cdr.recording_url.is_empty())
             .then(|| playback.button(&cdr.conversation_sid, None))
@@ -149,6 +159,7 @@ pub fn visible(
         .into_iter()
         // Only notifications have a confirmation key.
         .filter(|(name, _)| *name != "key" || rows.iter().any(|cdr| !cdr.input_key.is_empty()))
+        .filter(|(name, _)| *name != "note" || has_notes)
         .filter(|(name, _)| !is_hidden(&hidden, name) || is_searched(name))
         .map(|(_, column)| column)
         .chain([recording])

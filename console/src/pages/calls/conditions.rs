@@ -1,6 +1,6 @@
 //! Call record filters. Their values are in the URL, and exports use the same ones.
 
-use leptos::prelude::untrack;
+use leptos::prelude::{Memo, untrack};
 use serde_json::Value;
 use yunling_console_pure::flow::step_title;
 use yunling_console_pure::{is_suffix, national};
@@ -8,9 +8,9 @@ use yunling_console_pure::{is_suffix, national};
 use crate::api::Request;
 use crate::api::types::{
     CallCause, CallType, CarrierAnnouncement, CdrAgentOutcome, CdrConditions, CdrDirection,
-    CdrOutcome, CdrQuality, CdrQueueExit, InboundOutcome,
+    CdrOutcome, CdrQuality, CdrQueueExit, CdrSurveyResult, InboundOutcome,
 };
-use crate::components::{Field, choice, choice_of, datetime, text};
+use crate::components::{Field, choice, choice_from, choice_of, datetime, text};
 use crate::lang::t;
 use crate::names::{self, Kind};
 use crate::router::query_param;
@@ -66,15 +66,18 @@ pub fn current() -> CdrConditions {
         agent_outcome: param("agent").and(agent_outcome),
         announcement: variant!(CarrierAnnouncement, query_param("announcement")),
         application: param("application"),
+        blocked: (result == "not_blocked").then_some(false),
         bye_type: param("byeType").and_then(|number| number.parse().ok()),
         call_type: variant!(CallType, query_param("callType")),
         cause: variant!(CallCause, query_param("cause")),
         direction: variant!(CdrDirection, query_param("direction")),
+        disposition: param("disposition"),
         flow: param("flow"),
         from: param("from").filter(|number| !is_suffix(number)),
         from_suffix: param("from").filter(|number| is_suffix(number)),
         inbound_outcome,
         missed: (result == "missed").then_some(true),
+        note: param("note"),
         number: param("number"),
         outcome: variant!(CdrOutcome, result).filter(|_| inbound_outcome.is_none()),
         quality: variant!(CdrQuality, query_param("quality")),
@@ -84,6 +87,7 @@ pub fn current() -> CdrConditions {
         result: result.parse().ok(),
         since: instants("since", start).max(),
         step: param("step"),
+        survey: variant!(CdrSurveyResult, query_param("survey")),
         to: param("to").filter(|number| !is_suffix(number)),
         to_suffix: param("to").filter(|number| is_suffix(number)),
         trunk: param("trunk"),
@@ -114,7 +118,7 @@ pub fn common_fields() -> Vec<Field> {
     let results = format!(
         "{answered} 1 missed ivr_abandoned queue_abandoned voicemail closed unanswered \
          inbound_failed call_back self_service no_answer busy declined no_such_number failed \
-         not_dialled not_connected"
+         not_dialled not_connected blocked not_blocked"
     );
     vec![
         number_field("number"),
@@ -135,7 +139,10 @@ pub fn more_fields(step: Option<(String, String)>) -> Vec<Field> {
         enum_field("callType", "inbound agent queue flow campaign click notice batch captcha"),
         choice_of("agent", label("agent"), Kind::Agent),
         choice("agentOutcome", label("agentOutcome"), &agent_outcomes),
+        choice_from("disposition", label("disposition"), Memo::new(|_| dispositions()).into()),
+        text("note", label("note")).placeholder(t("备注中的文字", "Text in the note")),
         enum_field("queueExit", "any answered abandoned diverted call_back"),
+        enum_field("survey", "rated satisfied neutral dissatisfied no_input offered not_offered"),
         choice_of("flow", label("flow"), Kind::Flow),
     ];
     fields.extend(step.map(|(step, title)| {
@@ -161,6 +168,25 @@ pub fn more_fields(step: Option<(String, String)>) -> Vec<Field> {
     fields
 }
 
+/// The dispositions of all queues and applications, and the one in the URL, which may have been
+/// removed since.
+fn dispositions() -> Vec<(String, String)> {
+    let mut options = vec![(String::new(), t("全部", "All").to_owned())];
+    let mut add = |name: &str| {
+        if options.iter().all(|(known, _)| known != name) {
+            options.push((name.to_owned(), name.to_owned()));
+        }
+    };
+    for kind in [Kind::Queue, Kind::Application] {
+        for (_, document) in names::documents(kind).iter() {
+            let listed = document["dispositions"].as_array().into_iter().flatten();
+            listed.filter_map(Value::as_str).for_each(&mut add);
+        }
+    }
+    add(&query_param("disposition"));
+    options
+}
+
 /// A flow step's display name, tracked.
 pub fn step_name(flow: &str, step: &str) -> String {
     let flows = names::documents(Kind::Flow);
@@ -180,6 +206,9 @@ fn label(name: &str) -> &'static str {
         "number" => t("号码", "Number"),
         "direction" => t("方向", "Direction"),
         "agentOutcome" => t("所选坐席的处理", "That agent's part"),
+        "survey" => t("满意度", "Satisfaction"),
+        "disposition" => t("通话小结", "Disposition"),
+        "note" => t("通话备注", "Note"),
         "queueExit" => t("排队结果", "Queue result"),
         "flow" => t("语音导航", "IVR flow"),
         "step" => t("最后步骤", "Last step"),
@@ -189,7 +218,7 @@ fn label(name: &str) -> &'static str {
         "fromSuffix" => t("主叫尾号", "Caller ID ends in"),
         "userData" => t("用户数据", "User data"),
         "period" => t("时间范围", "Period"),
-        "result" | "outcome" | "inboundOutcome" | "missed" => t("结果", "Result"),
+        "result" | "outcome" | "inboundOutcome" | "missed" | "blocked" => t("结果", "Result"),
         "callType" => t("类型", "Type"),
         "cause" => t("原因", "Cause"),
         "announcement" => super::announcements::title(),
@@ -214,7 +243,10 @@ fn value_label<'a>(name: &str, value: &'a str) -> &'a str {
         ("result", "1") => t("全部未接通", "All unanswered"),
         ("result", "missed") | ("missed", "true") => t("全部未接来电", "All missed inbound"),
         ("missed", _) => t("已受理的来电", "Inbound, not missed"),
+        ("result", "blocked") | ("blocked", "true") => labels::inbound_outcome("blocked"),
+        ("result", "not_blocked") | ("blocked", _) => t("未拦截的来电", "Inbound, not blocked"),
         ("result" | "outcome", _) => outcome_label(value),
+        ("survey", _) => labels::survey_result(value),
         ("inboundOutcome", _) => labels::inbound_outcome(value),
         ("direction", "inbound") => t("呼入", "Inbound"),
         ("direction", _) => t("呼出", "Outbound"),

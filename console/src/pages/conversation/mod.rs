@@ -29,6 +29,7 @@ use crate::components::{
 };
 use crate::lang::{is_english, t};
 use crate::names::{self, Kind};
+use crate::pages::centre::caller_lists::CustomerListing;
 use crate::{labels, router, session, time};
 
 /// The delay before an interrupted event stream is reopened.
@@ -222,12 +223,14 @@ fn service_facts(conversation: &TimelineHead) -> Vec<(&'static str, AnyView)> {
         call.agents = position.agents.join(t("、", ", "));
     }
     let duration = |seconds: &str| seconds.parse().map(time::format_duration).unwrap_or_default();
+    let rating = labels::rating(&call);
     let facts = [
         (t("队列", "Queue"), call.queues),
         (t("坐席", "Agent"), call.agents),
         (t("排队时长", "Wait time"), duration(&call.wait_duration)),
         (t("通话时长", "Talk time"), duration(call.talk_duration.trim_start_matches('0'))),
         (t("通话小结", "Disposition"), call.dispositions),
+        (t("满意度", "Satisfaction"), rating),
     ];
     let known = facts.into_iter().filter(|(_, text)| !text.is_empty());
     known.map(|(name, text)| (name, text.into_any())).collect()
@@ -238,6 +241,9 @@ fn summary(conversation: TimelineHead, caller_ids: Option<String>, hang_up: Hang
     let caller = labels::customer(conversation.from.as_deref().unwrap_or_default()).to_owned();
     let customer = if is_inbound { &caller } else { &conversation.to };
     let hang_up_button = is_live.then(|| hang_up.button(&conversation.id, customer));
+    // An agent's call to a colleague or queue has a short number or a name.
+    let has_customer_number = customer.starts_with(|c: char| c == '+' || c.is_ascii_digit())
+        && (conversation.kind != "agent" || customer.len() >= 10);
     let service = service_facts(&conversation);
     let state = match conversation.inbound_outcome {
         Some(outcome) => labels::inbound_outcome_badge(outcome.as_str()),
@@ -281,6 +287,14 @@ fn summary(conversation: TimelineHead, caller_ids: Option<String>, hang_up: Hang
     ));
     if let Some(text) = conversation.user_data.filter(|text| !text.is_empty()) {
         entries.push((t("用户数据", "User data"), text.into_any()));
+    }
+    if let Some(call) = conversation.summary.filter(|call| !call.notes.is_empty()) {
+        let notes = view! { <span class="call-note">{call.notes}</span> };
+        entries.push((t("通话备注", "Note"), notes.into_any()));
+    }
+    if has_customer_number && !is_live {
+        let listing = view! { <CustomerListing conversation_id=conversation.id/> };
+        entries.push((t("来电名单", "Caller list"), listing.into_any()));
     }
     view! { <div class="panel summary call">{description_list(entries)}{hang_up_button}</div> }
         .into_any()

@@ -49,8 +49,17 @@ fn count(metrics: &InboundMetrics, outcome: &str) -> i64 {
     metrics.outcomes.get(outcome).copied().unwrap_or(0)
 }
 
+/// The filter for the records that `calls` counts, which leaves out blocked calls.
+fn counted_result(metrics: &InboundMetrics) -> &'static str {
+    if count(metrics, "blocked") > 0 { "not_blocked" } else { "" }
+}
+
+fn share(part: i64, whole: i64) -> String {
+    percent((whole > 0).then(|| part as f64 / whole as f64))
+}
+
 fn render(report: InboundReport) -> AnyView {
-    if report.total.calls == 0 {
+    if report.total.outcomes.is_empty() {
         return no_data();
     }
     let calls = Calls::since(&report.since).with("callType", "inbound").with_page_filter("flow");
@@ -83,7 +92,7 @@ fn render(report: InboundReport) -> AnyView {
     let to = |result| calls.with("result", result).url();
     view! {
         <div class="figures">
-            <StatCard name=t("呼入量", "Inbound calls") value=total.calls.to_string() to=to("")>
+            <StatCard name=t("呼入量", "Inbound calls") value=total.calls.to_string() to=to(counted_result(&total))>
                 {t("通话时长 ", "talk time ")}{duration(total.talk_s * 1_000)}
             </StatCard>
             <StatCard name=t("接听率", "Answer rate") value=percent(total.answer_rate) to=to("answered")>
@@ -92,7 +101,7 @@ fn render(report: InboundReport) -> AnyView {
             <StatCard name=t("未接来电", "Missed calls") value=total.missed.to_string() to=to("missed")>
                 {voicemails}{t(" 通已留言", " left a voicemail")}
             </StatCard>
-            <StatCard name=t("IVR 放弃率", "IVR abandon rate") value=percent(Some(in_ivr as f64 / total.calls as f64)) to=to("ivr_abandoned")>
+            <StatCard name=t("IVR 放弃率", "IVR abandon rate") value=share(in_ivr, total.calls) to=to("ivr_abandoned")>
                 {in_ivr}{t(" 通止于语音导航", " gave up in the IVR")}
             </StatCard>
         </div>
@@ -113,15 +122,20 @@ fn part(
     if rows.is_empty() {
         return nothing();
     }
-    let all_calls = total.calls as f64;
+    let all_calls = total.calls;
     let mut columns = vec![
         column(first_column, "", |(label, ..): &Row| label.clone().into_any()),
-        column(t("呼入量", "Calls"), "num", |(_, metrics, calls)| calls.count(metrics.calls)),
+        column(t("呼入量", "Calls"), "num", |(_, metrics, calls)| {
+            calls.with("result", counted_result(metrics)).count(metrics.calls)
+        }),
         column_with(t("占比", "Share"), "num", move |(_, metrics, _): &Row| {
-            percent(Some(metrics.calls as f64 / all_calls)).into_any()
+            share(metrics.calls, all_calls).into_any()
         }),
     ];
-    for (outcome, _) in OUTCOMES.into_iter().filter(|(outcome, _)| count(total, outcome) > 0) {
+    // A blocked call reaches no step, so that table has no such column.
+    let blocked = rows.iter().any(|row| count(&row.1, "blocked") > 0).then_some("blocked");
+    let outcomes = OUTCOMES.into_iter().map(|(outcome, _)| outcome).chain(blocked);
+    for outcome in outcomes.filter(|outcome| count(total, outcome) > 0) {
         // Among call records, `failed` is the outcome of an outbound call.
         let result = if outcome == "failed" { "inbound_failed" } else { outcome };
         let cell = move |(_, metrics, calls): &Row| {

@@ -5,6 +5,7 @@ mod inbound;
 mod links;
 pub mod missed_calls;
 mod queues;
+mod surveys;
 pub mod today;
 mod volume;
 
@@ -37,9 +38,11 @@ pub fn ReportsPage() -> impl IntoView {
         ("queues", t("队列", "Queues")),
         ("inbound", t("呼入与语音导航", "Inbound and IVR")),
         ("agents", t("坐席", "Agents")),
+        ("surveys", t("满意度", "Satisfaction")),
     ];
     let show = |tab: &str| match tab {
         "agents" => view! { <agents::AgentsTab/> }.into_any(),
+        "surveys" => view! { <surveys::SurveysTab/> }.into_any(),
         "inbound" => view! { <inbound::InboundTab/> }.into_any(),
         _ => view! { <queues::QueuesTab/> }.into_any(),
     };

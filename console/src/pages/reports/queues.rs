@@ -143,6 +143,9 @@ fn columns(first_title: &'static str) -> Vec<Column<Row>> {
             row.count("abandoned", row.metrics.abandoned)
         }),
         column(t("溢出", "Overflowed"), "num", |row| row.count("diverted", row.metrics.diverted)),
+        column(t("其中按键转出", "Of which by key"), "num", |row| {
+            row.metrics.key_exits.into_any()
+        }),
         column(t("预约回呼", "Call-backs"), "num", |row| {
             row.count("call_back", row.metrics.call_backs)
         }),

@@ -152,6 +152,20 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
             ),
             list_fields: &["title"],
         },
+        "pause-reasons" => ResourceKind {
+            path: "pause-reasons",
+            schema: "PauseReasonDocument",
+            key_field: "name",
+            generates_key: false,
+            scope: SETTINGS_SCOPE,
+            plural: t("暂停原因", "Pause reasons"),
+            singular: t("暂停原因", "Pause reason"),
+            description: t(
+                "坐席暂停时选择的原因。添加后将取代内置的小休、用餐、会议和培训。",
+                "What agents choose when they pause. Yours replace the built-in break, meal, meeting and training.",
+            ),
+            list_fields: &["title", "position", "blocks_calls"],
+        },
         "flows" => ResourceKind {
             path: "flows",
             schema: "FlowDocument",

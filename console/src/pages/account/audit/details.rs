@@ -86,6 +86,7 @@ fn schema(entry: &AuditEntry) -> &'static str {
         "route" => "RouteDocument",
         "schedule" => "ScheduleDocument",
         "skill" => "SkillDocument",
+        "pause_reason" => "PauseReasonDocument",
         "trunk" => "TrunkDocument",
         "user" => "UserDocument",
         "campaign" => "NewCampaign",

@@ -18,6 +18,7 @@ pub fn icon_name(kind: &str) -> &'static str {
         "collect" => "number",
         "hours" => "clock",
         "choose" => "flow",
+        "rate" => "star",
         "ask" => "request",
         "stream" => "live",
         "queue" => "agent",
@@ -31,6 +32,9 @@ pub fn icon_name(kind: &str) -> &'static str {
 pub fn summary(step: &Value) -> String {
     let (name, settings) = flow::kind(step);
     let (field, value) = match name {
+        "rate" if settings["score"].is_number() => {
+            return format!("{} · {}", kind(name), settings["score"]);
+        }
         "play" => ("", &settings["say"][0]["content"]),
         "collect" => ("", &settings["keep_as"]),
         "choose" => ("by", &settings["by"]),
@@ -41,6 +45,7 @@ pub fn summary(step: &Value) -> String {
     let Some(value) = value.as_str() else { return kind(name).to_owned() };
     let setting = match field {
         "by" => variable(value).to_owned(),
+        _ if settings["say"][0]["type"] == "phrase" => forms::phrase_label(value).to_owned(),
         _ => target(field, value),
     };
     format!("{} · {setting}", if name == "queue" { t("队列", "Queue") } else { kind(name) })
@@ -59,6 +64,7 @@ pub fn target(kind: &str, key: &str) -> String {
 pub fn variable(name: &str) -> &str {
     match name {
         "caller" => t("客户号码", "Caller"),
+        "caller_list" => t("来电名单", "List membership"),
         "called" => t("热线号码", "Hotline"),
         other => other,
     }
@@ -89,7 +95,7 @@ pub fn event(name: &str) -> &str {
         "queue_left" => t("离开队列", "Left the queue"),
         "transfer_failed" => t("转接失败", "Transfer failed"),
         "warning" => t("警告", "Warning"),
-        "ask" | "stream" | "queue" | "transfer" | "voicemail" | "hang_up" => kind(name),
+        "ask" | "stream" | "queue" | "transfer" | "voicemail" | "rate" | "hang_up" => kind(name),
         other => other,
     }
 }
@@ -100,6 +106,7 @@ pub fn cause(cause: &str) -> &str {
         "error" => t("请求失败", "Request fails"),
         "no_answer" => t("无人接听", "No answer"),
         "full" => t("队列已满", "Queue full"),
+        "key" => t("按键转出", "Exit key"),
         "late" => t("排队超时", "Queue timeout"),
         "nobody" => t("无人值班", "No agents"),
         "closed" => t("非工作时间", "Closed"),

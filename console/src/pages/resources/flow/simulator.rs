@@ -22,6 +22,7 @@ pub struct Scenario {
     at: String,
     caller: String,
     called: String,
+    list: String,
 }
 
 type Inputs = RwSignal<Vec<Value>>;
@@ -33,19 +34,25 @@ pub fn Simulator(
     path: RwSignal<Vec<String>>,
 ) -> impl IntoView {
     let inputs: Inputs = RwSignal::default();
-    let Scenario { at, caller, called } = scenario.get_untracked();
+    let Scenario { at, caller, called, list } = scenario.get_untracked();
+    let lists = [
+        ("", t("按号码查询", "Look up the number")),
+        ("vip", "VIP"),
+        ("blocked", t("黑名单", "Blocked")),
+    ];
     let fields = [
         datetime("at", t("来电时间", "Call time"))
             .value(&at)
             .hint(t("按账号时区，留空为当前时间。", "In the account's time zone. Default: now.")),
         text("caller", labels::variable("caller")).value(&caller),
         text("called", labels::variable("called")).value(&called),
+        choice("list", labels::variable("caller_list"), &lists).value(&list),
     ];
     let change = move |event| {
         let values = FormValues::from_event(&event);
         let [at, caller, called] = ["at", "caller", "called"].map(|name| values.text(name));
         inputs.set(Vec::new());
-        scenario.set(Scenario { at, caller, called });
+        scenario.set(Scenario { at, caller, called, list: values.text("list") });
     };
     let is_valid = Memo::new(move |_| draft.is_valid());
     let call = move || {
@@ -77,10 +84,12 @@ fn SimulatedCall(
     let draft = document.clone();
     let flow_name = document["name"].as_str().unwrap_or_default().to_owned();
     let result: Load<FlowSimulation> = load(move || {
-        let Scenario { at, caller, called } = scenario.get();
+        let Scenario { at, caller, called, list } = scenario.get();
         let mut body = json!({ "document": document, "inputs": inputs.get() });
         let at = time::from_input(&at).unwrap_or_default();
-        for (field, value) in [("at", at), ("caller", caller), ("called", called)] {
+        for (field, value) in
+            [("at", at), ("caller", caller), ("called", called), ("callerList", list)]
+        {
             if !value.is_empty() {
                 body[field] = json!(value);
             }
@@ -101,7 +110,7 @@ fn SimulatedCall(
             <div class="simulation">
                 <p class="stack" role="status">{state(call.state.as_str())}{call.target.as_ref().map(|key| labels::target(call.state.as_str(), key))}</p>
                 {matches!(call.state.as_str(), "ask" | "stream").then(|| view! { <ResponseForm document=document_of(&call.flow, &draft) step=call.step.clone() inputs/> })}
-                {controls(call.state.as_str(), inputs)}
+                {controls(call.state.as_str(), call.target.as_deref(), inputs)}
                 <ol aria-label=t("模拟过程", "Simulation log")>{events.collect_view()}</ol>
                 <p class="stack soft">{variables.collect_view()}</p>
             </div>
@@ -123,7 +132,7 @@ fn state(state: &str) -> AnyView {
 }
 
 /// The inputs that a state accepts.
-fn controls(state: &str, inputs: Inputs) -> AnyView {
+fn controls(state: &str, target: Option<&str>, inputs: Inputs) -> AnyView {
     let input_button = move |label: &str, input: Value| {
         view! { <button type="button" on:click=move |_| inputs.update(|inputs| inputs.push(input.clone()))>{label.to_owned()}</button> }.into_any()
     };
@@ -136,7 +145,13 @@ fn controls(state: &str, inputs: Inputs) -> AnyView {
             "123456789*0#".chars().map(key).chain([timeout]).collect()
         }
         "ask" | "stream" => vec![fail("error")],
-        "queue" => ["full", "late", "nobody"].map(fail).into(),
+        "queue" => {
+            let queues = names::documents(Kind::Queue);
+            let queue = queues.iter().find(|(name, _)| Some(name.as_str()) == target);
+            let exit_keys = queue.and_then(|(_, queue)| queue["exit_keys"].as_object());
+            let keys = exit_keys.into_iter().flat_map(Map::keys).flat_map(|name| name.chars());
+            keys.map(key).chain(["full", "late", "nobody"].map(fail)).collect()
+        }
         "transfer" => vec![fail("no_answer")],
         "voicemail" => {
             vec![input_button(t("结束留言", "Finish the message"), json!({ "keys": "#" }))]
@@ -189,7 +204,10 @@ fn line(event: &FlowEvent, draft: &Value) -> AnyView {
             return view! { <li class="step">{other_flow}{title}</li> }.into_any();
         }
         "say" => {
-            let parts = event.say.iter().flatten().map(|part| part.content.as_str());
+            let parts = event.say.iter().flatten().map(|part| match part.r#type.as_str() {
+                "phrase" => crate::forms::phrase_label(&part.content),
+                _ => &part.content,
+            });
             parts.collect::<Vec<_>>().join(", ")
         }
         "queue_left" => labels::cause(detail).to_owned(),

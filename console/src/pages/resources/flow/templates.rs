@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use serde_json::Value;
 use yunling_console_pure::hotline::{Hotline, MenuOption, References, Target};
+use yunling_console_pure::survey;
 
 use super::draft::Draft;
 use crate::api::operations::list_prompt_packs;
@@ -58,21 +59,23 @@ pub fn templates() -> [Template; 3] {
 #[component]
 pub fn TemplatePicker(draft: Draft) -> impl IntoView {
     let (voices, has_hours) = (load(list_prompt_packs), RwSignal::new(true));
+    let start_from = move |mut flow: Value| {
+        let mut document = draft.form.document();
+        for field in ["start", "steps"] {
+            document[field] = flow[field].take();
+        }
+        draft.replace(document);
+    };
     let cards = templates().map(|template| {
         let hotline = Hotline { title: String::new(), is_english: is_english(), options: template.options };
         let choose = move |_| {
             // Without a provider, the flow cannot be saved until each prompt has an audio file.
             let can_speak = voices.get_untracked().is_some_and(|voices| voices.text_to_speech);
-            let mut flow = hotline.flow(&References {
+            start_from(hotline.flow(&References {
                 schedule: has_hours.get_untracked().then_some(Value::Null),
                 queue: &|_| Value::Null,
                 audio: &|script| if can_speak { hotline.spoken(script) } else { Value::Null },
-            });
-            let mut document = draft.form.document();
-            for field in ["start", "steps"] {
-                document[field] = flow[field].take();
-            }
-            draft.replace(document);
+            }));
         };
         view! {
             <button type="button" disabled=move || !voices.is_loaded() on:click=choose>
@@ -87,7 +90,13 @@ pub fn TemplatePicker(draft: Draft) -> impl IntoView {
                 <input type="checkbox" checked on:change=move |event| has_hours.set(event_target_checked(&event))/>
                 <span>{t("非工作时间转留言", "Take messages outside business hours")}</span>
             </label>
-            <div>{cards}</div>
+            <div>
+                {cards}
+                <button type="button" on:click=move |_| start_from(survey::template(is_english()))>
+                    {icon("star")}<strong>{t("满意度评价", "Satisfaction survey")}</strong>
+                    <span class="soft">{t("客户按键打分，自带提示音。保存后在队列中选用。", "Customers rate the call by key, with built-in prompts. Select it in a queue.")}</span>
+                </button>
+            </div>
             <p class="soft">
                 {t("也可以点击“添加步骤”从空白开始。还没有队列和坐席？", "Or choose Add step to start empty. No queues or agents yet? ")}
                 <a href=router::href("/hotline")>{t("使用热线向导", "Use the hotline guide")}</a>
