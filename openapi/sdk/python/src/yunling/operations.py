@@ -527,6 +527,88 @@ class Operations:
             json=body,
         )
 
+    def list_agent_calls(
+        self,
+        agent_no: str,
+        *,
+        missed: bool | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.AgentCall, t.AgentCallPage]:
+        """List an agent's calls
+
+        Returns the ended calls that the agent placed, answered or missed. Requires the `calls:read`
+        scope.
+
+        :param missed: Whether to return only missed calls.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "calls",
+            "GET",
+            f"/api/v1/agent-states/{part(agent_no)}/calls",
+            query={"missed": missed, "limit": limit, "cursor": cursor},
+        )
+
+    def get_customer_calls(
+        self,
+        agent_no: str,
+        *,
+        conversation_sid: str | None = None,
+    ) -> t.CustomerCalls:
+        """Get the earlier calls of an agent's customer
+
+        Returns up to 15 other calls of the customer in the agent's ringing, current or last call,
+        with their notes. Requires the `calls:read` scope.
+
+        :param conversation_sid: If given, the request is refused unless this is the agent's latest call.
+        """
+        return self._transport.json(
+            "GET",
+            f"/api/v1/agent-states/{part(agent_no)}/customer-calls",
+            query={"conversationSid": conversation_sid},
+        )
+
+    def get_agent_directory(
+        self,
+        agent_no: str,
+        *,
+        q: str | None = None,
+        activity: Literal["signed_off", "ready", "paused", "ringing", "talking", "wrap_up"] | None = None,
+        limit: int | None = None,
+        offset: int | None = None,
+    ) -> t.AgentDirectory:
+        """Search an agent's directory
+
+        Returns the account's queues and the other agents of the agent's application, with their live
+        state. Requires the `calls:read` scope.
+
+        :param q: Part of a number, name or display name.
+        :param activity: `signed_off`, `ready`, `paused`, `ringing`, `talking` or `wrap_up`.
+        :param limit: The maximum length of each list.
+        :param offset: The number of entries to skip in each list.
+        """
+        return self._transport.json(
+            "GET",
+            f"/api/v1/agent-states/{part(agent_no)}/directory",
+            query={"q": q, "activity": activity, "limit": limit, "offset": offset},
+        )
+
+    def get_agent_queue_status(
+        self,
+        agent_no: str,
+    ) -> t.AgentQueueStatus:
+        """Get an agent's queue status
+
+        Returns how many callers wait in the agent's queues, and the agent's totals since midnight in
+        the account's time zone. Requires the `calls:read` scope.
+        """
+        return self._transport.json(
+            "GET",
+            f"/api/v1/agent-states/{part(agent_no)}/queue-status",
+        )
+
     def list_agents(
         self,
         *,
@@ -1091,6 +1173,30 @@ class Operations:
         return self._transport.json(
             "POST",
             f"/api/v1/applications/{part(application_sid)}/browser-tokens",
+            json=body,
+            creates=True,
+            idempotency_key=idempotency_key,
+        )
+
+    def create_dial_link(
+        self,
+        application_sid: str,
+        body: t.NewDialLink,
+        *,
+        idempotency_key: str | None = None,
+    ) -> t.DialLink:
+        """Create a click-to-dial link
+
+        The link opens a page with a button that connects two fixed numbers. Opening it places no
+        call. To invalidate it, revoke the API key or rotate the account token that created it.
+        Requires the `calls:dial` scope.
+
+        :param idempotency_key: Repeating a request with the same key, even from another
+            process, creates no duplicate. Defaults to a generated key.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/applications/{part(application_sid)}/dial-links",
             json=body,
             creates=True,
             idempotency_key=idempotency_key,
@@ -2128,6 +2234,10 @@ class Operations:
         queue_exit: t.CdrQueueExit | None = None,
         summary: bool | None = None,
         announcement: t.CarrierAnnouncement | None = None,
+        survey: t.CdrSurveyResult | None = None,
+        disposition: str | None = None,
+        note: str | None = None,
+        blocked: bool | None = None,
     ) -> Pages[t.CallDetailRecord, t.CdrPage]:
         """Search CDRs
 
@@ -2168,12 +2278,16 @@ class Operations:
         :param queue_exit: Filter by how a wait in a queue ended. `queue` then names the queue of that wait.
         :param summary: Adds `summary` to each record.
         :param announcement: Filter by carrier announcement.
+        :param survey: Filter by survey result. `agent` and `queue` then name whom the survey is about.
+        :param disposition: Filter by any agent's disposition or, with `agent`, by that agent's.
+        :param note: Filter by text in any agent's note or, with `agent`, in that agent's.
+        :param blocked: Only inbound calls that were blocked, or only those that were not.
         """
         return self._transport.pages(
             "cdrs",
             "GET",
             "/api/v1/cdrs",
-            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "agent": agent, "queue": queue, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor, "outcome": outcome, "userData": user_data, "toSuffix": to_suffix, "fromSuffix": from_suffix, "quality": quality, "number": number, "inboundOutcome": inbound_outcome, "missed": missed, "flow": flow, "step": step, "agentOutcome": agent_outcome, "direction": direction, "queueExit": queue_exit, "summary": summary, "announcement": announcement},
+            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "agent": agent, "queue": queue, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor, "outcome": outcome, "userData": user_data, "toSuffix": to_suffix, "fromSuffix": from_suffix, "quality": quality, "number": number, "inboundOutcome": inbound_outcome, "missed": missed, "flow": flow, "step": step, "agentOutcome": agent_outcome, "direction": direction, "queueExit": queue_exit, "summary": summary, "announcement": announcement, "survey": survey, "disposition": disposition, "note": note, "blocked": blocked},
         )
 
     def push_cdrs(
@@ -2918,6 +3032,126 @@ class Operations:
             f"/api/v1/jobs/{part(job_queue)}/run",
         )
 
+    def list_listed_callers(
+        self,
+        *,
+        list: t.CallerList | None = None,
+        search: str | None = None,
+        conversation_id: str | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.ListedCaller, t.ListedCallerPage]:
+        """List blocked and VIP callers
+
+        Returns a page of the entries that have not expired. Requires the `calls:read` scope.
+
+        :param list: The list. Default: both.
+        :param search: Part of a number or remark. Digits require the `numbers:read` scope.
+        :param conversation_id: Returns only the entry of this call's customer.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "callers",
+            "GET",
+            "/api/v1/listed-callers",
+            query={"list": list, "search": search, "conversationId": conversation_id, "limit": limit, "cursor": cursor},
+        )
+
+    def add_listed_caller(
+        self,
+        body: t.NewListedCaller,
+    ) -> t.AddedListedCaller:
+        """Block a caller or add a VIP
+
+        Replaces the number's entry on either list, and applies from its next call. The lists hold
+        200,000 numbers together. Requires the `calls:dial` and `calls:read` scopes, and `numbers:read`
+        to give a number.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/listed-callers",
+            json=body,
+        )
+
+    def download_listed_callers_xlsx(
+        self,
+        *,
+        list: t.CallerList | None = None,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download a caller list as XLSX
+
+        Returns a workbook that can be uploaded again. Requires the `calls:read` scope.
+
+        :param list: The list. Default: `blocked`.
+        :param language: The language of the file. Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/listed-callers.xlsx",
+            query={"list": list, "language": language},
+        )
+
+    def preview_listed_callers(
+        self,
+        body: Binary,
+        *,
+        list: t.CallerList | None = None,
+    ) -> t.ListPreview:
+        """Preview a file of callers
+
+        Parses a file as an upload would, without storing it. Requires the `calls:dial`, `calls:read`
+        and `numbers:read` scopes.
+
+        :param list: The list to add to.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/listed-callers/preview",
+            data=body,
+            media_type="text/csv",
+            query={"list": list},
+        )
+
+    def upload_listed_callers(
+        self,
+        body: Binary,
+        *,
+        list: t.CallerList | None = None,
+        expires_at: str | None = None,
+    ) -> t.UploadedDoNotCall:
+        """Upload blocked or VIP callers
+
+        The body is a CSV, text or .xlsx file of at most 16 MiB, with numbers and optional remark and
+        expiry columns. Listed numbers are updated, and those on the other list are reported in
+        `reasons`. Requires the `calls:dial`, `calls:read` and `numbers:read` scopes.
+
+        :param list: The list to add to.
+        :param expires_at: The expiry of rows that have none (RFC 3339).
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/listed-callers/upload",
+            data=body,
+            media_type="text/csv",
+            query={"list": list, "expiresAt": expires_at},
+        )
+
+    def remove_listed_caller(
+        self,
+        entry: str,
+    ) -> None:
+        """Remove a blocked or VIP caller
+
+        Applies from the number's next call. Requires the `calls:dial` and `calls:read` scopes, and
+        `numbers:read` to give a number.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/listed-callers/{part(entry)}",
+        )
+
     def list_live_conversations(
         self,
         *,
@@ -3460,6 +3694,95 @@ class Operations:
             anonymous=True,
         )
 
+    def list_pause_reasons(
+        self,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.PauseReasonResource, t.PauseReasonResources]:
+        """List pause reasons
+
+        An account's pause reasons replace the built-in ones in the phone bar, which offers the first 50.
+
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "resources",
+            "GET",
+            "/api/v1/pause-reasons",
+            query={"limit": limit, "cursor": cursor},
+        )
+
+    def delete_pause_reason(
+        self,
+        pause_reason: str,
+        *,
+        if_match: int | str | None = None,
+    ) -> None:
+        """Delete a pause reason
+
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
+
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/pause-reasons/{part(pause_reason)}",
+            headers={"If-Match": if_match},
+        )
+
+    def get_pause_reason(
+        self,
+        pause_reason: str,
+    ) -> t.PauseReasonResource:
+        """Get a pause reason
+
+        An account's pause reasons replace the built-in ones in the phone bar, which offers the first 50.
+        """
+        return self._transport.json(
+            "GET",
+            f"/api/v1/pause-reasons/{part(pause_reason)}",
+        )
+
+    def put_pause_reason(
+        self,
+        pause_reason: str,
+        body: t.PauseReasonDocument,
+        *,
+        plan: bool | None = None,
+        if_match: int | str | None = None,
+        if_none_match: Literal["*"] | None = None,
+    ) -> t.PauseReasonWritten | t.ResourceChanges:
+        """Create or update a pause reason
+
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
+
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
+        """
+        return self._transport.json(
+            "PUT",
+            f"/api/v1/pause-reasons/{part(pause_reason)}",
+            json=body,
+            query={"plan": plan},
+            headers={"If-Match": if_match, "If-None-Match": if_none_match},
+        )
+
+    def detach_pause_reason(
+        self,
+        pause_reason: str,
+    ) -> t.PauseReasonResource:
+        """Detach a pause reason from its file set
+
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/pause-reasons/{part(pause_reason)}/detach",
+        )
+
     def get_policy(
         self,
     ) -> t.Policy:
@@ -3958,6 +4281,51 @@ class Operations:
             "GET",
             "/api/v1/reports/queues.xlsx",
             query={"since": since, "until": until, "interval": interval, "queue": queue, "language": language},
+        )
+
+    def get_survey_report(
+        self,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+        queue: str | None = None,
+    ) -> t.SurveyReport:
+        """Get the satisfaction report
+
+        Scores and response rates by queue and agent, for up to 366 days. Requires the `calls:read`
+        scope.
+
+        :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        :param until: The exclusive end (RFC 3339). Default: now.
+        :param queue: Only this queue.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/reports/surveys",
+            query={"since": since, "until": until, "queue": queue},
+        )
+
+    def download_survey_workbook(
+        self,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+        queue: str | None = None,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download the satisfaction report for Excel
+
+        A localised workbook, with the report's limits. Requires the `calls:read` scope.
+
+        :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        :param until: The exclusive end (RFC 3339). Default: now.
+        :param queue: Only this queue.
+        :param language: Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/reports/surveys.xlsx",
+            query={"since": since, "until": until, "queue": queue, "language": language},
         )
 
     def list_requests(

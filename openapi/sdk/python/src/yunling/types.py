@@ -122,30 +122,48 @@ class AddedDoNotCall(TypedDict):
     """False if the number was already listed."""
 
 
+class AddedListedCaller(TypedDict):
+    """The saved entry and, if the number was already listed, its previous list."""
+    caller: ListedCaller
+    previousList: NotRequired[CallerList]
+
+
 class AgentAction(TypedDict):
     """An operation, with the parameters that PhoneKit takes for it."""
     action: str
     """`login`, `logout`, `ready`, `pause`, `callOut`, `answer`, `hangup`, `bridge`, `holdCall`,
     `retrieveCall`, `mute`, `unmute`, `transfer`, `consult`, `consultCancel`, `consultComplete`,
-    `conference`, `monitor`, `whisper`, `barge`, `sendDtmf` or `disposition`.
+    `conference`, `monitor`, `whisper`, `barge`, `sendDtmf`, `disposition`, `note`, `swap`,
+    `transferCancel`, `pickup`, `listCaller`, `extendWrapUp`, `endWrapUp`, `forceHangup` or
+    `forceLogout`.
     """
     agentNo: NotRequired[str]
-    """The other agent, for `transfer`, `consult`, `monitor`, `whisper` and `barge`."""
+    """The other agent, for `transfer`, `consult`, `pickup` and a supervisor's operations."""
     appSid: NotRequired[str]
     """Default: the application that the agent signed in to, else their first."""
     conversationSid: NotRequired[str]
     """The call that the operation is meant for. It is refused if that is not the agent's current
-    call or, for supervision, the other agent's. For `disposition`: any call that the agent
-    answered.
+    call or, for supervision, the other agent's. For `disposition` and `note`: any call that the
+    agent placed, answered or missed.
     """
     digits: NotRequired[str]
     """For `sendDtmf`: 1 to 32 of `0`-`9`, `*` and `#`."""
     disposition: NotRequired[str]
-    """For `disposition`: one of the `dispositions` of the call's queue or, without one, of the
-    agent's queues.
+    """For `disposition`: one of the call's `dispositions`, which come from its queue, the agent's
+    queues or the application.
     """
     flow: NotRequired[str]
     """A flow, for `transfer`."""
+    ifAvailable: NotRequired[str]
+    """For `transfer`, `consult` and `callOut`: `1` refuses a colleague who is paused or cannot be
+    rung.
+    """
+    list: NotRequired[str]
+    """For `listCaller`, which lists the call's customer: `blocked` or `vip`."""
+    note: NotRequired[str]
+    """For the action `note`: the agent's note on the call, at most 1,000 characters. An empty one
+    removes it.
+    """
     number: NotRequired[str]
     """An outside number, for `transfer` and `consult`."""
     pauseCause: NotRequired[str]
@@ -154,6 +172,10 @@ class AgentAction(TypedDict):
     """For `login`: `1` SIP, `2` PSTN, `3` WebPhone. Default: the agent's `phone`."""
     queue: NotRequired[str]
     """A queue, for `transfer`."""
+    remark: NotRequired[str]
+    """For `listCaller`: at most 200 characters."""
+    seconds: NotRequired[str]
+    """For `extendWrapUp`: 1 to 600. Default: 30."""
     userData: NotRequired[str]
     """For `callOut`: at most 256 bytes."""
     userNumber: NotRequired[str]
@@ -165,7 +187,38 @@ class AgentAction(TypedDict):
 class AgentActionResult(TypedDict):
     """An accepted operation."""
     conversationSid: NotRequired[str]
-    """The new conversation, for `callOut`."""
+    """The conversation, for `callOut` and `pickup`."""
+
+
+class AgentCall(TypedDict):
+    """An ended call. In an agent's own calls, the result and talk time are that agent's."""
+    agents: str
+    """The names and numbers of those who placed the call or talked to the customer."""
+    conversationSid: str
+    direction: str
+    """`inbound` or `outbound`."""
+    dispositions: list[str]
+    """The dispositions that the agent may choose. Empty in a customer's calls."""
+    isAnswered: bool
+    isInternal: bool
+    isMissed: bool
+    notes: list[CallNote]
+    queueTitle: str
+    """The display names of the queues that connected the call, and of its last queue."""
+    startedAt: str
+    """When the call started, RFC 3339."""
+    talkS: int
+    userNumber: str
+    """The number for `callOut`, or a token if it is masked. Empty if the party cannot be called."""
+    userNumberShown: str
+
+
+class AgentCallPage(TypedDict):
+    """A page of an agent's calls."""
+    calls: list[AgentCall]
+    """Newest first."""
+    nextCursor: NotRequired[str]
+    """The cursor for the next page. A short or empty page can still have one."""
 
 
 class AgentChange(TypedDict):
@@ -182,6 +235,28 @@ class AgentChange(TypedDict):
     """Up to 50 skills by name, each with a level from 1 to 10, or 0 to remove it."""
 
 
+class AgentDayTotals(TypedDict):
+    """An agent's totals in today's agent report."""
+    calls: int
+    """Finished calls that the agent took or placed."""
+    missed: int
+    """Offers that rang out or were declined."""
+    talkingMs: int
+    """The time on calls of any kind: the report's `activityMs.talking`."""
+
+
+class AgentDirectory(TypedDict):
+    """The colleagues and queues that an agent can call."""
+    agentCount: int
+    """The number of matches on all pages."""
+    agents: list[AgentState]
+    """An exact number comes first, then available agents. Signed-out agents come last."""
+    queueCount: int
+    """The number of matches on all pages."""
+    queues: list[QueueLoad]
+    """By name."""
+
+
 class AgentDocument(TypedDict):
     """A contact centre agent."""
     applications: NotRequired[list[str]]
@@ -192,6 +267,10 @@ class AgentDocument(TypedDict):
     """The caller ID for the agent's outbound calls. Default: the application's first."""
     caller_id_pool: NotRequired[str]
     """A pool to choose the caller ID from. Takes precedence over `caller_id`."""
+    confirm_answer: NotRequired[bool]
+    """Whether the agent must press 1 to take a call on their PSTN phone, so that its voicemail never gets a customer. Default: false."""
+    direct_ring_s: NotRequired[int]
+    """Seconds for which a direct call rings. Default: 20 with `when_unanswered`, else the platform's ring timeout."""
     name: NotRequired[str]
     """A display name."""
     number: str
@@ -210,8 +289,12 @@ class AgentDocument(TypedDict):
     """The password of the agent's SIP phone, which registers as `number@account`. Stored encrypted. Omit it if the agent has no SIP phone."""
     skills: NotRequired[dict[str, int]]
     """The agent's skills, each with a level from 1 (lowest) to 10 (highest)."""
+    srtp: NotRequired[Literal["off", "optional", "required"]]
+    """SRTP for the agent's SIP phones, with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off."""
     user: NotRequired[str]
     """The console user linked to this agent. That user needs no agent password."""
+    when_unanswered: NotRequired[DestinationDocument]
+    """The destination of a direct call that the agent does not answer, declines or cannot take. Default: the call ends."""
 
 
 class AgentHistory(TypedDict):
@@ -270,6 +353,17 @@ class AgentPeriod(TypedDict):
     startedAt: str
 
 
+class AgentQueueStatus(TypedDict):
+    """The state of an agent's queues, and the agent's totals."""
+    longestWaitS: int
+    """The longest current wait, in seconds."""
+    queues: list[QueueLoad]
+    """The agent's queues."""
+    today: AgentDayTotals
+    waiting: int
+    """Callers on the line, including those for whom a phone rings."""
+
+
 class AgentReport(TypedDict):
     """The agents who were signed in or had calls."""
     agents: list[AgentSummary]
@@ -309,6 +403,8 @@ class AgentState(TypedDict):
     """The current call."""
     isSignedIn: bool
     """False also for an agent who is reached off duty."""
+    isSigningOut: bool
+    """Whether a forced sign-out is waiting for the end of the call."""
     isSipRegistered: bool
     """Whether a SIP phone is registered."""
     name: NotRequired[str]
@@ -323,6 +419,8 @@ class AgentState(TypedDict):
     """The agent's queues."""
     since: str
     """When the activity began, RFC 3339."""
+    unavailableCause: NotRequired[str]
+    """Why a colleague should not ring the agent: `signed_out`, `paused`, `busy` or `unreachable`."""
 
 
 class AgentSummary(TypedDict):
@@ -337,12 +435,21 @@ class AgentSummary(TypedDict):
     missed: int
     """Offers that rang out or were declined."""
     name: NotRequired[str]
+    pauseMs: dict[str, int]
+    """The time paused, by `pauseCause`. The key is empty for pauses without a reason."""
     queueCalls: int
     """Queue visits that the agent answered or took over. Talk, hold, wrap-up and handle time cover
     the agent's own part of queue visits.
     """
     talkMs: int
     wrapUpMs: int
+
+
+class AgentSurveys(TypedDict):
+    """One agent's metrics."""
+    agentNo: str
+    name: NotRequired[str]
+    total: SurveyMetrics
 
 
 class AgentToken(TypedDict):
@@ -459,14 +566,20 @@ class ApplicationDocument(TypedDict):
     """Receives agents' status and call events. Default: none are sent."""
     answerime: NotRequired[bool]
     """Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false."""
+    cdr_batch_s: NotRequired[int]
+    """Collects the CDRs for `cdr_url` for this many seconds, and sends up to 500 in one `cdr.batch` callback. Default: each is sent at once."""
     cdr_url: NotRequired[str]
     """The default CDR callback URL for click-to-call."""
     destinations: NotRequired[list[Literal["mobile", "landline", "toll_free400", "toll_free800", "short", "foreign"]]]
     """Allowed destination classes. Default: mobiles and landlines."""
+    dispositions: NotRequired[list[str]]
+    """The dispositions for calls outside queues, and for queues that have none. Default: none."""
     inbound_url: NotRequired[str]
     """The URL that routes calls to inbound numbers without a `to`."""
     name: NotRequired[str]
     """A display name."""
+    note_url: NotRequired[str]
+    """Receives each change to a call's notes and dispositions. Default: none are sent."""
     notice_url: NotRequired[str]
     """The result callback URL for notifications and verification codes. Default: no callbacks."""
     origins: NotRequired[list[str]]
@@ -919,6 +1032,8 @@ CallDetailLeg = TypedDict(
         "mos": 'NotRequired[str]',
         # `1` if the call was answered but no media arrived from this party; otherwise left out.
         "noMedia": 'NotRequired[str]',
+        # The note of this leg's agent. Left out if there is none.
+        "note": 'NotRequired[str]',
         # The queue that the call came through. Notifications, verification codes and click-to-call have
         # none.
         "queue": 'str',
@@ -966,6 +1081,7 @@ class CallDetailRecord(TypedDict):
     """`0` if the callee answered, otherwise `1`."""
     summary: NotRequired[CallSummary]
     """Only in a search with `summary=true`."""
+    survey: NotRequired[CallSurvey]
     userData: str
 
 
@@ -978,6 +1094,14 @@ class CallHour(TypedDict):
     """Each click-to-call leg counts as one call, except under `outbound`."""
     talkS: int
     """Total talk time, in seconds."""
+
+
+class CallNote(TypedDict):
+    """One agent's disposition and note. Either may be empty."""
+    agentName: str
+    agentNo: str
+    disposition: str
+    note: str
 
 
 class CallPage(TypedDict):
@@ -1046,13 +1170,29 @@ class CallSummary(TypedDict):
     """The number that the customer dialled or saw."""
     lastStep: str
     """The display name of an inbound call's last flow step."""
+    notes: str
     queues: str
     """The display names of the queues that connected the call, and of its last queue."""
     startTime: str
+    surveyLabel: str
+    surveyScore: str
+    surveyStatus: str
     talkDuration: str
     """Talk time in seconds, without the time in flows and queues before a person answered."""
     waitDuration: str
     """An inbound call's time in queues, in seconds."""
+
+
+class CallSurvey(TypedDict):
+    """A call's satisfaction survey."""
+    agentNo: str
+    """The last agent before the survey."""
+    label: str
+    queue: str
+    score: str
+    """From 1 (worst) to 5 (best)."""
+    status: str
+    """`not_offered`, `no_input` or `rated`."""
 
 
 class CallTraffic(TypedDict):
@@ -1496,6 +1636,8 @@ CdrConditions = TypedDict(
         "announcement": 'NotRequired[CarrierAnnouncement]',
         # Filter by application.
         "application": 'NotRequired[str]',
+        # Only inbound calls that were blocked, or only those that were not.
+        "blocked": 'NotRequired[bool]',
         # Filter by click-to-call hang-up reason, 0 to 5.
         "byeType": 'NotRequired[int]',
         # Filter by call type.
@@ -1504,6 +1646,8 @@ CdrConditions = TypedDict(
         "cause": 'NotRequired[CallCause]',
         # Filter by direction.
         "direction": 'NotRequired[CdrDirection]',
+        # Filter by any agent's disposition or, with `agent`, by that agent's.
+        "disposition": 'NotRequired[str]',
         # Filter by an inbound call's last flow.
         "flow": 'NotRequired[str]',
         # Filter by any leg's caller ID, in any format.
@@ -1514,6 +1658,8 @@ CdrConditions = TypedDict(
         "inboundOutcome": 'NotRequired[InboundOutcome]',
         # Only inbound calls that were missed, or only those that were not.
         "missed": 'NotRequired[bool]',
+        # Filter by text in any agent's note or, with `agent`, in that agent's.
+        "note": 'NotRequired[str]',
         # Filter by either party: a whole number in any format, or its last 4 or more digits.
         "number": 'NotRequired[str]',
         # Filter by outcome.
@@ -1532,6 +1678,8 @@ CdrConditions = TypedDict(
         "since": 'NotRequired[str]',
         # Filter by an inbound call's last flow step.
         "step": 'NotRequired[str]',
+        # Filter by survey result. `agent` and `queue` then name whom the survey is about.
+        "survey": 'NotRequired[CdrSurveyResult]',
         # Filter by any leg's called number, in any format. Matches both the caller and the callee of a
         # click-to-call.
         "to": 'NotRequired[str]',
@@ -1720,7 +1868,7 @@ class Choices(TypedDict):
 class ChooseStepDocument(TypedDict):
     """Branches on a call variable."""
     by: str
-    """The value to test: `caller`, `called` or a variable stored by a step."""
+    """The value to test: `caller`, `called`, `caller_list` (`vip`, `blocked` or empty) or a variable stored by a step."""
     cases: dict[str, str]
     """The next step for each value. A value ending in `*` matches by prefix. The longest match wins."""
     otherwise: str
@@ -2021,6 +2169,16 @@ class Credentials(TypedDict):
     """The user's password."""
 
 
+class CustomerCalls(TypedDict):
+    """The history of an agent's customer."""
+    calls: list[AgentCall]
+    """Newest first."""
+    conversationSid: NotRequired[str]
+    """The agent's current or last call. Absent if they have had none."""
+    notes: list[CallNote]
+    """What colleagues have recorded about that call."""
+
+
 class DatabaseStatus(TypedDict):
     """The database status."""
     bytes: int
@@ -2080,6 +2238,14 @@ class DestinationDocument(TypedDict):
     """Route to an external number."""
     queue: NotRequired[str]
     """Route to a queue."""
+
+
+class DialLink(TypedDict):
+    """A click-to-dial link."""
+    expiresAt: str
+    """The expiry time."""
+    url: str
+    """The address to link to."""
 
 
 class DiskStatus(TypedDict):
@@ -2199,7 +2365,8 @@ class FlowEvent(TypedDict):
     step: str
     type: str
     """`step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `stream`, `stream_failed`,
-    `queue`, `queue_left`, `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
+    `queue`, `queue_left`, `transfer`, `transfer_failed`, `voicemail`, `rate`, `warning` or
+    `hang_up`.
     """
 
 
@@ -2270,6 +2437,10 @@ class FlowSimulationRequest(TypedDict):
     """The number that was dialled."""
     caller: NotRequired[str]
     """The caller's number. Default: withheld."""
+    callerList: NotRequired[CallerList]
+    """Treats the caller as being on this list. Default: their real list, with the `numbers:read`
+    scope.
+    """
     document: NotRequired[Any]
     """A draft `FlowDocument`."""
     flow: NotRequired[str]
@@ -2382,6 +2553,7 @@ class InboundMetrics(TypedDict):
     answered: int
     """Calls in which a person talked to the caller."""
     calls: int
+    """Excludes blocked calls, which only `outcomes` counts."""
     missed: int
     """Calls that are on the missed-call list."""
     outcomes: dict[str, int]
@@ -2392,8 +2564,12 @@ class InboundMetrics(TypedDict):
 
 class InboundNumberDocument(TypedDict):
     """An inbound number (DID) of an account."""
+    admit_blocked: NotRequired[bool]
+    """Whether blocked callers get through, as a complaints line may require. A flow can then branch on `caller_list`. Default: false."""
     application: str
     """The application that receives its callbacks and owns its call records."""
+    block_withheld: NotRequired[bool]
+    """Whether to reject callers who withhold their number. Default: false."""
     caller_id_pool: NotRequired[str]
     """A pool to choose the caller ID of outgoing legs from. Default: show this number."""
     mask_numbers: NotRequired[bool]
@@ -2579,6 +2755,28 @@ class ListPreview(TypedDict):
     """For a batch only: all valid numbers, separated by commas, to send as its `to`."""
     warnings: NotRequired[list[str]]
     """What to check in the file, such as a second phone column or a sheet that was not read."""
+
+
+class ListedCaller(TypedDict):
+    """A blocked or VIP caller."""
+    addedAt: str
+    addedBy: str
+    """The user, agent or credential that last saved the entry."""
+    expiresAt: NotRequired[str]
+    """When the entry ends (RFC 3339). Without it, the entry is permanent."""
+    id: str
+    list: CallerList
+    number: str
+    """The number in national format. Masked without the `numbers:read` scope."""
+    remark: str
+
+
+class ListedCallerPage(TypedDict):
+    """A page of listed callers."""
+    callers: list[ListedCaller]
+    """Newest first."""
+    nextCursor: NotRequired[str]
+    """The cursor for the next page. Absent on the last page."""
 
 
 # An active conversation.
@@ -3033,14 +3231,20 @@ class NewApplication(TypedDict):
     """Receives agents' status and call events. Default: none are sent."""
     answerime: NotRequired[bool]
     """Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false."""
+    cdr_batch_s: NotRequired[int]
+    """Collects the CDRs for `cdr_url` for this many seconds, and sends up to 500 in one `cdr.batch` callback. Default: each is sent at once."""
     cdr_url: NotRequired[str]
     """The default CDR callback URL for click-to-call."""
     destinations: NotRequired[list[Literal["mobile", "landline", "toll_free400", "toll_free800", "short", "foreign"]]]
     """Allowed destination classes. Default: mobiles and landlines."""
+    dispositions: NotRequired[list[str]]
+    """The dispositions for calls outside queues, and for queues that have none. Default: none."""
     inbound_url: NotRequired[str]
     """The URL that routes calls to inbound numbers without a `to`."""
     name: NotRequired[str]
     """A display name."""
+    note_url: NotRequired[str]
+    """Receives each change to a call's notes and dispositions. Default: none are sent."""
     notice_url: NotRequired[str]
     """The result callback URL for notifications and verification codes. Default: no callbacks."""
     origins: NotRequired[list[str]]
@@ -3155,6 +3359,22 @@ class NewCampaign(TypedDict):
     """Time zones by number prefix. They override the built-in ones."""
 
 
+class NewDialLink(TypedDict):
+    """The call that a link places."""
+    callee: str
+    """The number that is called once the caller answers."""
+    calleeCli: NotRequired[str]
+    """The caller ID that the callee sees."""
+    caller: str
+    """The phone that rings first."""
+    record: NotRequired[bool]
+    """Whether to record from when the callee answers. Default: false."""
+    ttlS: NotRequired[int]
+    """The lifetime in seconds, 1 to 604800. Default: 3600."""
+    userData: NotRequired[str]
+    """The `userData` for calls placed by the page."""
+
+
 class NewDoNotCall(TypedDict):
     """The number to add to the do-not-call list."""
     note: NotRequired[str]
@@ -3193,6 +3413,21 @@ class NewInvitation(TypedDict):
     """A display name."""
     role: Role
     """The user's role. It cannot exceed your own permissions."""
+
+
+class NewListedCaller(TypedDict):
+    """A caller to list. Give exactly one of `number`, `conversationId` and `id`."""
+    conversationId: NotRequired[str]
+    """A live or ended call, whose customer is listed."""
+    expiresAt: NotRequired[str]
+    """When the entry ends (RFC 3339). Without it, the entry is permanent."""
+    id: NotRequired[str]
+    """An entry to change."""
+    list: CallerList
+    number: NotRequired[str]
+    """The phone number, in any format."""
+    remark: NotRequired[str]
+    """A note, such as the reason."""
 
 
 class NewMediaStream(TypedDict):
@@ -3401,6 +3636,45 @@ class PasswordReset(TypedDict):
     """The link, for this user only. It is returned only once."""
 
 
+class PauseReasonDocument(TypedDict):
+    """A reason that agents can choose when they pause."""
+    blocks_calls: NotRequired[bool]
+    """Whether this pause also stops direct calls, transfers and consultations. Default: false."""
+    name: str
+    """The name, which events and reports carry as `pauseCause`."""
+    position: NotRequired[int]
+    """The place in the agents' list, lowest first. Default: 50."""
+    title: str
+    """A display name."""
+
+
+class PauseReasonResource(TypedDict):
+    document: PauseReasonDocument
+    key: str
+    """The resource's key in the collection."""
+    owner: str
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
+    secrets: dict[str, dict[str, Any]]
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
+    updatedAt: str
+    version: int
+    """Increases by one with each change. Also sent as the `ETag`."""
+
+
+class PauseReasonResources(TypedDict):
+    nextCursor: NotRequired[str]
+    """The cursor for the next page. Absent on the last page."""
+    resources: list[PauseReasonResource]
+
+
+class PauseReasonWritten(TypedDict):
+    minted: NotRequired[list[dict[str, Any]]]
+    """Generated secrets. They are returned only once."""
+    resource: PauseReasonResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
+
+
 class PlannedHour(TypedDict):
     """Numbers that become due within one hour."""
     at: str
@@ -3451,7 +3725,7 @@ class PreviewColumn(TypedDict):
     name: str
     """The column's header."""
     role: str
-    """`number`, `content`, `userdata`, `area`, `note` or `ignored`."""
+    """`number`, `content`, `userdata`, `area`, `note`, `expiry` or `ignored`."""
 
 
 class PreviewRow(TypedDict):
@@ -3466,6 +3740,10 @@ class PreviewRow(TypedDict):
 
 class Problem(TypedDict):
     """An error response (RFC 9457)."""
+    cause: NotRequired[str]
+    """For `target_unavailable`: `unknown`, `signed_out`, `paused`, `busy`, `unreachable` or
+    `no_call`.
+    """
     code: str
     """The stable error name."""
     detail: NotRequired[str]
@@ -3588,6 +3866,8 @@ class QueueDocument(TypedDict):
     """Offers waiting callers a call-back. Default: no offer."""
     dispositions: NotRequired[list[str]]
     """The dispositions that agents can assign to a call. Default: none."""
+    exit_keys: NotRequired[dict[str, DestinationDocument]]
+    """Keys with which a caller leaves the queue, each with its destination. Default: none."""
     max_wait_s: NotRequired[int]
     """Maximum wait in seconds, after which the caller goes to `when_late`. Default: no limit."""
     max_waiting: NotRequired[int]
@@ -3602,6 +3882,8 @@ class QueueDocument(TypedDict):
     """The queue's priority for agents in several queues; higher goes first. Default: 5."""
     record: NotRequired[bool]
     """Whether to record calls. Default: true."""
+    resume_after_s: NotRequired[int]
+    """Seconds after which an automatically paused agent becomes ready, if their phone is available. The shortest time among the agent's queues applies. Default: never."""
     ring_s: NotRequired[int]
     """Seconds to ring an agent before trying the next. Default: 20."""
     same_agent_days: NotRequired[int]
@@ -3614,6 +3896,8 @@ class QueueDocument(TypedDict):
     """Required skills and minimum levels."""
     strategy: NotRequired[Literal["longest_idle", "round_robin", "fewest_calls", "best_skilled", "ring_all"]]
     """The routing strategy among free agents. Default: longest idle."""
+    survey: NotRequired[str]
+    """The flow that the customer enters when the last agent hangs up. Default: none."""
     title: NotRequired[str]
     """A display name."""
     welcome: NotRequired[list[SayDocument]]
@@ -3626,6 +3910,8 @@ class QueueDocument(TypedDict):
     """The destination after the maximum wait. Default: play a message and hang up."""
     when_nobody: NotRequired[DestinationDocument]
     """The destination when no agent is on duty. Default: keep waiting."""
+    wrap_up_extension_s: NotRequired[int]
+    """The total seconds that an agent may add to one wrap-up. Default: 120."""
     wrap_up_s: NotRequired[int]
     """Wrap-up time after each call, in seconds. Default: 0."""
 
@@ -3635,6 +3921,24 @@ class QueueInterval(TypedDict):
     metrics: QueueMetrics
     start: str
     """With the offset of the account's zone."""
+
+
+class QueueLoad(TypedDict):
+    """A queue's live state."""
+    free: int
+    """Agents who can take a call now."""
+    isOpen: bool
+    """Whether its schedule is open."""
+    longestWaitS: int
+    """The longest current wait, in seconds."""
+    name: str
+    """The queue's name."""
+    onDuty: int
+    """Agents who are signed in or reached off duty."""
+    title: NotRequired[str]
+    """The queue's title."""
+    waiting: int
+    """Callers on the line, including those for whom a phone rings."""
 
 
 class QueueMetrics(TypedDict):
@@ -3655,6 +3959,8 @@ class QueueMetrics(TypedDict):
     """The part of `diverted` that found the queue closed."""
     diverted: int
     holdMs: int
+    keyExits: int
+    """The part of `diverted` that left by one of the queue's `exit_keys`."""
     maxWaitMs: int
     offered: int
     """The sum of `answered`, `abandoned`, `diverted` and `callBacks`."""
@@ -3742,12 +4048,29 @@ class QueueSummary(TypedDict):
     total: QueueMetrics
 
 
+class QueueSurveys(TypedDict):
+    """One queue's metrics."""
+    queue: str
+    title: NotRequired[str]
+    total: SurveyMetrics
+
+
 class QueueWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: QueueResource
     warnings: NotRequired[list[str]]
     """Callback URLs that this server blocks. They do not prevent saving."""
+
+
+class RateStepDocument(TypedDict):
+    """Stores the customer's satisfaction score."""
+    label: NotRequired[str]
+    """The score's wording, for call records."""
+    next: str
+    """The next step."""
+    score: int
+    """From 1 (worst) to 5 (best)."""
 
 
 class Recording(TypedDict):
@@ -3900,7 +4223,7 @@ class SayDocument(TypedDict):
     lang: NotRequired[Literal["zh", "en"]]
     """`zh` or `en`. Default: `zh`."""
     type: str
-    """`voice`, `text`, `time`, `money`, `number` or `digits`."""
+    """`voice`, `text`, `time`, `money`, `number` or `digits`. With `phrase`, `content` names a built-in phrase."""
 
 
 class ScheduleDocument(TypedDict):
@@ -4129,6 +4452,8 @@ class StepDocument(TypedDict):
     """Plays a message."""
     queue: NotRequired[QueueStepDocument]
     """Puts the caller in a queue."""
+    rate: NotRequired[RateStepDocument]
+    """Stores the customer's satisfaction score."""
     stream: NotRequired[StreamStepDocument]
     """Connects the call to a WebSocket, such as a voice agent."""
     title: NotRequired[str]
@@ -4164,6 +4489,34 @@ class StreamStepDocument(TypedDict):
     """The server's `ws://` or `wss://` URL."""
     wait_s: NotRequired[int]
     """The connection timeout, in seconds. Default: 5."""
+
+
+class SurveyMetrics(TypedDict):
+    """Metrics for satisfaction surveys. A ratio or average of no calls is null."""
+    averageScore: NotRequired[float]
+    """From 1 (worst) to 5 (best)."""
+    noInput: int
+    notOffered: int
+    """Answered calls that ended before their queue's survey."""
+    offered: int
+    """The sum of `noInput` and `rated`."""
+    rated: int
+    responseRate: NotRequired[float]
+    """`rated` divided by `offered`."""
+    satisfactionRate: NotRequired[float]
+    """The share of ratings with a score of 4 or 5."""
+    scores: list[int]
+    """How often each score was given, from 1 to 5."""
+
+
+class SurveyReport(TypedDict):
+    """The surveys of ended calls. `total` includes calls without a queue or agent."""
+    agents: list[AgentSurveys]
+    queues: list[QueueSurveys]
+    since: str
+    total: SurveyMetrics
+    until: str
+    zone: str
 
 
 class SystemStatus(TypedDict):
@@ -4488,7 +4841,7 @@ class TrunkWritten(TypedDict):
 
 
 class UploadedDoNotCall(TypedDict):
-    """The result of a do-not-call upload."""
+    """The result of an upload to the do-not-call list or a caller list."""
     added: int
     """The count of numbers added."""
     duplicates: int
@@ -4500,7 +4853,7 @@ class UploadedDoNotCall(TypedDict):
     reasons: list[RejectedLine]
     """The first 10,000 rejected rows."""
     rejected: int
-    """Rows that were rejected in whole or in part, including a header row."""
+    """Rows that were rejected in whole or in part, including a do-not-call file's header row."""
     skipped: NotRequired[list[RejectedLine]]
     """Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
     with different values, and titles with a number. At most 1,000 of each kind.
@@ -4654,6 +5007,8 @@ class VoicemailUpdate(TypedDict):
 class WaitingCaller(TypedDict):
     """A caller who is waiting in a queue."""
     conversationId: str
+    earlierWaitMs: int
+    """The caller's wait in earlier queues, which counts towards their position."""
     isRinging: bool
     """Whether an agent's phone is ringing for the caller."""
     number: str
@@ -4689,6 +5044,8 @@ class AgentEventCallback(TypedDict):
     """What the agent chose, for disposition events."""
     eventName: NotRequired[str]
     """What happened, for status and call events."""
+    note: NotRequired[str]
+    """What the agent wrote, for note events."""
     seq: str
     """Orders the events of one stream."""
     stream: NotRequired[str]
@@ -4697,6 +5054,25 @@ class AgentEventCallback(TypedDict):
     """`cti.` and the name of the CTI event, such as `cti.status` or `cti.call`."""
     workStatus: NotRequired[str]
     """The new status, for status events."""
+
+
+class CallNotedCallback(TypedDict):
+    accountSid: str
+    """The account."""
+    agentNo: str
+    """The agent."""
+    appSid: str
+    """The application."""
+    conversationSid: str
+    """The conversation."""
+    disposition: str
+    """The agent's current disposition, or empty."""
+    note: str
+    """The agent's current note, or empty. In a masked call, its phone numbers are masked."""
+    type: str
+    """`call.note`"""
+    updatedAt: str
+    """When the agent made the change, RFC 3339. Keep the latest per conversation and agent."""
 
 
 class CallRecordsAgainCallback(TypedDict):
@@ -4973,6 +5349,10 @@ CallCause = Literal["completed", "no-answer", "time-out", "failed"]
 CallType = Literal["notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue", "flow"]
 
 
+# A caller list. Blocked callers are rejected unanswered, and VIPs go first in queues.
+CallerList = Literal["blocked", "vip"]
+
+
 # The outcome of a finished number.
 CampaignNumberResult = Literal["confirmed", "answered", "busy", "no_answer", "declined", "no_such_number", "failed", "refused", "cancelled"]
 
@@ -5025,6 +5405,10 @@ CdrQuality = Literal["poor"]
 CdrQueueExit = Literal["any", "answered", "abandoned", "call_back", "diverted"]
 
 
+# `satisfied` means a score of 4 or 5, `neutral` 3, and `dissatisfied` 1 or 2.
+CdrSurveyResult = Literal["not_offered", "offered", "no_input", "rated", "satisfied", "neutral", "dissatisfied"]
+
+
 # How a content is spoken.
 ContentType = Literal["voice", "time", "money", "number", "digits", "text", "template"]
 
@@ -5052,8 +5436,8 @@ FileLanguage = Literal["zh", "en"]
 
 
 # What became of an inbound call. `answered` means that a person talked to the caller. All but
-# `answered`, `self_service` and `call_back` count as missed.
-InboundOutcome = Literal["answered", "self_service", "ivr_abandoned", "queue_abandoned", "voicemail", "call_back", "closed", "unanswered", "failed"]
+# `answered`, `self_service`, `call_back` and `blocked` count as missed.
+InboundOutcome = Literal["answered", "self_service", "ivr_abandoned", "queue_abandoned", "voicemail", "call_back", "closed", "unanswered", "failed", "blocked"]
 
 
 # A language of the prompt packs.
@@ -5120,7 +5504,7 @@ TestEventOutcome = Literal["delivered", "rejected", "blocked", "failed"]
 
 
 # One of an application's callback URLs.
-TestEventTarget = Literal["notice_url", "status_url", "cdr_url", "recording_url", "agent_url"]
+TestEventTarget = Literal["notice_url", "status_url", "cdr_url", "recording_url", "agent_url", "note_url"]
 
 
 # A trunk's state.

@@ -566,6 +566,99 @@ export class Operations {
   }
 
   /**
+   * List an agent's calls
+   *
+   * Returns the ended calls that the agent placed, answered or missed. Requires the `calls:read`
+   * scope.
+   */
+  listAgentCalls(
+    agentNo: string,
+    parameters?: {
+      /** Whether to return only missed calls. */
+      missed?: boolean;
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.AgentCall, t.AgentCallPage> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/agent-states/${part(agentNo)}/calls`,
+      parameters,
+      options,
+    }, "calls");
+  }
+
+  /**
+   * Get the earlier calls of an agent's customer
+   *
+   * Returns up to 15 other calls of the customer in the agent's ringing, current or last call,
+   * with their notes. Requires the `calls:read` scope.
+   */
+  getCustomerCalls(
+    agentNo: string,
+    parameters?: {
+      /** If given, the request is refused unless this is the agent's latest call. */
+      conversationSid?: string;
+    },
+    options?: CallOptions,
+  ): Promise<t.CustomerCalls> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/agent-states/${part(agentNo)}/customer-calls`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Search an agent's directory
+   *
+   * Returns the account's queues and the other agents of the agent's application, with their live
+   * state. Requires the `calls:read` scope.
+   */
+  getAgentDirectory(
+    agentNo: string,
+    parameters?: {
+      /** Part of a number, name or display name. */
+      q?: string;
+      /** `signed_off`, `ready`, `paused`, `ringing`, `talking` or `wrap_up`. */
+      activity?: "signed_off" | "ready" | "paused" | "ringing" | "talking" | "wrap_up";
+      /** The maximum length of each list. */
+      limit?: number;
+      /** The number of entries to skip in each list. */
+      offset?: number;
+    },
+    options?: CallOptions,
+  ): Promise<t.AgentDirectory> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/agent-states/${part(agentNo)}/directory`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Get an agent's queue status
+   *
+   * Returns how many callers wait in the agent's queues, and the agent's totals since midnight in
+   * the account's time zone. Requires the `calls:read` scope.
+   */
+  getAgentQueueStatus(
+    agentNo: string,
+    options?: CallOptions,
+  ): Promise<t.AgentQueueStatus> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/agent-states/${part(agentNo)}/queue-status`,
+      options,
+    });
+  }
+
+  /**
    * List agents
    *
    * An agent handles calls and has phones, queue memberships and skills.
@@ -1204,6 +1297,27 @@ export class Operations {
     return this.#transport.json({
       method: "POST",
       path: () => `/api/v1/applications/${part(applicationSid)}/browser-tokens`,
+      json: body,
+      creates: true,
+      options,
+    });
+  }
+
+  /**
+   * Create a click-to-dial link
+   *
+   * The link opens a page with a button that connects two fixed numbers. Opening it places no
+   * call. To invalidate it, revoke the API key or rotate the account token that created it.
+   * Requires the `calls:dial` scope.
+   */
+  createDialLink(
+    applicationSid: string,
+    body: t.NewDialLink,
+    options?: CreateOptions,
+  ): Promise<t.DialLink> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/applications/${part(applicationSid)}/dial-links`,
       json: body,
       creates: true,
       options,
@@ -2408,6 +2522,14 @@ export class Operations {
       summary?: boolean;
       /** Filter by carrier announcement. */
       announcement?: t.CarrierAnnouncement;
+      /** Filter by survey result. `agent` and `queue` then name whom the survey is about. */
+      survey?: t.CdrSurveyResult;
+      /** Filter by any agent's disposition or, with `agent`, by that agent's. */
+      disposition?: string;
+      /** Filter by text in any agent's note or, with `agent`, in that agent's. */
+      note?: string;
+      /** Only inbound calls that were blocked, or only those that were not. */
+      blocked?: boolean;
     },
     options?: CallOptions,
   ): Pages<t.CallDetailRecord, t.CdrPage> {
@@ -3262,6 +3384,143 @@ export class Operations {
   }
 
   /**
+   * List blocked and VIP callers
+   *
+   * Returns a page of the entries that have not expired. Requires the `calls:read` scope.
+   */
+  listListedCallers(
+    parameters?: {
+      /** The list. Default: both. */
+      list?: t.CallerList;
+      /** Part of a number or remark. Digits require the `numbers:read` scope. */
+      search?: string;
+      /** Returns only the entry of this call's customer. */
+      conversationId?: string;
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.ListedCaller, t.ListedCallerPage> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/listed-callers`,
+      parameters,
+      options,
+    }, "callers");
+  }
+
+  /**
+   * Block a caller or add a VIP
+   *
+   * Replaces the number's entry on either list, and applies from its next call. The lists hold
+   * 200,000 numbers together. Requires the `calls:dial` and `calls:read` scopes, and `numbers:read`
+   * to give a number.
+   */
+  addListedCaller(
+    body: t.NewListedCaller,
+    options?: CallOptions,
+  ): Promise<t.AddedListedCaller> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/listed-callers`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Download a caller list as XLSX
+   *
+   * Returns a workbook that can be uploaded again. Requires the `calls:read` scope.
+   */
+  downloadListedCallersXlsx(
+    parameters?: {
+      /** The list. Default: `blocked`. */
+      list?: t.CallerList;
+      /** The language of the file. Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/listed-callers.xlsx`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Preview a file of callers
+   *
+   * Parses a file as an upload would, without storing it. Requires the `calls:dial`, `calls:read`
+   * and `numbers:read` scopes.
+   */
+  previewListedCallers(
+    body: Binary,
+    parameters?: {
+      /** The list to add to. */
+      list?: t.CallerList;
+    },
+    options?: CallOptions,
+  ): Promise<t.ListPreview> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/listed-callers/preview`,
+      bytes: body,
+      mediaType: "text/csv",
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Upload blocked or VIP callers
+   *
+   * The body is a CSV, text or .xlsx file of at most 16 MiB, with numbers and optional remark and
+   * expiry columns. Listed numbers are updated, and those on the other list are reported in
+   * `reasons`. Requires the `calls:dial`, `calls:read` and `numbers:read` scopes.
+   */
+  uploadListedCallers(
+    body: Binary,
+    parameters?: {
+      /** The list to add to. */
+      list?: t.CallerList;
+      /** The expiry of rows that have none (RFC 3339). */
+      expiresAt?: string;
+    },
+    options?: CallOptions,
+  ): Promise<t.UploadedDoNotCall> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/listed-callers/upload`,
+      bytes: body,
+      mediaType: "text/csv",
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Remove a blocked or VIP caller
+   *
+   * Applies from the number's next call. Requires the `calls:dial` and `calls:read` scopes, and
+   * `numbers:read` to give a number.
+   */
+  removeListedCaller(
+    entry: string,
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/listed-callers/${part(entry)}`,
+      options,
+    });
+  }
+
+  /**
    * List live conversations
    *
    * Returns the account's active conversations of all types on all nodes, newest first. Queued
@@ -3897,6 +4156,110 @@ export class Operations {
   }
 
   /**
+   * List pause reasons
+   *
+   * An account's pause reasons replace the built-in ones in the phone bar, which offers the first 50.
+   */
+  listPauseReasons(
+    parameters?: {
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.PauseReasonResource, t.PauseReasonResources> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/pause-reasons`,
+      parameters,
+      options,
+    }, "resources");
+  }
+
+  /**
+   * Delete a pause reason
+   *
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
+   */
+  deletePauseReason(
+    pauseReason: string,
+    parameters?: {
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
+      ifMatch?: number | string;
+    },
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/pause-reasons/${part(pauseReason)}`,
+      parameters,
+      headers: { ifMatch: "if-match" },
+      options,
+    });
+  }
+
+  /**
+   * Get a pause reason
+   *
+   * An account's pause reasons replace the built-in ones in the phone bar, which offers the first 50.
+   */
+  getPauseReason(
+    pauseReason: string,
+    options?: CallOptions,
+  ): Promise<t.PauseReasonResource> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/pause-reasons/${part(pauseReason)}`,
+      options,
+    });
+  }
+
+  /**
+   * Create or update a pause reason
+   *
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
+   */
+  putPauseReason(
+    pauseReason: string,
+    body: t.PauseReasonDocument,
+    parameters?: {
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
+      ifMatch?: number | string;
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
+      ifNoneMatch?: "*";
+      /** Returns the planned changes without applying them. */
+      plan?: boolean;
+    },
+    options?: CallOptions,
+  ): Promise<t.PauseReasonWritten | t.ResourceChanges> {
+    return this.#transport.json({
+      method: "PUT",
+      path: () => `/api/v1/pause-reasons/${part(pauseReason)}`,
+      json: body,
+      parameters,
+      headers: { ifMatch: "if-match", ifNoneMatch: "if-none-match" },
+      options,
+    });
+  }
+
+  /**
+   * Detach a pause reason from its file set
+   *
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
+   */
+  detachPauseReason(
+    pauseReason: string,
+    options?: CallOptions,
+  ): Promise<t.PauseReasonResource> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/pause-reasons/${part(pauseReason)}/detach`,
+      options,
+    });
+  }
+
+  /**
    * Get effective limits
    *
    * Returns the account's current limits and defaults, each with its source. Requires the
@@ -4462,6 +4825,57 @@ export class Operations {
     return this.#transport.file({
       method: "GET",
       path: () => `/api/v1/reports/queues.xlsx`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Get the satisfaction report
+   *
+   * Scores and response rates by queue and agent, for up to 366 days. Requires the `calls:read`
+   * scope.
+   */
+  getSurveyReport(
+    parameters?: {
+      /** The start (RFC 3339). Default: midnight before `until`, in the account's zone. */
+      since?: Date | string;
+      /** The exclusive end (RFC 3339). Default: now. */
+      until?: Date | string;
+      /** Only this queue. */
+      queue?: string;
+    },
+    options?: CallOptions,
+  ): Promise<t.SurveyReport> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/reports/surveys`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Download the satisfaction report for Excel
+   *
+   * A localised workbook, with the report's limits. Requires the `calls:read` scope.
+   */
+  downloadSurveyWorkbook(
+    parameters?: {
+      /** The start (RFC 3339). Default: midnight before `until`, in the account's zone. */
+      since?: Date | string;
+      /** The exclusive end (RFC 3339). Default: now. */
+      until?: Date | string;
+      /** Only this queue. */
+      queue?: string;
+      /** Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/reports/surveys.xlsx`,
       parameters,
       options,
     });

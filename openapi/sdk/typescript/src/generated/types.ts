@@ -118,33 +118,53 @@ export interface AddedDoNotCall {
   added: boolean;
 }
 
+/** The saved entry and, if the number was already listed, its previous list. */
+export interface AddedListedCaller {
+  caller: ListedCaller;
+  previousList?: CallerList;
+}
+
 /** An operation, with the parameters that PhoneKit takes for it. */
 export interface AgentAction {
   /**
    * `login`, `logout`, `ready`, `pause`, `callOut`, `answer`, `hangup`, `bridge`, `holdCall`,
    * `retrieveCall`, `mute`, `unmute`, `transfer`, `consult`, `consultCancel`, `consultComplete`,
-   * `conference`, `monitor`, `whisper`, `barge`, `sendDtmf` or `disposition`.
+   * `conference`, `monitor`, `whisper`, `barge`, `sendDtmf`, `disposition`, `note`, `swap`,
+   * `transferCancel`, `pickup`, `listCaller`, `extendWrapUp`, `endWrapUp`, `forceHangup` or
+   * `forceLogout`.
    */
   action: string;
-  /** The other agent, for `transfer`, `consult`, `monitor`, `whisper` and `barge`. */
+  /** The other agent, for `transfer`, `consult`, `pickup` and a supervisor's operations. */
   agentNo?: string;
   /** Default: the application that the agent signed in to, else their first. */
   appSid?: string;
   /**
    * The call that the operation is meant for. It is refused if that is not the agent's current
-   * call or, for supervision, the other agent's. For `disposition`: any call that the agent
-   * answered.
+   * call or, for supervision, the other agent's. For `disposition` and `note`: any call that the
+   * agent placed, answered or missed.
    */
   conversationSid?: string;
   /** For `sendDtmf`: 1 to 32 of `0`-`9`, `*` and `#`. */
   digits?: string;
   /**
-   * For `disposition`: one of the `dispositions` of the call's queue or, without one, of the
-   * agent's queues.
+   * For `disposition`: one of the call's `dispositions`, which come from its queue, the agent's
+   * queues or the application.
    */
   disposition?: string;
   /** A flow, for `transfer`. */
   flow?: string;
+  /**
+   * For `transfer`, `consult` and `callOut`: `1` refuses a colleague who is paused or cannot be
+   * rung.
+   */
+  ifAvailable?: string;
+  /** For `listCaller`, which lists the call's customer: `blocked` or `vip`. */
+  list?: string;
+  /**
+   * For the action `note`: the agent's note on the call, at most 1,000 characters. An empty one
+   * removes it.
+   */
+  note?: string;
   /** An outside number, for `transfer` and `consult`. */
   number?: string;
   /** For `pause`: at most 64 characters. */
@@ -153,6 +173,10 @@ export interface AgentAction {
   phoneType?: string;
   /** A queue, for `transfer`. */
   queue?: string;
+  /** For `listCaller`: at most 200 characters. */
+  remark?: string;
+  /** For `extendWrapUp`: 1 to 600. Default: 30. */
+  seconds?: string;
   /** For `callOut`: at most 256 bytes. */
   userData?: string;
   /** For `callOut`: the number to call. */
@@ -163,8 +187,39 @@ export interface AgentAction {
 
 /** An accepted operation. */
 export interface AgentActionResult {
-  /** The new conversation, for `callOut`. */
+  /** The conversation, for `callOut` and `pickup`. */
   conversationSid?: string;
+}
+
+/** An ended call. In an agent's own calls, the result and talk time are that agent's. */
+export interface AgentCall {
+  /** The names and numbers of those who placed the call or talked to the customer. */
+  agents: string;
+  conversationSid: string;
+  /** `inbound` or `outbound`. */
+  direction: string;
+  /** The dispositions that the agent may choose. Empty in a customer's calls. */
+  dispositions: string[];
+  isAnswered: boolean;
+  isInternal: boolean;
+  isMissed: boolean;
+  notes: CallNote[];
+  /** The display names of the queues that connected the call, and of its last queue. */
+  queueTitle: string;
+  /** When the call started, RFC 3339. */
+  startedAt: string;
+  talkS: number;
+  /** The number for `callOut`, or a token if it is masked. Empty if the party cannot be called. */
+  userNumber: string;
+  userNumberShown: string;
+}
+
+/** A page of an agent's calls. */
+export interface AgentCallPage {
+  /** Newest first. */
+  calls: AgentCall[];
+  /** The cursor for the next page. A short or empty page can still have one. */
+  nextCursor?: string;
 }
 
 /** A change to several agents. Omitted fields, queues and skills are unchanged. */
@@ -181,6 +236,28 @@ export interface AgentChange {
   skills?: Record<string, number>;
 }
 
+/** An agent's totals in today's agent report. */
+export interface AgentDayTotals {
+  /** Finished calls that the agent took or placed. */
+  calls: number;
+  /** Offers that rang out or were declined. */
+  missed: number;
+  /** The time on calls of any kind: the report's `activityMs.talking`. */
+  talkingMs: number;
+}
+
+/** The colleagues and queues that an agent can call. */
+export interface AgentDirectory {
+  /** The number of matches on all pages. */
+  agentCount: number;
+  /** An exact number comes first, then available agents. Signed-out agents come last. */
+  agents: AgentState[];
+  /** The number of matches on all pages. */
+  queueCount: number;
+  /** By name. */
+  queues: QueueLoad[];
+}
+
 /** A contact centre agent. */
 export interface AgentDocument {
   /** The applications that the agent works for. Default: all. */
@@ -191,6 +268,10 @@ export interface AgentDocument {
   caller_id?: string;
   /** A pool to choose the caller ID from. Takes precedence over `caller_id`. */
   caller_id_pool?: string;
+  /** Whether the agent must press 1 to take a call on their PSTN phone, so that its voicemail never gets a customer. Default: false. */
+  confirm_answer?: boolean;
+  /** Seconds for which a direct call rings. Default: 20 with `when_unanswered`, else the platform's ring timeout. */
+  direct_ring_s?: number;
   /** A display name. */
   name?: string;
   /** The agent number (`agentNo`), used for sign-in and internal calls. */
@@ -215,8 +296,12 @@ export interface AgentDocument {
   };
   /** The agent's skills, each with a level from 1 (lowest) to 10 (highest). */
   skills?: Record<string, number>;
+  /** SRTP for the agent's SIP phones, with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off. */
+  srtp?: "off" | "optional" | "required";
   /** The console user linked to this agent. That user needs no agent password. */
   user?: string;
+  /** The destination of a direct call that the agent does not answer, declines or cannot take. Default: the call ends. */
+  when_unanswered?: DestinationDocument;
 }
 
 /** A page of an agent's periods. */
@@ -279,6 +364,17 @@ export interface AgentPeriod {
   startedAt: string;
 }
 
+/** The state of an agent's queues, and the agent's totals. */
+export interface AgentQueueStatus {
+  /** The longest current wait, in seconds. */
+  longestWaitS: number;
+  /** The agent's queues. */
+  queues: QueueLoad[];
+  today: AgentDayTotals;
+  /** Callers on the line, including those for whom a phone rings. */
+  waiting: number;
+}
+
 /** The agents who were signed in or had calls. */
 export interface AgentReport {
   agents: AgentSummary[];
@@ -321,6 +417,8 @@ export interface AgentState {
   conversationId?: string;
   /** False also for an agent who is reached off duty. */
   isSignedIn: boolean;
+  /** Whether a forced sign-out is waiting for the end of the call. */
+  isSigningOut: boolean;
   /** Whether a SIP phone is registered. */
   isSipRegistered: boolean;
   /** The agent's name. */
@@ -336,6 +434,8 @@ export interface AgentState {
   queues: string[];
   /** When the activity began, RFC 3339. */
   since: string;
+  /** Why a colleague should not ring the agent: `signed_out`, `paused`, `busy` or `unreachable`. */
+  unavailableCause?: string;
 }
 
 /** One agent's metrics. */
@@ -350,6 +450,8 @@ export interface AgentSummary {
   /** Offers that rang out or were declined. */
   missed: number;
   name?: string;
+  /** The time paused, by `pauseCause`. The key is empty for pauses without a reason. */
+  pauseMs: Record<string, number>;
   /**
    * Queue visits that the agent answered or took over. Talk, hold, wrap-up and handle time cover
    * the agent's own part of queue visits.
@@ -357,6 +459,13 @@ export interface AgentSummary {
   queueCalls: number;
   talkMs: number;
   wrapUpMs: number;
+}
+
+/** One agent's metrics. */
+export interface AgentSurveys {
+  agentNo: string;
+  name?: string;
+  total: SurveyMetrics;
 }
 
 /** Parameters for PhoneKit's `initial`. */
@@ -478,14 +587,20 @@ export interface ApplicationDocument {
   agent_url?: string;
   /** Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false. */
   answerime?: boolean;
+  /** Collects the CDRs for `cdr_url` for this many seconds, and sends up to 500 in one `cdr.batch` callback. Default: each is sent at once. */
+  cdr_batch_s?: number;
   /** The default CDR callback URL for click-to-call. */
   cdr_url?: string;
   /** Allowed destination classes. Default: mobiles and landlines. */
   destinations?: Array<"mobile" | "landline" | "toll_free400" | "toll_free800" | "short" | "foreign">;
+  /** The dispositions for calls outside queues, and for queues that have none. Default: none. */
+  dispositions?: string[];
   /** The URL that routes calls to inbound numbers without a `to`. */
   inbound_url?: string;
   /** A display name. */
   name?: string;
+  /** Receives each change to a call's notes and dispositions. Default: none are sent. */
+  note_url?: string;
   /** The result callback URL for notifications and verification codes. Default: no callbacks. */
   notice_url?: string;
   /** Web origins allowed to dial with browser tokens. Default: none. */
@@ -956,6 +1071,8 @@ export interface CallDetailLeg {
   mos?: string;
   /** `1` if the call was answered but no media arrived from this party; otherwise left out. */
   noMedia?: string;
+  /** The note of this leg's agent. Left out if there is none. */
+  note?: string;
   /**
    * The queue that the call came through. Notifications, verification codes and click-to-call have
    * none.
@@ -1004,6 +1121,7 @@ export interface CallDetailRecord {
   result: string;
   /** Only in a search with `summary=true`. */
   summary?: CallSummary;
+  survey?: CallSurvey;
   userData: string;
 }
 
@@ -1016,6 +1134,14 @@ export interface CallHour {
   calls: number;
   /** Total talk time, in seconds. */
   talkS: number;
+}
+
+/** One agent's disposition and note. Either may be empty. */
+export interface CallNote {
+  agentName: string;
+  agentNo: string;
+  disposition: string;
+  note: string;
 }
 
 /** A page of calls. */
@@ -1082,13 +1208,29 @@ export interface CallSummary {
   hotline: string;
   /** The display name of an inbound call's last flow step. */
   lastStep: string;
+  notes: string;
   /** The display names of the queues that connected the call, and of its last queue. */
   queues: string;
   startTime: string;
+  surveyLabel: string;
+  surveyScore: string;
+  surveyStatus: string;
   /** Talk time in seconds, without the time in flows and queues before a person answered. */
   talkDuration: string;
   /** An inbound call's time in queues, in seconds. */
   waitDuration: string;
+}
+
+/** A call's satisfaction survey. */
+export interface CallSurvey {
+  /** The last agent before the survey. */
+  agentNo: string;
+  label: string;
+  queue: string;
+  /** From 1 (worst) to 5 (best). */
+  score: string;
+  /** `not_offered`, `no_input` or `rated`. */
+  status: string;
 }
 
 /**
@@ -1261,6 +1403,9 @@ export interface CallerIdWritten {
   /** Callback URLs that this server blocks. They do not prevent saving. */
   warnings?: string[];
 }
+
+/** A caller list. Blocked callers are rejected unanswered, and VIPs go first in queues. */
+export type CallerList = "blocked" | "vip";
 
 /** A time range on given days of the week. */
 export interface CallingWindow {
@@ -1566,6 +1711,8 @@ export interface CdrConditions {
   announcement?: CarrierAnnouncement;
   /** Filter by application. */
   application?: string;
+  /** Only inbound calls that were blocked, or only those that were not. */
+  blocked?: boolean;
   /** Filter by click-to-call hang-up reason, 0 to 5. */
   byeType?: number;
   /** Filter by call type. */
@@ -1574,6 +1721,8 @@ export interface CdrConditions {
   cause?: CallCause;
   /** Filter by direction. */
   direction?: CdrDirection;
+  /** Filter by any agent's disposition or, with `agent`, by that agent's. */
+  disposition?: string;
   /** Filter by an inbound call's last flow. */
   flow?: string;
   /** Filter by any leg's caller ID, in any format. */
@@ -1584,6 +1733,8 @@ export interface CdrConditions {
   inboundOutcome?: InboundOutcome;
   /** Only inbound calls that were missed, or only those that were not. */
   missed?: boolean;
+  /** Filter by text in any agent's note or, with `agent`, in that agent's. */
+  note?: string;
   /** Filter by either party: a whole number in any format, or its last 4 or more digits. */
   number?: string;
   /** Filter by outcome. */
@@ -1602,6 +1753,8 @@ export interface CdrConditions {
   since?: string;
   /** Filter by an inbound call's last flow step. */
   step?: string;
+  /** Filter by survey result. `agent` and `queue` then name whom the survey is about. */
+  survey?: CdrSurveyResult;
   /**
    * Filter by any leg's called number, in any format. Matches both the caller and the callee of a
    * click-to-call.
@@ -1799,6 +1952,9 @@ export type CdrQuality = "poor";
  */
 export type CdrQueueExit = "any" | "answered" | "abandoned" | "call_back" | "diverted";
 
+/** `satisfied` means a score of 4 or 5, `neutral` 3, and `dissatisfied` 1 or 2. */
+export type CdrSurveyResult = "not_offered" | "offered" | "no_input" | "rated" | "satisfied" | "neutral" | "dissatisfied";
+
 /** The result of a change to several agents. */
 export interface ChangedAgents {
   /** The number of agents that differ from before. */
@@ -1825,7 +1981,7 @@ export interface Choices {
 
 /** Branches on a call variable. */
 export interface ChooseStepDocument {
-  /** The value to test: `caller`, `called` or a variable stored by a step. */
+  /** The value to test: `caller`, `called`, `caller_list` (`vip`, `blocked` or empty) or a variable stored by a step. */
   by: string;
   /** The next step for each value. A value ending in `*` matches by prefix. The longest match wins. */
   cases: Record<string, string>;
@@ -2151,6 +2307,16 @@ export interface Credentials {
   password: string;
 }
 
+/** The history of an agent's customer. */
+export interface CustomerCalls {
+  /** Newest first. */
+  calls: AgentCall[];
+  /** The agent's current or last call. Absent if they have had none. */
+  conversationSid?: string;
+  /** What colleagues have recorded about that call. */
+  notes: CallNote[];
+}
+
 /** The database status. */
 export interface DatabaseStatus {
   bytes: number;
@@ -2214,6 +2380,14 @@ export interface DestinationDocument {
   number?: string;
   /** Route to a queue. */
   queue?: string;
+}
+
+/** A click-to-dial link. */
+export interface DialLink {
+  /** The expiry time. */
+  expiresAt: string;
+  /** The address to link to. */
+  url: string;
 }
 
 /** Disk space, in bytes. */
@@ -2338,7 +2512,8 @@ export interface FlowEvent {
   step: string;
   /**
    * `step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `stream`, `stream_failed`,
-   * `queue`, `queue_left`, `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
+   * `queue`, `queue_left`, `transfer`, `transfer_failed`, `voicemail`, `rate`, `warning` or
+   * `hang_up`.
    */
   type: string;
 }
@@ -2415,6 +2590,11 @@ export interface FlowSimulationRequest {
   called?: string;
   /** The caller's number. Default: withheld. */
   caller?: string;
+  /**
+   * Treats the caller as being on this list. Default: their real list, with the `numbers:read`
+   * scope.
+   */
+  callerList?: CallerList;
   /** A draft `FlowDocument`. */
   document?: unknown;
   /** The name of a stored flow. */
@@ -2525,6 +2705,7 @@ export interface InboundMetrics {
   answerRate?: number;
   /** Calls in which a person talked to the caller. */
   answered: number;
+  /** Excludes blocked calls, which only `outcomes` counts. */
   calls: number;
   /** Calls that are on the missed-call list. */
   missed: number;
@@ -2536,8 +2717,12 @@ export interface InboundMetrics {
 
 /** An inbound number (DID) of an account. */
 export interface InboundNumberDocument {
+  /** Whether blocked callers get through, as a complaints line may require. A flow can then branch on `caller_list`. Default: false. */
+  admit_blocked?: boolean;
   /** The application that receives its callbacks and owns its call records. */
   application: string;
+  /** Whether to reject callers who withhold their number. Default: false. */
+  block_withheld?: boolean;
   /** A pool to choose the caller ID of outgoing legs from. Default: show this number. */
   caller_id_pool?: string;
   /** Whether to mask callers' numbers in callbacks, events and records. Default: false. */
@@ -2587,9 +2772,9 @@ export interface InboundNumberWritten {
 
 /**
  * What became of an inbound call. `answered` means that a person talked to the caller. All but
- * `answered`, `self_service` and `call_back` count as missed.
+ * `answered`, `self_service`, `call_back` and `blocked` count as missed.
  */
-export type InboundOutcome = "answered" | "self_service" | "ivr_abandoned" | "queue_abandoned" | "voicemail" | "call_back" | "closed" | "unanswered" | "failed";
+export type InboundOutcome = "answered" | "self_service" | "ivr_abandoned" | "queue_abandoned" | "voicemail" | "call_back" | "closed" | "unanswered" | "failed" | "blocked";
 
 /** The intervals, hotlines and IVR steps that had inbound calls. */
 export interface InboundReport {
@@ -2743,6 +2928,28 @@ export interface ListPreview {
   to?: string;
   /** What to check in the file, such as a second phone column or a sheet that was not read. */
   warnings?: string[];
+}
+
+/** A blocked or VIP caller. */
+export interface ListedCaller {
+  addedAt: string;
+  /** The user, agent or credential that last saved the entry. */
+  addedBy: string;
+  /** When the entry ends (RFC 3339). Without it, the entry is permanent. */
+  expiresAt?: string;
+  id: string;
+  list: CallerList;
+  /** The number in national format. Masked without the `numbers:read` scope. */
+  number: string;
+  remark: string;
+}
+
+/** A page of listed callers. */
+export interface ListedCallerPage {
+  /** Newest first. */
+  callers: ListedCaller[];
+  /** The cursor for the next page. Absent on the last page. */
+  nextCursor?: string;
 }
 
 /** An active conversation. */
@@ -3220,14 +3427,20 @@ export interface NewApplication {
   agent_url?: string;
   /** Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false. */
   answerime?: boolean;
+  /** Collects the CDRs for `cdr_url` for this many seconds, and sends up to 500 in one `cdr.batch` callback. Default: each is sent at once. */
+  cdr_batch_s?: number;
   /** The default CDR callback URL for click-to-call. */
   cdr_url?: string;
   /** Allowed destination classes. Default: mobiles and landlines. */
   destinations?: Array<"mobile" | "landline" | "toll_free400" | "toll_free800" | "short" | "foreign">;
+  /** The dispositions for calls outside queues, and for queues that have none. Default: none. */
+  dispositions?: string[];
   /** The URL that routes calls to inbound numbers without a `to`. */
   inbound_url?: string;
   /** A display name. */
   name?: string;
+  /** Receives each change to a call's notes and dispositions. Default: none are sent. */
+  note_url?: string;
   /** The result callback URL for notifications and verification codes. Default: no callbacks. */
   notice_url?: string;
   /** Web origins allowed to dial with browser tokens. Default: none. */
@@ -3361,6 +3574,22 @@ export type NewConversationClick2Call = {
   action: "click2call";
 } & Click2Call;
 
+/** The call that a link places. */
+export interface NewDialLink {
+  /** The number that is called once the caller answers. */
+  callee: string;
+  /** The caller ID that the callee sees. */
+  calleeCli?: string;
+  /** The phone that rings first. */
+  caller: string;
+  /** Whether to record from when the callee answers. Default: false. */
+  record?: boolean;
+  /** The lifetime in seconds, 1 to 604800. Default: 3600. */
+  ttlS?: number;
+  /** The `userData` for calls placed by the page. */
+  userData?: string;
+}
+
 /** The number to add to the do-not-call list. */
 export interface NewDoNotCall {
   /** A note, such as the reason. */
@@ -3397,6 +3626,21 @@ export interface NewInvitation {
   name?: string;
   /** The user's role. It cannot exceed your own permissions. */
   role: Role;
+}
+
+/** A caller to list. Give exactly one of `number`, `conversationId` and `id`. */
+export interface NewListedCaller {
+  /** A live or ended call, whose customer is listed. */
+  conversationId?: string;
+  /** When the entry ends (RFC 3339). Without it, the entry is permanent. */
+  expiresAt?: string;
+  /** An entry to change. */
+  id?: string;
+  list: CallerList;
+  /** The phone number, in any format. */
+  number?: string;
+  /** A note, such as the reason. */
+  remark?: string;
 }
 
 /** A WebSocket server that speaks the Twilio Media Streams protocol. */
@@ -3598,6 +3842,51 @@ export interface PasswordReset {
   url: string;
 }
 
+/** A reason that agents can choose when they pause. */
+export interface PauseReasonDocument {
+  /** Whether this pause also stops direct calls, transfers and consultations. Default: false. */
+  blocks_calls?: boolean;
+  /** The name, which events and reports carry as `pauseCause`. */
+  name: string;
+  /** The place in the agents' list, lowest first. Default: 50. */
+  position?: number;
+  /** A display name. */
+  title: string;
+}
+
+export interface PauseReasonResource {
+  document: PauseReasonDocument;
+  /** The resource's key in the collection. */
+  key: string;
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
+  owner: string;
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
+  secrets: Record<string, {
+    fingerprint: string;
+    set: boolean;
+  }>;
+  updatedAt: string;
+  /** Increases by one with each change. Also sent as the `ETag`. */
+  version: number;
+}
+
+export interface PauseReasonResources {
+  /** The cursor for the next page. Absent on the last page. */
+  nextCursor?: string;
+  resources: PauseReasonResource[];
+}
+
+export interface PauseReasonWritten {
+  /** Generated secrets. They are returned only once. */
+  minted?: Array<{
+    name: string;
+    secret: string;
+  }>;
+  resource: PauseReasonResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
+}
+
 /** Numbers that become due within one hour. */
 export interface PlannedHour {
   /** The start of the hour. */
@@ -3650,7 +3939,7 @@ export type PolicySource = "account" | "node" | "nobody";
 export interface PreviewColumn {
   /** The column's header. */
   name: string;
-  /** `number`, `content`, `userdata`, `area`, `note` or `ignored`. */
+  /** `number`, `content`, `userdata`, `area`, `note`, `expiry` or `ignored`. */
   role: string;
 }
 
@@ -3667,6 +3956,11 @@ export interface PreviewRow {
 
 /** An error response (RFC 9457). */
 export interface Problem {
+  /**
+   * For `target_unavailable`: `unknown`, `signed_out`, `paused`, `busy`, `unreachable` or
+   * `no_call`.
+   */
+  cause?: string;
   /** The stable error name. */
   code: string;
   /** What was wrong and what was expected, in the same language as `title`. */
@@ -3795,6 +4089,8 @@ export interface QueueDocument {
   call_back?: CallBackDocument;
   /** The dispositions that agents can assign to a call. Default: none. */
   dispositions?: string[];
+  /** Keys with which a caller leaves the queue, each with its destination. Default: none. */
+  exit_keys?: Record<string, DestinationDocument>;
   /** Maximum wait in seconds, after which the caller goes to `when_late`. Default: no limit. */
   max_wait_s?: number;
   /** Maximum waiting callers. Further callers go to `when_full`. Default: no limit. */
@@ -3809,6 +4105,8 @@ export interface QueueDocument {
   priority?: number;
   /** Whether to record calls. Default: true. */
   record?: boolean;
+  /** Seconds after which an automatically paused agent becomes ready, if their phone is available. The shortest time among the agent's queues applies. Default: never. */
+  resume_after_s?: number;
   /** Seconds to ring an agent before trying the next. Default: 20. */
   ring_s?: number;
   /** Routes a caller to the agent they spoke to within this many days, if that agent is free. Default: any free agent. */
@@ -3821,6 +4119,8 @@ export interface QueueDocument {
   skills?: Record<string, number>;
   /** The routing strategy among free agents. Default: longest idle. */
   strategy?: "longest_idle" | "round_robin" | "fewest_calls" | "best_skilled" | "ring_all";
+  /** The flow that the customer enters when the last agent hangs up. Default: none. */
+  survey?: string;
   /** A display name. */
   title?: string;
   /** The greeting played before the wait. */
@@ -3833,6 +4133,8 @@ export interface QueueDocument {
   when_late?: DestinationDocument;
   /** The destination when no agent is on duty. Default: keep waiting. */
   when_nobody?: DestinationDocument;
+  /** The total seconds that an agent may add to one wrap-up. Default: 120. */
+  wrap_up_extension_s?: number;
   /** Wrap-up time after each call, in seconds. Default: 0. */
   wrap_up_s?: number;
 }
@@ -3842,6 +4144,24 @@ export interface QueueInterval {
   metrics: QueueMetrics;
   /** With the offset of the account's zone. */
   start: string;
+}
+
+/** A queue's live state. */
+export interface QueueLoad {
+  /** Agents who can take a call now. */
+  free: number;
+  /** Whether its schedule is open. */
+  isOpen: boolean;
+  /** The longest current wait, in seconds. */
+  longestWaitS: number;
+  /** The queue's name. */
+  name: string;
+  /** Agents who are signed in or reached off duty. */
+  onDuty: number;
+  /** The queue's title. */
+  title?: string;
+  /** Callers on the line, including those for whom a phone rings. */
+  waiting: number;
 }
 
 /**
@@ -3863,6 +4183,8 @@ export interface QueueMetrics {
   closed: number;
   diverted: number;
   holdMs: number;
+  /** The part of `diverted` that left by one of the queue's `exit_keys`. */
+  keyExits: number;
   maxWaitMs: number;
   /** The sum of `answered`, `abandoned`, `diverted` and `callBacks`. */
   offered: number;
@@ -3953,6 +4275,13 @@ export interface QueueSummary {
   total: QueueMetrics;
 }
 
+/** One queue's metrics. */
+export interface QueueSurveys {
+  queue: string;
+  title?: string;
+  total: SurveyMetrics;
+}
+
 export interface QueueWritten {
   /** Generated secrets. They are returned only once. */
   minted?: Array<{
@@ -3962,6 +4291,16 @@ export interface QueueWritten {
   resource: QueueResource;
   /** Callback URLs that this server blocks. They do not prevent saving. */
   warnings?: string[];
+}
+
+/** Stores the customer's satisfaction score. */
+export interface RateStepDocument {
+  /** The score's wording, for call records. */
+  label?: string;
+  /** The next step. */
+  next: string;
+  /** From 1 (worst) to 5 (best). */
+  score: number;
 }
 
 /** A recording. */
@@ -4137,7 +4476,7 @@ export interface SayDocument {
   fallback?: string;
   /** `zh` or `en`. Default: `zh`. */
   lang?: "zh" | "en";
-  /** `voice`, `text`, `time`, `money`, `number` or `digits`. */
+  /** `voice`, `text`, `time`, `money`, `number` or `digits`. With `phrase`, `content` names a built-in phrase. */
   type: string;
 }
 
@@ -4388,6 +4727,8 @@ export interface StepDocument {
   play?: PlayStepDocument;
   /** Puts the caller in a queue. */
   queue?: QueueStepDocument;
+  /** Stores the customer's satisfaction score. */
+  rate?: RateStepDocument;
   /** Connects the call to a WebSocket, such as a voice agent. */
   stream?: StreamStepDocument;
   /** A display name. */
@@ -4423,6 +4764,34 @@ export interface StreamStepDocument {
   url: string;
   /** The connection timeout, in seconds. Default: 5. */
   wait_s?: number;
+}
+
+/** Metrics for satisfaction surveys. A ratio or average of no calls is null. */
+export interface SurveyMetrics {
+  /** From 1 (worst) to 5 (best). */
+  averageScore?: number;
+  noInput: number;
+  /** Answered calls that ended before their queue's survey. */
+  notOffered: number;
+  /** The sum of `noInput` and `rated`. */
+  offered: number;
+  rated: number;
+  /** `rated` divided by `offered`. */
+  responseRate?: number;
+  /** The share of ratings with a score of 4 or 5. */
+  satisfactionRate?: number;
+  /** How often each score was given, from 1 to 5. */
+  scores: number[];
+}
+
+/** The surveys of ended calls. `total` includes calls without a queue or agent. */
+export interface SurveyReport {
+  agents: AgentSurveys[];
+  queues: QueueSurveys[];
+  since: string;
+  total: SurveyMetrics;
+  until: string;
+  zone: string;
 }
 
 /** The platform's status. */
@@ -4461,7 +4830,7 @@ export interface TestEventResult {
 }
 
 /** One of an application's callback URLs. */
-export type TestEventTarget = "notice_url" | "status_url" | "cdr_url" | "recording_url" | "agent_url";
+export type TestEventTarget = "notice_url" | "status_url" | "cdr_url" | "recording_url" | "agent_url" | "note_url";
 
 /** A timeline event. */
 export interface TimelineEvent {
@@ -4768,7 +5137,7 @@ export interface TrunkWritten {
   warnings?: string[];
 }
 
-/** The result of a do-not-call upload. */
+/** The result of an upload to the do-not-call list or a caller list. */
 export interface UploadedDoNotCall {
   /** The count of numbers added. */
   added: number;
@@ -4780,7 +5149,7 @@ export interface UploadedDoNotCall {
   known: number;
   /** The first 10,000 rejected rows. */
   reasons: RejectedLine[];
-  /** Rows that were rejected in whole or in part, including a header row. */
+  /** Rows that were rejected in whole or in part, including a do-not-call file's header row. */
   rejected: number;
   /**
    * Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
@@ -4949,6 +5318,8 @@ export interface VoicemailUpdate {
 /** A caller who is waiting in a queue. */
 export interface WaitingCaller {
   conversationId: string;
+  /** The caller's wait in earlier queues, which counts towards their position. */
+  earlierWaitMs: number;
   /** Whether an agent's phone is ringing for the caller. */
   isRinging: boolean;
   /** Empty if withheld. A masked number is shown in full only with the scope `numbers:read`. */
@@ -4984,6 +5355,8 @@ export interface AgentEventCallback {
   disposition?: string;
   /** What happened, for status and call events. */
   eventName?: string;
+  /** What the agent wrote, for note events. */
+  note?: string;
   /** Orders the events of one stream. */
   seq: string;
   /** The agent's event stream. A new stream restarts `seq`. */
@@ -4992,6 +5365,25 @@ export interface AgentEventCallback {
   type: string;
   /** The new status, for status events. */
   workStatus?: string;
+}
+
+export interface CallNotedCallback {
+  /** The account. */
+  accountSid: string;
+  /** The agent. */
+  agentNo: string;
+  /** The application. */
+  appSid: string;
+  /** The conversation. */
+  conversationSid: string;
+  /** The agent's current disposition, or empty. */
+  disposition: string;
+  /** The agent's current note, or empty. In a masked call, its phone numbers are masked. */
+  note: string;
+  /** `call.note` */
+  type: string;
+  /** When the agent made the change, RFC 3339. Keep the latest per conversation and agent. */
+  updatedAt: string;
 }
 
 export interface CallRecordsAgainCallback {
@@ -5140,6 +5532,8 @@ export interface ConversationRecordCallback {
     mos?: string;
     /** Addition: `1` if the call was answered but no media arrived from this party; otherwise left out. */
     noMedia?: string;
+    /** Addition: the note that this leg's agent wrote before the call ended; otherwise left out. */
+    note?: string;
     /** Addition: the queue that the call came through. Click-to-call has none. */
     queue?: string;
     /** When ringing started. */
