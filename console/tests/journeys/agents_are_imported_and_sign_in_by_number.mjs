@@ -66,12 +66,12 @@ export default async ({ account, api, axe, go, open, signIn, until, picture }) =
   await bar.locator("#login").click();
   await until("the agent is ready", async () => (await api("/api/v1/agent-states/3001")).activity === "ready");
   await api("/dev/call-in", { method: "POST", body: { from: "13800100077", keys: "1" } });
-  await bar.getByText(`队列 ${sales}`).waitFor();
+  await bar.locator("#hint").getByText(`队列 ${sales}`).waitFor();
   await bar.locator("#answer").click();
-  await desk.getByRole("row", { name: "通话中" }).getByText(sales).waitFor();
+  await bar.locator("#party").getByText("通话中").waitFor();
+  await bar.locator("#customer").getByText(sales).waitFor();
   await bar.locator("#transfer").click();
-  await bar.locator("#targetType").selectOption("queue");
-  assert.ok((await bar.locator("#targets option").allTextContents()).includes("贵宾专线"));
+  await bar.getByRole("option", { name: "贵宾专线" }).waitFor();
   await bar.locator("#target").fill("贵宾专线");
   await picture(desk, "agent-desk");
   await bar.locator("#targetSubmit").click();

@@ -19,7 +19,7 @@ export default async ({ api, open, signIn, go, until, picture }) => {
   await is("1001", "ready");
   await callIn("13800100077");
   await bar.locator("#answer").click();
-  await row("13800100077").getByText("通话中").waitFor();
+  await bar.locator("#party", { hasText: "13800100077" }).getByText("通话中").waitFor();
   await picture(page, "desk");
 
   await go(page, "监控大屏");

@@ -50,7 +50,8 @@ export class ToolbarHost {
 
   private async receive({ data, origin, source }: MessageEvent<ToHost | null>): Promise<void> {
     const frame = source as Window | null;
-    if (!this.trusts(origin) || frame?.parent !== window) return;
+    // A toolbar saves its note on the click that removes it, and then has no parent.
+    if (!frame || !this.trusts(origin) || (frame.parent !== window && !this.frames.has(frame))) return;
     if (data?.phoneKit === "hello") {
       this.hasServed = true;
       this.frames.set(frame, origin);

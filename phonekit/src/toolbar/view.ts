@@ -44,7 +44,8 @@ export function controls(snapshot: Snapshot | undefined, panel: string): Record<
     dialForm: idle,
     party: busy,
     vipMark: call?.isVip === "1",
-    holdTime: state?.heldSince && (state.isHeld || (state.canControl && state.parties?.some((party) => party.state === "held"))),
+    // It stands beside the customer's number, so it must not time a held colleague.
+    holdTime: state?.heldSince && (state.isHeld || (state.canControl && state.parties?.[0]?.state === "held")),
     extendWrapUp: wrappingUp && state.canExtendWrapUp,
     endWrapUp: wrappingUp,
     holdCall: inControl && !state?.isHeld,

@@ -102,6 +102,15 @@ scenario("supervision requires the role and is audited", { hasRoles: true }, asy
     entries.reverse().map(({ who, action, object, detail }) => [who, action, object, detail.conversationId]),
     MODES.map((mode) => ["agent 1003", `agent.${mode}`, "agent/1001", conversationSid]),
   );
+
+  await colleague.fails("10004", "forceHangup", { agentNo: "1001" });
+  await supervisor.fails("22012", "forceHangup", { agentNo: "1001", conversationSid: "CV0" });
+  await supervisor.ok("hangup");
+  await supervisor.ok("forceHangup", { agentNo: "1001", conversationSid });
+  await a.gets("call", "completed/2", { isForced: "1", dialledNumber: t.hotline });
+  await t.customer.isHungUp();
+  const forced = (await t.api("audit?action=agent.forceHangup")).entries;
+  assert.deepEqual(forced.map(({ who, object, detail }) => [who, object, detail.conversationId]), [["agent 1003", "agent/1001", conversationSid]]);
 });
 
 scenario("malformed CTI messages get an error and change nothing", async (t) => {

@@ -27,9 +27,8 @@ const hasFocus = (): boolean => document.hasFocus() && element("noteForm").conta
 const hasDraft = (): boolean => model.snapshot?.drafts?.[shown?.conversationSid ?? ""] !== undefined;
 
 function latest({ call, lastCall, note, lastNote, disposition, lastDisposition }: AgentState): Subject | undefined {
-  const subject = (event: CallEvent): Subject => ({ ...event, isAnswered: event.callState === "connected" || event.eventName === "completed" ? "1" : "0" });
-  if (call) return { ...subject(call), note, disposition };
-  return lastCall && { ...subject(lastCall), note: lastNote, disposition: lastDisposition };
+  if (call) return { ...call, note, disposition };
+  return lastCall && { ...lastCall, note: lastNote, disposition: lastDisposition };
 }
 
 function save(): void {
@@ -121,7 +120,7 @@ export function drawNotes(state: AgentState): void {
   show("noteStatus", t(hasDraft() ? "unsaved" : shown?.note ? "saved" : ""));
   show("noteLength", editor.value.length > editor.maxLength * 0.8 ? `${editor.value.length}/${editor.maxLength}` : "");
   element("notesPanel").classList.toggle("earlier", isEarlier);
-  const canList = shown?.userNumber && shown.isInternal !== "1" && shown.isAnswered === "1";
+  const canList = shown?.userNumber && shown.isInternal !== "1";
   const parts = {
     noteForm: shown, noCall: !shown, latestCall: isEarlier && current, noteDisposition: shown?.dispositions?.length,
     blocked: canList && (state.isSupervisor || shown?.isVip !== "1"), vip: canList && state.isSupervisor && shown?.isVip !== "1",

@@ -22,7 +22,7 @@ function colleagueRow(colleague: Colleague, t: Translate): Target {
   const { agentNo, activity, pauseTitle, pauseCause, statusSeconds, unavailableCause } = colleague;
   const status = activity === "paused" ? pauseTitle || t(pauseCause || "pause") : t(`activity.${activity}`);
   const detail = activity === "signed_off"
-    ? t(unavailableCause ? "signedOut" : "offDuty")
+    ? t("signedOut")
     : join(status, unavailableCause === "unreachable" && t("fail.unreachable"), statusSeconds && seconds(statusSeconds));
   const tone = !unavailableCause ? "good" : activity === "signed_off" ? undefined : "warn";
   return { ...target("agentNo", agentNo, agentLabel(colleague), detail), tone, colleague };
