@@ -85,11 +85,11 @@ const enterDocument = async (given) => {
   const map = async (path, item, named) => {
     const rows = Object.entries(named);
     // The last row's first name is that of a demo queue, because some maps take only queues.
-    const spare = path.endsWith(".keys") ? "9" : "sales";
+    const spare = path.endsWith("keys") ? "9" : "sales";
     for (const [n, [key, value]] of [rows.at(-1), ...rows.slice(0, -1), [spare, rows[0][1]]].entries()) {
       await press(addButton(path));
       await enter(`${row(path, n)} ${KEY}`, key);
-      await set(join(path, key), item, value, false);
+      await set(join(path, key), item, value);
     }
     await press(`${row(path, 0)} > .away`);
     await enter(`${row(path, rows.length - 1)} ${KEY}`, rows.at(-1)[0]);

@@ -2,11 +2,12 @@
 // records, recordings, live calls and timelines name the customer, queue, agent and outcome.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { CALLEES, CALLERS, changeResource, playShift, staffHotline } from "../shift.mjs";
+import { CALLEES, CALLERS, agents, changeResource, playShift, staffHotline } from "../shift.mjs";
 import { readXlsx } from "../xlsx.mjs";
 
 const SUPERVISOR = { email: "supervisor@example.com", password: "a long enough password" };
 const ON_HOLIDAY = "13800106750";
+const NOTE = "=1+1 <b>发票</b>\n周五再联系";
 const [SALES, SUPPORT] = ["销售一号 1002", "售后一号 1003"];
 const COLUMNS = ["客户号码", "类型", "队列", "坐席", "结果"];
 const ROWS = [
@@ -53,6 +54,7 @@ export default async (world) => {
     await picture(page, "live-calls");
   });
   ids.onHoliday = await callOnHoliday(world);
+  await agents(world).act("1002", "note", { note: NOTE, conversationSid: ids.sales });
 
   // From the home page to the sound.
   await page.goto("/");
@@ -109,6 +111,16 @@ export default async (world) => {
   const [[headers, ...rows]] = Object.values(readXlsx(readFileSync(await (await download).path())));
   assert.deepEqual(rows.map((row) => COLUMNS.map((title) => row[headers.indexOf(title)] ?? "")).sort(), ROWS);
   await page.keyboard.press("Escape");
+  assert.deepEqual(rows.map((row) => row[headers.indexOf("通话备注")]).filter(Boolean), [NOTE]);
+
+  await page.goto("/calls?note=发票");
+  await lists(CALLERS.sales);
+  assert.deepEqual(await cells("通话备注"), [NOTE]);
+  await choose("通话小结", "待跟进");
+  await page.getByText("没有符合条件的话单").waitFor();
+  await choose("通话小结", "已成交");
+  await page.locator("a.row").click();
+  assert.equal(await page.locator(".summary .call-note").innerText(), NOTE);
 
   await go(page, "录音");
   await choose("坐席", "售后一号 (1003)");

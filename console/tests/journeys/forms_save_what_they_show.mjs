@@ -159,7 +159,7 @@ const everyForm = async ({ url, api, application, go, operator, open, signIn, pi
   await page.getByRole("heading", { name: "概览" }).waitFor();
 
   const origins = ["https://a.example.com", "https://b.example.com"];
-  const applications = [(await create("applications", "ApplicationDocument", { name: "rows", origins })).key, application];
+  const applications = [(await create("applications", "ApplicationDocument", { name: "rows", origins, dispositions: ["已联系", "未接通"] })).key, application];
   await create("caller-ids", "CallerIdDocument", { number: "01080001009", applications, trunks });
   const numbers = ["01080001009", "01080001001"];
   await create("caller-id-pools", "CallerIdPoolDocument", { name: "rows", title: "多行", numbers, sticky: true });
@@ -170,8 +170,9 @@ const everyForm = async ({ url, api, application, go, operator, open, signIn, pi
   await create("queues", "QueueDocument", {
     name: "rows", title: "多行", application, skills, welcome: SAY, announcements: [{ after_s: 10, say: SAY }, { after_s: 40, say: SHORT }],
     agent_hears: SAY, call_back: { after_s: 60, key: "1", say: SAY }, dispositions: ["成交", "再联系"],
+    exit_keys: { 2: { queue: "support" }, 3: { number: "13800100002" } },
   });
-  await create("agents", "AgentDocument", { number: "2002", queues: { support: 1, rows: 2 }, skills, applications });
+  await create("agents", "AgentDocument", { number: "2002", queues: { support: 1, rows: 2 }, skills, applications, when_unanswered: { queue: "rows" } });
   await create("inbound-numbers", "InboundNumberDocument", { number: "01080002009", application, to: { queue: "rows" }, trunks });
   // `fill` adds and removes step-1.
   const [hello, menu, code, bot, sort, ask, wait, mail, bye] = Array.from({ length: 9 }, (_, n) => `step-${n + 2}`);
