@@ -136,13 +136,18 @@ pub async fn agents(
     let sql = "SELECT agent, activity, \
         CASE WHEN activity = 'paused' THEN COALESCE(sign_in ->> 'pause', '') END AS cause, \
         CAST(SUM(CASE WHEN ended_at < ? THEN ended_at ELSE ? END \
-        - CASE WHEN started_at > ? THEN started_at ELSE ? END) AS BIGINT) / 1000 \
+        - CASE WHEN started_at > ? THEN started_at ELSE ? END) AS BIGINT) \
         FROM agent_period WHERE account = ? AND started_at < ? \
-        AND (ended_at > ? OR ended_at IS NULL) GROUP BY agent, activity, cause";
+        AND (ended_at > ? OR ended_at IS NULL) GROUP BY agent, activity, cause ORDER BY cause";
     let values = values![until, until, since, since, account, until, since];
     let rows: Vec<(String, String, Option<String>, i64)> =
         backend::query(connection, sql, values).await?;
-    for (agent, activity, cause, ms) in rows {
+    // Rounds the running total, so that the causes add up to the time paused.
+    let mut remainders_us: BTreeMap<(String, String), i64> = BTreeMap::new();
+    for (agent, activity, cause, us) in rows {
+        let remainder_us = remainders_us.entry((agent.clone(), activity.clone())).or_default();
+        let ms = (*remainder_us + us) / 1_000;
+        *remainder_us = (*remainder_us + us) % 1_000;
         let totals = agents.entry(agent).or_default();
         *totals.activity_ms.entry(activity).or_default() += ms;
         totals.pause_ms.extend(cause.map(|cause| (cause, ms)));
