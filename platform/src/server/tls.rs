@@ -76,6 +76,8 @@ impl Acceptor for MaybeTls {
 
     async fn accept(&mut self) -> io::Result<(Self::Io, LocalAddr, RemoteAddr, Scheme)> {
         let (stream, local, remote, scheme) = self.tcp.accept().await?;
+        // Otherwise an event that follows a reply waits for the client's delayed ACK.
+        let _ = stream.set_nodelay(true);
         let Some(tls) = &self.tls else {
             return Ok((Either::Left(stream), local, remote, scheme));
         };
@@ -151,6 +153,15 @@ impl AsyncWrite for Encrypted {
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
+
+    #[tokio::test]
+    async fn small_writes_are_not_delayed() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let _client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+        let mut acceptor = MaybeTls { tcp: TcpAcceptor::from_tokio(listener).unwrap(), tls: None };
+        let (stream, ..) = acceptor.accept().await.unwrap();
+        assert!(matches!(stream, Either::Left(plain) if plain.nodelay().unwrap()));
+    }
 
     #[test]
     fn an_unusable_file_is_reported_with_its_setting() {
