@@ -104,3 +104,17 @@ test("the history edits an earlier call, and a supervisor acts on the call that 
   await control("confirm").click();
   assert.deepEqual(await sent(server, "forceHangup"), { agentNo: "1003", conversationSid: "CV9" });
 });
+
+test("an answered caller stops counting as waiting before the next poll", async (t) => {
+  const { server, control, shows, call } = await openToolbar(t, browser);
+  const setClock = (time) => control("queues").evaluate((_, fixed) => { Date.now = () => fixed; }, time);
+  const now = Date.now();
+  await shows("queues", "Waiting 3");
+  await setClock(now);
+  call("answered/2/connected", 1);
+  await shows("callState", "On a call");
+  server.reads.queueStatus = () => ({ waiting: "2", longestWaitSeconds: "5", queues: [] });
+  await setClock(now + 1000);
+  await shows("queues", "Waiting 2");
+  assert.equal(server.received("auth").length, 1, "refreshed only by a reconnection");
+});

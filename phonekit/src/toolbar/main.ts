@@ -22,6 +22,8 @@ import { controls, destinations, failure } from "./view.js";
 
 /** Reads are sent only on a tick, so typing cannot exceed the server's request rate. */
 const TICK_MS = 250;
+/** How long the server reuses its snapshot of the queues. */
+const QUEUE_SNAPSHOT_MS = 500;
 const field = (id: string): HTMLInputElement => element(id);
 let shownAgent: string | undefined;
 
@@ -45,6 +47,8 @@ function followCall(before: AgentState | undefined, { call, secondCall, lastSeco
   } else if (call && call.callState !== before?.call?.callState) keepEditing();
   // A colleague may have written a note while handing the call over.
   if (call && (call.callState !== before?.call?.callState || call.callSubtype !== before.call.callSubtype)) customerQuery.refresh();
+  // The agent's own caller has joined or left a queue.
+  if (call?.callState !== before?.call?.callState) queuesQuery.refresh(QUEUE_SNAPSHOT_MS);
 
   const wasDialling = before?.secondCall && before.secondCall.eventName !== "answered";
   if (wasDialling && call && !secondCall && lastSecondCall && lastSecondCall.failReason !== "cancelled") {
@@ -54,7 +58,7 @@ function followCall(before: AgentState | undefined, { call, secondCall, lastSeco
 
 function receiveEvent({ name, data }: ServerEvent): void {
   historyQuery.refresh();
-  if (name === "record") queuesQuery.refresh();
+  if (name === "record") queuesQuery.refresh(QUEUE_SNAPSHOT_MS);
   if (name === "note" || name === "disposition") noteChanged(data);
 }
 

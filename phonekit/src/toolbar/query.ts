@@ -36,7 +36,7 @@ export class Query<Data extends object> {
     });
   }
 
-  refresh(): void {
-    this.dueAt = 0;
+  refresh(delayMs = 0): void {
+    this.dueAt = Date.now() + delayMs;
   }
 }
