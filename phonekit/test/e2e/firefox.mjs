@@ -28,7 +28,6 @@ scenario("Firefox takes a queue call, holds it and transfers it on the toolbar",
   await hearEachOther(a, t.customer);
 
   await click("transfer");
-  await toolbar.select("#targetType", "number");
   await keyboard.type(`${t.outside.number}\n`);
   await t.outside.answer();
   await a.gets("call", "up/3 completed/2", { callState: "idle" });
