@@ -6,7 +6,7 @@ import { serverUrl, type AuthData, type Params, type ServerEvent } from "./proto
 import { currentConversation, initialState, isBusy, isIncoming, reduce, statusTimers, type AgentState } from "./state.js";
 import { CallTarget } from "./target.js";
 import type { Snapshot } from "./toolbar/messages.js";
-import type { Events, InitialParams, Lang, Reply, WarningEvent } from "./types.js";
+import type { CallEvent, Events, InitialParams, Lang, Reply, WarningEvent } from "./types.js";
 import { WebPhone } from "./webphone/phone.js";
 import { testSound } from "./webphone/sound-test.js";
 
@@ -42,6 +42,9 @@ export class Agent {
   private isDialling = false;
   /** The last `callOut` got no audio. The server reports that only by pausing an agent who was ready. */
   private wasSilent = false;
+  private latestCallEvent?: CallEvent;
+  /** The state has been reset since `latestCallEvent`. */
+  private hasReset = false;
   private started?: (reply: Reply<object>) => void;
 
   constructor(readonly params: InitialParams, private readonly host: Host) {
@@ -54,6 +57,7 @@ export class Agent {
     this.drafts = new Drafts(appSid, String(agentNo));
     const identity = { appSid, agentNo, encryptNumber, records: "1", page: host.page, lang: host.lang };
     this.connection = new Connection(this.server, identity, token ? { token } : { pwd }, {
+      isInCall: () => isBusy(this.state),
       conn: (event) => this.emit("conn", event),
       authenticated: (data) => this.authenticated(data),
       renewed: (password, iceServers) => this.phone.heartbeat(password, iceServers),
@@ -203,12 +207,13 @@ export class Agent {
   private authenticated(data: AuthData): void {
     const previous = this.state;
     if (!previous || data.isReplayed !== "1") {
-      this.state = initialState(data, Date.now());
+      this.state = initialState(data, Date.now(), previous);
+      this.hasReset = true;
       if (previous) this.emit("warning", { name: "eventsLost", message: WARNINGS.eventsLost[this.host.lang], isActive: "1" });
       this.isDialling = false;
       if (isBusy(previous)) this.releaseAudio();
     } else this.state = { ...previous, pauseReasons: data.pauseReasons };
-    this.phone.configure(data);
+    this.phone.configure(data, isBusy(previous));
     this.syncPhone();
     const { phoneType, workStatus, pstnNumber, sipNumber, sipPwd, wsAddr, agentName, pauseCause, isSupervisor } = data;
     const { statusSeconds = "", wrapUpSeconds = "", lastCall = "", lastDisposition = "", lastNote = "", extendableSeconds = "", pauseReasons = [] } = data;
@@ -217,17 +222,24 @@ export class Agent {
   }
 
   private receive(event: ServerEvent): void {
-    if (!this.state) return;
+    if (!this.state || (event.name === "call" && this.isRepeatedEnd(event.data))) return;
     const wasBusy = isBusy(this.state);
     this.state = reduce(this.state, event, Date.now());
     if (event.name === "status") this.wasSilent &&= event.data.pauseCause === "no_audio";
     if (event.name === "call") {
       this.wasSilent = this.isDialling && this.phone.isSilent && event.data.failedSide === "agent" && event.data.failedCause === "failed";
-      this.isDialling = false;
+      this.isDialling = this.hasReset = false;
+      this.latestCallEvent = event.data;
     }
     if (wasBusy && !isBusy(this.state)) this.releaseAudio();
     this.syncPhone();
     this.emit(event.name, event.data);
+  }
+
+  /** A node can die between reporting the end of a call and storing it. Its successor then reports the end again. */
+  private isRepeatedEnd({ callState, callSid }: CallEvent): boolean {
+    const latest = this.latestCallEvent;
+    return this.hasReset && callState === "idle" && latest?.callState === "idle" && latest.callSid === callSid;
   }
 
   private update(change: (state: AgentState) => AgentState): void {

@@ -1,14 +1,21 @@
 import { Failure, SUCCESS, within } from "./errors.js";
-import { parseMessage, type AuthData, type Params, type Renewal, type ServerEvent } from "./protocol.js";
+import { HandshakeTimeout } from "./handshake.js";
+import { parseMessage, READS, type AuthData, type Params, type Renewal, type ServerEvent } from "./protocol.js";
 import type { ConnEvent, Reply } from "./types.js";
 
 /** Leaves a margin within the 10 s promised for every callback. */
 export const REPLY_MS = 9500;
-const CONNECT_MS = 5000;
 const PROBE_MS = 4000;
 /** Two missed heartbeats. */
 const SILENCE_MS = 12_000;
+/** With `PROBE_MS`, about as long as a cluster takes to replace a frozen node. */
+const CALL_SILENCE_MS = 3000;
 const MAX_RETRY_MS = 2000;
+const CALL_RETRY_MS = 1000;
+/** These last until a cluster has replaced a dead node. Browsers delay a page's sockets after many more failures. */
+const CALL_RETRIES = 12;
+/** Requests that never delay the server's reply to `ping` for long. */
+const NON_BLOCKING: string[] = ["ping", ...READS];
 const RESUME_TOKEN_MS = 23.9 * 3600_000;
 const MAX_PENDING = 64;
 const MAX_FRAME_BYTES = 8192;
@@ -16,6 +23,8 @@ const MAX_FRAME_BYTES = 8192;
 const FINAL_CODES = ["10005", "10006", "10009"];
 
 export interface Listener {
+  /** During a call, a customer is waiting, so a failed server is detected and replaced sooner. */
+  isInCall(): boolean;
   conn(event: ConnEvent): void;
   authenticated(data: AuthData): void;
   renewed(sipPwd: string, iceServers?: RTCIceServer[]): void;
@@ -30,10 +39,12 @@ export interface Listener {
 export class Connection {
   private socket?: WebSocket;
   private phase: "connecting" | "authenticating" | "online" | "waiting" | "closed" = "waiting";
-  private readonly pending = new Map<number, { resolve(reply: Reply): void; reject(error: Failure): void }>();
+  private readonly pending = new Map<number, { op: string; resolve(reply: Reply): void; reject(error: Failure): void }>();
+  private readonly handshake = new HandshakeTimeout();
   private nextId = 1;
   private retries = 0;
   private timer?: ReturnType<typeof setTimeout>;
+  private callTimer?: ReturnType<typeof setTimeout>;
   private resume?: { token: string; renewedAt: number; stream: string; after: number };
   private replay?: { data: AuthData; at: number };
 
@@ -50,7 +61,10 @@ export class Connection {
 
   open(): void {
     this.phase = "connecting";
-    this.schedule(CONNECT_MS, () => this.drop());
+    this.schedule(this.handshake.ms, () => {
+      this.handshake.extend();
+      this.drop();
+    });
     try {
       const socket = (this.socket = new WebSocket(`${this.server.href.replace(/^http/, "ws")}cti`));
       socket.onopen = () => void this.authenticate(socket);
@@ -65,6 +79,7 @@ export class Connection {
   close(): void {
     this.phase = "closed";
     clearTimeout(this.timer);
+    clearTimeout(this.callTimer);
     if (this.socket) {
       this.socket.onopen = this.socket.onmessage = this.socket.onclose = null;
       this.socket.close();
@@ -93,7 +108,7 @@ export class Connection {
     if (new TextEncoder().encode(frame).length > MAX_FRAME_BYTES) throw new Failure("parameter", "params > 8 KiB");
     if (this.pending.size >= MAX_PENDING) throw new Failure("overloaded");
     this.socket?.send(frame);
-    const reply = new Promise<Reply>((resolve, reject) => this.pending.set(id, { resolve, reject }));
+    const reply = new Promise<Reply>((resolve, reject) => this.pending.set(id, { op, resolve, reject }));
     return within(REPLY_MS, reply).finally(() => this.pending.delete(id));
   }
 
@@ -124,6 +139,8 @@ export class Connection {
 
   private receive(text: string): void {
     this.schedule(SILENCE_MS, () => this.drop());
+    clearTimeout(this.callTimer);
+    this.callTimer = setTimeout(() => this.probeDuringCall(), CALL_SILENCE_MS);
     const message = parseMessage(text);
     if (message?.type === "ping") void this.ping();
     else if (message?.type === "reply") this.pending.get(message.id)?.resolve(message.reply);
@@ -138,6 +155,16 @@ export class Connection {
     }
   }
 
+  /** A frozen server closes no socket. */
+  private probeDuringCall(): void {
+    // The server sends nothing while it performs an operation, which may be waiting for the database.
+    const isOperating = [...this.pending.values()].some(({ op }) => !NON_BLOCKING.includes(op));
+    if (!this.isOnline || !this.listener.isInCall() || isOperating) return;
+    // A timer of its own, so that a later `probe` does not postpone it.
+    this.callTimer = setTimeout(() => this.drop(), PROBE_MS);
+    this.send("ping", {}).catch(() => undefined);
+  }
+
   private async ping(): Promise<void> {
     // The silence timer handles a missing reply.
     const reply = await this.request("ping", {}).catch(() => undefined);
@@ -149,12 +176,15 @@ export class Connection {
   private drop(reason: Reply | Failure = new Failure("unreachable")): void {
     if (this.phase === "closed") return;
     const event = this.phase === "connecting" ? "connect_fail" : "disconnected";
+    const isInCall = this.listener.isInCall();
+    if (event === "disconnected") this.handshake.reset(isInCall);
     this.close();
     if (!this.resume || ("statusCode" in reason && FINAL_CODES.includes(reason.statusCode))) {
       this.listener.stopped(reason);
     } else {
       this.phase = "waiting";
-      const limit = Math.min(250 * 2 ** this.retries++, MAX_RETRY_MS);
+      const longest = isInCall && this.retries < CALL_RETRIES ? CALL_RETRY_MS : MAX_RETRY_MS;
+      const limit = Math.min(250 * 2 ** this.retries++, longest);
       this.schedule(limit * (0.5 + Math.random() / 2), () => this.open());
     }
     this.listener.conn(event);

@@ -50,7 +50,7 @@ const NO_CALL = {
   note: undefined, heldSince: undefined, isHeld: false, isMuted: false, isConference: false,
 };
 
-export function initialState(data: InitialData & { destinations?: string }, now: number): AgentState {
+export function initialState(data: InitialData & { destinations?: string }, now: number, previous?: AgentState): AgentState {
   const { agentName, phoneType, pauseCause, pauseReasons, lastDisposition, lastNote } = data;
   const workStatus = ({ 0: "", 1: "ready", 2: "pause" } as const)[data.workStatus];
   const last = parseJson(data.lastCall);
@@ -59,7 +59,13 @@ export function initialState(data: InitialData & { destinations?: string }, now:
   const listed = parseJson(data.destinations);
   const destinations = Array.isArray(listed) ? (listed as Destination[]) : [];
   const status = { workStatus, pauseCause, pauseReasons, statusSince: now, ...statusTimers(data, now) };
-  return { agentName, destinations, phoneType, isSupervisor, lastCall, lastDisposition, lastNote, ...status };
+  // A server that has just taken over knows no last call, but the agent may be writing its note.
+  const recent = previous && !lastCall ? asLastCall(previous) : { lastCall, lastDisposition, lastNote };
+  return { agentName, destinations, phoneType, isSupervisor, ...recent, ...status };
+}
+
+function asLastCall({ call, disposition, note, lastCall, lastDisposition, lastNote }: AgentState): Partial<AgentState> {
+  return call ? { lastCall: call, lastDisposition: disposition, lastNote: note } : { lastCall, lastDisposition, lastNote };
 }
 
 /** The server's timers, if it sends them. */
@@ -142,8 +148,12 @@ export function reduce(state: AgentState, { name, data }: ServerEvent, now: numb
 
 function reduceCall(state: AgentState, event: CallEvent, now: number): AgentState {
   const { call } = state;
-  if (event.callState === "idle") return { ...state, ...NO_CALL, lastCall: event, lastDisposition: state.disposition, lastNote: state.note, statusSince: now };
+  const hasReturned = !call && event.conversationSid === state.lastCall?.conversationSid;
+  const [note, disposition] = hasReturned ? [state.lastNote, state.lastDisposition] : [state.note, state.disposition];
+  if (event.callState === "idle") return { ...state, ...NO_CALL, lastCall: event, lastDisposition: disposition, lastNote: note, statusSince: now };
   const hasEnded = event.eventName === "completed" || event.eventName === "failed";
+  // After a takeover, a consultation ends before its call, which this page has already discarded.
+  if (hasEnded && !call) return state;
   // Subtype 3 also reports a transfer to this agent, directly or after being consulted.
   const isTransferOut =
     event.callSubtype === "3" && call?.callState === "connected" && state.canControl && call.callSid !== event.callSid;
@@ -152,6 +162,5 @@ function reduceCall(state: AgentState, event: CallEvent, now: number): AgentStat
   }
   const callSince = call?.callState === event.callState ? state.callSince : secondsBefore(now, event.connectedSeconds);
   const canControl = event.canControl !== "0" && event.callSubtype !== "4";
-  const hasReturned = !call && event.conversationSid === state.lastCall?.conversationSid;
-  return { ...state, call: event, callSince, canControl, ...(hasReturned && { note: state.lastNote, disposition: state.lastDisposition }) };
+  return { ...state, call: event, callSince, canControl, note, disposition };
 }

@@ -130,6 +130,8 @@ export interface CallEvent {
   canControl: Flag;
   /** `1` when the event is repeated for a page that joins during the call. */
   isResumed: Flag;
+  /** `1` once another node, or a restarted one, has taken the conversation over. */
+  isRescued?: Flag;
   connectedSeconds: string;
 }
 

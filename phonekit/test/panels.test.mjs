@@ -118,3 +118,22 @@ test("an answered caller stops counting as waiting before the next poll", async 
   await shows("queues", "Waiting 2");
   assert.equal(server.received("auth").length, 1, "refreshed only by a reconnection");
 });
+
+test("an agent keeps typing a note while the call is rescued, and is told why it rings again", async (t) => {
+  const { server, page, control, shows, isFocused, press, call } = await openToolbar(t, browser);
+  call("answered/2/connected", 1);
+  await control("holdCall").press("Alt+n");
+  await isFocused("noteText");
+  await page.keyboard.type("one ");
+  Object.assign(server.auth, { stream: "s2", isReplayed: "0" });
+  server.cti.terminate();
+  await control("dialForm").waitFor();
+  await page.keyboard.type("two ");
+  for (const step of ["completed/2/idle", "ringing/2/ringing"]) call(step, 1, { isRescued: "1" });
+  await shows("notice", "Answer to continue");
+  call("answered/2/connected", 1, { isRescued: "1" });
+  await shows("notice", "restored");
+  await page.keyboard.type("three");
+  await press("Control+Enter");
+  assert.deepEqual(await sent(server, "note"), { conversationSid: "CV1", note: "one two three" });
+});

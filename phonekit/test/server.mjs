@@ -39,12 +39,15 @@ export class MockServer {
   invites = 0;
   registrations = 0;
   isDown = false;
+  /** The next handshake on each of these paths gets no response. */
+  frozenPaths = new Set();
 
   async start(onRequest) {
     this.http = createServer(onRequest).listen(0, "127.0.0.1");
     await once(this.http, "listening");
     this.host = `127.0.0.1:${this.http.address().port}`;
-    this.sockets = new WebSocketServer({ server: this.http, verifyClient: () => !this.isDown });
+    const verifyClient = ({ req }, done) => (this.frozenPaths.delete(req.url) ? req.socket.unref() : done(!this.isDown));
+    this.sockets = new WebSocketServer({ server: this.http, verifyClient });
     this.sockets.on("connection", (socket, { url }) => {
       if (socket.protocol === "sip") this.sip = socket.on("message", (data) => this.receiveSip(socket, String(data)));
       else this.cti = socket.on("message", (data) => this.receive(socket, { url, ...JSON.parse(data) }));

@@ -50,6 +50,7 @@ function followCall(before: AgentState | undefined, { call, secondCall, lastSeco
   // The agent's own caller has joined or left a queue.
   if (call?.callState !== before?.call?.callState) queuesQuery.refresh(QUEUE_SNAPSHOT_MS);
 
+  if (call?.isRescued === "1" && call.callState === "connected" && before?.call?.callState !== "connected") showNotice(t("rescued"), "success");
   const wasDialling = before?.secondCall && before.secondCall.eventName !== "answered";
   if (wasDialling && call && !secondCall && lastSecondCall && lastSecondCall.failReason !== "cancelled") {
     showNotice(join(t("notReached"), t(failure(lastSecondCall) ?? "")));

@@ -38,7 +38,8 @@ function draw(): void {
   show("message", snapshot?.error ?? t(snapshot ? "connecting" : "notInitialized"));
   show("digits", model.digits);
 
-  const notice = model.notice?.text ?? (state && !snapshot.isOnline ? t("reconnecting") : (snapshot?.warning ?? ""));
+  const rescue = isIncoming(state?.call) && state?.call?.isRescued === "1" && state.call.callSubtype === "2" ? t("rescueRinging") : "";
+  const notice = model.notice?.text ?? (state && !snapshot.isOnline ? t("reconnecting") : (snapshot?.warning ?? rescue));
   show("notice", notice);
   Object.assign(element("notice"), { hidden: !notice, title: notice, className: model.notice?.tone ?? "" });
   document.body.classList.toggle("noticed", Boolean(notice));

@@ -1,6 +1,7 @@
 import type { RTCSessionEvent } from "jssip/lib/UA.js";
 import type { Connection } from "../connection.js";
 import { Failure, SUCCESS, within } from "../errors.js";
+import { HandshakeTimeout } from "../handshake.js";
 import type { AuthData } from "../protocol.js";
 import { Call } from "./call.js";
 import { mediaDevices } from "./devices.js";
@@ -37,6 +38,7 @@ export class WebPhone {
   });
   call?: Call;
   isAttached = false;
+  private readonly handshake = new HandshakeTimeout();
   private isWanted = false;
   /** What the server assumes for this connection. */
   private isMicrophoneReported = true;
@@ -59,12 +61,16 @@ export class WebPhone {
     return Boolean(this.latestCall?.isSilent);
   }
 
-  configure(account: AuthData): void {
+  /** `isUrgent`: the agent was in a call when the connection broke. */
+  configure(account: AuthData, isUrgent: boolean): void {
     const current = this.registration?.account;
-    const hasChanged = current?.sipNumber !== account.sipNumber || current?.wsAddr !== account.wsAddr;
+    // Another stream means another server process, which knows neither the SIP socket nor its session.
+    const hasChanged = (["sipNumber", "wsAddr", "stream"] as const).some((field) => current?.[field] !== account[field]);
     // After a lost call, the SIP socket has probably died with the CTI socket. Testing it would take 5 s.
     if (hasChanged || (!this.call && !this.isAttached)) this.disconnect();
     this.account = account;
+    this.retries = 0;
+    this.handshake.reset(isUrgent);
     this.registration?.setPassword(account.sipPwd);
     this.detach();
     this.isMicrophoneReported = true;
@@ -118,7 +124,7 @@ export class WebPhone {
       this.retry();
     };
     const registration: Registration = (this.registration ??= new Registration(this.account, (event) => this.invited(event), lost));
-    await registration.register().catch((error: unknown) => {
+    await registration.register(this.handshake).catch((error: unknown) => {
       lost();
       throw error;
     });
@@ -132,6 +138,7 @@ export class WebPhone {
       this.isAttached = revision === this.revision;
     }
     this.retries = 0;
+    this.handshake.reset(false);
     clearTimeout(this.retryTimer);
     this.owner.warn("registration", false);
   }

@@ -1,6 +1,7 @@
 import { UA, WebSocketInterface } from "jssip";
 import type { RTCSessionEvent } from "jssip/lib/UA.js";
 import { Failure, within } from "../errors.js";
+import type { HandshakeTimeout } from "../handshake.js";
 import type { AuthData } from "../protocol.js";
 
 const REGISTER_MS = 5000;
@@ -41,14 +42,20 @@ export class Registration {
   }
 
   /** Registers, or refreshes the registration to prove that the socket works. */
-  async register(): Promise<void> {
+  async register(handshake: HandshakeTimeout): Promise<void> {
     const registered = new Promise((resolve, reject) => (this.waiter = { resolve, reject }));
     if (this.ua.isConnected()) {
       // JsSIP reports success only when it considers itself unregistered.
       (this.ua.registrator() as unknown as { onTransportClosed(): void }).onTransportClosed();
       this.ua.register();
     } else this.ua.start();
-    await within(REGISTER_MS, registered, new Failure("registration", "Request Timeout"));
+    const timeout = new Failure("registration", "Request Timeout");
+    const timer = setTimeout(() => {
+      if (this.ua.isConnected()) return;
+      handshake.extend();
+      this.waiter?.reject(timeout);
+    }, handshake.ms);
+    await within(REGISTER_MS, registered, timeout).finally(() => clearTimeout(timer));
   }
 
   setPassword(password: string): void {
