@@ -178,6 +178,10 @@ impl<'q> BatchRunner<'q> {
                 Err(error) => return fail_all(applied, &error),
             };
         let committed = with_timeout(step_timeout, tx.commit()).await;
+        match &committed {
+            Ok(()) => self.queue.availability.record_commit(),
+            Err(error) => self.queue.availability.record_error(error),
+        }
         let elapsed = started.elapsed();
         metrics::histogram!("yunling_store_commit_seconds").record(elapsed);
         metrics::histogram!("yunling_store_commit_duration_seconds").record(elapsed);
@@ -251,6 +255,9 @@ async fn run(
 
 /// Replies to a failed operation, or queues its retries.
 fn fail(queue: &Queue, mut done: Executed, ticket: QueueTicket) {
+    if let Some(error) = &done.failure {
+        queue.availability.record_error(error);
+    }
     queue.requeue(ticket, std::mem::take(&mut done.retries));
     done.respond(Ok(()));
 }

@@ -1,6 +1,7 @@
 //! The single writer. It queues operations, runs many in one transaction and replies after the
 //! commit, so one disk sync serves up to 256 operations.
 
+mod availability;
 mod batch;
 mod bulk;
 mod connector;

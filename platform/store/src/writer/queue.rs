@@ -7,6 +7,7 @@ use parking_lot::Mutex;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, TryAcquireError};
 use tokio::time::Instant;
 
+use super::availability::Availability;
 use super::merge::{Group, MAX_GROUP_SIZE};
 use super::operation::Operation;
 use super::{MergeableWrite, Urgency, WritePriority};
@@ -33,6 +34,7 @@ pub(crate) struct Queue {
     live: QueueCapacity,
     normal: QueueCapacity,
     bulk: QueueCapacity,
+    pub(super) availability: Availability,
 }
 
 #[derive(Default)]
@@ -166,6 +168,7 @@ impl Queue {
             live: QueueCapacity::new(live_capacity),
             normal: QueueCapacity::new(live_capacity),
             bulk: QueueCapacity::new(bulk_capacity),
+            availability: Availability::default(),
         }
     }
 

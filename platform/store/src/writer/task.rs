@@ -73,10 +73,10 @@ async fn serve(queue: Arc<Queue>, connector: Connector, step_timeout: Option<Dur
     let mut runner = BatchRunner::new(&queue, step_timeout);
     let mut open: Option<OpenConnection> = None;
     let mut backoff = MIN_BACKOFF;
-    while queue.ready().await {
+    while queue.ready_or_probe().await {
         let OpenConnection { connection, has_worked } = match open.take() {
             Some(open) => open,
-            None => match connector.connect().await {
+            None => match queue.availability.watch(connector.connect()).await {
                 Ok(connection) => OpenConnection { connection, has_worked: false },
                 Err(error) => {
                     fail_queued(&queue, &error);
@@ -85,7 +85,11 @@ async fn serve(queue: Arc<Queue>, connector: Connector, step_timeout: Option<Dur
                 }
             },
         };
-        match runner.run_one(&connection).await {
+        let state = queue.availability.watch(runner.run_one(&connection)).await;
+        if !matches!(state, ConnectionState::Reusable) {
+            queue.availability.record_failure();
+        }
+        match state {
             ConnectionState::Reusable => {
                 backoff = MIN_BACKOFF;
                 open = Some(OpenConnection { connection, has_worked: true });
@@ -151,6 +155,7 @@ async fn is_committed(connector: &Connector, receipt: &Receipt) -> Result<bool, 
 }
 
 fn fail_queued(queue: &Queue, error: &StoreError) {
+    queue.availability.record_failure();
     let jobs = queue.drain();
     tracing::error!(%error, operations = jobs.len(), "failed to begin a transaction");
     metrics::counter!("yunling_store_refused_transactions_total").increment(1);

@@ -1,4 +1,6 @@
 //! Database faults give typed errors while they last, and need no restart afterwards.
+use std::time::Duration;
+
 use sea_orm::ConnectionTrait;
 use sqlx::{Connection, SqliteConnection};
 use yunling_store::{OpenOptions, Store, StoreError, Unavailability, WritePriority};
@@ -46,6 +48,7 @@ async fn full_disk_is_reported_and_recovers() {
     };
     assert!(matches!(full, StoreError::Full(_)), "{full:?}");
     assert!(full.is_transient());
+    assert!(!store.writer().is_available());
     assert!(!acknowledged.is_empty());
     limit_pages(store, 1_000_000).await;
     insert_filler(store, 1_000).await.unwrap();
@@ -112,6 +115,44 @@ async fn external_lock_is_reported_after_the_timeout() {
     sqlx::query("ROLLBACK").execute(&mut other).await.unwrap();
     store.ping_writable().await.unwrap();
     assert_eq!(query_i64(store, "SELECT value FROM meta WHERE key = 'ping'").await, 1);
+}
+
+#[tokio::test]
+async fn a_failed_or_hung_database_is_unavailable_until_it_returns() {
+    for (case, busy_timeout_ms) in [("failed", 50), ("hung", 60_000)] {
+        let options = OpenOptions { busy_timeout_ms, ..OpenOptions::default() };
+        let database = TestDatabase::sqlite(options).await;
+        let writer = database.store.writer();
+        writer.confirm_available().await.unwrap();
+        let mut other = SqliteConnection::connect(&database.url).await.unwrap();
+        sqlx::query("BEGIN IMMEDIATE").execute(&mut other).await.unwrap();
+        let confirmed = tokio::time::timeout(Duration::from_secs(10), writer.confirm_available());
+        assert!(confirmed.await.expect(case).unwrap_err().is_transient(), "{case}");
+        assert!(!writer.is_available(), "{case}");
+        // No further write is needed.
+        sqlx::query("ROLLBACK").execute(&mut other).await.unwrap();
+        tokio::time::timeout(Duration::from_secs(10), writer.wait_until_available())
+            .await
+            .expect(case);
+    }
+}
+
+#[tokio::test]
+async fn a_long_transaction_or_a_refused_statement_is_no_outage() {
+    let database = TestDatabase::fresh().await;
+    let writer = database.store.writer();
+    let long = writer.write(WritePriority::Live, |tx| {
+        Box::pin(async move {
+            for _ in 0..26 {
+                tx.execute_unprepared("SELECT 1").await?;
+                tokio::time::sleep(Duration::from_millis(100)).await;
+            }
+            Ok(())
+        })
+    });
+    tokio::try_join!(long, writer.confirm_available()).unwrap();
+    execute(&database.store, "DELETE FROM no_such_table").await.unwrap_err();
+    assert!(writer.is_available());
 }
 
 #[tokio::test]
@@ -196,5 +237,5 @@ async fn a_job_that_leaves_its_transaction_open_does_not_keep_the_lock() {
             tokio::task::yield_now().await;
         }
     };
-    tokio::time::timeout(std::time::Duration::from_secs(10), unlocked).await.unwrap();
+    tokio::time::timeout(Duration::from_secs(10), unlocked).await.unwrap();
 }
