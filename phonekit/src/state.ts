@@ -29,6 +29,8 @@ export interface AgentState {
   /** The final event of the last one. */
   lastSecondCall?: CallEvent;
   lastCall?: CallEvent;
+  /** The last call ended because its node failed. */
+  wasInterrupted?: boolean;
   supervision?: SuperviseEvent;
   isHeld?: boolean;
   /** When the party who now waits was put on hold. */
@@ -89,8 +91,8 @@ export function currentConversation(state?: AgentState): string | undefined {
 export function isIncoming(call?: CallEvent): boolean {
   if (call?.callState !== "ringing") return false;
   if (call.callSubtype !== "2") return ["3", "4"].includes(call.callSubtype);
-  // Subtype 2 is also the agent's own phone during callOut, which has no other agent.
-  return ["1", "2"].includes(call.callType) || Boolean(call.coAgentNo);
+  // Subtype 2 is also the agent's own phone during callOut, which has no other agent. A rescue rings it again.
+  return ["1", "2"].includes(call.callType) || Boolean(call.coAgentNo) || call.isRescued === "1";
 }
 
 export function isBusy(state?: AgentState): boolean {
@@ -150,7 +152,11 @@ function reduceCall(state: AgentState, event: CallEvent, now: number): AgentStat
   const { call } = state;
   const hasReturned = !call && event.conversationSid === state.lastCall?.conversationSid;
   const [note, disposition] = hasReturned ? [state.lastNote, state.lastDisposition] : [state.note, state.disposition];
-  if (event.callState === "idle") return { ...state, ...NO_CALL, lastCall: event, lastDisposition: disposition, lastNote: note, statusSince: now };
+  if (event.callState === "idle") {
+    // Only a node that has taken over completes a call that this page has already discarded.
+    const wasInterrupted = hasReturned && event.eventName === "completed";
+    return { ...state, ...NO_CALL, lastCall: event, lastDisposition: disposition, lastNote: note, statusSince: now, wasInterrupted };
+  }
   const hasEnded = event.eventName === "completed" || event.eventName === "failed";
   // After a takeover, a consultation ends before its call, which this page has already discarded.
   if (hasEnded && !call) return state;

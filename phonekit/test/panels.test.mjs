@@ -129,7 +129,10 @@ test("an agent keeps typing a note while the call is rescued, and is told why it
   server.cti.terminate();
   await control("dialForm").waitFor();
   await page.keyboard.type("two ");
-  for (const step of ["completed/2/idle", "ringing/2/ringing"]) call(step, 1, { isRescued: "1" });
+  call("completed/2/idle", 1, { isRescued: "1" });
+  await shows("hint", "Interrupted");
+  // Without `isRescued`, this would be the agent's own phone during `callOut`.
+  call("ringing/2/ringing", 1, { isRescued: "1", callType: "4" });
   await shows("notice", "Answer to continue");
   call("answered/2/connected", 1, { isRescued: "1" });
   await shows("notice", "restored");

@@ -5,6 +5,7 @@ const TEXT = {
   notInitialized: { zh: "电话条未初始化：请在所在页面调用 PhoneKit.initial。", en: "The toolbar is not initialized. Call PhoneKit.initial in the host page." },
   connecting: { zh: "正在连接服务器…", en: "Connecting to the server…" },
   reconnecting: { zh: "连接已断开，正在重连…", en: "Connection lost. Reconnecting…" },
+  interrupted: { zh: "因系统故障中断", en: "Interrupted by a system fault" },
   rescueRinging: { zh: "通话因系统故障中断，请接听以继续。", en: "A system fault interrupted this call. Answer to continue." },
   rescued: { zh: "通话曾因系统故障中断，现已恢复。", en: "This call was restored after a system fault." },
   reconnect: { zh: "重新连接", en: "Reconnect" },

@@ -147,7 +147,7 @@ function summary(state: AgentState, t: Translate): string {
   if (!state.workStatus) return t(state.wasForcedOut ? "hintForcedOut" : "hintSignedOut");
   if (state.pauseCause === "no_microphone" && !lastCall) return t("hintNoMicrophone");
   if (state.pauseCause === "no_audio" && !lastCall) return t("hintNoAudio");
-  if (lastCall) return join(t("lastCall"), lastCall.userNumberShown, t(outcome(lastCall)));
+  if (lastCall) return join(t("lastCall"), lastCall.userNumberShown, t(state.wasInterrupted ? "interrupted" : outcome(lastCall)));
   return t(state.workStatus === "ready" ? "hintReady" : "hintPaused");
 }
 

@@ -10,6 +10,7 @@ import "./audio.mjs";
 import "./toolbar.mjs";
 import "./protocol.mjs";
 import "./crm.mjs";
+import "./rescue.mjs";
 import { Platform } from "./support/platform.mjs";
 import { scenarios, Tenant } from "./support/tenant.mjs";
 
@@ -48,6 +49,6 @@ describe("webphone", () => {
     group("waiting", 3);
     group("normal", 3);
   });
-  // These measure a time limit, so they run alone.
+  // These measure a time limit or restart the server, so they run alone.
   group("timed", 1);
 });

@@ -57,6 +57,16 @@ export class Platform {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
+  async killServer() {
+    this.server.kill("SIGKILL");
+    await once(this.server, "exit");
+  }
+
+  runServer() {
+    this.#yunling("serve", "--config", `${this.folder}/yunling.yaml`).on("line", console.error);
+    this.server = this.#children.at(-1);
+  }
+
   #yunling(...args) {
     if (!process.env.YUNLING_BIN) throw new Error("set YUNLING_BIN, or run `cargo xtask test webphone`");
     return this.#spawn(process.env.YUNLING_BIN, ...args);
@@ -99,7 +109,7 @@ export class Platform {
       return `${this.folder}/${name}`;
     };
     const trunk = { name: "carrier", uri: `sip:${LOOPBACK}:${this.carrierPort};transport=udp`, max_calls: 100, max_cps: 50, number_format: "national" };
-    const config = write("yunling.yaml", {
+    write("yunling.yaml", {
       node: "10000",
       data_dir: this.folder,
       database: { url: `sqlite://${this.folder}/yunling.db` },
@@ -112,7 +122,7 @@ export class Platform {
       resources: [write("resources.yaml", { trunks: [trunk], accounts: tenants.map((tenant) => tenant.document()) })],
       log: { filter: "warn" },
     });
-    this.#yunling("serve", "--config", config).on("line", console.error);
+    this.runServer();
   }
 
   async #serveCrm(request, response) {

@@ -9,7 +9,7 @@ use yunling_app::centre::agents::phone_credentials;
 use yunling_app::ports::AgentRef;
 use yunling_domain::centre::acd::AgentView;
 use yunling_domain::centre::operation::Refused;
-use yunling_domain::{AccountId, Micros, error_code};
+use yunling_domain::{AccountId, ConversationId, Micros, error_code};
 use yunling_store::StoreError;
 use yunling_switch_contract as engine;
 use yunling_switch_contract::{Binding, LegId, PhoneId, SrtpMode};
@@ -85,6 +85,18 @@ impl ContactCentres {
 
     pub(crate) fn disconnect(&self, agent: &AgentRef, id: u64) {
         self.update_pages(agent, |stream| stream.unsubscribe(id));
+    }
+
+    /// Forgets a conversation that another node has taken. That node sends its last events.
+    pub(crate) fn forget_call(&self, account: &AccountId, id: &ConversationId) {
+        let state = self.state(account);
+        for stream in state.lock().streams.values_mut() {
+            stream.offered_leg.take_if(|(offered, _)| offered == id);
+            if stream.is_in_call(id) {
+                stream.forget_call();
+                stream.web_leg = None;
+            }
+        }
     }
 
     /// Marks a page's WebPhone as registered. A hidden page may be unable to play the ringtone, so

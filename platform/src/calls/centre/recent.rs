@@ -3,7 +3,9 @@
 
 use std::sync::Arc;
 
+use yunling_app::centre::agents::notes::NotedCall;
 use yunling_domain::centre::operation::Refused;
+use yunling_domain::records::note::{AgentNote, NoteEdit};
 use yunling_domain::{ConversationId, Micros};
 
 use super::recent_calls::RecentCalls;
@@ -20,6 +22,8 @@ pub(super) struct RecentActivity {
     pub(super) calls: RecentCalls,
     /// When the last `hangup` arrived, and the call that it was meant for.
     last_hang_up: Option<(Micros, Option<ConversationId>)>,
+    /// The call whose stored note has been restored after a takeover.
+    restored: Option<ConversationId>,
 }
 
 /// The state that a page would have derived from earlier events.
@@ -67,6 +71,28 @@ impl RecentActivity {
         if is_current { Ok(()) } else { Err(Refused::NoCall) }
     }
 
+    /// Returns the edits that add a stored note to a call. It does so once, because each later
+    /// queue visit starts without a disposition.
+    pub(super) fn edits_to_restore(
+        &mut self,
+        id: &ConversationId,
+        stored: &AgentNote,
+    ) -> Vec<(NotedCall, NoteEdit)> {
+        if !self.calls.is_latest(id) || self.restored.replace(id.clone()).as_ref() == Some(id) {
+            return Vec::new();
+        }
+        let known = self.calls.note(id);
+        let missing = |known: &str, stored: &str| {
+            (known.is_empty() && !stored.is_empty()).then(|| stored.to_owned())
+        };
+        let edits = [
+            missing(&known.disposition, &stored.disposition).map(NoteEdit::Disposition),
+            missing(&known.text, &stored.text).map(NoteEdit::Text),
+        ];
+        let edits = edits.into_iter().flatten();
+        edits.filter_map(|edit| Some((self.calls.target(Some(id), &edit)?, edit))).collect()
+    }
+
     pub(super) fn snapshot(&self) -> Snapshot {
         let (id, last_call) = self.last_call.clone().unzip();
         let note = id.map(|id| self.calls.shown_note(&id)).unwrap_or_default();
@@ -82,7 +108,21 @@ impl RecentActivity {
 
 #[cfg(test)]
 mod tests {
+    use yunling_domain::ApplicationId;
+
     use super::*;
+
+    #[test]
+    fn a_stored_note_is_restored_once_and_replaces_nothing() {
+        let (mut recent, id) = (RecentActivity::default(), ConversationId::new("CV1"));
+        let stored = AgentNote { disposition: "Solved".into(), text: "old".into() };
+        assert!(recent.edits_to_restore(&id, &stored).is_empty());
+        recent.calls.requested(&id, &ApplicationId::new("a"), false, Micros(0));
+        recent.calls.edit(&id, &NoteEdit::Text("new".into()));
+        let edits = recent.edits_to_restore(&id, &stored);
+        assert!(matches!(&edits[..], [(_, NoteEdit::Disposition(value))] if value == "Solved"));
+        assert!(recent.edits_to_restore(&id, &stored).is_empty());
+    }
 
     #[test]
     fn a_repeated_hangup_never_reaches_another_call() {

@@ -48,7 +48,8 @@ impl RecentCalls {
         now: Micros,
     ) {
         let stage = match (event.is_own_leg, event.party) {
-            _ if event.is_bridged => Stage::Answered,
+            // After a takeover, `completed` is the call's first event on this node.
+            _ if event.is_bridged || event.name == "completed" => Stage::Answered,
             (false, _) if event.name != "failed" => Stage::Dialled,
             (false, _) | (true, Party::FIRST) => Stage::Requested,
             (true, _) => Stage::Rung,

@@ -1,6 +1,8 @@
 //! An agent's numbered events, which are sent to their *pages* (browser tabs), buffered for replay
 //! and queued as callbacks.
 
+mod replay;
+
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
@@ -14,18 +16,17 @@ use yunling_app::{App, AppError};
 use yunling_domain::centre::acd::StatusEvent;
 use yunling_domain::conversation::Party;
 use yunling_domain::conversation::centre::AgentEvent;
-use yunling_domain::records::note::{NoteEdit, mask_numbers};
+use yunling_domain::records::note::{AgentNote, NoteEdit, mask_numbers};
 use yunling_domain::{ConversationId, Micros, error_code};
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 
+use self::replay::ReplayBuffer;
 use super::hold_timer::HoldTimer;
 use super::recent::{RecentActivity, Snapshot};
 use super::revocation::PhoneAccess;
 use crate::calls::ContactCentres;
 use crate::calls::centre::journal::Entry;
 
-const MAX_REPLAY_EVENTS: usize = 128;
-const REPLAY_WINDOW_MS: i64 = 300_000;
 const MAX_CONNECTIONS: usize = 8;
 
 /// The customer's number, and its token for pages that must not see it.
@@ -104,9 +105,10 @@ pub(crate) struct Subscription {
 pub(crate) struct Stream {
     /// Differs in each process, because `seq` restarts.
     id: String,
-    seq: u64,
-    replay_buffer: VecDeque<Arc<Event>>,
+    replay: ReplayBuffer,
     current: BTreeMap<Slot, Arc<Event>>,
+    /// The conversation that `current` describes.
+    conversation: Option<ConversationId>,
     /// The leg that the agent's call events describe, and when it was bridged.
     bridged: Option<(Party, Micros)>,
     is_held: bool,
@@ -144,15 +146,14 @@ impl Stream {
             return Err(AppError::new(error_code::TOO_MANY_STREAMS)
                 .with_detail(format!("an agent may have {MAX_CONNECTIONS} pages open")));
         }
-        let (sender, events) = mpsc::channel(2 * MAX_REPLAY_EVENTS);
-        let replayable = self.seq - self.replay_buffer.len() as u64..=self.seq;
-        let after = resume
-            .filter(|(stream, after)| *stream == self.id && replayable.contains(after))
-            .map(|(_, after)| after);
-        let initial_events: Vec<_> = match after {
-            Some(after) => {
-                self.replay_buffer.iter().filter(|event| event.seq > after).cloned().collect()
-            }
+        let (sender, events) = mpsc::channel(2 * replay::MAX_EVENTS);
+        let (after, takeover) = match resume {
+            Some((stream, _)) if stream != self.id => (None, self.replay.takeover()),
+            Some((_, after)) if self.replay.has_all_after(after) => (Some(after), None),
+            _ => (None, None),
+        };
+        let initial_events = match after.or(takeover) {
+            Some(seq) => self.replay.after(seq),
             None => self.current.values().map(|event| self.resumed_event(event, now)).collect(),
         };
         initial_events.into_iter().for_each(|event| drop(sender.try_send(event)));
@@ -175,7 +176,8 @@ impl Stream {
         Ok(Subscription {
             id,
             stream: self.id.clone(),
-            seq: self.seq,
+            // A page that resets its state ignores events up to this number.
+            seq: takeover.unwrap_or(self.replay.seq()),
             is_replayed: after.is_some(),
             snapshot: self.recent.snapshot(),
             events,
@@ -187,10 +189,16 @@ impl Stream {
     }
 
     /// Closes the pages' sockets. The pages reconnect to whichever node then serves the agent.
-    pub(super) fn disconnect_pages(&mut self) {
+    pub(super) fn close_sockets(&mut self) {
         self.connections.iter_mut().for_each(|connection| connection.events = None);
         self.sip_sockets.drain(..).for_each(|(_, socket)| socket.cancel());
-        // It would be stale if the agent returned to this node.
+    }
+
+    /// Closes the sockets, and forgets what would be stale if the agent returned to this node.
+    pub(super) fn disconnect_pages(&mut self) {
+        self.close_sockets();
+        self.forget_call();
+        self.replay.forget_takeover();
         self.recent = RecentActivity::default();
     }
 
@@ -211,23 +219,30 @@ impl Stream {
         socket
     }
 
+    pub(super) fn is_in_call(&self, id: &ConversationId) -> bool {
+        !self.current.is_empty() && self.conversation.as_ref() == Some(id)
+    }
+
     pub(super) fn is_supervising(&self) -> bool {
         self.current.contains_key(&Slot::Supervise)
     }
 
     /// Clears the history, so that a later agent with the same number cannot replay it.
     pub(super) fn forget_events(&mut self) {
-        self.replay_buffer.clear();
+        self.replay.clear();
         self.recent = RecentActivity::default();
+    }
+
+    pub(super) fn has_pages(&self) -> bool {
+        self.connections.iter().any(|connection| connection.events.is_some())
     }
 
     pub(crate) fn has_page(&self, page: &str) -> bool {
         self.connections.iter().any(|connection| connection.page == page)
     }
 
-    /// Frees the events that are too old to resume from.
     pub(crate) fn trim(&mut self, now: Micros) {
-        self.replay_buffer.retain(|event| now.ms_since(event.at) < REPLAY_WINDOW_MS);
+        self.replay.trim(now);
     }
 
     fn resumed_event(&self, event: &Event, now: Micros) -> Arc<Event> {
@@ -238,7 +253,7 @@ impl Stream {
             self.add_call_state(&mut data, now);
         }
         Arc::new(Event {
-            seq: self.seq,
+            seq: self.replay.seq(),
             data: data.to_string().into(),
             customer: event.customer.clone(),
             ..*event
@@ -312,6 +327,20 @@ impl Stream {
         }
     }
 
+    /// Repeats what the agent saved before the call's node died, so that they do not overwrite it
+    /// from an empty editor. Call it after the call's first event; later calls do nothing.
+    pub(crate) fn restore_note(
+        &mut self,
+        centres: &ContactCentres,
+        agent: &AgentRef,
+        id: &ConversationId,
+        note: &AgentNote,
+    ) {
+        for (target, edit) in self.recent.edits_to_restore(id, note) {
+            self.publish_note(centres, agent, &target, &edit);
+        }
+    }
+
     pub(crate) fn set_records(&mut self, id: u64, records: Option<VisibleNumbers>) {
         if let Some(connection) = self.connections.iter_mut().find(|other| other.id == id) {
             connection.records = records;
@@ -324,8 +353,8 @@ impl Stream {
 
     /// Sends a `record` event. It takes no number, so that other receivers see no gap.
     pub(super) fn send_record(&mut self, numbers: VisibleNumbers, data: &Value, at: Micros) {
-        let data = data.to_string().into();
-        let event = Arc::new(Event { seq: self.seq, name: "record", at, data, customer: None });
+        let (seq, data) = (self.replay.seq(), data.to_string().into());
+        let event = Arc::new(Event { seq, name: "record", at, data, customer: None });
         for page in self.connections.iter_mut().filter(|page| page.records == Some(numbers)) {
             page.events.take_if(|events| events.try_send(Arc::clone(&event)).is_err());
         }
@@ -341,6 +370,8 @@ impl Stream {
         mut data: Value,
     ) {
         data["conversationSid"] = json!(id);
+        let is_first = self.current.is_empty() && !self.recent.calls.is_latest(id);
+        self.conversation = Some(id.clone());
         let (mut is_last, mut is_ended) = (false, false);
         let now = centres.app.clock().now();
         self.hold_timer.observe(&event, now);
@@ -384,6 +415,10 @@ impl Stream {
             }
         };
         self.hold_timer.add_to(name, &mut data, now);
+        // A call that ends without having begun here began on a node that has died.
+        if is_first && (is_last || is_ended) {
+            self.replay.mark_takeover();
+        }
         let event = self.publish(centres, agent, name, data, (name == "call").then_some(customer));
         if is_last {
             self.forget_call();
@@ -418,13 +453,9 @@ impl Stream {
             .map_or(centres.app.settings().zone.0, |account| account.zone);
         (data["appSid"], data["agentNo"], data["timestamp"]) =
             (json!(agent.application), json!(agent.number), json!(at.compact_timestamp(zone)));
-        self.seq += 1;
-        let event =
-            Arc::new(Event { seq: self.seq, name, at, data: data.to_string().into(), customer });
-        if self.replay_buffer.len() == MAX_REPLAY_EVENTS {
-            self.replay_buffer.pop_front();
-        }
-        self.replay_buffer.push_back(Arc::clone(&event));
+        let seq = self.replay.seq() + 1;
+        let event = Arc::new(Event { seq, name, at, data: data.to_string().into(), customer });
+        self.replay.push(Arc::clone(&event));
         for connection in &mut self.connections {
             // A page that falls behind is disconnected, and then resumes.
             connection.events.take_if(|events| events.try_send(Arc::clone(&event)).is_err());
@@ -435,9 +466,9 @@ impl Stream {
         {
             let (mut body, kind) = (event.data(false), format!("cti.{name}"));
             (body["type"], body["accountSid"]) = (json!(kind), json!(agent.account));
-            (body["stream"], body["seq"]) = (json!(self.id), json!(self.seq.to_string()));
+            (body["stream"], body["seq"]) = (json!(self.id), json!(seq.to_string()));
             let delivery = NewDelivery {
-                id: format!("msg_{}_{}", self.id, self.seq),
+                id: format!("msg_{}_{seq}", self.id),
                 application: agent.application.clone(),
                 conversation_id: None,
                 seq: 0,
