@@ -52,6 +52,9 @@ impl Command {
                 DtmfScript::validate(&dial.keys)
             }
             Self::Keys(keys) => DtmfScript::validate(keys),
+            Self::Behave(Behaviour { refuse_reinvites: Some(..300 | 700..), .. }) => {
+                Err("refuse_reinvites: expected a status from 300 to 699".to_owned())
+            }
             _ => Ok(()),
         }
     }
@@ -136,6 +139,9 @@ pub(crate) struct Behaviour {
     pub(crate) beat_ms: Option<u16>,
     /// The only codec to use.
     pub(crate) codec: Option<Law>,
+    /// Refuses re-INVITEs with this status, from 300 to 699, also in calls that are already up.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) refuse_reinvites: Option<u16>,
 }
 
 /// The provisional response that a called number sends.

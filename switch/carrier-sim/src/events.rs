@@ -138,6 +138,19 @@ pub(crate) enum Event {
     SessionChanged {
         method: String,
         direction: &'static str,
+        /// Where our requests now go.
+        contact: String,
+        /// Where our RTP now goes.
+        media: Option<SocketAddr>,
+    },
+    /// A re-INVITE was refused, as the number's behaviour demands.
+    ReinviteRefused {
+        code: u16,
+    },
+    /// An in-dialog request got 500, because its CSeq was not above the last one.
+    OutOfOrder {
+        method: String,
+        cseq: u32,
     },
     /// A 200 was never acknowledged.
     NoAck,

@@ -261,7 +261,12 @@ impl Exchange {
             || Message::reply(request, 481, "Call/Transaction Does Not Exist", Some("none"));
         let ok = || Message::reply(request, 200, "OK", Some("none"));
         let in_dialog = request.header("To").and_then(address::tag).is_some();
-        let call = self.calls.get_mut(&key).filter(|call| in_dialog && !call.has_ended());
+        let mut call = self.calls.get_mut(&key).filter(|call| in_dialog && !call.has_ended());
+        if let Some(call) = &mut call
+            && let Some(refusal) = call.refuse_out_of_order(network, now, request)
+        {
+            return Some(refusal);
+        }
         Some(match (request.method(), call) {
             ("BYE", Some(call)) => {
                 call.on_bye(network, now, request);

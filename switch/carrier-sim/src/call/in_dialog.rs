@@ -75,6 +75,21 @@ impl Call {
         }
     }
 
+    /// Returns the refusal of a new in-dialog request, if its CSeq is out of order.
+    pub(crate) fn refuse_out_of_order(
+        &mut self,
+        network: &mut Network,
+        now: Instant,
+        request: &Message,
+    ) -> Option<Message> {
+        if self.dialog.accept_cseq(request) {
+            return None;
+        }
+        let (method, cseq) = (request.method().to_owned(), request.cseq().unwrap_or_default());
+        network.events.emit(now, Some(&self.info), &Event::OutOfOrder { method, cseq });
+        Some(Message::reply(request, 500, "Request Out Of Order", None))
+    }
+
     /// Handles a re-INVITE. The response is retransmitted until the ACK.
     pub(crate) fn on_reinvite(
         &mut self,
@@ -84,12 +99,31 @@ impl Call {
         route: Route,
     ) {
         let cseq = invite.cseq().unwrap_or_default();
-        if let Some(previous) = self.final_responses.iter().find(|reply| reply.cseq == cseq) {
+        let branch = address::parameter(invite.top_via(), "branch").unwrap_or_default();
+        if branch == self.reinvite_branch
+            && let Some(previous) = self.final_responses.iter().find(|reply| reply.cseq == cseq)
+        {
             network.transport.send(&route, &previous.bytes);
             return;
         }
-        let reply = self.update_session(network, now, invite);
+        if let Some(refusal) = self.refuse_out_of_order(network, now, invite) {
+            network.transport.send(&route, &refusal.to_bytes());
+            return;
+        }
+        self.reinvite_branch = branch.to_owned();
+        let behaviour = network.behaviours.get(&self.info.handset);
+        let reply = match behaviour.and_then(|behaviour| behaviour.refuse_reinvites) {
+            Some(code) => {
+                network.events.emit(now, Some(&self.info), &Event::ReinviteRefused { code });
+                Message::reply(invite, code, "Refused", None)
+            }
+            None => self.update_session(network, now, invite),
+        };
         let code = reply.code();
+        if code < 300 {
+            // The call may have moved to another node, on another connection.
+            self.route.clone_from(&route);
+        }
         let bytes = reply.to_bytes();
         network.transport.send(&route, &bytes);
         let timer = if code >= 300 && route.is_reliable() {
@@ -144,6 +178,8 @@ impl Call {
         let event = Event::SessionChanged {
             method: request.method().to_owned(),
             direction: media.params().direction.name(),
+            contact: self.dialog.remote_target().to_owned(),
+            media: media.params().remote,
         };
         network.events.emit(now, Some(&self.info), &event);
         reply

@@ -47,6 +47,8 @@ pub(crate) struct Call {
     final_responses: Vec<FinalResponse>,
     requests: Vec<PendingRequest>,
     last_ack: Option<LastAck>,
+    /// The branch of the peer's last re-INVITE.
+    reinvite_branch: String,
     sdp_version: u32,
     started_at: Instant,
     ringing_at: Option<Instant>,
@@ -141,6 +143,7 @@ impl Call {
             final_responses: Vec::new(),
             requests: Vec::new(),
             last_ack: None,
+            reinvite_branch: String::new(),
             sdp_version: 1,
             started_at: now,
             ringing_at: None,

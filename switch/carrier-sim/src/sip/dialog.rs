@@ -15,6 +15,8 @@ pub(crate) struct Dialog {
     routes: Vec<String>,
     contact: String,
     next_cseq: u32,
+    /// The CSeq of the peer's last request.
+    remote_cseq: Option<u32>,
 }
 
 /// The Via of a request that we send.
@@ -41,6 +43,7 @@ impl Dialog {
             routes: record_route(invite),
             contact: format!("<{contact}>"),
             next_cseq: 1,
+            remote_cseq: invite.cseq().ok(),
         }
     }
 
@@ -54,6 +57,7 @@ impl Dialog {
             routes: Vec::new(),
             contact: format!("<{contact}>"),
             next_cseq: 1,
+            remote_cseq: None,
         }
     }
 
@@ -65,6 +69,17 @@ impl Dialog {
             self.routes = record_route(response);
             self.routes.reverse();
         }
+    }
+
+    /// Records the CSeq of the peer's new request. Returns false if it is out of order (§12.2.2).
+    pub(crate) fn accept_cseq(&mut self, request: &Message) -> bool {
+        let is_in_order = request.cseq().ok() > self.remote_cseq;
+        self.remote_cseq = self.remote_cseq.max(request.cseq().ok());
+        is_in_order
+    }
+
+    pub(crate) fn remote_target(&self) -> &str {
+        &self.remote_target
     }
 
     pub(crate) fn contact(&self) -> &str {

@@ -337,3 +337,23 @@ fn handset_refuses_on_command_with_code_and_reason() {
     assert!(refusal.starts_with("SIP/2.0 480 Temporarily Unavailable"), "{refusal}");
     assert!(refusal.contains("Reason: Q.850;cause=18\r\n"), "{refusal}");
 }
+
+#[test]
+fn a_reinvite_moves_the_call_unless_it_is_out_of_order_or_refused() {
+    let (sim, number) = (Sim::start(&["--answer-after-ms", "0"]), "13800138000");
+    let mut caller = Caller::call(sim.address, number, A_LAW);
+    caller.await_answer();
+    let offer = caller.relocate();
+    let rows = [("INVITE", 1, 500), ("INVITE", 9, 200), ("INVITE", 9, 500), ("BYE", 2, 500)];
+    for (row, (method, cseq, code)) in rows.into_iter().enumerate() {
+        caller.send(method, cseq, &format!("row{row}"), &offer);
+        caller.receive_until(&format!("SIP/2.0 {code}"));
+    }
+    sim.wait_for(number, "out_of_order", 3);
+    caller.receive_rtp();
+    send_command(&sim, number, r#"{"behave":{"refuse_reinvites":488}}"#);
+    caller.send("INVITE", 10, "refused", &offer);
+    caller.receive_until("SIP/2.0 488");
+    send_command(&sim, number, r#""hang_up""#);
+    caller.receive_until("BYE");
+}

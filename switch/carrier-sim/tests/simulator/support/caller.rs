@@ -53,6 +53,16 @@ impl Caller {
         caller
     }
 
+    /// Continues the call from new sockets, like a node that takes it over. Returns its offer.
+    pub(crate) fn relocate(&mut self) -> String {
+        for socket in [&mut self.sip, &mut self.rtp] {
+            *socket = UdpSocket::bind("127.0.0.2:0").unwrap();
+            socket.set_read_timeout(Some(TIMEOUT)).unwrap();
+        }
+        let port = self.rtp.local_addr().unwrap().port();
+        body(&format!("v=0\r\nc=IN IP4 127.0.0.2\r\nm=audio {port} RTP/AVP 8\r\n"))
+    }
+
     /// Sends a request with this CSeq and branch; `rest` is further headers and the body.
     pub(crate) fn send(&self, method: &str, cseq: u32, branch: &str, rest: &str) {
         let Self { sim, number, call_id, to, .. } = self;
@@ -120,7 +130,8 @@ impl Caller {
 
     /// Sends BYE and waits for the response.
     pub(crate) fn hang_up(&self) {
-        self.send("BYE", 2, "bye", "");
+        // Above any CSeq that a test has used.
+        self.send("BYE", 100, "bye", "");
         self.receive_until("SIP/2.0 200");
     }
 
