@@ -8,12 +8,14 @@
 //! - `media/` is the media plane, which runs on its own threads.
 //! - `trunks/` registers with and probes trunks.
 //! - `phones/` authenticates agents' phones and holds their registrations and subscriptions.
+//! - `fence` tells legs when another node may have taken their calls.
 //! - `random` provides random numbers.
 //! - `recording/` writes files on its own thread.
 //! - `supervision` restarts the tasks that all legs depend on.
 
 mod config;
 mod engine;
+mod fence;
 #[cfg(test)]
 mod fuzzing;
 mod media;

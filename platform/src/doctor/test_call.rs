@@ -152,6 +152,7 @@ async fn dial_and_play(engine: &mut TempEngine, to: SocketAddr) -> anyhow::Resul
             | EventKind::Held
             | EventKind::Resumed
             | EventKind::Forwarded { .. }
+            | EventKind::DialogChanged { .. }
             | EventKind::TransferRequested { .. }
             | EventKind::MediaLost { .. }
             | EventKind::Recorded { .. }

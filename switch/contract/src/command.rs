@@ -69,6 +69,14 @@ pub enum Command {
         /// The stored state of the call.
         orphan: Box<Orphan>,
     },
+    /// Take over an answered trunk call from another process, with a re-INVITE.
+    /// [`crate::EventKind::Answered`] follows, needs no `Acknowledge`, and the leg then behaves like
+    /// any other. Otherwise [`crate::EventKind::Ended`] follows within 5 s, and the engine sends BYE
+    /// if the dialog may still exist. `HangUp` works meanwhile.
+    Resume(Box<crate::Resume>),
+    /// Drop a leg that another node has taken, without a SIP request or an RTCP BYE.
+    /// [`crate::EventKind::Ended`] follows. It overrides a `HangUp` that waits for the fence.
+    Abandon { leg: LegId },
     /// Accept an inbound call. Exactly one [`crate::EventKind::Ended`] follows, even if the caller
     /// has already cancelled. `HangUp` before the answer replies 480, or 503 for a platform fault.
     Accept(Box<crate::Accept>),
@@ -119,6 +127,7 @@ impl Command {
             Self::Dial(dial) => &dial.leg,
             Self::Play(play) => &play.leg,
             Self::Accept(accept) => &accept.leg,
+            Self::Resume(resume) => &resume.leg,
             Self::DialPhone(dial) => &dial.leg,
             Self::Record(recording) => &recording.leg,
             Self::StopPlay { leg, .. }
@@ -127,6 +136,7 @@ impl Command {
             | Self::TapEarlyMedia { leg, .. }
             | Self::StopRecording { leg, .. }
             | Self::Acknowledge { leg }
+            | Self::Abandon { leg }
             | Self::Ring { leg }
             | Self::Answer { leg }
             | Self::Reconnect { leg, .. }

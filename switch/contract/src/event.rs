@@ -29,10 +29,14 @@ pub enum EventKind {
     /// A 2xx was acknowledged and media is negotiated. For a WebPhone, ICE and DTLS are connected
     /// too.
     Answered {
-        /// The state that a restarted engine needs to end the leg.
+        /// The state that a restarted engine needs to end or resume the leg.
         dialog: Box<DialogState>,
         media: Media,
     },
+    /// A trunk leg's stored dialog is outdated, and this one should replace it. Sent when the peer
+    /// changes its Contact or the media formats, and with each re-INVITE of a
+    /// [`crate::Command::Resume`], before `Answered`.
+    DialogChanged { dialog: Box<DialogState> },
     /// A DTMF key was pressed. Reported once, when detection is certain.
     Dtmf {
         /// `0`–`9`, `*`, `#`, `A`–`D`.

@@ -24,6 +24,7 @@ mod trunk;
 
 use std::fmt;
 use std::sync::Arc;
+use std::time::Instant;
 
 pub use codec::{Codec, UnknownCodec};
 pub use command::{
@@ -43,7 +44,9 @@ pub use phone::{
 pub use port::PortReservation;
 pub use prompt::{Prompt, SAMPLE_RATE_HZ};
 pub use recording::{Recording, RecordingId};
-pub use recovery::{DialogOrigin, DialogState, Orphan, OrphanOutcome};
+pub use recovery::{
+    DialogOrigin, DialogState, Orphan, OrphanOutcome, Resume, SdpState, SessionState,
+};
 pub use tap::{TAP_FRAME, Tap, TapTrack};
 pub use termination::{Termination, TerminationKind};
 pub use trace::{SipTrace, TraceDirection, TrunkTrace};
@@ -97,6 +100,14 @@ pub trait Engine: Send + Sync + 'static {
     fn reserve_port(&self, _spare_percent: u32) -> Option<PortReservation> {
         Some(PortReservation::new(()))
     }
+
+    /// Sets the time from which another node may have taken this node's calls. `None` means never.
+    ///
+    /// Once the deadline has passed and until it is moved, legs that were answered before it send
+    /// no request: their hang-ups, refreshes and probes wait. Their audio continues, unless the
+    /// process wakes from a pause after the deadline. They then send no media either, and ask the
+    /// peer to retry a re-INVITE or UPDATE.
+    fn set_fence(&self, _deadline: Option<Instant>) {}
 
     /// Refuses an INVITE with a status from 400 to 699.
     fn refuse(&self, _incoming: IncomingId, _code: u16) {}

@@ -1,9 +1,9 @@
-use core::net::SocketAddr;
+use core::net::{IpAddr, SocketAddr};
 
-use crate::{Peer, Termination};
+use crate::{Codec, ConversationHandle, LegId, Peer, Termination, Transport};
 
-/// The dialog state (RFC 3261 §12) that another process needs to end an answered leg. It is stored
-/// with the call on answer.
+/// The dialog state (RFC 3261 §12) that another process needs to end or resume an answered leg. It
+/// is stored with the call on answer.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct DialogState {
     pub call_id: String,
@@ -24,6 +24,51 @@ pub struct DialogState {
     /// Set for inbound calls and for calls with a phone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub origin: Option<DialogOrigin>,
+    /// Set for answered trunk calls, unless an older release stored them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub session: Option<Box<SessionState>>,
+}
+
+/// What a re-INVITE from another process needs besides the dialog's identifiers.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct SessionState {
+    /// When the engine reported this state, since the Unix epoch.
+    pub reported_at_ms: u64,
+    /// The dialog's transport. An inbound call need not use that of its trunk.
+    pub transport: Transport,
+    /// The trunk's server that has the call.
+    pub server: SocketAddr,
+    /// Requests also go to `server`, because the peer's Contact or route may be unreachable.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub copies_to_server: bool,
+    /// The CSeq of a resuming re-INVITE whose 2xx may still need an ACK.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pending_cseq: Option<u32>,
+    pub sdp: SdpState,
+}
+
+/// Our last session description.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct SdpState {
+    /// The address in `o=`, which is part of the session's name.
+    pub origin: IpAddr,
+    pub version: u32,
+    /// The media sections, without their direction and SRTP key.
+    pub media: String,
+}
+
+/// An answered trunk call to take over from another process.
+#[derive(Debug, Clone)]
+pub struct Resume {
+    pub leg: LegId,
+    /// Returned with every event of the leg.
+    pub owner: ConversationHandle,
+    /// The trunk.
+    pub peer: Peer,
+    /// The state that was stored last.
+    pub dialog: DialogState,
+    /// The allowed codecs, best first.
+    pub codecs: Vec<Codec>,
 }
 
 /// The address that a dialog's peer sent its messages from.

@@ -47,6 +47,12 @@ fn dispatch(core: &Arc<Core>, command: Command) {
                 leg::spawn(Arc::clone(core), Setup::DialPhone(dial), receivers, reporter);
             }
         }
+        Command::Resume(resume) => {
+            if let Some((receivers, reporter)) = register_leg(core, &resume.leg, resume.owner) {
+                leg::spawn(Arc::clone(core), Setup::Resume(resume), receivers, reporter);
+            }
+        }
+        Command::Abandon { leg } => core.registry.abandon(&leg),
         Command::Reconnect { leg, page, auto_answer } => {
             send_to_leg(core, &leg, LegCommand::Reconnect { page, auto_answer })
         }

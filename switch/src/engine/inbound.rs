@@ -19,7 +19,7 @@ use super::sip_sender::SipSender;
 use super::{Core, Inbox, Registry, TraceGuard, lamps};
 use crate::phones::Identity;
 use crate::sip::call::{Hop, InviteServer, Output, Status, validate_invite};
-use crate::sip::compose::Composer;
+use crate::sip::compose::{Composer, retry_later};
 use crate::sip::fields::options::REPLACES;
 use crate::sip::fields::uri::user_of;
 use crate::sip::stack::{Message, Method, Target};
@@ -140,7 +140,10 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, reply_to: Target) -
         }
         // The platform places all calls of WebPhones.
         (Method::Invite, _) if request.to_tag().is_none() && !source.is_websocket() => {}
-        _ => return route(core, request, source, RequestKind::FollowUp),
+        _ => {
+            let request = route(core, request, source, RequestKind::FollowUp)?;
+            return defer_until_resumed(core, request, reply_to);
+        }
     }
     let (trunks, policies): (Vec<_>, Vec<_>) = core.sources.matching(source).into_iter().unzip();
     let is_phone = |identity: &Identity| {
@@ -184,6 +187,20 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, reply_to: Target) -
         None => return Some(request),
     }
     None
+}
+
+/// Returns the request, unless its dialog may be about to be resumed and the trunk can retry it.
+fn defer_until_resumed(core: &Core, request: Message, reply_to: Target) -> Option<Message> {
+    let is_expected = core.resumes_until.lock().is_some_and(|until| Instant::now() < until);
+    if is_expected
+        && (!core.has_trunks.load(Ordering::Acquire)
+            || !core.sources.matching(request.source(reply_to)).is_empty())
+        && let Some(response) = retry_later(&request)
+    {
+        core.inbound.sip_sender.send_in_background(response, Hop::ReplyTo(reply_to));
+        return None;
+    }
+    Some(request)
 }
 
 /// Checks a phone's INVITE. Returns the pickup number if it answers a ringing busy lamp.

@@ -39,6 +39,7 @@ use yunling_switch_contract::{
 };
 
 use crate::config::{StartError, SwitchConfig, TlsIdentity};
+use crate::media::rtp::wall_clock;
 use crate::media::{Certificate, MediaPlane, MediaStartError};
 use crate::phones::{Registrar, Subscriptions};
 use crate::sip::ids::IdSource;
@@ -87,6 +88,13 @@ struct Core {
     has_trunks: AtomicBool,
     /// After this, OPTIONS from trunks get 503.
     available_until: parking_lot::Mutex<Option<std::time::Instant>>,
+    /// Until this, an unknown dialog may be one that the platform is about to resume.
+    resumes_until: parking_lot::Mutex<Option<std::time::Instant>>,
+}
+
+/// The Unix time, by which stored dialogs are dated.
+fn unix_ms() -> u64 {
+    u64::try_from(wall_clock::since_epoch().as_millis()).unwrap_or(u64::MAX)
 }
 
 impl Drop for Core {
@@ -176,6 +184,7 @@ impl Switch {
             closed: AtomicBool::new(false),
             has_trunks: AtomicBool::new(false),
             available_until: parking_lot::Mutex::default(),
+            resumes_until: parking_lot::Mutex::default(),
         });
         let weak = Arc::downgrade(&core);
         core.registry.set_request_handler(Box::new(move |request, reply_to| {
@@ -227,6 +236,12 @@ impl Switch {
         *self.core.available_until.lock() = Some(std::time::Instant::now() + duration);
     }
 
+    /// For this long, asks trunks to retry their requests in unknown dialogs. The usual 481 would
+    /// end a call that a restarted node is about to resume.
+    pub fn expect_resumes_for(&self, duration: Duration) {
+        *self.core.resumes_until.lock() = Some(std::time::Instant::now() + duration);
+    }
+
     /// The number of legs that have not ended.
     pub fn live_legs(&self) -> usize {
         self.core.registry.live_legs()
@@ -267,6 +282,10 @@ impl Engine for Switch {
         {
             return Err(Overloaded);
         }
+        if let Command::Abandon { leg } = &command {
+            // Ahead of the queue too, so that a later `set_fence` cannot release the leg's BYE.
+            self.core.registry.abandon(leg);
+        }
         self.commands.try_send(command).map_err(|_| Overloaded)
     }
 
@@ -278,6 +297,10 @@ impl Engine for Switch {
 
     fn reserve_port(&self, spare_percent: u32) -> Option<PortReservation> {
         self.core.media.reserve_port(spare_percent)
+    }
+
+    fn set_fence(&self, deadline: Option<std::time::Instant>) {
+        self.core.media.fence().set(deadline);
     }
 
     fn refuse(&self, incoming: IncomingId, code: u16) {

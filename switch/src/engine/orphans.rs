@@ -13,7 +13,7 @@ use yunling_switch_contract::{
 
 use super::registry::Registry;
 use super::reporter::OrphanReporter;
-use super::{Core, stats};
+use super::{Core, stats, unix_ms};
 use crate::sip::authorizer::Authorizer;
 use crate::sip::call::{Hop, OutgoingMessage};
 use crate::sip::dialog::Dialog;
@@ -58,18 +58,15 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: ConversationHandle, 
             (inbox, cleanup, trace)
         }
         Orphan::Answered { dialog, .. } | Orphan::Phone { dialog } => {
-            let inbox = match dialog.origin.as_ref().filter(|_| !is_phone) {
-                Some(_) => Registry::open_inbound(
-                    &core.registry,
-                    &dialog.call_id,
-                    Some(&dialog.remote_tag),
-                ),
-                None => Registry::open_inbox(&core.registry, &dialog.call_id),
+            let inbox = if is_phone {
+                Registry::open_inbox(&core.registry, &dialog.call_id)
+            } else {
+                Registry::open_stored(&core.registry, &dialog)
             };
             let trace = core.tracer.follow(&dialog.call_id, owner, &leg, 0);
             let ids = core.ids.restored(&leg, &dialog);
             let authorizer = Authorizer::new(credentials, servers, ids.cnonce.clone());
-            let dialog = Dialog::restored(dialog, ids, local_endpoint, target);
+            let dialog = Dialog::restored(dialog, ids, local_endpoint, target, unix_ms());
             let cleanup =
                 OrphanCleanup::end_dialog(dialog, target, authorizer, timers, now, &mut out);
             (inbox, cleanup, trace)
@@ -106,22 +103,17 @@ async fn connect_peer(
     leg: &LegId,
     orphan: &Orphan,
 ) -> Result<ConnectedServer, Unreachable> {
-    let (peer, dialog) = match orphan {
+    match orphan {
         Orphan::Invited { peer, attempt, .. } => {
-            return core
-                .stack
-                .connect_trunk(peer, core.ids.for_attempt(leg, *attempt).srv_seed())
-                .await;
+            core.stack.connect_trunk(peer, core.ids.for_attempt(leg, *attempt).srv_seed()).await
         }
-        Orphan::Answered { peer, dialog } => (Some(peer), dialog),
-        Orphan::Phone { dialog } => (None, dialog),
-    };
-    let origin = dialog.origin.as_ref().and_then(|origin| core.stack.udp_target(origin.udp?));
-    match (origin, peer) {
-        (Some(target), _) => core.stack.reconnect(target).await,
-        (None, Some(peer)) => {
-            core.stack.connect_trunk(peer, core.ids.restored(leg, dialog).srv_seed()).await
+        Orphan::Answered { peer, dialog } => {
+            core.stack.connect_dialog(peer, dialog, core.ids.restored(leg, dialog).srv_seed()).await
         }
-        (None, None) => Err(Unreachable::Phone),
+        Orphan::Phone { dialog } => {
+            let target =
+                dialog.origin.as_ref().and_then(|origin| core.stack.udp_target(origin.udp?));
+            core.stack.reconnect(target.ok_or(Unreachable::Phone)?).await
+        }
     }
 }

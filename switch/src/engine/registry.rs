@@ -13,8 +13,9 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use tokio::sync::{Notify, mpsc};
+use tokio_util::sync::CancellationToken;
 use yunling_switch_contract::{
-    ConversationHandle, HangUpReason, LegId, PlayId, PlayItem, PlayMode,
+    ConversationHandle, DialogState, HangUpReason, LegId, PlayId, PlayItem, PlayMode,
 };
 
 use super::out_of_dialog::{OutOfDialog, OutOfDialogSender};
@@ -58,6 +59,8 @@ pub(super) enum LegCommand {
 pub(super) struct HangUpLatch {
     reason: Mutex<Option<HangUpReason>>,
     notify: Notify,
+    /// Cancelled if the leg must end without telling its peer.
+    pub abandoned: CancellationToken,
 }
 
 impl HangUpLatch {
@@ -204,6 +207,13 @@ impl Registry {
         }
     }
 
+    /// Requests a silent end. Does nothing if the leg has ended.
+    pub(super) fn abandon(&self, leg: &LegId) {
+        if let Some(entry) = self.legs.lock().get(leg) {
+            entry.hang_up.abandoned.cancel();
+        }
+    }
+
     /// Queues a command for a leg. If the leg has ended, the command is ignored: its last event is
     /// on its way.
     ///
@@ -278,6 +288,14 @@ impl Registry {
     /// Call-ID, so the caller's tag is part of the key.
     pub(super) fn open_inbound(registry: &Arc<Self>, call_id: &str, tag: Option<&str>) -> Inbox {
         Self::open_inbox(registry, &inbound_key(call_id, tag))
+    }
+
+    /// Opens the inbox of a trunk's stored dialog.
+    pub(super) fn open_stored(registry: &Arc<Self>, dialog: &DialogState) -> Inbox {
+        match dialog.origin {
+            Some(_) => Self::open_inbound(registry, &dialog.call_id, Some(&dialog.remote_tag)),
+            None => Self::open_inbox(registry, &dialog.call_id),
+        }
     }
 
     /// Returns the routing key for a message.

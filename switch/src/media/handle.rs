@@ -81,6 +81,8 @@ pub(super) struct LegShared {
     abandoned: AtomicBool,
     /// Set when the handle is dropped, so that the shard can free the leg's entry.
     dropped: AtomicBool,
+    /// Set when another node has taken the call.
+    moved: AtomicBool,
     stats: OnceLock<MediaStats>,
     /// Plays that were lost because the queue was full.
     lost_plays: Mutex<Vec<PlayId>>,
@@ -101,6 +103,10 @@ impl LegShared {
 
     pub(super) fn is_abandoned(&self) -> bool {
         self.abandoned.load(Ordering::Acquire)
+    }
+
+    pub(super) fn has_moved(&self) -> bool {
+        self.moved.load(Ordering::Acquire)
     }
 
     pub(super) fn is_dropped(&self) -> bool {
@@ -241,6 +247,11 @@ impl MediaLeg {
     /// Carries the leg's audio over WebRTC. Call it before [`MediaLeg::connect`].
     pub(crate) fn set_webrtc(&self, webrtc: Box<WebRtc>) {
         self.send(Command::WebRtc(self.key, webrtc));
+    }
+
+    /// Makes [`Self::close`] omit the RTCP BYE, because the call continues on another node.
+    pub(crate) fn mark_moved(&self) {
+        self.shared.moved.store(true, Ordering::Release);
     }
 
     /// Ends the media after a fault. [`MediaLeg::ended`] completes.

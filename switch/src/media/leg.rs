@@ -9,8 +9,9 @@ use yunling_switch_contract::{
 };
 
 use super::dtmf::queue::{DtmfPacket, DtmfQueue};
+use super::ended_leg::EndedLeg;
 use super::events::LegEvents;
-use super::handle::{EndGuard, LegKey, LegShared};
+use super::handle::{EndGuard, LegKey};
 use super::mixer::jitter_buffer::JitterBuffer;
 use super::mixer::packet_batch::{ClockPair, PacketBatch, PacketMeta, PayloadKind};
 use super::mixer::relay::DATAGRAM_LEN;
@@ -26,6 +27,7 @@ use super::transport::socket::{LegSockets, Port, RecvBuffers};
 use super::transport::srtp::Srtp;
 use super::transport::webrtc::WebRtc;
 use super::{MediaParams, g711};
+use crate::fence::Pause;
 use crate::random;
 
 pub(super) const SAMPLES_PER_MS: u16 = 8;
@@ -403,9 +405,17 @@ impl Leg {
         }
     }
 
+    /// Handles a pause of the process, or the end of its effect.
+    pub(super) fn on_pause(&mut self, pause: Pause) {
+        let Some(session) = &mut self.session else { return };
+        session.silence.restart();
+        self.sockets.is_muted = self.end_guard.0.has_moved()
+            || session.answered_at().is_some_and(|answered_at| pause.silences(answered_at));
+    }
+
     /// Reports the peer's silence if it has exceeded `timeout`.
     pub(super) fn check_silence(&mut self, timeout: Duration, now: Instant) {
-        let session = self.session.as_mut();
+        let session = self.session.as_mut().filter(|_| !self.sockets.is_muted);
         match session.and_then(|session| session.check_silence(&self.sockets, timeout, now)) {
             Some(Silence::Lost(silence)) => self.events.media_lost(silence),
             Some(Silence::OnHold(since)) => self.end_guard.0.report_silent_hold(since),
@@ -415,6 +425,7 @@ impl Leg {
 
     /// Ends the media: stores the statistics, sends an RTCP BYE and finishes the plays.
     pub(super) fn end(&mut self) {
+        self.sockets.is_muted |= self.end_guard.0.has_moved();
         if let Some(session) = &mut self.session {
             self.end_guard.set_stats(session.stats());
             session.send_report(&mut self.sockets, Instant::now(), true);
@@ -428,7 +439,7 @@ impl Leg {
 
     /// Releases the sockets. The result stands in for the leg until its handle is dropped.
     pub(super) fn into_ended(self) -> EndedLeg {
-        EndedLeg { key: self.key, shared: Arc::clone(&self.end_guard.0), events: self.events }
+        EndedLeg::new(self.key, self.events, Arc::clone(&self.end_guard.0))
     }
 
     /// Finishes the play. If its last sample was sent, it is `Completed` regardless of `end`.
@@ -471,30 +482,4 @@ fn add_overlay(
         *sum += i32::from(linear[usize::from(*code)]);
     }
     (filled == 0).then_some(play)
-}
-
-/// A leg that has ended while its handle still exists.
-pub(super) struct EndedLeg {
-    key: LegKey,
-    events: LegEvents,
-    shared: Arc<LegShared>,
-}
-
-impl EndedLeg {
-    pub(super) fn key(&self) -> LegKey {
-        self.key
-    }
-
-    /// Finishes a late play with `LegEnded`.
-    pub(super) fn play(&self, play: PlayId) {
-        self.events.play_finished(play, PlayEnd::LegEnded);
-    }
-
-    /// Reports newly lost plays, and returns whether the handle has been dropped.
-    pub(super) fn sweep(&self) -> bool {
-        for play in self.shared.take_lost_plays() {
-            self.play(play);
-        }
-        self.shared.is_dropped()
-    }
 }

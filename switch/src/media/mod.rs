@@ -34,6 +34,7 @@
 //!   [`yunling_switch_contract::PlayEnd::LegEnded`], and [`MediaLeg::ended`] completes.
 
 mod config;
+mod ended_leg;
 mod events;
 mod g711;
 mod handle;

@@ -25,6 +25,7 @@ use super::transport::ports;
 use super::transport::ports::{PortLease, PortPool};
 use super::transport::socket::LegSockets;
 use super::{MediaConfig, MediaLeg};
+use crate::fence::Fence;
 use crate::recording::{Recorder, RecorderSender};
 
 /// Commands queued per shard. A shard empties its queue on each wake-up.
@@ -44,6 +45,7 @@ pub(crate) struct MediaPlane {
     shards: Vec<ShardLink>,
     threads: Mutex<Vec<JoinHandle<()>>>,
     stop: Arc<AtomicBool>,
+    fence: Arc<Fence>,
     next_key: AtomicU64,
     /// Keeps each owner's legs on one shard, so that they can hear each other.
     affinity: Arc<ShardAffinity>,
@@ -84,6 +86,7 @@ impl MediaPlane {
             shards: Vec::new(),
             threads: Mutex::new(Vec::new()),
             stop: Arc::new(AtomicBool::new(false)),
+            fence: Arc::new(Fence::new(Instant::now())),
             next_key: AtomicU64::new(0),
             affinity: Arc::default(),
             recorder: Mutex::new(Some(recorder)),
@@ -102,13 +105,19 @@ impl MediaPlane {
         let poll = Poll::new(Arc::clone(&link.wake))?;
         let (legs, stop) = (Arc::clone(&link.legs), Arc::clone(&self.stop));
         let silence_timeout = self.config.silence_timeout;
+        let fence = Arc::clone(&self.fence);
         let thread =
             std::thread::Builder::new().name(format!("media-{index}")).spawn(move || {
-                Shard::new(index, queue, poll, legs, stop, recorder, silence_timeout).run()
+                Shard::new(index, queue, poll, legs, stop, recorder, silence_timeout).run(&fence)
             })?;
         self.threads.get_mut().push(thread);
         self.shards.push(link);
         Ok(())
+    }
+
+    /// The engine's fence, whose pauses the shards detect.
+    pub(crate) fn fence(&self) -> &Fence {
+        &self.fence
     }
 
     /// See [`yunling_switch_contract::Engine::reserve_port`].

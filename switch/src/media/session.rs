@@ -92,6 +92,10 @@ impl MediaSession {
         self.params.phase == Phase::Answered
     }
 
+    pub(super) fn answered_at(&self) -> Option<Instant> {
+        self.answered.map(|(at, _)| at)
+    }
+
     /// Whether to send a frame of our own now. Always true after the answer, unless the peer holds
     /// the call.
     pub(super) fn take_send_slot(&mut self, now: Instant) -> bool {

@@ -4,6 +4,7 @@ mod negotiate;
 mod parse;
 mod sdes;
 mod session;
+mod stored;
 mod webrtc;
 
 pub(crate) use negotiate::{NegotiatedMedia, SdpError, accept_answer, answer_offer};

@@ -48,14 +48,19 @@ pub(super) struct Crypto {
 }
 
 impl Crypto {
+    /// Returns `None` for an invalid tag or an unsupported suite.
+    pub(super) fn new(tag: &str, suite: &str, key: MasterKey) -> Option<Self> {
+        let suite = [Suite::Sha1_80, Suite::Sha1_32]
+            .into_iter()
+            .find(|candidate| candidate.name().eq_ignore_ascii_case(suite))?;
+        Some(Self { tag: tag.parse().ok()?, suite, key })
+    }
+
     /// Parses the attribute's value. Other suites, key identifiers (MKI) and session parameters
     /// that change the encryption are not supported.
     pub(super) fn parse(value: &str) -> Option<Self> {
         let mut tokens = value.split_whitespace();
-        let (tag, suite) = (tokens.next()?.parse().ok()?, tokens.next()?);
-        let suite = [Suite::Sha1_80, Suite::Sha1_32]
-            .into_iter()
-            .find(|candidate| candidate.name().eq_ignore_ascii_case(suite))?;
+        let (tag, suite) = (tokens.next()?, tokens.next()?);
         let parameters = tokens.next()?.strip_prefix("inline:")?;
         if parameters.contains([':', ';'])
             || tokens.any(|token| !token.starts_with("WSH=") && token != "KDR=0")
@@ -63,7 +68,7 @@ impl Crypto {
             return None;
         }
         let key = BASE64_STANDARD.decode(parameters.split('|').next()?).ok()?;
-        Some(Self { tag, suite, key: MasterKey(key.try_into().ok()?) })
+        Self::new(tag, suite, MasterKey(key.try_into().ok()?))
     }
 
     pub(super) fn line(&self) -> String {

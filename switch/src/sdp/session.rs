@@ -1,7 +1,7 @@
 //! Our side of an SDP session: writes our offers and answers.
 
 use std::fmt::Write as _;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::OnceLock;
 
 use yunling_switch_contract::{Codec, SrtpMode};
@@ -18,11 +18,13 @@ pub(crate) const TELEPHONE_EVENT: u8 = 101;
 #[derive(Debug, Clone)]
 pub(crate) struct Session {
     id: u32,
-    version: u32,
-    local: SocketAddr,
+    pub(super) version: u32,
+    /// The address in `o=`. It stays when the call moves to another node (RFC 3264 §8).
+    pub(super) origin: IpAddr,
+    pub(super) local: SocketAddr,
     codecs: Vec<Codec>,
     /// The media lines of the last description that we wrote.
-    media: String,
+    pub(super) media: String,
     pub(super) webrtc: Option<Box<LocalWebRtc>>,
     /// Our DTLS role, which the first answer fixes.
     pub(super) dtls_role: OnceLock<&'static str>,
@@ -34,7 +36,7 @@ pub(crate) struct Session {
     pub(super) has_offered: bool,
     /// The streams that we rejected, before and after the audio. A later offer must repeat them
     /// (RFC 3264 §8).
-    rejected_streams: [String; 2],
+    pub(super) rejected_streams: [String; 2],
 }
 
 /// An `m=` line of an answer.
@@ -63,6 +65,7 @@ impl Session {
         Self {
             id,
             version: 0,
+            origin: local.ip(),
             local,
             codecs,
             media: String::new(),
@@ -182,11 +185,11 @@ impl Session {
 
     /// Returns our last description unchanged, for a re-INVITE that only refreshes the session.
     pub(crate) fn current_description(&self) -> String {
-        let ip = self.local.ip();
-        let family = if ip.is_ipv4() { "IP4" } else { "IP6" };
+        let address = |ip: IpAddr| format!("IN {} {ip}", if ip.is_ipv4() { "IP4" } else { "IP6" });
+        let (origin, connection) = (address(self.origin), address(self.local.ip()));
         let ice = if self.webrtc.is_some() { "a=ice-lite\r\na=group:BUNDLE 0\r\n" } else { "" };
         format!(
-            "v=0\r\no=- {} {} IN {family} {ip}\r\ns=-\r\nc=IN {family} {ip}\r\nt=0 0\r\n{ice}{}",
+            "v=0\r\no=- {} {} {origin}\r\ns=-\r\nc={connection}\r\nt=0 0\r\n{ice}{}",
             self.id, self.version, self.media
         )
     }

@@ -9,7 +9,7 @@ use std::fmt::{self, Display, Write};
 use bytes::Bytes;
 
 use super::fields::NameAddr;
-use super::stack::{Message, Method, reason_phrase};
+use super::stack::{Message, Method, StartLine, reason_phrase};
 
 /// The methods that we accept, for Allow (RFC 3261 §20.5).
 pub(crate) const ALLOW: &str = "INVITE, ACK, CANCEL, BYE, OPTIONS, INFO, UPDATE, PRACK";
@@ -17,6 +17,22 @@ pub(crate) const ALLOW: &str = "INVITE, ACK, CANCEL, BYE, OPTIONS, INFO, UPDATE,
 /// The Allow value for phones, which may also transfer calls.
 pub(crate) const ALLOW_PHONES: &str =
     "INVITE, ACK, CANCEL, BYE, OPTIONS, INFO, UPDATE, PRACK, REFER";
+
+/// Builds a response that neither changes nor ends a dialog that another process may be serving
+/// (RFC 5057 §5.1). Returns `None` if the message is not a request that the peer could retry.
+pub(crate) fn retry_later(request: &Message) -> Option<Bytes> {
+    let tag = request.to_tag()?;
+    let response = match request.start_line() {
+        StartLine::Request(Method::Invite | Method::Update) => {
+            Composer::response(request, 491, "Request Pending", tag)
+        }
+        StartLine::Request(Method::Info | Method::Options) => {
+            Composer::standard_response(request, 500, tag).header("Retry-After", 2)
+        }
+        _ => return None,
+    };
+    Some(response.finish())
+}
 
 /// A message under construction.
 #[derive(Debug)]

@@ -1,7 +1,7 @@
 //! An early or confirmed dialog (RFC 3261 §12): its state, and the requests that we send within it.
 
 use bytes::Bytes;
-use yunling_switch_contract::DialogState;
+use yunling_switch_contract::{DialogState, Transport};
 
 use super::call::Hop;
 use super::compose::Composer;
@@ -12,7 +12,23 @@ use super::stack::{Message, Method, Target};
 
 /// The amount added to a restored dialog's CSeq. The stored value dates from the answer, and the
 /// call may have been refreshed ten thousand times since.
-const RESTORED_CSEQ_GAP: u32 = 20_000;
+pub(crate) const RESTORED_CSEQ_GAP: u32 = 20_000;
+/// The gap grows by one for each of these periods in the stored state's age.
+const GAP_PERIOD_MS: i64 = 100;
+/// Keeps a wrong clock from exhausting the 31 bits of a CSeq. It is reached after 11 days.
+const MAX_GAP: u32 = 10_000_000;
+
+/// Returns how many CSeqs and SDP versions to skip in a stored dialog at a Unix time.
+///
+/// The gap grows with time, so it also passes the numbers of a process that resumed the same stored
+/// state and died before it could store its own.
+pub(crate) fn restored_gap(state: &DialogState, now_ms: u64) -> u32 {
+    let reported_at_ms = state.session.as_ref().map_or(now_ms, |session| session.reported_at_ms);
+    // Negative if our clock is behind that of the node that stored it.
+    let age_ms = now_ms.wrapping_sub(reported_at_ms).cast_signed();
+    let gap = i64::from(RESTORED_CSEQ_GAP) + age_ms / GAP_PERIOD_MS;
+    gap.clamp((RESTORED_CSEQ_GAP / 2).into(), MAX_GAP.into()) as u32
+}
 
 /// A dialog created by a 2xx, or by a provisional response with a To tag.
 #[derive(Debug, Clone)]
@@ -43,6 +59,7 @@ pub(crate) fn state_from_request(
         routes: request.headers("Record-Route").flat_map(fields::list).map(str::to_owned).collect(),
         local_cseq: 0,
         origin: None,
+        session: None,
     }
 }
 
@@ -73,6 +90,7 @@ impl Dialog {
             routes,
             local_cseq: response.cseq(),
             origin: None,
+            session: None,
         };
         Self {
             state,
@@ -83,7 +101,7 @@ impl Dialog {
         }
     }
 
-    /// Creates the dialog of an inbound call (§12.1.1).
+    /// Creates the dialog of an inbound call (§12.1.1) or a resumed one.
     pub(crate) fn inbound(mut state: DialogState, invite: &Invite, trunk: Target) -> Self {
         // This state is reported with the answer, when the INVITE has its final response.
         if let Some(origin) = &mut state.origin {
@@ -100,13 +118,20 @@ impl Dialog {
 
     /// Restores a dialog that an earlier process stored, so that this one can end it.
     pub(crate) fn restored(
-        mut state: DialogState,
+        state: DialogState,
         ids: CallIds,
         local: LocalEndpoint,
         trunk: Target,
+        now_ms: u64,
     ) -> Self {
-        state.local_cseq = state.local_cseq.saturating_add(RESTORED_CSEQ_GAP);
-        Self::new(state, ids, local, trunk)
+        let mut dialog = Self::new(state, ids, local, trunk);
+        dialog.skip_cseqs(restored_gap(&dialog.state, now_ms));
+        dialog
+    }
+
+    /// Skips CSeqs that another process may have used.
+    pub(crate) fn skip_cseqs(&mut self, count: u32) {
+        self.state.local_cseq = self.state.local_cseq.saturating_add(count);
     }
 
     /// Returns the state that a restarted engine needs.
@@ -149,11 +174,15 @@ impl Dialog {
     /// Returns the next hop for requests: the first route, or else the remote target. The trunk is
     /// the fallback if that cannot be resolved.
     pub(crate) fn hop(&self) -> Hop {
-        let next_host = UriParts::parse(self.next_hop()).map(|uri| uri.host);
-        if next_host
+        let next = UriParts::parse(self.next_hop());
+        let is_domain = next
+            .as_ref()
             .zip(self.domain.as_deref())
-            .is_some_and(|(host, domain)| host.eq_ignore_ascii_case(domain))
-        {
+            .is_some_and(|(uri, domain)| uri.host.eq_ignore_ascii_case(domain));
+        // A re-INVITE may carry an SRTP key, which must not travel in the clear.
+        let leaves_tls = self.local.transport == Transport::Tls
+            && next.and_then(|uri| uri.transport).is_some_and(|named| named != Transport::Tls);
+        if is_domain || leaves_tls {
             return Hop::Known(self.trunk);
         }
         Hop::Uri {

@@ -153,7 +153,8 @@ impl Invite {
         }
     }
 
-    /// Describes our side of an inbound call, for responses and re-INVITEs. A phone has no `peer`.
+    /// Describes our side of an inbound or resumed call, for responses and re-INVITEs. A phone has
+    /// no `peer`.
     pub(crate) fn inbound(
         ids: CallIds,
         dialog: &DialogState,

@@ -34,6 +34,11 @@ impl Timers {
         self.t1 * 64
     }
 
+    /// How long resuming a call may take: 4.5 s, so that it ends no later than an orphan would.
+    pub(crate) fn resume_timeout(&self) -> Duration {
+        self.orphan_timeout * 9 / 10
+    }
+
     /// The timeout of an in-dialog probe of a phone that sends no media: 8 s.
     pub(crate) fn probe_timeout(&self) -> Duration {
         self.t1 * 16

@@ -2,9 +2,12 @@
 //! machine, and performs its outputs.
 
 mod devices;
+mod fencing;
 mod phone;
+mod resume;
 mod sending;
 mod setup;
+mod wake;
 mod webphone;
 
 use std::collections::VecDeque;
@@ -18,21 +21,22 @@ use phone::Phone;
 pub(super) use phone::PhoneDialogs;
 pub(super) use setup::Setup;
 use tokio::sync::mpsc;
-use tokio::time::sleep_until;
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument as _;
+use wake::Wake;
+pub(super) use wake::sleep_until_deadline;
 use webphone::Connecting;
 use yunling_switch_contract::{
-    DialogState, DtmfSource, EventKind, HangUpReason, Media, MediaStats, Peer, PlayEnd,
-    Termination, TerminationKind,
+    DialogState, DtmfSource, EventKind, Media, MediaStats, Peer, PlayEnd, Termination,
+    TerminationKind,
 };
 
-use super::registry::{Envelope, HangUpLatch, Inbox, LegCommand, LegReceivers};
+use super::registry::{HangUpLatch, Inbox, LegCommand, LegReceivers};
 use super::reporter::LegReporter;
 use super::{Core, TraceGuard, stats};
 use crate::media::{Latching, MediaLeg, MediaParams, Phase};
 use crate::sdp::NegotiatedMedia;
-use crate::sip::call::{Call, Output, Purpose};
+use crate::sip::call::{Call, OutgoingMessage, Output, Purpose};
 use crate::sip::stack::{ConnectedServer, ConnectionLostToken, Target};
 
 pub(super) fn spawn(core: Arc<Core>, setup: Setup, receivers: LegReceivers, reporter: LegReporter) {
@@ -53,6 +57,8 @@ async fn supervise(core: Arc<Core>, setup: Setup, receivers: LegReceivers, repor
         inbox: None,
         peer_target: None,
         answered: false,
+        established_at: None,
+        held_requests: Vec::new(),
         dialled_at: Instant::now(),
         replied: false,
         peer: None,
@@ -89,12 +95,16 @@ struct Leg {
     inbox: Option<Inbox>,
     peer_target: Option<Target>,
     answered: bool,
+    /// When the call was answered, or when this process began to resume it.
+    established_at: Option<Instant>,
+    /// Requests that wait for the fence to move.
+    held_requests: Vec<OutgoingMessage>,
     dialled_at: Instant,
     replied: bool,
     /// The trunk of an outbound call.
     peer: Option<Box<Peer>>,
     latching: Latching,
-    /// The connection that a trunk's INVITE arrived on.
+    /// The connection that a trunk's INVITE arrived on, or that replaces it in a resumed call.
     inbound_flow: Option<Target>,
     trace: Option<TraceGuard>,
     phone: Option<Box<Phone>>,
@@ -112,20 +122,6 @@ struct Leg {
     connection_lost: ConnectionLostToken,
 }
 
-/// The reason why a leg's task woke.
-enum Wake {
-    HangUp(HangUpReason),
-    Command(LegCommand),
-    Message(Envelope),
-    Timer,
-    ConnectionLost,
-    MediaEnded,
-    MediaConnected,
-    MediaTimeout,
-    SilentHold(Instant),
-    DeviceTimer,
-}
-
 impl Leg {
     async fn run(&mut self, setup: Setup, hang_up: &HangUpLatch) {
         // Boxed, so that a long call does not keep the memory of its set-up.
@@ -139,38 +135,19 @@ impl Leg {
     /// Runs the call until it has finished, including the guard period after its last event.
     async fn serve(&mut self, hang_up: &HangUpLatch) {
         let mut hung_up = false;
-        let mut commands_open = true;
-        while let Some(call) =
-            self.call.as_ref().filter(|call| !call.is_finished() || !self.reporter.is_ended())
-        {
-            let deadline = call.deadline();
-            let on_connection = call.depends_on_connection();
-            let live = !self.reporter.is_ended();
-            let connecting = self.connecting.as_deref().filter(|_| live && !hung_up);
-            let device_deadline = self.devices.as_deref().and_then(Devices::deadline);
-            let is_phone = live && self.phone.is_some();
-            let wake = tokio::select! {
-                biased;
-                reason = hang_up.requested(), if live && !hung_up => Wake::HangUp(reason),
-                () = cancelled(connecting.and_then(Connecting::connected)) => Wake::MediaConnected,
-                () = sleep_until_deadline(connecting.map(Connecting::deadline)) => Wake::MediaTimeout,
-                Some(envelope) = next_message(self.inbox.as_mut()) => Wake::Message(envelope),
-                command = self.commands.recv(), if commands_open => match command {
-                    Some(command) => Wake::Command(command),
-                    None => {
-                        commands_open = false;
-                        continue;
-                    }
-                },
-                () = sleep_until_deadline(deadline) => Wake::Timer,
-                () = sleep_until_deadline(device_deadline) => Wake::DeviceTimer,
-                since = silent_hold(self.media.as_ref()), if is_phone => Wake::SilentHold(since),
-                () = cancelled(self.connection_lost.as_ref()), if on_connection => Wake::ConnectionLost,
-                () = media_ended(self.media.as_ref()), if live && self.media.is_some() => Wake::MediaEnded,
-            };
+        while let Some(wake) = self.next_wake(hang_up, hung_up).await {
             let (mut out, now) = (Vec::new(), Instant::now());
+            if let Wake::Message(envelope) = &wake
+                && let Some(refusal) = self.refuse_after_pause(envelope, now)
+            {
+                self.send(refusal).await;
+                continue;
+            }
+            let may_change_dialog = matches!(wake, Wake::Message(_) | Wake::Timer);
             let Some(call) = &mut self.call else { return };
             match wake {
+                Wake::Abandon => return Box::pin(self.end_silently()).await,
+                Wake::Released => out.extend(self.held_requests.drain(..).map(Output::Send)),
                 Wake::HangUp(reason) => {
                     hung_up = true;
                     if self.phone.is_some() {
@@ -213,6 +190,9 @@ impl Leg {
                 Wake::MediaTimeout => Box::pin(self.on_media_timeout()).await,
                 Wake::SilentHold(since) => self.on_silent_hold(since, now, &mut out),
                 Wake::DeviceTimer => self.on_device_timer(now, &mut out),
+            }
+            if may_change_dialog {
+                self.report_dialog_change();
             }
             self.apply_outputs(out).await;
         }
@@ -369,13 +349,14 @@ impl Leg {
         if self.peer.is_some() {
             stats::answered(self.dialled_at.elapsed());
         }
+        self.established_at.get_or_insert_with(Instant::now);
         (self.answered, self.devices) = (true, None);
         let media = Media {
             codec: negotiated.codec,
             ptime_ms: negotiated.ptime_ms,
             telephone_event: negotiated.telephone_event.is_some(),
         };
-        self.reporter.deliver(EventKind::Answered { dialog, media });
+        self.reporter.deliver(EventKind::Answered { dialog: resume::dated(dialog), media });
         self.report_hold(!negotiated.send);
     }
 
@@ -445,38 +426,5 @@ impl Leg {
             }
         }
         self.end_with(kind, text).await;
-    }
-}
-
-async fn next_message(inbox: Option<&mut Inbox>) -> Option<Envelope> {
-    inbox?.recv().await
-}
-
-/// Sleeps until the deadline, or forever without one.
-pub(super) async fn sleep_until_deadline(deadline: Option<Instant>) {
-    match deadline {
-        Some(deadline) => sleep_until(deadline.into()).await,
-        None => std::future::pending().await,
-    }
-}
-
-async fn cancelled(token: Option<&CancellationToken>) {
-    match token {
-        Some(token) => token.cancelled().await,
-        None => std::future::pending().await,
-    }
-}
-
-async fn media_ended(media: Option<&MediaLeg>) {
-    match media {
-        Some(media) => media.ended().await,
-        None => std::future::pending().await,
-    }
-}
-
-async fn silent_hold(media: Option<&MediaLeg>) -> Instant {
-    match media {
-        Some(media) => media.silent_hold().await,
-        None => std::future::pending().await,
     }
 }

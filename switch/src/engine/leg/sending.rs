@@ -2,8 +2,8 @@
 
 use std::time::Instant;
 
-use super::Leg;
-use crate::sip::call::{Hop, OutgoingMessage, Output, Purpose};
+use super::{Leg, sleep_until_deadline};
+use crate::sip::call::{Call, Hop, OutgoingMessage, Output, Purpose};
 use crate::sip::stack::Unreachable;
 
 impl Leg {
@@ -31,6 +31,7 @@ impl Leg {
         };
         match (hop, self.core.stack.is_connected(&flow)) {
             (Hop::Uri { .. }, true) => Hop::Known(flow),
+            (Hop::Known(target), true) if target == peer_target => Hop::Known(flow),
             (Hop::ReplyTo(reply_to), false) if reply_to == flow => Hop::Known(peer_target),
             (hop, _) => hop,
         }
@@ -40,7 +41,7 @@ impl Leg {
         &mut self,
         outgoing: OutgoingMessage,
     ) -> Option<(Purpose, Unreachable)> {
-        let OutgoingMessage { bytes, hop, purpose } = outgoing;
+        let OutgoingMessage { bytes, hop, purpose } = self.pass_fence(outgoing)?;
         let phone_hop = self.phone.as_ref().and_then(|phone| phone.second_hop(&hop, purpose));
         let hop = self.route(hop);
         let sender = &self.core.sip_sender;
@@ -55,7 +56,13 @@ impl Leg {
         if self.is_stale_invite(purpose) {
             return None;
         }
-        match Box::pin(sender.send(&bytes, &hop)).await {
+        let resume_deadline = self.call.as_ref().and_then(Call::resume_deadline);
+        let sent = tokio::select! {
+            biased;
+            sent = Box::pin(sender.send(&bytes, &hop)) => sent,
+            () = sleep_until_deadline(resume_deadline) => return None,
+        };
+        match sent {
             Ok(lost_token) => {
                 if purpose == Purpose::Bye {
                     self.connection_lost = lost_token;

@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use ipnet::IpNet;
 use yunling_switch_contract::{
-    Accept, Dial, DialPhone, HangUpReason, Peer, Source, Termination, TerminationKind,
+    Accept, Dial, DialPhone, HangUpReason, Peer, Resume, Source, Termination, TerminationKind,
 };
 
 use super::{Leg, Phone};
@@ -27,13 +27,14 @@ pub(in crate::engine) enum Setup {
     Dial(Box<Dial>),
     DialPhone(Box<DialPhone>),
     Accept(Box<Accept>, Box<PendingInvite>),
+    Resume(Box<Resume>),
 }
 
 impl Leg {
     pub(super) async fn set_up(&mut self, mut setup: Setup, hang_up: &HangUpLatch) {
         let reservation = match &mut setup {
             Setup::Dial(dial) => dial.port.take(),
-            Setup::DialPhone(_) | Setup::Accept(..) => None,
+            Setup::DialPhone(_) | Setup::Accept(..) | Setup::Resume(_) => None,
         };
         let (leg, owner) = (self.reporter.leg.clone(), self.reporter.owner);
         let rtp_address = match self.core.media.open_with(leg, owner, reservation) {
@@ -41,12 +42,16 @@ impl Leg {
             Err(error) => {
                 if let Setup::Accept(_, pending) = setup {
                     tokio::spawn(pending.refuse(Arc::clone(&self.core), 503));
+                } else if let Setup::Resume(resume) = setup {
+                    // The call is restored only for its BYE, which names no media address.
+                    Box::pin(self.resume(*resume, ([0; 4], 0).into())).await;
                 }
-                return self.end_with(TerminationKind::NoCapacity, &error.to_string()).await;
+                return self.abandon(TerminationKind::NoCapacity, &error.to_string()).await;
             }
         };
         match setup {
             Setup::Dial(dial) => self.dial(&dial, rtp_address, hang_up).await,
+            Setup::Resume(resume) => Box::pin(self.resume(*resume, rtp_address)).await,
             Setup::DialPhone(dial) => self.dial_phone(*dial, 0).await,
             Setup::Accept(accept, pending) => self.accept(*accept, *pending, rtp_address).await,
         }
@@ -93,6 +98,7 @@ impl Leg {
             loop {
                 tokio::select! {
                     biased;
+                    () = hang_up.abandoned.cancelled() => break Err(HangUpReason::PlatformFault),
                     reason = hang_up.requested() => break Err(reason),
                     reached = &mut connect => break Ok(reached),
                     Some(command) = self.commands.recv() => self.on_command(command),
@@ -171,7 +177,7 @@ impl Leg {
     }
 }
 
-fn latching(peer: &Peer) -> Latching {
+pub(super) fn latching(peer: &Peer) -> Latching {
     let ranges = peer.media_from.iter().filter_map(|(ip, prefix)| IpNet::new(*ip, *prefix).ok());
     Latching { ranges: ranges.collect(), relatch: peer.relatch }
 }

@@ -35,6 +35,11 @@ pub(crate) struct SilenceWatch {
 }
 
 impl SilenceWatch {
+    /// Forgets an unreported silence, because we were not listening.
+    pub(crate) fn restart(&mut self) {
+        self.since = self.reported_at.and(self.since);
+    }
+
     /// Checks for silence. `activity` counts the packets received so far on either port, because a
     /// peer that suppresses silence still sends RTCP.
     pub(crate) fn check(

@@ -2,8 +2,8 @@
 
 use std::time::{Duration, SystemTime};
 
-/// The time since the Unix epoch. Used for NTP timestamps in reports and in place of a datagram's
-/// kernel timestamp, but never for scheduling.
+/// The time since the Unix epoch. Used for NTP timestamps in reports, to date stored dialogs and in
+/// place of a datagram's kernel timestamp, but never for scheduling.
 #[expect(
     clippy::disallowed_methods,
     reason = "RTCP needs wall-clock time, and the switch has no Clock port"

@@ -20,13 +20,15 @@ use tokio::sync::mpsc;
 use wheel::{SLOT_MS, Wheel};
 use yunling_switch_contract::RecordingId;
 
+use super::ended_leg::EndedLeg;
 use super::handle::{Command, LegKey};
-use super::leg::{DueFrame, EndedLeg, Leg, SAMPLES_PER_MS};
+use super::leg::{DueFrame, Leg, SAMPLES_PER_MS};
 use super::mixer::audio_routes::AudioRoutes;
 use super::mixer::packet_batch::{ClockPair, PacketBatch, PayloadKind};
 use super::mixer::relay::DATAGRAM_LEN;
 use super::recordings::Recordings;
 use super::transport::socket::{Port, RecvBuffers, now_in_samples};
+use crate::fence::{Fence, Pause};
 use crate::recording::RecorderSender;
 
 /// The most slots that a shard with legs sleeps through, which bounds the time between socket
@@ -155,8 +157,8 @@ impl Shard {
     }
 
     /// Runs until the plane is closed, then ends every leg.
-    pub(super) fn run(mut self) {
-        if catch_unwind(AssertUnwindSafe(|| self.serve())).is_err() {
+    pub(super) fn run(mut self, fence: &Fence) {
+        if catch_unwind(AssertUnwindSafe(|| self.serve(fence))).is_err() {
             // The panic hook has printed the location. New legs now go to the other shards.
             tracing::error!(shard = self.number, "a media thread panicked; ending its legs");
         }
@@ -172,14 +174,19 @@ impl Shard {
         self.recordings.drain();
     }
 
-    fn serve(&mut self) {
+    fn serve(&mut self, fence: &Fence) {
+        let mut last_pause = Pause::default();
         let mut has_more_commands = false;
         while !self.stop.load(Ordering::Acquire) {
             let ready = if has_more_commands { self.poll.poll_ready() } else { self.sleep() };
+            let now = Instant::now();
+            let pause = fence.observe(now);
+            if std::mem::replace(&mut last_pause, pause) != pause {
+                self.live_legs().for_each(|leg| leg.on_pause(pause));
+            }
             has_more_commands = self.process_commands();
             self.receive(ready);
             self.send();
-            let now = Instant::now();
             if self.meter.is_due(now) {
                 self.sweep();
                 self.check_silence(now);
@@ -510,14 +517,17 @@ impl Shard {
     }
 
     fn check_silence(&mut self, now: Instant) {
-        if self.silence_timeout.is_zero() {
-            return;
+        let timeout = self.silence_timeout;
+        if !timeout.is_zero() {
+            self.live_legs().for_each(|leg| leg.check_silence(timeout, now));
         }
-        for entry in self.entries.iter_mut().flatten() {
-            if let LegEntry::Live(leg) = entry {
-                leg.check_silence(self.silence_timeout, now);
-            }
-        }
+    }
+
+    fn live_legs(&mut self) -> impl Iterator<Item = &mut Leg> {
+        self.entries.iter_mut().filter_map(|entry| match entry {
+            Some(LegEntry::Live(leg)) => Some(&mut **leg),
+            _ => None,
+        })
     }
 
     /// Runs `work` on a leg and returns its index. A panic ends the leg.

@@ -48,6 +48,8 @@ pub(crate) struct LegSockets {
     pub(crate) webrtc: Option<Box<WebRtc>>,
     /// Set if the SDP gave SRTP keys.
     pub(crate) srtp: Option<Box<Srtp>>,
+    /// Drops outgoing packets, because another node may be sending to the peer.
+    pub(crate) is_muted: bool,
     /// Dropped after the sockets, so that the ports are free when they return to the pool.
     lease: PortLease,
 }
@@ -57,13 +59,13 @@ impl LegSockets {
     pub(crate) fn bind(address: IpAddr, lease: PortLease) -> io::Result<Self> {
         let rtp = bind(SocketAddr::new(address, lease.rtp()))?;
         let rtcp = bind(SocketAddr::new(address, lease.rtcp()))?;
-        Ok(Self { rtp, rtcp, webrtc: None, srtp: None, lease })
+        Ok(Self { rtp, rtcp, webrtc: None, srtp: None, is_muted: false, lease })
     }
 
     /// Sends an RTP packet. Returns false if it was dropped.
     pub(crate) fn send_rtp(&mut self, packet: &[u8], peer: SocketAddr) -> bool {
         match &mut self.webrtc {
-            Some(webrtc) => webrtc.send(&self.rtp, packet),
+            Some(webrtc) => !self.is_muted && webrtc.send(&self.rtp, packet),
             None => self.send(Port::Rtp, packet, peer),
         }
     }
@@ -72,6 +74,7 @@ impl LegSockets {
     pub(crate) fn send(&mut self, port: Port, packet: &[u8], peer: SocketAddr) -> bool {
         let socket = if port == Port::Rtp { &self.rtp } else { &self.rtcp };
         match &mut self.srtp {
+            _ if self.is_muted => false,
             Some(srtp) => srtp
                 .encrypt(port, packet)
                 .is_some_and(|packet| socket.send_to(&packet, peer).is_ok()),

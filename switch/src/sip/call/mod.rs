@@ -7,7 +7,8 @@
 //!    └─2xx after our CANCEL, or no common media──▶ Terminating
 //! ```
 //! An inbound call starts at `Ringing` instead (`uas`), and waits in `Confirming` if it needs the
-//! ACK. `Talking` and `Terminating` (`established`) serve both directions.
+//! ACK. `Talking` and `Terminating` (`established`) serve both directions. A call that is taken
+//! over from another process starts at `Talking`, without media (`resuming`).
 //!
 //! [`Output::Ended`] is emitted exactly once. The machine may run on afterwards, for a CANCEL that
 //! awaits a provisional response or a BYE without a response ([`Call::is_finished`]).
@@ -19,6 +20,7 @@ mod background_requests;
 mod established;
 mod output;
 mod retransmit_cache;
+mod termination;
 #[cfg(test)]
 mod tests;
 mod uac;
@@ -33,12 +35,15 @@ use established::identity::IdentityUpdate;
 use established::probe::Probe;
 use established::refreshing::{Refresh, Reinvite};
 use established::requests::AwaitedAck;
+use established::resuming::Resuming;
 pub(crate) use established::session_timer::MAX_INTERVAL_RAISES;
 use established::session_timer::{RunningSessionTimer, SessionTimerParams};
 use established::terminating::Terminating;
 pub(crate) use output::{Hop, OutgoingMessage, Output, Purpose};
 pub(crate) use retransmit_cache::{LateAction, RetransmitCache};
 use retransmit_cache::{SentAck, SentReply};
+pub(crate) use termination::termination_from;
+use termination::termination_text;
 use uac::inviting::{Attempts, Inviting};
 use uas::confirming::{Confirming, DeferredBye};
 use uas::ringing::Ringing;
@@ -49,8 +54,7 @@ use yunling_switch_contract::{HangUpReason, Termination, TerminationKind};
 
 use super::authorizer::Authorizer;
 use super::dialog::Dialog;
-use super::fields::session_expires::delta_seconds;
-use super::fields::{Reason, UriParts, options};
+use super::fields::{UriParts, options};
 use super::invite::Invite;
 use super::stack::{Message, Method, StartLine, Target};
 use super::timers::Timers;
@@ -73,6 +77,10 @@ pub(crate) struct Call {
     last_reply: Option<SentReply>,
     /// The INVITE of an inbound call.
     inbound_invite: Option<FinishedInvite>,
+    /// The peer placed the call, with this process or an earlier one.
+    is_inbound: bool,
+    /// A hash of the parts of the last reported dialog that can become outdated.
+    reported_dialog: u64,
     /// Our last re-INVITE.
     reinvite: Option<Reinvite>,
     background_requests: BackgroundRequests,
@@ -108,7 +116,9 @@ enum Stage {
 struct Talking {
     dialog: Dialog,
     peer: PeerSide,
-    negotiated: NegotiatedMedia,
+    /// `None` until a resumed call has media again.
+    negotiated: Option<NegotiatedMedia>,
+    resuming: Option<Box<Resuming>>,
     /// `None` if the session timer is off.
     timer: Option<RunningSessionTimer>,
     /// The refresh in progress.
@@ -116,6 +126,26 @@ struct Talking {
     /// An identity update that waits to be sent in its own refresh.
     identity: Option<IdentityUpdate>,
     probe: Option<Box<Probe>>,
+}
+
+impl Talking {
+    fn new(
+        dialog: Dialog,
+        peer: PeerSide,
+        negotiated: Option<NegotiatedMedia>,
+        timer: Option<RunningSessionTimer>,
+    ) -> Self {
+        Self {
+            dialog,
+            peer,
+            negotiated,
+            resuming: None,
+            timer,
+            refresh: None,
+            identity: None,
+            probe: None,
+        }
+    }
 }
 
 /// The peer's state within the dialog.
@@ -183,6 +213,8 @@ impl Call {
             end_reported: false,
             route_may_be_unreachable: false,
             inbound_invite: None,
+            is_inbound: false,
+            reported_dialog: 0,
             transfer: None,
             next_identity: None,
         }
@@ -240,7 +272,8 @@ impl Call {
             StartLine::Request(method) => {
                 // The peer is using the dialog, so stop holding the ACK.
                 self.acknowledge(out);
-                return self.on_request(message, *method, reply_to, now, out);
+                self.on_request(message, *method, reply_to, now, out);
+                return self.finish_resuming(out);
             }
             StartLine::Response { status, .. } => *status,
         };
@@ -268,6 +301,10 @@ impl Call {
 
     /// Ends the leg at the platform's request. Idempotent.
     pub(crate) fn on_hang_up(&mut self, cause: HangUpReason, now: Instant, out: &mut Vec<Output>) {
+        if self.resume_deadline().is_some() {
+            // Waiting for the BYE's response could exceed the deadline.
+            self.report_end(Termination::new(TerminationKind::LocalBye), out);
+        }
         match std::mem::replace(&mut self.stage, Stage::Terminated) {
             Stage::Inviting(inviting) => self.cancel(inviting, cause, now, out),
             Stage::Ringing(ringing) => self.decline(ringing, cause, now, out),
@@ -393,16 +430,8 @@ impl Call {
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        out.push(Output::Answered { dialog: Box::new(dialog.state().clone()), negotiated });
-        self.stage = Stage::Talking(Talking {
-            dialog,
-            peer,
-            negotiated,
-            timer,
-            refresh: None,
-            identity: None,
-            probe: None,
-        });
+        self.stage = Stage::Talking(Talking::new(dialog, peer, Some(negotiated), timer));
+        self.report_answer(negotiated, out);
         self.schedule_identity(now);
     }
 
@@ -450,27 +479,4 @@ impl Call {
             self.acks.push(SentAck { cseq: response.cseq(), to_tag, bytes, hop });
         }
     }
-}
-
-/// Builds a leg's termination from a final response.
-pub(crate) fn termination_from(kind: TerminationKind, response: &Message) -> Termination {
-    let reason = Reason::from_headers(response.headers("Reason"));
-    let (sip_code, phrase) = match response.start_line() {
-        StartLine::Response { status, phrase } => (Some(*status), phrase.as_str()),
-        StartLine::Request(_) => (None, ""),
-    };
-    // With other statuses, Retry-After describes the callee (§20.33), not the trunk.
-    let retry_after = response.header("Retry-After").filter(|_| sip_code == Some(503));
-    Termination {
-        kind,
-        sip_code,
-        q850: reason.q850,
-        text: termination_text(reason.text.unwrap_or(phrase)),
-        retry_after_s: retry_after.and_then(delta_seconds),
-    }
-}
-
-/// Fits text to a termination: one line of at most 128 characters.
-fn termination_text(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() { ' ' } else { c }).take(128).collect()
 }

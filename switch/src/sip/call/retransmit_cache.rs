@@ -4,6 +4,7 @@
 use bytes::Bytes;
 
 use super::{FinishedInvite, Hop, Message, StartLine};
+use crate::sip::compose::retry_later;
 use crate::sip::stack::Method;
 
 #[derive(Debug, Clone)]
@@ -50,6 +51,8 @@ pub(crate) struct RetransmitCache {
     acks: Vec<SentAck>,
     last_reply: Option<SentReply>,
     inbound_invite: Option<FinishedInvite>,
+    /// The call continues on another node, so a 481 would end it.
+    has_moved: bool,
 }
 
 /// The reaction to a message that arrives after the call has ended.
@@ -70,7 +73,12 @@ impl RetransmitCache {
         last_reply: Option<SentReply>,
         inbound_invite: Option<FinishedInvite>,
     ) -> Self {
-        Self { acks, last_reply, inbound_invite }
+        Self { acks, last_reply, inbound_invite, has_moved: false }
+    }
+
+    /// The cache of a call that another node has taken.
+    pub(crate) fn moved() -> Self {
+        Self { has_moved: true, ..Self::default() }
     }
 
     pub(crate) fn on_message(&self, message: &Message) -> LateAction {
@@ -88,6 +96,9 @@ impl RetransmitCache {
                 }
             }
             StartLine::Response { .. } | StartLine::Request(Method::Ack) => LateAction::Ignore,
+            StartLine::Request(method) if self.has_moved && *method != Method::Bye => {
+                retry_later(message).map_or(LateAction::Ignore, LateAction::ResendToSource)
+            }
             StartLine::Request(_) => match &self.last_reply {
                 Some(reply) if reply.is_for(message) => {
                     LateAction::ResendToSource(reply.bytes.clone())

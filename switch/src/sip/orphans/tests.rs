@@ -61,11 +61,12 @@ impl Orphan {
             remote_target: "sip:b@10.0.0.1".into(),
             routes: vec![],
             origin: None,
+            session: None,
             local_cseq: 4,
         };
         let ids = IdSource::new(&[3; 32]).restored(&LegId::new("CA1"), &state);
         let (now, mut out, trunk) = (Instant::now(), Vec::new(), trunk());
-        let dialog = Dialog::restored(state, ids, local(), trunk);
+        let dialog = Dialog::restored(state, ids, local(), trunk, 0);
         let authorizer = Authorizer::new(None, Default::default(), String::new());
         let timers = Timers::default();
         let cleanup = OrphanCleanup::end_dialog(dialog, trunk, authorizer, timers, now, &mut out);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use yunling_switch_contract::{Peer, Transport};
+use yunling_switch_contract::{DialogState, Peer, Transport};
 
 use super::failed_targets::FailedTargets;
 use super::{ConnectionLostToken, Stack, Target, Unreachable};
@@ -52,6 +52,40 @@ impl Stack {
             }
         }
         Err(failure)
+    }
+
+    /// Connects to the server that has a stored dialog, or else to any of its trunk's servers over
+    /// the dialog's transport.
+    pub(crate) async fn connect_dialog(
+        &self,
+        peer: &Peer,
+        dialog: &DialogState,
+        seed: u64,
+    ) -> Result<ConnectedServer, Unreachable> {
+        let origin = dialog.origin.as_ref().and_then(|origin| origin.udp);
+        let (transport, address) = match (&dialog.session, origin) {
+            (Some(session), _) => (session.transport, session.server),
+            (None, Some(address)) => (Transport::Udp, address),
+            (None, None) => return self.connect_trunk(peer, seed).await,
+        };
+        let port = peer.port.filter(|_| transport.default_port() == peer.transport.default_port());
+        let peer = Peer { transport, port, ..peer.clone() };
+        let located = [(address.ip(), address.port())];
+        if let Ok(targets) = self.to_targets(&located, transport, self.tls_id(&peer)?)
+            && let Ok(mut server) = self.connect(targets[0], self.connect_timeout / 2).await
+        {
+            if dialog.origin.is_none() {
+                // Any of the trunk's servers may challenge a request of an outbound call.
+                let all = self.locate(&peer).await.into_iter().chain(located);
+                server.servers = all.map(|(ip, _)| ip.to_canonical()).collect();
+            }
+            return Ok(server);
+        }
+        self.connect_trunk(&peer, seed).await
+    }
+
+    fn tls_id(&self, peer: &Peer) -> Result<Option<usize>, Unreachable> {
+        (peer.transport == Transport::Tls).then(|| self.streams.tls().trunk_id(peer)).transpose()
     }
 
     /// Resolves a trunk's name. Returns an empty list on failure.
@@ -164,10 +198,7 @@ impl Stack {
     /// Returns the trunk's servers for which we have a socket, in the order to try them.
     async fn targets(&self, peer: &Peer, seed: u64) -> Result<Vec<Target>, Unreachable> {
         let transport = peer.transport;
-        let tls_id = match transport {
-            Transport::Tls => Some(self.streams.tls().trunk_id(peer)?),
-            Transport::Udp | Transport::Tcp => None,
-        };
+        let tls_id = self.tls_id(peer)?;
         let located = self.resolver.locate(&peer.host, peer.port, transport, seed).await?;
         let mut targets = self.to_targets(&located, transport, tls_id)?;
         // The key is cached, because another task may mark a server while the sort runs.

@@ -30,7 +30,7 @@ fn end_orphan(rig: &Rig, orphan: Orphan) {
 
 /// Kills an engine in mid-call: its tasks stop, its sockets close, and nothing more is sent to the
 /// carrier.
-async fn killed_at(event: &'static str, port: u16, peer: Peer) -> Rig {
+pub(super) async fn killed_at(event: &'static str, port: u16, peer: Peer) -> Rig {
     let run_engine = move || {
         let runtime = tokio::runtime::Runtime::new().unwrap();
         let rig = runtime.block_on(async {
@@ -46,7 +46,7 @@ async fn killed_at(event: &'static str, port: u16, peer: Peer) -> Rig {
 }
 
 /// Starts a new engine once the crashed engine's last reader has released the port.
-async fn restart(port: u16) -> Rig {
+pub(super) async fn restart(port: u16) -> Rig {
     while UdpSocket::bind(("127.0.0.1", port)).is_err() {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }

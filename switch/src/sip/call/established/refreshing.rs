@@ -63,12 +63,16 @@ impl Talking {
         };
         let expiry = self.timer.as_ref().map(RunningSessionTimer::expires_at);
         let probe = self.probe.as_deref().map(Probe::deadline);
-        [ack, refresh, expiry, probe].into_iter().flatten().min()
+        let resume = self.resuming.as_ref().map(|resuming| resuming.deadline);
+        [ack, refresh, expiry, probe, resume].into_iter().flatten().min()
     }
 
     /// Returns when the next refresh is due, if it may be sent. A re-INVITE must wait while the
     /// peer's INVITE is unacknowledged (RFC 3261 §14.1).
     fn refresh_due(&self) -> Option<Instant> {
+        if let Some(resuming) = &self.resuming {
+            return self.peer.awaited_ack.is_none().then_some(resuming.send_at);
+        }
         let identity = self.identity.as_ref().map(|identity| identity.due_at);
         let due = self
             .timer
@@ -158,7 +162,14 @@ impl Call {
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let method = if talking.peer.supports_update { Method::Update } else { Method::Invite };
+        let method = match &mut talking.resuming {
+            Some(resuming) => {
+                resuming.send_at = now + self.timers.t1;
+                Method::Invite
+            }
+            None if talking.peer.supports_update => Method::Update,
+            None => Method::Invite,
+        };
         let dialog = &mut talking.dialog;
         let authorization = self.authorizer.headers(method.as_str(), dialog.request_uri());
         let mut request = dialog
@@ -295,12 +306,15 @@ impl Call {
                 (_, Some(identity)) => {
                     self.on_identity_failed(&mut talking, identity, response, status, now);
                 }
-                (408 | 481, None) => {
+                (408 | 481, None) if talking.resuming.is_none() => {
                     let text = "the peer did not recognise the call at the session refresh";
                     return self.expire(talking, Some(response), text, now, out);
                 }
                 _ => self.on_refresh_failed(&mut talking, *refresh, response, status, now, out),
             }
+        }
+        if talking.resuming.is_some() && talking.refresh.is_none() {
+            return self.on_resume_response(talking, response, status, now, out);
         }
         self.stage = Stage::Talking(talking);
     }
@@ -320,8 +334,8 @@ impl Call {
         // An unusable answer is ignored, because our offer changed nothing.
         if let Some(sdp) = response.sdp().filter(|_| response.cseq_method() == Method::Invite)
             && let Ok(mut negotiated) = accept_answer(sdp, &self.session)
+            && let Some(previous) = talking.negotiated
         {
-            let previous = talking.negotiated;
             if self.invite.is_phone {
                 // Some phones answer `sendrecv` while on hold. Only their own request resumes the
                 // call.
@@ -331,7 +345,7 @@ impl Call {
                 negotiated.alt_telephone_event = previous.alt_telephone_event;
             }
             if negotiated != previous {
-                talking.negotiated = negotiated;
+                talking.negotiated = Some(negotiated);
                 out.push(Output::MediaChanged(negotiated));
             }
         }
@@ -386,7 +400,7 @@ impl Call {
     pub(super) fn glare_wait(&self, cseq: u32) -> Duration {
         let hash = (self.invite.ids.session_id() ^ cseq).wrapping_mul(0x9E37_79B1) >> 16;
         // The side that does not own the Call-ID waits up to 2 s.
-        let steps = if self.inbound_invite.is_some() { hash % 201 } else { 210 + hash % 191 };
+        let steps = if self.is_inbound { hash % 201 } else { 210 + hash % 191 };
         self.timers.one_second * steps / 100
     }
 

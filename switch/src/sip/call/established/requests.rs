@@ -72,6 +72,7 @@ impl Call {
         now: Instant,
         out: &mut Vec<Output>,
     ) {
+        let Some(talking) = self.resuming_on_timer(talking, now, out) else { return };
         let Some(mut talking) = self.session_on_timer(talking, now, out) else { return };
         self.probe_on_timer(&mut talking, now, out);
         if self.resend_2xx(&mut talking.peer, now, out) {
@@ -370,7 +371,7 @@ impl Call {
                 Some(AwaitedAck::new(request, ok, reply_to, has_offer, &self.timers, now));
         }
         if let Some(negotiated) = renegotiated {
-            talking.negotiated = negotiated;
+            talking.negotiated = Some(negotiated);
             out.push(Output::MediaChanged(negotiated));
         }
     }
@@ -408,7 +409,7 @@ impl Call {
             && let Some(negotiated) =
                 request.sdp().and_then(|sdp| accept_answer(sdp, &self.session).ok())
         {
-            talking.negotiated = negotiated;
+            talking.negotiated = Some(negotiated);
             out.push(Output::MediaChanged(negotiated));
         }
     }

@@ -103,6 +103,11 @@ impl SessionTimerParams {
         self.timer_from_response(response, (self.interval_s, self.refresher), timers, now)
     }
 
+    /// Starts the timer of a resumed call, whose re-INVITE is our first refresh.
+    pub(super) fn timer_for_resume(&self, timers: &Timers, now: Instant) -> RunningSessionTimer {
+        RunningSessionTimer::start(self.interval_s, Refresher::Us, timers, now)
+    }
+
     /// Restarts the timer from the 2xx to our refresh.
     pub(in crate::sip::call) fn timer_after_refresh(
         &self,

@@ -9,6 +9,7 @@ mod early;
 mod phones;
 mod properties;
 mod refreshes;
+mod resuming;
 
 use std::time::Duration;
 

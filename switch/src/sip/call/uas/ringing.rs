@@ -74,6 +74,7 @@ impl Call {
         ) {
             server.reject(&status, Termination::new(TerminationKind::Rejected), now, out);
         }
+        self.is_inbound = true;
         self.inbound_invite = Some(server.to_finished());
         // Without a proxy in between, a Contact elsewhere suggests NAT.
         let contact = server.request().contact().and_then(UriParts::parse);

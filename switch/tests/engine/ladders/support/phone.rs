@@ -76,7 +76,7 @@ impl Phone {
     }
 
     /// Sends an in-dialog request.
-    fn send_request(&self, method: &str, cseq: u32, sdp: &str) {
+    pub(crate) fn send_request(&self, method: &str, cseq: u32, sdp: &str) {
         let header = |name: &str| {
             let prefix = format!("{name}: ");
             let line = self.invite.lines().find(|line| line.starts_with(&prefix)).unwrap();

@@ -31,6 +31,10 @@ pub(crate) struct Events {
     /// The lamp of every agent.
     pub lamp: Mutex<Option<Lamp>>,
     pub phone_srtp: Mutex<SrtpMode>,
+    /// The dialogs of `Answered` and `DialogChanged`. The latter has no line in a ladder.
+    pub dialogs: Mutex<Vec<DialogState>>,
+    /// Blocks the media thread at the next play's mark, until the sender is dropped.
+    pub pause: Mutex<Option<std::sync::mpsc::Receiver<()>>>,
     panic_at: Mutex<Option<&'static str>>,
 }
 
@@ -82,6 +86,17 @@ impl EventSink for Events {
     }
 
     fn deliver(&self, event: Event) {
+        match &event.kind {
+            EventKind::Answered { dialog, .. } => self.dialogs.lock().push((**dialog).clone()),
+            EventKind::DialogChanged { dialog } => {
+                return self.dialogs.lock().push((**dialog).clone());
+            }
+            EventKind::PlayMark { .. } => {
+                let pause = self.pause.lock().take();
+                pause.into_iter().flatten().for_each(drop);
+            }
+            _ => {}
+        }
         let line = format_event(&event.kind);
         let panics = self.panic_at.lock().is_some_and(|at| line == at);
         self.lines.lock().push((line, event));
@@ -105,6 +120,7 @@ fn format_event(kind: &EventKind) -> String {
         EventKind::PlayFinished { play, end } => format!("PlayFinished {} {end:?}", play.0),
         EventKind::Ended { termination, .. } => format!("Ended {termination}"),
         EventKind::OrphanEnded { outcome } => format!("Reaped {outcome:?}"),
+        EventKind::DialogChanged { .. } => "DialogChanged".into(),
         EventKind::Held => "Held".into(),
         EventKind::Resumed => "Resumed".into(),
         EventKind::TransferRequested { target, replaces } => {
@@ -233,6 +249,12 @@ impl Rig {
         self.switch.send(Command::HangUp { leg: self.leg.clone(), reason }).unwrap();
     }
 
+    /// Drops the leg. To its peer, this looks like a crash.
+    pub(crate) async fn abandon(&self) {
+        self.send(Command::Abandon { leg: self.leg.clone() });
+        self.until("Ended").await;
+    }
+
     /// Plays a dummy prompt for `ms` milliseconds.
     pub(crate) fn play(&self, play: u32, ms: u32) {
         let samples = vec![0x55; usize::try_from(ms * 8).unwrap()];
@@ -284,14 +306,9 @@ impl Rig {
         }
     }
 
-    /// The dialog of the Answered event.
+    /// The dialog that the platform would have stored last.
     pub(crate) fn dialog(&self) -> DialogState {
-        let lines = self.events.lines.lock();
-        let dialog = lines.iter().find_map(|(_, event)| match &event.kind {
-            EventKind::Answered { dialog, .. } => Some((**dialog).clone()),
-            _ => None,
-        });
-        dialog.unwrap()
+        self.events.dialogs.lock().last().unwrap().clone()
     }
 
     /// Asserts the full event sequence, that every event has this leg and owner, and that no leg

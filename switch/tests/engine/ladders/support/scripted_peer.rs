@@ -45,6 +45,16 @@ impl ScriptedPeer {
         }
     }
 
+    /// Asserts that no BYE arrives, until nothing has for 300 ms.
+    pub(crate) fn assert_no_bye(&self) {
+        self.socket.set_read_timeout(Some(Duration::from_millis(300))).unwrap();
+        let mut buffer = [0; 4_000];
+        while self.socket.recv(&mut buffer).is_ok() {
+            assert!(!buffer.starts_with(b"BYE"), "the engine sent BYE");
+        }
+        self.socket.set_read_timeout(Some(TIMEOUT)).unwrap();
+    }
+
     pub(crate) fn respond(&self, request: &str, status_line: &str) {
         self.respond_with_body(request, status_line, "");
     }
