@@ -14,14 +14,20 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Sends a GET. Returns the response body and the time from connecting to its last byte.
 pub(crate) fn get(http: SocketAddr, path: &str) -> Result<(Value, Duration)> {
-    request(http, "GET", path, "")
+    let (body, elapsed) = request(http, "GET", path, "")?;
+    Ok((serde_json::from_slice(&body)?, elapsed))
+}
+
+/// Sends a GET for something other than JSON.
+pub(crate) fn get_bytes(http: SocketAddr, path: &str) -> Result<Vec<u8>> {
+    Ok(request(http, "GET", path, "")?.0)
 }
 
 pub(crate) fn post(http: SocketAddr, path: &str, body: &Value) -> Result<Value> {
-    Ok(request(http, "POST", path, &body.to_string())?.0)
+    Ok(serde_json::from_slice(&request(http, "POST", path, &body.to_string())?.0)?)
 }
 
-fn request(http: SocketAddr, method: &str, path: &str, body: &str) -> Result<(Value, Duration)> {
+fn request(http: SocketAddr, method: &str, path: &str, body: &str) -> Result<(Vec<u8>, Duration)> {
     let started = Instant::now();
     let mut stream = TcpStream::connect(http)?;
     stream.set_read_timeout(Some(TIMEOUT))?;
@@ -33,11 +39,15 @@ fn request(http: SocketAddr, method: &str, path: &str, body: &str) -> Result<(Va
     );
     stream.write_all(head.as_bytes())?;
     stream.write_all(body.as_bytes())?;
-    let mut response = String::new();
-    stream.read_to_string(&mut response).with_context(|| format!("no response to {path}"))?;
+    let mut response = Vec::new();
+    stream.read_to_end(&mut response).with_context(|| format!("no response to {path}"))?;
     let elapsed = started.elapsed();
-    let status = response.split_ascii_whitespace().nth(1).unwrap_or_default();
-    ensure!(status.starts_with('2'), "{method} {path} returned {response}");
-    let (_, body) = response.split_once("\r\n\r\n").context("the response has no body")?;
-    Ok((serde_json::from_str(body)?, elapsed))
+    let status = response.split(u8::is_ascii_whitespace).nth(1).unwrap_or_default();
+    ensure!(
+        status.starts_with(b"2"),
+        "{method} {path} returned {}",
+        String::from_utf8_lossy(&response)
+    );
+    let head_bytes = response.windows(4).position(|bytes| bytes == b"\r\n\r\n");
+    Ok((response.split_off(head_bytes.context("the response has no body")? + 4), elapsed))
 }

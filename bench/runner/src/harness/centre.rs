@@ -20,9 +20,9 @@ const CARRIER_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 2));
 /// Lets pending writes finish and the allocator release freed pages.
 const SETTLE_TIME: Duration = Duration::from_secs(2);
 /// With less audio than this, the node's CPU time would not represent the intended load.
-const MIN_AUDIO_SHARE: f64 = 0.9;
+pub(crate) const MIN_AUDIO_SHARE: f64 = 0.9;
 
-/// Options of `bench queue`, `bench agents` and `bench cluster`.
+/// Options that several benchmarks share.
 #[derive(clap::Args)]
 pub(crate) struct Options {
     /// A smaller load for a shorter time, to check that the benchmark works
@@ -45,7 +45,7 @@ impl Options {
         &self,
         workspace: &Workspace,
         subject: &str,
-        measure: fn(&Tools, &Self, &mut Vec<Row>) -> Result<()>,
+        measure: impl FnOnce(&Tools, &Self, &mut Vec<Row>) -> Result<()>,
     ) -> Result<()> {
         provision::ensure(provision::BUILD)?;
         let targets = if self.no_build { &[] } else { NODE_AND_TOOLS };

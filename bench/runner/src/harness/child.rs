@@ -101,6 +101,10 @@ impl ChildProcess {
         Usage::from_pid(self.child.id())
     }
 
+    pub(crate) fn thread_usage(&self, has_name: fn(&str) -> bool) -> Result<Usage> {
+        Usage::from_threads(self.child.id(), has_name)
+    }
+
     pub(crate) fn is_running(&mut self) -> bool {
         matches!(self.child.try_wait(), Ok(None))
     }

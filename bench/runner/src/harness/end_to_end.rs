@@ -7,9 +7,10 @@ use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 
 use super::engine_only::{EngineBench, Load, RING_S, on_time_share, unresponsive_address};
-use super::far_end::{FarEnd, SippServer};
+use super::far_end::FarEnd;
 use super::node::{NodeSetup, Testbed};
 use super::search::find_highest_rate;
+use super::sipp::Sipp;
 use super::table::{Row, Target};
 use super::{RunLength, Tools};
 
@@ -34,7 +35,7 @@ pub(crate) struct EndToEndBench<'a, 'b> {
 /// One node for all attempts of a search, so that its rows accumulate as in production.
 pub(crate) struct RateSession {
     testbed: Testbed,
-    sipp: SippServer,
+    sipp: Sipp,
     attempts: u32,
     retransmissions: u64,
 }

@@ -9,7 +9,8 @@ use anyhow::{Context, Result};
 use serde_json::{Value, json};
 
 use super::child::ChildProcess;
-use super::far_end::{FarEnd, SippStats, free_udp};
+use super::far_end::{FarEnd, free_udp};
+use super::sipp::SippStats;
 use super::table::{Row, Target};
 use super::usage::{CpuTime, Usage};
 use super::{RunLength, Tools};

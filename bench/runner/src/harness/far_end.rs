@@ -1,19 +1,18 @@
 //! The called side: sipp answers the calls, and a media tool sends and receives their RTP.
 
 use std::net::{IpAddr, SocketAddr, UdpSocket};
-use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::Tools;
 use super::child::ChildProcess;
+use super::sipp::Sipp;
 
+pub(crate) const CALLEE: &str = include_str!("callee.xml");
 const SIGNALLING_IP: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(127, 0, 77, 2));
 pub(crate) const MEDIA_IP: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(127, 0, 77, 3));
-/// The time allowed for sipp's last responses.
-const SIPP_EXIT_TIMEOUT: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum MediaMode {
@@ -37,22 +36,6 @@ pub(crate) struct FarEnd<'a> {
 pub(crate) enum Codec {
     Pcma,
     Pcmu,
-}
-
-/// A sipp process that answers calls.
-pub(crate) struct SippServer {
-    sipp: ChildProcess,
-    stats_file: std::path::PathBuf,
-    /// The SIP address.
-    pub(crate) address: SocketAddr,
-}
-
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct SippStats {
-    pub(crate) calls: u64,
-    pub(crate) successful: u64,
-    /// Messages that sipp retransmitted because one in either direction was lost or late.
-    pub(crate) retransmissions: u64,
 }
 
 impl<'a> FarEnd<'a> {
@@ -84,65 +67,17 @@ impl<'a> FarEnd<'a> {
     }
 
     /// Starts sipp to answer at most `calls` calls.
-    pub(crate) fn answer(&mut self, calls: u32) -> Result<SippServer> {
+    pub(crate) fn answer(&mut self, calls: u32) -> Result<Sipp> {
         self.answer_as(self.name, calls)
     }
 
     /// Like `answer`, with other file names, so that two sipp processes can run at once.
-    pub(crate) fn answer_as(&mut self, name: &str, calls: u32) -> Result<SippServer> {
+    pub(crate) fn answer_as(&mut self, name: &str, calls: u32) -> Result<Sipp> {
         self.media.send_line("forget")?;
         let address = free_udp(SIGNALLING_IP)?;
-        let folder = &self.tools.out_dir;
-        let scenario = folder.join(format!("{name}.xml"));
-        std::fs::write(&scenario, include_str!("callee.xml"))
-            .with_context(|| format!("cannot write {}", scenario.display()))?;
-        let stats_file = folder.join(format!("{name}.csv"));
-        // The file may not exist.
-        let _ = std::fs::remove_file(&stats_file);
-        let sipp = xtask::provision::find("sipp").context("`sipp` is not installed")?;
-        let path = |path: &Path| path.to_string_lossy().into_owned();
-        let arguments = [
-            "-sf".to_owned(),
-            path(&scenario),
-            "-i".into(),
-            address.ip().to_string(),
-            "-p".into(),
-            address.port().to_string(),
-            "-key".into(),
-            "hear_ip".into(),
-            self.media_address.ip().to_string(),
-            "-key".into(),
-            "hear_port".into(),
-            self.media_address.port().to_string(),
-            "-key".into(),
-            "codec".into(),
-            match self.codec {
-                Codec::Pcma => "8",
-                Codec::Pcmu => "0",
-            }
-            .into(),
-            "-m".into(),
-            calls.to_string(),
-            "-l".into(),
-            "20000".into(),
-            "-buff_size".into(),
-            "4000000".into(),
-            "-trace_stat".into(),
-            "-stf".into(),
-            path(&stats_file),
-            "-fd".into(),
-            "1".into(),
-            "-nd".into(),
-            "-nostdin".into(),
-        ];
-        let mut sipp = ChildProcess::start(
-            "sipp",
-            &sipp,
-            arguments,
-            &folder.join(format!("{name}_sipp.log")),
-        )?;
-        wait_until_bound(address, &mut sipp)?;
-        Ok(SippServer { sipp, stats_file, address })
+        let options = format!("{} -m {calls}", callee_options(self.media_address, self.codec));
+        Sipp::start(&self.tools.out_dir.join(name), CALLEE, address, options.split(' '))?
+            .listening()
     }
 
     /// Starts a new packet measurement.
@@ -166,79 +101,17 @@ impl<'a> FarEnd<'a> {
     }
 }
 
-impl SippServer {
-    /// Stops sipp and returns its final stats.
-    pub(crate) fn stop(mut self) -> Result<SippStats> {
-        self.sipp.wait_for_exit(SIPP_EXIT_TIMEOUT);
-        self.sipp.kill();
-        self.stats()
-    }
-
-    /// Returns sipp's stats, which are up to a second old.
-    pub(crate) fn stats(&self) -> Result<SippStats> {
-        let text = std::fs::read_to_string(&self.stats_file).with_context(|| {
-            format!("cannot read sipp's statistics file {}", self.stats_file.display())
-        })?;
-        parse_stats(&text).context("sipp's statistics have an unexpected format")
-    }
-}
-
-impl SippStats {
-    pub(crate) fn to_json(self) -> Value {
-        json!({
-            "calls": self.calls,
-            "ended_well": self.successful,
-            "retransmissions": self.retransmissions,
-        })
-    }
-}
-
-/// Parses the last line of sipp's statistics file.
-fn parse_stats(csv: &str) -> Option<SippStats> {
-    let mut lines = csv.lines();
-    let names: Vec<&str> = lines.next()?.split(';').collect();
-    let values: Vec<&str> = lines.next_back()?.split(';').collect();
-    let value = |name: &str| {
-        let column = names.iter().position(|header| *header == name)?;
-        values.get(column)?.parse().ok()
+/// The sipp options that make [`CALLEE`] answer with this media address and codec.
+pub(crate) fn callee_options(media: SocketAddr, codec: Codec) -> String {
+    let payload_type = match codec {
+        Codec::Pcma => 8,
+        Codec::Pcmu => 0,
     };
-    Some(SippStats {
-        calls: value("TotalCallCreated")?,
-        successful: value("SuccessfulCall(C)")?,
-        retransmissions: value("Retransmissions(C)")?,
-    })
+    format!("-key hear_ip {} -key hear_port {} -key codec {payload_type}", media.ip(), media.port())
 }
 
 /// Returns a UDP address on `ip` that is currently free.
 pub(crate) fn free_udp(ip: IpAddr) -> Result<SocketAddr> {
     let socket = UdpSocket::bind((ip, 0)).with_context(|| format!("cannot bind to {ip}"))?;
     Ok(socket.local_addr()?)
-}
-
-/// Waits until sipp has bound its port.
-fn wait_until_bound(address: SocketAddr, sipp: &mut ChildProcess) -> Result<()> {
-    for _ in 0..200 {
-        anyhow::ensure!(sipp.is_running(), "sipp exited immediately: check it with `sipp -v`");
-        if UdpSocket::bind(address).is_err() {
-            return Ok(());
-        }
-        std::thread::sleep(Duration::from_millis(20));
-    }
-    anyhow::bail!("sipp is not listening on {address}")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn parses_the_last_line_of_stats() {
-        let csv = "A;TotalCallCreated;SuccessfulCall(C);Retransmissions(C);\n\
-                   x;1;0;0;\nx;12;11;3;\n";
-        assert_eq!(
-            parse_stats(csv),
-            Some(SippStats { calls: 12, successful: 11, retransmissions: 3 })
-        );
-        assert_eq!(parse_stats("A;B\n1;2\n"), None);
-    }
 }

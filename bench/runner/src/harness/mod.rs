@@ -13,8 +13,9 @@ pub(crate) mod reference_engine;
 pub(crate) mod relay;
 pub(crate) mod rounds;
 pub(crate) mod search;
+pub(crate) mod sipp;
 pub(crate) mod table;
-mod usage;
+pub(crate) mod usage;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

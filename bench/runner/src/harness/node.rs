@@ -59,12 +59,23 @@ impl NodeProcess {
         receiver: SocketAddr,
         resources: &[(&str, serde_json::Value)],
     ) -> Result<Self> {
+        Self::start_at(NODE_IP, tools, setup, receiver, resources)
+    }
+
+    /// Like `start_with`, on an address of its own, so that independent nodes can run at once.
+    pub(crate) fn start_at(
+        ip: IpAddr,
+        tools: &Tools,
+        setup: &NodeSetup<'_>,
+        receiver: SocketAddr,
+        resources: &[(&str, serde_json::Value)],
+    ) -> Result<Self> {
         let mut tenant = tenant(receiver, setup);
         for (kind, documents) in resources {
             tenant["accounts"][0][kind] = documents.clone();
         }
         let folder = new_folder(tools, "node")?;
-        let (http, sip) = (free_tcp(NODE_IP)?, free_udp(NODE_IP)?);
+        let (http, sip) = (free_tcp(ip)?, free_udp(ip)?);
         // JSON is YAML.
         write(&folder.join(CONFIG_FILE), &settings(http, sip, setup).to_string())?;
         write(&folder.join("tenant.yaml"), &tenant.to_string())?;
@@ -96,6 +107,11 @@ impl NodeProcess {
     /// Returns the node's resource usage so far.
     pub(crate) fn usage(&self) -> Result<Usage> {
         self.process.usage()
+    }
+
+    /// Like `usage`, with the CPU time of only the threads that move or record audio.
+    pub(crate) fn media_usage(&self) -> Result<Usage> {
+        self.process.thread_usage(|name| name.starts_with("media-") || name == "recorder")
     }
 }
 
@@ -199,7 +215,7 @@ fn settings(http: SocketAddr, sip: SocketAddr, setup: &NodeSetup<'_>) -> serde_j
             // All phones share one address.
             "flood": { "per_source_per_s": 10_000, "burst": 10_000 },
         },
-        "rtp": { "address": NODE_IP.to_string(), "ports": "10000-59999" },
+        "rtp": { "address": sip.ip().to_string(), "ports": "10000-59999" },
         "callbacks": {
             "allow": ["127.0.0.0/8"],
             "max_in_flight": 4_096,

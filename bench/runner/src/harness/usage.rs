@@ -36,6 +36,20 @@ impl Usage {
         let rss_kb = parse_rss_kb(&read("status")?).context("/proc/PID/status has no VmRSS")?;
         Ok(Self { at: Instant::now(), cpu_s, rss_kb })
     }
+
+    /// Like `from_pid`, with the CPU time of only the running threads whose name matches.
+    pub(crate) fn from_threads(pid: u32, has_name: fn(&str) -> bool) -> Result<Self> {
+        let process = Self::from_pid(pid)?;
+        let times =
+            std::fs::read_dir(format!("/proc/{pid}/task"))?.flatten().filter_map(|thread| {
+                // A thread may exit after it is listed.
+                let read = |file: &str| std::fs::read_to_string(thread.path().join(file)).ok();
+                if has_name(read("comm")?.trim_end()) { parse_cpu_s(&read("stat")?) } else { None }
+            });
+        let cpu_s =
+            times.reduce(|sum, time| sum + time).context("no thread has the expected name")?;
+        Ok(Self { cpu_s, ..process })
+    }
 }
 
 impl Sub for Usage {

@@ -5,6 +5,7 @@ mod announcements;
 mod bridge;
 mod captcha;
 mod cdr;
+mod centre;
 mod cluster;
 mod codes;
 mod database;
@@ -19,7 +20,7 @@ use std::path::PathBuf;
 use anyhow::Result;
 use xtask::workspace::Workspace;
 
-use crate::harness::centre;
+use crate::harness::centre::Options;
 
 /// Run a benchmark.
 #[derive(clap::Args)]
@@ -49,17 +50,19 @@ enum Subject {
     /// Call records: searches, deep pages and exports on a large table
     Cdr(cdr::Cdrs),
     /// PostgreSQL: round trips per call, and batches and captchas with 2 ms of latency
-    Database(centre::Options),
+    Database(Options),
     /// Callbacks: signed deliveries per second, compared with a bare HTTP client
     Deliveries(deliveries::Callbacks),
     /// Queues: the CPU and memory of waiting callers, and the time to route a call
-    Queue(centre::Options),
+    Queue(Options),
     /// Agents: the CPU of WebRTC legs, the latency of events, and the memory of idle agents
-    Agents(centre::Options),
+    Agents(Options),
+    /// Whole queue calls: the CPU and database writes from the menu to the CDR
+    Centre(centre::QueueCalls),
     /// Media streams: the delay that the platform adds in each direction
-    Streams(centre::Options),
+    Streams(Options),
     /// Clusters: the CPU per call of three nodes against one, and the takeover after `kill -9`
-    Cluster(centre::Options),
+    Cluster(Options),
 }
 
 impl Bench {
@@ -77,6 +80,7 @@ impl Bench {
             Subject::Deliveries(callbacks) => callbacks.run(workspace),
             Subject::Queue(options) => options.run(workspace, "queue", queue::measure),
             Subject::Agents(options) => options.run(workspace, "agents", agents::measure),
+            Subject::Centre(calls) => calls.run(workspace),
             Subject::Streams(options) => options.run(workspace, "streams", streams::measure),
             Subject::Cluster(options) => options.run(workspace, "cluster", cluster::measure),
         }
