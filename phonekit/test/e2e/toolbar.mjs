@@ -41,6 +41,8 @@ scenario("a strict page signs in from a sandbox, rings without the file, and wor
   await a.toolbar("status").focus();
   await press("ArrowDown", "Escape", "ArrowDown", "ArrowDown", "ArrowDown", "Enter");
   await a.gets("status", "pause", { pauseCause: "meal" });
+  // The frame learns of the pause after the page does. Until then, Home would change nothing.
+  await a.shows("hint", "暂停期间");
   await press("Home", "Tab");
   await a.gets("status", "ready");
 
