@@ -1,10 +1,11 @@
 //! A running node. Its components start in dependency order; [`Node::stop`] shuts them down.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use metrics_exporter_prometheus::PrometheusHandle;
+use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use yunling_app::config::settings::{Settings, SipTransport};
@@ -26,19 +27,21 @@ use crate::adapters::object_store::S3;
 use crate::adapters::smtp::Smtp;
 use crate::calls::{Calls, EventRouter, recover_recordings};
 use crate::clock::{SystemClock, SystemRandom};
-use crate::cluster::{self, Cluster, NodeInfo};
+use crate::cluster::{self, Cluster, NODE_LEASE_MS, NodeInfo};
 use crate::ports::{EventBroadcaster, IdSource, Wakers};
 use crate::roles::Roles;
 use crate::start_resources;
 use crate::telemetry::prometheus;
 
-/// How long the lease on the node number lasts without renewal.
-const NODE_LEASE_MS: i64 = 30_000;
 /// How often the lease is renewed and IDs are reserved ahead.
 const LEASE_RENEW_INTERVAL: Duration = Duration::from_secs(1);
 /// How long SIP probes succeed after a lease renewal, which proves that the database accepts
 /// writes.
 const SIP_AVAILABLE_TTL: Duration = Duration::from_secs(5);
+/// How often the response to SIP probes is decided.
+const SIP_AVAILABLE_INTERVAL: Duration = Duration::from_millis(500);
+/// For this long after a start, an unknown dialog may be a call that is about to be rescued.
+const RESUME_WINDOW: Duration = Duration::from_secs(10);
 /// How often the stored configuration's version is checked.
 const CONFIG_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How often unscraped metrics are compacted.
@@ -91,7 +94,7 @@ impl Node {
             .await
             .context("database.url: cannot open the database")?;
         let node_number = settings.node.0;
-        let until = now.plus_ms(NODE_LEASE_MS);
+        let (until, claimed_at) = (now.plus_ms(NODE_LEASE_MS), Instant::now());
         let lease = NodeLease::claim(&store, node_number, &settings.data_dir, now, until).await?;
         lease.set_info(&roles.to_string(), env!("CARGO_PKG_VERSION"), now).await?;
         let lease = Arc::new(lease);
@@ -114,8 +117,9 @@ impl Node {
         .await
         .context("cannot initialise the node")?;
         start_resources::apply(&app).await?;
-        let cluster =
-            Cluster::join(&app, now, roles.calls).await.context("cannot join the cluster")?;
+        let cluster = Cluster::join(&app, now, claimed_at, roles.calls)
+            .await
+            .context("cannot join the cluster")?;
         batches::submit::discard_partial_imports(&app)
             .await
             .context("cannot remove a partly imported batch")?;
@@ -169,6 +173,7 @@ impl Node {
         node.spawn_metrics_upkeep();
         node.spawn_task(node.wakers.clone().relay());
         if let Some(cluster) = node.cluster.clone() {
+            node.spawn_task(Arc::clone(&cluster).run_probes());
             node.spawn_task(cluster.watch());
         }
         node.spawn_task(request_log::run_writer(node.app.clone()));
@@ -176,6 +181,7 @@ impl Node {
         node.spawn_task(mail::run_sender(node.app.clone()));
         if roles.calls {
             node.spawn_task(recordings::run_maintenance(node.app.clone()));
+            node.spawn_task(yunling_app::media::preload_prompts(node.app.clone()));
         }
         if roles.calls && node.app.settings().speech.has_provider() {
             node.spawn_task(yunling_app::media::speech::prefetch_prompts(node.app.clone()));
@@ -200,6 +206,7 @@ impl Node {
         let config = switch_config(self.app.settings(), sip_key)?;
         let switch = Switch::start(config, Arc::clone(&event_router) as _).await?;
         switch.report_available_for(SIP_AVAILABLE_TTL);
+        switch.expect_resumes_for(RESUME_WINDOW);
         self.switch = Some(switch);
         self.event_router = Some(event_router);
         Ok(())
@@ -214,6 +221,7 @@ impl Node {
                 event_router,
                 self.app.settings().node.0,
                 Arc::clone(&self.wakers.dispatcher),
+                self.lease.previous_until().map(|until| until.plus_ms(-NODE_LEASE_MS)),
             ));
         }
         self.publish_info(|info| info.is_ready = true).await;
@@ -232,18 +240,19 @@ impl Node {
     fn spawn_maintenance(&self, id_generator: Arc<IdGenerator>) {
         let (lease, stopping) = (Arc::clone(&self.lease), self.stopping.clone());
         let lease_lost = self.lease_lost.clone();
-        let (switch, draining) = (self.switch.clone(), self.draining.clone());
+        let (cluster, (renewed, renewed_at)) =
+            (self.cluster.clone(), watch::channel(Instant::now()));
+        self.spawn_sip_availability(renewed_at);
         self.tasks.spawn(async move {
             let mut tick = tokio::time::interval(LEASE_RENEW_INTERVAL);
+            tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
             while stopping.run_until_cancelled(tick.tick()).await.is_some() {
-                let now = SystemClock.now();
+                let (now, sent_at) = (SystemClock.now(), Instant::now());
                 match lease.renew(now.plus_ms(NODE_LEASE_MS)).await {
                     Ok(()) => {
-                        if let Some(switch) = &switch {
-                            let is_draining = draining.is_cancelled();
-                            let available_for =
-                                if is_draining { Duration::ZERO } else { SIP_AVAILABLE_TTL };
-                            switch.report_available_for(available_for);
+                        renewed.send_replace(Instant::now());
+                        if let Some(cluster) = &cluster {
+                            cluster.fencing.lock().renewed(sent_at, Instant::now());
                         }
                     }
                     Err(error @ StoreError::NodeTaken { .. }) => {
@@ -265,6 +274,28 @@ impl Node {
                     tracing::warn!(%error, "failed to check the stored configuration");
                 }
             }
+        });
+    }
+
+    /// Starts the task that decides whether SIP probes succeed. Without the database they do for as long
+    /// as this node holds new callers, unless another node could serve them.
+    fn spawn_sip_availability(&self, renewed_at: watch::Receiver<Instant>) {
+        let Some(switch) = self.switch.clone() else { return };
+        let (cluster, draining) = (self.cluster.clone(), self.draining.clone());
+        let calls = &self.app.settings().calls;
+        let hold_s = if calls.contact_centre { calls.outage_hold_s } else { 0 };
+        self.spawn_task(async move {
+            while !draining.is_cancelled() {
+                let is_replaced = cluster.as_ref().is_some_and(|cluster| {
+                    cluster.is_in_doubt() || cluster.node_with_database().is_some()
+                });
+                let hold = Duration::from_secs(if is_replaced { 0 } else { hold_s.into() });
+                let left =
+                    SIP_AVAILABLE_TTL.max(hold).saturating_sub(renewed_at.borrow().elapsed());
+                switch.report_available_for(left.min(SIP_AVAILABLE_TTL));
+                tokio::time::sleep(SIP_AVAILABLE_INTERVAL).await;
+            }
+            switch.report_available_for(Duration::ZERO);
         });
     }
 

@@ -11,6 +11,8 @@ use yunling_switch_contract::Engine;
 use super::sip_trace::TraceWriter;
 use super::trunks::TrunkMonitor;
 use crate::calls::ContactCentres;
+use crate::calls::cluster::adoption::Adoption;
+use crate::calls::cluster::fence::Fence;
 use crate::calls::dispatch::admission::Admission;
 use crate::calls::dispatch::call_admission::CallAdmission;
 use crate::calls::dispatch::halted::HaltedBatches;
@@ -32,6 +34,8 @@ pub(crate) struct CallContext {
     /// Stores the SIP traces of ended conversations.
     pub(super) traces: TraceWriter,
     pub(crate) node: NodeNumber,
+    pub(crate) fence: Fence,
+    pub(crate) adoption: Adoption,
     pub(super) matchers: MatcherPool,
     /// Cancelled when the drain timeout expires, which ends all remaining conversations.
     pub(crate) closing: CancellationToken,

@@ -16,7 +16,7 @@ use std::time::Duration;
 
 pub(crate) use centre::ContactCentres;
 pub(crate) use cluster::recovery::recover_recordings;
-use cluster::{commands, limits, recovery, takeover};
+use cluster::{adoption, commands, fence, limits, recovery, takeover};
 use context::CallContext;
 use dispatch::{admission, call_admission, dispatcher, halted};
 pub(crate) use engine::event_router::EventRouter;
@@ -26,7 +26,7 @@ use tokio_util::task::TaskTracker;
 pub(crate) use trunks::TrunkMonitor;
 pub(crate) use trunks::trunk::trunk_config;
 use yunling_app::App;
-use yunling_domain::NodeNumber;
+use yunling_domain::{Micros, NodeNumber};
 use yunling_switch_contract::Engine;
 
 /// How long a claim lasts without renewal. After this long, its node counts as dead.
@@ -50,6 +50,7 @@ pub(crate) struct Calls {
     feeds: tokio::task::JoinHandle<()>,
     halted_watcher: tokio::task::JoinHandle<()>,
     takeover: tokio::task::JoinHandle<()>,
+    fence: tokio::task::JoinHandle<()>,
     limit_sharing: tokio::task::JoinHandle<()>,
     trace_writer: sip_trace::TraceWriterTask,
     centres: Arc<ContactCentres>,
@@ -58,13 +59,15 @@ pub(crate) struct Calls {
 }
 
 impl Calls {
-    /// Starts crash recovery and the dispatcher.
+    /// Starts crash recovery and the dispatcher. `last_alive` is the last heartbeat of the node's
+    /// previous process, if it crashed.
     pub(crate) fn start(
         app: App,
         engine: Arc<dyn Engine>,
         event_router: Arc<EventRouter>,
         node: NodeNumber,
         wake: Arc<Notify>,
+        last_alive: Option<Micros>,
     ) -> Self {
         let draining = CancellationToken::new();
         let closing = CancellationToken::new();
@@ -99,6 +102,8 @@ impl Calls {
             call_admission,
             conversations,
             node,
+            fence: fence::Fence::new(centres.cluster().cloned()),
+            adoption: adoption::Adoption::default(),
             closing: closing.clone(),
         });
         let dispatcher = dispatcher::Dispatcher::new(
@@ -107,19 +112,19 @@ impl Calls {
             draining.clone(),
             running.clone(),
         );
-        let (scan_done, ready) = tokio::sync::oneshot::channel();
+        let scanned = context.adoption.started.clone();
         let commands_context = Arc::clone(&context);
         let commands = tokio::spawn(async move { commands::watch(&commands_context).await });
         let own_context = Arc::clone(&context);
         let centre = tokio::spawn(ContactCentres::run(Arc::clone(&context)));
         let takeover = tokio::spawn(takeover::watch(Arc::clone(&context), draining.clone()));
         let limit_sharing = tokio::spawn(limits::watch(Arc::clone(&context)));
-        let recovery = tokio::spawn(recover(context, scan_done));
+        let fence = tokio::spawn(fence::watch(Arc::clone(&context)));
+        let recovery = tokio::spawn(recover(context, last_alive));
         let dispatcher_draining = draining.clone();
         let dispatcher = tokio::spawn(async move {
             // Interrupted rows can be distinguished from new claims only before the first claim.
-            let ready = dispatcher_draining.run_until_cancelled(ready).await;
-            if matches!(ready, Some(Ok(()))) {
+            if dispatcher_draining.run_until_cancelled(scanned.cancelled()).await.is_some() {
                 dispatcher.run().await;
             }
         });
@@ -136,6 +141,7 @@ impl Calls {
             feeds,
             halted_watcher,
             takeover,
+            fence,
             limit_sharing,
             trace_writer,
             centres,
@@ -176,6 +182,7 @@ impl Calls {
         self.centres.journal.flush(FLUSH_TIMEOUT).await;
         self.recovery.abort();
         self.takeover.abort();
+        self.fence.abort();
         self.limit_sharing.abort();
         self.trunk_supervisor.abort();
         self.halted_watcher.abort();
@@ -184,12 +191,20 @@ impl Calls {
     }
 }
 
-async fn recover(context: Arc<CallContext>, scan_done: tokio::sync::oneshot::Sender<()>) {
+async fn recover(context: Arc<CallContext>, last_alive: Option<Micros>) {
+    let cluster = context.centres.cluster();
     let interrupted = loop {
         let scan = async {
+            if let Some(cluster) = cluster {
+                // After a slow start, another node may be taking the same rows.
+                while !cluster.is_settled() {
+                    tokio::time::sleep(RECOVERY_RETRY_INTERVAL).await;
+                }
+                cluster.refresh().await?;
+            }
             limits::refresh_other_nodes(&context);
             context.halted.refresh(&context.app).await?;
-            recovery::scan_orphans(&context).await
+            recovery::scan_orphans(&context, last_alive).await
         };
         match scan.await {
             Ok(interrupted) => break interrupted,
@@ -199,12 +214,15 @@ async fn recover(context: Arc<CallContext>, scan_done: tokio::sync::oneshot::Sen
             }
         }
     };
-    let _ = scan_done.send(());
+    runtime::recover_all(&context, interrupted);
+    context.adoption.started.cancel();
+    if let Some(cluster) = cluster {
+        cluster.update_info(|info| info.is_recovering = false);
+    }
     // Restore the centres after the scan, or their new calls would be mistaken for interrupted
     // ones.
     while let Err(error) = context.centres.restore(&context).await {
         tracing::error!(%error, "failed to load the contact centre's state; retrying");
         tokio::time::sleep(RECOVERY_RETRY_INTERVAL).await;
     }
-    recovery::end_all(&context, interrupted).await;
 }

@@ -73,6 +73,13 @@ impl Client {
             .build()?;
         Ok(Self { http, key: Forwarded::signing_key(app) })
     }
+
+    /// Starts a request of this node's own, which is neither logged nor counted.
+    pub(super) fn post(&self, node: &str, url: &str) -> reqwest::RequestBuilder {
+        let mut headers = HeaderMap::new();
+        Forwarded::default().sign(&self.key, node, &mut headers);
+        self.http.post(url).headers(headers)
+    }
 }
 
 /// A request to another node.
@@ -111,11 +118,14 @@ impl Cluster {
         let request = self.client.http.request(method, format!("{url}{path}"));
         let sent =
             tokio::time::timeout(RESPONSE_TIMEOUT, request.headers(headers).body(body).send());
-        let response = match sent.await {
-            Ok(sent) => {
-                sent.map_err(|error| format!("{:#}", anyhow::Error::new(error.without_url())))
-            }
-            Err(_) => Err("timed out".to_owned()),
+        let response = tokio::select! {
+            sent = sent => match sent {
+                Ok(sent) => {
+                    sent.map_err(|error| format!("{:#}", anyhow::Error::new(error.without_url())))
+                }
+                Err(_) => Err("timed out".to_owned()),
+            },
+            () = self.until_unreachable(node) => Err("it has stopped responding".to_owned()),
         };
         let result = if response.is_ok() { "ok" } else { "failed" };
         metrics::counter!("yunling_forwarded_requests_total", "result" => result).increment(1);

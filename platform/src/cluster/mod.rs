@@ -2,16 +2,19 @@
 //! them.
 //!
 //! There is no membership protocol. Each node renews its lease, publishes its info, and reads
-//! those of the other nodes twice a second.
+//! those of the other nodes twice a second. When a lease is late, the nodes probe each other
+//! directly.
 
 mod acd_owners;
 mod address;
+mod fencing;
 pub(crate) mod forward;
 pub(crate) mod internal;
 mod other_nodes;
+pub(crate) mod probe;
 pub(crate) mod relay;
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -20,17 +23,22 @@ use yunling_app::App;
 use yunling_app::ports::{Clock as _, ConversationPhase, Nodes, PortFuture};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{AccountId, ConversationId, Micros};
-use yunling_store::StoreError;
 use yunling_store::cluster::cluster_state::ClusterState;
 use yunling_store::cluster::lease;
+use yunling_store::{StoreError, Unavailability};
 
 pub(crate) use self::acd_owners::AcdOwner;
 pub(crate) use self::address::node_url;
+use self::fencing::Fencing;
 pub(crate) use self::other_nodes::NodeInfo;
 use self::other_nodes::OtherNodes;
 use crate::clock::SystemClock;
 
+/// How long the lease on a node number lasts without renewal.
+pub(crate) const NODE_LEASE_MS: i64 = 30_000;
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// A slower refresh is discarded, because a home may have moved since it began.
+const REFRESH_TIMEOUT: Duration = Duration::from_secs(5);
 /// The time within which every running node reads a change to this node's info.
 pub(crate) const PROPAGATION_DELAY: Duration = Duration::from_millis(1_200);
 
@@ -44,6 +52,8 @@ pub(crate) struct Cluster {
     acd_owners: RwLock<HashMap<String, AcdOwner>>,
     /// Keeps a slow read from replacing a later change in `acd_owners`.
     refreshing: tokio::sync::Mutex<()>,
+    pub(crate) fencing: Mutex<Fencing>,
+    centre_reports: Mutex<BTreeMap<AccountId, probe::CentreReport>>,
     client: forward::Client,
     joined_at: Instant,
 }
@@ -53,14 +63,21 @@ impl Cluster {
     pub(crate) async fn join(
         app: &App,
         started_at: Micros,
+        claimed_at: Instant,
         has_calls: bool,
     ) -> anyhow::Result<Option<Arc<Self>>> {
         let Some(state) = ClusterState::from_store(app.store()) else { return Ok(None) };
         let node = app.settings().node.0.to_string();
         let process = other_nodes::process_name(&node, started_at);
         let has_centre = has_calls && app.settings().calls.contact_centre;
-        let info =
-            NodeInfo { process: process.clone(), has_calls, has_centre, ..NodeInfo::default() };
+        let info = NodeInfo {
+            process: process.clone(),
+            has_calls,
+            has_centre,
+            is_recovering: has_calls,
+            is_fenced: true,
+            ..NodeInfo::default()
+        };
         let cluster = Arc::new(Self {
             state,
             other_nodes: RwLock::new(OtherNodes::new(node.clone(), Instant::now())),
@@ -69,6 +86,8 @@ impl Cluster {
             info: Mutex::new(info),
             acd_owners: RwLock::default(),
             refreshing: tokio::sync::Mutex::default(),
+            fencing: Mutex::new(Fencing::new(claimed_at)),
+            centre_reports: Mutex::default(),
             client: forward::Client::new(app)?,
             joined_at: Instant::now(),
         });
@@ -109,22 +128,66 @@ impl Cluster {
     /// accounts' ACD owners.
     pub(crate) async fn refresh(&self) -> Result<(), StoreError> {
         let _guard = self.refreshing.lock().await;
-        // Read owners first, so that every node they name is in the leases read below.
-        let owners = self.state.all::<AcdOwner>().await?;
-        let infos: HashMap<String, NodeInfo> = self.state.all().await?.into_iter().collect();
-        let own_info = self.info.lock().clone();
-        if infos.get(&self.node) != Some(&own_info) {
-            self.state
-                .update(&self.node, |stored: &mut NodeInfo| stored.clone_from(&own_info))
-                .await?;
-        }
-        let rows =
-            tokio::time::timeout(other_nodes::DEAD_AFTER, lease::list(self.state.connection()))
-                .await;
-        let rows = rows.map_err(|_| StoreError::Statement("timed out".to_owned()))??;
+        let (own_info, began_at) = (self.info.lock().clone(), Instant::now());
+        let read = async {
+            // Read owners first, so that every node they name is in the leases read below.
+            let owners = self.state.all::<AcdOwner>().await?;
+            let infos: HashMap<String, NodeInfo> = self.state.all().await?.into_iter().collect();
+            if infos.get(&self.node) != Some(&own_info) {
+                self.state
+                    .update(&self.node, |stored: &mut NodeInfo| stored.clone_from(&own_info))
+                    .await?;
+            }
+            Ok::<_, StoreError>((owners, infos, lease::list(self.state.connection()).await?))
+        };
+        let (owners, infos, rows) = match tokio::time::timeout(REFRESH_TIMEOUT, read).await {
+            Ok(read) if began_at.elapsed() < REFRESH_TIMEOUT => read?,
+            _ => return Err(Self::unavailable("reading the cluster's state timed out")),
+        };
         self.other_nodes.write().observe(rows, infos, SystemClock.now(), Instant::now());
         *self.acd_owners.write() = owners.into_iter().collect();
+        let has_rivals = self.other_nodes.read().iter().any(other_nodes::OtherNode::is_rival);
+        self.fencing.lock().set_rivals(has_rivals && own_info.has_calls, Instant::now());
         Ok(())
+    }
+
+    /// Builds an error that clients see as a reason to retry.
+    pub(crate) fn unavailable(detail: &str) -> StoreError {
+        StoreError::Unavailable { reason: Unavailability::NoConnection, detail: detail.to_owned() }
+    }
+
+    /// Whether this node cannot read the database.
+    pub(crate) fn is_offline(&self) -> bool {
+        self.other_nodes.read().is_outdated(Instant::now())
+    }
+
+    /// Whether this node reads the database and renews its lease on time.
+    pub(crate) fn has_database(&self) -> bool {
+        !self.is_offline() && !self.fencing.lock().is_late(Instant::now())
+    }
+
+    /// Runs database work, but cancels it rather than hang in an outage.
+    pub(crate) async fn unless_offline<T>(
+        &self,
+        work: impl Future<Output = Result<T, StoreError>>,
+    ) -> Result<T, StoreError> {
+        let mut work = Box::pin(work);
+        while !self.is_offline() {
+            if let Ok(result) = tokio::time::timeout(POLL_INTERVAL, &mut work).await {
+                return result;
+            }
+        }
+        Err(Self::unavailable("the cluster's state cannot be read"))
+    }
+
+    /// Whether another node may have taken this node's conversations.
+    pub(crate) fn is_in_doubt(&self) -> bool {
+        self.fencing.lock().is_in_doubt(Instant::now())
+    }
+
+    /// Whether no home or agent can have left this node without its knowledge.
+    pub(crate) fn is_settled(&self) -> bool {
+        self.fencing.lock().is_settled(Instant::now())
     }
 
     /// How long this node has been visible to the others.
@@ -141,11 +204,28 @@ impl Cluster {
         self.other_nodes.read().get(node).is_some_and(other_nodes::OtherNode::is_live)
     }
 
+    /// Whether another node runs, but has lost its homes because it cannot renew its lease.
+    pub(crate) fn is_cut_off(&self, node: &str) -> bool {
+        self.other_nodes.read().get(node).is_some_and(other_nodes::OtherNode::is_cut_off)
+    }
+
+    /// Whether another node runs, with or without the database.
+    pub(crate) fn is_reachable(&self, node: &str) -> bool {
+        self.other_nodes.read().reachable(node, Instant::now()).is_some()
+    }
+
+    /// Completes when a node stops. A host that dies closes no connection.
+    async fn until_unreachable(&self, node: &str) {
+        while self.is_reachable(node) {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
     pub(crate) fn is_draining(&self) -> bool {
         self.info.lock().is_draining
     }
 
-    /// Whether the other nodes are about to treat this one as dead.
+    /// Whether the other nodes are about to drop this one's leases.
     pub(crate) fn is_isolated(&self) -> bool {
         self.other_nodes.read().is_isolated(Instant::now())
     }
@@ -159,7 +239,12 @@ impl Cluster {
                 node: other.node.clone(),
                 process: other.process.clone(),
                 is_live: other.is_live(),
+                is_suspect: other.is_suspect(),
+                has_lost_calls: other.has_lost_calls(),
                 unrenewed_for: other.unrenewed_for,
+                silent_for: other.silent_for,
+                lease_until: other.lease_until,
+                last_alive: other.last_alive(),
             });
         call_nodes.collect()
     }
@@ -169,9 +254,14 @@ impl Cluster {
         process == self.process || self.other_nodes.read().may_be_running(process)
     }
 
+    /// Whether a process is neither dead nor cut off.
+    pub(crate) fn holds_lease(&self, process: &str) -> bool {
+        self.may_be_running(process) && !self.is_cut_off(other_nodes::node_of(process))
+    }
+
     fn url(&self, node: &str) -> Option<String> {
         let other_nodes = self.other_nodes.read();
-        other_nodes.get(node).filter(|other| other.is_live())?.info.as_ref()?.url.clone()
+        other_nodes.reachable(node, Instant::now())?.info.as_ref()?.url.clone()
     }
 }
 
@@ -180,12 +270,20 @@ pub(crate) struct CallNode {
     pub(crate) node: String,
     pub(crate) process: String,
     pub(crate) is_live: bool,
+    /// Whether its conversations may be about to need a new owner.
+    pub(crate) is_suspect: bool,
+    /// Whether the fencing rule allows its conversations to be taken.
+    pub(crate) has_lost_calls: bool,
     pub(crate) unrenewed_for: Duration,
+    /// The time with neither a renewal nor direct contact.
+    pub(crate) silent_for: Duration,
+    pub(crate) lease_until: Micros,
+    pub(crate) last_alive: Micros,
 }
 
 impl Nodes for Cluster {
     fn has_other_nodes(&self) -> bool {
-        self.other_nodes.read().iter().any(other_nodes::OtherNode::is_live)
+        self.other_nodes.read().iter().any(other_nodes::OtherNode::is_running)
     }
 
     fn forward(&self, node: &str) -> bool {
@@ -214,12 +312,19 @@ impl Nodes for Cluster {
         Box::pin(async move {
             // A node that forwards to us may have seen a newer owner than we have.
             let is_current = |node: &String| self.is_own(node) || forward::hops() == 0;
-            match self.serving_node(account, agent).filter(is_current) {
-                Some(node) if !self.is_isolated() => Ok(Some(node)),
-                _ => {
-                    self.assign_acd_owner(account).await.map(|()| self.serving_node(account, agent))
+            let mut node = self.serving_node(account, agent).filter(is_current);
+            if node.is_none() {
+                let assigned = self.unless_offline(self.assign_acd_owner(account)).await;
+                // Without the database, the last known assignment applies.
+                node = self.serving_node(account, agent);
+                if node.is_none() {
+                    assigned?;
                 }
             }
+            if self.is_in_doubt() && node.as_ref().is_some_and(|node| self.is_own(node)) {
+                return Err(Self::unavailable("another node may have taken the account"));
+            }
+            Ok(node)
         })
     }
 

@@ -12,8 +12,6 @@ use super::Cluster;
 use super::forward::Outgoing;
 
 const SEND_TIMEOUT: Duration = Duration::from_secs(10);
-/// How often the other node's heartbeat is checked. A host that dies closes no connection.
-const LIVENESS_INTERVAL: Duration = Duration::from_millis(500);
 
 /// An open WebSocket to another node.
 pub(crate) struct Relay {
@@ -56,7 +54,8 @@ impl Relay {
         cluster: &Cluster,
         client: &mut WebSocketStream,
     ) -> Option<()> {
-        let mut check = tokio::time::interval(LIVENESS_INTERVAL);
+        let node = self.node.clone();
+        let mut unreachable = std::pin::pin!(cluster.until_unreachable(&node));
         loop {
             tokio::select! {
                 message = client.next() => self.send(message?.ok()?).await?,
@@ -70,7 +69,7 @@ impl Relay {
                     };
                     tokio::time::timeout(SEND_TIMEOUT, client.send(message)).await.ok()?.ok()?;
                 }
-                _ = check.tick() => (cluster.is_live(&self.node) && !cluster.is_isolated()).then_some(())?,
+                () = &mut unreachable => return None,
             }
         }
     }

@@ -65,10 +65,10 @@ enum Server {
 }
 
 impl Endpoint {
-    /// Refuses pages at once if this node has lost the database, so that they try another.
+    /// Refuses pages at once if this node may have lost its accounts, so that they try another.
     fn check_available(&self) -> poem::Result<()> {
-        let is_isolated = self.cluster.as_ref().is_some_and(|cluster| cluster.is_isolated());
-        if is_isolated { Err(unavailable()) } else { Ok(()) }
+        let is_in_doubt = self.cluster.as_ref().is_some_and(|cluster| cluster.is_in_doubt());
+        if is_in_doubt { Err(unavailable()) } else { Ok(()) }
     }
 
     /// Finds the node that serves an agent, and repeats the handshake there if it is another.

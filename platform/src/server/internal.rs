@@ -2,9 +2,13 @@
 
 use std::sync::Arc;
 
+use poem::endpoint::BoxEndpoint;
 use poem::http::StatusCode;
 use poem::web::{Data, Json};
-use poem::{Body, EndpointExt as _, Request, Route, handler, post};
+use poem::{
+    Body, Endpoint as _, EndpointExt as _, IntoResponse as _, Request, Response, Route, handler,
+    post,
+};
 use serde::de::DeserializeOwned;
 use yunling_app::App;
 use yunling_domain::ConversationId;
@@ -12,10 +16,13 @@ use yunling_domain::event::ConversationEvent;
 
 use crate::calls::ContactCentres;
 use crate::cluster::internal::{EventLogRequest, Phases, PhasesRequest};
+use crate::cluster::{Cluster, probe};
 use crate::http::Forwarded;
 
 /// The largest datagram, in base64.
 const MAX_BODY_BYTES: usize = 96 * 1024;
+/// A report lists a node's busy agents and waiting callers.
+const MAX_PROBE_BYTES: usize = 8 * 1024 * 1024;
 
 pub(super) fn mount(routes: Route, centres: Option<&Arc<ContactCentres>>) -> Route {
     let Some(centres) = centres else { return routes };
@@ -23,6 +30,26 @@ pub(super) fn mount(routes: Route, centres: Option<&Arc<ContactCentres>>) -> Rou
         .at("/internal/story", post(event_log))
         .at("/internal/phases", post(phases))
         .at("/internal/sip", post(sip).data(Arc::clone(centres)))
+}
+
+/// Gives requests access to the cluster. Answers probes itself, because the middleware may wait for
+/// the database.
+pub(super) fn with_cluster(
+    endpoint: BoxEndpoint<'static, Response>,
+    app: App,
+    cluster: Arc<Cluster>,
+) -> BoxEndpoint<'static, Response> {
+    let endpoint = endpoint.data(Arc::clone(&cluster)).around(move |inner, request| {
+        let is_probe =
+            request.uri().path() == probe::PATH && Forwarded::verify(&app, &request).is_some();
+        let probed = is_probe.then(|| Arc::clone(&cluster));
+        async move {
+            let Some(cluster) = probed else { return inner.call(request).await };
+            let body = request.into_body().into_bytes_limit(MAX_PROBE_BYTES).await?;
+            Ok(Json(cluster.answer_probe(parse(&body)?)).into_response())
+        }
+    });
+    endpoint.boxed()
 }
 
 async fn read<T: DeserializeOwned>(request: &Request, body: Body) -> Result<T, StatusCode> {
@@ -90,9 +117,11 @@ mod tests {
             "account": "AC1", "agent": "1001", "call_id": "a@b", "is_initial": true,
             "source": "192.0.2.1:5060", "base64": STANDARD.encode("INVITE sip:1@a SIP/2.0\r\n\r\n"),
         });
-        let seeds = [datagram, json!(["AC1", "CV1"]), json!(["AC1", ["CV1", "CV2"]])];
+        let centres = json!({ "AC1": { "retained": ["1001"] } });
+        let report = json!({ "process": "1:2", "at": 3, "renewing": ["4"], "centres": centres });
+        let seeds = [datagram, json!(["AC1", "CV1"]), json!(["AC1", ["CV1", "CV2"]]), report];
         let seeds = seeds.map(|seed| seed.to_string().into_bytes());
-        assert!(round_trips::<Datagram>(&seeds[0]));
+        assert!(round_trips::<Datagram>(&seeds[0]) && round_trips::<probe::Report>(&seeds[3]));
         assert!(
             round_trips::<EventLogRequest>(&seeds[1]) && round_trips::<PhasesRequest>(&seeds[2])
         );
@@ -110,6 +139,7 @@ mod tests {
                 round_trips::<Datagram>,
                 round_trips::<EventLogRequest>,
                 round_trips::<PhasesRequest>,
+                round_trips::<probe::Report>,
             ];
             (is_empty.ok(), kinds.map(|check| check(body)))
         });

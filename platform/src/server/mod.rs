@@ -134,7 +134,11 @@ impl Listener {
             tracing::info!(url, "serving requests from other nodes");
             cluster.update_info(|info| info.url = Some(url));
         }
-        endpoint(routes, node.app.clone(), operator).data_opt(node.cluster.clone()).boxed()
+        let endpoint = endpoint(routes, node.app.clone(), operator);
+        match node.cluster.clone() {
+            Some(cluster) => internal::with_cluster(endpoint, node.app.clone(), cluster),
+            None => endpoint,
+        }
     }
 
     /// Serves `http.metrics_listen`.

@@ -58,9 +58,13 @@ impl ForwardedCalls {
 impl ContactCentres {
     pub(crate) fn route_sip(&self, request: &UnroutedRequest<'_>) -> RouteDecision {
         let Some(cluster) = self.cluster().cloned() else { return RouteDecision::Here };
+        // The request may have waited out a pause, and been sent to another node meanwhile.
+        if request.purpose != RequestKind::FollowUp && cluster.is_in_doubt() {
+            return RouteDecision::Refused;
+        }
         let earlier_route = self.forwarded.calls.lock().get(request.call_id).cloned();
         let earlier_route = earlier_route
-            .filter(|call| call.source == request.source.ip() && cluster.is_live(&call.node));
+            .filter(|call| call.source == request.source.ip() && cluster.is_reachable(&call.node));
         let find_route = || {
             let owner = self.owner_of(&request.purpose)?;
             let node = cluster.serving_node(&owner.0, owner.1.as_deref())?;

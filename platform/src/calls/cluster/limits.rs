@@ -4,13 +4,16 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use futures_util::future::try_join_all;
 use yunling_domain::AccountId;
 use yunling_domain::admission::Ledger;
 use yunling_store::StoreError;
-use yunling_store::attempts::cross_tenant::{ChannelUsage, channel_usage};
+use yunling_store::attempts::cross_tenant::{
+    ChannelUsage, UNOWNED_PREFIX, channel_usage, unowned_name,
+};
 use yunling_store::cluster::cluster_state::Versioned;
 
 use super::takeover::TAKEOVER_TIMEOUT;
@@ -24,7 +27,7 @@ const TICK: Duration = Duration::from_millis(100);
 const COUNT_INTERVAL: Duration = Duration::from_secs(2);
 /// How often the database's clock is read when no calls need counting.
 const CLOCK_SYNC_INTERVAL: Duration = Duration::from_secs(60);
-/// A node that has not renewed its lease for this long is ignored: its calls have been taken over.
+/// A node that has been silent for this long is ignored: its calls have been taken over.
 const DEAD_NODE_TIMEOUT: Duration = TAKEOVER_TIMEOUT.saturating_add(Duration::from_secs(10));
 
 /// Information about the other nodes that is not in the ledgers.
@@ -41,7 +44,7 @@ struct OtherNodesUsage {
 pub(crate) fn refresh_other_nodes(context: &CallContext) -> Vec<CallNode> {
     let mut others =
         context.centres.cluster().map(|cluster| cluster.call_nodes()).unwrap_or_default();
-    others.retain(|other| other.unrenewed_for < DEAD_NODE_TIMEOUT);
+    others.retain(|other| other.silent_for < DEAD_NODE_TIMEOUT);
     context.admission.set_shared(!others.is_empty());
     let live = others.iter().filter(|other| other.is_live).count();
     context.admission.set_other_nodes(live);
@@ -86,7 +89,7 @@ async fn sync(
     if ledgers
         .iter()
         .flat_map(|ledger| ledger.value.processes())
-        .any(|process| !cluster.may_be_running(process))
+        .any(|process| !cluster.holds_lease(process))
     {
         // A node that has only just started must not lose its lease.
         cluster.refresh().await?;
@@ -99,6 +102,9 @@ async fn sync(
         node.is_live && ledgers.iter().all(lists_node)
     };
     let max_age = if nodes.iter().all(is_listed) { CLOCK_SYNC_INTERVAL } else { COUNT_INTERVAL };
+    if context.admission.needs_recount.swap(false, Ordering::Relaxed) {
+        others.counted_at = None;
+    }
     if others.counted_at.is_none_or(|at| at.elapsed() >= max_age) {
         *others = count_other_nodes_calls(context, cluster, &nodes).await?;
     }
@@ -117,7 +123,7 @@ async fn sync_one(
     mut stored: Versioned<Ledger>,
 ) -> Result<(), StoreError> {
     let (before, ledger) = (stored.value.clone(), &mut stored.value);
-    ledger.retain(|process| cluster.may_be_running(process));
+    ledger.retain(|process| cluster.holds_lease(process));
     let is_listed = |node: &&CallNode| ledger.processes().any(|process| process == node.process);
     let unlisted = nodes.iter().filter(|node| !is_listed(node));
     let calls = |node: &CallNode| others.calls.get(&(node.node.clone(), key.clone())).copied();
@@ -145,16 +151,19 @@ async fn count_other_nodes_calls(
     nodes: &[CallNode],
 ) -> Result<OtherNodesUsage, StoreError> {
     let (app, config) = (&context.app, context.app.config());
-    let nodes: Vec<&str> = nodes.iter().map(|other| other.node.as_str()).collect();
+    // Calls that await their rescue still count as their dead node's.
+    let unowned: Vec<String> = nodes.iter().map(|other| unowned_name(&other.node)).collect();
+    let nodes: Vec<&str> =
+        nodes.iter().map(|other| &other.node).chain(&unowned).map(String::as_str).collect();
     let mut others =
         OtherNodesUsage { counted_at: Some(Instant::now()), ..OtherNodesUsage::default() };
     for ChannelUsage { node, account, trunk, calls } in
         channel_usage(cluster.state.connection(), &nodes).await?
     {
-        let account = AccountId::new(account);
+        let (node, account) = (node.trim_start_matches(UNOWNED_PREFIX), AccountId::new(account));
         let parent = config.parent_of(&account).map(|parent| &parent.id);
         for key in LimitKey::for_call(&account, parent, &trunk) {
-            *others.calls.entry((node.clone(), key)).or_default() +=
+            *others.calls.entry((node.to_owned(), key)).or_default() +=
                 u32::try_from(calls).unwrap_or_default();
         }
     }

@@ -4,6 +4,7 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 use parking_lot::Mutex;
 use yunling_app::config::snapshot::{Account, Trunk};
@@ -36,6 +37,8 @@ pub(crate) struct Admission {
     pub(super) limiters: Mutex<Limiters>,
     /// Notified when a lease needs changing immediately.
     pub(crate) needs_lease: tokio::sync::Notify,
+    /// Set when calls have moved here, so that the count of the other nodes' calls is too high.
+    pub(crate) needs_recount: AtomicBool,
     /// Notified whenever a permit is released, so that waiting calls can start.
     pub(crate) released: tokio::sync::Notify,
 }
@@ -167,6 +170,11 @@ impl Admission {
             key.export_metric(limiter.in_use());
         }
         Permit { admission: Arc::clone(self), held, port: None }
+    }
+
+    /// Returns the permit of a leg that uses no channel.
+    pub(crate) fn empty_permit(self: &Arc<Self>) -> Permit {
+        Permit { admission: Arc::clone(self), held: Vec::new(), port: None }
     }
 
     /// Checks the leases. Channels are leased first, in the same order on all nodes. Call starts

@@ -7,7 +7,7 @@ use yunling_store::attempts::{self, Attempt};
 use yunling_store::{StoreError, WritePriority};
 
 use crate::calls::context::CallContext;
-use crate::calls::runtime::{OrphanEnded, finish_interrupted};
+use crate::calls::runtime::finish_unsent;
 
 /// The delay before retrying a call that a database failure kept from being dialled.
 const RETRY_DELAY_MS: i64 = 500;
@@ -47,10 +47,8 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
             Ok(true) => {
                 // No INVITE was sent, unless an earlier try requeued the call and it was claimed
                 // again.
-                let termination = Termination::new(EndKind::NoCapacity);
-                let never_sent = (!in_doubt).then_some(OrphanEnded { was_up: false, termination });
-                let outcomes = [(attempt.queued.call_id.clone(), never_sent)];
-                return finish_interrupted(context, attempt, &outcomes).await;
+                let termination = (!in_doubt).then(|| Termination::new(EndKind::NoCapacity));
+                return finish_unsent(context, attempt, termination).await;
             }
             Err(error) => {
                 in_doubt = true;

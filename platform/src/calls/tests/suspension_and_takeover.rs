@@ -214,7 +214,7 @@ async fn call_from_an_unconfirmed_takeover_is_ended_by_a_later_check() {
         let settled =
             recovery::resolve_in_doubt(rig.context(), &mut in_doubt).await.expect("a read");
         assert_eq!((settled.len(), in_doubt.len()), (ours, left), "{node}");
-        recovery::end_all(rig.context(), settled).await;
+        crate::calls::runtime::recover_all(rig.context(), settled);
     }
     assert_eq!(rig.wait_for_cdr(&ringing).await.result, 1);
     assert!(rig.script.dials().is_empty());

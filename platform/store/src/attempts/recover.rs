@@ -7,6 +7,7 @@ use yunling_domain::{AccountId, ConversationId, Micros, NodeNumber};
 
 use super::{Attempt, AttemptState, from_rows};
 use crate::db::backend;
+use crate::db::backend::values;
 use crate::entity::attempt::{Column, Entity};
 use crate::{BULK_ROWS, StoreError};
 
@@ -64,6 +65,17 @@ pub struct DeadNode {
     pub lease_until: Micros,
 }
 
+impl DeadNode {
+    /// Returns whether the node's lease is still the one observed. Locks it, so that a returning
+    /// node cannot renew it and then read its rows before this transaction ends.
+    pub async fn lock_if_unchanged(&self, tx: &impl ConnectionTrait) -> Result<bool, StoreError> {
+        let sql = "UPDATE node_lease SET until = until WHERE node = ? \
+                   AND COALESCE(roles, 'calls') LIKE '%calls%' RETURNING until";
+        let until: Vec<i64> = backend::query(tx, sql, values![self.node.as_str()]).await?;
+        Ok(until.first().copied().unwrap_or(0) == self.lease_until.0)
+    }
+}
+
 #[derive(FromQueryResult)]
 struct DeadNodeRow {
     node: String,
@@ -79,7 +91,8 @@ pub async fn dead_nodes(
     // Must match the partial index's condition exactly.
     let sql = format!(
         "SELECT DISTINCT node, {NODE_LEASE_UNTIL} AS held_until FROM attempt \
-         WHERE state IN (1, 2, 3) AND node <> ? AND lease_until <= ? AND {NODE_LEASE_UNTIL} <= ?"
+         WHERE state IN (1, 2, 3) AND node <> ? AND node NOT LIKE '{UNOWNED_PREFIX}%' \
+         AND lease_until <= ? AND {NODE_LEASE_UNTIL} <= ?"
     );
     let values = vec![this_node.to_string().into(), now.0.into(), now.0.into()];
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
@@ -90,8 +103,9 @@ pub async fn dead_nodes(
     Ok(rows.into_iter().map(to_dead_node).collect())
 }
 
-/// Transfers a dead node's rows to `new_owner`. Concurrent nodes get disjoint rows. The rows'
-/// leases are unchanged, so they still show when the dead node was last alive.
+/// Transfers a dead node's single calls and undialled claims to `new_owner`. Concurrent nodes get
+/// disjoint rows. The rows' leases are unchanged, so they still show when the dead node was last
+/// alive.
 pub async fn take_over(
     tx: &impl ConnectionTrait,
     from: &DeadNode,
@@ -101,7 +115,7 @@ pub async fn take_over(
     // Checks the node's lease again, in case the node has just returned.
     let sql = format!(
         "UPDATE attempt SET node = ? WHERE state IN (1, 2, 3) AND node = ? \
-         AND lease_until <= ? AND {NODE_LEASE_UNTIL} = ? RETURNING *"
+         AND NOT {IN_CONVERSATION} AND lease_until <= ? AND {NODE_LEASE_UNTIL} = ? RETURNING *"
     );
     let values = vec![
         new_owner.to_string().into(),
@@ -109,11 +123,99 @@ pub async fn take_over(
         now.0.into(),
         from.lease_until.0.into(),
     ];
-    let statement = backend::statement(tx.get_database_backend(), &sql, values);
+    update_returning(tx, &sql, values).await
+}
+
+async fn update_returning(
+    tx: &impl ConnectionTrait,
+    sql: &str,
+    values: Vec<sea_orm::Value>,
+) -> Result<Vec<Attempt>, StoreError> {
+    let statement = backend::statement(tx.get_database_backend(), sql, values);
     let mut rows = Entity::find().from_raw_sql(statement).all(tx).await?;
     // RETURNING does not guarantee an order.
     rows.sort_by_key(|row| row.id);
     from_rows(rows)
+}
+
+/// Matches the dialled legs of multi-leg conversations. Agrees with `NewAttempt::is_multi_leg`.
+const IN_CONVERSATION: &str = "((lane = -1 OR info IS NOT NULL) AND invited_at IS NOT NULL)";
+
+/// Precedes a dead node's number in the rows that wait for a new owner.
+pub const UNOWNED_PREFIX: &str = "-";
+
+/// Returns the `node` of the rows that were disowned from this node.
+pub fn unowned_name(node: &str) -> String {
+    format!("{UNOWNED_PREFIX}{node}")
+}
+
+/// Returns each other node and account that have multi-leg conversations, including unowned ones.
+pub async fn conversation_holders(
+    connection: &impl ConnectionTrait,
+    this_node: NodeNumber,
+) -> Result<Vec<(String, AccountId)>, StoreError> {
+    let sql = format!(
+        "SELECT DISTINCT node, account FROM attempt \
+         WHERE state IN (1, 2, 3) AND node <> ? AND {IN_CONVERSATION}"
+    );
+    let rows = backend::query(connection, &sql, values![this_node.to_string()]);
+    let rows: Vec<(String, String)> = backend::with_read_timeout(rows).await?;
+    Ok(rows.into_iter().map(|(node, account)| (node, AccountId::new(account))).collect())
+}
+
+/// Takes a dead process's multi-leg conversations from its node, for [`adopt_conversations`].
+/// `account` selects one account's. `lease_until` records when the process was last alive.
+pub async fn disown_conversations(
+    tx: &impl ConnectionTrait,
+    node: &str,
+    account: Option<&AccountId>,
+    lease_until: Option<Micros>,
+) -> Result<u64, StoreError> {
+    let sql = format!(
+        "UPDATE attempt SET node = ?, lease_until = COALESCE(?, lease_until) \
+         WHERE state IN (1, 2, 3) AND node = ? AND account = COALESCE(?, account) \
+         AND {IN_CONVERSATION}"
+    );
+    let (until, account) = (lease_until.map(|at| at.0), account.map(ToString::to_string));
+    backend::execute(tx, &sql, values![unowned_name(node), until, node, account]).await
+}
+
+/// Transfers the accounts' unowned conversations to `new_owner`, and returns their rows. A
+/// concurrent node waits for the rows' locks and then gets none of them.
+pub async fn adopt_conversations(
+    tx: &impl ConnectionTrait,
+    accounts: &[AccountId],
+    new_owner: NodeNumber,
+) -> Result<Vec<Attempt>, StoreError> {
+    let sql = format!(
+        "UPDATE attempt SET node = ? WHERE state IN (1, 2, 3) \
+         AND node LIKE '{UNOWNED_PREFIX}%' AND account = ? RETURNING *"
+    );
+    let mut rows = Vec::new();
+    for account in accounts {
+        let values = values![new_owner.to_string(), account.as_str()];
+        rows.extend(update_returning(tx, &sql, values).await?);
+    }
+    Ok(rows)
+}
+
+/// Returns those of `ids` that no longer belong to `node`, whether or not they have ended.
+pub async fn held_elsewhere(
+    connection: &impl ConnectionTrait,
+    node: NodeNumber,
+    ids: &[i64],
+) -> Result<Vec<i64>, StoreError> {
+    let mut lost = Vec::new();
+    for ids in ids.chunks(BULK_ROWS) {
+        let find = Entity::find()
+            .select_only()
+            .column(Column::Id)
+            .filter(Column::Id.is_in(ids.iter().copied()))
+            .filter(Column::Node.ne(node.to_string()))
+            .into_tuple::<i64>();
+        lost.extend(backend::with_read_timeout(async { Ok(find.all(connection).await?) }).await?);
+    }
+    Ok(lost)
 }
 
 /// Whether any of the account's calls dialled before `before` is still in progress.

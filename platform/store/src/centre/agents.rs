@@ -144,13 +144,13 @@ pub async fn bindings(
     Ok(rows.into_iter().map(|row| (row.agent, row.bindings, row.updated_at)).collect())
 }
 
-/// Returns the agents who have a live leg on another node.
+/// Returns the node and agent of each live leg on another node.
 pub async fn in_calls_elsewhere(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     this_node: NodeNumber,
-) -> Result<Vec<String>, StoreError> {
-    let sql = "SELECT DISTINCT info ->> 'agent' FROM attempt WHERE state IN (1, 2, 3) \
+) -> Result<Vec<(String, String)>, StoreError> {
+    let sql = "SELECT DISTINCT node, info ->> 'agent' FROM attempt WHERE state IN (1, 2, 3) \
                AND account = ? AND node <> ? AND ended_at IS NULL AND info ->> 'agent' IS NOT NULL";
     backend::query(connection, sql, values![account.as_str(), this_node.to_string()]).await
 }

@@ -3,7 +3,8 @@
 //! They bypass the writer: a row that every node changes would stay locked for a whole batch.
 
 use sea_orm::{
-    ColumnTrait, DatabaseConnection, EntityTrait, QueryFilter, Select, SqlxPostgresConnector,
+    ColumnTrait, ConnectionTrait, DatabaseConnection, EntityTrait, QueryFilter, Select,
+    SqlxPostgresConnector,
 };
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -132,6 +133,15 @@ impl ClusterState {
         }
         Err(StoreError::Conflict(format!("{} {name} keeps changing", T::KIND)))
     }
+}
+
+/// Reads one document in a writer's transaction.
+pub async fn read_in<T: SharedDocument>(
+    tx: &impl ConnectionTrait,
+    name: &str,
+) -> Result<T, StoreError> {
+    let find = Entity::find().filter(Column::Kind.eq(T::KIND)).filter(Column::Name.eq(name));
+    Ok(find.one(tx).await?.map(|row| parse(&row.value)).unwrap_or_default())
 }
 
 impl SharedDocument for yunling_domain::admission::Ledger {

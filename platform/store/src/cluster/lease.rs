@@ -23,6 +23,7 @@ pub struct NodeLease {
     store: Store,
     node: NodeNumber,
     holder: String,
+    previous_until: Option<Micros>,
     /// Released on drop, or by the OS when the process dies.
     _lock: File,
 }
@@ -67,16 +68,22 @@ impl NodeLease {
                 Box::pin(async move { acquire_row(tx, node, &name, now, until, &authority).await })
             })
             .await;
-        match result {
-            Ok(()) => write_holders(&mut lock, &format!("{holder}\n")).map_err(to_store_error)?,
+        let previous_until = match result {
+            Ok(previous_until) => previous_until,
             Err(error @ StoreError::NodeTaken { .. }) => {
                 write_holders(&mut lock, &previous_holders).map_err(to_store_error)?;
                 return Err(error);
             }
             // The row may or may not have been updated, so both names stay in the file.
             Err(error) => return Err(error),
-        }
-        Ok(Self { store: store.clone(), node, holder, _lock: lock })
+        };
+        write_holders(&mut lock, &format!("{holder}\n")).map_err(to_store_error)?;
+        Ok(Self { store: store.clone(), node, holder, previous_until, _lock: lock })
+    }
+
+    /// The expiry of the previous process's lease, if that process did not release it.
+    pub fn previous_until(&self) -> Option<Micros> {
+        self.previous_until
     }
 
     pub fn node(&self) -> NodeNumber {
@@ -203,6 +210,7 @@ impl LeaseAuthority {
     }
 }
 
+/// Returns the expiry of the lease that it replaced.
 async fn acquire_row(
     tx: &impl ConnectionTrait,
     node: NodeNumber,
@@ -210,7 +218,7 @@ async fn acquire_row(
     now: Micros,
     until: Micros,
     authority: &LeaseAuthority,
-) -> Result<(), StoreError> {
+) -> Result<Option<Micros>, StoreError> {
     let row = Entity::find_by_id(node.to_string()).one(tx).await?;
     match row {
         Some(row) if authority.is_held(&row.holder, Micros(row.until), now) => {
@@ -229,7 +237,7 @@ async fn acquire_row(
                 .exec(tx)
                 .await?;
             if changed.rows_affected == 1 {
-                Ok(())
+                Ok(Some(Micros(row.until)))
             } else {
                 Err(node_taken(node, "another process acquired it first"))
             }
@@ -244,7 +252,7 @@ async fn acquire_row(
                 started_at: Set(None),
             };
             Entity::insert(row).exec_without_returning(tx).await?;
-            Ok(())
+            Ok(None)
         }
     }
 }

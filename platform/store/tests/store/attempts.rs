@@ -2,7 +2,8 @@
 use serde_json::json;
 use yunling_domain::{Micros, RequestId};
 use yunling_store::attempts::cross_tenant::{
-    DeadNode, OrphanScope, dead_nodes, orphans, purge_ended, release, renew_leases, take_over,
+    DeadNode, OrphanScope, adopt_conversations, conversation_holders, dead_nodes,
+    disown_conversations, held_elsewhere, orphans, purge_ended, release, renew_leases, take_over,
     unfinished,
 };
 use yunling_store::attempts::{AttemptState, Invite};
@@ -263,6 +264,45 @@ async fn exactly_one_node_takes_over_expired_attempts() {
             .all(|row| row.node.as_deref() == Some("10001") && has_expected_lease(row))
     );
     assert!(take_over_as(10_002, late).await.is_empty(), "attempts are taken over only once");
+}
+
+#[tokio::test]
+async fn conversations_are_disowned_and_then_adopted_once_by_account() {
+    let database = TestDatabase::fresh().await;
+    let store = &database.store;
+    let mut ids = Vec::new();
+    // Two conversations, a notice and a click-to-call that was never dialled.
+    for (owner, name, change) in [
+        ("a", "1", "lane = -1, invited_at = 1"),
+        ("b", "2", "lane = -1, invited_at = 1"),
+        ("a", "3", "invited_at = 1"),
+        ("a", "4", "lane = -1"),
+    ] {
+        let id = queue_and_claim(store, owner, name).await.id;
+        execute(store, &format!("UPDATE attempt SET {change} WHERE id = {id}")).await.unwrap();
+        ids.push(id);
+    }
+    let lease = "INSERT INTO node_lease (node, holder, until) VALUES ('10000', 'h', 7)";
+    execute(store, lease).await.unwrap();
+    let seen = |until| DeadNode { node: "10000".to_owned(), lease_until: Micros(until) };
+    for (dead, is_unchanged) in [(seen(6), false), (seen(7), true)] {
+        assert_eq!(write!(store, |tx| dead.lock_if_unchanged(tx)).unwrap(), is_unchanged);
+    }
+    let dead = seen(7);
+    let singles = write!(store, |tx| take_over(tx, &dead, node(10_001), NOON.plus_ms(60_000)));
+    assert_eq!(singles.unwrap().iter().map(|row| row.id).collect::<Vec<_>>(), ids[2..]);
+
+    let adopt = async |by| {
+        let rows = write!(store, |tx| adopt_conversations(tx, &[account("a")], node(by))).unwrap();
+        rows.iter().map(|row| (row.id, row.lease_until)).collect::<Vec<_>>()
+    };
+    assert_eq!(adopt(10_001).await, []);
+    write!(store, |tx| disown_conversations(tx, "10000", Some(&account("b")), None)).unwrap();
+    assert_eq!(held_elsewhere(store.reader(), node(10_000), &ids[..2]).await.unwrap(), [ids[1]]);
+    write!(store, |tx| disown_conversations(tx, "10000", None, Some(NOON))).unwrap();
+    assert_eq!((adopt(10_001).await, adopt(10_002).await), (vec![(ids[0], Some(NOON))], vec![]));
+    let holders = conversation_holders(store.reader(), node(10_001)).await.unwrap();
+    assert_eq!(holders, [("-10000".to_owned(), account("b"))]);
 }
 
 #[tokio::test]

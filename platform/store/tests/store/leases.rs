@@ -39,7 +39,8 @@ async fn crashed_nodes_number_is_free_at_once_in_the_same_folder() {
     // Drop without releasing, as after `kill -9`: the row stays, and the lock file is unlocked.
     drop(NodeLease::claim(store, node(10_001), database.folder(), NOON, until).await.unwrap());
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM node_lease").await, 1);
-    NodeLease::claim(store, node(10_001), database.folder(), NOON, until).await.unwrap();
+    let next = NodeLease::claim(store, node(10_001), database.folder(), NOON, until.plus_ms(1));
+    assert_eq!(next.await.unwrap().previous_until(), Some(until));
 }
 
 #[tokio::test]

@@ -205,7 +205,8 @@ async fn keys_tokens_and_resources_are_the_same_on_every_node() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_draining_node_passes_new_calls_on_and_a_dead_one_is_taken_over() {
     let server = Server::start().await;
-    let (ConversationWorld { mut world, _library }, second) = two_nodes(&server, |_| {}).await;
+    let no_rescue = |document: &mut Value| document["trunks"][0]["rescue_calls"] = false.into();
+    let (ConversationWorld { mut world, _library }, second) = two_nodes(&server, no_rescue).await;
     let first = world.node.api();
     world.api = second.api();
     let sid = {

@@ -74,9 +74,7 @@ impl Server {
 
     /// Waits until the server responds and an SQL condition holds.
     pub(crate) async fn wait_until(&self, condition: &str) {
-        let sql = format!("DO $$ BEGIN ASSERT {condition}; END $$");
-        crate::support::until(condition, || self.psql_command(&sql).status().unwrap().success())
-            .await;
+        wait_until_in(&self.url("postgres"), condition).await;
     }
 
     /// Starts a stopped server and waits until it responds.
@@ -148,10 +146,7 @@ impl Server {
     }
 
     fn psql_command(&self, sql: &str) -> Command {
-        let mut command = Command::new("psql");
-        command.args(["-q", "-X", "-d", &self.url("postgres"), "-c", sql]);
-        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
-        command
+        psql_command(&self.url("postgres"), sql)
     }
 
     fn data_dir(&self) -> PathBuf {
@@ -222,4 +217,17 @@ fn is_root() -> bool {
 fn run_checked(command: &mut Command) {
     let output = command.output().unwrap();
     assert!(output.status.success(), "{command:?}: {output:?}");
+}
+
+/// Waits until an SQL condition holds in the database at `url`.
+pub(crate) async fn wait_until_in(url: &str, condition: &str) {
+    let sql = format!("DO $$ BEGIN ASSERT {condition}; END $$");
+    crate::support::until(condition, || psql_command(url, &sql).status().unwrap().success()).await;
+}
+
+fn psql_command(url: &str, sql: &str) -> Command {
+    let mut command = Command::new("psql");
+    command.args(["-q", "-X", "-d", url, "-c", sql]);
+    command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+    command
 }
