@@ -54,6 +54,7 @@ trunks:
     # media_from: [198.51.100.0/24]              # additional addresses that may send RTP
     # relatch: true                              # follow RTP whose source changes, as behind NAT
     # hang_up_on_announcement: true              # hang up once "switched off" or the like is recognised
+    # rescue_calls: false                        # end the calls of a failed node instead of sending re-INVITEs
     # srtp: required                             # off | optional | required; use it with TLS
     # reliable: supported                        # 100rel: off | supported | required
     # session_timer: off                         # default: 1800 s, and the carrier chooses the refresher

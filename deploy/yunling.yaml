@@ -170,6 +170,9 @@ calls:
   #   workdays: ["2026-09-20", "2026-10-10"]
   # How long to wait for active calls to end after SIGTERM, in seconds.
   drain_s: 30
+  # How long a new inbound caller is held while the database is unavailable, in seconds (at most 600).
+  # 0 refuses the call at once.
+  outage_hold_s: 60
   # Whether this node may run queues and agents. A cluster assigns each account to one such node.
   contact_centre: true
   # Area codes by mobile prefix. They override the built-in table. You can also add them in the console.

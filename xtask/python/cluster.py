@@ -40,9 +40,12 @@ http {
 
 
 class Cluster:
-    """The processes of a cluster. `stack` stops them in reverse order."""
+    """The processes of a cluster. `stack` stops them in reverse order. A lone node uses SQLite."""
 
-    def __init__(self, binary: Path, stack: ExitStack) -> None:
+    def __init__(self, binary: Path, stack: ExitStack, hosts: tuple[int, ...] = NODES) -> None:
+        self.hosts = hosts
+        #: More arguments for `carrier-sim`.
+        self.carrier_options: list[str] = []
         self.binary = binary
         self.stack = stack
         self.network = stack.enter_context(reserve_network())
@@ -59,20 +62,21 @@ class Cluster:
 
     def start(self, account: dict[str, object], databases: dict[int, str] | None = None) -> None:
         """Starts everything. `databases` gives nodes another HOST:PORT for PostgreSQL."""
-        self._start_postgres()
+        if len(self.hosts) > 1:
+            self._start_postgres()
         self._start_carriers()
         self._start_kamailio()
         self._start_nginx()
         self.stack.callback(self._stop_nodes)
-        for host in NODES:
+        for host in self.hosts:
             self._configure_node(host, (databases or {}).get(host))
             self.start_node(host)
         tenant = self._write("tenant.yaml", json.dumps({"accounts": [account]}))
         trunks = self._render("trunks.yaml", {"max_cps: 50": "max_cps: 1000"})
         for file in (trunks, tenant):
             run(self.binary, "apply", "-f", file, "--config", self._settings(NODES[0]))
-        until(lambda: all(map(self._is_configured, NODES)), "all nodes reach the carriers")
-        self.wait_for_nodes(NODES)
+        until(lambda: all(map(self._is_configured, self.hosts)), "all nodes reach the carriers")
+        self.wait_for_nodes(self.hosts)
 
     def start_node(self, host: int) -> None:
         log = self.folder / f"node-{host}.log"
@@ -97,6 +101,11 @@ class Cluster:
     def kamcmd(self, *arguments: str) -> str:
         return run(find("kamcmd"), "-s", f"unix:{self.folder}/kamailio_ctl", *arguments)
 
+    def load_dispatcher_list(self, text: str) -> None:
+        self._write("dispatcher.list", text)
+        if "error" in (output := self.kamcmd("dispatcher.reload")):
+            raise RuntimeError(output)
+
     def wait_for_nodes(self, hosts: tuple[int, ...]) -> None:
         """Waits until Kamailio sends calls to exactly these nodes."""
 
@@ -114,10 +123,13 @@ class Cluster:
         data.mkdir(mode=0o700)
         (data / "secret.key").touch(mode=0o600)
         (data / "secret.key").write_text(self._secret_key)
+        address = database or f"{self.ip(DATABASE)}:5432"
+        postgres = "postgres://yunling:PASSWORD@{}/yunling"
+        url = postgres.format(address) if len(self.hosts) > 1 else f"sqlite://{data}/yunling.db"
         edits = {
             '"10001"': f'"{10001 + NODES.index(host)}"',
             "10.0.0.11": self.ip(host),
-            "10.0.0.20:5432": database or f"{self.ip(DATABASE)}:5432",
+            postgres.format("10.0.0.20:5432"): url,
             "/var/lib/yunling": str(data),
             "https://voice.example.com": self.url,
             # Connections to any loopback address come from 127.0.0.1.
@@ -148,6 +160,7 @@ class Cluster:
         for name, host in CARRIERS.items():
             events = self.folder / f"{name}.jsonl"
             options = ["--listen", f"{self.ip(host)}:5060", "--events", str(events)]
+            options += self.carrier_options
             self._start(name, self.binary, "carrier-sim", *options).wait_until(events.exists)
 
     def _start_kamailio(self) -> None:

@@ -78,7 +78,7 @@ pub(crate) const CLUSTER_TESTS: &[Tool] = &[
     NGINX,
     OPENSSL,
     SIPP,
-    CHROMIUM,
+    HEADLESS_SHELL,
     NODE,
     Tool::new("promtool", &["prometheus"], "checks the alert rules and the dashboard's queries"),
     Tool::new("docker-compose", &["docker-compose"], "checks the compose file"),

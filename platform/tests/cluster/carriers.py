@@ -1,5 +1,6 @@
 """Controls the simulated carriers and reads their event logs."""
 
+from collections import Counter
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -17,6 +18,7 @@ class Call:
     number: str
     #: The first event of each kind.
     events: dict[str, Any] = field(default_factory=dict)
+    counts: Counter[str] = field(default_factory=Counter)
 
     @property
     def is_inbound(self) -> bool:
@@ -56,6 +58,7 @@ class Carriers:
                         (carrier, event["call"]), Call(carrier, event["handset"])
                     )
                     call.events.setdefault(event["kind"], event)
+                    call.counts[event["kind"]] += 1
         return sorted(calls.values(), key=lambda call: call.start_us)
 
     def wait_for(self, number: str, kind: str) -> Call:

@@ -24,8 +24,8 @@ CONVERSATIONS = f"/Accounts/{ACCOUNT}/Applications/{APPLICATION}/ctc/Conversatio
 
 
 class Rig:
-    def __init__(self, stack: ExitStack) -> None:
-        cluster = self.cluster = Cluster(Path(os.environ["YUNLING_BIN"]), stack)
+    def __init__(self, stack: ExitStack, hosts: tuple[int, ...] = NODES) -> None:
+        cluster = self.cluster = Cluster(Path(os.environ["YUNLING_BIN"]), stack, hosts)
         self.carriers = Carriers(cluster)
         #: Callback bodies by webhook ID.
         self.callbacks: dict[str, Any] = {}
@@ -37,8 +37,12 @@ class Rig:
             stack.callback(relay.close)
         url = stack.enter_context(self._receive())
         databases = {host: relay.address for host, relay in self.relays.items()}
-        cluster.start(_account(url), databases)
+        cluster.start(self.prepare(url), databases)
         self._tls = ssl.create_default_context(cafile=cluster.certificate)
+
+    def prepare(self, callback_url: str) -> dict[str, Any]:
+        """Runs before any process starts. Returns the account."""
+        return _account(callback_url)
 
     @contextmanager
     def open(

@@ -142,8 +142,8 @@ class Edge(unittest.TestCase):
             node.bind((self.cluster.ip(host), 5060))
             node.settimeout(PATIENCE_S)
             listed += f"1 sip:{self.cluster.ip(host)}:5060\n"
-        self.load_nodes(listed)
-        self.addCleanup(self.load_nodes, original)
+        self.cluster.load_dispatcher_list(listed)
+        self.addCleanup(self.cluster.load_dispatcher_list, original)
         numbers = [f"1381003{index}000" for index in range(5)]
         for number in numbers:
             self.carriers.dial(number, WAITING_LINE)
@@ -157,7 +157,3 @@ class Edge(unittest.TestCase):
         for number in numbers:
             self.assertIn(self.carriers.wait_for(number, "answered").node, NODES)
             self.carriers.order(number, "hang_up")
-
-    def load_nodes(self, listed: str) -> None:
-        (self.cluster.folder / "dispatcher.list").write_text(listed)
-        self.assertNotIn("error", self.cluster.kamcmd("dispatcher.reload"))

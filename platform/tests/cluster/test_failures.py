@@ -101,8 +101,12 @@ class Failures(unittest.TestCase):
         self.cluster.wait_for_nodes(others(victim))
         for agent in WEBPHONES:
             self.assert_reconnects(agent, failed_s)
-        for number in (held[victim].number, waiting):
-            self.carriers.wait_for(number, "bye_received")
+        self.carriers.wait_for(held[victim].number, "bye_received")
+        # The waiting caller is still on the line, and has moved only if the node is dead.
+        [call] = self.carriers.calls(waiting)
+        is_dead = self.cluster.nodes[victim].process.poll() is not None
+        self.assertEqual(call.counts["session_changed"], int(is_dead), call)
+        self.hang_up(call)
         taken_over_s = time.time()
         repair(victim)
         try:

@@ -3,10 +3,14 @@
 import json
 from typing import Any
 
+from checks import until
 from cluster import SAMPLES
 from daemons import Daemon, find, read_lines
 from demo import APPLICATION
+from hearing import FRAME, Party, Sound
 from rig import WEBPHONES, Rig
+
+VOICES = dict(zip(WEBPHONES, (Sound.AGENT_1002, Sound.AGENT_1003), strict=True))
 
 
 class WebPhones:
@@ -15,10 +19,11 @@ class WebPhones:
             path = f"/api/v1/applications/{APPLICATION}/browser-tokens"
             token = rig.request(path, {"agentNo": agent})["token"]
             fields = {"url": rig.cluster.url, "appSid": APPLICATION, "agentNo": agent}
-            return json.dumps(fields | {"token": token})
+            return json.dumps(fields | {"token": token, "hz": VOICES[agent]})
 
         script = SAMPLES.parents[1] / "phonekit/test/cluster.mjs"
-        log = rig.cluster.folder / "webphones.log"
+        self.folder = rig.cluster.folder
+        log = self.folder / "webphones.log"
         self._daemon = Daemon(log, find("node"), script, *map(credentials, WEBPHONES))
         rig.cluster.stack.callback(self._daemon.stop)
         self._daemon.wait_until(lambda: self.events(WEBPHONES[-1], "signed_in"))
@@ -34,3 +39,26 @@ class WebPhones:
         """The node to which nginx sent the page's latest `cti` or `sip` socket."""
         address = self.events(agent, f"{socket}_socket")[-1]["address"]
         return int(address.split(":")[0].split(".")[3])
+
+
+class WebPhone(Party):
+    """One of the pages."""
+
+    def __init__(self, pages: WebPhones, agent: str) -> None:
+        self.name, self.voice, self._pages = agent, VOICES[agent], pages
+
+    def frames(self) -> list[bytes]:
+        pcm = (self._pages.folder / f"{self.name}.pcm").read_bytes()
+        return [pcm[end - FRAME.size : end] for end in range(FRAME.size, len(pcm) + 1, FRAME.size)]
+
+    def invoke(self, function: str) -> None:
+        """Calls a PhoneKit function, which must succeed."""
+        count = len(self._pages.events(self.name, "reply"))
+        draft = self._pages.folder / f"{self.name}.draft"
+        draft.write_text(function)
+        draft.rename(draft.with_suffix(".command"))
+        [reply] = until(lambda: self._pages.events(self.name, "reply")[count:], function)
+        assert reply["statusCode"] == "00000", f"{function}: {reply}"
+
+    def hang_up(self) -> None:
+        self.invoke("hangup")

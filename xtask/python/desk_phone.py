@@ -21,13 +21,16 @@ class Settings:
     server: str
     transport: str
     user: str
+    #: Without one, baresip does not register.
     password: str
     voice: Sound
     #: A WAV file of `voice`.
     microphone: Path
     #: Refresh the registration every few seconds.
-    registers_often: bool
-    requires_srtp: bool
+    registers_often: bool = False
+    requires_srtp: bool = False
+    #: For baresip only.
+    answers_at_once: bool = False
 
     def uri(self, user: str) -> str:
         return f"sip:{user}@{self.server}" + (";transport=tcp" if self.transport == "tcp" else "")

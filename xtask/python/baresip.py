@@ -49,8 +49,9 @@ class Baresip(DeskPhone):
         )
         options = ";regint=60;rwait=5" if settings.registers_often else ""
         options += ";mediaenc=srtp-mand" if settings.requires_srtp else ""
-        account = f"<{settings.uri(settings.user)}>;auth_pass={settings.password}{options}\n"
-        (folder / "accounts").write_text(account)
+        options += ";answermode=auto" if settings.answers_at_once else ""
+        options += f";auth_pass={settings.password}" if settings.password else ";regint=0"
+        (folder / "accounts").write_text(f"<{settings.uri(settings.user)}>{options}\n")
         (folder / ".asoundrc").write_text('pcm.earpiece { type file; slave.pcm null; file "pipe" }')
         os.mkfifo(folder / "pipe")
         self._pipe = os.open(folder / "pipe", os.O_RDWR | os.O_NONBLOCK)
@@ -61,7 +62,7 @@ class Baresip(DeskPhone):
         self._control: socket.socket | None = None
         command = ["env", f"HOME={folder}", "baresip", "-4", "-s", "-f", str(folder)]
         self.process = Daemon(folder / "phone.log", *command)
-        route = rf"\w+ \S+ -> (?:(?P<sent>{settings.server})|\S+)"
+        route = rf"\w+ (?:(?P<sent>{ip}:{SIP_PORT} -> \S+|\S+ -> {settings.server})|\S+ -> \S+)"
         entry = rf"\x1b\[36;1m#\n{route}\n(?P<text>.*?)\x1b\[;m"
         self.trace = Trace(self.process.log, entry)
 

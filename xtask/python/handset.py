@@ -21,7 +21,8 @@ _A_LAW = [_expand_a_law(code) for code in range(256)]
 
 
 @lru_cache(maxsize=4096)
-def _decode(payload: str) -> bytes:
+def decode(payload: str) -> bytes:
+    """Converts hexadecimal A-law to PCM."""
     return b"".join(_A_LAW[code] for code in bytes.fromhex(payload))
 
 
@@ -75,6 +76,6 @@ class Handset(Party):
                 # The last line may be incomplete.
                 for line in file.read().split("\n")[:-1]:
                     self._offset += len(line) + 1
-                    if len(frame := _decode(line.split()[-1])) == FRAME.size:
+                    if len(frame := decode(line.split()[-1])) == FRAME.size:
                         self._frames.append(frame)
         return self._frames

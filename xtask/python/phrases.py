@@ -9,7 +9,7 @@ from pathlib import Path
 from checks import until
 from hearing import RATE_HZ, Party
 
-PHRASES = Path(__file__).parents[2] / "assets/packs/zh/phrases"
+PHRASES = Path(__file__).parents[2] / "platform/assets/packs/zh/phrases"
 #: Pieces of this many samples are matched separately, because a jitter buffer may move them.
 PIECE = 480
 LOUDEST_PIECES = 6
