@@ -119,17 +119,28 @@ pub struct Ivr {
 impl Ivr {
     pub fn start(flow: Arc<Flow>, context: &mut Context) -> (Self, Action) {
         let step = Arc::clone(&flow.start);
-        let mut ivr = Self {
+        let mut ivr = Self::at(flow, step);
+        let action = ivr.start_step(context);
+        (ivr, action)
+    }
+
+    /// Places a caller at a step without running it. If the step has been removed, they are at the
+    /// flow's start.
+    pub fn at(flow: Arc<Flow>, step: Name) -> Self {
+        Self {
+            step: if flow.steps.contains_key(&step) { step } else { Arc::clone(&flow.start) },
             flow,
-            step: Arc::clone(&step),
             failed_tries: 0,
             digits: String::new(),
             is_recording: false,
             trailing_end_key: None,
-        };
-        let action = ivr.enter(Some(&step), context);
-        let action = ivr.use_type_ahead(context).unwrap_or(action);
-        (ivr, action)
+        }
+    }
+
+    /// Runs the current step from its beginning.
+    pub fn start_step(&mut self, context: &mut Context) -> Action {
+        let action = self.enter(Some(&Arc::clone(&self.step)), context);
+        self.use_type_ahead(context).unwrap_or(action)
     }
 
     /// Returns the current flow and step.

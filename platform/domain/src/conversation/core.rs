@@ -6,7 +6,7 @@ use super::effects::Effects;
 use super::leg::{Leg, LegEvent};
 use super::{
     AddCallPlan, DialOptions, HangUpReason, Input, LegOutcome, Outcome, Output, Party, PromptKind,
-    Summary, Timer,
+    Restore, Summary, Timer,
 };
 use crate::centre::Prompt;
 use crate::event::EventBody;
@@ -37,8 +37,7 @@ pub(super) struct Core {
 impl Core {
     /// Applies an input to the legs. Once the conversation is ending, only commands reach the
     /// call logic, so that it can refuse them.
-    pub(super) fn handle(&mut self, now: Micros, input: Input) -> Option<Event> {
-        self.effects.now = now;
+    pub(super) fn handle(&mut self, input: Input) -> Option<Event> {
         let event = match input {
             Input::Start => self.legs.is_empty().then_some(Event::Start)?,
             Input::Leg(party, input) => {
@@ -59,11 +58,21 @@ impl Core {
             }
             Input::Timer(timer) => Event::Timer(timer),
             Input::Add(addition) => return Some(Event::Add(addition)),
-            Input::Centre(_) => return None,
+            Input::Centre(_) | Input::Restore(_) => return None,
             Input::Cancel => Event::Stop(HangUpReason::Requested),
             Input::Shutdown => Event::Stop(HangUpReason::PlatformFault),
         };
         (!self.is_ending()).then_some(event)
+    }
+
+    /// Returns false if the conversation has already started.
+    pub(super) fn restore(&mut self, restore: &Restore) -> bool {
+        let is_new = self.legs.is_empty() && !self.is_ending();
+        if is_new {
+            self.legs = restore.legs.iter().map(Leg::restore).collect();
+            self.bridged_at = restore.checkpoint.bridged_at;
+        }
+        is_new
     }
 
     fn with_leg<T>(
@@ -186,7 +195,7 @@ impl Core {
 
     /// Adds the leg of an inbound call.
     pub(super) fn accept(&mut self) {
-        let options = DialOptions { trunks: 0, ring_ms: 0, no_reply_ms: 0 };
+        let options = DialOptions::NOT_DIALLED;
         let leg = self.next_party().map(|party| Leg::new(party, options, &mut self.effects));
         self.legs.extend(leg);
     }

@@ -7,6 +7,8 @@ use crate::announcement::AnnouncementClass;
 pub enum Input {
     /// Start the conversation. Its permits have been taken.
     Start,
+    /// Replaces `Start` for a multi-leg conversation whose legs already exist.
+    Restore(Box<super::Restore>),
     /// An event on a party's leg.
     Leg(Party, LegInput),
     /// A timer fired.
@@ -112,4 +114,6 @@ pub enum Timer {
     Bridge(Party),
     /// An agent whose call failed has heard the busy tone.
     BusyTone,
+    /// The next try to reach a rescued customer's agent is due.
+    Reconnect,
 }

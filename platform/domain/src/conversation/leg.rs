@@ -2,7 +2,10 @@
 //! end.
 
 use super::effects::Effects;
-use super::{CallStatus, LegInput, LegOutcome, Output, Party, PlayEnd, PromptKind, Timer};
+use super::{
+    CallStatus, LegInput, LegOutcome, Output, Party, PlayEnd, PromptKind, RestoredLeg,
+    RestoredState, Timer,
+};
 use crate::announcement::AnnouncementClass;
 use crate::conversation::HangUpReason;
 use crate::event::EventBody;
@@ -22,6 +25,10 @@ pub struct DialOptions {
     pub ring_ms: u32,
     /// How long to wait for a trunk's first response before trying the next.
     pub no_reply_ms: u32,
+}
+
+impl DialOptions {
+    pub(super) const NOT_DIALLED: Self = Self { trunks: 0, ring_ms: 0, no_reply_ms: 0 };
 }
 
 /// One party's leg.
@@ -62,10 +69,7 @@ enum Stage {
     Up,
     /// We have hung up and are waiting for the leg to end.
     HangingUp,
-    Ended {
-        at: Micros,
-        termination: Termination,
-    },
+    Ended(LegOutcome),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -109,12 +113,29 @@ impl Leg {
     }
 
     pub(super) fn new(party: Party, options: DialOptions, effects: &mut Effects) -> Self {
-        let leg = Self {
+        let leg = Self::unanswered(party, options, effects.now);
+        leg.set_status(CallStatus::Initiated, effects);
+        leg
+    }
+
+    pub(super) fn restore(RestoredLeg { state, outcome, .. }: &RestoredLeg) -> Self {
+        let is_up = *state == RestoredState::Up;
+        Self {
+            stage: if is_up { Stage::Up } else { Stage::Ended(outcome.clone()) },
+            attempt: outcome.attempts.saturating_sub(1),
+            ring_at: outcome.ring_at,
+            answered_at: outcome.answered_at,
+            ..Self::unanswered(outcome.party, DialOptions::NOT_DIALLED, outcome.started_at)
+        }
+    }
+
+    fn unanswered(party: Party, options: DialOptions, started_at: Micros) -> Self {
+        Self {
             party,
             options,
             stage: Stage::Dialling,
             attempt: 0,
-            started_at: effects.now,
+            started_at,
             ring_at: None,
             answered_at: None,
             hung_up: None,
@@ -125,9 +146,7 @@ impl Leg {
             audio_sources: Vec::new(),
             plays: 0,
             playing: None,
-        };
-        leg.set_status(CallStatus::Initiated, effects);
-        leg
+        }
     }
 
     pub(super) fn party(&self) -> Party {
@@ -156,7 +175,7 @@ impl Leg {
 
     pub(super) fn handle(&mut self, input: LegInput, effects: &mut Effects) -> Option<LegEvent> {
         match (&mut self.stage, input) {
-            (Stage::Ended { .. }, _) => None,
+            (Stage::Ended(_), _) => None,
             (_, LegInput::Ended(termination)) => self.on_ended(termination, effects),
             (Stage::Dialling, LegInput::Routed { trunks }) => {
                 self.options.trunks = trunks;
@@ -290,7 +309,7 @@ impl Leg {
                 self.hung_up = Some(reason);
                 return effects.emit(self.party, EventBody::HangingUp { why: reason });
             }
-            Stage::Cancelling | Stage::HangingUp | Stage::Ended { .. } => return,
+            Stage::Cancelling | Stage::HangingUp | Stage::Ended(_) => return,
         }
         self.hung_up = Some(reason);
         effects.emit(self.party, EventBody::HangingUp { why: reason });
@@ -350,7 +369,7 @@ impl Leg {
         }
         let cause = classify(&termination, &self.details()).call_cause;
         effects.emit(self.party, EventBody::Ended { termination: termination.clone() });
-        self.stage = Stage::Ended { at: effects.now, termination };
+        self.stage = Stage::Ended(self.build_outcome(effects.now, termination));
         effects.push(Output::Status {
             party: self.party,
             status: CallStatus::Completed,
@@ -394,25 +413,29 @@ impl Leg {
 
     /// Returns the leg's result, or `None` until it has ended.
     pub(super) fn outcome(&self) -> Option<LegOutcome> {
-        let Stage::Ended { at, termination } = &self.stage else { return None };
-        let classification = classify(termination, &self.details());
-        Some(LegOutcome {
+        let Stage::Ended(outcome) = &self.stage else { return None };
+        Some(outcome.clone())
+    }
+
+    fn build_outcome(&self, ended_at: Micros, termination: Termination) -> LegOutcome {
+        let classification = classify(&termination, &self.details());
+        LegOutcome {
             party: self.party,
             started_at: self.started_at,
             ring_at: self.ring_at,
             answered_at: self.answered_at,
-            ended_at: *at,
+            ended_at,
             cause: classification.call_cause,
             fault: classification.fault,
-            termination: termination.clone(),
+            termination,
             attempts: self.attempt.saturating_add(1),
             hung_up: self.hung_up,
             crossed_answer: self.late_response == LateResponse::Answered,
-        })
+        }
     }
 
     pub(super) fn is_ended(&self) -> bool {
-        matches!(self.stage, Stage::Ended { .. })
+        matches!(self.stage, Stage::Ended(_))
     }
 
     /// Whether the peer disappeared without hanging up.

@@ -11,6 +11,7 @@
 
 mod callback;
 pub mod centre;
+mod checkpoint;
 pub mod click_to_call;
 mod core;
 mod effects;
@@ -22,6 +23,7 @@ mod output;
 mod party;
 
 pub use callback::{CdrCallback, StatusCallback, StatusCallbackInput};
+pub use checkpoint::{Checkpoint, RescueFailure, Restore, RestoredLeg, RestoredState};
 use click_to_call::ClickToCall;
 pub use click_to_call::{AddCallPlan, ClickToCallPrompts, ConversationPhase, RecordMode, Ringback};
 pub use input::{Input, LegInput, PlayEnd, Timer};
@@ -104,12 +106,14 @@ impl Conversation {
 
     /// Applies an input and returns the outputs to execute.
     pub fn handle(&mut self, now: Micros, input: Input) -> Vec<Output> {
-        if let Input::Centre(message) = input {
-            self.core.effects.now = now;
+        self.core.effects.now = now;
+        if let Input::Restore(restore) = input {
+            self.restore(*restore);
+        } else if let Input::Centre(message) = input {
             if let CallLogic::Centre(logic) = &mut self.logic {
                 logic.on_message(*message, &mut self.core);
             }
-        } else if let Some(event) = self.core.handle(now, input) {
+        } else if let Some(event) = self.core.handle(input) {
             match &mut self.logic {
                 CallLogic::Notice(logic) => logic.on_event(event, &mut self.core),
                 CallLogic::ClickToCall(logic) => logic.on_event(event, &mut self.core),

@@ -81,6 +81,15 @@ pub enum ByeType {
 }
 
 impl ByeType {
+    /// Returns the type of a click-to-call that the platform stopped after this many answers.
+    pub const fn of_stopped_call(answered_legs: usize) -> Self {
+        match answered_legs {
+            0 => Self::CallerNotAnswered,
+            1 => Self::CallerLeftEarly,
+            _ => Self::CallerHungUp,
+        }
+    }
+
     /// Returns the number used in the public API.
     pub const fn number(self) -> u8 {
         match self {

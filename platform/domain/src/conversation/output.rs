@@ -118,6 +118,8 @@ pub enum PromptKind {
     CallBackPromised,
     /// Asks for the confirm key.
     PressToAccept,
+    /// The call was interrupted, and is being reconnected.
+    Apology,
     // The results of feature codes.
     SignedIn,
     SignedOut,

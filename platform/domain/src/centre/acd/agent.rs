@@ -9,6 +9,7 @@ use std::sync::Arc;
 use super::wrap_up::WrapUp;
 use super::{Activity, AgentView, Assignment, Effect, Release, SignIn, StatusEvent, WrapUpTime};
 use crate::centre::operation::{Refused, StatusChange};
+use crate::centre::presence::Unavailable;
 use crate::centre::{Agent, PhoneType, Routing};
 use crate::{ApplicationId, ConversationId, Micros};
 
@@ -38,6 +39,8 @@ pub(super) struct AgentState {
     pub(super) held_for: Option<ConversationId>,
     /// Calls to feature codes in progress. They also block only offers from queues.
     pub(super) code_calls: u8,
+    /// Another node may offer the agent a call.
+    pub(super) is_withheld: bool,
     pub(super) is_sip_registered: bool,
     /// Set while the agent is signed in on a SIP phone that is not registered.
     pub(super) no_sip_since: Option<Micros>,
@@ -68,6 +71,7 @@ impl AgentState {
             calls: Vec::new(),
             held_for: None,
             code_calls: 0,
+            is_withheld: false,
             is_sip_registered: false,
             no_sip_since: None,
             has_microphone: true,
@@ -134,6 +138,7 @@ impl AgentState {
         self.activity() == Activity::Ready
             && self.held_for.is_none()
             && self.code_calls == 0
+            && !self.is_withheld
             && self.skip_until.is_none()
             && self.phone().is_some()
     }
@@ -149,6 +154,15 @@ impl AgentState {
         }
         let phone = self.phone().ok_or(Refused::NoPhone)?;
         self.occupy(id, now, effects);
+        Ok(Assignment { agent: Arc::clone(&self.config), phone })
+    }
+
+    /// Returns the phone to ring for a conversation that already occupies the agent.
+    pub(super) fn reclaim(&self, id: &ConversationId) -> Result<Assignment, Unavailable> {
+        if self.calls != std::slice::from_ref(id) {
+            return Err(Unavailable::Busy);
+        }
+        let phone = self.phone().ok_or(Unavailable::Unreachable)?;
         Ok(Assignment { agent: Arc::clone(&self.config), phone })
     }
 

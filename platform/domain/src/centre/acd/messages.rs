@@ -28,13 +28,15 @@ pub enum AcdRequest {
     Reserve(Name),
     /// The same for a call that the agent asked for, which no pause blocks.
     ReserveOwn(Name),
+    /// The same for an agent whom this conversation already occupies.
+    Reclaim(Name),
     /// The response is [`AcdEvent::PickerReserved`].
     ReservePicker(Pickup),
     /// Mark an agent busy, whatever their state.
     Occupy(Name),
     /// The agent is now talking.
     Bridged(Name),
-    /// A supervisor has joined. It does not count as one of their calls.
+    /// A supervisor has joined, or an agent has rejoined. It does not add to their calls.
     Listening(Name),
     Release(Name, Release),
     /// The conversation has ended. Frees everything that it still holds.
@@ -50,13 +52,16 @@ pub struct QueueTicket {
     #[serde(rename = "visit")]
     pub seq: u16,
     pub application: ApplicationId,
-    /// 1 to 10, 11 to 20 for a VIP, or [`QueueTicket::BACKGROUND_PRIORITY`].
+    /// 1 to 10, 11 to 20 for a VIP, [`Self::HEAD_PRIORITY`] or [`Self::BACKGROUND_PRIORITY`].
     pub priority: u32,
     pub skills: Skills,
     pub entered_at: Micros,
     /// The call's wait in earlier queues. `entered_at` has been moved back by this much.
     #[serde(skip)]
     pub earlier_wait_ms: i64,
+    /// Set for a rescued customer, whom `max_waiting` does not turn away.
+    #[serde(skip)]
+    pub waiting_since: Option<Micros>,
     /// The agent who last handled this number.
     pub last_agent: Option<Name>,
     /// The agent who transferred the call here, and is offered it last.
@@ -70,6 +75,8 @@ impl QueueTicket {
     pub const DEFAULT_PRIORITY: u32 = 5;
     /// The priority of customers who have not been dialled yet, who wait behind every caller.
     pub const BACKGROUND_PRIORITY: u32 = 0;
+    /// The priority of rescued customers who have lost their agent, ahead of every VIP.
+    pub const HEAD_PRIORITY: u32 = 2 * Self::MAX_FLOW_PRIORITY + 1;
     const MAX_FLOW_PRIORITY: u32 = 10;
 
     pub const fn is_vip(&self) -> bool {
@@ -92,6 +99,7 @@ impl QueueTicket {
             skills: Skills::new(),
             entered_at,
             earlier_wait_ms: 0,
+            waiting_since: None,
             last_agent: None,
             transferred_by: None,
             caller: None,

@@ -45,6 +45,7 @@ pub struct Acd {
     /// Offers and the times to send them. Each waits until its agents' phones have cleared their
     /// last call.
     pending_offers: Vec<(Micros, ConversationId, AcdEvent)>,
+    are_offers_suspended: bool,
     effects: Vec<Effect>,
 }
 
@@ -83,6 +84,18 @@ impl Acd {
             self.effects.push(divert(&entry.id, &entry.ticket, Exit::Closed));
         }
         self.start_day(now);
+    }
+
+    /// While offers are suspended, callers keep their places and no customer is dialled.
+    pub fn suspend_offers(&mut self, are_suspended: bool) {
+        self.are_offers_suspended = are_suspended;
+    }
+
+    /// Makes the queues skip exactly the matching agents.
+    pub fn withhold(&mut self, is_withheld: impl Fn(&str) -> bool) {
+        for agent in &mut self.agents {
+            agent.is_withheld = is_withheld(&agent.config.number);
+        }
     }
 
     fn start_day(&mut self, now: Micros) {
@@ -216,6 +229,10 @@ impl Acd {
                 });
                 return Some(AcdEvent::Reserved(reserved.unwrap_or(Err(Unavailable::Unknown))));
             }
+            AcdRequest::Reclaim(number) => {
+                let reserved = self.with_agent(&number, |agent, _| agent.reclaim(id));
+                return Some(AcdEvent::Reserved(reserved.unwrap_or(Err(Unavailable::Unknown))));
+            }
             AcdRequest::ReservePicker(pickup) => {
                 let reserved = self.reserve_picker(id, &pickup, now);
                 return Some(AcdEvent::PickerReserved(pickup, reserved));
@@ -305,10 +322,12 @@ impl Acd {
                 .iter_mut()
                 .for_each(|outbound| outbound.after_call = Some(id.clone()));
         }
+        let rescued_since = ticket.waiting_since;
         let entry = queue.insert(id, ticket, None);
-        queue.entries[entry].waiting_since = now;
+        queue.entries[entry].waiting_since = rescued_since.unwrap_or(now);
         // The queue limit does not apply if a free agent can take the caller.
         if reservation.is_none()
+            && rescued_since.is_none()
             && queue.config.max_waiting.is_some_and(|max| queue.callers().count() > max)
             && queue
                 .next_match(&self.agents, &self.routing, now)
@@ -333,6 +352,9 @@ impl Acd {
     pub fn evaluate(&mut self, now: Micros) -> Vec<Effect> {
         self.start_day(now);
         self.agents.iter_mut().for_each(|agent| agent.tick(&self.routing, now, &mut self.effects));
+        if self.are_offers_suspended {
+            return std::mem::take(&mut self.effects);
+        }
         for queue in self.queues.iter_mut().filter(|queue| queue.config.when_nobody.is_some()) {
             if !queue.members.iter().any(|(index, _)| self.agents[*index].can_serve(now)) {
                 self.effects.extend(

@@ -62,6 +62,9 @@ impl Centre {
         }
         match assignment {
             Ok(assignment) => self.add_agent(assignment, role, core),
+            Err(Unavailable::Busy | Unavailable::Unreachable) if self.reconnection.is_some() => {
+                Self::retry_reconnection(core)
+            }
             Err(cause) if role == MemberRole::Offered => {
                 self.on_direct_call_failed(cause.into(), core)
             }

@@ -71,6 +71,7 @@ impl Centre {
         self.finish_refer(487, core);
         self.stage = Stage::Goodbye;
         self.remove_members(|_| true, reason, core);
+        self.cancel_reconnection(core);
         core.end(reason);
     }
 }

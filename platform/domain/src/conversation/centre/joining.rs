@@ -302,9 +302,16 @@ impl Centre {
 
     pub(super) fn connect(&mut self, party: Party, core: &mut Core) {
         let routed_party = self.routed_party();
+        let earlier_agent = self.reconnecting_agent();
         let Some(member) = self.member_mut(party) else { return };
         member.is_ready_to_bridge = true;
         let agent = member.agent();
+        if let Some(agent) = earlier_agent.filter(|earlier| Some(earlier) == agent.as_ref()) {
+            // A rescued call has already been counted for its agent.
+            member.is_bridged = true;
+            core.push_effect(Effect::Acd(AcdRequest::Listening(agent)));
+        }
+        self.reconnection = None;
         if !core.is_up(routed_party) {
             return core.push_effect(Effect::Answer(routed_party));
         }

@@ -10,8 +10,9 @@ use super::members::{HungUpBy, Member, MemberRole, ReportedCall};
 use super::{AgentCallKind, AgentEvent, Centre, Effect, LegRole, QueueVisit, Stage};
 use crate::EndKind;
 use crate::announcement::AnnouncementClass;
-use crate::centre::acd::{AcdRequest, Exit, Release};
+use crate::centre::acd::{AcdRequest, Exit, QueueTicket, Release};
 use crate::centre::operation::Supervision;
+use crate::centre::{Name, PhoneType};
 use crate::conversation::core::Core;
 use crate::conversation::leg::Leg;
 use crate::conversation::{HangUpReason, LegOutcome, Party, PromptKind, Timer};
@@ -199,15 +200,20 @@ impl Centre {
     /// one of that agent's queues.
     fn return_to_queue(&mut self, core: &mut Core) {
         self.disconnect_other_parties(core);
+        self.requeue_or_enqueue(self.ticket_for_queue_of(self.transferred_by.clone()), core);
+    }
+
+    pub(super) fn ticket_for_queue_of(&self, agent: Option<Name>) -> Option<QueueTicket> {
+        let queue = self.context.routing.agents.get(&agent?)?.queues.keys().next()?;
+        Some(self.new_ticket(Arc::clone(queue)))
+    }
+
+    /// Uses `ticket` only if no queue connected the customer.
+    pub(super) fn requeue_or_enqueue(&mut self, ticket: Option<QueueTicket>, core: &mut Core) {
         if self.requeue(core) {
             return;
         }
-        let agent =
-            self.transferred_by.as_ref().and_then(|agent| self.context.routing.agents.get(agent));
-        let ticket_for_agent_queue = agent
-            .and_then(|agent| agent.queues.keys().next())
-            .map(|queue| self.new_ticket(Arc::clone(queue)));
-        match ticket_for_agent_queue {
+        match ticket {
             Some(ticket) => self.enqueue(ticket, core),
             None => self.say_goodbye(PromptKind::AgentsBusy, core),
         }
@@ -305,6 +311,12 @@ impl Centre {
         let release = match (self.queue_visit_key(&member), &self.stage) {
             _ if member.has_no_audio || end_kind == Some(EndKind::MediaFailed) => Release::NoAudio,
             (visit, _) if member.is_bridged => Release::Talked { queue_visit: visit },
+            // After a crash, other phones may still be ringing.
+            _ if reason == HangUpReason::PlatformFault
+                && self.legs[usize::from(party.0)].endpoint == PhoneType::Browser =>
+            {
+                Release::Withdrawn
+            }
             (Some((queue, _)), Stage::Waiting(_))
                 if is_missed && member.role == MemberRole::Offered =>
             {

@@ -1,6 +1,7 @@
 //! Adds legs to the call, from the first one on, and reports changes to their stored attributes.
 
 use super::{Centre, Effect, LegInfo, Origin, Target};
+use crate::centre::Destination;
 use crate::conversation::core::Core;
 use crate::conversation::{DialOptions, EndedBy, HangUpReason, Party};
 
@@ -13,13 +14,7 @@ impl Centre {
             Origin::Inbound(to) => {
                 self.customer =
                     Some(self.add_leg(Target::Incoming, LegInfo::customer(true), None, core));
-                match to {
-                    _ if self.context.screening.is_refused => {
-                        self.end(EndedBy::Platform, HangUpReason::Blocked, core)
-                    }
-                    Some(to) => self.route_to(to, None, core),
-                    None => self.request_route(core),
-                }
+                self.route_inbound(to, core);
             }
             Origin::Outbound { customer, ticket, .. } => {
                 let info = LegInfo { queue: Some(ticket.queue), ..LegInfo::customer(false) };
@@ -37,6 +32,16 @@ impl Centre {
             Origin::Agent { assignment, is_dialled_from_phone, .. } => {
                 self.add_originating_agent(assignment, is_dialled_from_phone, core)
             }
+        }
+    }
+
+    pub(super) fn route_inbound(&mut self, to: Option<Destination>, core: &mut Core) {
+        match to {
+            _ if self.context.screening.is_refused => {
+                self.end(EndedBy::Platform, HangUpReason::Blocked, core)
+            }
+            Some(to) => self.route_to(to, None, core),
+            None => self.request_route(core),
         }
     }
 

@@ -6,6 +6,8 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use super::{AgentCallKind, AgentEvent, CallEvent, Centre, Effect, PartyView};
 use crate::centre::acd::{AcdRequest, Assignment};
 use crate::centre::fail_reason::FailReason;
@@ -16,7 +18,7 @@ use crate::conversation::{Output, Party, PromptKind};
 use crate::{Micros, Number};
 
 /// A member's role in the call.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum MemberRole {
     /// Being rung for a customer who has no agent yet.
     Offered,
@@ -90,7 +92,7 @@ pub(super) struct Member {
 }
 
 /// The call that an agent's call event reports: its leg, its subtype and the other agent involved.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct ReportedCall {
     pub(super) party: Party,
     pub(super) subtype: AgentCallKind,
@@ -131,6 +133,10 @@ impl Member {
 
     pub(super) fn agent(&self) -> Option<Name> {
         self.assignment.as_ref().map(|assignment| Arc::clone(&assignment.agent.number))
+    }
+
+    pub(super) fn destination(&self) -> Option<Destination> {
+        self.agent().map(Destination::Agent).or(self.number.clone().map(Destination::Number))
     }
 
     /// Whether this is a WebPhone that picks up without ringing.

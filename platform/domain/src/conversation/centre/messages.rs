@@ -34,6 +34,7 @@ pub struct Plan {
 }
 
 #[derive(Debug, Clone)]
+#[expect(clippy::large_enum_variant, reason = "a call has only one")]
 pub enum Origin {
     /// A customer calls. Without a destination, the back end chooses one.
     Inbound(Option<Destination>),
@@ -187,7 +188,7 @@ impl LegRole {
 }
 
 /// One stay of a call in a queue, the unit of queue reports.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueVisit {
     pub number: u16,
     pub queue: Name,
@@ -205,7 +206,7 @@ pub struct QueueVisit {
 }
 
 /// One agent's talk and hold time in a queue visit.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AgentTimes {
     pub agent: Name,
     pub talk_ms: i64,
@@ -313,7 +314,7 @@ impl CallEvent {
 
 /// The public API's `callSubtype`. `ConsultIn` is for the agent who is consulted, and `ConsultOut`
 /// for the one who consults.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AgentCallKind {
     Customer = 1,
     Agent = 2,

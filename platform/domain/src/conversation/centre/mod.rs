@@ -14,6 +14,7 @@
 //! - *Hop*: one move to a flow, queue, agent or number. Hops are counted to stop routing loops.
 
 mod audio;
+mod checkpoint;
 mod control;
 mod ending;
 mod joining;
@@ -25,18 +26,21 @@ mod parties;
 mod phone;
 mod pickup;
 mod queue;
+mod rescue;
 mod route;
 mod second_line;
 mod stream;
 mod survey;
 mod unanswered;
 
+pub(super) use self::checkpoint::CentreCheckpoint;
 use self::members::{Member, MemberRole};
 pub use self::messages::{
     AgentCallKind, AgentEvent, AgentTimes, CallEvent, Command, Effect, LegInfo, LegRole, Message,
     Origin, PartyKind, PartyState, PartyView, Plan, QueueVisit, Target,
 };
 use self::queue::{PlayedPrompts, QueueVisitState, Waiting};
+use self::rescue::Reconnection;
 use self::second_line::SecondLineCall;
 use self::survey::SurveyState;
 use self::unanswered::Unanswered;
@@ -83,6 +87,7 @@ pub(super) struct Centre {
     played_prompts: PlayedPrompts,
     survey: Box<SurveyState>,
     second_line_call: Option<Box<SecondLineCall>>,
+    reconnection: Option<Box<Reconnection>>,
     /// When a voice agent (a two-way stream) or an outbound call's flow took the call. This counts
     /// as connected, although no agent answered.
     served_at: Option<Micros>,
@@ -137,6 +142,8 @@ enum Stage {
         ring_s: u32,
     },
     Connected,
+    /// A rescued customer hears that their call was interrupted.
+    Apology,
     Goodbye,
 }
 
@@ -160,6 +167,7 @@ impl Centre {
             played_prompts: PlayedPrompts::default(),
             survey: Box::default(),
             second_line_call: None,
+            reconnection: None,
             served_at: None,
             hops: 0,
             unanswered: Box::default(),
@@ -201,7 +209,7 @@ impl Centre {
     }
 
     pub(super) fn handle(&mut self, event: Event, core: &mut Core) {
-        self.advance_clock(core);
+        self.advance_clock(core.effects.now);
         match event {
             Event::Start => self.start(core),
             // The leg's end event follows.
@@ -258,6 +266,7 @@ impl Centre {
             Event::Timer(Timer::MaxDuration) => {
                 self.end(EndedBy::Platform, HangUpReason::MediaLost, core)
             }
+            Event::Timer(Timer::Reconnect) => self.reconnect(core),
             Event::Timer(_) => {}
             Event::Add(_) => core.effects.push(Output::NotAdded(AddRefusal::NotBridged)),
             Event::Stop(reason) => self.end(
@@ -270,7 +279,7 @@ impl Centre {
     }
 
     pub(super) fn on_message(&mut self, message: Message, core: &mut Core) {
-        self.advance_clock(core);
+        self.advance_clock(core.effects.now);
         match message {
             Message::Acd(AcdEvent::Offer { ticket_seq, agents, decision }) => {
                 self.on_offer(ticket_seq, agents, decision, core)
@@ -317,9 +326,9 @@ impl Centre {
 
     /// Advances the clock, and adds the elapsed time to the customer's wait, or to the talk or hold
     /// time of their answered queue visit.
-    fn advance_clock(&mut self, core: &Core) {
-        let elapsed_ms = core.effects.now.ms_since(self.context.now).max(0);
-        self.context.now = self.context.now.max(core.effects.now);
+    fn advance_clock(&mut self, now: Micros) {
+        let elapsed_ms = now.ms_since(self.context.now).max(0);
+        self.context.now = self.context.now.max(now);
         if matches!(self.stage, Stage::Waiting(_)) && !self.is_connected() {
             *self.waited_ms.get_or_insert(0) += elapsed_ms;
         }
@@ -350,4 +359,4 @@ impl Centre {
 }
 
 #[cfg(test)]
-mod tests;
+pub(super) mod tests;

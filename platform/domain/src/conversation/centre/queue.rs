@@ -49,6 +49,7 @@ pub(super) struct PlayedPrompts {
 
 #[derive(Debug)]
 pub(super) struct Waiting {
+    pub(super) since: Micros,
     /// The next due time of each announcement, with its index. The call-back offer has the last
     /// index.
     due: Vec<(Micros, usize)>,
@@ -178,7 +179,7 @@ impl Centre {
         true
     }
 
-    fn start_waiting(&mut self, first_offer_s: u32, core: &mut Core) {
+    pub(super) fn start_waiting(&mut self, first_offer_s: u32, core: &mut Core) {
         let (routed_party, is_customer) = (self.routed_party(), self.second_line_call.is_none());
         let Some(QueueVisitState { queue, ticket, .. }) = self.queue_visit.as_deref_mut() else {
             return;
@@ -188,8 +189,10 @@ impl Centre {
         (ticket.seq, ticket.transferred_by) = (self.next_ticket_seq, self.transferred_by.clone());
         self.next_ticket_seq = self.next_ticket_seq.wrapping_add(1);
         core.push_effect(Effect::Acd(AcdRequest::Enqueue(ticket.clone())));
+        let since = ticket.waiting_since.take().unwrap_or(self.context.now);
         if let Some(max_wait_s) = queue.max_wait_s {
-            core.effects.arm(Timer::MaxWait, max_wait_s * 1_000);
+            let waited_ms = self.context.now.ms_since(since).try_into().unwrap_or(0);
+            core.effects.arm(Timer::MaxWait, (max_wait_s * 1_000).saturating_sub(waited_ms));
         }
         let offer = queue.call_back.as_ref().filter(|_| ticket.caller.is_some());
         let has_keys = offer.is_some() || !queue.exit_keys.is_empty();
@@ -206,8 +209,12 @@ impl Centre {
         });
         let is_call_back_offered =
             offer.is_some() && next_allowed(queue.announcements.len()).is_some();
-        self.stage =
-            Stage::Waiting(Waiting { due: due.collect(), playing: None, is_call_back_offered });
+        self.stage = Stage::Waiting(Waiting {
+            since,
+            due: due.collect(),
+            playing: None,
+            is_call_back_offered,
+        });
         self.unplayable.clear();
         core.stop_play(routed_party);
         self.announce(core);

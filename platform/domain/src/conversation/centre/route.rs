@@ -16,6 +16,8 @@ const ROUTE_REQUEST_TIMEOUT_S: u32 = 5;
 
 impl Centre {
     pub(super) fn route_to(&mut self, to: Destination, ring_s: Option<u32>, core: &mut Core) {
+        // A rescued customer's agent may have forwarded their phone.
+        self.reconnection = None;
         let routed_party = self.routed_party();
         if !core.is_up(routed_party) && matches!(to, Destination::Flow(_) | Destination::Queue(_)) {
             self.stage = Stage::Answering(to);
@@ -97,6 +99,7 @@ impl Centre {
             (Stage::Welcome(_) | Stage::Waiting(_), LegEvent::Dtmf(key)) => {
                 self.on_queue_dtmf(key, core)
             }
+            (Stage::Apology, LegEvent::Played(..)) => self.reconnect(core),
             (Stage::Goodbye, LegEvent::Played(..)) => {
                 self.hang_up_routed_party(EndedBy::Platform, HangUpReason::Normal, core)
             }
@@ -159,6 +162,13 @@ impl Centre {
     pub(super) fn run_flow(&mut self, input: ivr::Input, core: &mut Core) {
         let action = self.ivr.as_mut().and_then(|ivr| ivr.handle(input, &mut self.context));
         self.apply_action(action, core);
+    }
+
+    pub(super) fn restart_step(&mut self, core: &mut Core) {
+        let Some(ivr) = &mut self.ivr else { return self.fall_back(core) };
+        let action = ivr.start_step(&mut self.context);
+        core.effects.push(Output::AwaitDtmf { party: self.routed_party(), on: true });
+        self.apply_action(Some(action), core);
     }
 
     fn apply_action(&mut self, action: Option<Action>, core: &mut Core) {

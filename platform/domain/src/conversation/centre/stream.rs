@@ -47,6 +47,7 @@ impl Centre {
         self.close_visit(Exit::Abandoned, core);
         self.finish_refer(487, core);
         self.remove_members(|_| true, HangUpReason::Requested, core);
+        self.cancel_reconnection(core);
         (self.ivr, self.is_held, self.hops) = (None, false, 0);
         self.stage = Stage::ApiStream { otherwise };
         core.stop_play(customer);

@@ -1,6 +1,8 @@
 //! The satisfaction survey. It is *offered* when the last agent hangs up and the queue sends the
 //! customer to its `survey` flow, or when the customer enters any flow that has a `rate` step.
 
+use serde::{Deserialize, Serialize};
+
 use super::members::Member;
 use super::{Centre, LegRole};
 use crate::centre::{Destination, Name};
@@ -9,7 +11,7 @@ use crate::conversation::leg::Leg;
 use crate::event::EventBody;
 use crate::records::survey::{Rating, Survey};
 
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct SurveyState {
     record: Survey,
     /// The `survey` flow of the queue that connected the customer.
@@ -22,6 +24,11 @@ impl SurveyState {
     pub(super) fn result(&self) -> Option<Box<Survey>> {
         let is_relevant = self.flow.is_some() || self.record.offered_at.is_some();
         is_relevant.then(|| Box::new(self.record.clone()))
+    }
+
+    /// Whether the last agent has hung up, so that only the survey is left.
+    pub(super) fn follows_last_agent(&self) -> bool {
+        self.follows_hang_up && self.record.reconnected_at.is_none()
     }
 
     /// Whether the call has had its one survey. Passing through a flow in which rating is only one

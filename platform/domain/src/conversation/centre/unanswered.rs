@@ -23,6 +23,9 @@ pub(super) struct Unanswered {
 impl Centre {
     /// A flow step's `otherwise` takes precedence over the agent's `when_unanswered`.
     pub(super) fn on_direct_call_failed(&mut self, reason: FailReason, core: &mut Core) {
+        if self.reconnection.is_some() {
+            return self.queue_at_head(core);
+        }
         self.unanswered.reason = Some(reason);
         let has_otherwise = self.ivr.as_ref().is_some_and(Ivr::has_otherwise);
         let Unanswered { called_agent, tried_agents, .. } = &mut *self.unanswered;

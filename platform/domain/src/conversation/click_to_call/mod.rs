@@ -4,6 +4,7 @@
 
 mod call_setup;
 mod plan;
+mod rescue;
 
 use call_setup::{CallSetup, SetupProgress};
 pub use plan::{AddCallPlan, ClickToCallPrompts, Plan, RecordMode, Ringback};
@@ -14,10 +15,11 @@ use super::{
     AddRefusal, ByeType, EndedBy, Ending, HangUpReason, LegOutcome, Output, Party, PlayEnd,
     PromptKind, Summary, Timer,
 };
+use crate::Micros;
 use crate::event::EventBody;
 
 /// How long before the time limit the parties are warned (RESOLUTIONS, lastMinVoice).
-const LAST_MINUTE_S: u32 = 60;
+const LAST_MINUTE_MS: u32 = 60_000;
 
 /// The phase of a conversation, for display.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
@@ -219,15 +221,25 @@ impl ClickToCall {
 
     /// Bridges the parties. The time limit counts from the first bridge.
     fn bridge(&mut self, core: &mut Core) {
-        let limit_s = self.plan.max_duration_s.filter(|_| core.bridged_at.is_none());
+        let is_first = core.bridged_at.is_none();
         self.stage = Stage::Talking;
         core.bridge();
-        if let Some(limit_s) = limit_s {
-            core.effects.arm(Timer::MaxDuration, limit_s.saturating_mul(1_000));
-            if limit_s > LAST_MINUTE_S {
-                core.effects
-                    .arm(Timer::LastMinute, (limit_s - LAST_MINUTE_S).saturating_mul(1_000));
-            }
+        if is_first {
+            self.arm_time_limit(core);
+        }
+    }
+
+    fn time_left_ms(&self, bridged_at: Micros, now: Micros) -> Option<u32> {
+        let elapsed_ms = now.ms_since(bridged_at).max(0).try_into().unwrap_or(u32::MAX);
+        Some(self.plan.max_duration_s?.saturating_mul(1_000).saturating_sub(elapsed_ms))
+    }
+
+    fn arm_time_limit(&self, core: &mut Core) {
+        let left_ms = core.bridged_at.and_then(|at| self.time_left_ms(at, core.effects.now));
+        let Some(left_ms) = left_ms else { return };
+        core.effects.arm(Timer::MaxDuration, left_ms);
+        if left_ms > LAST_MINUTE_MS {
+            core.effects.arm(Timer::LastMinute, left_ms - LAST_MINUTE_MS);
         }
     }
 

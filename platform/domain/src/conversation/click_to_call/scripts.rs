@@ -15,7 +15,7 @@ struct Script {
 
 const DIAL_OPTIONS: DialOptions = DialOptions { trunks: 1, ring_ms: 60_000, no_reply_ms: 4_000 };
 
-fn default_plan() -> Plan {
+pub(super) fn default_plan() -> Plan {
     Plan {
         caller: DIAL_OPTIONS,
         callee: DIAL_OPTIONS,
@@ -378,7 +378,11 @@ fn name_of(value: impl serde::Serialize) -> String {
 
 pub(in crate::conversation) fn format_timer(timer: Timer) -> String {
     match timer {
-        Timer::Announcement | Timer::MaxWait | Timer::BusyTone | Timer::Bridge(_) => {
+        Timer::Announcement
+        | Timer::MaxWait
+        | Timer::BusyTone
+        | Timer::Reconnect
+        | Timer::Bridge(_) => {
             panic!("unexpected {timer:?}")
         }
         Timer::NoReply(party) => format!("no_reply {party}"),

@@ -15,6 +15,7 @@ mod pickup;
 mod properties;
 mod queue_exits;
 mod queues;
+pub(in crate::conversation) mod rescue;
 mod rig;
 mod runtime;
 mod streams;

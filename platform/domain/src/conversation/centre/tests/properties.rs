@@ -208,6 +208,24 @@ proptest! {
     }
 
     #[test]
+    fn crashes_at_any_moment_lose_no_caller(
+        strategy in any::<u8>(),
+        steps in prop::collection::vec((0..22_u8, any::<u8>(), any::<u8>()), 1..150),
+    ) {
+        let mut rig = centre(strategy);
+        for action in steps {
+            match action {
+                (21, _, choice) => _ = rig.crash(choice < 200),
+                action => step(&mut rig, action),
+            }
+            if rig.in_flight.is_empty() {
+                assert_no_caller_is_lost(&rig);
+            }
+        }
+        assert_queues_drain(&mut rig);
+    }
+
+    #[test]
     fn callers_are_served_by_priority_and_then_in_order(
         strategy in any::<u8>(),
         callers in prop::collection::vec(any::<(bool, bool)>(), 1..8),

@@ -42,7 +42,7 @@ pub(super) struct Rig {
     pub(super) last_events: BTreeMap<String, (usize, CallEvent)>,
     pub(super) parties: BTreeMap<String, Vec<PartyView>>,
     pub(super) wrap_ups_ms: Vec<i64>,
-    routing: Arc<Routing>,
+    pub(super) routing: Arc<Routing>,
     id_count: u32,
 }
 

@@ -241,6 +241,6 @@ fn event_log_of_a_call() {
          no_media recording_started not_recorded recording_ended talk_finished finished received \
          flow_step menu_key ask_failed stream_started stream_message_skipped stream_ended \
          queue_entered routed queue_left agent_action routing_stopped hours_checked \
-         no_valid_input survey_offered rated transferring voicemail_started"
+         no_valid_input survey_offered rated transferring voicemail_started interrupted rescued not_rescued held_for_database"
     );
 }
