@@ -13,6 +13,9 @@ use yunling_domain::{AccountId, ConversationId, Micros};
 /// but not stored.
 const MAX_EVENTS: usize = 2_000;
 
+/// Subscribers may have seen events that a crash lost, and would drop any with the same numbers.
+const SEQ_GAP: u32 = 1_000;
+
 /// The registry of live event logs, one per conversation on this node.
 #[derive(Clone, Default)]
 pub struct LiveEventLogs(Arc<Mutex<HashMap<ConversationId, Weak<LogInner>>>>);
@@ -61,6 +64,12 @@ impl LiveEventLogs {
 impl LiveEventLog {
     pub fn conversation(&self) -> &ConversationId {
         &self.0.conversation
+    }
+
+    /// Starts with the events that an earlier process stored.
+    pub fn restore(&self, events: Vec<ConversationEvent>) {
+        let next_seq = events.last().map_or(0, |last| last.seq.saturating_add(SEQ_GAP));
+        *self.0.state.lock() = LogState { next_seq, events };
     }
 
     /// Appends an event for one party, or for all if `party` is `None`. Returns it with its

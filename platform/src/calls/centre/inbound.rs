@@ -29,7 +29,7 @@ const MAX_CALLER_CHARS: usize = 24;
 /// The status of an INVITE that waits for a channel lease, or for its account to be loaded.
 const TRYING: Status = 100;
 const RETRY_INTERVAL: Duration = Duration::from_millis(5);
-const MAX_WAIT: Duration = Duration::from_secs(2);
+const MAX_WAIT: Duration = Duration::from_secs(3);
 
 pub(super) fn receive(context: &Arc<CallContext>, incoming: Incoming) {
     let accepted = match &incoming.source {
@@ -120,10 +120,17 @@ fn accept_from_trunk(
     }
     let call = CentreCall::new(&context.app, &account.id, &did.application).or(Err(404_u16))?;
     let accounts: Vec<_> = std::iter::once(account).chain(config.parent_of(&account.id)).collect();
-    let permit = context
-        .admission
-        .acquire(&accounts, trunk, Share::Full, context.app.clock().now())
-        .map_err(|blocked| if blocked.is_lease_pending { TRYING } else { 486 })?;
+    let admission = &context.admission;
+    let permit = match admission.acquire(&accounts, trunk, Share::Full, context.app.clock().now()) {
+        Ok(permit) => permit,
+        Err(blocked) if !blocked.is_lease_pending => return Err(486),
+        Err(_) if context.app.store().writer().is_available() => return Err(TRYING),
+        // No channel can be leased during an outage, so only this node's count limits the calls.
+        Err(_) => {
+            let parent = config.parent_of(&account.id).map(|parent| &parent.id);
+            admission.force_acquire(&account.id, parent, &trunk.name)
+        }
+    };
     let call = CentreCall {
         customer: caller_number(&incoming, trunk),
         caller_id: Some(did.number.clone()),
@@ -187,6 +194,9 @@ fn accept_from_phone(
     if let Some(code) = FeatureCode::parse(dialled, &reasons) {
         let is_started = super::feature_codes::start(context, agent, code, incoming);
         return if is_started { Ok(()) } else { Err(486) };
+    }
+    if !app.store().writer().is_available() {
+        return Err(503);
     }
     let to = super::operations::resolve_destination(app, &agent, &incoming.request_user).map_err(
         |error| match error.code {

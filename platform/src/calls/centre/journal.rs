@@ -1,6 +1,6 @@
 //! Stores the contact centre's changes in order, so that no call waits for the database.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use serde_json::Value;
@@ -12,11 +12,13 @@ use yunling_domain::centre::Name;
 use yunling_domain::centre::acd::{Activity, SignIn};
 use yunling_domain::conversation::centre::QueueVisit;
 use yunling_domain::{AccountId, ConversationId, Micros};
+use yunling_store::accounts::audit::{self, AuditEntry};
 use yunling_store::centre::{agents as stored, queue_calls, visits};
 use yunling_store::deliveries::NewDelivery;
 use yunling_store::{DatabaseTransaction, StoreError, WritePriority, deliveries};
 
 use super::queue_status::TotalsCache;
+use crate::cluster::Cluster;
 
 const CAPACITY: usize = 200_000;
 const BATCH_SIZE: usize = 100;
@@ -29,6 +31,7 @@ pub(crate) enum Entry {
     /// The agent, the conversation, the number of its queue visit, and milliseconds of wrap-up.
     WrapUp(Name, ConversationId, u16, i64),
     Note(NoteChange),
+    Audit(AuditEntry),
     Bindings(Name, Value, Micros),
     QueueCallDone(ConversationId),
     Callback(NewDelivery),
@@ -42,17 +45,17 @@ pub(crate) struct Journal {
 }
 
 impl Journal {
-    pub(super) fn start(app: App) -> Self {
+    pub(super) fn start(app: App, cluster: Arc<OnceLock<Arc<Cluster>>>) -> Self {
         let (sender, mut entries) = mpsc::channel(CAPACITY);
         let totals = Arc::<TotalsCache>::default();
         let journal = Self { sender, totals: Arc::clone(&totals) };
         tokio::spawn(async move {
             let mut batch = Vec::new();
             while entries.recv_many(&mut batch, BATCH_SIZE).await > 0 {
-                if write(&app, &batch).await.is_err() {
+                if write(&app, cluster.get(), &batch).await.is_err() {
                     // One invalid entry must not lose the others.
                     for entry in batch.chunks(1) {
-                        if let Err(error) = write(&app, entry).await {
+                        if let Err(error) = write(&app, cluster.get(), entry).await {
                             tracing::error!(%error, "failed to store a contact-centre change");
                         }
                     }
@@ -84,16 +87,25 @@ impl Journal {
     }
 }
 
-async fn write(app: &App, batch: &[(AccountId, Entry)]) -> Result<(), StoreError> {
+async fn write(
+    app: &App,
+    cluster: Option<&Arc<Cluster>>,
+    batch: &[(AccountId, Entry)],
+) -> Result<(), StoreError> {
     if batch.iter().all(|(_, entry)| matches!(entry, Entry::Flush(_))) {
         return Ok(());
     }
     loop {
-        let (batch, node) = (batch.to_vec(), app.settings().node.0);
+        let (batch, cluster, node) = (batch.to_vec(), cluster.cloned(), app.settings().node.0);
         let written =
             app.store().writer().write_with_backpressure(WritePriority::Normal, move |tx| {
                 Box::pin(async move {
                     for (account, entry) in batch {
+                        if let (Entry::Period(agent, ..), Some(cluster)) = (&entry, &cluster)
+                            && !cluster.may_store_agent(tx, &account, agent).await?
+                        {
+                            continue;
+                        }
                         store(tx, &account, node, entry).await?;
                     }
                     Ok(())
@@ -126,6 +138,7 @@ async fn store(
         }
         Entry::QueueCallDone(id) => queue_calls::delete(tx, account, &id).await,
         Entry::Callback(delivery) => deliveries::insert(tx, account, &delivery).await,
+        Entry::Audit(entry) => audit::append(tx, &entry).await,
         Entry::Flush(_) => Ok(()),
     }
 }

@@ -24,6 +24,7 @@ mod revocation;
 mod sip_routing;
 mod start;
 pub(crate) mod stream;
+mod suspension;
 
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock, Weak};
@@ -45,6 +46,7 @@ use yunling_switch_contract::Incoming;
 
 use self::journal::Entry;
 use self::stream::Stream;
+pub(crate) use self::suspension::OfferSuspension;
 use crate::calls::context::CallContext;
 use crate::cluster::Cluster;
 
@@ -62,7 +64,7 @@ pub(crate) struct ContactCentres {
     pending_invites: Mutex<Option<mpsc::Receiver<Box<Incoming>>>>,
     pub(super) journal: journal::Journal,
     http_client: OnceLock<yunling_workers::WebhookClient>,
-    cluster: OnceLock<Arc<Cluster>>,
+    cluster: Arc<OnceLock<Arc<Cluster>>>,
     /// Held while an account moves to or from this node.
     handover_lock: tokio::sync::Mutex<()>,
     forwarded: sip_routing::ForwardedCalls,
@@ -84,6 +86,7 @@ struct AccountState {
     /// Queue calls, by the conversation ID of their next or current attempt.
     outbound: HashMap<ConversationId, outbound::PendingQueueCall>,
     ownership: acd_ownership::AcdOwnership,
+    suspensions: suspension::Suspensions,
 }
 
 /// Whether an account has agents or queues, and so ACD state. Any node can run the flows of other
@@ -95,6 +98,7 @@ fn has_contact_centre(account: &Account) -> bool {
 impl ContactCentres {
     pub(super) fn new(app: &App) -> Arc<Self> {
         let (invites, pending) = mpsc::channel(MAX_PENDING_INVITES);
+        let cluster = Arc::default();
         let centres = Arc::new(Self {
             app: app.clone(),
             accounts: Mutex::default(),
@@ -102,9 +106,9 @@ impl ContactCentres {
             started: CancellationToken::new(),
             invites,
             pending_invites: Mutex::new(Some(pending)),
-            journal: journal::Journal::start(app.clone()),
+            journal: journal::Journal::start(app.clone(), Arc::clone(&cluster)),
             http_client: OnceLock::new(),
-            cluster: OnceLock::new(),
+            cluster,
             handover_lock: tokio::sync::Mutex::default(),
             forwarded: sip_routing::ForwardedCalls::default(),
             ringing_forwards: loops::Forwards::default(),
@@ -271,8 +275,10 @@ impl ContactCentres {
                 .unwrap_or_default(),
             now,
         );
+        let has_database = self.app.store().writer().is_available();
+        state.acd.suspend_offers(state.suspensions.update(has_database, now) || !self.may_offer());
         let result = f(state, now);
-        let Some(context) = self.context() else { return result };
+        let Some(context) = self.context().filter(|_| !self.is_in_doubt()) else { return result };
         for effect in state.acd.evaluate(now) {
             match effect {
                 acd::Effect::Status(agent, _) | acd::Effect::AgentChanged { agent, .. }

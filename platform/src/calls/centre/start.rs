@@ -2,16 +2,17 @@
 //! a caller or a reserved agent is waiting on this node.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use serde_json::json;
-use tokio::sync::oneshot;
+use tokio::sync::{Semaphore, oneshot};
 use yunling_app::centre::agents;
 use yunling_app::conversations::status_callbacks::StatusTarget;
 use yunling_app::{App, AppError};
 use yunling_domain::centre::acd::Assignment;
 use yunling_domain::centre::{Destination, PhoneType, acd};
 use yunling_domain::conversation::centre::{LegInfo, LegRole, Origin};
-use yunling_domain::{CallId, ConversationId, IdKind, Number, RequestId};
+use yunling_domain::{CallId, ConversationId, IdKind, NodeNumber, Number, RequestId};
 use yunling_store::attempts::{Attempt, DialPriority, NewAttempt};
 use yunling_store::centre::queue_calls;
 use yunling_store::centre::queue_calls::QueueCall;
@@ -21,7 +22,12 @@ use yunling_store::{RequestKind, StoreError, WritePriority, attempts, requests};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 use crate::calls::runtime::event_log::EventLog;
-use crate::calls::runtime::{self, CentreCall, Launch, UndialledReason};
+use crate::calls::runtime::{self, CentreCall, HeldCaller, Launch, UndialledReason};
+
+/// A caller is answered and held if storing the call takes longer.
+const STORE_TIMEOUT: Duration = Duration::from_secs(2);
+/// Bounds the held calls, including those that have ended and wait for their CDRs.
+static HELD_CALLS: Semaphore = Semaphore::const_new(10_000);
 
 pub(super) struct CallStart {
     pub(super) id: ConversationId,
@@ -74,7 +80,7 @@ impl CallStart {
         stored_rx
     }
 
-    async fn start(self, context: &Arc<CallContext>) -> Result<(), StoreError> {
+    async fn start(mut self, context: &Arc<CallContext>) -> Result<(), StoreError> {
         let app = &context.app;
         let refusal = match self.queue_call.as_ref().filter(|call| !call.is_call_back) {
             Some(call) => {
@@ -83,7 +89,8 @@ impl CallStart {
             None => None,
         };
         let (request, first) = self.build_rows(app);
-        let row = self.store(context, request.clone(), first).await?;
+        let write = self.start_write(context, request.clone(), first);
+        let (row, held) = self.store_or_hold(context, &write).await?;
         let log = EventLog::new(&row.queued, app.clone());
         if let Some((code, rule)) = refusal {
             context.centres.send_acd_request(&request.account, &self.id, acd::AcdRequest::Ended);
@@ -108,14 +115,44 @@ impl CallStart {
                 status_target,
             )
             .await;
+        let launch = match held {
+            Some(held) => held.into_launch(&row, logic, &log).await,
+            None => Launch::Prepared(Box::new(logic)),
+        };
         let registration = context.conversations.register(&row.queued, &log);
-        context.running.spawn(runtime::supervise(
-            Arc::clone(context),
-            row,
-            Launch::Prepared(Box::new(logic)),
-            registration,
-        ));
+        context.running.spawn(runtime::supervise(Arc::clone(context), row, launch, registration));
         Ok(())
+    }
+
+    /// Stores the call. If the database is unavailable, a customer who called is held meanwhile.
+    async fn store_or_hold<'a>(
+        &mut self,
+        context: &'a CallContext,
+        write: &StartWrite,
+    ) -> Result<(Attempt, Option<HeldCaller<'a>>), StoreError> {
+        let app = &context.app;
+        let limit = Duration::from_secs(app.settings().calls.outage_hold_s.into());
+        let may_hold = matches!(self.origin, Origin::Inbound(_)) && !limit.is_zero();
+        let Some(_slot) = HELD_CALLS.try_acquire().ok().filter(|_| may_hold) else {
+            return Ok((write.clone().commit(app).await?, None));
+        };
+        let mut storing = Box::pin(async {
+            let commit = || write.clone().commit(app);
+            let stored = runtime::insert_with_retries(app.store(), &write.first, commit, |row| row);
+            context.closing.run_until_cancelled(stored).await.unwrap_or(Err(StoreError::Closed))
+        });
+        if app.store().writer().is_available()
+            && let Ok(stored) = tokio::time::timeout(STORE_TIMEOUT, &mut storing).await
+        {
+            return Ok((stored?, None));
+        }
+        let invite = self.call.invite.take().expect("an inbound call has an INVITE");
+        let mut held = HeldCaller::answer(context, &write.first, *invite).await;
+        let stored = held.hold(storing, limit).await;
+        if stored.is_err() {
+            held.hang_up().await;
+        }
+        Ok((stored?, Some(held)))
     }
 
     /// Builds the rows of the request and the first leg.
@@ -201,12 +238,12 @@ impl CallStart {
         (request, first)
     }
 
-    async fn store(
+    fn start_write(
         &self,
         context: &CallContext,
         request: requests::NewRequest,
         first: NewAttempt,
-    ) -> Result<Attempt, StoreError> {
+    ) -> StartWrite {
         let start = conversation_starts::ConversationStart {
             conversation: self.id.clone(),
             account: request.account.clone(),
@@ -225,10 +262,27 @@ impl CallStart {
         let (invite, queue_call) = (self.call.invite.as_deref(), self.queue_call.clone());
         let trunk = invite.and_then(|invite| Some(invite.trunk.as_ref()?.0.name.to_string()));
         let dialog = invite.map(|invite| json!(invite.incoming.dialog));
-        let lease = (context.node, request.created_at.plus_ms(LEASE_MS));
-        context
-            .app
-            .store()
+        StartWrite { node: context.node, request, start, first, queue_call, trunk, dialog }
+    }
+}
+
+/// The transaction that stores a call.
+#[derive(Clone)]
+struct StartWrite {
+    node: NodeNumber,
+    request: requests::NewRequest,
+    start: conversation_starts::ConversationStart,
+    first: NewAttempt,
+    queue_call: Option<QueueCall>,
+    trunk: Option<String>,
+    dialog: Option<serde_json::Value>,
+}
+
+impl StartWrite {
+    async fn commit(self, app: &App) -> Result<Attempt, StoreError> {
+        let Self { node, request, start, first, queue_call, trunk, dialog } = self;
+        let lease = (node, app.clock().now().plus_ms(LEASE_MS));
+        app.store()
             .writer()
             .write(WritePriority::Live, move |tx| {
                 Box::pin(async move {

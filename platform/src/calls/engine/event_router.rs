@@ -160,6 +160,7 @@ fn is_droppable(kind: &EventKind) -> bool {
         | EventKind::PlayFinished { .. }
         | EventKind::Recorded { .. }
         | EventKind::MediaLost { .. }
+        | EventKind::DialogChanged { .. }
         | EventKind::Held
         | EventKind::Resumed
         | EventKind::Forwarded { .. }

@@ -32,6 +32,7 @@ pub(crate) fn leg_input(kind: &engine::EventKind) -> Option<LegInput> {
         }
         engine::EventKind::Recorded { .. }
         | engine::EventKind::OrphanEnded { .. }
+        | engine::EventKind::DialogChanged { .. }
         | engine::EventKind::Held
         | engine::EventKind::Resumed
         | engine::EventKind::Forwarded { .. }

@@ -6,6 +6,7 @@ use serde::de::DeserializeOwned;
 use yunling_app::centre::agents::flow_calls::{FlowSpec, has_flow};
 use yunling_app::compliance::callee_caps::{self, CapCheck};
 use yunling_app::compliance::caller_lists;
+use yunling_app::config::snapshot::Application;
 use yunling_app::conversations::status_callbacks::StatusTarget;
 use yunling_app::media::speech::SynthesisedTexts;
 use yunling_app::outbound::campaigns::prepare_call;
@@ -47,12 +48,14 @@ pub(crate) struct CallLogic {
     pub(super) centre: Option<Box<CentreCall>>,
 }
 
-/// The reason why a conversation's first leg was not dialled.
-pub(super) enum NotStarted {
+/// The reason why a conversation's task stops without an outcome.
+pub(super) enum Aborted {
     /// The database is unavailable: the row goes back into the queue.
     Retry,
     /// Refused by the named rule.
     Refused(&'static str, Fault),
+    /// Another node has taken the conversation.
+    TakenOver,
 }
 
 pub(super) async fn load(
@@ -60,11 +63,11 @@ pub(super) async fn load(
     row: &NewAttempt,
     grant: &DialGrant,
     speech: &SynthesisedTexts,
-) -> Result<CallLogic, NotStarted> {
+) -> Result<CallLogic, Aborted> {
     // A queue campaign's call is left to the node that has the agents.
     if row.info.is_some() && !app.centre().is_some_and(|centre| centre.accepts_calls(&row.account))
     {
-        return Err(NotStarted::Retry);
+        return Err(Aborted::Retry);
     }
     let loaded = async {
         let request = request_of(app, row).await?;
@@ -75,7 +78,9 @@ pub(super) async fn load(
             }
             RequestKind::ClickToCall => {
                 let request = Request { accepted: request, state: RequestState::Accepted };
-                click_to_call_logic(app, row, grant, &request).await.map(Ok)
+                click_to_call_logic(app, row, Arc::clone(&grant.application), &request)
+                    .await
+                    .map(Ok)
             }
             RequestKind::Flow => flow_logic(app, row, grant, request).await,
             RequestKind::Notice
@@ -85,26 +90,26 @@ pub(super) async fn load(
         }
     };
     match loaded.await {
-        Ok(logic) => logic.map_err(|rule| NotStarted::Refused(rule, Fault::Client)),
+        Ok(logic) => logic.map_err(|rule| Aborted::Refused(rule, Fault::Client)),
         // The message was changed or unreadable when its texts were synthesised.
         Err(error) if error.code == SPEECH_UNAVAILABLE => {
             Err(if app.settings().speech.has_provider() || row.priority == DialPriority::Batch {
-                NotStarted::Retry
+                Aborted::Retry
             } else {
-                NotStarted::Refused(SPEECH_RULE, Fault::Platform)
+                Aborted::Refused(SPEECH_RULE, Fault::Platform)
             })
         }
         Err(error) => {
             tracing::warn!(%error, "failed to start a conversation");
             if [DATABASE_UNAVAILABLE, OVERLOADED, SHUTTING_DOWN].contains(&error.code) {
-                return Err(NotStarted::Retry);
+                return Err(Aborted::Retry);
             }
             let rule = if row.priority == DialPriority::Interactive {
                 "request_readable"
             } else {
                 "contents_renderable"
             };
-            Err(NotStarted::Refused(rule, error.code.fault))
+            Err(Aborted::Refused(rule, error.code.fault))
         }
     }
 }
@@ -214,10 +219,10 @@ async fn notice_logic(
     }))
 }
 
-async fn click_to_call_logic(
+pub(super) async fn click_to_call_logic(
     app: &App,
     row: &NewAttempt,
-    grant: &DialGrant,
+    application: Arc<Application>,
     request: &Request,
 ) -> Result<CallLogic, AppError> {
     let spec: ClickToCallSpec = parse_spec(&request.accepted)?;
@@ -241,7 +246,7 @@ async fn click_to_call_logic(
             max_duration_s: spec.max_duration_s,
         }),
         prompts: Prompts::Named {
-            application: Arc::clone(&grant.application),
+            application,
             names: spec.voices,
             last_minute: spec.last_minute_voice,
         },

@@ -9,14 +9,15 @@ use std::time::{Duration, Instant};
 use yunling_app::requests::trace_context;
 use yunling_domain::centre::PhoneType;
 use yunling_domain::conversation::centre::LegInfo;
-use yunling_domain::conversation::{Input, LegInput, Party};
+use yunling_domain::conversation::{ConversationPhase, Input, LegInput, Party};
 use yunling_domain::event::EventBody;
 use yunling_domain::policy::Rule;
 use yunling_domain::{EndKind, Fault, Micros, Termination};
+use yunling_store::StoreError;
 use yunling_store::attempts::DialPriority;
 use yunling_switch_contract::{Command, Dial, DialPhone, PhoneId};
 
-use super::call_logic::NotStarted;
+use super::call_logic::Aborted;
 use super::invitation::InviteError;
 use super::leg::{LegStage, TrunkRoute};
 use super::task::{Alarm, Task};
@@ -28,6 +29,7 @@ use crate::calls::trunks::trunk;
 const LIVE_WAIT_S: u32 = 2;
 /// How often a leg polls its next trunk for a free channel.
 const POLL_MS: u32 = 50;
+const COMMIT_POLL_MS: u32 = 250;
 
 enum ChannelResult {
     Acquired,
@@ -42,7 +44,7 @@ impl Task<'_> {
         at: Micros,
         party: Party,
         attempt: u8,
-    ) -> Result<(), NotStarted> {
+    ) -> Result<(), Aborted> {
         if let Some(info) =
             self.leg(party).row.info.clone().filter(|info| info.endpoint != PhoneType::Pstn)
         {
@@ -66,7 +68,7 @@ impl Task<'_> {
 
     /// Dials a number if a channel is free. Otherwise sets a timer, so that the task can serve
     /// other legs while it waits.
-    pub(super) async fn dial_trunk(&mut self, at: Micros, party: Party) -> Result<(), NotStarted> {
+    pub(super) async fn dial_trunk(&mut self, at: Micros, party: Party) -> Result<(), Aborted> {
         let is_first = self.leg(party).attempt == 0;
         match if is_first { self.acquire_channel(at, party) } else { self.fail_over(at, party) } {
             ChannelResult::Acquired => self.commit_invite(at, party).await?,
@@ -92,10 +94,20 @@ impl Task<'_> {
                 at,
             ),
         };
+        let deadline = leg.deadline;
         let is_within_deadline =
-            |ms: &u32| Instant::now() + Duration::from_millis((*ms).into()) <= leg.deadline;
+            |ms: &u32| Instant::now() + Duration::from_millis((*ms).into()) <= deadline;
         let (rule, fault) = match result {
             AdmissionResult::Pass(grant) => return self.apply_grant(at, party, *grant),
+            // No channel can be leased during an outage.
+            AdmissionResult::Wait(blocked)
+                if blocked.is_lease_pending
+                    && self.centre.is_some()
+                    && !self.context.app.store().writer().is_available() =>
+            {
+                leg.deadline = Instant::now() + Duration::from_secs(LIVE_WAIT_S.into());
+                return ChannelResult::RetryIn(COMMIT_POLL_MS);
+            }
             // Wait only for a rate limit (docs/spec/RESOLUTIONS.md, at its limit).
             AdmissionResult::Wait(blocked) => {
                 match (ms_until(blocked.until, at).filter(is_within_deadline), &blocked.waits_for) {
@@ -171,7 +183,7 @@ impl Task<'_> {
     }
 
     /// Commits the leg as invited, then sends the INVITE at once or in its pacing slot.
-    async fn commit_invite(&mut self, at: Micros, party: Party) -> Result<(), NotStarted> {
+    async fn commit_invite(&mut self, at: Micros, party: Party) -> Result<(), Aborted> {
         let leg = &mut self.legs[usize::from(party.0)];
         let route = leg.route.as_ref().expect("a leg with a channel has a route");
         let (trunk, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
@@ -179,14 +191,14 @@ impl Task<'_> {
         match leg.writer.mark_invited(at, &leg.row, &trunk.name, attempt).await {
             Ok(()) => {}
             Err(InviteError::Capped) => {
-                return Err(NotStarted::Refused(Rule::CalleeCap.name(), Fault::Client));
+                return Err(Aborted::Refused(Rule::CalleeCap.name(), Fault::Client));
             }
             Err(InviteError::Store(error)) => {
-                tracing::warn!(%error, leg = %leg.id, "failed to mark a leg as invited; it is not dialled");
                 if (party, attempt) == (Party::FIRST, 0) && self.row.invited_at.is_none() {
-                    return Err(NotStarted::Retry);
+                    tracing::warn!(%error, leg = %leg.id, "failed to mark a leg as invited; it is not dialled");
+                    return Err(Aborted::Retry);
                 }
-                self.fail_leg(at, party, EndKind::NoCapacity, "failed to store the leg");
+                self.on_commit_failed(party, &error);
                 return Ok(());
             }
         }
@@ -201,6 +213,35 @@ impl Task<'_> {
                 self.timers.arm(Alarm::Invite(party), Instant::now(), ms);
             }
             None => self.send_invite(at, party).await,
+        }
+        Ok(())
+    }
+
+    /// A contact-centre leg waits out a short outage, because its caller hears music or ringback.
+    fn on_commit_failed(&mut self, party: Party, error: &StoreError) {
+        let (now, leg) = (self.clock.now(), self.leg(party));
+        let limit_ms = i64::from(self.context.app.settings().calls.outage_hold_s) * 1_000;
+        // An offer's wait is limited by its queue.
+        let is_offer = leg.row.info.as_ref().is_some_and(|info| info.queue.is_some())
+            && self.machine.phase() != ConversationPhase::Connected;
+        let may_wait =
+            is_offer || (self.centre.is_some() && now.ms_since(leg.row.created_at) < limit_ms);
+        if may_wait && leg.writer.is_waiting_for_database() {
+            self.feed(now, Input::Leg(party, LegInput::WaitingForChannel));
+            return self.timers.arm(Alarm::Commit(party), Instant::now(), COMMIT_POLL_MS);
+        }
+        tracing::warn!(%error, leg = %leg.id, "failed to store a leg; it is not dialled");
+        self.fail_leg(now, party, EndKind::NoCapacity, "failed to store the leg");
+    }
+
+    pub(super) async fn retry_commit(&mut self, at: Micros, party: Party) -> Result<(), Aborted> {
+        if self.leg(party).route.is_some() {
+            return self.commit_invite(at, party).await;
+        }
+        self.dial_leg(at, party, 0).await?;
+        if self.leg(party).stage == LegStage::InEngine {
+            // This restarts the ring timers.
+            self.feed(at, Input::Leg(party, LegInput::InviteSent));
         }
         Ok(())
     }
@@ -248,8 +289,8 @@ impl Task<'_> {
             Some(queue.title.as_deref().unwrap_or(&name).to_owned())
         });
         let leg = &mut self.legs[usize::from(party.0)];
-        if !leg.writer.ensure_stored(&leg.row, None).await {
-            return self.fail_leg(at, party, EndKind::NoCapacity, "failed to store the leg");
+        if let Err(error) = leg.writer.ensure_stored(&leg.row, None).await {
+            return self.on_commit_failed(party, &error);
         }
         if let Some(initiated) = leg.initiated.take() {
             self.outbox.emit(initiated);
@@ -274,6 +315,10 @@ impl Task<'_> {
 
     /// Sends a dial command. If the engine is overloaded, ends the leg and returns false.
     async fn send_to_engine(&mut self, at: Micros, party: Party, command: Command) -> bool {
+        // The node may have been paused since the leg was committed.
+        if !self.ownership.confirm().await {
+            return false;
+        }
         self.leg_mut(party).stage = LegStage::InEngine;
         let is_sent = self.engine.send(command).await;
         if !is_sent {
@@ -285,6 +330,7 @@ impl Task<'_> {
     /// Ends a leg that is not in the engine.
     pub(super) fn fail_leg(&mut self, at: Micros, party: Party, kind: EndKind, text: &str) {
         self.timers.disarm(Alarm::Channel(party));
+        self.timers.disarm(Alarm::Commit(party));
         self.timers.disarm(Alarm::Invite(party));
         self.leg_mut(party).stage = LegStage::Ended;
         let termination = Termination { text: text.to_owned(), ..Termination::new(kind) };

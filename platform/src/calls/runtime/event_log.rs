@@ -22,8 +22,7 @@ pub(crate) struct EventLog {
 impl EventLog {
     /// Starts the log of a claimed row. Its first event is the request.
     pub(crate) fn new(queued: &NewAttempt, app: App) -> Self {
-        let live = app.live_event_logs().begin(&queued.account, &queued.conversation_id);
-        let log = Self { live, app, includes_party: queued.is_multi_leg() };
+        let log = Self::resume(queued, app, Vec::new());
         let to = queued.to_as_entered.clone();
         let is_received =
             queued.info.as_ref().is_some_and(|info| info.is_inbound && info.agent.is_none());
@@ -33,6 +32,13 @@ impl EventLog {
             if is_received { EventBody::Received { to } } else { EventBody::Accepted { to } },
         );
         log
+    }
+
+    /// Continues a log whose events have already been published.
+    pub(crate) fn resume(queued: &NewAttempt, app: App, events: Vec<ConversationEvent>) -> Self {
+        let live = app.live_event_logs().begin(&queued.account, &queued.conversation_id);
+        live.restore(events);
+        Self { live, app, includes_party: queued.is_multi_leg() }
     }
 
     /// Adds an event of one leg, or of the whole conversation.

@@ -16,7 +16,7 @@ use yunling_store::attempts::{Attempt, DialPriority};
 use yunling_switch_contract::MediaStats;
 
 use super::event_log::EventLog;
-use super::interrupted;
+use super::recovery::interrupted;
 use super::task::Task;
 use crate::calls::context::CallContext;
 use crate::calls::sip_trace;
@@ -46,7 +46,7 @@ impl Task<'_> {
             self.context.closing.run_until_cancelled(leg.writer.flush()).await;
         }
         let mut recording = self.wait_for_recording().await;
-        if !self.earlier_recordings.is_empty() {
+        if self.was_interrupted || !self.earlier_recordings.is_empty() {
             // The CDR refers to the first recording.
             let row = &self.row.queued;
             recording = yunling_app::recordings::summary_for_conversation(
@@ -73,7 +73,7 @@ impl Task<'_> {
                 // A notice also reports ringing that crossed its CANCEL.
                 outcome.ring_at = outcome.ring_at.or(leg.writer.ring_at);
             }
-            let trunk = leg.trunk().or(leg.inbound_trunk.as_ref()).map(|trunk| trunk.name.clone());
+            let trunk = leg.trunk().or(leg.fixed_trunk.as_ref()).map(|trunk| trunk.name.clone());
             let stats = (leg.stats != MediaStats::default()).then(|| stats_json(&leg.stats));
             LegRecord {
                 media_stats: stats,
@@ -152,9 +152,7 @@ pub(super) fn summary_from_rows(
         _ if row.queued.info.as_ref().is_some_and(|info| info.is_inbound || answered > 0) => {
             ByeType::CalleeNotAnswered
         }
-        0 => ByeType::CallerNotAnswered,
-        1 => ByeType::CallerLeftEarly,
-        _ => ByeType::CallerHungUp,
+        _ => ByeType::of_stopped_call(answered),
     };
     Summary::MultiLeg { ending: Ending { bye_type, by }, hangup_reason }
 }

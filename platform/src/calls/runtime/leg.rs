@@ -49,8 +49,8 @@ pub(super) struct Leg {
     pub(super) initiated: Option<LegStatus>,
     /// The trace span of the current attempt.
     pub(super) span: Span,
-    /// The trunk on which an inbound leg arrived.
-    pub(super) inbound_trunk: Option<Arc<Trunk>>,
+    /// The trunk of a leg that has no route: an inbound or a rescued one.
+    pub(super) fixed_trunk: Option<Arc<Trunk>>,
     /// Whether the agent's phone should answer automatically.
     pub(super) auto_answer: bool,
     /// The agent that this leg's phone displays during a consultation.
@@ -111,7 +111,7 @@ impl Leg {
             announcements: 0,
             initiated: None,
             span: Span::none(),
-            inbound_trunk: None,
+            fixed_trunk: None,
             auto_answer: false,
             consulting_agent: None,
             music: Music::default(),

@@ -6,14 +6,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::Value;
-use tokio::task::JoinSet;
+use tokio::task::{JoinHandle, JoinSet};
 use yunling_app::App;
 use yunling_app::compliance::callee_caps::CapCheck;
 use yunling_domain::conversation::LegOutcome;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, CallId, Micros, NodeNumber};
-use yunling_store::attempts::{self, DialPriority, DialProgress, Invite, NewAttempt};
-use yunling_store::{DatabaseTransaction, StoreError, Urgency, WritePriority};
+use yunling_store::attempts::{self, Attempt, DialPriority, DialProgress, Invite, NewAttempt};
+use yunling_store::{DatabaseTransaction, Store, StoreError, Urgency, WritePriority};
 use yunling_switch_contract::{Command, DialogState, LegId};
 
 use super::answer_spool::{self, SpooledAnswer};
@@ -29,7 +29,7 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 /// ms.
 const ACK_TIMEOUT: Duration = Duration::from_millis(350);
 
-type WriteFuture<'t> = Pin<Box<dyn Future<Output = Result<(), StoreError>> + Send + 't>>;
+type WriteFuture<'t, T = ()> = Pin<Box<dyn Future<Output = Result<T, StoreError>> + Send + 't>>;
 
 /// Writes the progress of one leg.
 pub(crate) struct LegWriter {
@@ -38,6 +38,8 @@ pub(crate) struct LegWriter {
     account: AccountId,
     /// The row ID. An added leg gets one when it is first dialled.
     id: Option<i64>,
+    /// The insert of an added leg, if an outage has delayed it.
+    pending_insert: Option<JoinHandle<Result<i64, StoreError>>>,
     /// The callee cap to check before the INVITE.
     cap: Option<CapCheck>,
     /// The urgency of the ringing and answer writes.
@@ -60,6 +62,7 @@ impl LegWriter {
             node,
             account: row.account.clone(),
             id,
+            pending_insert: None,
             cap,
             urgency,
             ring_at: None,
@@ -104,15 +107,12 @@ impl LegWriter {
             }
             None => {
                 let (new, lease_until) = (row.clone(), at.plus_ms(LEASE_MS));
-                let id = writer
-                    .write(WritePriority::Live, move |tx| {
-                        Box::pin(async move {
-                            attempts::insert_invited(tx, &new, &invite, lease_until).await
-                        })
+                let inserted = self.insert(row, move |tx| {
+                    Box::pin(async move {
+                        attempts::insert_invited(tx, &new, &invite, lease_until).await
                     })
-                    .await?;
-                self.id = Some(id);
-                Ok(())
+                });
+                Ok(inserted.await?)
             }
         }
     }
@@ -189,7 +189,7 @@ impl LegWriter {
     pub(crate) async fn mark_left(&mut self, row: &NewAttempt, outcome: &LegOutcome) {
         let at = outcome.ended_at;
         let outcome_json = serde_json::to_value(outcome).unwrap_or(Value::Null);
-        if self.id.is_none() {
+        if self.id.is_none() && self.pending_insert.is_none() {
             // Committed before its status callbacks, so that recovery knows every reported leg.
             let row = row.clone();
             let stored = self.app.store().writer().write(WritePriority::Live, move |tx| {
@@ -197,7 +197,7 @@ impl LegWriter {
                     async move { attempts::insert_undialled(tx, &row, at, outcome_json).await },
                 )
             });
-            return log_failure(Ok(stored.await));
+            return log_failure(Ok(self.app.store().writer().unless_unavailable(stored).await));
         }
         self.write_in_background(move |tx, account, id| {
             let outcome_json = outcome_json.clone();
@@ -218,20 +218,26 @@ impl LegWriter {
         mark: impl for<'t> Fn(&'t DatabaseTransaction, AccountId, i64) -> WriteFuture<'t>
         + Clone
         + Send
+        + Sync
         + 'static,
     ) {
-        // Nothing happens to a leg before its row is stored.
-        let Some(id) = self.id else { return };
+        let (id, pending_insert) = (self.id, self.pending_insert.take());
         let (store, account) = (self.app.store().clone(), self.account.clone());
-        self.spawn(retry_transient(move || {
-            let (store, mark, account) = (store.clone(), mark.clone(), account.clone());
-            async move {
+        self.spawn(async move {
+            let id = match (id, pending_insert) {
+                (Some(id), _) => id,
+                // Only the end of a leg can precede its row.
+                (None, Some(insert)) => insert.await.unwrap_or(Err(StoreError::Closed))?,
+                (None, None) => return Ok(()),
+            };
+            retry_transient(|| {
+                let (mark, account) = (mark.clone(), account.clone());
                 store
                     .writer()
                     .write_with_backpressure(WritePriority::Live, move |tx| mark(tx, account, id))
-                    .await
-            }
-        }));
+            })
+            .await
+        });
     }
 
     fn spawn(&mut self, write: impl Future<Output = Result<(), StoreError>> + Send + 'static) {
@@ -247,21 +253,66 @@ impl LegWriter {
     }
 
     /// Stores a leg that uses no outbound trunk, unless it is stored already.
-    pub(crate) async fn ensure_stored(&mut self, row: &NewAttempt, dialog: Option<Value>) -> bool {
-        if self.id.is_none() {
-            let (lease, row) = ((self.node, row.created_at.plus_ms(LEASE_MS)), row.clone());
-            let stored = self.app.store().writer().write(WritePriority::Live, move |tx| {
-                Box::pin(
-                    async move { attempts::insert_started(tx, &row, lease, None, dialog).await },
-                )
-            });
-            self.id = stored
-                .await
-                .inspect_err(|error| tracing::warn!(%error, "failed to store a leg"))
-                .ok()
-                .map(|row| row.id);
+    pub(crate) async fn ensure_stored(
+        &mut self,
+        row: &NewAttempt,
+        dialog: Option<Value>,
+    ) -> Result<(), StoreError> {
+        if self.id.is_some() {
+            return Ok(());
         }
-        self.id.is_some()
+        let (lease, new) = ((self.node, row.created_at.plus_ms(LEASE_MS)), row.clone());
+        self.insert(row, move |tx| {
+            Box::pin(async move {
+                Ok(attempts::insert_started(tx, &new, lease, None, dialog).await?.id)
+            })
+        })
+        .await
+    }
+
+    /// Inserts the leg's row. During an outage this returns an error, so that the conversation is not
+    /// blocked; the insert continues, and the next call waits for it again.
+    async fn insert(
+        &mut self,
+        row: &NewAttempt,
+        write: impl for<'t> FnOnce(&'t DatabaseTransaction) -> WriteFuture<'t, i64>
+        + Clone
+        + Send
+        + Sync
+        + 'static,
+    ) -> Result<(), StoreError> {
+        let insert = self.pending_insert.get_or_insert_with(|| {
+            let (store, row) = (self.app.store().clone(), row.clone());
+            tokio::spawn(Box::pin(async move {
+                let insert = || store.writer().write(WritePriority::Live, write.clone());
+                insert_with_retries(&store, &row, insert, |row| row.id).await
+            }))
+        });
+        let waiting = async { Ok::<_, StoreError>(insert.await) };
+        let inserted = self.app.store().writer().unless_unavailable(waiting).await?;
+        self.pending_insert = None;
+        self.id = Some(inserted.unwrap_or(Err(StoreError::Closed))?);
+        Ok(())
+    }
+
+    pub(crate) fn is_waiting_for_database(&self) -> bool {
+        self.pending_insert.is_some()
+    }
+
+    pub(crate) fn update_dialog(&mut self, dialog: &DialogState) {
+        let (node, dialog) = (self.node, serde_json::json!(dialog));
+        self.write_in_background(move |tx, account, id| {
+            let dialog = dialog.clone();
+            Box::pin(async move { attempts::set_dialog(tx, &account, id, node, dialog).await })
+        });
+    }
+
+    /// Deletes the row if it was stored after another node had taken its conversation.
+    pub(crate) fn discard_if_still_ours(&mut self) {
+        let node = self.node;
+        self.write_in_background(move |tx, account, id| {
+            Box::pin(async move { attempts::discard_undialled(tx, &account, id, node).await })
+        });
     }
 
     pub(crate) fn update_info(&mut self, info: LegInfo) {
@@ -279,8 +330,32 @@ impl Drop for LegWriter {
     }
 }
 
+/// Inserts a leg's row once the database is available. If an earlier try was committed but its
+/// response was lost, the result comes from the stored row.
+pub(crate) async fn insert_with_retries<T, F>(
+    store: &Store,
+    row: &NewAttempt,
+    insert: impl Fn() -> F,
+    from_row: fn(Attempt) -> T,
+) -> Result<T, StoreError>
+where
+    F: Future<Output = Result<T, StoreError>>,
+{
+    retry_transient(|| async {
+        store.writer().wait_until_available().await;
+        match insert().await {
+            Err(conflict @ StoreError::Conflict(_)) => {
+                let stored = attempts::for_call(store.reader(), &row.account, &row.call_id).await?;
+                stored.map(from_row).ok_or(conflict)
+            }
+            inserted => inserted,
+        }
+    })
+    .await
+}
+
 /// Retries a write while its errors are transient.
-async fn retry_transient<T, F>(write: impl Fn() -> F) -> Result<T, StoreError>
+pub(crate) async fn retry_transient<T, F>(write: impl Fn() -> F) -> Result<T, StoreError>
 where
     F: Future<Output = Result<T, StoreError>>,
 {

@@ -17,12 +17,14 @@ use yunling_store::requests::trace_contexts;
 use yunling_switch_contract as engine;
 use yunling_switch_contract::{Command, EventKind, HangUpReason, LegId};
 
-use super::call_logic::{self, NotStarted};
+use super::call_logic::{self, Aborted};
 use super::event_log::EventLog;
 use super::finish::{self, UndialledReason};
+use super::recorder;
+use super::recovery::interrupted;
+use super::recovery::restore::Restored;
 use super::registry::{LiveConversation, Registration};
 use super::task::Task;
-use super::{interrupted, recorder};
 use crate::calls::context::CallContext;
 use crate::calls::dispatch::call_admission::DialGrant;
 use crate::calls::dispatch::requeue::requeue;
@@ -37,17 +39,21 @@ pub(crate) enum Launch {
     /// limits.
     Dispatched(Box<DialGrant>, SynthesisedTexts),
     Prepared(Box<call_logic::CallLogic>),
+    /// The legs already exist, and their events arrive on this route.
+    Restored(Box<(call_logic::CallLogic, Restored)>, Option<Route>),
 }
 
 pub(crate) async fn supervise(
     context: Arc<CallContext>,
     row: Attempt,
-    launch: Launch,
+    mut launch: Launch,
     registration: Registration,
 ) {
     let span = conversation_span(&context, &row).await;
     async move {
-        let (live, mut route) = (Arc::clone(&registration.live), context.event_router.open());
+        let live = Arc::clone(&registration.live);
+        let route = if let Launch::Restored(_, route) = &mut launch { route.take() } else { None };
+        let mut route = route.unwrap_or_else(|| context.event_router.open());
         let running = Box::pin(run(&context, &row, &mut route, launch, registration));
         let ended = AssertUnwindSafe(running).catch_unwind().await;
         if live.uses_acd.load(std::sync::atomic::Ordering::Relaxed) {
@@ -60,14 +66,15 @@ pub(crate) async fn supervise(
         let mut late_recording = None;
         match ended {
             Ok(Ok(recording)) => late_recording = recording,
-            Ok(Err(NotStarted::Retry)) => {
+            Ok(Err(Aborted::Retry)) => {
                 context.conversations.unregister_for_requeue(&row.queued.conversation_id, &live);
                 Box::pin(requeue(&context, row.clone())).await;
             }
-            Ok(Err(NotStarted::Refused(rule, fault))) => {
+            Ok(Err(Aborted::Refused(rule, fault))) => {
                 let reason = UndialledReason::Refused(rule.to_owned(), fault);
                 Box::pin(finish::finish_undialled(&context, row.clone(), &live.log, reason)).await;
             }
+            Ok(Err(Aborted::TakenOver)) => {}
             Err(panic) => {
                 tracing::error!(panic = panic_message(&*panic), "a conversation task panicked");
                 metrics::counter!("yunling_conversation_panics_total").increment(1);
@@ -95,18 +102,25 @@ async fn run(
     route: &mut Route,
     launch: Launch,
     registration: Registration,
-) -> Result<Option<RecordingId>, NotStarted> {
+) -> Result<Option<RecordingId>, Aborted> {
     // Boxed, so that a call in progress holds no memory for its start and end.
+    let mut restored = None;
     let (logic, grant) = match launch {
         Launch::Dispatched(grant, speech) => (
             Box::new(Box::pin(call_logic::load(&context.app, &row.queued, &grant, &speech)).await?),
             Some(grant),
         ),
         Launch::Prepared(logic) => (logic, None),
+        Launch::Restored(parts, _) => {
+            restored = Some(Box::new(parts.1));
+            (Box::new(parts.0), None)
+        }
     };
     let mut task = Task::new(context, row, route, grant, *logic, registration);
-    let outcome = task.run().await?;
-    Ok(Box::pin(task.finish(outcome)).await)
+    match task.run(restored).await {
+        Err(Aborted::TakenOver) => Ok(Box::pin(task.abandon()).await),
+        outcome => Ok(Box::pin(task.finish(outcome?)).await),
+    }
 }
 
 /// Ends an attempt that the dispatcher will not dial.
@@ -143,7 +157,11 @@ pub(crate) async fn join_trace(context: &CallContext, attempt: &Attempt, span: &
         return;
     }
     let key = attempt.queued.request_id.as_str();
-    let parent = trace_contexts::cross_tenant::get(context.app.store().reader(), key).await;
+    let store = context.app.store();
+    let parent = store
+        .writer()
+        .unless_unavailable(trace_contexts::cross_tenant::get(store.reader(), key))
+        .await;
     let parent = parent.unwrap_or_else(|error| {
         tracing::warn!(%error, "failed to read a call's trace context; starting a new trace");
         None
@@ -176,10 +194,10 @@ async fn end_legs(
         let _ = std::panic::catch_unwind(AssertUnwindSafe(|| context.engine.send(command)));
     }
     let account = &row.queued.account;
-    let recording =
-        recordings::summary_for_conversation(&context.app, account, &row.queued.conversation_id)
-            .await;
-    let mut recording = recording.ok().flatten().filter(|recording| recording.url.is_none());
+    let mut recording = recordings::in_progress(&context.app, account, &row.queued.conversation_id)
+        .await
+        .ok()
+        .flatten();
     let all_ended = async {
         while !live_legs.is_empty() || recording.is_some() {
             let event = route.next().await;

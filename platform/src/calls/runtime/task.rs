@@ -7,31 +7,31 @@ use std::time::Instant;
 
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
-use yunling_app::conversations::status_callbacks::LegStatus;
-use yunling_app::ports::LiveLeg;
 use yunling_app::requests::policy_check::PartySpec;
 use yunling_domain::conversation::centre::{LegInfo, Message};
 use yunling_domain::conversation::{
-    AddCallPlan, CallStatus, Conversation, DialOptions, HangUpReason, Input, LegOutcome, Outcome,
-    Output, Party, Role, Timer,
+    AddCallPlan, Conversation, DialOptions, HangUpReason, Input, Outcome, Output, Party, Timer,
 };
 use yunling_domain::event::{EventBody, KeyMeaning};
 use yunling_domain::{CallId, EndKind, IdKind, Micros, RecordingId};
 use yunling_store::attempts::{Attempt, DialPriority, NewAttempt};
 use yunling_switch_contract::{Command, Event, EventKind, MAX_FORWARDS, PlayEnd};
 
-use super::call_logic::{self, CallLogic, NotStarted};
+use super::call_logic::{self, Aborted, CallLogic};
 use super::clock::ConversationClock;
 use super::leg::{Leg, LegStage};
 use super::leg_writer::LegWriter;
 use super::pending_prompts::PendingPrompts;
 use super::playback::Prompts;
 use super::recorder::Recorder;
+use super::recovery::checkpoint::CheckpointState;
+use super::recovery::restore::Restored;
 use super::registry::{AddParty, LiveConversation, Registration, TaskMessage};
 use super::status_outbox::StatusOutbox;
 use super::streams::Stream;
 use super::timers::Timers;
 use crate::calls::centre::stream::Customer;
+use crate::calls::cluster::fence::Ownership;
 use crate::calls::context::CallContext;
 use crate::calls::dispatch::call_admission::DialGrant;
 use crate::calls::engine::client::EngineClient;
@@ -45,10 +45,13 @@ pub(super) enum Alarm {
     StateMachine(Timer),
     /// Retry acquiring a channel for the leg.
     Channel(Party),
+    /// Check whether the leg has been stored.
+    Commit(Party),
     /// The call rate now allows the leg's INVITE.
     Invite(Party),
     /// The silence after the leg's last prompt has ended.
     HangUp(Party, HangUpReason),
+    Checkpoint,
 }
 
 pub(super) struct Task<'a> {
@@ -84,6 +87,12 @@ pub(super) struct Task<'a> {
     pub(super) streams: Vec<Stream>,
     /// `Max-Forwards` for outbound legs: one less than in the received INVITE (RFC 7332).
     pub(super) max_forwards: u8,
+    pub(super) ownership: Ownership,
+    pub(super) checkpoint: CheckpointState,
+    /// Another process ran a part of the conversation.
+    pub(super) was_interrupted: bool,
+    /// The conversation went on after an interruption.
+    pub(super) is_rescued: bool,
     inputs: VecDeque<(Micros, Input)>,
     is_stopping: bool,
 }
@@ -111,15 +120,9 @@ impl<'a> Task<'a> {
         let Registration { live, commands, .. } = registration;
         let app = &context.app;
         let clock = ConversationClock::new(app.clock().now());
-        sip_trace::open(app.sip_traces(), route.owner(), &row.queued, &clock);
         live.view.lock().masked = is_masked;
         let written = live.statuses_written.get_or_init(CancellationToken::new);
         let writer = LegWriter::new(context, &row.queued, Some(row.id), cap);
-        let first_input = if live.cancel.is_cancelled() && centre.is_none() {
-            Input::Cancel
-        } else {
-            Input::Start
-        };
         let mut task = Self {
             context,
             row,
@@ -149,7 +152,11 @@ impl<'a> Task<'a> {
             streams: Vec::new(),
             max_forwards: MAX_FORWARDS,
             machine,
-            inputs: VecDeque::from([(clock.now(), first_input)]),
+            inputs: VecDeque::with_capacity(1),
+            ownership: context.fence.track(row),
+            checkpoint: CheckpointState::default(),
+            was_interrupted: false,
+            is_rescued: false,
             clock,
             is_stopping: false,
         };
@@ -160,15 +167,24 @@ impl<'a> Task<'a> {
     }
 
     /// Runs until every leg has ended.
-    pub(super) async fn run(&mut self) -> Result<Outcome, NotStarted> {
+    pub(super) async fn run(
+        &mut self,
+        restored: Option<Box<Restored>>,
+    ) -> Result<Outcome, Aborted> {
+        if let Some(restored) = restored {
+            if let Some(outcome) = Box::pin(self.restore(*restored)).await? {
+                return Ok(outcome);
+            }
+        } else {
+            let traces = self.context.app.sip_traces();
+            sip_trace::open(traces, self.route.owner(), &self.row.queued, &self.clock);
+            let is_cancelled = self.live.cancel.is_cancelled() && self.centre.is_none();
+            self.feed(self.clock.now(), if is_cancelled { Input::Cancel } else { Input::Start });
+        }
         loop {
             while let Some((at, input)) = self.inputs.pop_front() {
-                let outputs = self.machine.handle(at, input);
-                self.live.view.lock().phase = self.machine.phase();
-                for output in outputs {
-                    if let Some(outcome) = self.execute(at, output).await? {
-                        return Ok(outcome);
-                    }
+                if let Some(outcome) = self.handle(at, input).await? {
+                    return Ok(outcome);
                 }
             }
             // A call that is ending does not reply to commands.
@@ -177,6 +193,22 @@ impl<'a> Task<'a> {
             }
             self.wait().await?;
         }
+    }
+
+    pub(super) async fn handle(
+        &mut self,
+        at: Micros,
+        input: Input,
+    ) -> Result<Option<Outcome>, Aborted> {
+        let outputs = self.machine.handle(at, input);
+        self.live.view.lock().phase = self.machine.phase();
+        for output in outputs {
+            self.confirm_ownership().await?;
+            if let Some(outcome) = self.execute(at, output).await? {
+                return Ok(Some(outcome));
+            }
+        }
+        Ok(None)
     }
 
     pub(super) fn leg(&self, party: Party) -> &Leg {
@@ -222,18 +254,14 @@ impl<'a> Task<'a> {
         call
     }
 
-    async fn wait(&mut self) -> Result<(), NotStarted> {
+    async fn wait(&mut self) -> Result<(), Aborted> {
         tokio::select! {
             biased;
+            () = self.ownership.lost() => return Err(Aborted::TakenOver),
             () = self.live.cancel.cancelled(), if !self.is_stopping => self.stop(Input::Cancel),
             () = self.context.closing.cancelled(), if !self.is_stopping => self.stop(Input::Shutdown),
             event = self.route.next() => self.on_engine_event(event).await,
-            alarm = self.timers.next() => match alarm {
-                Alarm::StateMachine(timer) => self.feed(self.clock.now(), Input::Timer(timer)),
-                Alarm::Channel(party) => self.dial_trunk(self.clock.now(), party).await?,
-                Alarm::Invite(party) => self.send_invite(self.clock.now(), party).await,
-                Alarm::HangUp(party, reason) => self.hang_up(self.clock.now(), party, reason).await,
-            },
+            alarm = self.timers.next() => self.on_alarm(alarm).await?,
             (party, play, loaded) = self.pending_prompts.next() => self.play_pending(party, play, loaded).await,
             registration = self.recorder.wait_for_registration() => self.on_recording_registered(registration).await,
             Some(message) = self.commands.recv() => match *message {
@@ -242,6 +270,20 @@ impl<'a> Task<'a> {
                 TaskMessage::Announcement(party, class) => self.on_announcement(party, class),
                 TaskMessage::Centre(message, invite, reply) => self.on_centre_message(message, invite, reply),
             },
+        }
+        Ok(())
+    }
+
+    async fn on_alarm(&mut self, alarm: Alarm) -> Result<(), Aborted> {
+        self.confirm_ownership().await?;
+        let now = self.clock.now();
+        match alarm {
+            Alarm::StateMachine(timer) => self.feed(now, Input::Timer(timer)),
+            Alarm::Channel(party) => self.dial_trunk(now, party).await?,
+            Alarm::Commit(party) => Box::pin(self.retry_commit(now, party)).await?,
+            Alarm::Invite(party) => self.send_invite(now, party).await,
+            Alarm::HangUp(party, reason) => self.hang_up(now, party, reason).await,
+            Alarm::Checkpoint => self.store_checkpoint(),
         }
         Ok(())
     }
@@ -288,6 +330,7 @@ impl<'a> Task<'a> {
                 (leg.is_answered, leg.answered_at, leg.forward) = (true, Some(event.at), None);
                 leg.writer.mark_answered(at, dialog, &self.engine, &leg.id);
             }
+            EventKind::DialogChanged { dialog } => leg.writer.update_dialog(dialog),
             EventKind::PlayFinished { end: PlayEnd::Completed, .. } => {
                 leg.played_at = Some(event.at)
             }
@@ -321,7 +364,7 @@ impl<'a> Task<'a> {
         }
     }
 
-    async fn execute(&mut self, at: Micros, output: Output) -> Result<Option<Outcome>, NotStarted> {
+    async fn execute(&mut self, at: Micros, output: Output) -> Result<Option<Outcome>, Aborted> {
         match output {
             Output::Dial { party, attempt } => self.dial_leg(at, party, attempt).await?,
             Output::Play { party, play, kind } => self.play(at, party, play, kind).await,
@@ -374,6 +417,7 @@ impl<'a> Task<'a> {
                         .increment(1);
                 }
                 self.emit(at, party, body);
+                self.schedule_checkpoint();
             }
             Output::Added(party) => {
                 let AddParty { spec, grant, reply } =
@@ -392,68 +436,6 @@ impl<'a> Task<'a> {
             Output::Finished(outcome) => return Ok(Some(outcome)),
         }
         Ok(None)
-    }
-
-    /// Reports a leg's status to the live view and the status callbacks.
-    async fn set_status(&mut self, at: Micros, party: Party, status: CallStatus) {
-        self.update_agent_state(party, status);
-        let has_others = self.legs.len() > 1;
-        let leg = &mut self.legs[usize::from(party.0)];
-        let outcome = self.machine.leg_outcome(party).map(|outcome| leg.with_fault(outcome));
-        if let Some(outcome) = &outcome {
-            (leg.stage, leg.grant, leg.permit) = (LegStage::Ended, None, None);
-            // A single leg's result is written right away, with the conversation's.
-            if has_others {
-                leg.writer.mark_left(&leg.row, outcome).await;
-            }
-        }
-        let callback = LegStatus {
-            call: leg.row.call_id.clone(),
-            caller_id: leg.caller_id(),
-            number_as_entered: leg.row.to_as_entered.clone(),
-            is_called: leg.role != Role::Caller,
-            is_inbound: leg.row.info.as_ref().is_some_and(|info| info.is_inbound),
-            status,
-            at,
-            cause: outcome.as_ref().map(|outcome| outcome.cause),
-            hangup_reason: outcome.as_ref().map(LegOutcome::hangup_reason),
-            sip_code: outcome.as_ref().and_then(|outcome| outcome.termination.sip_code),
-            announcement: outcome.as_ref().and_then(|outcome| outcome.termination.announcement),
-            seq: 0,
-        };
-        if status == CallStatus::Initiated {
-            self.live.view.lock().legs.push(LiveLeg {
-                party,
-                call: leg.row.call_id.clone(),
-                number: leg.row.to_number.clone(),
-                caller_id: leg.caller_id(),
-                status,
-                started_at: at,
-                ring_at: None,
-                answered_at: None,
-                ended_at: None,
-                outcome: None,
-            });
-            if callback.is_inbound {
-                self.outbox.emit(callback);
-            } else {
-                leg.initiated = Some(callback);
-            }
-            return self.update_recorded_legs().await;
-        }
-        leg.initiated
-            .take()
-            .into_iter()
-            .chain([callback])
-            .for_each(|status| self.outbox.emit(status));
-        let live_leg = &mut self.live.view.lock().legs[usize::from(party.0)];
-        (live_leg.status, live_leg.outcome) = (status, outcome);
-        match status {
-            CallStatus::Initiated => {}
-            CallStatus::Ringing => live_leg.ring_at = Some(at),
-            CallStatus::Answered => live_leg.answered_at = Some(at),
-            CallStatus::Completed => live_leg.ended_at = Some(at),
-        }
     }
 
     /// Feeds a reply ahead of other inputs, so that the state machine is still in the state that

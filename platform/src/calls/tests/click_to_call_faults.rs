@@ -14,7 +14,7 @@ use yunling_store::conversations::recordings;
 use yunling_store::conversations::recordings::RecordingState;
 use yunling_store::deliveries::{self, NewDelivery};
 use yunling_store::{StoreError, WritePriority, attempts};
-use yunling_switch_contract::{Command, EventKind};
+use yunling_switch_contract::{Command, EventKind, TerminationKind};
 
 use super::exchange::{
     CALLEE, CALLER, ClickToCallIds, Exchange, THIRD, default_spec, party_spec, single_cdr,
@@ -74,6 +74,61 @@ async fn wait_for_rows(
             wanted(&rows.expect("a read")).then_some(())
         })
         .await;
+}
+
+/// Crashes a connected call once its checkpoint is stored, and restarts with rescue on.
+async fn rescue(is_caller_gone: bool) -> (Exchange, ClickToCallIds, Micros) {
+    let dir = rig::temp_dir();
+    let (click, crashed_at) = run_and_crash(&dir, async |exchange: &Exchange| {
+        let click = exchange.start_click_to_call(&default_spec()).await;
+        connect(exchange, &click).await;
+        let is_stored = async || {
+            checkpoint(exchange, &click).await.filter(|json| !json.contains(r#""bridged_at":null"#))
+        };
+        exchange.rig.until("a checkpoint after the bridge", is_stored).await;
+        click
+    });
+    let (limits, caller) = (Limits { rescue_calls: true, ..Limits::default() }, click.call.clone());
+    let refuse = move |command: &Command| {
+        let is_caller =
+            matches!(command, Command::Resume(it) if it.leg.as_str() == caller.as_str());
+        (is_caller && is_caller_gone).then(|| vec![rig::ended(TerminationKind::Rejected)])
+    };
+    (Exchange::open_with(dir, limits, refuse).await, click, crashed_at)
+}
+
+async fn checkpoint(exchange: &Exchange, click: &ClickToCallIds) -> Option<String> {
+    let (reader, account) = (exchange.rig.app.store().reader(), Exchange::account());
+    let row = attempts::for_call(reader, &account, &click.call).await.expect("a read")?;
+    attempts::read_checkpoint(reader, &account, row.id).await.expect("a read")
+}
+
+#[tokio::test]
+async fn rescued_call_can_be_cancelled_and_repeats_no_callback() {
+    let (exchange, click, crashed_at) = rescue(false).await;
+    exchange.wait_for_state(&click, |state| state.phase.name() == "connected").await;
+    exchange.cancel(&Exchange::account(), &click.conversation).await;
+    let end = exchange.wait_for_end(&click).await;
+    assert_eq!(end.ended_by, "api");
+    assert!(end.bridged_at.is_some_and(|at| at < crashed_at) && end.ended_at > crashed_at);
+    let callbacks = exchange.callbacks(&click).await;
+    single_cdr(&callbacks.cdrs, "after a rescue");
+    let seqs: Vec<_> = callbacks.bodies.iter().map(|body| &body["seq"]).collect();
+    assert_eq!(seqs, ["0", "1", "2", "3", "4", "5"], "{:?}", callbacks.statuses);
+    assert!(exchange.rig.script.dials().is_empty());
+    assert_eq!(checkpoint(&exchange, &click).await, None);
+}
+
+#[tokio::test]
+async fn failed_reinvite_hangs_up_the_other_party() {
+    let (exchange, click, crashed_at) = rescue(true).await;
+    assert_eq!(exchange.wait_for_end(&click).await.ended_by, "platform");
+    let records = exchange.records(&click).await;
+    assert!(records[0].ended_at == records[1].ended_at && records[0].ended_at <= crashed_at);
+    let callee = records[1].call_id.as_str();
+    let is_hang_up =
+        |it: &Command| matches!(it, Command::HangUp { leg, .. } if leg.as_str() == callee);
+    assert!(exchange.rig.script.commands.lock().iter().any(is_hang_up));
 }
 
 #[tokio::test]

@@ -123,7 +123,12 @@ impl Exchange {
                 Command::EndOrphan { .. } => vec![EventKind::OrphanEnded {
                     outcome: OrphanOutcome::Ended(rig::termination(TerminationKind::LocalBye)),
                 }],
+                Command::Resume(_) => {
+                    answered_legs.lock().insert(command.leg().clone());
+                    vec![rig::answered()]
+                }
                 Command::Dial(_)
+                | Command::Abandon { .. }
                 | Command::Play(_)
                 | Command::StopPlay { .. }
                 | Command::SetAudioSources { .. }

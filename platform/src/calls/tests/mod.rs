@@ -45,6 +45,8 @@ fn always_answer(command: &engine::Command) -> Vec<engine::EventKind> {
         | engine::Command::Tap { .. }
         | engine::Command::TapEarlyMedia { .. }
         | engine::Command::AwaitDtmf { .. }
+        | engine::Command::Resume(_)
+        | engine::Command::Abandon { .. }
         | engine::Command::EndOrphan { .. } => Vec::new(),
     }
 }

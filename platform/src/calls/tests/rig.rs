@@ -38,11 +38,12 @@ pub(super) struct Limits {
     pub(super) max_calls: u32,
     pub(super) notices_wait_s: u32,
     pub(super) ring_ms: u32,
+    pub(super) rescue_calls: bool,
 }
 
 impl Default for Limits {
     fn default() -> Self {
-        Self { max_calls: 50, notices_wait_s: 30, ring_ms: 60_000 }
+        Self { max_calls: 50, notices_wait_s: 30, ring_ms: 60_000, rescue_calls: false }
     }
 }
 
@@ -176,6 +177,7 @@ impl Engine for Script {
                     live_legs.insert(leg.clone(), dial.owner);
                     self.peak_calls.fetch_max(live_legs.len(), Ordering::Relaxed);
                 }
+                Command::Resume(resume) => _ = live_legs.insert(leg.clone(), resume.owner),
                 Command::EndOrphan { owner, .. } => {
                     live_legs.insert(leg.clone(), *owner);
                 }
@@ -230,11 +232,12 @@ impl Rig {
         *script.sink.lock() = Some(Arc::clone(&router));
         let node = app.settings().node.0;
         let engine: Arc<dyn Engine> = Arc::clone(&script) as _;
-        let calls = Calls::start(app.clone(), engine, router, node, Arc::clone(&wakers.dispatcher));
+        let calls =
+            Calls::start(app.clone(), engine, router, node, Arc::clone(&wakers.dispatcher), None);
         Self { script, app, _dir: dir, calls }
     }
 
-    pub(super) fn context(&self) -> &CallContext {
+    pub(super) fn context(&self) -> &Arc<CallContext> {
         &self.calls.context
     }
 
@@ -345,7 +348,12 @@ async fn app(dir: &tempfile::TempDir, limits: &Limits) -> (App, Wakers) {
 }
 
 fn tenant(limits: &Limits) -> Value {
-    let trunk = |name: &str| json!({ "name": name, "uri": "sip:127.0.0.1:5070", "max_calls": limits.max_calls });
+    let trunk = |name: &str| {
+        json!({
+            "name": name, "uri": "sip:127.0.0.1:5070", "max_calls": limits.max_calls,
+            "rescue_calls": limits.rescue_calls,
+        })
+    };
     json!({
         "trunks": [trunk("carrier-a"), trunk("carrier-b")],
         "accounts": [{
@@ -397,6 +405,7 @@ pub(super) fn answered() -> EventKind {
             routes: Vec::new(),
             local_cseq: 1,
             origin: None,
+            session: None,
         }),
         media: Media { codec: Codec::Pcma, ptime_ms: 20, telephone_event: true },
     }

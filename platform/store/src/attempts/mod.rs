@@ -5,6 +5,7 @@
 
 mod active;
 mod backlog;
+mod checkpoint;
 mod claim;
 mod dialling;
 mod finish;
@@ -17,6 +18,7 @@ pub use active::{
     unconnected_requests,
 };
 use backlog::Backlog;
+pub use checkpoint::{CheckpointWrite, read_checkpoint};
 pub use claim::{interleave, pin};
 pub use dialling::{
     DialProgress, Invite, mark_all_invited, mark_answered, mark_invited, mark_ringing,
@@ -25,8 +27,8 @@ pub(crate) use finish::end_all;
 pub use finish::{AttemptEnding, finish_attempt, finish_attempts};
 pub use live::in_progress_to;
 pub use progress::{
-    insert_invited, insert_started, insert_undialled, mark_cancelled, mark_confirmed, mark_left,
-    request_hangup, set_info,
+    discard_undialled, insert_invited, insert_started, insert_undialled, mark_cancelled,
+    mark_confirmed, mark_left, request_hangup, set_dialog, set_info,
 };
 use sea_orm::ActiveValue::{NotSet, Set};
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
@@ -47,8 +49,10 @@ pub mod cross_tenant {
     };
     pub use super::live::{ChannelUsage, channel_usage};
     pub use super::recover::{
-        DeadNode, OrphanScope, dead_nodes, ended_ids, hangup_requests, is_any_dialled_before,
-        orphans, purge_ended, release, renew_leases, take_over, unfinished,
+        DeadNode, OrphanScope, UNOWNED_PREFIX, adopt_conversations, conversation_holders,
+        dead_nodes, disown_conversations, ended_ids, hangup_requests, held_elsewhere,
+        is_any_dialled_before, orphans, purge_ended, release, renew_leases, take_over, unfinished,
+        unowned_name,
     };
 }
 

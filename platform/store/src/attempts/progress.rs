@@ -187,3 +187,38 @@ pub async fn set_info(
     )
     .await
 }
+
+/// Replaces a leg's dialog.
+///
+/// # Errors
+/// [`StoreError::Conflict`] if another node has taken the leg.
+pub async fn set_dialog(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: i64,
+    node: NodeNumber,
+    dialog: Value,
+) -> Result<(), StoreError> {
+    let update = Entity::update_many()
+        .col_expr(Column::Dialog, Expr::value(dialog))
+        .filter(Column::Node.eq(node.to_string()));
+    update_one(tx, account, id, update, "held by this node").await
+}
+
+/// Deletes a leg that `node` committed but must not dial. Does nothing if another node has it.
+pub async fn discard_undialled(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: i64,
+    node: NodeNumber,
+) -> Result<(), StoreError> {
+    Entity::delete_many()
+        .filter(Column::Id.eq(id))
+        .filter(Column::Account.eq(account.as_str()))
+        .filter(Column::Node.eq(node.to_string()))
+        .filter(Column::State.eq(AttemptState::Invited as i16))
+        .filter(Column::EndedAt.is_null())
+        .exec(tx)
+        .await?;
+    Ok(())
+}

@@ -131,6 +131,19 @@ pub async fn waiting(
     Ok(rows.into_iter().map(|(id,)| ConversationId::new(id)).collect())
 }
 
+/// Returns when a conversation's customer was promised a call-back.
+pub async fn call_back_at(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    conversation: &ConversationId,
+) -> Result<Option<Micros>, StoreError> {
+    let sql = "SELECT entered_at, wait_ms FROM queue_visit WHERE conversation_id = ? \
+               AND account || '' = ? AND outcome = ?";
+    let values = values![conversation.as_str(), account.as_str(), Exit::CallBack.name()];
+    let rows: Vec<(i64, i64)> = backend::query(connection, sql, values).await?;
+    Ok(rows.first().map(|(entered_at, wait_ms)| Micros(*entered_at).plus_ms(*wait_ms)))
+}
+
 /// Counts a visit that a crash left open as abandoned.
 pub async fn close(
     tx: &impl ConnectionTrait,

@@ -47,6 +47,7 @@ mod m20261228_000043_call_notes;
 mod m20261228_000044_surveys;
 mod m20261228_000045_caller_lists;
 mod m20261228_000046_cdr_batches;
+mod m20261229_000047_checkpoints;
 mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.
@@ -98,6 +99,7 @@ impl MigratorTrait for Migrator {
             Box::new(m20261228_000044_surveys::Migration),
             Box::new(m20261228_000045_caller_lists::Migration),
             Box::new(m20261228_000046_cdr_batches::Migration),
+            Box::new(m20261229_000047_checkpoints::Migration),
         ]
     }
 }

@@ -5,6 +5,7 @@ use yunling_domain::conversation::Summary;
 use yunling_domain::conversation::centre::LegRole;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::records::inbound_outcome::{InboundEnd, classify};
+use yunling_domain::records::interruption::lost_talk_s;
 use yunling_store::cdrs::inbound_calls::InboundCall;
 
 use super::{ConversationDetails, LegRecord};
@@ -49,7 +50,10 @@ impl ConversationDetails {
             flow,
             step,
             wait_ms: route.wait_ms,
-            talk_s: duration_s(answered_at, caller.ended_at) - self.survey_s(),
+            talk_s: (duration_s(answered_at, caller.ended_at)
+                - self.survey_s()
+                - lost_talk_s(events, caller.ended_at))
+            .max(0),
         })
     }
 }

@@ -15,10 +15,21 @@ use yunling_domain::conversation::centre::{
 };
 use yunling_domain::conversation::{CallStatus, HangUpReason, Party};
 use yunling_domain::{Number, NumberClass};
-use yunling_store::attempts::DialPriority;
+use yunling_store::attempts::{DialPriority, NewAttempt};
 
 use crate::calls::centre::stream::{Customer, flag};
+use crate::calls::context::CallContext;
 use crate::calls::runtime::task::Task;
+
+/// Returns the agent whose PSTN phone a leg dials as a plain number, if this node serves them.
+pub(crate) fn agent_at_phone(context: &CallContext, row: &NewAttempt) -> Option<Name> {
+    if row.info.as_ref().is_some_and(|info| info.is_inbound || info.agent.is_some()) {
+        return None;
+    }
+    let config = context.app.config();
+    let agent = config.account(&row.account)?.agent_phones.agent_at(&row.to_number)?.as_str();
+    context.centres.serves_agent(&row.account, agent).then(|| agent.into())
+}
 
 impl Task<'_> {
     pub(crate) fn agent_ref(&self, number: Name) -> AgentRef {
@@ -70,6 +81,8 @@ impl Task<'_> {
             }
             _ => json!({}),
         };
+        let has_lost_note = self.was_interrupted && matches!(event, AgentEvent::Call(_));
+        let note = has_lost_note.then(|| self.live.notes.lock().get(&*agent.number).cloned());
         centres.with_agent_stream(&agent, |stream| {
             stream.publish_call(
                 centres,
@@ -77,7 +90,10 @@ impl Task<'_> {
                 (&self.row.queued.conversation_id, customer),
                 event,
                 data,
-            )
+            );
+            if let Some(note) = note.flatten() {
+                stream.restore_note(centres, &agent, &self.row.queued.conversation_id, &note);
+            }
         });
     }
 
@@ -154,6 +170,7 @@ impl Task<'_> {
             "isVip": flag(self.is_vip),
             "canControl": flag(call.can_control),
             "isResumed": "0",
+            "isRescued": flag(self.is_rescued),
         })
     }
 
@@ -183,10 +200,7 @@ impl Task<'_> {
         }
         // An agent is busy during any call to their PSTN phone.
         if status == CallStatus::Initiated && centres.is_enabled() {
-            let agent = self.context.app.config().account(&row.account).and_then(|account| {
-                Some(Name::from(account.agent_phones.agent_at(&leg.row.to_number)?.as_str()))
-            });
-            let agent = agent.filter(|agent| centres.serves_agent(&row.account, agent));
+            let agent = agent_at_phone(self.context, &leg.row);
             if let Some(agent) = agent.clone() {
                 self.live.uses_acd.store(true, Ordering::Relaxed);
                 centres.send_acd_request(
@@ -233,7 +247,7 @@ impl Task<'_> {
 
     /// Sends the call events of a click-to-call from an agent's phone. The last is sent when that
     /// phone hangs up.
-    fn report_click_to_call(&mut self, agent: Name, party: Party, status: CallStatus) {
+    pub(crate) fn report_click_to_call(&mut self, agent: Name, party: Party, status: CallStatus) {
         let is_bridged = self.leg(Party::CALLEE).is_answered;
         let (party, name, state, cause) = match (party, status) {
             (Party::CALLER, CallStatus::Completed) => {

@@ -104,7 +104,10 @@ impl Task<'_> {
             Effect::StoreQueueVisit(visit) => centres
                 .journal
                 .add(&row.account, Entry::QueueVisit(row.conversation_id.clone(), visit)),
-            Effect::Agent(agent, event) => self.notify_agent(agent, event),
+            Effect::Agent(agent, event) => {
+                self.notify_agent(agent, event);
+                self.schedule_checkpoint();
+            }
             Effect::CommandReply(result) => {
                 if let Some(reply) = self.centre().pending.reply.take() {
                     let _ = reply.send(result);
@@ -132,6 +135,7 @@ impl Task<'_> {
     }
 
     async fn store_call_back(&mut self, now: Micros, mut ticket: QueueTicket) -> Option<()> {
+        self.context.app.store().writer().confirm_available().await.ok()?;
         ticket.last_agent = self.last_agent(&ticket.queue, now).await;
         let (context, row, variables) =
             (self.context, &self.row.queued, self.collected_variables());
@@ -270,7 +274,11 @@ impl Task<'_> {
                 Message::Refer(party, is_ours.then_some(CallControl::ConsultComplete))
             }
             EventKind::TransferRequested { target, .. } => {
-                Message::Refer(party, resolve(target).map(CallControl::Transfer))
+                let can_dial = self.context.app.store().writer().is_available();
+                Message::Refer(
+                    party,
+                    resolve(target).filter(|_| can_dial).map(CallControl::Transfer),
+                )
             }
             EventKind::Forwarded { target } => Message::Forwarded(party, resolve(target)?),
             _ => return None,

@@ -17,6 +17,23 @@ use crate::calls::runtime::task::Task;
 use crate::calls::runtime::{CentreCall, Invite};
 use crate::calls::trunks::trunk;
 
+impl Invite {
+    pub(crate) fn accept_command(
+        &self,
+        leg: engine::LegId,
+        owner: engine::ConversationHandle,
+    ) -> engine::Command {
+        let trunk = self.trunk.as_ref().map(|(trunk, _)| &**trunk);
+        engine::Command::Accept(Box::new(engine::Accept {
+            incoming: self.incoming.id,
+            leg,
+            owner,
+            peer: trunk.map(trunk::peer),
+            codecs: trunk.map_or(vec![Codec::Pcma, Codec::Pcmu], trunk::codecs),
+        }))
+    }
+}
+
 impl Task<'_> {
     pub(super) async fn new_leg(
         &mut self,
@@ -97,24 +114,16 @@ impl Task<'_> {
     }
 
     async fn accept(&mut self, at: Micros, party: Party) {
-        let Invite { incoming, trunk } =
-            *self.centre().invite.take().expect("an inbound leg follows its INVITE");
+        let invite = self.centre().invite.take().expect("an inbound leg follows its INVITE");
+        let accept = invite.accept_command(self.leg(party).id.clone(), self.route.owner());
+        let Invite { incoming, trunk } = *invite;
         self.max_forwards = self.max_forwards.min(incoming.max_forwards.saturating_sub(1));
-        let (owner, leg) = (self.route.owner(), self.leg_mut(party));
-        (leg.inbound_trunk, leg.permit) = trunk.unzip();
-        let accept = engine::Accept {
-            incoming: incoming.id,
-            leg: leg.id.clone(),
-            owner,
-            peer: leg.inbound_trunk.as_deref().map(trunk::peer),
-            codecs: leg
-                .inbound_trunk
-                .as_deref()
-                .map_or(vec![Codec::Pcma, Codec::Pcmu], trunk::codecs),
-        };
+        let leg = self.leg_mut(party);
+        (leg.fixed_trunk, leg.permit) = trunk.unzip();
         leg.stage = LegStage::InEngine;
-        let is_stored = leg.writer.ensure_stored(&leg.row, Some(json!(incoming.dialog))).await;
-        if !is_stored || !self.engine.send(engine::Command::Accept(Box::new(accept))).await {
+        let is_stored =
+            leg.writer.ensure_stored(&leg.row, Some(json!(incoming.dialog))).await.is_ok();
+        if !is_stored || !self.engine.send(accept).await {
             self.context.engine.refuse(incoming.id, 503);
             self.fail_leg(at, party, EndKind::NoCapacity, "failed to accept the call");
         }
@@ -141,8 +150,9 @@ impl Task<'_> {
     /// Lets the contact centre recognise this leg if a carrier diverts it back to the inbound
     /// number.
     pub(crate) fn register_forward(&mut self, party: Party) {
-        let centre =
-            self.centre.as_ref().filter(|_| self.leg(Party::FIRST).inbound_trunk.is_some());
+        let first = self.row.queued.info.as_ref();
+        let is_inbound = first.is_some_and(|info| info.is_inbound && info.agent.is_none());
+        let centre = self.centre.as_ref().filter(|_| is_inbound);
         let forward = centre.zip(self.leg(party).route.as_ref()).and_then(|(centre, route)| {
             Some(self.context.centres.ringing_forwards.add(Forward {
                 inbound_number: centre.caller_id.clone()?,

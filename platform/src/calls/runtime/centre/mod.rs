@@ -25,6 +25,7 @@ use yunling_store::attempts::NewAttempt;
 use yunling_store::centre::voicemails::VoicemailOrigin;
 use yunling_switch_contract::Incoming;
 
+pub(super) use self::agent_events::agent_at_phone;
 use crate::calls::dispatch::admission::Permit;
 use crate::calls::dispatch::call_admission::DialGrant;
 use crate::calls::runtime::call_logic::CallLogic;
@@ -96,13 +97,24 @@ impl CentreCall {
         self,
         app: &App,
         origin: Origin,
+        variables: Variables,
+        status_target: Option<StatusTarget>,
+    ) -> CallLogic {
+        let screening =
+            screen(app, &self.account.id, &origin, &self.customer, self.caller_id.as_ref()).await;
+        self.into_screened_logic(app, origin, variables, status_target, screening)
+    }
+
+    pub(super) fn into_screened_logic(
+        self,
+        app: &App,
+        origin: Origin,
         mut variables: Variables,
         status_target: Option<StatusTarget>,
+        screening: Screening,
     ) -> CallLogic {
         variables.insert("caller".to_owned(), self.customer.clone());
         variables.insert("called".to_owned(), self.called());
-        let screening =
-            screen(app, &self.account.id, &origin, &self.customer, self.caller_id.as_ref()).await;
         let calls = &app.settings().calls;
         let plan = Plan {
             origin,

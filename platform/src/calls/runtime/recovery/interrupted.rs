@@ -1,93 +1,114 @@
-//! Ends a conversation after a crash or a panic, using its rows and the carrier's responses during
-//! recovery.
+//! Reads an interrupted conversation, and ends it from its rows alone: after a panic, or after a
+//! crash that left no checkpoint.
 
 use std::time::Duration;
 
 use yunling_app::conversations::finish::{ConversationDetails, LegRecord};
 use yunling_app::conversations::status_callbacks::{LegStatus, StatusTarget};
-use yunling_app::ports::LiveLeg;
 use yunling_app::recordings::{self, RecordingSummary};
 use yunling_app::requests::click_to_call_spec::ClickToCallSpec;
 use yunling_app::{App, conversations};
-use yunling_domain::conversation::{CallStatus, EndedBy, HangUpReason, LegOutcome, Party, Role};
+use yunling_domain::conversation::{
+    CallStatus, EndedBy, HangUpReason, LegOutcome, Party, RescueFailure, Role,
+};
 use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::records::note::CallNotes;
-use yunling_domain::{CallId, Fault, Micros, Termination};
+use yunling_domain::{EndKind, Fault, Micros, Termination};
 use yunling_store::attempts::{self, Attempt, DialPriority};
-use yunling_store::centre::dispositions;
+use yunling_store::centre::{dispositions, visits};
 use yunling_store::{StoreError, deliveries, requests};
 
-use super::event_log::EventLog;
-use super::registry::LiveConversation;
-use super::{call_logic, finish};
+use super::checkpoint::SavedConversation;
+use super::orphans::{OrphanEnded, OrphanOutcomes};
+use super::rescue;
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
+use crate::calls::runtime::event_log::EventLog;
+use crate::calls::runtime::registry::LiveConversation;
+use crate::calls::runtime::{call_logic, finish};
 
 /// The delay between attempts to read the rows.
 const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 
-/// The result of ending an interrupted leg at the carrier.
-pub(crate) struct OrphanEnded {
-    /// The leg was still up when recovery ended it.
-    pub(crate) was_up: bool,
-    pub(crate) termination: Termination,
-}
-
-type OrphanOutcomes = [(CallId, Option<OrphanEnded>)];
-
 /// Ends a conversation whose task panicked. Its live view may be ahead of its rows.
-pub(super) async fn finish_panicked(context: &CallContext, row: Attempt, live: &LiveConversation) {
+pub(in crate::calls::runtime) async fn finish_panicked(
+    context: &CallContext,
+    row: Attempt,
+    live: &LiveConversation,
+) {
     if let Some(written) = live.statuses_written.get() {
         // Queued status callbacks must be stored before the missing ones.
         context.closing.run_until_cancelled(written.cancelled()).await;
     }
     let live_legs = live.view.lock().legs.clone();
-    close(context, row, &[], &live_legs, &live.log).await;
-}
-
-/// Ends a conversation whose process has died.
-pub(crate) async fn finish_interrupted(
-    context: &CallContext,
-    row: Attempt,
-    cleanup: &OrphanOutcomes,
-) {
-    let log = EventLog::new(&row.queued, context.app.clone());
-    close(context, row, cleanup, &[], &log).await;
-}
-
-async fn close(
-    context: &CallContext,
-    row: Attempt,
-    cleanup: &OrphanOutcomes,
-    live_legs: &[LiveLeg],
-    log: &EventLog,
-) {
-    let now = context.app.clock().now();
-    let Some(loaded) = StoredConversation::read(context, &row).await else { return };
-    let StoredConversation { mut rows, status_target, is_masked, mut seq, recording, notes } =
-        loaded;
-    if rows.is_empty() {
-        rows.push(row.clone());
-    }
-    for stored in &mut rows {
-        // Use the previous owner's lease, because this node renews the leases that it holds.
-        stored.lease_until = row.lease_until;
+    let Some(mut stored) = StoredConversation::read(context, &row).await else { return };
+    for stored in &mut stored.rows {
         if let Some(leg) = live_legs.iter().find(|leg| leg.call == stored.queued.call_id) {
             stored.ring_at = stored.ring_at.or(leg.ring_at);
             stored.answered_at = stored.answered_at.or(leg.answered_at);
             stored.ended_at = stored.ended_at.or(leg.ended_at);
             let outcome =
-                leg.outcome.as_ref().and_then(|live_legs| serde_json::to_value(live_legs).ok());
+                leg.outcome.as_ref().and_then(|outcome| serde_json::to_value(outcome).ok());
             stored.leg_result = stored.leg_result.take().or(outcome);
         }
     }
-    let legs = rows
-        .iter()
-        .zip(0..=u16::MAX)
-        .map(|(row, party)| leg_record(&context.app, row, Party(party), cleanup, now));
-    let legs: Vec<LegRecord> = legs.collect();
+    let now = context.app.clock().now();
+    close(context, row, stored, &OrphanOutcomes::new(), now, &live.log).await;
+}
+
+/// Ends a call that is stored as invited, but was not dialled.
+pub(crate) async fn finish_unsent(
+    context: &CallContext,
+    row: Attempt,
+    termination: Option<Termination>,
+) {
+    let Some(stored) = StoredConversation::read(context, &row).await else { return };
+    let log = EventLog::new(&row.queued, context.app.clone());
+    let ended = termination.map(|termination| OrphanEnded { was_up: false, termination });
+    let cleanup = OrphanOutcomes::from_iter(ended.map(|ended| (row.queued.call_id.clone(), ended)));
+    close(context, row, stored, &cleanup, context.app.clock().now(), &log).await;
+}
+
+/// Ends a conversation whose process has died.
+pub(super) async fn finish(
+    context: &CallContext,
+    row: Attempt,
+    stored: StoredConversation,
+    cleanup: &OrphanOutcomes,
+    interrupted_at: Micros,
+) {
+    let log = EventLog::new(&row.queued, context.app.clone());
+    let ended_at = match (row.answered_at, cleanup.get(&row.queued.call_id)) {
+        _ if row.queued.is_multi_leg() => interrupted_at,
+        // A node's downtime is not talk time.
+        (Some(answered_at), Some(OrphanEnded { was_up: false, .. })) => {
+            let max_duration_ms = context.app.settings().calls.max_duration_ms;
+            interrupted_at.min(answered_at.plus_ms(max_duration_ms.into()))
+        }
+        _ => context.app.clock().now(),
+    };
+    if row.queued.is_multi_leg() && row.ended_at.is_none() && stored.call_back_at.is_none() {
+        rescue::report(&log, interrupted_at, Err(RescueFailure::NotResumable));
+    }
+    close(context, row, stored, cleanup, ended_at, &log).await;
+}
+
+async fn close(
+    context: &CallContext,
+    row: Attempt,
+    stored: StoredConversation,
+    cleanup: &OrphanOutcomes,
+    ended_at: Micros,
+    log: &EventLog,
+) {
+    let StoredConversation { rows, status_target, is_masked, mut seq, recording, notes, .. } =
+        stored;
+    let legs = rows.iter().zip((0..=u16::MAX).map(Party));
+    let legs: Vec<_> = legs.map(|(row, party)| leg_record(row, party, cleanup, ended_at)).collect();
     if let Some(status_target) = &status_target {
-        emit_missing(context, status_target, &legs, &rows, &mut seq).await;
+        for status in reached_statuses(&legs, &rows) {
+            emit(context, status_target, &LegStatus { seq, ..status }, &mut seq).await;
+        }
     }
     let row = rows.into_iter().find(|stored| stored.id == row.id).unwrap_or(row);
     let summary = finish::summary_from_rows(
@@ -108,24 +129,30 @@ async fn close(
 
 /// A conversation's state in the database.
 #[derive(Default)]
-struct StoredConversation {
-    /// In call order.
-    rows: Vec<Attempt>,
-    status_target: Option<StatusTarget>,
+pub(super) struct StoredConversation {
+    /// In call order; never empty.
+    pub(super) rows: Vec<Attempt>,
+    pub(super) request: Option<requests::Request>,
+    pub(super) checkpoint: Option<SavedConversation>,
+    pub(super) call_back_at: Option<Micros>,
+    pub(super) status_target: Option<StatusTarget>,
     is_masked: bool,
     /// The sequence number of the next status callback.
-    seq: u32,
+    pub(super) seq: u32,
     recording: Option<RecordingSummary>,
-    notes: CallNotes,
+    pub(super) notes: CallNotes,
 }
 
 impl StoredConversation {
     /// Reads the state, retrying for as long as the database is unavailable. Without it, legs would
     /// never be recorded and masked numbers would be exposed. Returns `None` if the node stops
     /// first; the next start reads it again.
-    async fn read(context: &CallContext, row: &Attempt) -> Option<Self> {
+    pub(super) async fn read(context: &CallContext, row: &Attempt) -> Option<Self> {
         loop {
             match Self::read_once(&context.app, row).await {
+                Ok(loaded) if loaded.rows.is_empty() => {
+                    return Some(Self { rows: vec![row.clone()], ..loaded });
+                }
                 Ok(loaded) => return Some(loaded),
                 Err(error) => {
                     tracing::warn!(%error, "failed to read an interrupted conversation; retrying");
@@ -134,6 +161,23 @@ impl StoredConversation {
                 }
             }
         }
+    }
+
+    /// Returns when the conversation was last known to be running. `taken` is a row as the dead
+    /// process left it.
+    pub(super) fn interrupted_at(
+        &self,
+        taken: &Attempt,
+        heartbeat: Option<Micros>,
+        now: Micros,
+    ) -> Micros {
+        let renewed_at = taken.lease_until.map(|until| until.plus_ms(-LEASE_MS));
+        let heartbeat = heartbeat.filter(|_| taken.queued.is_multi_leg());
+        let progress = |row: &Attempt| [row.invited_at, row.ring_at, row.answered_at, row.ended_at];
+        let events = self.checkpoint.iter().flat_map(|saved| &saved.events).map(|event| event.at);
+        let known =
+            self.rows.iter().flat_map(progress).flatten().chain(events).chain(self.call_back_at);
+        known.fold(heartbeat.or(renewed_at).unwrap_or(now).min(now), Micros::max)
     }
 
     /// Fails only on transient errors.
@@ -163,16 +207,26 @@ impl StoredConversation {
         let seq = deliveries::next_seq(reader, account, conversation).await;
         let recording = recordings::summary_for_conversation(app, account, conversation).await;
         let notes = dispositions::for_conversations(reader, account, &[conversation]).await;
+        let call_back_at = visits::call_back_at(reader, account, conversation).await;
+        let checkpoint = attempts::read_checkpoint(reader, account, row.id).await;
         Ok(Self {
             rows,
+            checkpoint: ignore_permanent_error(checkpoint)?.flatten().and_then(|json| {
+                serde_json::from_str(&json)
+                    .inspect_err(|error| tracing::warn!(%error, "ignored an invalid checkpoint"))
+                    .ok()
+            }),
             status_target: request
+                .as_ref()
                 .filter(|request| {
                     queued.priority == DialPriority::Interactive
                         || request.accepted.kind.is_contact_centre()
                 })
                 .and_then(|request| {
-                    StatusTarget::for_request(app, &request, conversation, is_masked)
+                    StatusTarget::for_request(app, request, conversation, is_masked)
                 }),
+            request,
+            call_back_at: ignore_permanent_error(call_back_at)?.flatten(),
             is_masked,
             seq: ignore_permanent_error(seq)?.unwrap_or_default(),
             recording: ignore_permanent_error(recording)?.flatten(),
@@ -197,7 +251,7 @@ fn ignore_permanent_error<T>(read: Result<T, StoreError>) -> Result<Option<T>, S
 
 /// Reports `completed` for an undialled leg if an earlier start reported `initiated`. Returns the
 /// next callback's sequence number, or `None` if the node stops first.
-pub(super) async fn emit_completed_status(
+pub(in crate::calls::runtime) async fn emit_completed_status(
     context: &CallContext,
     row: &Attempt,
     leg: &LegRecord,
@@ -225,54 +279,42 @@ fn stored_outcome(row: &Attempt) -> Option<LegOutcome> {
     serde_json::from_value(row.leg_result.clone()?).ok()
 }
 
-fn leg_record(
-    app: &App,
-    row: &Attempt,
-    party: Party,
-    cleanup: &OrphanOutcomes,
-    now: Micros,
-) -> LegRecord {
-    let trunk = row.trunk.clone().map(Into::into);
+/// Returns a leg's stored outcome, or else that of a platform fault at `ended_at`.
+pub(super) fn leg_outcome(row: &Attempt, party: Party, ended_at: Micros) -> LegOutcome {
     if let Some(outcome) = stored_outcome(row) {
-        return LegRecord::ended(&row.queued, &LegOutcome { party, ..outcome }, trunk);
+        return LegOutcome { party, ..outcome };
     }
-    let cleanup = cleanup.iter().find(|(call, _)| *call == row.queued.call_id);
-    let cleanup = cleanup.and_then(|(_, cleanup)| cleanup.as_ref());
-    let ended_at = row.ended_at.unwrap_or_else(|| match (row.answered_at, cleanup) {
-        (Some(answered_at), Some(OrphanEnded { was_up: false, .. })) => {
-            last_alive(app, row, answered_at, now)
-        }
-        _ => now,
-    });
-    LegRecord {
-        attempts: row.try_no,
-        trunk,
+    let (cause, kind) = match row.answered_at {
+        Some(_) => (CallCause::Completed, EndKind::LocalBye),
+        None => (CallCause::Failed, EndKind::Cancelled),
+    };
+    LegOutcome {
+        party,
+        started_at: row.invited_at.unwrap_or(ended_at),
         ring_at: row.ring_at,
         answered_at: row.answered_at,
-        ended_at,
-        cause: if row.answered_at.is_some() { CallCause::Completed } else { CallCause::Failed },
-        hangup_reason: HangUpReason::PlatformFault.name(),
-        termination: cleanup.map(|cleanup| cleanup.termination.clone()),
-        ..LegRecord::undialled(&row.queued, party, row.invited_at.unwrap_or(now), Fault::Platform)
+        ended_at: row.ended_at.unwrap_or(ended_at),
+        cause,
+        fault: Fault::Platform,
+        termination: Termination::new(kind),
+        attempts: row.try_no,
+        hung_up: Some(HangUpReason::PlatformFault),
+        crossed_answer: false,
     }
 }
 
-/// Returns when an answered leg was last known to be up. A node's downtime is not talk time.
-fn last_alive(app: &App, row: &Attempt, answered_at: Micros, now: Micros) -> Micros {
-    let renewed_at = row.lease_until.map_or(now, |until| until.plus_ms(-LEASE_MS));
-    let alive = renewed_at.min(now).max(answered_at);
-    let latest_notice_end = answered_at.plus_ms(app.settings().calls.max_duration_ms.into());
-    if row.queued.is_multi_leg() { alive } else { alive.min(latest_notice_end) }
+fn leg_record(row: &Attempt, party: Party, cleanup: &OrphanOutcomes, at: Micros) -> LegRecord {
+    let trunk = row.trunk.clone().map(Into::into);
+    let mut record = LegRecord::ended(&row.queued, &leg_outcome(row, party, at), trunk);
+    if stored_outcome(row).is_none() {
+        let ended = cleanup.get(&row.queued.call_id);
+        record.termination = ended.map(|ended| ended.termination.clone());
+    }
+    record
 }
 
-/// Sends a callback for every status that was reached but not reported when the task was lost.
-async fn emit_missing(
-    context: &CallContext,
-    status_target: &StatusTarget,
-    legs: &[LegRecord],
-    rows: &[Attempt],
-    seq: &mut u32,
-) {
+/// Returns every status that the legs reached, in time order and without sequence numbers.
+pub(super) fn reached_statuses(legs: &[LegRecord], rows: &[Attempt]) -> Vec<LegStatus> {
     let mut states: Vec<(Micros, CallStatus, &LegRecord)> = Vec::new();
     for (leg, row) in legs.iter().zip(rows) {
         // A refused leg started and ended without an INVITE.
@@ -287,10 +329,7 @@ async fn emit_missing(
         states.extend(reached.into_iter().filter_map(|(at, status)| Some((at?, status, leg))));
     }
     states.sort_by_key(|(at, status, _)| (*at, *status));
-    for (at, state, leg) in states {
-        let leg_status = to_leg_status(leg, state, at, *seq);
-        emit(context, status_target, &leg_status, seq).await;
-    }
+    states.into_iter().map(|(at, status, leg)| to_leg_status(leg, status, at, 0)).collect()
 }
 
 fn to_leg_status(leg: &LegRecord, status: CallStatus, at: Micros, seq: u32) -> LegStatus {
