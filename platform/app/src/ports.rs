@@ -19,6 +19,7 @@ use yunling_domain::{
     AccountId, ApplicationId, CallId, ConversationId, ErrorCode, IdKind, Micros, RequestId,
 };
 use yunling_store::StoreError;
+use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::centre::queue_calls::QueueCall;
 
 use crate::AppError;
@@ -381,6 +382,8 @@ pub trait Centre: Send + Sync + 'static {
         page: Option<&'a str>,
         action: Action,
     ) -> OperationFuture<'a>;
+    /// Stores an audit entry. During a database outage, it returns first and stores it later.
+    fn audit(&self, entry: AuditEntry) -> PortFuture<'_, ()>;
     /// Whether this node takes an account's new queue calls.
     fn accepts_calls(&self, account: &AccountId) -> bool;
     /// One agent's state.

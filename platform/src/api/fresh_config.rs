@@ -15,9 +15,12 @@ pub(super) async fn refresh(request: Request) -> Result<Request> {
     if let Some(app) = request.data::<App>()
         && app.store().sqlite_file().is_none()
         && (is_accounts_api(request.uri()) || request.uri().path().starts_with("/api/v1/"))
-        && !matches!(tokio::time::timeout(TIMEOUT, app.refresh_in_cluster()).await, Ok(Ok(())))
     {
-        tracing::debug!("failed to check the configuration version");
+        let refreshing =
+            app.store().writer().unless_unavailable(Box::pin(app.refresh_in_cluster()));
+        if !matches!(tokio::time::timeout(TIMEOUT, refreshing).await, Ok(Ok(()))) {
+            tracing::debug!("failed to check the configuration version");
+        }
     }
     Ok(request)
 }

@@ -243,7 +243,8 @@ impl Connection {
             &centres.app,
             params.text("appSid", MAX_ID_BYTES)?.unwrap_or_default().trim(),
         )?;
-        let session = session::authenticate(&centres.app, params, client).await?;
+        let is_watched = |session: &AgentSession| centres.watches_session(session);
+        let session = session::authenticate(&centres.app, params, client, is_watched).await?;
         let records = params.flag("records")?.then(|| VisibleNumbers::for_page(tokenises_numbers));
         let (subscription, view) = centres.connect(&session.agent, &page, resume)?;
         centres.with_agent_stream(&session.agent, |stream| {

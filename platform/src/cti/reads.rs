@@ -25,11 +25,14 @@ pub(super) struct Reader {
 impl Reader {
     /// Returns the reply's `data`.
     pub(super) async fn read(&self, op: &str, params: Params<'_>) -> Result<Value, AppError> {
+        let writer = self.centres.app.store().writer();
         match op {
             "directory" => self.directory(params),
             "queueStatus" => self.queue_status().await,
-            "history" => self.own_calls(params).await,
-            "customerHistory" => self.customer_calls(params).await,
+            "history" => writer.unless_unavailable(Box::pin(self.own_calls(params))).await,
+            "customerHistory" => {
+                writer.unless_unavailable(Box::pin(self.customer_calls(params))).await
+            }
             _ => Err(AppError::field(error_code::BAD_PARAMETER, "op", "unknown operation")),
         }
     }

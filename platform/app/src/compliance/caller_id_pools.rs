@@ -39,17 +39,12 @@ pub async fn choose(
     let Some(rules) = account.caller_id_pools.get(pool) else { return Ok(None) };
     let (reader, now) = (app.store().reader(), app.clock().now());
     let mut candidates = allowed_caller_ids(application, rules);
-    let mut last_call = None;
+    let (writer, mut last_call) = (app.store().writer(), None);
     if rules.sticky {
         let since = now.plus_days(-STICKY_DAYS);
-        last_call = caller_ids::last_call_from_any(
-            reader,
-            &account.id,
-            &rules.numbers,
-            &to.stored(),
-            since,
-        )
-        .await?;
+        let to = to.stored();
+        let read = caller_ids::last_call_from_any(reader, &account.id, &rules.numbers, &to, since);
+        last_call = writer.unless_unavailable(Box::pin(read)).await?;
     }
     let area = rules.local_presence.then(|| app.config().area_code(to)).flatten();
     let call = PoolCall { account, pool, rules, to, area: area.as_deref(), last_call, now };
@@ -61,9 +56,9 @@ pub async fn choose(
         };
         let Some(cooldown) = rules.cooldown else { break Some(index) };
         let candidate = &mut candidates[index];
-        let calls =
-            caller_ids::latest_calls(reader, &account.id, &candidate.number, cooldown.sample_size)
-                .await?;
+        let read =
+            caller_ids::latest_calls(reader, &account.id, &candidate.number, cooldown.sample_size);
+        let calls = writer.unless_unavailable(Box::pin(read)).await?;
         candidate.cooldown_until = cooldown.cooldown_until(&calls).filter(|until| *until > now);
         if candidate.cooldown_until.is_none() {
             break Some(index);

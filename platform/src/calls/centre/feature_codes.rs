@@ -78,6 +78,9 @@ impl CodeCall {
                 if result.is_ok() { confirmation } else { PromptKind::NotPossible }
             }
             FeatureCode::Pickup(colleague) => {
+                if centres.confirm_can_dial().await.is_err() {
+                    return Some(PromptKind::NotPossible);
+                }
                 let pickup =
                     Pickup { picker: Arc::clone(number), colleague, is_dialled_from_phone: true };
                 match centres.pick_up(account, pickup, None, Some(&self.incoming)).await.err()? {

@@ -25,10 +25,12 @@ impl ContactCentres {
         mut edit: NoteEdit,
     ) -> Result<(), AppError> {
         let (app, AgentRef { account, number, .. }) = (&self.app, agent);
+        let (reader, writer) = (app.store().reader(), app.store().writer());
         let mut target =
             self.with_agent_stream(agent, |stream| stream.recent.calls.target(requested_id, &edit));
         if let (None, Some(id)) = (&target, requested_id) {
-            target = notes::find_ended_call(app, agent, id).await?;
+            target =
+                writer.unless_unavailable(Box::pin(notes::find_ended_call(app, agent, id))).await?;
         }
         let target = target.ok_or(Refused::NoCall)?;
         let id = &target.call.conversation;
@@ -49,7 +51,8 @@ impl ContactCentres {
                 let recent = self.with_agent_stream(agent, |stream| stream.recent.calls.note(id));
                 let previous = match recent.text.is_empty() {
                     true => {
-                        dispositions::of_agent(app.store().reader(), account, number, id).await?
+                        let read = dispositions::of_agent(reader, account, number, id);
+                        writer.unless_unavailable(Box::pin(read)).await?
                     }
                     false => recent,
                 };
@@ -67,7 +70,7 @@ impl ContactCentres {
             }
             stream.publish_note(self, agent, &target, &edit);
         });
-        self.journal.flush(STORE_TIMEOUT).await;
+        self.wait_until_stored(STORE_TIMEOUT).await;
         Ok(())
     }
 }

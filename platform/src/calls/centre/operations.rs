@@ -13,9 +13,11 @@ use yunling_domain::conversation::centre::{Command, Message, Origin};
 use yunling_domain::records::note::NoteEdit;
 use yunling_domain::{AccountId, ConversationId, Number, error_code};
 use yunling_store::StoreError;
+use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::centre::queue_calls::QueueCall;
 
 use super::acd_ownership;
+use super::journal::Entry;
 use crate::calls::ContactCentres;
 use crate::calls::centre::start::CallStart;
 use crate::calls::context::CallContext;
@@ -23,6 +25,8 @@ use crate::calls::runtime::CentreCall;
 
 /// How long a status change waits to be stored before the agent gets the response.
 const STORE_TIMEOUT: Duration = Duration::from_millis(20);
+/// How long a request waits for its audit entry.
+const AUDIT_TIMEOUT: Duration = Duration::from_secs(3);
 
 impl Centre for ContactCentres {
     fn take_acd_ownership<'a>(
@@ -54,7 +58,7 @@ impl Centre for ContactCentres {
                     self.with_state(account, |state, now| {
                         state.acd.change_status(number, change, application, now)
                     })?;
-                    self.journal.flush(STORE_TIMEOUT).await;
+                    self.wait_until_stored(STORE_TIMEOUT).await;
                 }
                 Operation::CallOut { number, user_data } => {
                     return call_out(&self.ready().await?, agent, &number, user_data)
@@ -68,9 +72,10 @@ impl Centre for ContactCentres {
                     self.with_state(account, |state, now| {
                         state.acd.change_status(target, StatusChange::ForceLogout, application, now)
                     })?;
-                    self.journal.flush(STORE_TIMEOUT).await;
+                    self.wait_until_stored(STORE_TIMEOUT).await;
                 }
                 Operation::Pickup(colleague) => {
+                    self.confirm_can_dial().await?;
                     if let Some(page) = page {
                         self.with_agent_stream(agent, |stream| stream.prefer_page(page));
                     }
@@ -120,6 +125,9 @@ impl Centre for ContactCentres {
                     {
                         agents::check_destination(&self.app, agent, "number", to)?;
                     }
+                    if matches!(control, CallControl::Transfer(_) | CallControl::Consult(_)) {
+                        self.confirm_can_dial().await?;
+                    }
                     self.ready()
                         .await?
                         .conversations
@@ -164,6 +172,12 @@ impl Centre for ContactCentres {
         })
     }
 
+    fn audit(&self, entry: AuditEntry) -> PortFuture<'_, ()> {
+        let account = entry.account.clone();
+        self.journal.add(&account, Entry::Audit(entry));
+        Box::pin(self.wait_until_stored(AUDIT_TIMEOUT))
+    }
+
     fn accepts_calls(&self, account: &AccountId) -> bool {
         let has_no_contact_centre = self
             .app
@@ -202,7 +216,8 @@ impl Centre for ContactCentres {
     }
 
     fn queues(&self, account: &AccountId) -> Vec<QueueView> {
-        self.with_state(account, |state, now| state.acd.queues(now))
+        let queues = self.with_state(account, |state, now| state.acd.queues(now));
+        self.with_callers_elsewhere(account, queues)
     }
 
     fn add_queue_call(&self, account: &AccountId, call: QueueCall) {
@@ -219,6 +234,19 @@ impl Centre for ContactCentres {
 impl ContactCentres {
     pub(super) fn current_call(&self, account: &AccountId, agent: &str) -> Option<ConversationId> {
         self.agent(account, agent)?.conversation
+    }
+
+    /// Fails during a database outage. A leg is committed before it is dialled, so a command that
+    /// needs one is refused before it changes the call.
+    pub(super) async fn confirm_can_dial(&self) -> Result<(), StoreError> {
+        self.app.store().writer().confirm_available().await
+    }
+
+    /// Waits for the journal, except during a database outage.
+    pub(super) async fn wait_until_stored(&self, timeout: Duration) {
+        if self.app.store().writer().is_available() {
+            self.journal.flush(timeout).await;
+        }
     }
 }
 
@@ -259,6 +287,7 @@ async fn call_out(
     let (dialled, is_masked) = agents::read_number_token(&context.app, &agent.account, dialled)
         .unwrap_or((dialled.to_owned(), false));
     let to = resolve_destination(&context.app, agent, &dialled)?;
+    context.centres.confirm_can_dial().await?;
     let call = CentreCall {
         user_data,
         is_masked,

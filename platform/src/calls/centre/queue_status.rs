@@ -84,7 +84,9 @@ impl ContactCentres {
         let (entry, reader) =
             (self.journal.totals.entry(agent, today, now), self.app.store().reader());
         let read = || Box::pin(reports::own_totals(reader, &agent.account, &agent.number, today));
-        let totals = tokio::time::timeout(TOTALS_TIMEOUT, entry.totals.get_or_try_init(read)).await;
+        let totals =
+            self.app.store().writer().unless_unavailable(entry.totals.get_or_try_init(read));
+        let totals = tokio::time::timeout(TOTALS_TIMEOUT, totals).await;
         totals.ok()?.ok().copied()
     }
 }

@@ -46,6 +46,13 @@ impl ContactCentres {
         phone_credentials::sip_pwd(&self.app, session)
     }
 
+    /// Whether this node checks the session for revocation, and has found none.
+    pub(crate) fn watches_session(&self, session: &AgentSession) -> bool {
+        self.with_agent_stream(&session.agent, |stream| {
+            stream.access.sessions.iter().any(|(other, _)| other == session)
+        })
+    }
+
     /// Returns the credentials that a phone may currently authenticate with.
     pub(crate) fn phone_credentials(&self, phone: &PhoneId) -> Vec<PhoneCredential> {
         let account = AccountId::new(Arc::clone(&phone.account));

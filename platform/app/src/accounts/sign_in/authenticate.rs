@@ -65,7 +65,8 @@ pub(crate) async fn is_session_live(app: &App, session: &str) -> Result<bool, St
     if let Some(is_live) = context.is_live(session, now) {
         return Ok(is_live);
     }
-    let row = cross_tenant::get(app.store().reader(), session).await?;
+    let read = Box::pin(cross_tenant::get(app.store().reader(), session));
+    let row = app.store().writer().unless_unavailable(read).await?;
     let is_live = row.is_some_and(|session| session.is_live(now));
     context.cache_session(session, is_live, now);
     Ok(is_live)

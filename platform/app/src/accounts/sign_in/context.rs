@@ -59,7 +59,7 @@ impl SignInContext {
     }
 
     /// Returns whether a session is live, or `None` if there is no fresh cache entry.
-    pub(super) fn is_live(&self, session: &str, now: Micros) -> Option<bool> {
+    pub(crate) fn is_live(&self, session: &str, now: Micros) -> Option<bool> {
         match self.sessions.lock().get(session)? {
             CachedSession::Ended => Some(false),
             CachedSession::Live(at) => (now < at.plus_ms(SESSION_CACHE_TTL_MS)).then_some(true),

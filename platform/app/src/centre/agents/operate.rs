@@ -149,6 +149,7 @@ async fn authorise_and_operate(
             return result;
         }
         Operation::ListCaller { list, remark } => {
+            app.store().writer().confirm_available().await?;
             let call = action.conversation.as_ref();
             super::list_caller::list_customer(app, agent, actor, call, *list, remark.as_deref())
                 .await?;
@@ -235,7 +236,9 @@ pub async fn perform_operation_as(
     let agent = agent_ref(app, account, config, params.text("appSid", 64)?)?;
     let conversation = perform_operation(app, &agent, principal.actor(), None, parsed).await?;
     if is_status && !is_own {
-        audit(app, &account.id, principal.actor(), action, number, json!({})).await?;
+        // The change has been made, so a database outage must not fail the request.
+        let entry = audit_entry(app, &account.id, principal.actor(), action, number, json!({}));
+        centre(app)?.audit(entry).await;
     }
     Ok(conversation)
 }
@@ -266,6 +269,24 @@ pub fn agent_ref(
     Ok(AgentRef { account: account.id.clone(), application, number: Arc::clone(&agent.number) })
 }
 
+fn audit_entry(
+    app: &App,
+    account: &AccountId,
+    actor: &str,
+    action: &str,
+    agent: &str,
+    detail: Value,
+) -> AuditEntry {
+    AuditEntry {
+        at: app.clock().now(),
+        account: account.clone(),
+        actor: actor.to_owned(),
+        action: format!("agent.{action}"),
+        object: format!("agent/{agent}"),
+        detail,
+    }
+}
+
 async fn audit(
     app: &App,
     account: &AccountId,
@@ -274,16 +295,11 @@ async fn audit(
     agent: &str,
     detail: Value,
 ) -> Result<(), StoreError> {
-    let entry = AuditEntry {
-        at: app.clock().now(),
-        account: account.clone(),
-        actor: actor.to_owned(),
-        action: format!("agent.{action}"),
-        object: format!("agent/{agent}"),
-        detail,
-    };
-    app.store()
-        .writer()
+    let entry = audit_entry(app, account, actor, action, agent, detail);
+    let writer = app.store().writer();
+    // A write to a hung database would block the agent's other commands.
+    writer.confirm_available().await?;
+    writer
         .write(WritePriority::Live, move |tx| {
             Box::pin(async move { yunling_store::accounts::audit::append(tx, &entry).await })
         })

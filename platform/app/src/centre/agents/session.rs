@@ -50,10 +50,14 @@ fn stamp(app: &App, agent: &AgentRef) -> String {
 }
 
 /// Checks the parameters of a CTI `auth` request.
+///
+/// A console session cannot be looked up during a database outage. It is then accepted only if
+/// `is_watched`: this node was checking it for revocation until the outage.
 pub async fn authenticate(
     app: &App,
     params: Params<'_>,
     client: &sign_in::ClientInfo,
+    is_watched: impl FnOnce(&AgentSession) -> bool,
 ) -> Result<AgentSession, AppError> {
     let id = |field| {
         params.text(field, MAX_ID_BYTES).map(|text| text.unwrap_or_default().trim().to_owned())
@@ -106,7 +110,12 @@ pub async fn authenticate(
         }
     };
     let session = AgentSession { agent, proof: proof.ok_or_else(sign_in_refused)? };
-    session.verify(app).await.map(|()| session)
+    match session.verify(app).await {
+        Err(error) if error.code == error_code::DATABASE_UNAVAILABLE && is_watched(&session) => {
+            Ok(session)
+        }
+        verified => verified.map(|()| session),
+    }
 }
 
 /// Returns a session for the agent that is linked to a console user.
@@ -149,6 +158,15 @@ impl AgentSession {
 
     /// Whether the session is known to have ended. A database failure revokes nothing.
     pub async fn is_revoked(&self, app: &App) -> bool {
+        if !app.store().writer().is_available() {
+            let has_ended = match &self.proof {
+                Proof::User { session, .. } => {
+                    app.sign_in_context().is_live(session, app.clock().now()) == Some(false)
+                }
+                _ => false,
+            };
+            return has_ended || self.check_configuration(app).is_err();
+        }
         self.verify(app).await.is_err_and(|error| error.code == error_code::SIGN_IN_REFUSED)
     }
 

@@ -64,12 +64,19 @@ impl MediaCache {
         if let Some(audio) = self.lock().get(sha256) {
             return Ok(Some(audio));
         }
-        let Some(blob) = media_blobs::get(store.reader(), sha256).await? else {
+        // A call handles no events while it waits for its audio.
+        let read = Box::pin(media_blobs::get(store.reader(), sha256));
+        let Some(blob) = store.writer().unless_unavailable(read).await? else {
             return Ok(None);
         };
         let audio = Audio { alaw: blob.alaw.into(), ulaw: blob.ulaw.into() };
         self.lock().put(sha256, audio.clone(), self.capacity_bytes);
         Ok(Some(audio))
+    }
+
+    /// Whether less than half of the capacity is used.
+    pub(crate) fn is_mostly_empty(&self) -> bool {
+        self.lock().bytes < self.capacity_bytes / 2
     }
 
     /// Returns cached audio without reading the database.

@@ -12,6 +12,7 @@ use yunling_domain::conversation::{ByeType, EndedBy, Ending, Party, Summary};
 use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::{AccountId, CallId, ConversationId, Fault};
 use yunling_store::WritePriority;
+use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::attempts::{self, NewAttempt};
 use yunling_store::centre::queue_calls::QueueCall;
 use yunling_store::requests::RequestState;
@@ -21,7 +22,7 @@ use super::tests::{definition, list_of, open_attempts, run_feed, start_campaign,
 use super::{CampaignDefinition, create};
 use crate::conversations::finish::{ConversationDetails, LegRecord};
 use crate::outbound::notices;
-use crate::ports::{AgentRef, Centre, OperationFuture};
+use crate::ports::{AgentRef, Centre, OperationFuture, PortFuture};
 use crate::testing::fakes::{ACCOUNT, TENANT, World};
 use crate::{callbacks, cdrs, conversations};
 
@@ -31,8 +32,12 @@ impl Centre for OneQueue {
     fn take_acd_ownership<'a>(
         &'a self,
         _: &'a AccountId,
-    ) -> crate::ports::PortFuture<'a, Result<(), yunling_store::StoreError>> {
+    ) -> PortFuture<'a, Result<(), yunling_store::StoreError>> {
         Box::pin(async { Ok(()) })
+    }
+
+    fn audit(&self, _: AuditEntry) -> PortFuture<'_, ()> {
+        Box::pin(async {})
     }
 
     fn accepts_calls(&self, _: &AccountId) -> bool {

@@ -5,6 +5,7 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 mod failover;
+mod hotline;
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
