@@ -63,6 +63,12 @@ pub(crate) fn state_from_request(
     }
 }
 
+/// Returns the URI of the first route, or else the remote target.
+pub(crate) fn next_hop(state: &DialogState) -> &str {
+    let route = state.routes.first().and_then(|route| NameAddr::parse(route));
+    route.map_or(state.remote_target.as_str(), |route| route.uri)
+}
+
 impl Dialog {
     pub(crate) fn new(
         state: DialogState,
@@ -174,7 +180,7 @@ impl Dialog {
     /// Returns the next hop for requests: the first route, or else the remote target. The trunk is
     /// the fallback if that cannot be resolved.
     pub(crate) fn hop(&self) -> Hop {
-        let next = UriParts::parse(self.next_hop());
+        let next = UriParts::parse(next_hop(&self.state));
         let is_domain = next
             .as_ref()
             .zip(self.domain.as_deref())
@@ -186,23 +192,15 @@ impl Dialog {
             return Hop::Known(self.trunk);
         }
         Hop::Uri {
-            uri: self.next_hop().to_owned(),
+            uri: next_hop(&self.state).to_owned(),
             default_transport: self.local.transport,
             fallback: self.trunk,
         }
     }
 
-    fn next_hop(&self) -> &str {
-        self.state
-            .routes
-            .first()
-            .and_then(|route| NameAddr::parse(route))
-            .map_or(self.state.remote_target.as_str(), |route| route.uri)
-    }
-
     /// Returns the Request-URI of in-dialog requests.
     pub(crate) fn request_uri(&self) -> &str {
-        if self.first_route_is_strict() { self.next_hop() } else { &self.state.remote_target }
+        if self.first_route_is_strict() { next_hop(&self.state) } else { &self.state.remote_target }
     }
 
     /// Builds the ACK for a 2xx to an INVITE (§13.2.2.4), with the INVITE's credentials.

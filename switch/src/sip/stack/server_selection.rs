@@ -9,6 +9,8 @@ use yunling_switch_contract::{DialogState, Peer, Transport};
 
 use super::failed_targets::FailedTargets;
 use super::{ConnectionLostToken, Stack, Target, Unreachable};
+use crate::sip::dialog::next_hop;
+use crate::sip::fields::UriParts;
 use crate::sip::invite::LocalEndpoint;
 
 /// The number of servers to try for one request. Each dead one costs several seconds.
@@ -54,8 +56,8 @@ impl Stack {
         Err(failure)
     }
 
-    /// Connects to the server that has a stored dialog, or else to any of its trunk's servers over
-    /// the dialog's transport.
+    /// Connects to the server that has a stored dialog, or else to the dialog's next hop or its
+    /// trunk, always over the dialog's transport.
     pub(crate) async fn connect_dialog(
         &self,
         peer: &Peer,
@@ -70,18 +72,34 @@ impl Stack {
         };
         let port = peer.port.filter(|_| transport.default_port() == peer.transport.default_port());
         let peer = Peer { transport, port, ..peer.clone() };
-        let located = [(address.ip(), address.port())];
-        if let Ok(targets) = self.to_targets(&located, transport, self.tls_id(&peer)?)
-            && let Ok(mut server) = self.connect(targets[0], self.connect_timeout / 2).await
-        {
-            if dialog.origin.is_none() {
-                // Any of the trunk's servers may challenge a request of an outbound call.
-                let all = self.locate(&peer).await.into_iter().chain(located);
-                server.servers = all.map(|(ip, _)| ip.to_canonical()).collect();
-            }
-            return Ok(server);
+        let Some(mut server) = self.connect_stored(&peer, address, dialog).await else {
+            return self.connect_trunk(&peer, seed).await;
+        };
+        if origin.is_none() {
+            // A connection may lead to a host that the peer named, which must get no digest.
+            let stored = (!transport.is_reliable()).then_some(address.ip());
+            let located = self.locate(&peer).await.into_iter().map(|(ip, _)| ip);
+            server.servers = located.chain(stored).map(|ip| ip.to_canonical()).collect();
         }
-        self.connect_trunk(&peer, seed).await
+        Ok(server)
+    }
+
+    async fn connect_stored(
+        &self,
+        peer: &Peer,
+        address: SocketAddr,
+        dialog: &DialogState,
+    ) -> Option<ConnectedServer> {
+        let (located, tls_id) = ([(address.ip(), address.port())], self.tls_id(peer).ok()?);
+        let stored = self.to_targets(&located, peer.transport, tls_id).ok()?[0];
+        // Two silent addresses must leave time for the trunk.
+        let max_wait = self.connect_timeout / 3;
+        if let Ok(server) = self.connect(stored, max_wait).await {
+            return Some(server);
+        }
+        let uri = UriParts::parse(next_hop(dialog))?;
+        let named = self.resolve((uri.host, uri.port, peer.transport), stored).await.ok();
+        self.connect(named.filter(|named| *named != stored)?, max_wait).await.ok()
     }
 
     fn tls_id(&self, peer: &Peer) -> Result<Option<usize>, Unreachable> {

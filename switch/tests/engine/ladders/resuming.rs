@@ -104,16 +104,16 @@ async fn a_tls_dialog_is_resumed_over_tls() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_inbound_tcp_call_is_resumed_at_its_via_or_else_at_its_trunk() {
-    for via_listens in [true, false] {
+async fn an_inbound_tcp_call_is_resumed_at_its_via_its_route_or_its_trunk() {
+    for listening in 0..3 {
         let (first, second) = (Rig::start().await, other_node().await);
         let (mut caller, mut server) = (UserAgent::tcp(&first), ScriptedTcpPeer::new().await);
-        let mut trunk_port = server.port();
-        if via_listens {
-            caller.address.set_port(std::mem::replace(&mut trunk_port, free_port()));
-        }
+        let [via_port, route_port, trunk_port] =
+            [0, 1, 2].map(|index| if index == listening { server.port() } else { free_port() });
+        caller.address.set_port(via_port);
         first.switch.set_trunks(vec![trunk("a", trunk_port)]);
-        caller.send("INVITE", 1, "", SDP);
+        let route = format!("Record-Route: <sip:127.0.0.1:{route_port};lr>\r\n");
+        caller.send("INVITE", 1, &route, SDP);
         first.accept(&first.incoming());
         first.answer();
         let ok = caller.expect(200, "1 INVITE");
