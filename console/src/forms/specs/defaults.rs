@@ -6,7 +6,7 @@ use crate::lang::t;
 /// A field's default: a value as the document would have it, or a phrase. Empty if it has none.
 pub fn default(schema: &str, field: &str) -> &'static str {
     match (schema, field) {
-        ("TrunkDocument", "enabled")
+        ("TrunkDocument", "enabled" | "rescue_calls")
         | ("ApplicationDocument", "record_agent_calls")
         | ("QueueDocument", "record")
         | ("MediaDocument", "normalise") => "true",

@@ -4746,6 +4746,8 @@ class TrunkDocument(TypedDict):
     """Follows media whose source changes without a re-INVITE, as behind NAT. Default: false."""
     reliable: NotRequired[Literal["off", "supported", "required"]]
     """Whether to use reliable provisional responses (RFC 3262). Default: when the peer requests them."""
+    rescue_calls: NotRequired[bool]
+    """Keeps calls connected after a node fails, with a re-INVITE. Turn it off for a carrier that mishandles re-INVITEs. Default: true."""
     session_timer: NotRequired[Union[Literal["off"], SessionIntervalsDocument]]
     """Session timers (RFC 4028). Default: 30 minutes, and the peer chooses the refresher."""
     srtp: NotRequired[Literal["off", "optional", "required"]]

@@ -5034,6 +5034,8 @@ export interface TrunkDocument {
   relatch?: boolean;
   /** Whether to use reliable provisional responses (RFC 3262). Default: when the peer requests them. */
   reliable?: "off" | "supported" | "required";
+  /** Keeps calls connected after a node fails, with a re-INVITE. Turn it off for a carrier that mishandles re-INVITEs. Default: true. */
+  rescue_calls?: boolean;
   /** Session timers (RFC 4028). Default: 30 minutes, and the peer chooses the refresher. */
   session_timer?: "off" | SessionIntervalsDocument;
   /** SRTP with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off. */

@@ -46,6 +46,9 @@ pub struct Calls {
     pub national_calendar: Arc<Calendar>,
     /// How long shutdown waits for calls to end.
     pub drain_s: u32,
+    /// How long a new inbound caller is held while the database is unavailable; 0 refuses the call
+    /// at once.
+    pub outage_hold_s: u32,
     /// Whether this node may run accounts' contact centres.
     pub contact_centre: bool,
     /// Area codes by mobile prefix. They override the built-in table.
@@ -70,6 +73,7 @@ impl Default for Calls {
             batch_hours: None,
             national_calendar: Arc::default(),
             drain_s: 30,
+            outage_hold_s: 60,
             contact_centre: true,
             mobile_areas: BTreeMap::new(),
         }

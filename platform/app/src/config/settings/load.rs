@@ -134,7 +134,7 @@ impl Settings {
             let problem = format!("expected 1 to 1000000, found {found}");
             return Some((field("sip", "flood").key(key), problem));
         }
-        let ranges: [(&str, &str, u64, u64, u64); 31] = [
+        let ranges: [(&str, &str, u64, u64, u64); 32] = [
             ("rtp", "silence_s", self.rtp.silence_s.into(), 2, 3_600),
             ("callbacks", "max_in_flight", self.callbacks.max_in_flight.into(), 1, 100_000),
             (
@@ -156,6 +156,7 @@ impl Settings {
             ("calls", "batch_max_numbers", self.calls.batch_max_numbers.into(), 1, 300_000),
             ("calls", "batch_max_waiting", self.calls.batch_max_waiting.into(), 1, 100_000_000),
             ("calls", "drain_s", self.calls.drain_s.into(), 0, 3_600),
+            ("calls", "outage_hold_s", self.calls.outage_hold_s.into(), 0, 600),
             ("speech", "gap_ms", self.speech.gap_ms.into(), 0, 5_000),
             ("speech", "replay_gap_ms", self.speech.replay_gap_ms.into(), 0, 10_000),
             ("speech", "lead_in_ms", self.speech.lead_in_ms.into(), 0, 5_000),

@@ -368,6 +368,7 @@ fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
         media_from: doc.media_from.iter().flatten().map(|range| range.0).collect(),
         relatch: doc.relatch.unwrap_or(false),
         hang_up_on_announcement: doc.hang_up_on_announcement.unwrap_or(false),
+        rescue_calls: doc.rescue_calls.unwrap_or(true),
         srtp: doc.srtp.unwrap_or(SrtpName::Off),
         from_domain: doc.from_domain.as_ref().map(ToString::to_string),
         session_timer: doc.session_timer,

@@ -201,6 +201,8 @@ pub struct Trunk {
     pub relatch: bool,
     /// Whether a call ends as soon as a carrier announcement is recognised.
     pub hang_up_on_announcement: bool,
+    /// Whether a dead node's calls are resumed with a re-INVITE instead of being ended.
+    pub rescue_calls: bool,
     /// Whether media is encrypted.
     pub srtp: SrtpName,
     /// The From domain; `None` uses this node's address.

@@ -84,6 +84,9 @@ document! {
         /// Hangs up as soon as a carrier announcement, such as “switched off”, is recognised.
         /// Default: false.
         pub hang_up_on_announcement: Option<bool>,
+        /// Keeps calls connected after a node fails, with a re-INVITE. Turn it off for a carrier that
+        /// mishandles re-INVITEs. Default: true.
+        pub rescue_calls: Option<bool>,
         /// Whether calls can use the trunk. Default: true.
         pub enabled: Option<bool>,
     }
