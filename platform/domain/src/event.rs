@@ -284,6 +284,24 @@ pub enum EventBody {
     },
     /// The caller began to leave a message.
     VoicemailStarted,
+    /// The conversation's node died. The event has the time of the node's last heartbeat.
+    Interrupted,
+    /// The call has audio again after [`Self::Interrupted`].
+    Rescued {
+        /// The time since the interruption.
+        silent_ms: u64,
+    },
+    /// The call ended because of [`Self::Interrupted`].
+    NotRescued {
+        /// `disabled`, `reinvite_failed`, `too_late` or `not_resumable`.
+        why: String,
+    },
+    /// The caller was answered and held while the database was unavailable.
+    HeldForDatabase {
+        held_ms: u64,
+        /// False if the caller hung up or the hold timed out.
+        is_served: bool,
+    },
 }
 
 impl EventBody {
@@ -332,6 +350,10 @@ impl EventBody {
             | Self::Rated { .. }
             | Self::Transferring { .. }
             | Self::VoicemailStarted
+            | Self::Interrupted
+            | Self::Rescued { .. }
+            | Self::NotRescued { .. }
+            | Self::HeldForDatabase { .. }
             | Self::RecordingStarted { .. }
             | Self::NotRecorded { .. }
             | Self::RecordingEnded { .. }

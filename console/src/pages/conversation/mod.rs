@@ -91,8 +91,10 @@ struct LiveEvents {
 impl LiveEvents {
     /// Reloads the summary after a new event has moved a contact-centre call.
     fn refresh_position(self, event: &ConversationTimelineEvent) {
-        let has_moved =
-            matches!(event.kind.as_str(), "queue_entered" | "queue_left" | "ringing" | "connected");
+        let has_moved = matches!(
+            event.kind.as_str(),
+            "queue_entered" | "queue_left" | "ringing" | "connected" | "rescued"
+        );
         let is_stale = |shown: ConversationTimeline| {
             shown.conversation.position.is_some()
                 && shown.events.iter().all(|known| known.seq != event.seq)

@@ -74,6 +74,29 @@ pub fn event_title(body: &EventBody, names: &Routing) -> LocalisedText {
             LocalisedText::new("转到外线号码", "transferring to an outside number")
         }
         EventBody::VoicemailStarted => LocalisedText::new("开始留言", "voicemail started"),
+        EventBody::Interrupted => {
+            LocalisedText::new("节点故障，通话中断", "interrupted by a node failure")
+        }
+        EventBody::Rescued { silent_ms } => {
+            let seconds = *silent_ms as f64 / 1_000.0;
+            LocalisedText::new(
+                format!("通话已恢复，中断 {seconds:.1} 秒"),
+                format!("call rescued after {seconds:.1} s"),
+            )
+        }
+        EventBody::NotRescued { why: reason } => {
+            let (zh, en) = describe_not_rescued(reason);
+            LocalisedText::new(format!("通话未恢复：{zh}"), format!("call not rescued: {en}"))
+        }
+        EventBody::HeldForDatabase { held_ms, is_served } => {
+            let seconds = *held_ms as f64 / 1_000.0;
+            let (zh, en) =
+                if *is_served { ("转入正常流程", "continued") } else { ("结束", "ended") };
+            LocalisedText::new(
+                format!("数据库不可用，来电等待 {seconds:.1} 秒后{zh}"),
+                format!("held for {seconds:.1} s during a database outage, then {en}"),
+            )
+        }
         EventBody::MenuKey { key, is_valid: true } => {
             LocalisedText::new(format!("按键 {key}"), format!("key {key}"))
         }
@@ -232,6 +255,7 @@ pub const fn event_symbol(body: &EventBody) -> char {
         EventBody::Accepted { .. }
         | EventBody::PolicyDecided { allowed: true, .. }
         | EventBody::Queued { .. }
+        | EventBody::HeldForDatabase { is_served: true, .. }
         | EventBody::Trying
         | EventBody::AnswerCrossedCancel
         | EventBody::Ended { .. }
@@ -242,10 +266,13 @@ pub const fn event_symbol(body: &EventBody) -> char {
         | EventBody::StreamMessageSkipped { .. }
         | EventBody::MediaLost { .. }
         | EventBody::NoMedia
+        | EventBody::Interrupted
+        | EventBody::NotRescued { .. }
+        | EventBody::HeldForDatabase { is_served: false, .. }
         | EventBody::NotRecorded { .. } => '✗',
         EventBody::Dialling { .. } => '→',
         EventBody::Ringing { .. } => '☎',
-        EventBody::Answered => '✓',
+        EventBody::Answered | EventBody::Rescued { .. } => '✓',
         EventBody::Received { .. } => '☎',
         EventBody::MenuKey { .. } | EventBody::AgentAction { .. } => '⌨',
         EventBody::FlowStep { .. }
@@ -271,6 +298,20 @@ pub const fn event_symbol(body: &EventBody) -> char {
         EventBody::Connected { .. } | EventBody::Unbridged => '⇄',
         EventBody::RecordingStarted { .. } | EventBody::RecordingEnded { .. } => '●',
         EventBody::ConversationFinished { .. } | EventBody::Finished { .. } => '■',
+    }
+}
+
+fn describe_not_rescued(reason: &str) -> (&str, &str) {
+    match reason {
+        "disabled" => ("线路未启用通话恢复", "rescue is turned off for the trunk"),
+        "reinvite_failed" => {
+            ("对方已挂机，或 re-INVITE 失败", "the party had hung up, or the re-INVITE failed")
+        }
+        "too_late" => ("中断时间过长", "the interruption lasted too long"),
+        "not_resumable" => {
+            ("通话所处的阶段无法恢复", "the call could not be resumed at that stage")
+        }
+        other => (other, other),
     }
 }
 
@@ -306,6 +347,7 @@ const fn describe_prompt(kind: PromptKind) -> (&'static str, &'static str) {
         PromptKind::Beep => ("提示声", "beep"),
         PromptKind::AgentsBusy => ("坐席全忙提示", "agents busy message"),
         PromptKind::Closed => ("非工作时间提示", "after-hours message"),
+        PromptKind::Apology => ("通话中断致歉语", "apology for the interruption"),
         PromptKind::CallBackPromised => ("回呼确认提示", "call-back confirmation"),
         PromptKind::PressToAccept => ("按键接听提示", "request for the confirm key"),
         PromptKind::PickedUp => ("代接提示", "pickup confirmation"),

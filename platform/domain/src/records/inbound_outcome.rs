@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
+use super::interruption::Interruptions;
 use crate::Lang;
 use crate::centre::acd::Exit;
 use crate::centre::{Name, ScheduleState};
@@ -27,7 +28,8 @@ pub enum InboundOutcome {
     Closed,
     /// A queue turned the caller away, or a transfer was not answered.
     Unanswered,
-    /// A fault, a routing error or an API request ended the call.
+    /// A fault, a routing error or an API request ended the call, or a node's failure ended its
+    /// talk for good.
     Failed,
     /// The call was rejected unanswered. It counts towards no total or rate.
     Blocked,
@@ -81,7 +83,7 @@ impl InboundOutcome {
     }
 }
 
-/// The facts about an ended call that survive a crash, which its events do not.
+/// The facts about an ended call that survive a crash, even if its events do not.
 #[derive(Debug, Clone, Copy)]
 pub struct InboundEnd<'a> {
     /// Some leg has the role `handler`.
@@ -114,7 +116,9 @@ pub fn classify<'a>(
     let mut latest = None;
     let (mut last_step, mut last_queue, mut wait_ms) = (None, None, 0);
     let (mut is_flow_done, mut is_connected) = (false, false);
+    let mut interruptions = Interruptions::default();
     for event in events {
+        interruptions.apply(event);
         match event {
             EventBody::Connected { .. } => is_connected = true,
             EventBody::FlowStep { flow, step, is_final, .. } if !is_connected => {
@@ -172,13 +176,16 @@ pub fn classify<'a>(
     }
     let has_caller_left =
         end.by == EndedBy::Caller || end.hangup_reason == HangUpReason::MediaLost.name();
+    let is_fault = end.hangup_reason == HangUpReason::PlatformFault.name()
+        && !interruptions.was_dropped_at_end();
     let outcome = match latest {
         _ if end.hangup_reason == HangUpReason::Blocked.name() => Outcome::Blocked,
+        _ if end.reached_person && interruptions.was_cut_short() => Outcome::Failed,
         _ if end.reached_person => Outcome::Answered,
         // Until a person answers, only a voicemail is recorded.
         _ if end.has_recording => Outcome::Voicemail,
         Some(Outcome::CallBack) => Outcome::CallBack,
-        _ if end.hangup_reason == HangUpReason::PlatformFault.name() => Outcome::Failed,
+        _ if is_fault || interruptions.was_cut_short() => Outcome::Failed,
         // The wait, and with it the event, begins after the queue's welcome message.
         _ if end.queue.is_some() && end.queue != last_queue => Outcome::QueueAbandoned,
         Some(outcome) => outcome,
@@ -194,6 +201,10 @@ mod tests {
     use InboundOutcome as Outcome;
 
     use super::*;
+    use crate::Micros;
+    use crate::conversation::PromptKind;
+    use crate::event::ConversationEvent;
+    use crate::records::interruption::lost_talk_s;
 
     const HUNG_UP: InboundEnd<'_> = InboundEnd {
         reached_person: false,
@@ -222,6 +233,15 @@ mod tests {
             "bot" => EventBody::StreamStarted { stream: String::new(), listen_only: false },
             "error" => EventBody::AskFailed { why: String::new() },
             "talk" => EventBody::Connected { parties: Vec::new() },
+            "offer" => EventBody::SurveyOffered,
+            "crash" => EventBody::Interrupted,
+            "rescued" => EventBody::Rescued { silent_ms: 7_000 },
+            "lost" => EventBody::NotRescued { why: "disabled".to_owned() },
+            "sorry" => EventBody::VoiceStarted { what: PromptKind::Apology },
+            "busy" => EventBody::VoiceStarted { what: PromptKind::AgentsBusy },
+            "promise" => EventBody::VoiceStarted { what: PromptKind::CallBackPromised },
+            "held" => EventBody::HeldForDatabase { held_ms: 9_000, is_served: true },
+            "unserved" => EventBody::HeldForDatabase { held_ms: 9_000, is_served: false },
             step => EventBody::FlowStep {
                 flow: "f".into(),
                 version: 1,
@@ -271,6 +291,64 @@ mod tests {
             (InboundEnd { by: EndedBy::Api, ..HUNG_UP }, "menu", Outcome::Failed),
         ] {
             assert_eq!(route(end, script).outcome, expected, "{script} {end:?}");
+        }
+    }
+
+    #[test]
+    fn a_failure_makes_a_missed_call_only_if_it_cut_the_call_short() {
+        let crashed =
+            InboundEnd { by: EndedBy::Platform, hangup_reason: "platform_fault", ..HUNG_UP };
+        let talked = InboundEnd { reached_person: true, has_recording: true, ..HUNG_UP };
+        let cut_off = InboundEnd { reached_person: true, has_recording: true, ..crashed };
+        for (end, script, expected) in [
+            (cut_off, "talk crash lost", Outcome::Failed),
+            (cut_off, "crash lost", Outcome::Failed),
+            (cut_off, "talk queue crash lost abandon", Outcome::Failed),
+            (cut_off, "talk offer menu crash lost", Outcome::Answered),
+            (cut_off, "talk offer menu queue crash lost", Outcome::Failed),
+            (cut_off, "talk bye crash lost", Outcome::Answered),
+            (crashed, "offer menu crash lost", Outcome::Failed),
+            (crashed, "menu key bye crash lost", Outcome::SelfService),
+            (crashed, "queue late busy crash lost", Outcome::Unanswered),
+            (crashed, "queue call_back crash lost", Outcome::CallBack),
+            (InboundEnd { has_recording: true, ..crashed }, "crash lost", Outcome::Voicemail),
+            (talked, "talk crash rescued sorry ring talk", Outcome::Answered),
+            (talked, "talk crash rescued", Outcome::Failed),
+            (talked, "talk crash rescued sorry queue busy", Outcome::Failed),
+            (talked, "talk crash rescued sorry queue promise", Outcome::Answered),
+            (talked, "talk crash rescued talk crash rescued", Outcome::Failed),
+            (talked, "talk transfer crash rescued sorry", Outcome::Failed),
+            (talked, "talk menu crash rescued menu key bye", Outcome::Answered),
+            (talked, "talk offer menu crash rescued menu", Outcome::Answered),
+            (HUNG_UP, "menu crash rescued menu key bye", Outcome::SelfService),
+            (HUNG_UP, "queue crash rescued abandon", Outcome::QueueAbandoned),
+            (HUNG_UP, "unserved", Outcome::Failed),
+            (HUNG_UP, "held menu key bye", Outcome::SelfService),
+        ] {
+            assert_eq!(route(end, script).outcome, expected, "{script} {end:?}");
+        }
+    }
+
+    #[test]
+    fn the_wait_for_an_agent_after_a_failure_is_not_talk_time() {
+        // Events are a second apart, and the customer leaves at 10 s.
+        for (script, expected_s) in [
+            ("talk crash rescued sorry talk", 3),
+            ("talk crash rescued sorry queue", 9),
+            ("talk crash rescued crash rescued talk crash talk", 5),
+            ("talk transfer crash rescued sorry talk", 3),
+            ("talk crash rescued offer menu crash rescued", 2),
+            ("talk offer crash rescued", 0),
+            ("queue crash rescued talk", 0),
+        ] {
+            let events = script.split(' ').zip(0..).map(|(word, seq)| ConversationEvent {
+                seq,
+                at: Micros(i64::from(seq) * 1_000_000),
+                party: None,
+                body: event(word),
+            });
+            let events: Vec<_> = events.collect();
+            assert_eq!(lost_talk_s(&events, Micros(10_000_000)), expected_s, "{script}");
         }
     }
 

@@ -1,13 +1,13 @@
 //! The result of a call's satisfaction survey.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::Micros;
 use crate::callback::duration_s;
 use crate::centre::Name;
 
 /// What a flow's `rate` step stores.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rating {
     /// From 1 (worst) to 5 (best).
     pub score: u8,
@@ -15,7 +15,7 @@ pub struct Rating {
 }
 
 /// A call has at most one survey.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Survey {
     /// The last agent who handled the customer before the survey.
     pub agent: Option<Name>,

@@ -20,7 +20,13 @@ pub(crate) const HANDLED_LEG: &str =
 /// The agent of leg `c` declined the call or let it ring out.
 pub(crate) const MISSED_LEG: &str = "c.role = 'offered' AND (c.cause IN ('no-answer', 'time-out') \
     OR c.hangup_reason = 'requested' AND c.answered_at IS NULL AND c.queue IS NOT NULL \
-    OR c.sip_code = 603 OR c.ring_at IS NOT NULL AND c.sip_code >= 400 AND c.sip_code <> 487)";
+    OR c.sip_code = 603 OR c.ring_at IS NOT NULL AND c.sip_code >= 400 AND c.sip_code <> 487) \
+    AND COALESCE(c.hangup_reason, '') <> 'platform_fault'";
+/// A node's failure ended leg `c`, and its agent continued the call on a later leg.
+const REPLACED_LEG: &str = "COALESCE(c.hangup_reason, '') = 'platform_fault' AND EXISTS (\
+    SELECT 1 FROM \"call\" AS later WHERE later.conversation_id = c.conversation_id \
+    AND later.leg > c.leg AND later.agent || '' = c.agent AND later.role = 'handler' \
+    AND later.answered_at IS NOT NULL)";
 
 const SHORT_WAIT_MS: i64 = 5_000;
 const HANDLE_SUMS: &str = "CAST(SUM(talk_ms) AS BIGINT) AS talk_ms, \
@@ -110,7 +116,8 @@ pub async fn agents(
     let mut agents = BTreeMap::<String, AgentTotals>::new();
 
     let sql = format!(
-        "SELECT agent, COUNT(*) FILTER (WHERE {HANDLED_LEG}), COUNT(*) FILTER (WHERE {MISSED_LEG}) \
+        "SELECT agent, COUNT(*) FILTER (WHERE {HANDLED_LEG} AND NOT ({REPLACED_LEG})), \
+         COUNT(*) FILTER (WHERE {MISSED_LEG}) \
          FROM \"call\" AS c WHERE account = ? AND started_at >= ? AND started_at < ? \
          AND agent IS NOT NULL GROUP BY agent"
     );
@@ -180,7 +187,8 @@ pub async fn own_totals(
 ) -> Result<OwnTotals, StoreError> {
     let account = account.as_str();
     let sql = format!(
-        "SELECT COUNT(*) FILTER (WHERE {HANDLED_LEG}), COUNT(*) FILTER (WHERE {MISSED_LEG}) \
+        "SELECT COUNT(*) FILTER (WHERE {HANDLED_LEG} AND NOT ({REPLACED_LEG})), \
+         COUNT(*) FILTER (WHERE {MISSED_LEG}) \
          FROM \"call\" AS c WHERE account = ? AND agent = ? AND started_at >= ?"
     );
     let mut rows = backend::query(connection, &sql, values![account, agent, since]).await?;

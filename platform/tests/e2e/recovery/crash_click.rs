@@ -1,5 +1,6 @@
-//! `kill -9` during click-to-call conversations. After the restart, each is closed, its legs are
-//! ended at the carrier, its CDR is sent once, and its recording is playable.
+//! `kill -9` during click-to-call conversations. With rescue off, each is closed after the restart,
+//! its legs are ended at the carrier, its CDR is sent once, and its recording is playable. A
+//! rescued one has a recording of the whole call.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
@@ -7,9 +8,9 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use serde_json::json;
+use serde_json::{Value, json};
 
-use crate::support::audio::stereo::{StereoRecording, tone_spans};
+use crate::support::audio::stereo::{StereoRecording, download, tone_spans};
 use crate::support::clients::conversations::{Conversation, ConversationWorld};
 use crate::support::clients::steps;
 use crate::support::phones::carrier_calls;
@@ -23,6 +24,8 @@ const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
 /// Samples of each side that are written before the kill and must survive it. The engine's
 /// recording tests check, on simulated time, how far the file may lag.
 const SAVED_SAMPLES: usize = 14_000;
+/// Samples of each side in each part of a rescued call.
+const PART_SAMPLES: usize = 4_000;
 
 /// A conversation that the kill interrupts.
 struct Case {
@@ -71,8 +74,9 @@ const CASES: &[Case] = &[
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_killed_node_closes_its_conversations_when_it_is_back() {
+    let no_rescue = |document: &mut Value| document["trunks"][0]["rescue_calls"] = false.into();
     let ConversationWorld { mut world, _library } =
-        ConversationWorld::start(json!({}), |_| {}).await;
+        ConversationWorld::start(json!({}), no_rescue).await;
     let mut sids = Vec::new();
     let number_of = |index: usize, party: usize| format!("1350{party}{index:04}99");
     let parties = [("caller", CALLER_HZ), ("callee", CALLEE_HZ), ("third", THIRD_HZ)];
@@ -172,6 +176,51 @@ async fn a_killed_node_closes_its_conversations_when_it_is_back() {
     carrier_calls::assert_no_number_called_twice(&carrier_calls::carrier_calls(
         &world.carrier().events(),
     ));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_call_that_is_rescued_twice_has_one_link_to_all_of_its_audio() {
+    let ConversationWorld { mut world, _library } =
+        ConversationWorld::start(json!({}), |_| {}).await;
+    let (caller_number, answers) = ("13501000099", json!({ "ring_ms": 100 }));
+    let caller = Handset::new(world.carrier(), caller_number, CALLER_HZ, answers.clone()).await;
+    let callee = Handset::new(world.carrier(), "13502000099", CALLEE_HZ, answers).await;
+    let sid = Conversation::start(&world, &caller, &callee, &json!({ "record": 2 })).await.sid;
+    let folder = world.node.data_dir();
+    let has_both_sides =
+        || unfinished_recordings(&folder).iter().any(|file| min_side_samples(file) >= PART_SAMPLES);
+    let mut saved = StereoRecording { left: Vec::new(), right: Vec::new() };
+    for _ in 0..2 {
+        until("both sides are on disk before the kill", has_both_sides).await;
+        world.node.kill_9();
+        let part = unfinished_recordings(&folder).remove(0);
+        saved.left.extend(part.left);
+        saved.right.extend(part.right);
+        world.node.restart().await;
+    }
+    until("both sides are on disk after the last rescue", has_both_sides).await;
+    world.carrier().command(caller_number, &json!("hang_up")).await;
+
+    let record = Conversation::from_sid(&world, &sid).wait_for_cdr().await;
+    let mut whole = StereoRecording::from_wav(&download(text(&record, "recordingUrl")).await.1);
+    let duration_s = (whole.duration_ms() + 500) / 1_000;
+    assert_eq!(text(&record, "recordingDuration"), duration_s.to_string());
+    assert!(
+        whole.left.starts_with(&saved.left) && whole.right.starts_with(&saved.right),
+        "the recording starts with every sample from before the kills"
+    );
+    whole.left.drain(..saved.left.len());
+    whole.right.drain(..saved.right.len());
+    assert!(min_side_samples(&whole) >= PART_SAMPLES / 2, "both sides are heard after the rescue");
+    let timeline = world.api.get(&format!("/api/v1/conversations/{sid}/timeline")).await.body;
+    let listed = timeline["recordings"].as_array().unwrap().iter();
+    let listed: Vec<_> =
+        listed.map(|row| (text(row, "state"), row["failure"].is_string())).collect();
+    assert_eq!(
+        listed,
+        [("ready", false), ("ready", true), ("ready", true)],
+        "the whole, then its parts"
+    );
 }
 
 /// Checks that the recording is playable and has both sides up to the kill.

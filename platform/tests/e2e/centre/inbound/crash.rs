@@ -1,6 +1,6 @@
-//! `kill -9` with inbound calls in every state.
+//! `kill -9` with inbound calls in every state, on a trunk whose calls are not rescued.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::support::audio::audio_receiver::{AudioReceiver, connected};
 use crate::support::centre::{
@@ -43,7 +43,8 @@ async fn a_restart_ends_each_call_once_and_places_the_promised_call_back() {
     });
     let support = queue(json!({ "call_back": { "after_s": 0, "say": say(PROMPT), "key": "9" } }));
     let account = json!({ "flows": [flow(steps)], "queues": [support], "agents": [A.reachable_when_signed_off()] });
-    let ConversationWorld { world, .. } = &mut centre::start(account).await;
+    let no_rescue = |document: &mut Value| document["trunks"][0]["rescue_calls"] = false.into();
+    let ConversationWorld { world, .. } = &mut centre::start_with(account, no_rescue).await;
     let conversations = set_up_calls(world).await;
     world.node.kill_9();
     world.node.restart().await;

@@ -9,3 +9,4 @@ mod demo;
 mod flows;
 mod numbers;
 mod queues;
+mod rescue;
