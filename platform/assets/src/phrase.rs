@@ -56,9 +56,11 @@ pub const NOTHING_TO_PICK_UP: &str = "nothing-to-pick-up";
 pub const NOT_POSSIBLE: &str = "not-possible";
 /// Press 1 to connect the call.
 pub const PRESS_TO_ACCEPT: &str = "press-to-accept";
+/// Sorry, the call was interrupted and is being reconnected.
+pub const APOLOGY: &str = "apology";
 
 /// Every phrase. The default packs have them all.
-pub const ALL: [&str; 28] = [
+pub const ALL: [&str; 29] = [
     CODE_IS,
     ONE_MINUTE_LEFT,
     CONFIRM,
@@ -87,4 +89,5 @@ pub const ALL: [&str; 28] = [
     NOTHING_TO_PICK_UP,
     NOT_POSSIBLE,
     PRESS_TO_ACCEPT,
+    APOLOGY,
 ];

@@ -53,6 +53,7 @@ pub fn default_audio(app: &App, kind: PromptKind) -> Option<EncodedAudio> {
         PromptKind::FailVoice => pack_phrase(phrase::NO_ANSWER).or_else(|| Some(tones::busy())),
         PromptKind::Beep => Some(tones::beep()),
         PromptKind::AgentsBusy => pack_phrase(phrase::AGENTS_BUSY),
+        PromptKind::Apology => pack_phrase(phrase::APOLOGY),
         PromptKind::Closed => pack_phrase(phrase::CLOSED),
         PromptKind::CallBackPromised => pack_phrase(phrase::CALL_BACK_PROMISED),
         PromptKind::PressToAccept => pack_phrase(phrase::PRESS_TO_ACCEPT),
@@ -111,6 +112,7 @@ mod tests {
             (PromptKind::CalleeVoice, &all, ""),
             (PromptKind::HoldMusic, &all, "tone/hold"),
             (PromptKind::LastMinute, &none, "one-minute-left"),
+            (PromptKind::Apology, &none, "apology"),
         ];
         for (kind, names, expected) in cases {
             let items = self::prompt_audio(&world.app, application, names, None, kind).await;

@@ -14,7 +14,7 @@ import synthesis
 import takes
 
 PACK_RATE_HZ = 16_000
-VERSION = "1.2.0"
+VERSION = "1.3.0"
 
 # Chosen by ear and by a recogniser (README.md): one voice, one style row and speed for all units.
 VOICES = {
@@ -74,6 +74,7 @@ PHRASES = {
         "nothing-to-pick-up": "当前没有可以接听的来电",
         "not-possible": "当前无法完成此操作",
         "press-to-accept": "接通电话请按一",
+        "apology": "抱歉，通话中断，正在为您重新接通",
     },
     "en": {
         "code-is": "Your verification code is:",
@@ -107,6 +108,7 @@ PHRASES = {
         "nothing-to-pick-up": "There is no call to pick up.",
         "not-possible": "That is not possible right now.",
         "press-to-accept": "Press one to connect the call.",
+        "apology": "Sorry, we were cut off. | Reconnecting you now.",
     },
 }
 
