@@ -13,7 +13,7 @@ use yunling_store::cdrs::calls::Cdr;
 use yunling_store::cdrs::inbound_calls::{self, InboundCall};
 use yunling_store::centre::dispositions;
 use yunling_store::centre::surveys;
-use yunling_store::conversations::recordings::Recording;
+use yunling_store::conversations::recordings::{Recording, linked};
 use yunling_store::conversations::{conversation_ends, conversation_starts};
 use yunling_store::{RequestKind, StoreError, campaigns, requests};
 
@@ -291,12 +291,12 @@ pub(crate) async fn load_details(
         let recordings =
             yunling_store::conversations::recordings::for_conversations(reader, account, &ids)
                 .await?;
-        // Reversed, so that the first recording of each conversation stays in the map.
-        details.recordings = recordings
-            .into_iter()
-            .rev()
-            .map(|recording| (recording.initial.conversation.clone(), recording))
-            .collect();
+        let mut grouped: HashMap<ConversationId, Vec<Recording>> = HashMap::new();
+        for recording in recordings {
+            grouped.entry(recording.initial.conversation.clone()).or_default().push(recording);
+        }
+        details.recordings =
+            grouped.into_iter().filter_map(|(id, all)| Some((id, linked(all)?))).collect();
     }
     if !visibility.numbers {
         let masked = conversation_starts::list_masked(reader, account, &multi_leg).await?;

@@ -1,14 +1,19 @@
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
+use tokio::sync::oneshot;
 use yunling_domain::{AccountId, ApplicationId, ConversationId, IdKind, Micros, RecordingId};
 use yunling_store::centre::voicemails::{self, VoicemailOrigin};
 use yunling_store::conversations::recordings;
 use yunling_store::conversations::recordings::NewRecording;
 use yunling_store::{StoreError, WritePriority};
 
+use super::background::retry;
 use crate::App;
 
 const MIB: u64 = 1024 * 1024;
+/// How long a recording waits for its row before it starts without one.
+const REGISTRATION_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A new recording and the file to write it to.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,7 +41,7 @@ pub enum BeginRecordingError {
 }
 
 /// Stores a new recording and creates the directory for its file. Call it before sending the engine
-/// the command to record.
+/// the command to record. During a database outage, the row is stored later.
 ///
 /// # Errors
 /// [`BeginRecordingError`]: the call continues unrecorded.
@@ -52,16 +57,8 @@ pub async fn begin(
     let zone = app.config().account(account).map_or(app.settings().zone.0, |config| config.zone);
     let node = app.settings().node.0.to_string();
     let key = storage_key(&node, &recording, now, zone);
-    let settings = &app.settings().recordings;
-    let (folder, min_free_mib) = (settings.folder().to_owned(), u64::from(settings.min_free_mib));
-    let file = folder.join(&key);
-    let day_dir = file.parent().unwrap_or(&folder).to_owned();
-    let prepared =
-        tokio::task::spawn_blocking(move || prepare_dir(&folder, &day_dir, min_free_mib)).await;
-    prepared.map_err(|error| BeginRecordingError::Folder {
-        folder: settings.folder().to_owned(),
-        error: std::io::Error::other(error),
-    })??;
+    let file = app.settings().recordings.folder().join(&key);
+    prepare_folder(app, &file).await?;
     let new = NewRecording {
         id: recording.clone(),
         account: account.clone(),
@@ -71,19 +68,53 @@ pub async fn begin(
         key,
         created_at: now,
     };
-    app.store()
-        .writer()
-        .write(WritePriority::Live, move |tx| {
-            Box::pin(async move {
-                if let Some(voicemail) = voicemail {
-                    voicemails::insert(tx, &new.account, &new.id, voicemail, now).await?;
-                }
-                recordings::insert(tx, &new).await
-            })
-        })
-        .await?;
+    let (task_app, (sender, stored)) = (app.clone(), oneshot::channel());
+    app.recording_context().registrations.spawn(recording.clone(), async move {
+        let result = retry(|| register(&task_app, new.clone(), voicemail.clone())).await;
+        if let Err(Err(error)) = sender.send(result) {
+            tracing::error!(key = new.key, %error, "failed to register a recording's file");
+        }
+    });
+    if app.store().writer().is_available()
+        && let Ok(Ok(result)) = tokio::time::timeout(REGISTRATION_TIMEOUT, stored).await
+    {
+        result?;
+    }
     app.recording_context().mark_started(&recording);
     Ok(RecordingTarget { recording, file })
+}
+
+async fn register(
+    app: &App,
+    new: NewRecording,
+    voicemail: Option<VoicemailOrigin>,
+) -> Result<(), StoreError> {
+    let stored = app.store().writer().write(WritePriority::Live, move |tx| {
+        Box::pin(async move {
+            if let Some(voicemail) = voicemail {
+                voicemails::insert(tx, &new.account, &new.id, voicemail, new.created_at).await?;
+            }
+            recordings::insert(tx, &new).await
+        })
+    });
+    match stored.await {
+        // An earlier try was committed, but its response was lost.
+        Err(StoreError::Conflict(_)) => Ok(()),
+        result => result,
+    }
+}
+
+/// Creates a file's directory, and checks the free space there.
+pub(super) async fn prepare_folder(app: &App, file: &Path) -> Result<(), BeginRecordingError> {
+    let settings = &app.settings().recordings;
+    let (folder, min_free_mib) = (settings.folder().to_owned(), u64::from(settings.min_free_mib));
+    let day_dir = file.parent().unwrap_or(&folder).to_owned();
+    let prepared =
+        tokio::task::spawn_blocking(move || prepare_dir(&folder, &day_dir, min_free_mib)).await;
+    prepared.map_err(|error| BeginRecordingError::Folder {
+        folder: settings.folder().to_owned(),
+        error: std::io::Error::other(error),
+    })?
 }
 
 /// Removes a recording whose conversation ended before the engine started it.
@@ -92,6 +123,7 @@ pub async fn begin(
 /// The write failed.
 pub async fn discard(app: &App, account: &AccountId, id: &RecordingId) -> Result<(), StoreError> {
     app.recording_context().mark_ended(id);
+    app.recording_context().registrations.wait(id).await;
     let (account, id) = (account.clone(), id.clone());
     let discarded = app.store().writer().write_with_backpressure(WritePriority::Live, move |tx| {
         Box::pin(async move {

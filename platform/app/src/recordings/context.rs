@@ -3,8 +3,9 @@ use std::sync::{Arc, OnceLock};
 
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
-use yunling_domain::RecordingId;
+use yunling_domain::{ConversationId, RecordingId};
 
+use super::background::Tasks;
 use crate::ports::ObjectStorage;
 
 /// Further uploads to the object store wait.
@@ -18,6 +19,10 @@ pub(crate) struct RecordingContext {
     /// Recordings that this process has started and not ended, which the engine may still be
     /// writing. One per recorded conversation, plus any whose end the engine never reported.
     active: Mutex<HashSet<RecordingId>>,
+    /// Recordings whose rows are not stored yet. An outage bounds them, because it stops new calls.
+    pub(super) registrations: Tasks<RecordingId>,
+    /// Conversations whose recordings are being taken over from another node.
+    pub(super) takeovers: Tasks<ConversationId>,
 }
 
 impl Default for RecordingContext {
@@ -26,6 +31,8 @@ impl Default for RecordingContext {
             objects: OnceLock::new(),
             upload_permits: Semaphore::new(MAX_CONCURRENT_UPLOADS),
             active: Mutex::default(),
+            registrations: Tasks::default(),
+            takeovers: Tasks::default(),
         }
     }
 }

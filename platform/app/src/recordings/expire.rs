@@ -39,6 +39,15 @@ pub async fn expire(app: &App, location: RecordingLocation) -> Result<u64, Store
         deleted +=
             delete_before(app, location, cutoff(*days), Some((account, application))).await?;
     }
+    if location == RecordingLocation::Disk {
+        let before = cutoff(max_days);
+        app.store()
+            .writer()
+            .write_with_backpressure(WritePriority::Bulk, move |tx| {
+                Box::pin(voicemails::cross_tenant::delete_stranded(tx, before))
+            })
+            .await?;
+    }
     Ok(deleted)
 }
 

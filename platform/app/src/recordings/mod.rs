@@ -7,16 +7,23 @@
 //! [`recover_after_crash`] publishes recordings left by a crash, and [`recover_unpublished`] those
 //! whose end was not stored. [`expire`] deletes those past retention. Each node maintains its own
 //! disk ([`run_maintenance`]).
+//!
+//! When a conversation moves to this node, [`take_over`] publishes the other node's part. The rest
+//! is a new recording, to which [`join_interrupted`] adds the parts before it.
 
+mod background;
 mod begin;
 mod context;
 mod expire;
+mod files;
+mod join;
 mod link;
 mod open;
 mod publish;
 mod query;
 pub(crate) mod range;
 mod recovery;
+mod takeover;
 mod upload;
 pub(crate) mod voicemail_callback;
 
@@ -26,13 +33,15 @@ pub use begin::{BeginRecordingError, RecordingTarget, begin, discard};
 pub(crate) use context::RecordingContext;
 pub(crate) use expire::delete;
 pub use expire::expire;
+pub use join::join_interrupted;
 pub use link::{check_link, signed_url};
 pub use open::{RecordingDownload, open};
 pub use publish::{
-    RecordingOutcome, RecordingSummary, publish, summarise, summary_for_conversation,
+    RecordingOutcome, RecordingSummary, in_progress, publish, summarise, summary_for_conversation,
 };
 pub use query::{find_by_link, get, list};
 pub use recovery::{RepairedFile, recover_after_crash, recover_unpublished};
+pub use takeover::take_over;
 pub use upload::{upload_pending, upload_recording};
 use yunling_store::StoreError;
 use yunling_store::conversations::recordings::RecordingLocation;

@@ -6,7 +6,8 @@ use yunling_store::conversations::recordings::{Recording, RecordingEnd, Recordin
 use yunling_store::deliveries::{self, NewDelivery, UrlSource};
 use yunling_store::{StoreError, WritePriority};
 
-use super::{link, upload};
+use super::background::retry;
+use super::{link, takeover, upload};
 use crate::App;
 
 /// A recording's details for the CDR.
@@ -31,10 +32,10 @@ pub struct RecordingOutcome {
 
 /// Stores a recording's outcome, queues callbacks to the application's `recording_url`, and starts
 /// the upload to the object store. Returns the summary for the CDR, or `None` if there is no such
-/// recording. Safe to call again after any failure.
+/// recording. Waits out a database outage, and is safe to call again after any failure.
 ///
 /// # Errors
-/// The database cannot be read or written.
+/// The database is closed, or refuses the change.
 pub async fn publish(
     app: &App,
     account: &AccountId,
@@ -42,23 +43,32 @@ pub async fn publish(
     end: RecordingOutcome,
 ) -> Result<Option<RecordingSummary>, StoreError> {
     app.recording_context().mark_ended(id);
+    app.recording_context().registrations.wait(id).await;
+    retry(|| try_publish(app, account, id, end.clone())).await
+}
+
+/// Like [`publish`], but fails during a database outage.
+pub(super) async fn try_publish(
+    app: &App,
+    account: &AccountId,
+    id: &RecordingId,
+    end: RecordingOutcome,
+) -> Result<Option<RecordingSummary>, StoreError> {
     let Some(recording) = recordings::get(app.store().reader(), account, id).await? else {
         return Ok(None);
     };
-    if recording.state != RecordingState::Writing {
-        return Ok(Some(summarise(app, &recording)));
-    }
-    if let Some(failure) = &end.failure {
-        tracing::error!(recording = %id, failure, "a recording failed or is incomplete");
-        metrics::counter!("yunling_recordings_failed_total").increment(1);
-    }
     let end = RecordingEnd {
         at: app.clock().now(),
         duration_ms: end.duration_ms,
         bytes: end.bytes,
         lost_ms: end.lost_ms,
-        failure: end.failure,
+        // A node that wakes from a pause finishes its file normally, but it is still only a part.
+        failure: recording.failure.clone().or(end.failure),
     };
+    if !end.replaces().contains(&recording.state) {
+        return Ok(Some(summarise(app, &recording)));
+    }
+    let was_failed = recording.state == RecordingState::Failed;
     let ended = Recording {
         state: if end.bytes > 0 { RecordingState::Ready } else { RecordingState::Failed },
         duration_ms: end.duration_ms,
@@ -71,6 +81,8 @@ pub async fn publish(
     let voicemail = voicemails::get(app.store().reader(), account, id).await?;
     let callbacks = build_callbacks(app, &ended, voicemail.as_ref()).unwrap_or_default();
     let has_callbacks = !callbacks.is_empty();
+    // An interrupted voicemail reaches the inbox when its node returns.
+    let is_lost = end.bytes == 0 && !ended.is_interrupted();
     let (account_id, recording_id) = (account.clone(), id.clone());
     let is_first = app
         .store()
@@ -82,7 +94,7 @@ pub async fn publish(
                     for delivery in &callbacks {
                         deliveries::insert(tx, &account_id, delivery).await?;
                     }
-                    if end.bytes == 0 {
+                    if is_lost {
                         voicemails::delete(tx, &account_id, &recording_id).await?;
                     }
                 }
@@ -90,6 +102,10 @@ pub async fn publish(
             })
         })
         .await?;
+    if let Some(failure) = ended.failure.as_ref().filter(|_| is_first && !was_failed) {
+        tracing::error!(recording = %id, failure, "a recording failed or is incomplete");
+        metrics::counter!("yunling_recordings_failed_total").increment(1);
+    }
     if is_first && has_callbacks {
         app.wake().deliveries();
     }
@@ -100,7 +116,7 @@ pub async fn publish(
     Ok(Some(summarise(app, &ended)))
 }
 
-/// Returns the summary of a conversation's recording, or `None` if none was started.
+/// Returns the summary of the recording for a conversation's CDR, or `None` if none was started.
 ///
 /// # Errors
 /// The database cannot be read.
@@ -109,8 +125,24 @@ pub async fn summary_for_conversation(
     account: &AccountId,
     conversation: &ConversationId,
 ) -> Result<Option<RecordingSummary>, StoreError> {
+    takeover::wait(app, conversation).await;
     let found = recordings::for_conversation(app.store().reader(), account, conversation).await?;
     Ok(found.map(|recording| summarise(app, &recording)))
+}
+
+/// Returns the summary of the conversation's recording that this process is writing, if any.
+///
+/// # Errors
+/// The database cannot be read.
+pub async fn in_progress(
+    app: &App,
+    account: &AccountId,
+    conversation: &ConversationId,
+) -> Result<Option<RecordingSummary>, StoreError> {
+    let conversations = std::slice::from_ref(conversation);
+    let all = recordings::for_conversations(app.store().reader(), account, conversations).await?;
+    let found = all.iter().find(|found| app.recording_context().is_active(&found.initial.id));
+    Ok(found.map(|recording| summarise(app, recording)))
 }
 
 /// Builds the summary for the CDR. It has a link and duration only if the recording is ready.

@@ -1,16 +1,17 @@
 use std::path::{Path, PathBuf};
 
+use tokio::task::JoinSet;
 use yunling_domain::Micros;
 use yunling_store::StoreError;
 use yunling_store::conversations::conversation_ends;
 use yunling_store::conversations::recordings::{Recording, cross_tenant};
 
-use super::publish::{RecordingOutcome, publish};
+use super::files::{self, HEADER_BYTES, may_exist, part_path};
+use super::publish::{RecordingOutcome, try_publish};
 use crate::App;
 
-const WAV_HEADER_BYTES: u64 = 44;
-/// Two channels of 16 bits at 8 kHz.
-const BYTES_PER_MS: u64 = 32;
+/// This many recordings share a commit after a crash, because callers are waiting for the start.
+const PUBLISHED_TOGETHER: usize = 32;
 /// The time after a conversation's end before its unpublished recording is recovered.
 const GRACE_PERIOD_MS: i64 = 60_000;
 
@@ -23,7 +24,8 @@ pub struct RepairedFile {
 }
 
 /// Publishes the recordings left by a dead process of `node`, given the files that were repaired.
-/// Call it before that node records again. Returns their number.
+/// This includes those that another node marked as failed. Call it before that node records again.
+/// Returns their number.
 ///
 /// # Errors
 /// The database cannot be read or written.
@@ -33,15 +35,37 @@ pub async fn recover_after_crash(
     repaired: &[RepairedFile],
 ) -> Result<usize, StoreError> {
     let unfinished = cross_tenant::unfinished(app.store().reader(), node).await?;
-    for recording in &unfinished {
-        let outcome = outcome_after_crash(app, recording, repaired).await;
-        publish(app, &recording.initial.account, &recording.initial.id, outcome).await?;
+    for recordings in unfinished.chunks(PUBLISHED_TOGETHER) {
+        let mut tasks = JoinSet::new();
+        for recording in recordings {
+            let outcome = outcome_after_crash(app, recording, repaired).await;
+            let (app, info) = (app.clone(), recording.initial.clone());
+            tasks.spawn(async move { try_publish(&app, &info.account, &info.id, outcome).await });
+        }
+        for published in tasks.join_all().await {
+            published?;
+        }
     }
-    if !unfinished.is_empty() {
-        let count = unfinished.len();
+    let count = unfinished.len() + recover_stranded(app, node).await?;
+    if count > 0 {
         tracing::warn!(count, "recovered unfinished recordings of an earlier process");
     }
-    Ok(unfinished.len())
+    Ok(count)
+}
+
+/// Publishes the files that the node which took over their calls could not reach.
+async fn recover_stranded(app: &App, node: &str) -> Result<usize, StoreError> {
+    let mut recovered = 0;
+    for recording in cross_tenant::stranded(app.store().reader(), node).await? {
+        let info = &recording.initial;
+        let path = app.settings().recordings.folder().join(&info.key);
+        if let Some(outcome) = outcome_from_file(&path).await {
+            files::settle_copy(&path).await;
+            try_publish(app, &info.account, &info.id, outcome).await?;
+            recovered += 1;
+        }
+    }
+    Ok(recovered)
 }
 
 /// Publishes this node's recordings whose end was not stored because the database was unavailable.
@@ -53,7 +77,7 @@ pub async fn recover_after_crash(
 pub async fn recover_unpublished(app: &App) -> Result<u64, StoreError> {
     let node = app.settings().node.0.to_string();
     let (reader, cutoff) = (app.store().reader(), app.clock().now().plus_ms(-GRACE_PERIOD_MS));
-    let mut recovered = 0;
+    let mut recovered = recover_stranded(app, &node).await? as u64;
     for recording in cross_tenant::unfinished(reader, &node).await? {
         let info = &recording.initial;
         if app.recording_context().is_active(&info.id) {
@@ -70,7 +94,7 @@ pub async fn recover_unpublished(app: &App) -> Result<u64, StoreError> {
             None if may_exist(&part_path(&path)).await => continue,
             None => failed_outcome("the recording file is missing".to_owned()),
         };
-        publish(app, &info.account, &info.id, outcome).await?;
+        try_publish(app, &info.account, &info.id, outcome).await?;
         recovered += 1;
     }
     if recovered > 0 {
@@ -79,23 +103,11 @@ pub async fn recover_unpublished(app: &App) -> Result<u64, StoreError> {
     Ok(recovered)
 }
 
-/// The path that the engine writes to until the recording is complete (see the contract's
-/// `Recording::file`).
-fn part_path(path: &Path) -> PathBuf {
-    let mut name = path.as_os_str().to_owned();
-    name.push(".part");
-    name.into()
-}
-
-async fn may_exist(path: &Path) -> bool {
-    tokio::fs::try_exists(path).await.unwrap_or(true)
-}
-
 /// Derives the outcome from a complete file; `None` if there is none.
 async fn outcome_from_file(path: &Path) -> Option<RecordingOutcome> {
     let file = tokio::fs::metadata(path).await.ok()?;
-    (file.len() >= WAV_HEADER_BYTES).then(|| RecordingOutcome {
-        duration_ms: (file.len() - WAV_HEADER_BYTES) / BYTES_PER_MS,
+    (file.len() >= HEADER_BYTES).then(|| RecordingOutcome {
+        duration_ms: files::duration_ms(file.len()),
         bytes: file.len(),
         lost_ms: 0,
         failure: None,
@@ -106,12 +118,14 @@ fn failed_outcome(failure: String) -> RecordingOutcome {
     RecordingOutcome { duration_ms: 0, bytes: 0, lost_ms: 0, failure: Some(failure) }
 }
 
-async fn outcome_after_crash(
+pub(super) async fn outcome_after_crash(
     app: &App,
     recording: &Recording,
     repaired: &[RepairedFile],
 ) -> RecordingOutcome {
     let path = app.settings().recordings.folder().join(&recording.initial.key);
+    files::settle_copy(&path).await;
+    // The store recognises this text by its start (`recordings::INTERRUPTED`).
     let interrupted = || {
         let at: Micros = recording.initial.created_at;
         format!(

@@ -27,19 +27,28 @@ const NUMBER_SHIFT: u32 = 48;
 const SHUTDOWN_PUBLISH_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Completes after `timeout`, or `shutdown_timeout` after the node starts closing, whichever is
-/// first.
+/// first. A database outage does not count towards `timeout`, because it delays the CDR anyway.
 async fn publish_deadline(
     closing: &CancellationToken,
     timeout: Duration,
     shutdown_timeout: Duration,
+    has_database: impl Fn() -> bool,
 ) {
+    const STEPS: u32 = 10;
+    let elapsed = async {
+        let mut steps = 0;
+        while steps < STEPS {
+            tokio::time::sleep(timeout / STEPS).await;
+            steps += u32::from(has_database());
+        }
+    };
     let stopping = async {
         closing.cancelled().await;
         tokio::time::sleep(shutdown_timeout).await;
     };
     tokio::select! {
         () = stopping => {}
-        () = tokio::time::sleep(timeout) => {}
+        () = elapsed => {}
     }
 }
 
@@ -209,10 +218,9 @@ impl Task<'_> {
         else {
             return;
         };
-        let earlier = self
-            .earlier_recordings
-            .get_mut((recording.0 >> NUMBER_SHIFT) as usize)
-            .map(Option::take);
+        let number = (recording.0 >> NUMBER_SHIFT) as usize;
+        let is_continuation = self.is_rescued && number == 0;
+        let earlier = self.earlier_recordings.get_mut(number).map(Option::take);
         let id = match (&earlier, &self.recorder) {
             (Some(Some(id)), _) => id.clone(),
             (None, Recorder::Writing(target)) => target.recording.clone(),
@@ -221,10 +229,14 @@ impl Task<'_> {
         let recording = id.to_string();
         let event = EventBody::RecordingEnded { recording, duration_ms, failure: failure.clone() };
         self.emit(at, None, event);
-        let outcome = RecordingOutcome { duration_ms, bytes, lost_ms, failure };
+        let mut outcome = RecordingOutcome { duration_ms, bytes, lost_ms, failure };
         let (app, account, recording_id) =
             (self.context.app.clone(), self.row.queued.account.clone(), id.clone());
         let publishing = tokio::spawn(async move {
+            if is_continuation {
+                outcome =
+                    recordings::join_interrupted(&app, &account, &recording_id, outcome).await;
+            }
             match recordings::publish(&app, &account, &recording_id, outcome).await {
                 Ok(summary) => summary,
                 Err(error) => {
@@ -243,7 +255,10 @@ impl Task<'_> {
     /// writing is left to [`publish_late`].
     pub(super) async fn wait_for_recording(&mut self) -> Option<RecordingSummary> {
         let closing = self.context.closing.clone();
-        let deadline = publish_deadline(&closing, PUBLISH_TIMEOUT, SHUTDOWN_PUBLISH_TIMEOUT);
+        let writer = self.context.app.store().writer().clone();
+        let has_database = || writer.is_available();
+        let deadline =
+            publish_deadline(&closing, PUBLISH_TIMEOUT, SHUTDOWN_PUBLISH_TIMEOUT, has_database);
         tokio::pin!(deadline);
         while matches!(self.recorder, Recorder::Writing(_))
             || self.earlier_recordings.iter().any(Option::is_some)
@@ -301,12 +316,20 @@ mod tests {
     const NEVER: Duration = Duration::from_secs(3_600);
     const SOON: Duration = Duration::from_millis(5);
 
+    #[tokio::test]
+    async fn a_database_outage_extends_the_wait_for_recordings() {
+        let checks = std::cell::Cell::new(0);
+        let has_database = || checks.replace(checks.get() + 1) >= 30;
+        publish_deadline(&CancellationToken::new(), SOON, NEVER, has_database).await;
+        assert_eq!(checks.get(), 40);
+    }
+
     /// Using the wrong timeout would take an hour.
     #[tokio::test]
     async fn shutdown_shortens_the_wait_for_recordings() {
         let closing = CancellationToken::new();
         let wait = async |timeout, shutdown_timeout| {
-            let waits = publish_deadline(&closing, timeout, shutdown_timeout);
+            let waits = publish_deadline(&closing, timeout, shutdown_timeout, || true);
             tokio::time::timeout(Duration::from_secs(30), waits)
                 .await
                 .expect("the wait ends before the timeout");

@@ -150,3 +150,24 @@ pub async fn delete(
         .await?;
     Ok(())
 }
+
+/// Cross-tenant operations.
+pub mod cross_tenant {
+    use super::{
+        Column, ColumnTrait, ConnectionTrait, Entity, EntityTrait, Expr, Micros, QueryFilter,
+        StoreError,
+    };
+
+    /// Removes the messages from before `before` whose node never returned with their audio.
+    pub async fn delete_stranded(
+        tx: &impl ConnectionTrait,
+        before: Micros,
+    ) -> Result<(), StoreError> {
+        Entity::delete_many()
+            .filter(Expr::cust("id IN (SELECT r.id FROM recording AS r WHERE r.state = 'failed')"))
+            .filter(Column::CreatedAt.lt(before.0))
+            .exec(tx)
+            .await?;
+        Ok(())
+    }
+}

@@ -46,7 +46,9 @@ pub(super) fn list_files(
                 continue;
             }
             // A recording in progress, whose size and hash would not match the manifest.
-            if relative.to_str().is_some_and(|name| name.ends_with(".wav.part")) {
+            let is_unfinished =
+                |name: &str| name.ends_with(".wav.part") || name.ends_with(".wav.copy");
+            if relative.to_str().is_some_and(is_unfinished) {
                 continue;
             }
             if kind.is_dir() {
@@ -127,6 +129,7 @@ mod tests {
             "media/a.wav",
             "recordings/2026/11/b.wav",
             "recordings/2026/11/c.wav.part",
+            "recordings/2026/11/c.wav.copy",
             "recordings/secret.key",
             "yunling.db.txt",
         ] {

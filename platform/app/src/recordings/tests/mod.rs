@@ -1,4 +1,7 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
+
+mod rescue;
+
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;

@@ -1,8 +1,11 @@
 //! Recording metadata: owner, state and file location. A row outlives its file, so that a link can
 //! report that the recording was deleted.
+
+pub mod cross_tenant;
+
 use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder};
 use strum::{EnumString, IntoStaticStr};
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros, RecordingId};
 
@@ -14,7 +17,11 @@ use crate::db::error::parse_stored;
 use crate::entity::conversations::recording::{ActiveModel, Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, StoreError, TimeRange};
 
-/// The state of a recording: writing → ready → deleted, or writing → failed.
+/// How the `failure` of a recording begins if its node stopped. Stored rows are matched against it.
+pub const INTERRUPTED: &str = "the node stopped during the recording";
+
+/// The state of a recording: writing → ready → deleted, or writing → failed. A failed recording
+/// becomes ready if its node returns with the file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 pub enum RecordingState {
@@ -79,6 +86,22 @@ pub struct Recording {
     pub failure: Option<String>,
 }
 
+impl Recording {
+    /// Whether its node stopped while recording it.
+    pub fn is_interrupted(&self) -> bool {
+        self.failure.as_ref().is_some_and(|failure| failure.starts_with(INTERRUPTED))
+    }
+}
+
+/// Selects the recording that a CDR links to, given its conversation's, oldest first. That is the
+/// first one, unless it was interrupted and another is complete, or at least playable.
+pub fn linked(recordings: Vec<Recording>) -> Option<Recording> {
+    let is_split = recordings.first()?.is_interrupted();
+    recordings.into_iter().min_by_key(|recording| {
+        is_split.then(|| (recording.state != RecordingState::Ready, recording.is_interrupted()))
+    })
+}
+
 /// The result of a recording.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RecordingEnd {
@@ -89,6 +112,16 @@ pub struct RecordingEnd {
     /// Audio that could not be written in time.
     pub lost_ms: u64,
     pub failure: Option<String>,
+}
+
+impl RecordingEnd {
+    /// Returns the states in which a recording accepts this result.
+    pub fn replaces(&self) -> &'static [RecordingState] {
+        match self.bytes {
+            0 => &[RecordingState::Writing],
+            _ => &[RecordingState::Writing, RecordingState::Failed],
+        }
+    }
 }
 
 /// A filter for listing recordings. All conditions must match.
@@ -180,7 +213,24 @@ pub async fn discard(
     Ok(())
 }
 
-/// Stores a recording's result. Returns false, changing nothing, if it already has one.
+/// Changes the start time of a recording to which earlier audio was added.
+pub async fn set_start(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+    at: Micros,
+) -> Result<(), StoreError> {
+    Entity::update_many()
+        .col_expr(Column::CreatedAt, Expr::value(at.0))
+        .filter(Column::Id.eq(id.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .exec(tx)
+        .await?;
+    Ok(())
+}
+
+/// Stores a recording's result. Returns false, changing nothing, if its state is not among
+/// [`RecordingEnd::replaces`].
 pub async fn end(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -188,6 +238,7 @@ pub async fn end(
     end: &RecordingEnd,
 ) -> Result<bool, StoreError> {
     let state = if end.bytes > 0 { RecordingState::Ready } else { RecordingState::Failed };
+    let states: Vec<_> = end.replaces().iter().map(|state| state.as_str()).collect();
     let changed = Entity::update_many()
         .col_expr(Column::State, Expr::value(state.as_str()))
         .col_expr(Column::ReadyAt, Expr::value(Some(end.at.0)))
@@ -197,7 +248,7 @@ pub async fn end(
         .col_expr(Column::Failure, Expr::value(end.failure.clone()))
         .filter(Column::Id.eq(id.as_str()))
         .filter(Column::Account.eq(account.as_str()))
-        .filter(Column::State.eq(RecordingState::Writing.as_str()))
+        .filter(Column::State.is_in(states))
         .exec(tx)
         .await?;
     Ok(changed.rows_affected == 1)
@@ -275,21 +326,13 @@ pub async fn get(
         .transpose()
 }
 
-/// Returns a conversation's first recording.
+/// Returns a conversation's [`linked`] recording.
 pub async fn for_conversation(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     conversation: &ConversationId,
 ) -> Result<Option<Recording>, StoreError> {
-    Entity::find()
-        .filter(Column::ConversationId.eq(conversation.as_str()))
-        .filter(Column::Account.eq(account.as_str()))
-        .order_by_asc(Column::CreatedAt)
-        .order_by_asc(Column::Id)
-        .one(connection)
-        .await?
-        .map(Recording::try_from)
-        .transpose()
+    for_conversations(connection, account, std::slice::from_ref(conversation)).await.map(linked)
 }
 
 /// Returns the recordings of these conversations, oldest first.
@@ -355,95 +398,4 @@ pub async fn list(
         at: row.initial.created_at,
         id: row.initial.id.to_string(),
     }))
-}
-
-/// Cross-tenant operations.
-pub mod cross_tenant {
-    use sea_orm::Select;
-    use sea_orm::sea_query::ExprTrait as _;
-
-    use super::{
-        AccountId, ApplicationId, Column, ColumnTrait, ConnectionTrait, Entity, EntityTrait,
-        Micros, QueryFilter, QueryOrder, QuerySelect, Recording, RecordingId, RecordingLocation,
-        RecordingState, StoreError, from_rows,
-    };
-
-    /// Returns the recording named by a signed link, whose signature replaces the account check.
-    pub async fn get(
-        connection: &impl ConnectionTrait,
-        id: &RecordingId,
-    ) -> Result<Option<Recording>, StoreError> {
-        let row = Entity::find_by_id(id.as_str()).one(connection).await?;
-        row.map(Recording::try_from).transpose()
-    }
-
-    /// Returns the node's recordings that are still in the writing state.
-    pub async fn unfinished(
-        connection: &impl ConnectionTrait,
-        node: &str,
-    ) -> Result<Vec<Recording>, StoreError> {
-        let rows = Entity::find()
-            .filter(Column::State.eq(RecordingState::Writing.as_str()))
-            .filter(Column::Node.eq(node))
-            .order_by_asc(Column::CreatedAt)
-            .all(connection)
-            .await?;
-        from_rows(rows)
-    }
-
-    /// Returns the ready recordings on a node's disk, oldest first, starting after `after`.
-    pub async fn on_disk(
-        connection: &impl ConnectionTrait,
-        node: &str,
-        after: Option<(Micros, &RecordingId)>,
-        limit: u64,
-    ) -> Result<Vec<Recording>, StoreError> {
-        let find = Entity::find()
-            .filter(Column::State.eq(RecordingState::Ready.as_str()))
-            .filter(Column::Place.eq(RecordingLocation::Disk.as_str()))
-            .filter(Column::Node.eq(node));
-        page(connection, find, after, limit).await
-    }
-
-    async fn page(
-        connection: &impl ConnectionTrait,
-        mut find: Select<Entity>,
-        after: Option<(Micros, &RecordingId)>,
-        limit: u64,
-    ) -> Result<Vec<Recording>, StoreError> {
-        if let Some((at, id)) = after {
-            let is_later = Column::CreatedAt.gt(at.0);
-            let is_tied = Column::CreatedAt.eq(at.0).and(Column::Id.gt(id.as_str()));
-            find = find.filter(is_later.or(is_tied));
-        }
-        let rows = find
-            .order_by_asc(Column::CreatedAt)
-            .order_by_asc(Column::Id)
-            .limit(limit)
-            .all(connection)
-            .await?;
-        from_rows(rows)
-    }
-
-    /// Returns the ready recordings in `location` that started before `before`, for one application
-    /// or for all. They are listed oldest first, starting after `after`.
-    pub async fn created_before(
-        connection: &impl ConnectionTrait,
-        location: RecordingLocation,
-        owner: Option<(&AccountId, &ApplicationId)>,
-        before: Micros,
-        after: Option<(Micros, &RecordingId)>,
-        limit: u64,
-    ) -> Result<Vec<Recording>, StoreError> {
-        let mut find = Entity::find()
-            .filter(Column::State.eq(RecordingState::Ready.as_str()))
-            .filter(Column::Place.eq(location.as_str()))
-            .filter(Column::CreatedAt.lt(before.0));
-        if let Some((account, application)) = owner {
-            find = find
-                .filter(Column::Account.eq(account.as_str()))
-                .filter(Column::Application.eq(application.as_str()));
-        }
-        page(connection, find, after, limit).await
-    }
 }
