@@ -20,6 +20,8 @@ from relay import Relay
 #: Inbound numbers besides the hotline: a queue without agents, and the WebPhones' queue.
 WAITING_LINE, WEBPHONE_LINE = "01080001002", "01080001003"
 WEBPHONES = ("2001", "2002")
+#: A call's state is stored within this time. No API shows when.
+CHECKPOINT_S = 1
 CONVERSATIONS = f"/Accounts/{ACCOUNT}/Applications/{APPLICATION}/ctc/Conversations"
 
 

@@ -14,7 +14,7 @@ from carriers import Call
 from checks import PATIENCE_S, until
 from cluster import NODES
 from load import Load, Sipp, health_checks, new_number
-from rig import WAITING_LINE, WEBPHONE_LINE, WEBPHONES, Rig
+from rig import CHECKPOINT_S, WAITING_LINE, WEBPHONE_LINE, WEBPHONES, Rig
 from webphones import WebPhones
 
 PSTN_AGENTS = ("13900100050", "13900200050")
@@ -93,6 +93,7 @@ class Failures(unittest.TestCase):
         self.carriers.dial(waiting := new_number(), WAITING_LINE)
         victim = self.carriers.wait_for(waiting, "answered").node
         assert victim
+        time.sleep(CHECKPOINT_S)
         until(self.an_agent_talks, "an agent talks")
 
         edge_log = self.cluster.folder / "kamailio.log"

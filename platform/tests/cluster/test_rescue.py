@@ -14,7 +14,7 @@ from hearing import FRAME, Party, Sound
 from hotline import CONFIRMATION, QUESTION, Crowd, Hotline, has_heard
 from parties import SippCustomer
 from phrases import hears_phrase
-from rig import WEBPHONES
+from rig import CHECKPOINT_S, WEBPHONES
 from sip import sip_request
 from webphones import WebPhone
 
@@ -22,8 +22,6 @@ from webphones import WebPhone
 FIFTY = Crowd(with_agents=10, waiting=20, in_menu=10, clicked=9)
 FEW = Crowd(with_agents=5, waiting=4, in_menu=2, clicked=2)
 APOLOGY = "apology"
-#: A call's state is stored within this time. No API shows when.
-CHECKPOINT_S = 1
 PAUSE_S = 20
 #: Twice the time after which a dead node's calls are taken.
 CUT_OFF_S = 12
@@ -237,9 +235,9 @@ class Rescue(unittest.TestCase):
         for customer in others:
             if isinstance(customer, SippCustomer):
                 rig.api.hang_up_conversation(rig.ids[customer.number])
-                until(customer.got_bye, f"{customer.name} gets BYE")
             else:
                 customer.hang_up()
+        until(lambda: all(one.got_bye() for one in rig.sipp), "sipp's callers get BYE")
         for index, seat in enumerate(rig.seats):
             if index % 2 or seat.is_held:
                 seat.customer.hang_up()
