@@ -35,7 +35,7 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                     field("user_phone", "添加 user=phone", "Add user=phone").advanced(),
                     field("reliable", "可靠临时响应", "Reliable provisional responses").advanced(),
                     field("session_timer", "会话定时器", "Session timer").advanced().on_new_line(),
-                    field("rescue_calls", "节点故障后恢复通话", "Rescue calls after a node failure").hint("运营商不能正确处理 re-INVITE 时请关闭。", "Turn off if the carrier mishandles re-INVITEs.").advanced().on_new_line(),
+                    field("rescue_calls", "节点故障后恢复通话", "Rescue calls after a node failure").hint("运营商不能正确处理 re-INVITE，或不支持通话中更换 SRTP 密钥时，请关闭。", "Turn off if the carrier mishandles re-INVITEs, or ignores a new SRTP key.").advanced().on_new_line(),
                     section("媒体", "Media"),
                     field("codecs", "编解码", "Codecs").advanced(),
                     field("srtp", "媒体加密（SRTP）", "Media encryption (SRTP)").advanced(),

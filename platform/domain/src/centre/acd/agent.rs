@@ -191,6 +191,7 @@ impl AgentState {
         self.ring_from = now.plus_ms(RING_GUARD_MS);
         let skip_ms = match outcome {
             Release::Withdrawn => 0,
+            Release::Stranded => Release::STRANDED_MS,
             Release::Unavailable | Release::NoChannel => RETRY_SKIP_MS,
             Release::NoAudio => {
                 self.pause(NO_AUDIO, now, effects);

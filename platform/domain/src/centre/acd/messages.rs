@@ -122,6 +122,8 @@ pub enum Release {
     Withdrawn,
     /// The phone was busy or unreachable, or hung up before the bridge.
     Unavailable,
+    /// A crash left the phone ringing, with no way to cancel that call.
+    Stranded,
     /// The phone picked up, but its audio did not connect.
     NoAudio,
     /// No trunk had a free channel, so no PSTN phone is tried for a while.
@@ -131,6 +133,11 @@ pub enum Release {
     /// The agent talked, so wrap-up starts. `queue_visit` is the queue that connected the call and
     /// the visit's number.
     Talked { queue_visit: Option<(Name, u16)> },
+}
+
+impl Release {
+    /// How long a phone that answers a dead node's call waits for the ACK (RFC 3261 §13.3.1.4).
+    pub const STRANDED_MS: i64 = 32_000;
 }
 
 /// An event from the ACD to a conversation.

@@ -308,15 +308,16 @@ impl Centre {
             }
         };
         let end_kind = own_outcome.as_ref().map(|outcome| outcome.termination.kind);
+        let was_ringing_at_crash = reason == HangUpReason::PlatformFault
+            && own_outcome.as_ref().is_some_and(|outcome| outcome.answered_at.is_none());
         let release = match (self.queue_visit_key(&member), &self.stage) {
             _ if member.has_no_audio || end_kind == Some(EndKind::MediaFailed) => Release::NoAudio,
             (visit, _) if member.is_bridged => Release::Talked { queue_visit: visit },
-            // After a crash, other phones may still be ringing.
-            _ if reason == HangUpReason::PlatformFault
-                && self.legs[usize::from(party.0)].endpoint == PhoneType::Browser =>
-            {
-                Release::Withdrawn
-            }
+            _ if was_ringing_at_crash => match self.legs[usize::from(party.0)].endpoint {
+                PhoneType::Browser => Release::Withdrawn,
+                PhoneType::Pstn => Release::Unavailable,
+                PhoneType::Sip => Release::Stranded,
+            },
             (Some((queue, _)), Stage::Waiting(_))
                 if is_missed && member.role == MemberRole::Offered =>
             {

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use yunling_domain::AccountId;
 use yunling_domain::centre::PhoneType;
+use yunling_domain::centre::acd::Release;
 use yunling_store::StoreError;
 use yunling_store::attempts::Attempt;
 use yunling_store::centre::agents::in_calls_elsewhere;
@@ -16,16 +17,15 @@ use crate::calls::cluster::adoption;
 use crate::calls::context::CallContext;
 use crate::cluster::{AcdOwner, Cluster};
 
-/// A SIP phone that answers a dead node's call holds it for 32 s, waiting for the ACK (RFC 3261
-/// §13.3.1.4).
-const STRANDED_TIMEOUT: Duration = Duration::from_secs(32);
+const STRANDED_TIMEOUT: Duration = Duration::from_millis(Release::STRANDED_MS.unsigned_abs());
 
 impl ContactCentres {
-    /// Blocks the agent of a dead node's leg if it left their SIP phone ringing. No other node can
-    /// cancel that INVITE.
+    /// Blocks the agent of a dead node's leg if it left their phone ringing. Another node may be
+    /// unable to cancel that INVITE.
     pub(crate) fn block_if_stranded(&self, leg: &Attempt) {
         let is_ringing = leg.dialog.is_none() && leg.ended_at.is_none();
-        if let Some(info) = leg.queued.info.as_ref().filter(|info| info.endpoint == PhoneType::Sip)
+        if let Some(info) =
+            leg.queued.info.as_ref().filter(|info| info.endpoint != PhoneType::Browser)
             && let Some(agent) = info.agent.as_ref().filter(|_| is_ringing)
             && self.cluster().is_some()
         {

@@ -239,7 +239,9 @@ fn agent_who_was_rung_after_the_checkpoint_gets_a_last_event() {
     let mut rig = Rig::queue(json!({}), json!({"a": {}}));
     let checkpoints = rig.op("a", "pause").call("q").checkpoints();
     rig.op("a", "ready").rings("a:0").events.clear();
-    rig.crash_with(checkpoints, true).received("a", "failed/2:failed").after(6).rings("a:0");
+    rig.crash_with(checkpoints, true).received("a", "failed/2:failed");
+    // The phone may still have the dead call.
+    rig.after(31).rings("").after(2).rings("a:0");
 }
 
 #[test]
