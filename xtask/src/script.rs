@@ -121,6 +121,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
             "phonekit/test/sdk.test.mjs",
             "phonekit/test/webphone.test.mjs",
             "phonekit/test/devices.test.mjs",
+            "phonekit/test/rescue.test.mjs",
             "phonekit/test/toolbar.test.mjs",
             "phonekit/test/shift.test.mjs",
             "phonekit/test/panels.test.mjs",
