@@ -25,7 +25,8 @@ pub(crate) async fn run<T: Send + 'static>(
     done.await.map_err(|_| BackgroundError)
 }
 
-fn spawn(work: Box<dyn FnOnce() + Send>) -> Result<(), BackgroundError> {
+/// Like [`run`], without waiting for the work.
+pub(crate) fn spawn(work: Box<dyn FnOnce() + Send>) -> Result<(), BackgroundError> {
     let span = tracing::Span::current();
     let spawned = std::thread::Builder::new().name("background".to_owned()).spawn(move || {
         lower_priority();

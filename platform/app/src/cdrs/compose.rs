@@ -8,9 +8,9 @@ use yunling_domain::records::cdr::{CdrEnding, CdrInput, CdrLegInput, CdrObject};
 use yunling_domain::records::note::{AgentNote, CallNotes};
 use yunling_domain::records::survey::Survey;
 use yunling_domain::{AccountId, CallId, ConversationId, RequestId};
-use yunling_store::cdrs::calls;
 use yunling_store::cdrs::calls::Cdr;
 use yunling_store::cdrs::inbound_calls::{self, InboundCall};
+use yunling_store::cdrs::{CdrSource, calls};
 use yunling_store::centre::dispositions;
 use yunling_store::centre::surveys;
 use yunling_store::conversations::recordings::{Recording, linked};
@@ -83,20 +83,21 @@ pub(crate) async fn compose(
     visibility: Visibility,
     rows: &[Cdr],
 ) -> Result<Vec<CdrObject>, StoreError> {
-    Ok(build_records(app, account, rows, &load_details(app, account, visibility, rows).await?))
+    let details = load_details(app.store().reader(), account, visibility, rows).await?;
+    Ok(build_records(app, account, rows, &details).collect())
 }
 
-/// The second half of [`compose`]: builds the records without reading the database.
+/// The second half of [`compose`]: builds the records one by one, without reading the database.
 pub(crate) fn build_records(
     app: &App,
     account: &AccountId,
     rows: &[Cdr],
     details: &CdrDetails,
-) -> Vec<CdrObject> {
+) -> impl ExactSizeIterator<Item = CdrObject> {
     let config = app.config();
     let zone = config.account(account).map_or(app.settings().zone.0, |account| account.zone);
     let routing = config.routing_of(account);
-    let compose = |row: &Cdr| {
+    let compose = move |row: &Cdr| {
         let conversation = &row.conversation_id;
         let legs = details.legs.get(conversation).map_or(std::slice::from_ref(row), Vec::as_slice);
         let unmasked_call = details.caller_call_if_masked.get(conversation);
@@ -176,7 +177,7 @@ pub(crate) fn build_records(
             ..record
         }
     };
-    rows.iter().map(compose).collect()
+    rows.iter().map(compose)
 }
 
 /// Whether the callee answered, which decides a multi-leg conversation's result
@@ -228,14 +229,13 @@ pub(crate) fn leg_input<'a>(
 
 /// The first half of [`compose`]: loads the details of the rows.
 pub(crate) async fn load_details(
-    app: &App,
+    reader: &impl CdrSource,
     account: &AccountId,
     visibility: Visibility,
     rows: &[Cdr],
 ) -> Result<CdrDetails, StoreError> {
-    let reader = app.store().reader();
-    let request_ids: BTreeSet<RequestId> = rows.iter().map(|row| row.request_id.clone()).collect();
-    let request_ids: Vec<RequestId> = request_ids.into_iter().collect();
+    let request_ids: BTreeSet<&RequestId> = rows.iter().map(|row| &row.request_id).collect();
+    let request_ids: Vec<RequestId> = request_ids.into_iter().cloned().collect();
     let campaigns = rows.iter().filter(|row| row.kind == RequestKind::Campaign);
     let campaigns: Vec<&CallId> = campaigns.map(|row| &row.call_id).collect();
     let mut details = CdrDetails {
@@ -255,8 +255,11 @@ pub(crate) async fn load_details(
     let ids: Vec<ConversationId> = multi_leg.iter().cloned().collect();
     // Without a filter on legs, each row is its conversation's first leg and need not be read again.
     let has_first_legs = rows.iter().all(|row| row.leg == 0);
+    details.legs.reserve(ids.len());
     for row in rows.iter().filter(|row| has_first_legs && row.bye_type.is_some()) {
-        details.legs.insert(row.conversation_id.clone(), vec![row.clone()]);
+        let mut legs = Vec::with_capacity(2);
+        legs.push(row.clone());
+        details.legs.insert(row.conversation_id.clone(), legs);
     }
     for leg in calls::for_conversations(reader, account, &ids, has_first_legs.into()).await? {
         details.legs.entry(leg.conversation_id.clone()).or_default().push(leg);
@@ -268,9 +271,11 @@ pub(crate) async fn load_details(
         .map(|leg| &leg.call_id)
         .collect();
     details.own_user_data.extend(campaigns::user_data(reader, account, &first_legs).await?);
-    let with_agents =
-        details.legs.iter().filter(|(_, legs)| legs.iter().any(|leg| leg.agent.is_some()));
-    let with_agents: Vec<&ConversationId> = with_agents.map(|(id, _)| id).collect();
+    // In the order of `ids`, because the database sorts the keys.
+    let with_agents = ids
+        .iter()
+        .filter(|id| details.legs.get(*id).into_iter().flatten().any(|leg| leg.agent.is_some()));
+    let with_agents: Vec<&ConversationId> = with_agents.collect();
     details.notes = dispositions::for_conversations(reader, account, &with_agents).await?;
     let inbound = rows.iter().filter(|row| row.kind == RequestKind::Inbound);
     let inbound: Vec<&ConversationId> = inbound.map(|row| &row.conversation_id).collect();

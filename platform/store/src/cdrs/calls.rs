@@ -9,7 +9,7 @@ use yunling_domain::conversation::ByeType;
 use yunling_domain::records::call_quality::Mos;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
-use crate::cdrs::{call_counts, columns, number};
+use crate::cdrs::{CdrSource, call_counts, columns, key_list, number};
 use crate::db::{backend, compare};
 use crate::entity::cdrs::call::{ActiveModel, Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange};
@@ -261,7 +261,7 @@ pub async fn for_conversation(
 /// Returns the legs of these conversations from `first_leg` on, in order within each conversation
 /// and without media statistics.
 pub async fn for_conversations(
-    connection: &impl ConnectionTrait,
+    connection: &impl CdrSource,
     account: &AccountId,
     conversations: &[ConversationId],
     first_leg: u16,
@@ -269,18 +269,21 @@ pub async fn for_conversations(
     if conversations.is_empty() {
         return Ok(Vec::new());
     }
+    let database = connection.get_database_backend();
+    let (is_among, ids) = key_list::is_among(database, conversations.iter().map(|id| id.as_str()));
     // `|| ''` avoids the account index; see `compare::keys_in_account`.
     let sql = format!(
-        "SELECT {} FROM \"call\" AS c WHERE c.conversation_id IN ({}) AND c.account || '' = ? \
-         AND c.leg + 0 >= ? ORDER BY c.conversation_id, c.leg, c.call_id",
+        "SELECT {} FROM \"call\" AS c WHERE c.conversation_id {is_among} AND c.leg + 0 >= ? \
+         AND c.account || '' = ?",
         columns::COLUMNS,
-        vec!["?"; conversations.len()].join(", "),
     );
-    let mut values: Vec<sea_orm::Value> =
-        conversations.iter().map(|id| id.as_str().into()).collect();
-    values.extend([account.as_str().into(), i32::from(first_leg).into()]);
-    let statement = backend::statement(connection.get_database_backend(), &sql, values);
-    columns::read(connection, statement).await
+    let values = vec![ids, i32::from(first_leg).into(), account.as_str().into()];
+    let mut legs = connection.read_cdrs(backend::statement(database, &sql, values)).await?;
+    // They are nearly in order already, but the database would copy every row to sort them.
+    legs.sort_unstable_by(|a, b| {
+        (&a.conversation_id, a.leg, &a.call_id).cmp(&(&b.conversation_id, b.leg, &b.call_id))
+    });
+    Ok(legs)
 }
 
 /// Returns the ended calls of these kinds to these numbers that were dialled since `since`, each

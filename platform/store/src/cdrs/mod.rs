@@ -7,6 +7,7 @@
 //! and no total is computed.
 
 pub mod announcement_counts;
+mod bulk_reader;
 pub mod call_counts;
 pub mod calls;
 pub(crate) mod columns;
@@ -14,6 +15,7 @@ pub mod export_schedules;
 pub mod exports;
 mod filter;
 pub mod inbound_calls;
+pub(crate) mod key_list;
 mod notes;
 pub(crate) mod number;
 mod outcome;
@@ -21,6 +23,8 @@ mod purge;
 mod sql_builder;
 mod user_data;
 
+pub use bulk_reader::BulkReader;
+pub use columns::CdrSource;
 pub use filter::{AgentOutcome, CdrFilter, QueueExit};
 pub use outcome::outcome;
 use sea_orm::{ConnectionTrait, DbBackend, FromQueryResult, Value};
@@ -70,7 +74,7 @@ struct PositionRow {
 
 /// Returns one page of the account's search results.
 pub async fn find(
-    connection: &impl ConnectionTrait,
+    connection: &impl CdrSource,
     account: &AccountId,
     filter: &CdrFilter,
     window: &SearchWindow<'_>,
@@ -108,7 +112,7 @@ fn merge(pages: Vec<SearchPage>, window: &SearchWindow<'_>) -> SearchPage {
 }
 
 async fn find_by(
-    connection: &impl ConnectionTrait,
+    connection: &impl CdrSource,
     account: &AccountId,
     filter: &CdrFilter,
     index: SearchIndex,
@@ -117,7 +121,7 @@ async fn find_by(
     let backend = connection.get_database_backend();
     let extent = scan_bound(connection, account, filter, index, window).await?;
     let query = page_query(account, filter, index, window, &extent);
-    let mut rows = columns::read(connection, query.statement(backend)).await?;
+    let mut rows = connection.read_cdrs(query.statement(backend)).await?;
     let limit = usize::try_from(window.limit).unwrap_or(usize::MAX);
     if rows.len() > limit {
         rows.truncate(limit);

@@ -1,10 +1,11 @@
 //! How multi-leg conversations ended (the `talk` table). Each leg also has its own CDR.
 use sea_orm::ActiveValue::Set;
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QuerySelect, Select};
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
 use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros, RecordingId, RequestId};
 
-use crate::db::compare;
+use crate::cdrs::key_list;
+use crate::db::{backend, compare};
 use crate::entity::conversations::talk::{ActiveModel, Column, Entity, Model};
 use crate::{StoreError, attempts};
 
@@ -95,20 +96,14 @@ pub async fn reasons(
     account: &AccountId,
     conversations: &[ConversationId],
 ) -> Result<Vec<(String, String, String)>, StoreError> {
-    let columns = [Column::ConversationId, Column::EndedBy, Column::HangupReason];
-    let select = find(account, conversations).select_only().columns(columns);
-    Ok(select.into_tuple().all(connection).await?)
-}
-
-fn find(account: &AccountId, conversations: &[ConversationId]) -> Select<Entity> {
     let ids = conversations.iter().map(ConversationId::as_str);
-    let (key_column, account_column) = (Column::ConversationId, Column::Account);
-    Entity::find().filter(compare::keys_in_account(
-        key_column,
-        ids,
-        account_column,
-        account.as_str(),
-    ))
+    let (is_among, ids) = key_list::is_among(connection.get_database_backend(), ids);
+    // `|| ''` avoids the account index; see `compare::keys_in_account`.
+    let sql = format!(
+        "SELECT conversation_id, ended_by, hangup_reason FROM talk \
+         WHERE conversation_id {is_among} AND account || '' = ?"
+    );
+    backend::query(connection, &sql, vec![ids, account.as_str().into()]).await
 }
 
 /// Returns the ends of those conversations that have ended, unordered.
@@ -120,6 +115,9 @@ pub async fn get_many(
     if conversations.is_empty() {
         return Ok(Vec::new());
     }
-    let rows = find(account, conversations).all(connection).await?;
+    let ids = conversations.iter().map(ConversationId::as_str);
+    let keys =
+        compare::keys_in_account(Column::ConversationId, ids, Column::Account, account.as_str());
+    let rows = Entity::find().filter(keys).all(connection).await?;
     rows.into_iter().map(ConversationEnd::try_from).collect()
 }

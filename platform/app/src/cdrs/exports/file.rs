@@ -75,22 +75,27 @@ pub(super) async fn write_slice(
     let path = path(app, export);
     let (mut open_file, reading, mut progress) = resume(export, &path).await?;
     if let ReadPosition::From(after) = reading {
-        let mut pages = PageReader::spawn(app, &export.request, after, *limits);
+        let (format, queued_pages) = (open_file.writer.clone(), open_file.writer.queued_pages());
+        let mut pages =
+            PageReader::spawn(app, &export.request, after, *limits, queued_pages, move |records| {
+                format.encode(records)
+            });
         let mut saved_at = Instant::now();
         for count in 1.. {
             let page = pages.next().await?;
-            progress.records += page.len();
+            progress.records += page.record_count;
             progress.reached_at = page.reached_at.or(progress.reached_at);
             let reading =
                 page.next.clone().map_or(ReadPosition::Done, |next| ReadPosition::From(Some(next)));
             let is_done = reading == ReadPosition::Done;
             let ends_slice = count >= limits.pages_per_slice || app.is_draining();
-            let (thread_app, account) = (app.clone(), export.request.account.clone());
             let write = move |open_file: &mut OpenFile| {
-                open_file.writer.write(&mut open_file.out, &page.records(&thread_app, &account))
+                open_file.writer.write(&mut open_file.out, page.content)
             };
             open_file = open_file.run_blocking(write).await?.0;
-            if ends_slice || is_done || saved_at.elapsed() >= limits.checkpoint_interval {
+            // The first page is saved at once, so that a short export also reports progress.
+            let is_due = count == 1 || saved_at.elapsed() >= limits.checkpoint_interval;
+            if ends_slice || is_done || is_due {
                 open_file = open_file.sync().await?;
                 saved_at = Instant::now();
                 progress.bytes = open_file.out.size();

@@ -24,12 +24,12 @@ pub use expire::expire;
 pub use link::{check_link, link_for};
 pub use open::{Download, find_by_link, open, open_for_principal};
 pub(crate) use push::{MAX_RECORDS, batch_callback, by_application, push_url};
-pub use requests::{ExportRequest, cancel, create, get, list};
+pub use requests::{ExportRequest, cancel, create, get, list, requested};
 pub use schedule::{
     ExportScheduleRequest, MAX_SCHEDULES, add_schedule, delete_schedule, fire_due, list_schedules,
 };
 use stalls::StallTracker;
-use tokio::sync::Semaphore;
+use tokio::sync::{Notify, Semaphore};
 pub(crate) use worker::reopen;
 pub use worker::{ExportLimits, ExportLimits as ExportPace, QUEUE, write_due};
 
@@ -41,11 +41,16 @@ pub(crate) struct ExportContext {
     /// A worker that gets no permit leaves the work to the holder.
     write_permits: Semaphore,
     stalls: StallTracker,
+    requested: Notify,
 }
 
 impl Default for ExportContext {
     fn default() -> Self {
-        Self { write_permits: Semaphore::new(MAX_CONCURRENT), stalls: StallTracker::default() }
+        Self {
+            write_permits: Semaphore::new(MAX_CONCURRENT),
+            stalls: StallTracker::default(),
+            requested: Notify::new(),
+        }
     }
 }
 

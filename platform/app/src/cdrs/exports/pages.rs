@@ -1,100 +1,125 @@
 //! Reads an export's records page by page.
+//!
+//! Two low-priority threads take alternate pages. As soon as one has found its rows, it passes the
+//! cursor to the other, then loads the details and encodes the records. Rows are thus decoded, used
+//! and freed on one core.
 
+use tokio::runtime::Handle;
 use tokio::sync::mpsc;
+use yunling_domain::Micros;
 use yunling_domain::records::cdr::CdrObject;
-use yunling_domain::{AccountId, Micros};
-use yunling_store::cdrs::calls::Cdr;
 use yunling_store::cdrs::exports::NewExport;
-use yunling_store::cdrs::{self, SearchPage, SearchWindow};
+use yunling_store::cdrs::{self, BulkReader, SearchPage, SearchWindow};
 use yunling_store::{Cursor, StoreError};
 
 use super::worker::ExportLimits;
 use crate::App;
-use crate::background::BackgroundError;
-use crate::cdrs::compose::{self, CdrDetails, Visibility};
+use crate::background::{self, BackgroundError};
+use crate::cdrs::compose::{self, Visibility};
 
-pub(super) struct RecordPage {
-    rows: Vec<Cdr>,
-    details: CdrDetails,
+/// A page's records, which are built as they are consumed.
+pub(super) type Records<'a> = &'a mut dyn ExactSizeIterator<Item = CdrObject>;
+
+pub(super) struct RecordPage<T> {
+    pub(super) content: T,
+    pub(super) record_count: u64,
     /// The start of the last record, or of the last row that was scanned.
     pub(super) reached_at: Option<Micros>,
     pub(super) next: Option<Cursor>,
 }
 
-impl RecordPage {
-    pub(super) fn len(&self) -> u64 {
-        self.rows.len() as u64
-    }
-
-    pub(super) fn records(&self, app: &App, account: &AccountId) -> Vec<CdrObject> {
-        compose::build_records(app, account, &self.rows, &self.details)
-    }
+/// The pages of one slice. Its threads end after the last page, after an error, or when it is
+/// dropped.
+pub(super) struct PageReader<T> {
+    /// Each thread's pages. The first has the next page.
+    queues: [mpsc::Receiver<Result<RecordPage<T>, StoreError>>; 2],
 }
 
-/// Reads ahead with two tasks, each on its own connection: one finds a page's rows, and the other
-/// loads their details. They end after the last page, after an error, or when this is dropped.
-pub(super) struct PageReader(mpsc::Receiver<Result<RecordPage, StoreError>>);
-
-impl PageReader {
+impl<T: Send + 'static> PageReader<T> {
+    /// Starts reading. Each thread queues up to `queued_pages`, as `encode` returns them.
     pub(super) fn spawn(
         app: &App,
         export: &NewExport,
         after: Option<Cursor>,
         limits: ExportLimits,
+        queued_pages: usize,
+        encode: impl Fn(Records<'_>) -> T + Clone + Send + 'static,
     ) -> Self {
-        let ((found_tx, found), (pages_tx, pages)) = (mpsc::channel(1), mpsc::channel(1));
-        tokio::spawn(find_rows(app.clone(), export.clone(), after, limits, found_tx));
-        tokio::spawn(add_details(app.clone(), export.clone(), found, pages_tx));
-        Self(pages)
+        let ((to_first, first), (to_second, second)) = (mpsc::channel(1), mpsc::channel(1));
+        to_first.try_send(Turn { page_number: 1, after }).expect("a new channel has capacity");
+        let queues = [(first, to_second), (second, to_first)].map(|(turns, to_other)| {
+            let (pages, queue) = mpsc::channel(queued_pages);
+            let (app, export) = (app.clone(), export.clone());
+            let thread = PageThread { app, export, limits, turns, to_other, pages };
+            let (runtime, encode) = (Handle::current(), encode.clone());
+            // A failure closes the queue, which `next` reports.
+            let _ = background::spawn(Box::new(move || runtime.block_on(thread.run(encode))));
+            queue
+        });
+        Self { queues }
     }
 
-    /// Must not be called again after a page without `next`.
-    pub(super) async fn next(&mut self) -> Result<RecordPage, StoreError> {
-        let stopped = || Err(StoreError::Panicked(BackgroundError.to_string()));
-        self.0.recv().await.unwrap_or_else(stopped)
+    /// Must not be called after an error, a page without `next`, or the slice's last page.
+    pub(super) async fn next(&mut self) -> Result<RecordPage<T>, StoreError> {
+        let page = self.queues[0].recv().await;
+        self.queues.swap(0, 1);
+        page.unwrap_or_else(|| Err(StoreError::Panicked(BackgroundError.to_string())))
     }
 }
 
-async fn find_rows(
+/// The page that a thread reads next.
+struct Turn {
+    /// Counts from 1 in each slice.
+    page_number: u32,
+    after: Option<Cursor>,
+}
+
+struct PageThread<T> {
     app: App,
     export: NewExport,
-    mut after: Option<Cursor>,
     limits: ExportLimits,
-    found_tx: mpsc::Sender<Result<SearchPage, StoreError>>,
-) {
-    loop {
-        let (limit, scanned_rows) = (limits.page_records, limits.scanned_rows);
-        let window =
-            SearchWindow { after: after.as_ref(), limit, skip: 0, max_scanned_rows: scanned_rows };
-        let found =
-            cdrs::find(app.store().reader(), &export.account, &export.filter, &window).await;
-        after = found.as_ref().ok().and_then(|found| found.next.clone());
-        if found_tx.send(found).await.is_err() || after.is_none() {
-            return;
-        }
-    }
+    turns: mpsc::Receiver<Turn>,
+    to_other: mpsc::Sender<Turn>,
+    pages: mpsc::Sender<Result<RecordPage<T>, StoreError>>,
 }
 
-async fn add_details(
-    app: App,
-    export: NewExport,
-    mut found_rx: mpsc::Receiver<Result<SearchPage, StoreError>>,
-    pages_tx: mpsc::Sender<Result<RecordPage, StoreError>>,
-) {
-    let visibility = Visibility {
-        numbers: export.sees_numbers,
-        recordings: export.sees_recordings,
-        summary: export.format.is_per_conversation(),
-    };
-    while let Some(found) = found_rx.recv().await {
-        let page = async {
-            let SearchPage { rows, next, scanned_until } = found?;
-            let details = compose::load_details(&app, &export.account, visibility, &rows).await?;
-            let reached_at = scanned_until.or(rows.last().map(|row| row.started_at));
-            Ok(RecordPage { rows, details, reached_at, next })
-        };
-        if pages_tx.send(page.await).await.is_err() {
-            return;
+impl<T> PageThread<T> {
+    async fn run(mut self, encode: impl Fn(Records<'_>) -> T) {
+        if let Err(error) = self.read_pages(encode).await {
+            // The reader may have been dropped.
+            let _ = self.pages.send(Err(error)).await;
         }
+    }
+
+    async fn read_pages(&mut self, encode: impl Fn(Records<'_>) -> T) -> Result<(), StoreError> {
+        let Self { app, export, limits, turns, to_other, pages } = self;
+        let (account, reader) = (&export.account, BulkReader::open(app.store())?);
+        let visibility = Visibility {
+            numbers: export.sees_numbers,
+            recordings: export.sees_recordings,
+            summary: export.format.is_per_conversation(),
+        };
+        while let Some(Turn { page_number, after }) = turns.recv().await {
+            let Ok(slot) = pages.reserve().await else { break };
+            let (limit, max_scanned_rows) = (limits.page_records, limits.scanned_rows);
+            let window = SearchWindow { after: after.as_ref(), limit, skip: 0, max_scanned_rows };
+            let SearchPage { rows, next, scanned_until } =
+                cdrs::find(&reader, account, &export.filter, &window).await?;
+            let turn = Turn { page_number: page_number + 1, after: next.clone() };
+            let continues = next.is_some()
+                && page_number < limits.pages_per_slice
+                && to_other.send(turn).await.is_ok();
+            let details = compose::load_details(&reader, account, visibility, &rows).await?;
+            slot.send(Ok(RecordPage {
+                content: encode(&mut compose::build_records(app, account, &rows, &details)),
+                record_count: rows.len() as u64,
+                reached_at: scanned_until.or(rows.last().map(|row| row.started_at)),
+                next,
+            }));
+            if !continues {
+                break;
+            }
+        }
+        Ok(())
     }
 }

@@ -51,10 +51,14 @@ pub(super) async fn write_slice(
         if is_backlogged(app, export, checkpoint.callbacks).await? {
             return Ok(SliceOutcome::Continue(now.plus_ms(POLL_INTERVAL_MS)));
         }
-        let start = || PageReader::spawn(app, request, checkpoint.after.clone(), limits);
+        let start = || {
+            PageReader::spawn(app, request, checkpoint.after.clone(), limits, 1, |records| {
+                records.collect::<Vec<_>>()
+            })
+        };
         let page = pages.get_or_insert_with(start).next().await?;
         let mut callbacks = Vec::new();
-        for (application, records) in by_application(&page.records(app, &request.account)) {
+        for (application, records) in by_application(&page.content) {
             let Some(url) = push_url(app, &request.account, &application) else { continue };
             progress.records += records.len() as u64;
             checkpoint.callbacks += 1;

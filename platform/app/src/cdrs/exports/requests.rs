@@ -67,7 +67,15 @@ pub async fn create<S: ScopeKind>(
     };
     // A replay also returns the current state.
     let outcome = get(app, principal, &created.outcome).await?;
+    if !created.replayed {
+        app.export_context().requested.notify_one();
+    }
     Ok(IdempotentOutcome { outcome, replayed: created.replayed })
+}
+
+/// Waits until an export has been created on this node since the last call.
+pub async fn requested(app: &App) {
+    app.export_context().requested.notified().await;
 }
 
 /// Stores the export and returns its ID.

@@ -198,7 +198,10 @@ fn filters() -> Vec<CdrFilter> {
 }
 
 async fn search(store: &Store, filter: &CdrFilter, window: &SearchWindow<'_>) -> SearchPage {
-    cdrs::find(store.reader(), &account("a"), filter, window).await.unwrap()
+    let page = cdrs::find(store.reader(), &account("a"), filter, window).await.unwrap();
+    let bulk = cdrs::BulkReader::open(store).unwrap();
+    assert_eq!(cdrs::find(&bulk, &account("a"), filter, window).await.unwrap(), page, "{filter:?}");
+    page
 }
 
 /// See docs/spec/RESOLUTIONS.md, "CDR push, re-push, batch push, query".

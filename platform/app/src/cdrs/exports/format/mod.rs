@@ -39,6 +39,13 @@ pub(super) enum FormatWriter {
     Workbook(Workbook),
 }
 
+/// Records that are ready to be appended.
+pub(super) enum EncodedPage {
+    Text(String),
+    /// For a workbook, whose encoding depends on what precedes them.
+    Records(Vec<CdrObject>),
+}
+
 impl FormatWriter {
     /// Starts a file. Returns `None` for a format that has no file.
     ///
@@ -68,43 +75,56 @@ impl FormatWriter {
         })
     }
 
-    /// Appends records.
-    ///
-    /// # Errors
-    /// The disk write fails.
-    pub(super) fn write(&mut self, out: &mut OutputFile, records: &[CdrObject]) -> io::Result<()> {
+    /// How many encoded pages each reading thread may queue.
+    pub(super) const fn queued_pages(&self) -> usize {
+        match self {
+            // Enough to keep reading while a checkpoint is synced.
+            Self::Csv | Self::LocalisedCsv(_) | Self::Lines => 4,
+            // Writing is the slowest step, so more would only take memory.
+            Self::Workbook(_) => 1,
+        }
+    }
+
+    /// Does the work that is independent of the file's state, so that it can run in parallel.
+    pub(super) fn encode(&self, records: impl ExactSizeIterator<Item = CdrObject>) -> EncodedPage {
+        let mut text = String::new();
         match self {
             Self::Csv => {
-                let mut text = String::with_capacity(records.len() * CSV_RECORD_BYTES);
+                text.reserve(records.len() * CSV_RECORD_BYTES);
                 for record in records {
-                    for row in columns::rows(record) {
+                    for row in columns::rows(&record) {
                         csv::push_record(&mut text, row);
                     }
                 }
-                out.append(text.as_bytes())
             }
             Self::LocalisedCsv(language) => {
-                let (mut text, layout) = (String::new(), Layout::new(Some(*language), false));
-                for row in records.iter().flat_map(|record| layout.rows(record)) {
-                    let cells = row.iter().enumerate().map(|(column, cell)| {
-                        let time =
-                            layout.is_time(column).then(|| columns::parse_time(cell)).flatten();
-                        time.map_or_else(|| (*cell).to_owned(), |time| time.to_string())
-                    });
-                    let cells: Vec<String> = cells.collect();
-                    csv::push_record(&mut text, cells.iter().map(String::as_str));
-                }
-                out.append(text.as_bytes())
+                let layout = Layout::new(Some(*language), false);
+                records.for_each(|record| push_localised(&mut text, &layout, &record));
             }
             Self::Lines => {
-                let mut text = String::new();
                 for record in records {
                     text.push_str(&record.to_json());
                     text.push('\n');
                 }
+            }
+            Self::Workbook(_) => return EncodedPage::Records(records.collect()),
+        }
+        EncodedPage::Text(text)
+    }
+
+    /// Appends the result of [`encode`](Self::encode).
+    ///
+    /// # Errors
+    /// The disk write fails.
+    pub(super) fn write(&mut self, out: &mut OutputFile, page: EncodedPage) -> io::Result<()> {
+        match (self, page) {
+            (Self::Workbook(workbook), EncodedPage::Records(records)) => {
+                workbook.write(out, &records)
+            }
+            (Self::Csv | Self::LocalisedCsv(_) | Self::Lines, EncodedPage::Text(text)) => {
                 out.append(text.as_bytes())
             }
-            Self::Workbook(workbook) => workbook.write(out, records),
+            _ => Err(io::Error::other("a page was encoded for another format")),
         }
     }
 
@@ -117,6 +137,17 @@ impl FormatWriter {
             Self::Csv | Self::LocalisedCsv(_) | Self::Lines => Ok(()),
             Self::Workbook(workbook) => workbook.finish(out),
         }
+    }
+}
+
+fn push_localised(text: &mut String, layout: &Layout, record: &CdrObject) {
+    for row in layout.rows(record) {
+        let cells = row.iter().enumerate().map(|(column, cell)| {
+            let time = layout.is_time(column).then(|| columns::parse_time(cell)).flatten();
+            time.map_or_else(|| (*cell).to_owned(), |time| time.to_string())
+        });
+        let cells: Vec<String> = cells.collect();
+        csv::push_record(text, cells.iter().map(String::as_str));
     }
 }
 

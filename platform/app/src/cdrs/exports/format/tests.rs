@@ -61,6 +61,10 @@ fn open(path: &Path, size: u64) -> OutputFile {
     OutputFile::open(path, size).unwrap().unwrap()
 }
 
+fn append(writer: &mut FormatWriter, out: &mut OutputFile, records: &[CdrObject]) {
+    writer.write(out, writer.encode(records.iter().cloned())).unwrap();
+}
+
 /// Writes ten records in chunks of two. After `crash_after` chunks, simulates a crash: writes past
 /// the checkpoint, then resumes from the stored state.
 fn write_file(format: ExportFormat, crash_after: Option<usize>) -> Vec<u8> {
@@ -72,13 +76,13 @@ fn write_file(format: ExportFormat, crash_after: Option<usize>) -> Vec<u8> {
     for (n, chunk) in records.chunks(2).enumerate() {
         if Some(n) == crash_after {
             let (stored, size) = (serde_json::to_value(&writer).unwrap(), out.size());
-            writer.write(&mut out, &records).unwrap();
+            append(&mut writer, &mut out, &records);
             writer.finish(&mut out).unwrap();
             drop(out);
             out = open(&path, size);
             writer = serde_json::from_value(stored).unwrap();
         }
-        writer.write(&mut out, chunk).unwrap();
+        append(&mut writer, &mut out, chunk);
     }
     writer.finish(&mut out).unwrap();
     assert_eq!(out.size(), std::fs::metadata(&path).unwrap().len());

@@ -22,6 +22,7 @@ use crate::testing::fakes::{ACCOUNT, TENANT, World};
 
 mod callbacks;
 mod nodes;
+mod reading;
 mod retention;
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
