@@ -332,6 +332,24 @@ impl AgentState {
         self.report_change(now, effects);
     }
 
+    /// Whether, after a tick, time alone can change nothing.
+    pub(super) fn is_settled(&self) -> bool {
+        !self.is_signing_out
+            && self.skip_until.is_none()
+            && self.wrap_up.is_none()
+            && self.sign_in.as_ref().is_none_or(|sign_in| {
+                sign_in.auto_paused_at.is_none() && self.is_phone_available(sign_in.phone)
+            })
+    }
+
+    #[cfg(test)]
+    pub(super) fn assert_needs_no_tick(&mut self, routing: &Routing, now: Micros) {
+        assert!(self.is_settled(), "{self:?}");
+        let mut effects = Vec::new();
+        self.tick(routing, now, &mut effects);
+        assert!(effects.is_empty(), "{effects:?}");
+    }
+
     /// Returns when an automatic pause ends by itself. `no_audio` never does, because only another
     /// customer's call could show whether the audio works again.
     fn auto_return_at(&self, routing: &Routing) -> Option<Micros> {

@@ -15,7 +15,7 @@ mod queue;
 mod wrap_up;
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 pub use self::agent::AUTOMATIC_PAUSES;
@@ -40,6 +40,8 @@ pub struct Acd {
     routing: Arc<Routing>,
     /// Sorted by number.
     agents: Vec<AgentState>,
+    /// The indexes of the agents who have changed or have a timer. No others need a tick.
+    unsettled: BTreeSet<usize>,
     queues: Vec<QueueState>,
     today: Micros,
     /// Offers and the times to send them. Each waits until its agents' phones have cleared their
@@ -64,6 +66,7 @@ impl Acd {
             agent.config = Arc::clone(config);
             self.agents.push(agent);
         }
+        self.unsettled = (0..self.agents.len()).collect();
         self.effects.extend(agents.into_keys().map(|agent| Effect::AgentChanged {
             agent,
             activity: Activity::SignedOff,
@@ -115,6 +118,7 @@ impl Acd {
         apply: impl FnOnce(&mut AgentState, &mut Vec<Effect>) -> T,
     ) -> Option<T> {
         let index = self.agent_index(number)?;
+        self.unsettled.insert(index);
         Some(apply(&mut self.agents[index], &mut self.effects))
     }
 
@@ -252,6 +256,7 @@ impl Acd {
             AcdRequest::Release(number, outcome) => {
                 if outcome == Release::NoChannel {
                     self.agents.iter_mut().for_each(|agent| agent.skip_if_pstn(now));
+                    self.unsettled.extend(0..self.agents.len());
                 }
                 self.with_agent(&number, |agent, effects| {
                     agent.release(id, &outcome, &routing, now, effects)
@@ -267,9 +272,10 @@ impl Acd {
             AcdRequest::Ended => {
                 self.request(id, AcdRequest::Leave { is_answered: false }, now);
                 self.pending_offers.retain(|(_, offered, _)| offered != id);
-                for agent in &mut self.agents {
+                for (index, agent) in self.agents.iter_mut().enumerate() {
                     agent.held_for.take_if(|held| held == id);
                     while agent.calls.contains(id) {
+                        self.unsettled.insert(index);
                         agent.release(id, &Release::Withdrawn, &routing, now, &mut self.effects);
                     }
                 }
@@ -351,7 +357,16 @@ impl Acd {
     /// Runs timers, routes every call that can be routed, and returns the effects.
     pub fn evaluate(&mut self, now: Micros) -> Vec<Effect> {
         self.start_day(now);
-        self.agents.iter_mut().for_each(|agent| agent.tick(&self.routing, now, &mut self.effects));
+        self.unsettled.retain(|index| {
+            self.agents[*index].tick(&self.routing, now, &mut self.effects);
+            !self.agents[*index].is_settled()
+        });
+        #[cfg(test)]
+        for (index, agent) in self.agents.iter_mut().enumerate() {
+            if !self.unsettled.contains(&index) {
+                agent.assert_needs_no_tick(&self.routing, now);
+            }
+        }
         if self.are_offers_suspended {
             return std::mem::take(&mut self.effects);
         }
