@@ -6,7 +6,7 @@ use yunling_domain::{AccountId, ApplicationId, ConversationId, IdKind, Micros, R
 use yunling_store::centre::voicemails::{self, VoicemailOrigin};
 use yunling_store::conversations::recordings;
 use yunling_store::conversations::recordings::NewRecording;
-use yunling_store::{StoreError, WritePriority};
+use yunling_store::{StoreError, Urgency, WritePriority};
 
 use super::background::retry;
 use crate::App;
@@ -41,7 +41,7 @@ pub enum BeginRecordingError {
 }
 
 /// Stores a new recording and creates the directory for its file. Call it before sending the engine
-/// the command to record. During a database outage, the row is stored later.
+/// the command to record. On a busy node or during a database outage, the row is stored later.
 ///
 /// # Errors
 /// [`BeginRecordingError`]: the call continues unrecorded.
@@ -58,7 +58,12 @@ pub async fn begin(
     let node = app.settings().node.0.to_string();
     let key = storage_key(&node, &recording, now, zone);
     let file = app.settings().recordings.folder().join(&key);
-    prepare_folder(app, &file).await?;
+    let (context, urgency) = (app.recording_context(), app.live_event_logs().write_urgency());
+    let folder = file.parent().unwrap_or(&file);
+    if urgency == Urgency::Now || !context.is_folder_checked(folder, now) {
+        prepare_folder(app, &file).await?;
+        context.mark_folder_checked(folder, now);
+    }
     let new = NewRecording {
         id: recording.clone(),
         account: account.clone(),
@@ -68,28 +73,32 @@ pub async fn begin(
         key,
         created_at: now,
     };
+    let known_row = voicemail.is_none().then(|| new.clone());
     let (task_app, (sender, stored)) = (app.clone(), oneshot::channel());
-    app.recording_context().registrations.spawn(recording.clone(), async move {
-        let result = retry(|| register(&task_app, new.clone(), voicemail.clone())).await;
+    context.registrations.spawn(recording.clone(), async move {
+        let result = retry(|| register(&task_app, urgency, new.clone(), voicemail.clone())).await;
         if let Err(Err(error)) = sender.send(result) {
             tracing::error!(key = new.key, %error, "failed to register a recording's file");
         }
     });
-    if app.store().writer().is_available()
+    // Waiting for a tick would cut off the first words.
+    if urgency == Urgency::Now
+        && app.store().writer().is_available()
         && let Ok(Ok(result)) = tokio::time::timeout(REGISTRATION_TIMEOUT, stored).await
     {
         result?;
     }
-    app.recording_context().mark_started(&recording);
+    context.mark_started(&recording, known_row);
     Ok(RecordingTarget { recording, file })
 }
 
 async fn register(
     app: &App,
+    urgency: Urgency,
     new: NewRecording,
     voicemail: Option<VoicemailOrigin>,
 ) -> Result<(), StoreError> {
-    let stored = app.store().writer().write(WritePriority::Live, move |tx| {
+    let stored = app.store().writer().write_with_urgency(WritePriority::Live, urgency, move |tx| {
         Box::pin(async move {
             if let Some(voicemail) = voicemail {
                 voicemails::insert(tx, &new.account, &new.id, voicemail, new.created_at).await?;

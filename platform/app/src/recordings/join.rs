@@ -123,6 +123,7 @@ async fn set_start(
     id: &RecordingId,
     at: Micros,
 ) -> Result<(), StoreError> {
+    app.recording_context().forget_row(id);
     let (account, id) = (account.clone(), id.clone());
     let written = app.store().writer().write_with_backpressure(WritePriority::Live, move |tx| {
         Box::pin(async move { recordings::set_start(tx, &account, &id, at).await })

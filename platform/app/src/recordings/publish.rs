@@ -42,8 +42,16 @@ pub async fn publish(
     id: &RecordingId,
     end: RecordingOutcome,
 ) -> Result<Option<RecordingSummary>, StoreError> {
-    app.recording_context().mark_ended(id);
+    let known_row = app.recording_context().mark_ended(id);
     app.recording_context().registrations.wait(id).await;
+    if let Some(row) = known_row {
+        // The row is as this process stored it, unless another node has ended the recording.
+        let states = &[RecordingState::Writing];
+        let stored = store_end(app, row.into(), None, to_end(app, end.clone()), states);
+        if let Ok((true, summary)) = Box::pin(stored).await {
+            return Ok(Some(summary));
+        }
+    }
     retry(|| try_publish(app, account, id, end.clone())).await
 }
 
@@ -57,17 +65,30 @@ pub(super) async fn try_publish(
     let Some(recording) = recordings::get(app.store().reader(), account, id).await? else {
         return Ok(None);
     };
-    let end = RecordingEnd {
-        at: app.clock().now(),
-        duration_ms: end.duration_ms,
-        bytes: end.bytes,
-        lost_ms: end.lost_ms,
-        // A node that wakes from a pause finishes its file normally, but it is still only a part.
-        failure: recording.failure.clone().or(end.failure),
-    };
+    let mut end = to_end(app, end);
+    // A node that wakes from a pause finishes its file normally, but it is still only a part.
+    end.failure = recording.failure.clone().or(end.failure);
     if !end.replaces().contains(&recording.state) {
         return Ok(Some(summarise(app, &recording)));
     }
+    let voicemail = voicemails::get(app.store().reader(), account, id).await?;
+    let states = end.replaces();
+    Ok(Some(store_end(app, recording, voicemail, end, states).await?.1))
+}
+
+fn to_end(app: &App, outcome: RecordingOutcome) -> RecordingEnd {
+    let RecordingOutcome { duration_ms, bytes, lost_ms, failure } = outcome;
+    RecordingEnd { at: app.clock().now(), duration_ms, bytes, lost_ms, failure }
+}
+
+/// Ends a recording whose row is in one of `states`. Returns whether it was, and the summary.
+async fn store_end(
+    app: &App,
+    recording: Recording,
+    voicemail: Option<Voicemail>,
+    end: RecordingEnd,
+    states: &'static [RecordingState],
+) -> Result<(bool, RecordingSummary), StoreError> {
     let was_failed = recording.state == RecordingState::Failed;
     let ended = Recording {
         state: if end.bytes > 0 { RecordingState::Ready } else { RecordingState::Failed },
@@ -78,18 +99,19 @@ pub(super) async fn try_publish(
         ready_at: Some(end.at),
         ..recording
     };
-    let voicemail = voicemails::get(app.store().reader(), account, id).await?;
     let callbacks = build_callbacks(app, &ended, voicemail.as_ref()).unwrap_or_default();
     let has_callbacks = !callbacks.is_empty();
     // An interrupted voicemail reaches the inbox when its node returns.
     let is_lost = end.bytes == 0 && !ended.is_interrupted();
-    let (account_id, recording_id) = (account.clone(), id.clone());
+    let (id, urgency) = (&ended.initial.id, app.live_event_logs().write_urgency());
+    let (account_id, recording_id) = (ended.initial.account.clone(), id.clone());
     let is_first = app
         .store()
         .writer()
-        .write_with_backpressure(WritePriority::Live, move |tx| {
+        .write_with_urgency(WritePriority::Live, urgency, move |tx| {
             Box::pin(async move {
-                let is_first = recordings::end(tx, &account_id, &recording_id, &end).await?;
+                let is_first =
+                    recordings::end_from(tx, &account_id, &recording_id, &end, states).await?;
                 if is_first {
                     for delivery in &callbacks {
                         deliveries::insert(tx, &account_id, delivery).await?;
@@ -113,7 +135,7 @@ pub(super) async fn try_publish(
         metrics::counter!("yunling_recordings_total").increment(1);
         upload::spawn_upload(app, ended.clone());
     }
-    Ok(Some(summarise(app, &ended)))
+    Ok((is_first, summarise(app, &ended)))
 }
 
 /// Returns the summary of the recording for a conversation's CDR, or `None` if none was started.

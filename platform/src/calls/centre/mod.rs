@@ -51,6 +51,8 @@ use crate::calls::context::CallContext;
 use crate::cluster::Cluster;
 
 const TICK: Duration = Duration::from_millis(100);
+/// Replaces [`TICK`] on a node that has no contact centre.
+const IDLE_TICK: Duration = Duration::from_secs(1);
 const MAX_PENDING_INVITES: usize = 1_024;
 const START_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -199,9 +201,22 @@ impl ContactCentres {
             loop {
                 tokio::select! {
                     Some(incoming) = invites.recv() => inbound::receive(&context, *incoming),
-                    Ok(()) = changes.changed() => centres.centre_accounts().iter().for_each(|account| drop(centres.state(&account.id))),
+                    Ok(()) = changes.changed() => {
+                        for account in centres.centre_accounts() {
+                            centres.state(&account.id);
+                        }
+                        tick.reset_immediately();
+                    }
                     _ = tick.tick() => {
-                        for account in centres.account_ids() { centres.with_state(&account, |state, now| centres.expire_outbound(&account, state, now)); }
+                        let accounts = centres.account_ids();
+                        if accounts.is_empty() {
+                            tick.reset_after(IDLE_TICK);
+                        }
+                        for account in accounts {
+                            centres.with_state(&account, |state, now| {
+                                centres.expire_outbound(&account, state, now)
+                            });
+                        }
                     }
                 }
             }

@@ -8,16 +8,21 @@ use serde_json::json;
 use tokio::sync::{Semaphore, oneshot};
 use yunling_app::centre::agents;
 use yunling_app::conversations::status_callbacks::StatusTarget;
+use yunling_app::requests::cache;
 use yunling_app::{App, AppError};
 use yunling_domain::centre::acd::Assignment;
+use yunling_domain::centre::caller_list::listed_form;
 use yunling_domain::centre::{Destination, PhoneType, acd};
 use yunling_domain::conversation::centre::{LegInfo, LegRole, Origin};
-use yunling_domain::{CallId, ConversationId, IdKind, NodeNumber, Number, RequestId};
+use yunling_domain::{CallId, ConversationId, IdKind, Micros, NodeNumber, Number, RequestId};
 use yunling_store::attempts::{Attempt, DialPriority, NewAttempt};
 use yunling_store::centre::queue_calls;
 use yunling_store::centre::queue_calls::QueueCall;
+use yunling_store::compliance::caller_lists::{self, CallerFilter, ListedCaller};
 use yunling_store::conversations::conversation_starts;
-use yunling_store::{RequestKind, StoreError, WritePriority, attempts, requests};
+use yunling_store::{
+    DatabaseTransaction, RequestKind, StoreError, WritePriority, attempts, requests,
+};
 
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
@@ -90,7 +95,9 @@ impl CallStart {
         };
         let (request, first) = self.build_rows(app);
         let write = self.start_write(context, request.clone(), first);
-        let (row, held) = self.store_or_hold(context, &write).await?;
+        let (StoredCall { row, list_entries }, held) = self.store_or_hold(context, &write).await?;
+        self.call.list_entries = list_entries;
+        cache::remember(app, &request);
         let log = EventLog::new(&row.queued, app.clone());
         if let Some((code, rule)) = refusal {
             context.centres.send_acd_request(&request.account, &self.id, acd::AcdRequest::Ended);
@@ -129,16 +136,28 @@ impl CallStart {
         &mut self,
         context: &'a CallContext,
         write: &StartWrite,
-    ) -> Result<(Attempt, Option<HeldCaller<'a>>), StoreError> {
+    ) -> Result<(StoredCall, Option<HeldCaller<'a>>), StoreError> {
         let app = &context.app;
         let limit = Duration::from_secs(app.settings().calls.outage_hold_s.into());
         let may_hold = matches!(self.origin, Origin::Inbound(_)) && !limit.is_zero();
         let Some(_slot) = HELD_CALLS.try_acquire().ok().filter(|_| may_hold) else {
-            return Ok((write.clone().commit(app).await?, None));
+            let (write, now) = (write.clone(), app.clock().now());
+            let stored = app
+                .store()
+                .writer()
+                .write(WritePriority::Live, move |tx| Box::pin(write.run(tx, now)));
+            return Ok((stored.await?, None));
         };
         let mut storing = Box::pin(async {
-            let commit = || write.clone().commit(app);
-            let stored = runtime::insert_with_retries(app.store(), &write.first, commit, |row| row);
+            let commit = || {
+                let (write, now) = (write.clone(), app.clock().now());
+                let urgency = app.live_event_logs().write_urgency();
+                app.store().writer().write_with_urgency(WritePriority::Live, urgency, move |tx| {
+                    Box::pin(write.run(tx, now))
+                })
+            };
+            let from_row = |row| StoredCall { row, list_entries: None };
+            let stored = runtime::insert_with_retries(app.store(), &write.first, commit, from_row);
             context.closing.run_until_cancelled(stored).await.unwrap_or(Err(StoreError::Closed))
         });
         if app.store().writer().is_available()
@@ -262,7 +281,10 @@ impl CallStart {
         let (invite, queue_call) = (self.call.invite.as_deref(), self.queue_call.clone());
         let trunk = invite.and_then(|invite| Some(invite.trunk.as_ref()?.0.name.to_string()));
         let dialog = invite.map(|invite| json!(invite.incoming.dialog));
-        StartWrite { node: context.node, request, start, first, queue_call, trunk, dialog }
+        let hotline = self.call.caller_id.as_ref().filter(|_| request.kind == RequestKind::Inbound);
+        let caller =
+            hotline.and_then(|hotline| listed_form(&self.call.customer, hotline.national()));
+        StartWrite { node: context.node, request, start, first, queue_call, trunk, dialog, caller }
     }
 }
 
@@ -276,28 +298,36 @@ struct StartWrite {
     queue_call: Option<QueueCall>,
     trunk: Option<String>,
     dialog: Option<serde_json::Value>,
+    /// An inbound caller to look up in the caller lists. That costs less here than on a reader.
+    caller: Option<String>,
+}
+
+struct StoredCall {
+    row: Attempt,
+    list_entries: Option<Vec<ListedCaller>>,
 }
 
 impl StartWrite {
-    async fn commit(self, app: &App) -> Result<Attempt, StoreError> {
-        let Self { node, request, start, first, queue_call, trunk, dialog } = self;
-        let lease = (node, app.clock().now().plus_ms(LEASE_MS));
-        app.store()
-            .writer()
-            .write(WritePriority::Live, move |tx| {
-                Box::pin(async move {
-                    if let Some(call) = &queue_call
-                        && !queue_calls::claim(tx, &request.account, call, call.due_at).await?
-                    {
-                        return Err(StoreError::Conflict(
-                            "the queue call was taken or cancelled".to_owned(),
-                        ));
-                    }
-                    requests::insert(tx, &request).await?;
-                    conversation_starts::insert(tx, &start).await?;
-                    attempts::insert_started(tx, &first, lease, trunk, dialog).await
-                })
-            })
-            .await
+    async fn run(self, tx: &DatabaseTransaction, now: Micros) -> Result<StoredCall, StoreError> {
+        let Self { node, request, start, first, queue_call, trunk, dialog, caller } = self;
+        let account = &request.account;
+        if let Some(call) = &queue_call
+            && !queue_calls::claim(tx, account, call, call.due_at).await?
+        {
+            return Err(StoreError::Conflict("the queue call was taken or cancelled".to_owned()));
+        }
+        let list_entries = match caller.map(CallerFilter::number) {
+            Some(filter) => match caller_lists::find(tx, account, &filter, now).await {
+                Err(error) if error.is_transient() => return Err(error),
+                // An unreadable entry must not refuse the call.
+                found => found.ok(),
+            },
+            None => None,
+        };
+        requests::insert(tx, &request).await?;
+        conversation_starts::insert(tx, &start).await?;
+        let lease = (node, now.plus_ms(LEASE_MS));
+        let row = attempts::insert_started(tx, &first, lease, trunk, dialog).await?;
+        Ok(StoredCall { row, list_entries })
     }
 }

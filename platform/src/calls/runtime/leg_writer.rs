@@ -9,8 +9,8 @@ use serde_json::Value;
 use tokio::task::{JoinHandle, JoinSet};
 use yunling_app::App;
 use yunling_app::compliance::callee_caps::CapCheck;
-use yunling_domain::conversation::LegOutcome;
 use yunling_domain::conversation::centre::LegInfo;
+use yunling_domain::conversation::{LegOutcome, Party};
 use yunling_domain::{AccountId, CallId, Micros, NodeNumber};
 use yunling_store::attempts::{self, Attempt, DialPriority, DialProgress, Invite, NewAttempt};
 use yunling_store::{DatabaseTransaction, Store, StoreError, Urgency, WritePriority};
@@ -44,6 +44,9 @@ pub(crate) struct LegWriter {
     cap: Option<CapCheck>,
     /// The urgency of the ringing and answer writes.
     urgency: Urgency,
+    /// The urgency of the other updates. It never changes, which keeps them in order.
+    update_urgency: Urgency,
+    insert_urgency: Urgency,
     pub(super) ring_at: Option<Micros>,
     pending_writes: JoinSet<Result<(), StoreError>>,
 }
@@ -65,8 +68,19 @@ impl LegWriter {
             pending_insert: None,
             cap,
             urgency,
+            update_urgency: Urgency::Now,
+            insert_urgency: Urgency::Now,
             ring_at: None,
             pending_writes: JoinSet::new(),
+        }
+    }
+
+    /// Makes the leg's writes wait for the writer's ticks. Call it before the first one.
+    pub(super) fn write_at_ticks(&mut self, party: Party) {
+        (self.urgency, self.update_urgency) = (Urgency::NextTick, Urgency::NextTick);
+        // The task waits for each insert, so a tick for every leg would slow down `ring_all`.
+        if party == Party::CALLEE {
+            self.insert_urgency = Urgency::NextTick;
         }
     }
 
@@ -96,10 +110,8 @@ impl LegWriter {
                 // Check the cap only once: failing over to another trunk is not a new call.
                 let cap = self.cap.take();
                 let urgency = match row.priority {
-                    DialPriority::Batch => self.urgency,
-                    DialPriority::Interactive | DialPriority::Captcha | DialPriority::Notice => {
-                        Urgency::Now
-                    }
+                    DialPriority::Batch | DialPriority::Notice => self.urgency,
+                    DialPriority::Interactive | DialPriority::Captcha => Urgency::Now,
                 };
                 writer
                     .merge(WritePriority::Live, urgency, Invitation { account, id, invite, cap })
@@ -223,6 +235,7 @@ impl LegWriter {
     ) {
         let (id, pending_insert) = (self.id, self.pending_insert.take());
         let (store, account) = (self.app.store().clone(), self.account.clone());
+        let urgency = self.update_urgency;
         self.spawn(async move {
             let id = match (id, pending_insert) {
                 (Some(id), _) => id,
@@ -232,9 +245,9 @@ impl LegWriter {
             };
             retry_transient(|| {
                 let (mark, account) = (mark.clone(), account.clone());
-                store
-                    .writer()
-                    .write_with_backpressure(WritePriority::Live, move |tx| mark(tx, account, id))
+                store.writer().write_with_urgency(WritePriority::Live, urgency, move |tx| {
+                    mark(tx, account, id)
+                })
             })
             .await
         });
@@ -282,9 +295,12 @@ impl LegWriter {
         + 'static,
     ) -> Result<(), StoreError> {
         let insert = self.pending_insert.get_or_insert_with(|| {
-            let (store, row) = (self.app.store().clone(), row.clone());
+            let (store, row, urgency) =
+                (self.app.store().clone(), row.clone(), self.insert_urgency);
             tokio::spawn(Box::pin(async move {
-                let insert = || store.writer().write(WritePriority::Live, write.clone());
+                let insert = || {
+                    store.writer().write_with_urgency(WritePriority::Live, urgency, write.clone())
+                };
                 insert_with_retries(&store, &row, insert, |row| row.id).await
             }))
         });

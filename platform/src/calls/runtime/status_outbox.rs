@@ -55,6 +55,11 @@ impl StatusOutbox {
         Self { queue: Some(queue), writer: Some(writer), seq: 0 }
     }
 
+    /// Whether status callbacks are sent. False after [`finish`](Self::finish).
+    pub(super) fn has_target(&self) -> bool {
+        self.queue.is_some()
+    }
+
     /// Takes the conversation's next callback sequence number.
     pub(super) fn next_seq(&mut self) -> u32 {
         let seq = self.seq;

@@ -14,6 +14,7 @@ use yunling_domain::conversation::{
 };
 use yunling_domain::event::{EventBody, KeyMeaning};
 use yunling_domain::{CallId, EndKind, IdKind, Micros, RecordingId};
+use yunling_store::Urgency;
 use yunling_store::attempts::{Attempt, DialPriority, NewAttempt};
 use yunling_switch_contract::{Command, Event, EventKind, MAX_FORWARDS, PlayEnd};
 
@@ -89,6 +90,9 @@ pub(super) struct Task<'a> {
     pub(super) max_forwards: u8,
     pub(super) ownership: Ownership,
     pub(super) checkpoint: CheckpointState,
+    /// Set for a contact-centre call that started on a busy node, unless it has status callbacks,
+    /// which would get ahead of its rows.
+    may_delay_writes: bool,
     /// Another process ran a part of the conversation.
     pub(super) was_interrupted: bool,
     /// The conversation went on after an interruption.
@@ -122,7 +126,13 @@ impl<'a> Task<'a> {
         let clock = ConversationClock::new(app.clock().now());
         live.view.lock().masked = is_masked;
         let written = live.statuses_written.get_or_init(CancellationToken::new);
-        let writer = LegWriter::new(context, &row.queued, Some(row.id), cap);
+        let may_delay_writes = centre.is_some()
+            && status_target.is_none()
+            && app.live_event_logs().write_urgency() == Urgency::NextTick;
+        let mut writer = LegWriter::new(context, &row.queued, Some(row.id), cap);
+        if may_delay_writes {
+            writer.write_at_ticks(Party::FIRST);
+        }
         let mut task = Self {
             context,
             row,
@@ -155,6 +165,7 @@ impl<'a> Task<'a> {
             inputs: VecDeque::with_capacity(1),
             ownership: context.fence.track(row),
             checkpoint: CheckpointState::default(),
+            may_delay_writes,
             was_interrupted: false,
             is_rescued: false,
             clock,
@@ -249,7 +260,10 @@ impl<'a> Task<'a> {
             created_at: now,
             ..self.row.queued.clone()
         };
-        let writer = LegWriter::new(self.context, &row, None, None);
+        let mut writer = LegWriter::new(self.context, &row, None, None);
+        if self.may_delay_writes {
+            writer.write_at_ticks(party);
+        }
         self.legs.push(Leg::new(party, row, writer, grant));
         call
     }

@@ -1,6 +1,7 @@
 //! Tests of the `calls` role with a real store, a real app and a scripted engine. Behaviour that
 //! needs SIP is tested end to end.
 
+mod busy_node;
 mod click_to_call;
 mod click_to_call_endings;
 mod click_to_call_faults;

@@ -177,6 +177,7 @@ impl Engine for Script {
                     live_legs.insert(leg.clone(), dial.owner);
                     self.peak_calls.fetch_max(live_legs.len(), Ordering::Relaxed);
                 }
+                Command::Accept(accept) => _ = live_legs.insert(leg.clone(), accept.owner),
                 Command::Resume(resume) => _ = live_legs.insert(leg.clone(), resume.owner),
                 Command::EndOrphan { owner, .. } => {
                     live_legs.insert(leg.clone(), *owner);
@@ -246,6 +247,13 @@ impl Rig {
         let text = tenant(&Limits::default()).to_string();
         assert!(text.contains(from), "{from} is not in {text}");
         apply_text(&self.app, &text.replace(from, to)).await;
+    }
+
+    /// Applies an edited copy of the default tenant configuration.
+    pub(super) async fn edit_config(&self, edit: fn(&mut Value)) {
+        let mut tenant = tenant(&Limits::default());
+        edit(&mut tenant);
+        apply_text(&self.app, &tenant.to_string()).await;
     }
 
     /// Restores the default tenant configuration and prunes any additions.

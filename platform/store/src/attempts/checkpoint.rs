@@ -4,11 +4,11 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use sea_orm::{ConnectionTrait, DatabaseTransaction, Value};
+use sea_orm::{ConnectionTrait, Value};
 use yunling_domain::{AccountId, NodeNumber};
 
 use crate::db::backend::{self, values};
-use crate::{MergeableWrite, StoreError};
+use crate::{DatabaseTransaction, MergeableWrite, StoreError};
 
 /// Replaces a checkpoint. The output is false if the attempt has ended or is another node's.
 #[derive(Debug, Clone)]

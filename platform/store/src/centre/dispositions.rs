@@ -4,13 +4,14 @@ use std::collections::HashMap;
 
 use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::OnConflict;
-use sea_orm::{ConnectionTrait, EntityTrait, Value};
+use sea_orm::{ConnectionTrait, EntityTrait};
 use yunling_domain::centre::Name;
 use yunling_domain::records::note::{AgentNote, CallNotes, mask_numbers};
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros};
 
 use super::call_history::leg_rank;
 use crate::StoreError;
+use crate::cdrs::key_list;
 use crate::db::backend;
 use crate::db::backend::values;
 use crate::entity::centre::call_disposition::{ActiveModel, Column, Entity};
@@ -98,9 +99,9 @@ pub async fn for_conversations(
     if conversations.is_empty() {
         return Ok(by_conversation);
     }
-    let ids = conversations.iter().map(|id| [Value::from(id.as_str())]);
-    let (placeholders, mut values) = backend::values_list(ids, &[Value::from("")]);
-    values.push(account.as_str().into());
+    let ids = conversations.iter().map(|id| id.as_str());
+    let (is_among, ids) = key_list::is_among(connection.get_database_backend(), ids);
+    let values = vec![ids, account.as_str().into()];
     let parts: [(&str, &str, fn(&mut AgentNote) -> &mut String); 2] = [
         ("disposition FROM call_disposition", "answered_at", |note| &mut note.disposition),
         ("note FROM call_note", "called_at", |note| &mut note.text),
@@ -108,7 +109,7 @@ pub async fn for_conversations(
     for (source, order, field) in parts {
         let sql = format!(
             "SELECT conversation_id, agent, {source} \
-             WHERE conversation_id IN ({placeholders}) AND account || '' = ? ORDER BY {order}"
+             WHERE conversation_id {is_among} AND account || '' = ? ORDER BY {order}"
         );
         let rows: Vec<(String, String, String)> =
             backend::query(connection, &sql, values.clone()).await?;
@@ -141,14 +142,15 @@ pub async fn agent_call(
 ) -> Result<Option<(AgentCall, ApplicationId)>, StoreError> {
     let sql = format!(
         "SELECT COALESCE(c.answered_at, c.started_at), c.application, c.queue, \
-         (SELECT MAX(v.number) FROM queue_visit AS v WHERE v.conversation_id = c.conversation_id \
+         (SELECT CAST(MAX(v.number) AS bigint) FROM queue_visit AS v \
+          WHERE v.conversation_id = c.conversation_id \
           AND v.queue = c.queue AND v.entered_at <= COALESCE(c.answered_at, c.started_at)) \
          FROM \"call\" AS c WHERE c.conversation_id = ? AND c.account || '' = ? \
          AND c.agent || '' = ? AND COALESCE(c.role, '') <> 'supervisor' ORDER BY {}, c.leg",
         leg_rank()
     );
     let values = values![conversation.as_str(), account.as_str(), agent];
-    let mut legs: Vec<(i64, String, Option<String>, Option<i32>)> =
+    let mut legs: Vec<(i64, String, Option<String>, Option<i64>)> =
         backend::query(connection, &sql, values).await?;
     Ok(legs.pop().map(|(at, application, queue, number)| {
         let number = number.and_then(|number| u16::try_from(number).ok());

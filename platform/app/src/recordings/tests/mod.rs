@@ -1,5 +1,6 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 
+mod busy_node;
 mod rescue;
 
 use std::collections::BTreeMap;

@@ -23,6 +23,7 @@ use yunling_domain::conversation::{Conversation, DialOptions, Party};
 use yunling_domain::{AccountId, ApplicationId, Lang, Number, error_code};
 use yunling_store::attempts::NewAttempt;
 use yunling_store::centre::voicemails::VoicemailOrigin;
+use yunling_store::compliance::caller_lists::ListedCaller;
 use yunling_switch_contract::Incoming;
 
 pub(super) use self::agent_events::agent_at_phone;
@@ -53,6 +54,8 @@ pub(crate) struct CentreCall {
     pub(crate) invite: Option<Box<Invite>>,
     /// The channel reserved for the first leg.
     pub(crate) permit: Option<Permit>,
+    /// The customer's entries in the caller lists, if they were read when the call was stored.
+    pub(crate) list_entries: Option<Vec<ListedCaller>>,
     pub(crate) pending: Pending,
     /// The leg that replaced the customer's, if an agent's second line outlasted the customer's
     /// call.
@@ -88,6 +91,7 @@ impl CentreCall {
             caller_id_pool: None,
             invite: None,
             permit: None,
+            list_entries: None,
             pending: Pending::default(),
             new_customer_leg: None,
         })
@@ -100,8 +104,7 @@ impl CentreCall {
         variables: Variables,
         status_target: Option<StatusTarget>,
     ) -> CallLogic {
-        let screening =
-            screen(app, &self.account.id, &origin, &self.customer, self.caller_id.as_ref()).await;
+        let screening = screen(app, &self, &origin).await;
         self.into_screened_logic(app, origin, variables, status_target, screening)
     }
 
@@ -148,19 +151,19 @@ impl CentreCall {
 }
 
 /// Looks the customer up in the caller lists, and applies the inbound number's rules.
-async fn screen(
-    app: &App,
-    account: &AccountId,
-    origin: &Origin,
-    customer: &str,
-    our_number: Option<&Number>,
-) -> Screening {
+async fn screen(app: &App, call: &CentreCall, origin: &Origin) -> Screening {
+    let CentreCall { account, customer, caller_id, list_entries, .. } = call;
     if matches!(origin, Origin::Agent { to, .. } if !matches!(to, Destination::Number(_))) {
         return Screening::default();
     }
-    let hotline = our_number.filter(|_| matches!(origin, Origin::Inbound(_)));
-    let list =
-        caller_lists::list_of(app, account, customer, hotline.map_or("", Number::national)).await;
+    let hotline = caller_id.as_ref().filter(|_| matches!(origin, Origin::Inbound(_)));
+    let list = match list_entries {
+        Some(entries) => entries.first().map(|entry| entry.list),
+        None => {
+            caller_lists::list_of(app, &account.id, customer, hotline.map_or("", Number::national))
+                .await
+        }
+    };
     let config = app.config();
     let is_refused =
         hotline.and_then(|number| config.inbound_number(number)).is_some_and(|(_, rules)| {

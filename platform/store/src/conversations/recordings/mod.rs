@@ -9,6 +9,7 @@ use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder
 use strum::{EnumString, IntoStaticStr};
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros, RecordingId};
 
+use crate::cdrs::key_list;
 use crate::cdrs::number::{Side, tail, tail_sql};
 use crate::centre::reports::HANDLED_LEG;
 use crate::db::backend::{self, values};
@@ -84,6 +85,23 @@ pub struct Recording {
     pub lost_ms: u64,
     /// Why the file is missing or incomplete.
     pub failure: Option<String>,
+}
+
+/// The row as [`insert`] stores it.
+impl From<NewRecording> for Recording {
+    fn from(initial: NewRecording) -> Self {
+        Self {
+            initial,
+            state: RecordingState::Writing,
+            location: RecordingLocation::Disk,
+            ready_at: None,
+            deleted_at: None,
+            duration_ms: 0,
+            bytes: 0,
+            lost_ms: 0,
+            failure: None,
+        }
+    }
 }
 
 impl Recording {
@@ -237,8 +255,19 @@ pub async fn end(
     id: &RecordingId,
     end: &RecordingEnd,
 ) -> Result<bool, StoreError> {
+    end_from(tx, account, id, end, end.replaces()).await
+}
+
+/// Like [`end`], but only from one of these states.
+pub async fn end_from(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+    end: &RecordingEnd,
+    states: &[RecordingState],
+) -> Result<bool, StoreError> {
     let state = if end.bytes > 0 { RecordingState::Ready } else { RecordingState::Failed };
-    let states: Vec<_> = end.replaces().iter().map(|state| state.as_str()).collect();
+    let states: Vec<_> = states.iter().map(|state| state.as_str()).collect();
     let changed = Entity::update_many()
         .col_expr(Column::State, Expr::value(state.as_str()))
         .col_expr(Column::ReadyAt, Expr::value(Some(end.at.0)))
@@ -344,13 +373,10 @@ pub async fn for_conversations(
     if conversations.is_empty() {
         return Ok(Vec::new());
     }
+    let ids = conversations.iter().map(ConversationId::as_str);
     let rows = Entity::find()
-        .filter(compare::keys_in_account(
-            Column::ConversationId,
-            conversations.iter().map(ConversationId::as_str),
-            Column::Account,
-            account.as_str(),
-        ))
+        .filter(key_list::condition(connection.get_database_backend(), "conversation_id", ids))
+        .filter(compare::eq_unindexed(Column::Account, account.as_str()))
         .order_by_asc(Column::CreatedAt)
         .order_by_asc(Column::Id)
         .all(connection)
