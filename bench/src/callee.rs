@@ -27,7 +27,7 @@ const SOCKET_BUFFER_BYTES: usize = 32 << 20;
 /// The longest wait for packets before checking for commands.
 const READ_TIMEOUT: Duration = Duration::from_millis(50);
 /// The simulated carrier's tick.
-const POLL_INTERVAL: Duration = Duration::from_millis(5);
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// Arguments of `callee`. Standard input: `reset` starts a measurement, `forget` also drops the
 /// known streams, `report` prints the results so far, `echo on` and `echo off` switch the echo,

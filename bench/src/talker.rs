@@ -4,10 +4,10 @@
 //! Each packet carries its send time. If the far side echoes it, this gives the time for two passes
 //! through the engine.
 
-use std::collections::BTreeSet;
+use std::collections::HashSet;
 use std::net::{SocketAddr, SocketAddrV4, UdpSocket};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, bail};
@@ -17,7 +17,7 @@ use nix::sys::time::TimeSpec;
 use parking_lot::Mutex;
 use serde_json::json;
 
-use crate::callee::{self, BATCH_SIZE};
+use crate::callee::{self, BATCH_SIZE, POLL_INTERVAL};
 use crate::control;
 use crate::latency::Latencies;
 
@@ -29,10 +29,12 @@ const PACKET_LEN: usize = 172;
 const HEADER_LEN: usize = 12;
 /// Starts the payload of every packet sent. The timestamp follows.
 const PAYLOAD_MAGIC: [u8; 8] = *b"talker01";
+/// Fills the rest of the payload, so that a recording has sound: a period of 1 kHz in A-law.
+const TONE: [u8; 8] = [0x34, 0x21, 0x21, 0x34, 0xb4, 0xa1, 0xa1, 0xb4];
 
 /// Arguments of `talker`. Standard input: `talk` starts sending, `hush` stops, `reset` starts a
-/// measurement, `report` prints its results, `forget` drops the known destinations, `pcmu` switches
-/// to µ-law.
+/// measurement, `close` leaves later packets out of it, `report` prints its results, `forget` drops
+/// the known destinations, `pcmu` switches to µ-law, `poll` reads on a timer, which is cheaper.
 #[derive(clap::Args)]
 pub(crate) struct Talker {
     /// The address to listen on
@@ -46,19 +48,36 @@ struct Shared {
     is_talking: AtomicBool,
     is_pcmu: AtomicBool,
     stop: AtomicBool,
-    sources: Mutex<BTreeSet<SocketAddrV4>>,
-    worst_late_us: AtomicU64,
+    is_polling: AtomicBool,
+    sources: Mutex<Sources>,
     stats: Mutex<Stats>,
 }
 
 #[derive(Default)]
+struct Sources {
+    /// In order of appearance, so that a new call changes no other call's stream.
+    list: Vec<SocketAddrV4>,
+    known: HashSet<SocketAddrV4>,
+}
+
+#[derive(Clone, Default)]
 struct Stats {
     /// Packets sent before this wall-clock time are not counted.
     since_ns: u64,
+    /// Nor are those sent after this one.
+    until_ns: Option<u64>,
+    /// How late each time slot was sent.
+    lateness: Latencies,
     sent: u64,
     round_trips: Latencies,
     returned: u64,
     untimed_packets: u64,
+}
+
+impl Stats {
+    fn covers(&self, sent_ns: u64) -> bool {
+        (self.since_ns..self.until_ns.unwrap_or(u64::MAX)).contains(&sent_ns)
+    }
 }
 
 impl Talker {
@@ -90,15 +109,20 @@ fn handle_commands(shared: &Shared) -> Result<()> {
             "talk" => shared.is_talking.store(true, Ordering::Relaxed),
             "hush" => shared.is_talking.store(false, Ordering::Relaxed),
             "pcmu" => shared.is_pcmu.store(true, Ordering::Relaxed),
-            "forget" => shared.sources.lock().clear(),
+            "poll" => shared.is_polling.store(true, Ordering::Relaxed),
+            "forget" => *shared.sources.lock() = Sources::default(),
+            "close" => {
+                let mut stats = shared.stats.lock();
+                stats.until_ns = Some(now_ns());
+            }
             "reset" => {
-                shared.worst_late_us.store(0, Ordering::Relaxed);
                 let mut stats = shared.stats.lock();
                 *stats = Stats { since_ns: now_ns(), ..Stats::default() };
             }
             "report" => {
-                let streams = shared.sources.lock().len();
-                let stats = &mut *shared.stats.lock();
+                let streams = shared.sources.lock().list.len();
+                // Sorting under the lock would delay the sender.
+                let mut stats = shared.stats.lock().clone();
                 control::emit(&json!({
                     "streams": streams,
                     "sent": stats.sent,
@@ -108,7 +132,8 @@ fn handle_commands(shared: &Shared) -> Result<()> {
                     "round_trip_p90_ms": stats.round_trips.quantile_ms(0.9),
                     "round_trip_p99_ms": stats.round_trips.quantile_ms(0.99),
                     "round_trip_max_ms": stats.round_trips.quantile_ms(1.0),
-                    "worst_late_ms": shared.worst_late_us.load(Ordering::Relaxed) as f64 / 1_000.0,
+                    "late_p99_ms": stats.lateness.quantile_ms(0.99),
+                    "worst_late_ms": stats.lateness.quantile_ms(1.0),
                 }));
             }
             other => bail!("unknown command {other:?}"),
@@ -124,16 +149,21 @@ fn receive_loop(socket: &UdpSocket, shared: &Shared) {
         MultiHeaders::<SockaddrIn>::preallocate(BATCH_SIZE, Some(cmsg_space!(TimeSpec)));
     let mut batch = Vec::with_capacity(BATCH_SIZE);
     while !shared.stop.load(Ordering::Relaxed) {
+        if shared.is_polling.load(Ordering::Relaxed) && batch.len() < BATCH_SIZE {
+            std::thread::sleep(POLL_INTERVAL);
+        }
         batch.clear();
         callee::receive(socket, &mut headers, &mut buffers, |_, from, bytes, at_us| {
             batch.push((SocketAddrV4::from(from), sent_at(bytes), at_us));
         });
         let mut sources = shared.sources.lock();
         let mut stats = shared.stats.lock();
-        for (from, sent_ns, at_us) in batch.drain(..) {
-            sources.insert(from);
+        for &(from, sent_ns, at_us) in &batch {
+            if sources.known.insert(from) {
+                sources.list.push(from);
+            }
             match sent_ns {
-                Some(sent_ns) if sent_ns >= stats.since_ns => {
+                Some(sent_ns) if stats.covers(sent_ns) => {
                     stats.returned += 1;
                     let round_trip_ns = (at_us * 1_000).saturating_sub(sent_ns);
                     stats.round_trips.add(Duration::from_nanos(round_trip_ns));
@@ -158,9 +188,8 @@ fn send_loop(socket: &UdpSocket, shared: &Shared) {
         if !shared.is_talking.load(Ordering::Relaxed) {
             continue;
         }
-        let late_us = u64::try_from(due.elapsed().as_micros()).unwrap_or(u64::MAX);
-        shared.worst_late_us.fetch_max(late_us, Ordering::Relaxed);
-        let sources: Vec<_> = shared.sources.lock().iter().copied().collect();
+        shared.stats.lock().lateness.add(due.elapsed());
+        let sources = shared.sources.lock().list.clone();
         sequences.resize(sources.len(), 0);
         for index in (slot as usize % SLOTS..sources.len()).step_by(SLOTS) {
             let mut packet = packet(index, sequences[index]);
@@ -172,14 +201,15 @@ fn send_loop(socket: &UdpSocket, shared: &Shared) {
                 let mut stats = shared.stats.lock();
                 // Use the packet's own timestamp, as the receiver does. Otherwise a packet sent
                 // just as a measurement starts would count as lost.
-                stats.sent += u64::from(sent_at(&packet) >= Some(stats.since_ns));
+                stats.sent += u64::from(sent_at(&packet).is_some_and(|at| stats.covers(at)));
             }
         }
     }
 }
 
 fn packet(stream: usize, sequence: u16) -> [u8; PACKET_LEN] {
-    let mut packet = [0xD5; PACKET_LEN];
+    let mut packet = [0; PACKET_LEN];
+    packet[HEADER_LEN..].as_chunks_mut().0.fill(TONE);
     packet[..2].copy_from_slice(&[0x80, 8]);
     packet[2..4].copy_from_slice(&sequence.to_be_bytes());
     packet[4..8].copy_from_slice(&(u32::from(sequence) * 160).to_be_bytes());

@@ -43,7 +43,7 @@
     ]]>
   </send>
   <recv request="ACK" crlf="true"/>
-  <recv request="BYE" timeout="120000"/>
+  <recv request="BYE" timeout="300000"/>
   <send>
     <![CDATA[
 

@@ -101,8 +101,8 @@ impl ChildProcess {
         Usage::from_pid(self.child.id())
     }
 
-    pub(crate) fn thread_usage(&self, has_name: fn(&str) -> bool) -> Result<Usage> {
-        Usage::from_threads(self.child.id(), has_name)
+    pub(crate) fn pid(&self) -> u32 {
+        self.child.id()
     }
 
     pub(crate) fn is_running(&mut self) -> bool {

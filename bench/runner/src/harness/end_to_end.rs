@@ -6,6 +6,7 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 
+use super::cost::{Cost, Snapshot};
 use super::engine_only::{EngineBench, Load, RING_S, on_time_share, unresponsive_address};
 use super::far_end::FarEnd;
 use super::node::{NodeSetup, Testbed};
@@ -41,17 +42,20 @@ pub(crate) struct RateSession {
 }
 
 impl EndToEndBench<'_, '_> {
-    /// (b) CPU seconds of all nodes per 1,000 notices, from request to callback.
+    /// (b) CPU seconds of all nodes per 1,000 notices, from request to callback. Adds the first
+    /// node's counts to `counts`.
     pub(crate) fn cost(
         &mut self,
         load: Load,
         database: Option<&str>,
         nodes: u8,
+        counts: Option<&mut Cost>,
     ) -> Result<(f64, Value)> {
         let sipp = self.callees.answer(load.calls)?;
         let setup =
             NodeSetup { database, trunk: sipp.address, trunk_calls: None, prompt_s: load.prompt_s };
         let mut testbed = Testbed::start_cluster(self.tools, &setup, nodes)?;
+        let snapshot = Snapshot::take(&testbed.first)?;
         let before = testbed.usages()?;
         let (request_stats, callback_stats) = run_load(&mut testbed, load, "13800")?;
         ensure!(
@@ -59,6 +63,9 @@ impl EndToEndBench<'_, '_> {
             "calls were not delivered: {request_stats} {callback_stats}"
         );
         let after = testbed.usages()?;
+        if let Some(counts) = counts {
+            counts.add_round(&snapshot, &Snapshot::take(&testbed.first)?, load.calls);
+        }
         let cpu_s: Vec<f64> = after.iter().zip(&before).map(|(a, b)| (*a - *b).cpu_s()).collect();
         let detail = json!({
             "cpu_s": cpu_s,

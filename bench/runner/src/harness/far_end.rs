@@ -1,14 +1,15 @@
 //! The called side: sipp answers the calls, and a media tool sends and receives their RTP.
 
 use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::process::Command;
 use std::time::Duration;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, bail};
 use serde_json::Value;
 
-use super::Tools;
 use super::child::ChildProcess;
 use super::sipp::Sipp;
+use super::{Tools, log_progress, usage};
 
 pub(crate) const CALLEE: &str = include_str!("callee.xml");
 const SIGNALLING_IP: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(127, 0, 77, 2));
@@ -92,6 +93,39 @@ impl<'a> FarEnd<'a> {
 
     pub(crate) fn set_echo(&mut self, on: bool) -> Result<()> {
         self.media.send_line(if on { "echo on" } else { "echo off" })
+    }
+
+    /// The media tool's process ID.
+    pub(crate) fn pid(&self) -> u32 {
+        self.media.pid()
+    }
+
+    /// Keeps an engine with hundreds of busy threads from starving the media tool.
+    pub(crate) fn raise_priority(&mut self) -> Result<()> {
+        // The tool responds once all its threads have started.
+        self.media_stats()?;
+        let threads = usage::threads(self.pid())?.into_keys().map(|id| id.to_string());
+        if !Command::new("renice")
+            .args(["-n", "-15", "-p"])
+            .args(threads)
+            .output()?
+            .status
+            .success()
+        {
+            log_progress("the media tool runs at normal priority; raising it needs root");
+        }
+        Ok(())
+    }
+
+    /// Returns how many packets have found the media tool's socket full (proc_net(5)).
+    pub(crate) fn dropped(&self) -> Result<u64> {
+        let SocketAddr::V4(address) = self.media_address else { bail!("expected an IPv4 address") };
+        let local =
+            format!(": {:08X}:{:04X} ", u32::from_ne_bytes(address.ip().octets()), address.port());
+        let sockets = std::fs::read_to_string("/proc/net/udp")?;
+        let line = sockets.lines().find(|line| line.contains(&local));
+        let drops = line.and_then(|line| line.split_ascii_whitespace().next_back()?.parse().ok());
+        drops.context("the media tool's socket is not in /proc/net/udp")
     }
 
     /// Returns the packet stats since the last reset.

@@ -4,11 +4,13 @@
 pub(crate) mod api_client;
 pub(crate) mod centre;
 pub(crate) mod child;
+pub(crate) mod cost;
 pub(crate) mod end_to_end;
 pub(crate) mod engine_only;
 pub(crate) mod far_end;
 pub(crate) mod network;
 pub(crate) mod node;
+pub(crate) mod probe;
 pub(crate) mod reference_engine;
 pub(crate) mod relay;
 pub(crate) mod rounds;
@@ -116,7 +118,7 @@ pub(crate) fn machine_info() -> Value {
     let model = model.lines().find_map(|line| line.strip_prefix("model name")).unwrap_or_default();
     let kernel = Command::new("uname").arg("-r").output().map(|output| output.stdout);
     json!({
-        "cores": std::thread::available_parallelism().map_or(0, usize::from),
+        "cores": usage::cores(),
         "model": model.trim_start_matches([' ', '\t', ':']),
         "kernel": String::from_utf8_lossy(&kernel.unwrap_or_default()).trim(),
         "load_average": usage::load_average(),

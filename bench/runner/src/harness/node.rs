@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail};
 use serde_json::json;
 
-use super::Tools;
 use super::child::ChildProcess;
 use super::far_end::free_udp;
 use super::usage::Usage;
+use super::{Tools, probe};
 
 const NODE_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 1));
 pub(crate) const CUSTOMER_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 4));
@@ -109,9 +109,8 @@ impl NodeProcess {
         self.process.usage()
     }
 
-    /// Like `usage`, with the CPU time of only the threads that move or record audio.
-    pub(crate) fn media_usage(&self) -> Result<Usage> {
-        self.process.thread_usage(|name| name.starts_with("media-") || name == "recorder")
+    pub(crate) fn pid(&self) -> u32 {
+        self.process.pid()
     }
 }
 
@@ -125,7 +124,7 @@ impl Drop for NodeProcess {
 
 /// One or more running nodes, and a customer process.
 pub(crate) struct Testbed {
-    first: NodeProcess,
+    pub(crate) first: NodeProcess,
     /// The other nodes of the cluster.
     others: Vec<NodeProcess>,
     pub(crate) customer: ChildProcess,
@@ -198,8 +197,10 @@ fn new_folder(tools: &Tools, name: &str) -> Result<PathBuf> {
 /// Starts the node that `folder` configures, and waits until it is healthy.
 fn serve(tools: &Tools, folder: &Path, http: SocketAddr, name: &str) -> Result<ChildProcess> {
     let (config, log) = (folder.join(CONFIG_FILE), tools.out_dir.join(format!("{name}.log")));
-    let arguments = ["serve".as_ref(), "--config".as_ref(), config.as_os_str()];
-    let mut process = ChildProcess::start("yunling", &tools.yunling, arguments, &log)?;
+    let preload = format!("LD_PRELOAD={}", probe::build(folder)?.display());
+    let arguments: [&Path; 5] =
+        [preload.as_ref(), &tools.yunling, "serve".as_ref(), "--config".as_ref(), &config];
+    let mut process = ChildProcess::start("yunling", Path::new("env"), arguments, &log)?;
     wait_until_healthy(http, &mut process, &log)?;
     Ok(process)
 }

@@ -1,59 +1,89 @@
 //! Runs another engine under the same load for comparison. Its directory supplies the scripts that
 //! docs/development/benchmarks.md specifies.
 
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, bail};
-use serde_json::Value;
-use xtask::workspace::run;
+use anyhow::{Context, Result, bail, ensure};
+use serde_json::{Value, json};
+use xtask::workspace::{Workspace, run};
 
-use super::engine_only::{EngineBench, Load};
+use super::engine_only::{EngineBench, Load, on_time_share};
+use super::far_end::FarEnd;
+use super::usage::Usage;
+
+pub(crate) const SIP_ADDRESS: SocketAddr =
+    SocketAddr::new(IpAddr::V4(Ipv4Addr::new(127, 0, 10, 1)), 5060);
+/// The time allowed for the last notice to end.
+const NOTICE_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The `--peer` option.
+#[derive(clap::Args)]
+pub(crate) struct PeerOption {
+    /// Also measure Asterisk with the scripts in bench/peers, or another engine with those in DIR
+    #[arg(long, value_name = "DIR")]
+    peer: Option<Option<PathBuf>>,
+}
+
+impl PeerOption {
+    pub(crate) fn folder(&self) -> Result<Option<PathBuf>> {
+        let folder = match &self.peer {
+            None => return Ok(None),
+            Some(None) => Workspace::find()?.root().join("bench/peers"),
+            Some(Some(folder)) => folder.clone(),
+        };
+        ensure!(
+            folder.join("asterisk.sh").exists(),
+            "--peer: {} has no asterisk.sh",
+            folder.display()
+        );
+        Ok(Some(folder))
+    }
+
+    /// Starts the reference engine, if the option is given.
+    pub(crate) fn start(&self) -> Result<Option<ReferenceEngine>> {
+        self.folder()?.map(|folder| ReferenceEngine::start(&folder, &["start"])).transpose()
+    }
+}
 
 /// The running reference engine. Stopped when dropped.
 pub(crate) struct ReferenceEngine {
     folder: PathBuf,
-    pid: String,
+    pub(crate) pid: u32,
 }
 
 impl ReferenceEngine {
-    /// Starts the engine from a copy of `from`, because the scripts write to their own directory.
-    pub(crate) fn start(from: &Path, out: &Path) -> Result<Self> {
-        let folder = out.join("peer");
-        // Left by the last run.
-        let _ = std::fs::remove_dir_all(&folder);
-        run(Command::new("cp").arg("-R").arg(from).arg(&folder))?;
-        run(Command::new("chmod").args(["-R", "u+w"]).arg(&folder))?;
-        for tool in ["rtpsink", "rtpgen"] {
-            let source = format!("{tool}.c");
-            // Scripts that only measure notices need no generator.
-            if folder.join(&source).exists() {
-                let arguments = ["-O2", "-w", "-o", tool, &source];
-                run(Command::new("cc").current_dir(&folder).args(arguments))?;
-            }
-        }
-        let output = Command::new("bash")
-            .current_dir(&folder)
-            .args(["asterisk.sh", "start"])
-            .stderr(Stdio::inherit())
-            .output()
-            .context("cannot start the reference engine")?;
-        let text = String::from_utf8_lossy(&output.stdout);
-        let pid = text.lines().next_back().unwrap_or_default().trim().to_owned();
-        if !output.status.success() || pid.parse::<u32>().is_err() {
-            bail!("the reference engine did not start; is it installed (`asterisk.sh install`)?");
-        }
-        Ok(Self { folder, pid })
+    /// Starts the engine with a hotline, whose agents are numbered from 2000.
+    pub(crate) fn start_centre(folder: &Path, agents: u32) -> Result<Self> {
+        Self::start(folder, &["start-centre", &agents.to_string()])
+    }
+
+    fn start(folder: &Path, arguments: &[&str]) -> Result<Self> {
+        let output = control(folder, arguments).context(
+            "the reference engine did not start; is it installed (`asterisk.sh install`)?",
+        )?;
+        let pid = output.lines().next_back().and_then(|line| line.trim().parse().ok());
+        Ok(Self {
+            folder: folder.to_owned(),
+            pid: pid.context("asterisk.sh printed no process ID")?,
+        })
+    }
+
+    /// The engine's `/var/ast`, which may be in a chroot.
+    pub(crate) fn data_folder(&self) -> PathBuf {
+        format!("/proc/{}/root/var/ast", self.pid).into()
     }
 
     /// Measures CPU seconds per 1,000 notices.
-    pub(crate) fn cost(&self, load: Load) -> Result<(f64, Value)> {
-        let result = self.run_notices("cost", load)?;
-        let cost = result["cpu_s_per_1000_calls"]
-            .as_f64()
-            .context("the reference engine's report has no CPU usage")?;
-        Ok((cost, result))
+    pub(crate) fn cost(&self, load: Load, callees: &mut FarEnd<'_>) -> Result<(f64, Value)> {
+        let (cost, detail) = self.run_notices(load, callees)?;
+        ensure!(
+            has_played(load, &detail),
+            "the reference engine did not play every notice: {detail}"
+        );
+        Ok((cost, detail))
     }
 
     /// Runs a load and returns whether it was clean, by the same rules as for Yunling.
@@ -62,41 +92,28 @@ impl ReferenceEngine {
         load: Load,
         engine_bench: &mut EngineBench<'_, '_>,
     ) -> Result<(bool, Value)> {
-        let mut result = self.run_notices("rate", load)?;
-        let on_time = result["rtp"]["pct_20+-2ms"].as_f64().unwrap_or(0.0) / 100.0;
-        let is_clean = result["uas_ok"] == load.calls
-            && result["retrans"] == 0
-            && result["rtp"]["lost_by_seq"] == 0
-            && engine_bench.is_on_time(on_time, load, &mut result)?;
-        Ok((is_clean, result))
+        let (_, mut detail) = self.run_notices(load, engine_bench.callees)?;
+        let is_clean = has_played(load, &detail)
+            && detail["sipp"]["retransmissions"] == 0
+            && detail["heard"]["lost"] == 0
+            && engine_bench.is_on_time(on_time_share(&detail["heard"]), load, &mut detail)?;
+        Ok((is_clean, detail))
     }
 
-    /// Measures the CPU cost and round-trip latency of bridged conversations.
-    pub(crate) fn measure_bridges(
+    /// Starts two-party conversations, and gives them time to connect.
+    pub(crate) fn start_bridges(
         &self,
-        conversations: u32,
+        (callers, callees): (&str, &str),
+        count: u32,
         recorded: Recorded,
-    ) -> Result<ReferenceBridgeStats> {
-        let (name, extension) = match recorded {
-            Recorded::No => ("bridge", "plain"),
-            Recorded::Yes => ("record", "rec"),
-        };
-        let output = Command::new("bash")
-            .current_dir(&self.folder)
-            .args(["bridge2.sh", name, "20", &conversations.to_string(), "8", &self.pid])
-            .env("EXT", extension)
-            .stderr(Stdio::null())
-            .output()
-            .context("cannot start the reference engine's script")?;
-        let result = parse_report(&output.stdout)?;
-        eprintln!("  the reference engine: {result}");
-        let number = |value: &Value| {
-            value.as_f64().context("the reference engine's report is missing a value")
-        };
-        Ok(ReferenceBridgeStats {
-            percent_per_100: number(&result["cpu_pct_per_100_calls"])?,
-            round_trip_p99_ms: number(&result["gen"]["p99"])?,
-        })
+    ) -> Result<()> {
+        let extension = if recorded == Recorded::Yes { "rec" } else { "plain" };
+        // The first party learns from the sound where to send its packets.
+        let variables = format!("BTGT={callees},BRIDGE_PLAY_SOUND=/var/ast/prompts/prompt1");
+        let action = ["--context", "click", "--exten", extension, "--var", &variables];
+        self.originate(count, 20.0, &sip_channel(callers), &action)?;
+        std::thread::sleep(Duration::from_secs(2));
+        Ok(())
     }
 
     /// Starts recorded three-party conferences. Returns the folder of the recordings.
@@ -105,60 +122,69 @@ impl ReferenceEngine {
         (callers, callees): (&str, &str),
         count: u32,
     ) -> Result<PathBuf> {
-        // The reference engine may run in a chroot.
-        let recordings = Path::new("/proc").join(&self.pid).join("root/var/ast/rec/quality");
+        let recordings = self.data_folder().join("rec/quality");
         // Left by the last run.
         let _ = std::fs::remove_dir_all(&recordings);
-        run(Command::new("python3")
-            .current_dir(&self.folder)
-            .args(["notify_ami.py", "--cps", "10", "--calls", &count.to_string()])
-            .args(["--chan", "Local/{n}@quality", "--app", "Hangup", "--prompt", ""])
-            .args(["--var", &format!("CALLERS={callers},CALLEES={callees}")])
-            .stdout(Stdio::null()))?;
+        let variables = format!("CALLERS={callers},CALLEES={callees}");
+        let action = ["--app", "Hangup", "--prompt", "", "--var", &variables];
+        self.originate(count, 10.0, "Local/{n}@quality", &action)?;
         Ok(recordings)
     }
 
     /// Hangs up all calls, and waits until their recordings are closed.
     pub(crate) fn hang_up(&self) -> Result<()> {
-        let cli = |command: &str| {
-            let mut bash = Command::new("bash");
-            let output = bash.current_dir(&self.folder).args(["asterisk.sh", "cli", command]);
-            output.output().context("cannot start the reference engine's script")
-        };
+        let cli = |command| control(&self.folder, &["cli", command]);
         cli("channel request hangup all")?;
         for _ in 0..50 {
             std::thread::sleep(Duration::from_millis(500));
-            if cli("core show channels count")?.stdout.starts_with(b"0 active channels") {
+            if cli("core show channels count")?.starts_with("0 active channels") {
                 return Ok(());
             }
         }
         bail!("the reference engine's calls did not end")
     }
 
-    fn run_notices(&self, name: &str, load: Load) -> Result<Value> {
-        let prompt = format!("{:.0}", load.prompt_s);
-        let (per_s, calls) = (load.per_s.to_string(), load.calls.to_string());
-        let output = Command::new("bash")
-            .current_dir(&self.folder)
-            .args(["run_notify.sh", name, &per_s, &calls, &self.pid])
-            .args(["python3", "notify_ami.py", "--cps", &per_s, "--calls", &calls])
-            .args(["--prompt", &format!("/var/ast/prompts/prompt{prompt}")])
-            .env("ECHO", "-e")
-            .env("HOLD", &prompt)
-            .stderr(Stdio::null())
-            .output()
-            .context("cannot start the reference engine's script")?;
-        parse_report(&output.stdout)
+    fn run_notices(&self, load: Load, callees: &mut FarEnd<'_>) -> Result<(f64, Value)> {
+        let sipp = callees.answer(load.calls)?;
+        let before = Usage::from_pid(self.pid)?;
+        let prompt = format!("/var/ast/prompts/prompt{:.0}", load.prompt_s);
+        let channel = sip_channel(&sipp.address.to_string());
+        self.originate(load.calls, load.per_s, &channel, &["--prompt", &prompt])?;
+        let signalling = sipp.finish(NOTICE_TIMEOUT)?.to_json();
+        let cpu_s = (Usage::from_pid(self.pid)? - before).cpu_s();
+        let detail = json!({ "cpu_s": cpu_s, "heard": callees.media_stats()?, "sipp": signalling });
+        Ok((1_000.0 * cpu_s / f64::from(load.calls), detail))
+    }
+
+    /// Returns when the last call has been requested.
+    fn originate(&self, calls: u32, per_s: f64, channel: &str, action: &[&str]) -> Result<()> {
+        run(Command::new("python3")
+            .arg(self.folder.join("notify_ami.py"))
+            .args(["--calls", &calls.to_string(), "--cps", &per_s.to_string(), "--chan", channel])
+            .args(action)
+            .stdout(Stdio::null()))
     }
 }
 
-/// Parses the last JSON line that a script printed.
-fn parse_report(output: &[u8]) -> Result<Value> {
-    let text = String::from_utf8_lossy(output);
-    let line = text.lines().rev().find(|line| line.starts_with('{'));
-    serde_json::from_str(line.unwrap_or_default()).with_context(|| {
-        format!("the reference engine's script printed {text:?} instead of a report")
-    })
+fn has_played(load: Load, detail: &Value) -> bool {
+    detail["sipp"]["ended_well"] == load.calls
+        && detail["heard"]["streams"].as_u64() >= Some(load.calls.into())
+}
+
+fn sip_channel(address: &str) -> String {
+    format!("PJSIP/load/sip:{{n}}@{address}")
+}
+
+/// Runs `asterisk.sh` and returns its output.
+fn control(folder: &Path, arguments: &[&str]) -> Result<String> {
+    let output = Command::new("bash")
+        .arg(folder.join("asterisk.sh"))
+        .args(arguments)
+        .stderr(Stdio::inherit())
+        .output()
+        .context("cannot start bash")?;
+    ensure!(output.status.success(), "`asterisk.sh {}` failed", arguments.join(" "));
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -167,29 +193,17 @@ pub(crate) enum Recorded {
     Yes,
 }
 
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct ReferenceBridgeStats {
-    /// Percent of a core per 100 conversations.
-    pub(crate) percent_per_100: f64,
-    pub(crate) round_trip_p99_ms: f64,
-}
-
 impl Drop for ReferenceEngine {
     fn drop(&mut self) {
-        let stopped = Command::new("bash")
-            .current_dir(&self.folder)
-            .args(["asterisk.sh", "stop"])
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .status();
         // Check the process itself, because the script's exit status also covers cleaning up the
         // engine's environment.
-        let is_running = || Path::new("/proc").join(&self.pid).exists();
+        let _ = control(&self.folder, &["stop"]);
+        let is_running = || Usage::from_pid(self.pid).is_ok();
         let deadline = Instant::now() + Duration::from_secs(10);
         while is_running() && Instant::now() < deadline {
             std::thread::sleep(Duration::from_millis(100));
         }
-        if stopped.is_err() || is_running() {
+        if is_running() {
             eprintln!("xtask: the reference engine has not stopped: process {}", self.pid);
         }
     }

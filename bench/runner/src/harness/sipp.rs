@@ -58,14 +58,19 @@ impl Sipp {
 
     /// Waits until sipp has bound its port.
     pub(crate) fn listening(mut self) -> Result<Self> {
+        self.wait_for_port(self.address)?;
+        Ok(self)
+    }
+
+    pub(crate) fn wait_for_port(&mut self, address: SocketAddr) -> Result<()> {
         for _ in 0..200 {
             ensure!(self.sipp.is_running(), "sipp exited immediately: check it with `sipp -v`");
-            if UdpSocket::bind(self.address).is_err() {
-                return Ok(self);
+            if UdpSocket::bind(address).is_err() {
+                return Ok(());
             }
             std::thread::sleep(Duration::from_millis(20));
         }
-        bail!("sipp is not listening on {}", self.address)
+        bail!("sipp is not listening on {address}")
     }
 
     /// Stops sipp and returns its final stats.

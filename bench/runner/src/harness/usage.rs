@@ -1,5 +1,6 @@
 //! A process's resource usage, from `/proc` (proc_pid_stat(5)).
 
+use std::collections::BTreeMap;
 use std::ops::Sub;
 use std::time::{Duration, Instant};
 
@@ -36,20 +37,31 @@ impl Usage {
         let rss_kb = parse_rss_kb(&read("status")?).context("/proc/PID/status has no VmRSS")?;
         Ok(Self { at: Instant::now(), cpu_s, rss_kb })
     }
+}
 
-    /// Like `from_pid`, with the CPU time of only the running threads whose name matches.
-    pub(crate) fn from_threads(pid: u32, has_name: fn(&str) -> bool) -> Result<Self> {
-        let process = Self::from_pid(pid)?;
-        let times =
-            std::fs::read_dir(format!("/proc/{pid}/task"))?.flatten().filter_map(|thread| {
-                // A thread may exit after it is listed.
-                let read = |file: &str| std::fs::read_to_string(thread.path().join(file)).ok();
-                if has_name(read("comm")?.trim_end()) { parse_cpu_s(&read("stat")?) } else { None }
-            });
-        let cpu_s =
-            times.reduce(|sum, time| sum + time).context("no thread has the expected name")?;
-        Ok(Self { cpu_s, ..process })
-    }
+/// What one thread has used since it started.
+pub(crate) struct ThreadUsage {
+    pub(crate) name: String,
+    pub(crate) cpu_s: f64,
+    /// Voluntary context switches.
+    pub(crate) wake_ups: f64,
+}
+
+/// Returns a process's running threads by ID.
+pub(crate) fn threads(pid: u32) -> Result<BTreeMap<u32, ThreadUsage>> {
+    let threads = std::fs::read_dir(format!("/proc/{pid}/task"))?.flatten().filter_map(|thread| {
+        // A thread may exit after it is listed.
+        let read = |file: &str| std::fs::read_to_string(thread.path().join(file)).ok();
+        // More exact than `stat`, but not every kernel has it.
+        let run_ns = read("schedstat").and_then(|text| text.split(' ').next()?.parse::<f64>().ok());
+        let usage = ThreadUsage {
+            name: read("comm")?.trim_end().to_owned(),
+            cpu_s: run_ns.map(|ns| ns / 1e9).or_else(|| parse_cpu_s(&read("stat")?))?,
+            wake_ups: parse_status(&read("status")?, "voluntary_ctxt_switches:")? as f64,
+        };
+        Some((thread.file_name().to_str()?.parse().ok()?, usage))
+    });
+    Ok(threads.collect())
 }
 
 impl Sub for Usage {
@@ -81,8 +93,16 @@ fn parse_cpu_s(stat: &str) -> Option<f64> {
 }
 
 fn parse_rss_kb(status: &str) -> Option<u64> {
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
+    parse_status(status, "VmRSS:")
+}
+
+fn parse_status(status: &str, field: &str) -> Option<u64> {
+    let line = status.lines().find_map(|line| line.strip_prefix(field))?;
     line.split_ascii_whitespace().next()?.parse().ok()
+}
+
+pub(crate) fn cores() -> u32 {
+    std::thread::available_parallelism().map_or(1, |cores| cores.get() as u32)
 }
 
 /// Returns the one-minute load average, which shows how busy the machine is with other work.

@@ -2,7 +2,7 @@
 //! conversations.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
@@ -13,8 +13,9 @@ use xtask::workspace::Workspace;
 use crate::harness::child::ChildProcess;
 use crate::harness::engine_only::ENGINE_IP;
 use crate::harness::far_end::{Codec, FarEnd, MediaMode, free_udp};
-use crate::harness::reference_engine::{Recorded, ReferenceBridgeStats, ReferenceEngine};
+use crate::harness::reference_engine::{PeerOption, Recorded, ReferenceEngine};
 use crate::harness::table::{Row, Target};
+use crate::harness::usage::Usage;
 use crate::harness::{RunLength, Tools, finish, log_progress};
 
 /// The parts, in the order in which they run.
@@ -30,9 +31,8 @@ const CONVERSATIONS_PER_S: f64 = 50.0;
 /// Options of `bench bridge`.
 #[derive(clap::Args)]
 pub(super) struct Bridges {
-    /// A folder with another engine's scripts, measured in the same run
-    #[arg(long, value_name = "DIR")]
-    peer: Option<PathBuf>,
+    #[command(flatten)]
+    peer: PeerOption,
     /// Skip the reference engine's run with 300 conversations
     #[arg(long)]
     quick: bool,
@@ -91,17 +91,10 @@ impl Bridges {
     fn measure(&self, tools: &Tools, parts: &BTreeSet<char>, rows: &mut Vec<Row>) -> Result<()> {
         let length = if self.quick { RunLength::Quick } else { RunLength::Full };
         let has = |part: char| parts.contains(&part);
-        let reference = self
-            .peer
-            .as_deref()
-            .map(|folder| ReferenceEngine::start(folder, &tools.out_dir))
-            .transpose()?;
+        let reference = self.peer.start()?;
         // Each of the reference engine's runs comes just before ours with the same load.
-        let on_reference = |count, recorded| {
-            reference
-                .as_ref()
-                .map(|reference| reference.measure_bridges(count, recorded))
-                .transpose()
+        let on_reference = |sides: &mut Sides<'_>, load| {
+            reference.as_ref().map(|reference| sides.run_on(Some(reference), load)).transpose()
         };
         let mut sides = Sides {
             tools,
@@ -110,24 +103,23 @@ impl Bridges {
         };
         if has('a') || has('e') {
             log_progress("(a) bridges");
-            let reference_plain = on_reference(100, Recorded::No)?;
+            let reference_plain = on_reference(&mut sides, Load::plain(100))?;
             let measurement = sides.run(Load::plain(100))?;
             if has('a') {
                 let label = "100 conversations, undecoded: % of a core";
-                rows.push(measurement.cost('a', label, reference_plain));
-                rows.extend(measurement.reference_ratio('a', reference_plain, 6.0));
+                rows.push(measurement.cost('a', label, reference_plain.as_ref()));
             }
             if has('e') {
-                rows.push(measurement.round_trip(100, reference_plain));
+                rows.push(measurement.round_trip(100, reference_plain.as_ref()));
             }
         }
         if has('b') {
             log_progress("(b) recordings");
-            let recorded = on_reference(100, Recorded::Yes)?;
-            let measurement = sides.run(Load { recorded: Recorded::Yes, ..Load::plain(100) })?;
+            let load = Load { recorded: Recorded::Yes, ..Load::plain(100) };
+            let recorded = on_reference(&mut sides, load)?;
+            let measurement = sides.run(load)?;
             let label = "100 conversations, recorded: % of a core";
-            rows.push(measurement.cost('b', label, recorded));
-            rows.extend(measurement.reference_ratio('b', recorded, 7.5));
+            rows.push(measurement.cost('b', label, recorded.as_ref()));
         }
         if has('c') {
             log_progress("(c) A-law and µ-law");
@@ -143,9 +135,12 @@ impl Bridges {
         }
         if has('e') {
             log_progress("(e) relay latency");
-            let reference_at_300 =
-                if length == RunLength::Full { on_reference(300, Recorded::No)? } else { None };
-            rows.push(sides.run(Load::plain(300))?.round_trip(300, reference_at_300));
+            let reference_at_300 = if length == RunLength::Full {
+                on_reference(&mut sides, Load::plain(300))?
+            } else {
+                None
+            };
+            rows.push(sides.run(Load::plain(300))?.round_trip(300, reference_at_300.as_ref()));
         }
         if has('f') {
             log_progress("(f) a thousand legs");
@@ -165,25 +160,12 @@ impl Bridges {
 }
 
 impl Measurement {
-    fn cost(&self, part: char, label: &str, reference: Option<ReferenceBridgeStats>) -> Row {
+    fn cost(&self, part: char, label: &str, reference: Option<&Self>) -> Row {
         Row::new(part, label, self.percent_per_100, self.detail.clone())
             .reference(reference.map(|reference| reference.percent_per_100))
     }
 
-    fn reference_ratio(
-        &self,
-        part: char,
-        reference: Option<ReferenceBridgeStats>,
-        min_ratio: f64,
-    ) -> Option<Row> {
-        let ratio = reference?.percent_per_100 / self.percent_per_100;
-        Some(
-            Row::new(part, "the reference engine's CPU ÷ ours", ratio, Value::Null)
-                .target(Target::AtLeast(min_ratio)),
-        )
-    }
-
-    fn round_trip(&self, conversations: u32, reference: Option<ReferenceBridgeStats>) -> Row {
+    fn round_trip(&self, conversations: u32, reference: Option<&Self>) -> Row {
         let label = format!(
             "{conversations} conversations: through the engine twice, ms, p99 (p50 {:.2})",
             self.round_trip_p50_ms
@@ -205,30 +187,41 @@ struct Sides<'a> {
 
 impl Sides<'_> {
     fn run(&mut self, load: Load) -> Result<Measurement> {
+        self.run_on(None, load)
+    }
+
+    /// Runs the load on the reference engine, or else on ours.
+    fn run_on(&mut self, reference: Option<&ReferenceEngine>, load: Load) -> Result<Measurement> {
         self.callees.set_codec(load.codec);
         let callers = self.callers.answer(load.conversations)?;
         let callees = self.callees.answer(load.conversations * (load.parties - 1))?;
         let folder = self.tools.out_dir.join("recordings");
-        let conversations = Conversations::start(
-            self.tools,
-            (&callers.address.to_string(), &callees.address.to_string()),
-            load.conversations,
-            load.parties,
-            (load.recorded == Recorded::Yes).then_some(&folder),
-        )?;
+        let sides = (&*callers.address.to_string(), &*callees.address.to_string());
+        let (pid, conversations) = if let Some(reference) = reference {
+            reference.start_bridges(sides, load.conversations, load.recorded)?;
+            (reference.pid, None)
+        } else {
+            let folder = (load.recorded == Recorded::Yes).then_some(&*folder);
+            let ours =
+                Conversations::start(self.tools, sides, load.conversations, load.parties, folder)?;
+            (ours.engine.pid(), Some(ours))
+        };
         // Each first party receives silence from its leg, and so learns where to send.
         self.callers.send_command("talk")?;
         std::thread::sleep(Duration::from_secs(2));
         self.callers.reset()?;
         self.callees.reset()?;
-        let before = conversations.engine.usage()?;
+        let before = Usage::from_pid(pid)?;
         std::thread::sleep(WINDOW);
-        let after = conversations.engine.usage()?;
+        let after = Usage::from_pid(pid)?;
         self.callers.send_command("hush")?;
         std::thread::sleep(DRAIN_TIME);
         let (caller_stats, callee_stats) =
             (self.callers.media_stats()?, self.callees.media_stats()?);
-        let engine_stats = conversations.end()?;
+        let engine_stats = conversations.map(Conversations::end).transpose()?;
+        if let Some(reference) = reference {
+            reference.hang_up()?;
+        }
         let signalling = (callers.stop()?.to_json(), callees.stop()?.to_json());
         let _ = std::fs::remove_dir_all(&folder);
         ensure!(

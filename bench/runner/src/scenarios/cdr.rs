@@ -194,7 +194,7 @@ impl Cdrs {
         let dumped_per_s = bench.dump(&tools.out_dir.join("cdr.dump"))?;
         for (part, format) in self.formats.iter().map(|format| format.part_and_name()) {
             log_progress(&format!("{name}: an export as {format}"));
-            rows.push(bench.export(part, format, dumped_per_s)?);
+            rows.extend(bench.export(part, format, dumped_per_s)?);
         }
         Ok(())
     }
@@ -284,7 +284,7 @@ impl CdrBench<'_> {
     }
 
     /// Measures an export's rows per second, from the request to the finished file.
-    fn export(&self, part: char, format: &str, dumped_per_s: f64) -> Result<Row> {
+    fn export(&self, part: char, format: &str, dumped_per_s: f64) -> Result<Vec<Row>> {
         let http = self.node.http;
         let (started, before) = (Instant::now(), self.node.usage()?);
         let created = api_client::post(http, "/api/v1/cdr-exports", &json!({ "format": format }))?;
@@ -314,12 +314,15 @@ impl CdrBench<'_> {
             "octets": export["octets"], "rss_kb_before": before.rss_kb, "rss_kb_peak": peak_kb,
         });
         let label =
-            format!("{}: export as {format} (reference: the table's dump), rows/s", self.name);
+            format!("{}: export as {format}, rows/s (the dump: {dumped_per_s:.0})", self.name);
         let per_s = self.rows as f64 / took_s;
-        // This target only sets the direction of the comparison: more is better.
-        Ok(Row::new(part, label, per_s, detail)
-            .target(Target::AtLeast(0.0))
-            .reference(Some(dumped_per_s)))
+        let mut rows = vec![Row::new(part, label, per_s, detail)];
+        if format == "csv" {
+            let label = format!("{}: CSV export ÷ dump", self.name);
+            let ratio = Row::new(part, label, per_s / dumped_per_s, Value::Null);
+            rows.push(ratio.target(Target::AtLeast(0.4)));
+        }
+        Ok(rows)
     }
 }
 

@@ -54,7 +54,7 @@ fn measure_costs(bench: &mut EndToEndBench<'_, '_>, options: &Options) -> Result
             (&mut one_node_light_load, third_of_load, 1),
         ] {
             let database = Server::start()?;
-            series.add(bench.cost(load, Some(&database.url()), nodes)?);
+            series.add(bench.cost(load, Some(&database.url()), nodes, None)?);
         }
     }
     let same_load =

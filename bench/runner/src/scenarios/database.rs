@@ -41,7 +41,7 @@ pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> 
         if options.includes_part(CAPTCHA_LATENCY) {
             let result = node.run_batch(numbers, LATENCY, 10_000)?;
             let label = "captcha request to INVITE during the batch with latency, p99, ms";
-            rows.push(row('b', label, "captcha_p99_ms", &result).target(Target::AtMost(150.0)));
+            rows.push(row('b', label, "captcha_p99_ms", &result).target(Target::AtMost(100.0)));
         }
     }
     if options.includes_part(ROUND_TRIPS) {

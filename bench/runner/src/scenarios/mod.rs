@@ -57,7 +57,7 @@ enum Subject {
     Queue(Options),
     /// Agents: the CPU of WebRTC legs, the latency of events, and the memory of idle agents
     Agents(Options),
-    /// Whole queue calls: the CPU and database writes from the menu to the CDR
+    /// Whole queue calls: their cost from the menu to the CDR, and how many run at once
     Centre(centre::QueueCalls),
     /// Media streams: the delay that the platform adds in each direction
     Streams(Options),

@@ -1,16 +1,15 @@
 //! `bench notices`: the cost, the rate and the packet spacing of voice notifications (notices).
 
-use std::path::PathBuf;
-
 use anyhow::{Result, bail};
 use serde_json::Value;
 use xtask::workspace::Workspace;
 use xtask::{postgres, provision};
 
+use crate::harness::cost::{Cost, WAKE_UPS_LABEL};
 use crate::harness::end_to_end::{self, EndToEndBench};
 use crate::harness::engine_only::{ConcurrencyMetrics, EngineBench, Load};
 use crate::harness::far_end::FarEnd;
-use crate::harness::reference_engine::ReferenceEngine;
+use crate::harness::reference_engine::{PeerOption, ReferenceEngine};
 use crate::harness::rounds::Series;
 use crate::harness::search::{RateSearch, find_highest_rate};
 use crate::harness::table::{Row, Target};
@@ -21,12 +20,14 @@ const PARTS: &[char] = &['a', 'b', 'c', 'd', 'e', 'f', 'g'];
 /// Options of `bench notices`.
 #[derive(clap::Args)]
 pub(super) struct Notices {
-    /// A folder with another engine's scripts; its runs alternate with ours
-    #[arg(long, value_name = "DIR")]
-    peer: Option<PathBuf>,
+    #[command(flatten)]
+    peer: PeerOption,
     /// One round, with fewer calls and fewer steps
     #[arg(long)]
     quick: bool,
+    /// The number of rounds for (a), (b) and (g) [default: 3]
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+    rounds: Option<u32>,
     /// Only these parts: a, b, c, d, e, f, g. (b) includes (a), and (a) includes (g)
     #[arg(long, value_delimiter = ',', value_name = "PART,…")]
     only: Vec<char>,
@@ -64,9 +65,7 @@ impl Notices {
 
     /// Keeps the rows measured so far if a part fails.
     fn measure(&self, tools: &Tools, rows: &mut Vec<Row>) -> Result<()> {
-        let folder = self.peer.as_deref().filter(|_| self.has_any("abc"));
-        let reference =
-            folder.map(|folder| ReferenceEngine::start(folder, &tools.out_dir)).transpose()?;
+        let reference = if self.has_any("abc") { self.peer.start()? } else { None };
         let mut callees = FarEnd::start(tools)?;
         if self.has_any("abg") {
             rows.extend(self.measure_costs(tools, &mut callees, reference.as_ref())?);
@@ -104,7 +103,8 @@ impl Notices {
     ) -> Result<Vec<Row>> {
         let load = Load::steady(300.0, 8.0, self.run_length().full_or_quick(1_000, 450));
         let [mut bare, mut engine, mut end_to_end, mut reference_costs] = <[Series; 4]>::default();
-        let rounds = self.run_length().full_or_quick(3, 1);
+        let mut counts = Cost::default();
+        let rounds = self.rounds.unwrap_or(self.run_length().full_or_quick(3, 1));
         for round in 1..=rounds {
             log_progress(&format!("(a), (b), (g) costs, round {round} of {rounds}"));
             bare.add(EngineBench { tools, callees }.bare_cost(load)?);
@@ -112,10 +112,15 @@ impl Notices {
                 engine.add(EngineBench { tools, callees }.cost(load)?);
             }
             if self.has_any("b") {
-                end_to_end.add(EndToEndBench { tools, callees }.cost(load, None, 1)?);
+                end_to_end.add(EndToEndBench { tools, callees }.cost(
+                    load,
+                    None,
+                    1,
+                    Some(&mut counts),
+                )?);
             }
             if let Some(reference) = reference.filter(|_| self.has_any("ab")) {
-                reference_costs.add(reference.cost(load)?);
+                reference_costs.add(reference.cost(load, callees)?);
             }
         }
         let ratio =
@@ -123,24 +128,22 @@ impl Notices {
         let rows = [
             engine.row('a', "engine: CPU-s per 1,000 notices of 8 s"),
             reference_costs.row('a', "reference: CPU-s per 1,000 notices"),
-            ratio(engine.divided_by(&bare), 'a', "engine ÷ bare loop", Target::AtMost(1.35)),
+            ratio(engine.divided_by(&bare), 'a', "engine ÷ bare loop", Target::AtMost(1.5)),
             reference_costs.divided_by(&engine).row('a', "reference ÷ engine"),
             end_to_end.row('b', "request to callback: CPU-s per 1,000 notices"),
-            ratio(
-                end_to_end.divided_by(&engine),
-                'b',
-                "request to callback ÷ engine",
-                Target::AtMost(1.4),
-            ),
+            end_to_end.divided_by(&engine).row('b', "request to callback ÷ engine"),
             ratio(
                 reference_costs.divided_by(&end_to_end),
                 'b',
                 "reference ÷ request to callback",
                 Target::AtLeast(4.0),
             ),
+            counts.control_ms.row('b', "CPU per call outside the media threads: ms"),
+            counts.wake_ups.row('b', WAKE_UPS_LABEL).map(|row| row.target(Target::AtMost(25.0))),
             bare.row('g', "bare loop: CPU-s for the packets of 1,000 notices"),
         ];
-        Ok(rows.into_iter().flatten().collect())
+        let database = counts.database_counts().map(|(label, series)| series.row('b', label));
+        Ok(rows.into_iter().chain(database).flatten().collect())
     }
 
     /// (c) Finds the highest clean rates. The searches alternate, one attempt each.

@@ -11,7 +11,7 @@ use xtask::{packages, provision};
 use super::bridge::Conversations;
 use crate::harness::child::ChildProcess;
 use crate::harness::network::{FRAME_MS, Network};
-use crate::harness::reference_engine::ReferenceEngine;
+use crate::harness::reference_engine::{PeerOption, ReferenceEngine};
 use crate::harness::rounds::Series;
 use crate::harness::table::{Row, Target};
 use crate::harness::{Tools, far_end, finish, log_progress};
@@ -73,9 +73,8 @@ const CASES: [Case; 4] = [
 /// Options of `bench quality`.
 #[derive(clap::Args)]
 pub(super) struct Quality {
-    /// A folder with another engine's scripts, measured in the same run
-    #[arg(long, value_name = "DIR")]
-    peer: Option<PathBuf>,
+    #[command(flatten)]
+    peer: PeerOption,
     /// Calls per network, each with its own speech and impairment
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=25))]
     seeds: u32,
@@ -105,8 +104,7 @@ impl Quality {
         };
         let calls = self.calls();
         let mut reference_scores = None;
-        if let Some(from) = &self.peer {
-            let reference = ReferenceEngine::start(from, &tools.out_dir)?;
+        if let Some(reference) = self.peer.start()? {
             let scores: &mut Scores = reference_scores.get_or_insert_default();
             for calls in calls.chunks(MAX_REFERENCE_CALLS) {
                 scores.append(run_on_reference(&reference, parties(calls)?, calls.len() as u32)?);

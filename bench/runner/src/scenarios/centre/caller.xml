@@ -1,6 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" ?>
 <!-- Calls [service] from a number of its own, sends audio, presses 1, talks and hangs up.
-     The pauses vary, or the steps of different calls would coincide and share their commits. -->
+     The pauses vary, or the steps of different calls would coincide and share their commits.
+     parties.rs fills in the names that start with @. -->
 <scenario name="caller">
   <nop>
     <action>
@@ -25,9 +26,9 @@
       v=0
       o=caller 1 1 IN IP4 [local_ip]
       s=-
-      c=IN IP4 [local_ip]
+      c=IN IP4 @MEDIA_IP
       t=0 0
-      m=audio [rtpstream_audio_port] RTP/AVP 8
+      m=audio @MEDIA_PORT RTP/AVP 8
 
     ]]>
   </send>
@@ -48,7 +49,7 @@
 
     ]]>
   </send>
-  <nop><action><exec rtp_stream="AUDIO_FILE,-1,8"/></action></nop>
+  @START_AUDIO
   <pause distribution="uniform" min="800" max="1200"/>
   <send retrans="500">
     <![CDATA[
@@ -69,15 +70,14 @@
     ]]>
   </send>
   <recv response="200"/>
-  <!-- The agent's phone rings for the first 300 ms. -->
-  <pause distribution="uniform" min="10200" max="10500"/>
+  @TALK
   <send retrans="500">
     <![CDATA[
 
       BYE [next_url] SIP/2.0
       Via: SIP/2.0/UDP [local_ip]:[local_port];branch=[branch]
-      [last_From:]
-      [last_To:]
+      From: <sip:137[$digits]@[local_ip]>;tag=[call_number]
+      To: <sip:[service]@[remote_ip]>[peer_tag_param]
       Call-ID: [call_id]
       CSeq: 3 BYE
       Max-Forwards: 70

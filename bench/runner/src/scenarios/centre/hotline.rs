@@ -1,54 +1,106 @@
-//! A node whose hotline leads through a menu and a queue to signed-in agents.
+//! An engine whose hotline leads through a menu and a queue to signed-in agents.
 
 use std::net::{IpAddr, SocketAddr};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 use serde_json::{Value, json};
 
-use super::parties::{self, Callers, Load, SIP_PASSWORD};
+use super::parties::{self, Callers, HeldCalls, Load, SIP_PASSWORD};
+use super::records::{self, Recording};
 use crate::harness::centre::HOTLINE;
 use crate::harness::far_end::free_udp;
 use crate::harness::node::{
     ACCOUNT, APPID, CONTENT, CUSTOMER_IP, NodeProcess, NodeSetup, free_tcp,
 };
+use crate::harness::reference_engine::{self, ReferenceEngine};
 use crate::harness::sipp::Sipp;
 use crate::harness::{Tools, api_client};
 
+/// Gives the carrier's address in bench/peers/centre/pjsip.conf.
+const REFERENCE_INDEX: u8 = 9;
+
+#[derive(Clone, Copy)]
+pub(super) enum Engine<'a> {
+    /// Nodes that run at once need different indexes, and different values of `Tools::out_dir`.
+    Node(u8),
+    /// The reference engine, with the folder of its scripts.
+    Reference(&'a Path),
+}
+
+enum Process {
+    Node(NodeProcess),
+    Reference(ReferenceEngine),
+}
+
 pub(super) struct Hotline {
-    pub(super) node: NodeProcess,
+    process: Process,
     _phones: Sipp,
+    sip: SocketAddr,
     trunk: SocketAddr,
     folder: PathBuf,
-    load: Load,
 }
 
 impl Hotline {
-    /// Hotlines that run at once need different values of `index` and `tools.out_dir`.
-    pub(super) fn start(tools: &Tools, index: u8, load: Load) -> Result<Self> {
+    /// The agents' audio goes to `echo`, or else to sipp's own echo.
+    pub(super) fn start(
+        tools: &Tools,
+        engine: Engine<'_>,
+        agents: u32,
+        echo: Option<SocketAddr>,
+    ) -> Result<Self> {
+        let index = if let Engine::Node(index) = engine { index } else { REFERENCE_INDEX };
         let [node_ip, carrier_ip, phone_ip] =
             [20, 30, 40].map(|host| IpAddr::from([127, 0, 77, host + index]));
-        let agents: Vec<_> = (0..load.agents()).map(|agent| (2_000 + agent).to_string()).collect();
+        let numbers: Vec<_> = (0..agents).map(|agent| (2_000 + agent).to_string()).collect();
         let trunk = free_udp(carrier_ip)?;
-        let setup = NodeSetup { database: None, trunk, trunk_calls: None, prompt_s: 5.0 };
-        let node = NodeProcess::start_at(
-            node_ip,
-            tools,
-            &setup,
-            free_tcp(CUSTOMER_IP)?,
-            &resources(&agents),
-        )?;
-        let users: Vec<_> = agents.iter().map(|number| format!("{number}.{ACCOUNT}")).collect();
-        let phones = parties::start_phones(&tools.out_dir, phone_ip, node.sip, &users)?;
-        let login = json!({ "action": "login", "phoneType": "1", "workStatus": "1" });
-        for number in &agents {
-            api_client::post(node.http, &format!("/api/v1/agent-states/{number}/actions"), &login)?;
+        let (sip, users, process) = if let Engine::Reference(folder) = engine {
+            let reference = ReferenceEngine::start_centre(folder, agents)?;
+            (reference_engine::SIP_ADDRESS, numbers.clone(), Process::Reference(reference))
+        } else {
+            let setup = NodeSetup { database: None, trunk, trunk_calls: None, prompt_s: 5.0 };
+            let receiver = free_tcp(CUSTOMER_IP)?;
+            let node =
+                NodeProcess::start_at(node_ip, tools, &setup, receiver, &resources(&numbers))?;
+            let users = numbers.iter().map(|number| format!("{number}.{ACCOUNT}")).collect();
+            (node.sip, users, Process::Node(node))
+        };
+        let phones = parties::start_phones(&tools.out_dir, phone_ip, sip, &users, echo)?;
+        if let Process::Node(node) = &process {
+            let login = json!({ "action": "login", "phoneType": "1", "workStatus": "1" });
+            for number in &numbers {
+                let path = format!("/api/v1/agent-states/{number}/actions");
+                api_client::post(node.http, &path, &login)?;
+            }
         }
-        Ok(Self { node, _phones: phones, trunk, folder: tools.out_dir.clone(), load })
+        Ok(Self { process, _phones: phones, sip, trunk, folder: tools.out_dir.clone() })
     }
 
-    pub(super) fn call(&self) -> Result<Callers> {
-        Callers::start(&self.folder, self.trunk, self.node.sip, self.load)
+    pub(super) fn node(&self) -> Option<&NodeProcess> {
+        if let Process::Node(node) = &self.process { Some(node) } else { None }
+    }
+
+    pub(super) fn pid(&self) -> u32 {
+        match &self.process {
+            Process::Node(node) => node.pid(),
+            Process::Reference(reference) => reference.pid,
+        }
+    }
+
+    pub(super) fn call(&self, load: Load) -> Result<Callers> {
+        Callers::start(&self.folder, self.trunk, self.sip, load)
+    }
+
+    pub(super) fn hold_calls(&self, media: SocketAddr) -> Result<HeldCalls> {
+        HeldCalls::start(&self.folder, self.trunk, self.sip, media)
+    }
+
+    /// Waits a while for `calls` CDRs. Returns each CDR's recording, or what is wrong with it.
+    pub(super) fn records(&self, calls: u32) -> Result<Vec<Result<Recording>>> {
+        match &self.process {
+            Process::Node(node) => records::of_node(node.http, calls),
+            Process::Reference(reference) => records::of_reference(&reference.data_folder(), calls),
+        }
     }
 }
 
