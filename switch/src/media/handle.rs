@@ -49,21 +49,33 @@ pub(super) enum Command {
     Close(LegKey),
 }
 
+impl Command {
+    /// Whether the command can wait until the shard next sends or reads, which is the earliest that
+    /// it has an effect.
+    fn can_wait(&self) -> bool {
+        matches!(self, Self::Open(_) | Self::Connect(..) | Self::Play(..) | Self::AwaitDtmf(..))
+    }
+}
+
 /// A shard's command queue and wake-up handle.
 #[derive(Clone)]
 pub(super) struct ShardLink {
     pub(super) commands: mpsc::Sender<Command>,
     pub(super) wake: Arc<EventFd>,
-    /// The number of open legs, for choosing the least loaded shard.
+    /// The number of open legs, for choosing the least loaded shard. A shard with legs wakes by
+    /// itself every few milliseconds.
     pub(super) legs: Arc<AtomicUsize>,
 }
 
 impl ShardLink {
-    /// Queues a command and wakes the shard. Returns false if the queue is full or the shard has
-    /// stopped.
+    /// Queues a command, and wakes the shard unless it can wait. Returns false if the queue is full
+    /// or the shard has stopped.
     pub(super) fn send(&self, command: Command) -> bool {
+        let can_wait = command.can_wait();
         let queued = self.commands.try_send(command).is_ok();
-        self.wake_up();
+        if !can_wait {
+            self.wake_up();
+        }
         queued
     }
 
@@ -145,6 +157,8 @@ pub(crate) struct MediaLeg {
     shard: ShardLink,
     shared: Arc<LegShared>,
     local: SocketAddr,
+    /// Whether `Close` has been queued.
+    is_closing: bool,
     /// Keeps the owner's later legs on the same shard.
     _lease: ShardLease,
 }
@@ -157,7 +171,7 @@ impl MediaLeg {
         local: SocketAddr,
         lease: ShardLease,
     ) -> Self {
-        Self { key, shard, shared, local, _lease: lease }
+        Self { key, shard, shared, local, is_closing: false, _lease: lease }
     }
 
     /// The address and RTP port for our SDP. RTCP uses the next port.
@@ -213,10 +227,11 @@ impl MediaLeg {
 
     /// Ends the media. A running play finishes with `LegEnded`, and an RTCP BYE is sent. No media
     /// event follows once this returns.
-    pub(crate) async fn close(self) -> MediaStats {
+    pub(crate) async fn close(mut self) -> MediaStats {
         // Wait for queue space, so that a `Close` is never lost. An error means that the shard has
         // stopped, which ended the leg.
         let _ = self.shard.commands.send(Command::Close(self.key)).await;
+        self.is_closing = true;
         self.shard.wake_up();
         self.shared.ended.cancelled().await;
         self.shared.stats.get().copied().unwrap_or_default()
@@ -270,6 +285,8 @@ impl Drop for MediaLeg {
     fn drop(&mut self) {
         self.shared.dropped.store(true, Ordering::Release);
         self.shared.abandon();
-        self.shard.send(Command::Close(self.key));
+        if !self.is_closing {
+            self.shard.send(Command::Close(self.key));
+        }
     }
 }

@@ -1,6 +1,5 @@
 //! A leg on its shard (media thread): its plays and the frames that it sends.
 
-use std::net::UdpSocket;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -23,7 +22,7 @@ use super::session::MediaSession;
 use super::shard::meter::Meter;
 use super::shard::wheel;
 use super::taps::Taps;
-use super::transport::socket::{LegSockets, Port, RecvBuffers};
+use super::transport::socket::{LegSockets, Port, RecvBuffers, SocketKind};
 use super::transport::srtp::Srtp;
 use super::transport::webrtc::WebRtc;
 use super::{MediaParams, g711};
@@ -49,7 +48,7 @@ pub(super) struct DueFrame {
 pub(super) struct Leg {
     key: LegKey,
     events: LegEvents,
-    sockets: LegSockets,
+    pub(super) sockets: LegSockets,
     /// `None` until the first connect.
     session: Option<MediaSession>,
     playout: Option<Playout>,
@@ -88,11 +87,16 @@ impl Leg {
         self.key
     }
 
-    pub(super) fn socket(&self, port: Port) -> &UdpSocket {
-        match port {
-            Port::Rtp => &self.sockets.rtp,
-            Port::Rtcp => &self.sockets.rtcp,
-        }
+    /// Connects a socket to the peer. Returns whether that worked, or `None` if it does not apply yet.
+    pub(super) fn connect_socket(&mut self) -> Option<bool> {
+        let peer =
+            self.session.as_mut().filter(|_| self.sockets.webrtc.is_none())?.settled_peer()?;
+        Some(self.sockets.connect(peer).is_ok())
+    }
+
+    /// Whether the leg itself needs its peer's packets without delay.
+    pub(super) fn is_listening(&self) -> bool {
+        self.dtmf_awaited || self.taps.is_some() || self.sockets.webrtc.is_some()
     }
 
     pub(super) fn is_abandoned(&self) -> bool {
@@ -382,19 +386,22 @@ impl Leg {
     /// Reads one batch from one of the leg's sockets.
     pub(super) fn receive(
         &mut self,
-        port: Port,
+        kind: SocketKind,
         recv_buffers: &mut RecvBuffers,
         batch: &mut PacketBatch,
         meter: &mut Meter,
     ) {
         let Some(session) = &mut self.session else {
-            recv_buffers.receive(self.socket(port), |_| ());
+            if let Some(socket) = self.sockets.get(kind) {
+                recv_buffers.receive(socket, |_| ());
+            }
             return;
         };
         if self.taps.is_some() {
             batch.set_wanted();
         }
-        self.sockets.receive(port, recv_buffers, session.params.remote, |datagram| match port {
+        let port = kind.port();
+        self.sockets.receive(kind, recv_buffers, session.params.remote, |datagram| match port {
             Port::Rtp => {
                 session.receiver.on_datagram(datagram, &session.params, &self.events, batch, meter)
             }

@@ -29,6 +29,8 @@
 //! - A leg with a single source gets that source's packets undecoded and cut to its own packet
 //!   length, with gaps preserved. With several sources or an overlay, it gets a mix. In both cases,
 //!   DTMF is forwarded as telephone-events, or as tones if they were not negotiated.
+//! - A leg that nothing listens to is read every 100 ms, so DTMF that is not expected may be
+//!   reported that much later.
 //! - Recordings omit telephone-events, because the digits may be a card number.
 //! - A panic in one leg ends only that leg: its play finishes with
 //!   [`yunling_switch_contract::PlayEnd::LegEnded`], and [`MediaLeg::ended`] completes.

@@ -156,7 +156,9 @@ impl MediaPlane {
         let shared = Arc::new(LegShared::default());
         let events = LegEvents { owner, leg, sink: Arc::clone(&self.sink) };
         let leg = Leg::new(key, events, EndGuard(Arc::clone(&shared)), sockets);
-        shard.legs.fetch_add(1, Ordering::Relaxed);
+        if shard.legs.fetch_add(1, Ordering::Relaxed) == 0 {
+            shard.wake_up();
+        }
         if !shard.send(Command::Open(Box::new(leg))) {
             shard.legs.fetch_sub(1, Ordering::Relaxed);
             return Err(MediaOpenError::Overloaded);

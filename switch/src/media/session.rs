@@ -1,5 +1,6 @@
 //! The media state of a connected leg: its parameters, sender, receiver and RTCP.
 
+use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use yunling_switch_contract::MediaStats;
@@ -28,6 +29,9 @@ const MIN_WEBRTC_SILENCE_TIMEOUT: Duration = Duration::from_secs(30);
 const MEDIA_EXPECTED_AFTER: Duration = Duration::from_secs(1);
 /// Packets of early media that may still arrive after the answer.
 const EARLY_PACKETS_IN_FLIGHT: u64 = 10;
+
+/// After this many packets since the answer, the peer is unlikely to move.
+const SETTLED_AFTER_PACKETS: u64 = 5;
 
 /// A leg's media state, which exists from the first SDP exchange.
 pub(super) struct MediaSession {
@@ -94,6 +98,16 @@ impl MediaSession {
 
     pub(super) fn answered_at(&self) -> Option<Instant> {
         self.answered.map(|(at, _)| at)
+    }
+
+    /// The address to connect a socket to, once it is known. There is none with relatching, which
+    /// needs the packets of all sources in their order of arrival.
+    pub(super) fn settled_peer(&mut self) -> Option<SocketAddr> {
+        let (_, early_packets) = self.answered.filter(|_| !self.params.latching.relatch)?;
+        let in_flight = early_packets.min(EARLY_PACKETS_IN_FLIGHT);
+        let received = self.receiver.reception().received();
+        (received >= early_packets + in_flight + SETTLED_AFTER_PACKETS)
+            .then(|| self.receiver.peer())
     }
 
     /// Whether to send a frame of our own now. Always true after the answer, unless the peer holds

@@ -12,6 +12,8 @@ use crate::media::rtp::header::Packet;
 pub(crate) struct PacketBatch {
     /// Whether the packets have a consumer. If not, they are not stored.
     is_wanted: bool,
+    /// Packets that arrived before this are not stored either.
+    wanted_from: Option<u32>,
     packets: Vec<PacketMeta>,
     bytes: Vec<u8>,
 }
@@ -77,6 +79,7 @@ impl PacketBatch {
     /// Clears the batch before a read.
     pub(crate) fn reset(&mut self, is_wanted: bool) {
         self.is_wanted = is_wanted;
+        self.wanted_from = None;
         self.packets.clear();
         self.bytes.clear();
     }
@@ -86,9 +89,15 @@ impl PacketBatch {
         self.is_wanted = true;
     }
 
+    /// Omits this read's packets that arrived before a time, in the unit of [`PacketMeta::arrived`].
+    pub(crate) fn skip_before(&mut self, time: u32) {
+        self.wanted_from = Some(time);
+    }
+
     /// Stores a packet if the batch is wanted. `arrived` is [`PacketMeta::arrived`].
     pub(crate) fn push(&mut self, packet: &Packet<'_>, kind: PayloadKind, arrived: u32) {
-        if !self.is_wanted {
+        let is_stale = |from| arrived.wrapping_sub(from).cast_signed() < 0;
+        if !self.is_wanted || self.wanted_from.is_some_and(is_stale) {
             return;
         }
         let start = self.bytes.len();

@@ -1,11 +1,11 @@
 //! A shard's (media thread's) loop: waits for a time slot or a command, reads received packets and
 //! sends due frames.
-//!
-//! Long because the loop and the sole owner of a shard's legs belong together.
 
 pub(crate) mod affinity;
+mod commands;
 pub(crate) mod meter;
 pub(crate) mod poll;
+mod reading;
 pub(crate) mod wheel;
 
 use std::collections::HashMap;
@@ -15,38 +15,29 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use meter::Meter;
-use poll::{MAX_READY, Poll};
+use poll::Poll;
+use reading::ReadMode;
 use tokio::sync::mpsc;
 use wheel::{SLOT_MS, Wheel};
-use yunling_switch_contract::RecordingId;
 
 use super::ended_leg::EndedLeg;
 use super::handle::{Command, LegKey};
 use super::leg::{DueFrame, Leg, SAMPLES_PER_MS};
 use super::mixer::audio_routes::AudioRoutes;
-use super::mixer::packet_batch::{ClockPair, PacketBatch, PayloadKind};
+use super::mixer::packet_batch::{PacketBatch, PayloadKind};
 use super::mixer::relay::DATAGRAM_LEN;
 use super::recordings::Recordings;
-use super::transport::socket::{Port, RecvBuffers, now_in_samples};
+use super::transport::socket::{RecvBuffers, now_in_samples};
 use crate::fence::{Fence, Pause};
 use crate::recording::RecorderSender;
 
 /// The most slots that a shard with legs sleeps through, which bounds the time between socket
-/// reads.
+/// reads, and the wait of a command that does not wake it.
 const MAX_SLEEP_SLOTS: u64 = 5;
 
 /// A shard that is further behind than this does not catch up, because the burst would overflow the
 /// receivers' buffers.
 const MAX_BEHIND: Duration = Duration::from_millis(200);
-
-/// The most commands handled before the slots are served again.
-const MAX_COMMAND_BATCH: usize = 256;
-
-/// The most reads of one socket before the slots are served: about a second of packets.
-const MAX_READS: usize = 6;
-
-/// Enough reads to empty a socket's buffer.
-const READS_TO_DRAIN: usize = 40;
 
 /// A media thread's state.
 pub(super) struct Shard {
@@ -57,6 +48,12 @@ pub(super) struct Shard {
     legs: Arc<AtomicUsize>,
     poll: Poll,
     entries: Vec<Option<LegEntry>>,
+    /// Indexed like `entries`.
+    read_modes: Vec<ReadMode>,
+    /// Legs whose review is due, or that may have gained a listener.
+    to_review: Vec<u32>,
+    /// Every unhandled command was sent after this time, on the clock of the packets' arrivals.
+    commands_since: u32,
     free_indexes: Vec<u32>,
     by_key: HashMap<LegKey, u32>,
     wheel: Wheel,
@@ -140,6 +137,9 @@ impl Shard {
             legs,
             poll,
             entries: Vec::new(),
+            read_modes: Vec::new(),
+            to_review: Vec::new(),
+            commands_since: now_in_samples(),
             free_indexes: Vec::new(),
             by_key: HashMap::new(),
             wheel: Wheel::default(),
@@ -198,8 +198,9 @@ impl Shard {
     /// Sleeps until a leg is due, a packet needs relaying or a command arrives. Returns the number
     /// of ready sockets.
     fn sleep(&mut self) -> usize {
-        // A finished recording may still be waiting for space in the recorder's queue.
-        if self.by_key.is_empty() && self.recordings.is_empty() {
+        // The count includes legs whose `Open` is still queued. A finished recording may still be
+        // waiting for space in the recorder's queue.
+        if self.legs.load(Ordering::Relaxed) == 0 && self.recordings.is_empty() {
             self.meter.publish(Instant::now(), 0);
             self.poll.sleep(None);
             // Nothing was due while idle, so restart the schedule.
@@ -213,197 +214,6 @@ impl Shard {
         }
         self.poll.sleep(Some(due));
         self.poll.poll_ready()
-    }
-
-    /// Handles a batch of commands. Returns true if more may be waiting.
-    fn process_commands(&mut self) -> bool {
-        for _ in 0..MAX_COMMAND_BATCH {
-            let Ok(command) = self.queue.try_recv() else {
-                return false;
-            };
-            self.handle_command(command);
-        }
-        true
-    }
-
-    fn handle_command(&mut self, command: Command) {
-        match command {
-            Command::Open(leg) => self.open(leg),
-            Command::Connect(key, params, requested_at) => {
-                let now = Instant::now();
-                let mut first_period = None;
-                let leg_index = self.with_leg(key, |leg| {
-                    first_period = leg.connect(*params, requested_at, now).then(|| leg.period());
-                });
-                if let (Some(leg_index), Some(period)) = (leg_index, first_period) {
-                    self.wheel.add(leg_index, self.schedule.next, period);
-                }
-            }
-            Command::SetAudioSources(key, sources) => {
-                let mut leg = None;
-                if self.with_leg(key, |listener| leg = Some(listener.id().clone())).is_some()
-                    && let Some(leg) = leg
-                {
-                    self.routes.set_sources(leg, sources);
-                }
-            }
-            Command::Play(key, play, items, mode) => {
-                if let Some(ended) = self.ended(key) {
-                    ended.play(play);
-                } else {
-                    let leg_index = self.with_leg(key, |leg| leg.play(play, items, mode));
-                    self.update_overlay(leg_index);
-                }
-            }
-            Command::Stop(key, play) => {
-                let leg_index = self.with_leg(key, |leg| leg.stop(play));
-                self.update_overlay(leg_index);
-            }
-            Command::Record(recording, lease) => {
-                self.drain_recorded(recording.id);
-                self.recordings.start(*recording, lease, self.position());
-                self.update_recordings();
-            }
-            Command::StopRecording(id) => {
-                self.drain_recorded(id);
-                self.recordings.end(id, self.position());
-                self.update_recordings();
-            }
-            Command::AwaitDtmf(key, on) => {
-                self.with_leg(key, |leg| leg.await_dtmf(on));
-            }
-            Command::Tap(key, taps) => {
-                self.with_leg(key, |leg| leg.set_taps(taps));
-            }
-            Command::TapEarlyMedia(key, tap) => {
-                self.with_leg(key, |leg| leg.tap_early_media(tap));
-            }
-            Command::InfoDtmf(key, dtmf) => {
-                self.with_leg(key, |leg| leg.on_info_dtmf(dtmf));
-            }
-            Command::SendDtmf(key, digits) => {
-                self.with_leg(key, |leg| leg.send_dtmf(&digits));
-            }
-            Command::WebRtc(key, webrtc) => {
-                self.with_leg(key, |leg| leg.set_webrtc(webrtc));
-            }
-            Command::Close(key) => {
-                if let Some(leg_index) = self.by_key.get(&key).copied() {
-                    let is_tapped = matches!(&self.entries[leg_index as usize], Some(LegEntry::Live(leg)) if leg.has_early_tap());
-                    if is_tapped || self.recordings.is_recording(leg_index) {
-                        self.read_up_to(READS_TO_DRAIN, leg_index, Port::Rtp);
-                    }
-                    self.end(leg_index);
-                    self.free_entry(key, leg_index);
-                }
-            }
-        }
-    }
-
-    fn open(&mut self, leg: Box<Leg>) {
-        let leg_index = self.free_indexes.pop().unwrap_or_else(|| {
-            self.entries.push(None);
-            u32::try_from(self.entries.len() - 1).expect("there are fewer legs than ports")
-        });
-        self.by_key.insert(leg.key(), leg_index);
-        self.routes.add_leg(leg.id().clone(), leg_index);
-        if !self.recordings.none_active() {
-            self.update_recordings();
-        }
-        let watch_result = self.poll.watch(leg_index, &leg);
-        self.entries[leg_index as usize] = Some(LegEntry::Live(leg));
-        if let Err(error) = watch_result {
-            tracing::error!(%error, "failed to poll a leg's sockets; ending the leg");
-            self.end(leg_index);
-        }
-    }
-
-    /// Reads the ready sockets, starting with the `ready` events of the last poll.
-    fn receive(&mut self, mut ready: usize) {
-        // Bounded, so that a flood cannot delay due frames.
-        for _ in 0..=self.by_key.len() * 2 / MAX_READY {
-            for index in 0..ready {
-                let Some((leg_index, port)) = self.poll.socket(index) else { continue };
-                self.read_up_to(MAX_READS, leg_index, port);
-            }
-            if ready < MAX_READY {
-                break;
-            }
-            ready = self.poll.poll_more();
-        }
-    }
-
-    fn read_up_to(&mut self, reads: usize, leg_index: u32, port: Port) {
-        for _ in 0..reads {
-            self.read(leg_index, port);
-            if !self.recv_buffers.was_full() {
-                break;
-            }
-        }
-    }
-
-    fn read(&mut self, leg_index: u32, port: Port) {
-        let is_relayed = !self.routes.relay_listeners(leg_index).is_empty();
-        self.batch.reset(
-            is_relayed
-                || self.routes.is_mixed(leg_index)
-                || self.recordings.is_recording(leg_index),
-        );
-        let ok = catch_leg_panic(&mut self.entries, leg_index, |leg| {
-            leg.receive(port, &mut self.recv_buffers, &mut self.batch, &mut self.meter);
-        });
-        if !ok {
-            self.end(leg_index);
-        } else if !self.batch.is_empty() {
-            self.distribute(leg_index);
-        }
-    }
-
-    /// Delivers a leg's received packets to its listeners and recordings.
-    fn distribute(&mut self, leg_index: u32) {
-        let is_mixed = self.routes.is_mixed(leg_index);
-        if is_mixed || self.recordings.is_recording(leg_index) {
-            let now = ClockPair { position: self.position(), kernel_time: now_in_samples() };
-            self.recordings.write(leg_index, &self.batch, now);
-            if is_mixed
-                && !catch_leg_panic(&mut self.entries, leg_index, |leg| {
-                    leg.buffer_for_mix(&self.batch, now)
-                })
-            {
-                self.end(leg_index);
-                return;
-            }
-        }
-        let has_info_dtmf =
-            |entry: &LegEntry| matches!(entry, LegEntry::Live(leg) if leg.has_info_dtmf());
-        if !self.entries[leg_index as usize].as_ref().is_some_and(has_info_dtmf) {
-            self.relay(leg_index);
-        }
-    }
-
-    /// Relays the batch to the leg's direct listeners, and its DTMF to listeners that hear a mix.
-    fn relay(&mut self, leg_index: u32) {
-        for index in 0..self.routes.relay_listeners(leg_index).len() {
-            let listener = self.routes.relay_listeners(leg_index)[index];
-            if !self.relay_to(listener, false) {
-                break;
-            }
-        }
-        if self.batch.has_dtmf() {
-            for listener in self.routes.mix_listeners(leg_index) {
-                self.relay_to(listener, true);
-            }
-        }
-    }
-
-    fn relay_to(&mut self, listener: u32, dtmf_only: bool) -> bool {
-        let ok = catch_leg_panic(&mut self.entries, listener, |leg| {
-            leg.forward(&self.batch, dtmf_only, &mut self.frame, &mut self.meter);
-        });
-        if !ok {
-            self.end(listener);
-        }
-        ok
     }
 
     /// The current position on the shard's clock.
@@ -430,15 +240,6 @@ impl Shard {
             self.end(source);
         }
         true
-    }
-
-    /// Reads a recording's waiting packets, before it ends or its legs change.
-    fn drain_recorded(&mut self, id: RecordingId) {
-        for leg in self.recordings.legs(id) {
-            if let Some(leg_index) = self.routes.index_of(&leg) {
-                self.read_up_to(READS_TO_DRAIN, leg_index, Port::Rtp);
-            }
-        }
     }
 
     /// Call after a recording or one of its legs has started or ended.
@@ -490,13 +291,20 @@ impl Shard {
                     self.update_overlay(Some(leg_index));
                 }
                 match period {
-                    Some(period) => self.wheel.insert(leg_index, slot + period),
+                    Some(period) => {
+                        self.wheel.insert(leg_index, slot + period);
+                        if reading::is_review_due(leg_index, slot, period) {
+                            self.to_review.push(leg_index);
+                        }
+                    }
                     None if !ok => self.end(leg_index),
                     None => {}
                 }
             }
         }
         self.due = legs;
+        // After the frames, so that reading does not disturb their spacing.
+        self.review_legs();
         self.recordings.advance(self.schedule.position_at(now), newly_skipped > 0);
     }
 
@@ -528,24 +336,6 @@ impl Shard {
             Some(LegEntry::Live(leg)) => Some(&mut **leg),
             _ => None,
         })
-    }
-
-    /// Runs `work` on a leg and returns its index. A panic ends the leg.
-    fn with_leg(&mut self, key: LegKey, work: impl FnOnce(&mut Leg)) -> Option<u32> {
-        let leg_index = self.by_key.get(&key).copied()?;
-        if catch_leg_panic(&mut self.entries, leg_index, work) {
-            Some(leg_index)
-        } else {
-            self.end(leg_index);
-            None
-        }
-    }
-
-    fn ended(&self, key: LegKey) -> Option<&EndedLeg> {
-        match &self.entries[*self.by_key.get(&key)? as usize] {
-            Some(LegEntry::Ended(ended)) => Some(ended),
-            _ => None,
-        }
     }
 
     /// Ends a leg. Its entry remains until its handle is dropped.

@@ -14,7 +14,7 @@ use nix::sys::time::TimeSpec;
 use nix::sys::timerfd::{ClockId, Expiration, TimerFd, TimerFlags, TimerSetTimeFlags};
 
 use crate::media::leg::Leg;
-use crate::media::transport::socket::Port;
+use crate::media::transport::socket::SocketKind;
 
 /// The maximum number of ready sockets that one poll returns.
 pub(crate) const MAX_READY: usize = 256;
@@ -120,21 +120,22 @@ impl Poll {
         self.all.wait(&mut *self.ready, EpollTimeout::ZERO).unwrap_or(0)
     }
 
-    /// The leg index and port of an event from the last poll, or `None` if it was not a socket.
-    pub(crate) fn socket(&self, index: usize) -> Option<(u32, Port)> {
+    /// The leg index and socket of an event from the last poll, or `None` if it was not a socket.
+    pub(crate) fn socket(&self, index: usize) -> Option<(u32, SocketKind)> {
         match self.ready[index].data() {
             WOKEN_BY_TIMER | WOKEN_BY_COMMAND => None,
             token => Some(from_token(token)),
         }
     }
 
-    /// Watches a leg's sockets, until they are closed.
-    pub(crate) fn watch(&self, leg_index: u32, leg: &Leg) -> io::Result<()> {
-        for port in [Port::Rtp, Port::Rtcp] {
-            let event = EpollEvent::new(EpollFlags::EPOLLIN, token(leg_index, port));
-            self.all.add(leg.socket(port), event)?;
-        }
-        Ok(())
+    /// Watches one of a leg's sockets. Closing the socket ends that.
+    pub(crate) fn watch(&self, leg_index: u32, leg: &Leg, kind: SocketKind) -> nix::Result<()> {
+        let event = EpollEvent::new(EpollFlags::EPOLLIN, token(leg_index, kind));
+        leg.sockets.get(kind).map_or(Ok(()), |socket| self.all.add(socket, event))
+    }
+
+    pub(crate) fn unwatch(&self, leg: &Leg, kind: SocketKind) -> nix::Result<()> {
+        leg.sockets.get(kind).map_or(Ok(()), |socket| self.all.delete(socket))
     }
 
     fn clear_wake_if_set(&self, count: usize) -> usize {
@@ -191,12 +192,17 @@ impl PollPacer {
     }
 }
 
-fn token(leg_index: u32, port: Port) -> u64 {
-    u64::from(leg_index) << 1 | u64::from(port == Port::Rtcp)
+fn token(leg_index: u32, kind: SocketKind) -> u64 {
+    u64::from(leg_index) << 2 | kind as u64
 }
 
-fn from_token(token: u64) -> (u32, Port) {
-    ((token >> 1) as u32, if token & 1 == 0 { Port::Rtp } else { Port::Rtcp })
+fn from_token(token: u64) -> (u32, SocketKind) {
+    let kind = match token & 3 {
+        0 => SocketKind::Rtp,
+        1 => SocketKind::Rtcp,
+        _ => SocketKind::Connected,
+    };
+    ((token >> 2) as u32, kind)
 }
 
 #[cfg(test)]
@@ -233,9 +239,9 @@ mod tests {
     #[test]
     fn every_socket_has_its_token() {
         for leg_index in [0, 1, u32::MAX] {
-            for port in [Port::Rtp, Port::Rtcp] {
-                let token = token(leg_index, port);
-                assert_eq!(from_token(token), (leg_index, port));
+            for kind in [SocketKind::Rtp, SocketKind::Rtcp, SocketKind::Connected] {
+                let token = token(leg_index, kind);
+                assert_eq!(from_token(token), (leg_index, kind));
                 assert!(![WOKEN_BY_TIMER, WOKEN_BY_COMMAND].contains(&token));
             }
         }

@@ -1,6 +1,7 @@
 //! Tests of the media plane on loopback, with real sockets as peers.
 
 mod bridges;
+mod deferred_reads;
 mod dtmf;
 mod early;
 pub(super) mod hostile;

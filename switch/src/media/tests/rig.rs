@@ -214,7 +214,7 @@ impl Peer {
         packets
     }
 
-    /// Waits until the kernel shows that the leg's receive queue is empty.
+    /// Waits until the kernel shows that the leg's receive queues are empty.
     pub(super) fn wait_until_read(&self) {
         let port_suffix = format!(":{:04X}", self.leg.port());
         let start = Instant::now();
@@ -222,14 +222,15 @@ impl Peer {
             let sockets =
                 std::fs::read_to_string("/proc/net/udp").expect("/proc/net/udp is readable");
             // The list is read in pages, and skips rows while other sockets are being closed.
-            let socket_row = sockets
+            let rows: Vec<_> = sockets
                 .lines()
                 .map(|line| line.split_ascii_whitespace().collect::<Vec<_>>())
-                .find(|fields| fields.get(1).is_some_and(|local| local.ends_with(&port_suffix)));
-            if socket_row.as_ref().is_some_and(|socket_row| socket_row[4].ends_with(":00000000")) {
+                .filter(|fields| fields.get(1).is_some_and(|local| local.ends_with(&port_suffix)))
+                .collect();
+            if !rows.is_empty() && rows.iter().all(|row| row[4].ends_with(":00000000")) {
                 return;
             }
-            assert!(start.elapsed() < TIMEOUT, "the leg's socket was not drained: {socket_row:?}");
+            assert!(start.elapsed() < TIMEOUT, "the leg's socket was not drained: {rows:?}");
             std::thread::yield_now();
         }
     }

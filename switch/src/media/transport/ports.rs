@@ -105,6 +105,12 @@ impl PortLease {
         Some(Self { rtp, pool: Arc::clone(pool) })
     }
 
+    /// The number of the pool's pairs that are in use.
+    pub(crate) fn pairs_in_use(&self) -> usize {
+        let pool = self.pool.lock();
+        pool.pairs - pool.free.len()
+    }
+
     /// The even port.
     pub(crate) fn rtp(&self) -> u16 {
         self.rtp

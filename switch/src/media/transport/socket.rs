@@ -1,4 +1,8 @@
 //! A leg's RTP and RTCP sockets, and batched reads.
+//!
+//! Once its peer is known, a leg gets a second socket on the RTP port, connected to that peer. This
+//! saves a route lookup for each packet sent. Packets from any other source still reach the first
+//! socket, so they are counted and the leg can latch again.
 
 use std::io::{self, IoSliceMut};
 use std::net::{IpAddr, SocketAddr, SocketAddrV4, SocketAddrV6, UdpSocket};
@@ -7,12 +11,13 @@ use std::time::Duration;
 
 use nix::cmsg_space;
 use nix::errno::Errno;
+use nix::sys::resource::{Resource, getrlimit};
 use nix::sys::socket::{
     ControlMessageOwned, MsgFlags, MultiHeaders, RecvMsg, SockaddrStorage, recvmmsg, recvmsg,
     setsockopt, sockopt,
 };
 use nix::sys::time::TimeSpec;
-use socket2::SockRef;
+use socket2::{Domain, Socket, Type};
 use yunling_switch_contract::SAMPLE_RATE_HZ;
 
 use super::ports::PortLease;
@@ -33,7 +38,26 @@ const DRAIN_LIMIT: usize = 1_024;
 /// Larger than any G.711 or RTCP packet on Ethernet. Larger datagrams are dropped.
 pub(crate) const DATAGRAM_LEN: usize = 1_600;
 
-/// One of a leg's two sockets.
+/// Connected sockets are optional, so they are opened only while the limit on open files allows
+/// this many per leg.
+const AMPLE_FILES_PER_LEG: u64 = 8;
+
+/// One of a leg's sockets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SocketKind {
+    Rtp,
+    Rtcp,
+    /// On the RTP port, for one peer only.
+    Connected,
+}
+
+impl SocketKind {
+    pub(crate) fn port(self) -> Port {
+        if self == Self::Rtcp { Port::Rtcp } else { Port::Rtp }
+    }
+}
+
+/// One of a leg's two ports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Port {
     Rtp,
@@ -44,6 +68,7 @@ pub(crate) enum Port {
 pub(crate) struct LegSockets {
     pub(crate) rtp: UdpSocket,
     pub(crate) rtcp: UdpSocket,
+    connected: Option<(UdpSocket, SocketAddr)>,
     /// Set for a browser, which uses only the RTP port.
     pub(crate) webrtc: Option<Box<WebRtc>>,
     /// Set if the SDP gave SRTP keys.
@@ -59,7 +84,34 @@ impl LegSockets {
     pub(crate) fn bind(address: IpAddr, lease: PortLease) -> io::Result<Self> {
         let rtp = bind(SocketAddr::new(address, lease.rtp()))?;
         let rtcp = bind(SocketAddr::new(address, lease.rtcp()))?;
-        Ok(Self { rtp, rtcp, webrtc: None, srtp: None, is_muted: false, lease })
+        Ok(Self { rtp, rtcp, connected: None, webrtc: None, srtp: None, is_muted: false, lease })
+    }
+
+    pub(crate) fn get(&self, kind: SocketKind) -> Option<&UdpSocket> {
+        match kind {
+            SocketKind::Rtp => Some(&self.rtp),
+            SocketKind::Rtcp => Some(&self.rtcp),
+            SocketKind::Connected => self.connected.as_ref().map(|(socket, _)| socket),
+        }
+    }
+
+    /// Opens the connected socket. After an error, the leg works without one.
+    pub(crate) fn connect(&mut self, peer: SocketAddr) -> io::Result<()> {
+        let (max_files, _) = getrlimit(Resource::RLIMIT_NOFILE)?;
+        if self.lease.pairs_in_use() as u64 * AMPLE_FILES_PER_LEG > max_files {
+            return Err(Errno::EMFILE.into());
+        }
+        let address = self.rtp.local_addr()?;
+        let socket = unbound_socket(address)?;
+        // The port is shared only for this moment, so that no other program can join it later.
+        let share = |on: bool| {
+            setsockopt(&self.rtp, sockopt::ReusePort, &on)?;
+            setsockopt(&socket, sockopt::ReusePort, &on)
+        };
+        share(true)?;
+        let result = socket.bind(&address.into()).and_then(|()| socket.connect(&peer.into()));
+        share(false)?;
+        result.map(|()| self.connected = Some((socket.into(), peer)))
     }
 
     /// Sends an RTP packet. Returns false if it was dropped.
@@ -73,12 +125,16 @@ impl LegSockets {
     /// Sends a packet to a peer that is not a browser. Returns false if it was dropped.
     pub(crate) fn send(&mut self, port: Port, packet: &[u8], peer: SocketAddr) -> bool {
         let socket = if port == Port::Rtp { &self.rtp } else { &self.rtcp };
+        let connected = self.connected.as_ref().filter(|(_, to)| port == Port::Rtp && *to == peer);
+        // A connected socket refuses one packet after each ICMP error, which the other ignores.
+        let send = |packet: &[u8]| {
+            connected.is_some_and(|(connected, _)| connected.send(packet).is_ok())
+                || socket.send_to(packet, peer).is_ok()
+        };
         match &mut self.srtp {
             _ if self.is_muted => false,
-            Some(srtp) => srtp
-                .encrypt(port, packet)
-                .is_some_and(|packet| socket.send_to(&packet, peer).is_ok()),
-            None => socket.send_to(packet, peer).is_ok(),
+            Some(srtp) => srtp.encrypt(port, packet).is_some_and(|packet| send(&packet)),
+            None => send(packet),
         }
     }
 
@@ -86,12 +142,18 @@ impl LegSockets {
     /// `peer`.
     pub(crate) fn receive(
         &mut self,
-        port: Port,
+        kind: SocketKind,
         recv_buffers: &mut RecvBuffers,
         peer: SocketAddr,
         mut on_datagram: impl FnMut(Datagram<'_>),
     ) {
-        let socket = if port == Port::Rtp { &self.rtp } else { &self.rtcp };
+        let socket = match (kind, &self.connected) {
+            (SocketKind::Rtp, _) => &self.rtp,
+            (SocketKind::Rtcp, _) => &self.rtcp,
+            (SocketKind::Connected, Some((socket, _))) => socket,
+            (SocketKind::Connected, None) => return,
+        };
+        let port = kind.port();
         recv_buffers.receive(socket, |datagram| match (&mut self.webrtc, &mut self.srtp) {
             (Some(webrtc), _) if port == Port::Rtp => webrtc.receive(socket, datagram, |bytes| {
                 on_datagram(Datagram { bytes, from: peer, arrived: datagram.arrived });
@@ -132,12 +194,18 @@ impl LegSockets {
 }
 
 fn bind(address: SocketAddr) -> io::Result<UdpSocket> {
-    let socket = UdpSocket::bind(address)?;
+    let socket = unbound_socket(address)?;
+    socket.bind(&address.into())?;
+    Ok(socket.into())
+}
+
+fn unbound_socket(address: SocketAddr) -> io::Result<Socket> {
+    let socket = Socket::new(Domain::for_address(address), Type::DGRAM, None)?;
     socket.set_nonblocking(true)?;
     setsockopt(&socket, sockopt::ReceiveTimestampns, &true)?;
     if address.is_ipv4() {
         // Best effort: some systems forbid it.
-        let _ = SockRef::from(&socket).set_tos_v4(TRAFFIC_CLASS);
+        let _ = socket.set_tos_v4(TRAFFIC_CLASS);
     }
     Ok(socket)
 }
@@ -154,7 +222,7 @@ pub(crate) struct Datagram<'a> {
 pub(crate) struct RecvBuffers {
     headers: MultiHeaders<SockaddrStorage>,
     buffers: Box<[[u8; DATAGRAM_LEN]; BATCH]>,
-    /// Datagrams read since [`RecvBuffers::was_full`] was last called.
+    /// Datagrams read since [`RecvBuffers::may_have_more`] was last called.
     read_count: usize,
 }
 
@@ -164,8 +232,8 @@ impl RecvBuffers {
         Self { headers, buffers: Box::new([[0; DATAGRAM_LEN]; BATCH]), read_count: 0 }
     }
 
-    /// Whether the last read filled every buffer, so that more may be waiting.
-    pub(crate) fn was_full(&mut self) -> bool {
+    /// Whether the last read may have left datagrams waiting.
+    pub(crate) fn may_have_more(&mut self) -> bool {
         std::mem::take(&mut self.read_count) >= BATCH
     }
 
@@ -177,10 +245,16 @@ impl RecvBuffers {
     ) {
         let mut slices = self.buffers.each_mut().map(|buffer| [IoSliceMut::new(buffer)]);
         let flags = MsgFlags::MSG_DONTWAIT;
-        let Ok(messages) =
-            recvmmsg(socket.as_raw_fd(), &mut self.headers, slices.iter_mut(), flags, None)
-        else {
-            return;
+        let result =
+            recvmmsg(socket.as_raw_fd(), &mut self.headers, slices.iter_mut(), flags, None);
+        let messages = match result {
+            Ok(messages) => messages,
+            Err(Errno::EAGAIN) => return,
+            Err(_) => {
+                // An ICMP error is reported ahead of the waiting datagrams.
+                self.read_count = BATCH;
+                return;
+            }
         };
         for message in messages {
             self.read_count += 1;
@@ -280,12 +354,48 @@ mod tests {
         }
     }
 
+    fn leg_sockets() -> LegSockets {
+        let pool = Arc::new(Mutex::new(PortPool::new(9_900..=9_999, Duration::ZERO)));
+        std::iter::from_fn(|| PortLease::take(&pool, Instant::now()))
+            .find_map(|lease| LegSockets::bind(Ipv4Addr::LOCALHOST.into(), lease).ok())
+            .unwrap()
+    }
+
+    #[test]
+    fn a_connected_socket_serves_only_its_peer() {
+        let mut local = leg_sockets();
+        let address = local.rtp.local_addr().unwrap();
+        let [peer, other] = [(); 2].map(|()| UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).unwrap());
+        local.connect(peer.local_addr().unwrap()).unwrap();
+        for (remote, kind) in [(peer, SocketKind::Connected), (other, SocketKind::Rtp)] {
+            remote.send_to(b"in", address).unwrap();
+            let from = read(&mut RecvBuffers::new(), local.get(kind).unwrap(), 1)[0].1;
+            assert!(local.send_rtp(b"out", from));
+            assert_eq!(remote.recv_from(&mut [0; 9]).unwrap(), (3, address));
+        }
+        let third = unbound_socket(address).unwrap();
+        setsockopt(&third, sockopt::ReusePort, &true).unwrap();
+        assert!(third.bind(&address.into()).is_err(), "the port is no longer shared");
+    }
+
+    #[test]
+    fn icmp_errors_cost_no_packets() {
+        let mut local = leg_sockets();
+        let peer = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
+        let address = peer.local_addr().unwrap();
+        local.connect(address).unwrap();
+        peer.send_to(b"last", local.rtp.local_addr().unwrap()).unwrap();
+        // The peer keeps its port, but our packets now find it unreachable.
+        peer.connect(address).unwrap();
+        assert!((0..5).all(|_| local.send_rtp(b"out", address)));
+        let (mut buffers, mut count) = (RecvBuffers::new(), 0);
+        local.receive(SocketKind::Connected, &mut buffers, address, |_| count += 1);
+        assert!(count == 1 || buffers.may_have_more());
+    }
+
     #[test]
     fn drain_discards_only_older_datagrams() {
-        let pool = Arc::new(Mutex::new(PortPool::new(9_900..=9_999, Duration::ZERO)));
-        let local = std::iter::from_fn(|| PortLease::take(&pool, Instant::now()))
-            .find_map(|lease| LegSockets::bind(Ipv4Addr::LOCALHOST.into(), lease).ok())
-            .unwrap();
+        let local = leg_sockets();
         let peer = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         for socket in [&local.rtp, &local.rtcp] {
             let to = socket.local_addr().unwrap();

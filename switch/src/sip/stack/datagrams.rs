@@ -3,13 +3,15 @@
 //! retransmits it.
 
 use std::io;
-use std::net::SocketAddr;
+use std::net::{SocketAddr, UdpSocket};
 use std::sync::Arc;
 
 use rsipstack::sip::{SipMessage, Transport as WireTransport};
 use rsipstack::transport::SipConnection;
 use socket2::{Domain, Protocol, Socket, Type};
-use tokio::net::UdpSocket;
+use tokio::io::Interest;
+use tokio::io::unix::AsyncFd;
+use tokio::sync::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use super::flood::FloodGuard;
@@ -29,8 +31,10 @@ pub(super) type DatagramHandler = Arc<dyn Fn(SipMessage, SocketAddr) + Send + Sy
 
 /// One UDP socket.
 pub(super) struct Datagrams {
-    socket: Arc<UdpSocket>,
+    socket: Arc<AsyncFd<UdpSocket>>,
     local: SocketAddr,
+    /// Held while waiting for space in the send buffer, which takes a file descriptor.
+    blocked_sender: Mutex<()>,
 }
 
 impl Datagrams {
@@ -41,9 +45,10 @@ impl Datagrams {
         let _granted = socket.set_recv_buffer_size(BUFFER_BYTES);
         let _granted = socket.set_send_buffer_size(BUFFER_BYTES);
         socket.bind(&address.into())?;
-        let socket = UdpSocket::from_std(socket.into())?;
-        let local = socket.local_addr()?;
-        Ok(Self { socket: Arc::new(socket), local })
+        // If it were also watched for writing, every datagram sent would wake a thread.
+        let socket = watch(socket.into(), Interest::READABLE)?;
+        let local = socket.get_ref().local_addr()?;
+        Ok(Self { socket: Arc::new(socket), local, blocked_sender: Mutex::default() })
     }
 
     pub(super) fn local(&self) -> SocketAddr {
@@ -71,18 +76,28 @@ impl Datagrams {
 
     /// Sends one datagram.
     pub(super) async fn send(&self, bytes: &[u8], to: SocketAddr) -> io::Result<()> {
-        match self.socket.try_send_to(bytes, to) {
+        match self.socket.get_ref().send_to(bytes, to) {
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
-                self.socket.send_to(bytes, to).await.map(drop)
+                let _turn = self.blocked_sender.lock().await;
+                let socket = watch(self.socket.get_ref().try_clone()?, Interest::WRITABLE)?;
+                socket
+                    .async_io(Interest::WRITABLE, |socket| socket.send_to(bytes, to))
+                    .await
+                    .map(drop)
             }
             other => other.map(drop),
         }
     }
 }
 
+#[expect(deprecated, reason = "its successor is unsafe; the socket is owned and never replaced")]
+fn watch(socket: UdpSocket, interest: Interest) -> io::Result<AsyncFd<UdpSocket>> {
+    AsyncFd::with_interest(socket, interest)
+}
+
 /// The reader of one socket.
 struct Reader {
-    socket: Arc<UdpSocket>,
+    socket: Arc<AsyncFd<UdpSocket>>,
     flood: Arc<FloodGuard>,
     handler: DatagramHandler,
 }
@@ -92,7 +107,8 @@ impl Reader {
         let mut buffer = vec![0; MAX_DATAGRAM_LEN];
         let mut since_yield = 0;
         loop {
-            match self.socket.recv_from(&mut buffer).await {
+            let receive = |socket: &UdpSocket| socket.recv_from(&mut buffer);
+            match self.socket.async_io(Interest::READABLE, receive).await {
                 Ok((length, source)) => self.on_datagram(&buffer[..length], source),
                 // The error concerns an earlier datagram. The socket still works.
                 Err(error) => tracing::debug!(%error, "failed to receive a SIP datagram"),
@@ -113,7 +129,7 @@ impl Reader {
             ParsedDatagram::Message(message) => (self.handler)(message, source),
             ParsedDatagram::Reject(reply) => {
                 // Best effort: the sender retransmits.
-                let _sent = self.socket.try_send_to(&reply, source);
+                let _sent = self.socket.get_ref().send_to(&reply, source);
             }
             ParsedDatagram::KeepAlive => {}
             ParsedDatagram::Malformed => {
