@@ -11,6 +11,7 @@ use yunling_domain::error_code::SHUTTING_DOWN;
 use yunling_store::{Store, StoreError};
 
 use crate::accounts::sign_in::SignInContext;
+use crate::callbacks::Handoff;
 use crate::cdrs::exports::ExportContext;
 use crate::compliance::caller_id_pools::Rotation;
 use crate::config::settings::Settings;
@@ -19,7 +20,7 @@ use crate::config::snapshot::{ConfigSnapshot, MediaCache};
 use crate::conversations::event_streams::EventStreams;
 use crate::conversations::live::LiveEventLogs;
 use crate::conversations::sip_trace::SipTraces;
-use crate::jobs::RunningJobs;
+use crate::jobs::{LiveWorkPoll, RunningJobs};
 use crate::mail::MailOutbox;
 use crate::media::announcements::Announcements;
 use crate::media::import::ImportLimiter;
@@ -31,6 +32,7 @@ use crate::ports::{
 use crate::recordings::RecordingContext;
 use crate::requests::cache::RequestCache;
 use crate::requests::capacity::QueueCapacity;
+use crate::requests::direct_claims::DirectClaims;
 use crate::secrets::Keyring;
 use crate::system::request_log::RequestLog;
 use crate::trunks::Trunks;
@@ -94,6 +96,7 @@ struct Inner {
     rotation: Rotation,
     queue_capacity: QueueCapacity,
     request_cache: RequestCache,
+    direct_claims: DirectClaims,
     trunks: Trunks,
     /// Publishes the current configuration version.
     config_version: watch::Sender<i64>,
@@ -104,6 +107,8 @@ struct Inner {
     recordings: RecordingContext,
     exports: ExportContext,
     jobs: RunningJobs,
+    live_work: LiveWorkPoll,
+    handoff: Handoff,
     event_streams: EventStreams,
     live_event_logs: LiveEventLogs,
     request_log: RequestLog,
@@ -142,6 +147,7 @@ impl App {
             rotation: Rotation::default(),
             queue_capacity: QueueCapacity::default(),
             request_cache: RequestCache::default(),
+            direct_claims: DirectClaims::default(),
             trunks: Trunks::default(),
             config_version: watch::Sender::new(-1),
             sip_traces,
@@ -151,6 +157,8 @@ impl App {
             recordings: RecordingContext::default(),
             exports: ExportContext::default(),
             jobs: RunningJobs::default(),
+            live_work: LiveWorkPoll::default(),
+            handoff: Handoff::default(),
             event_streams: EventStreams::default(),
             live_event_logs: LiveEventLogs::default(),
             request_log: RequestLog::default(),
@@ -179,6 +187,11 @@ impl App {
     /// The remaining capacity of accounts' queues.
     pub(crate) fn queue_capacity(&self) -> &QueueCapacity {
         &self.0.queue_capacity
+    }
+
+    /// The link from requests to this node's dispatcher.
+    pub fn direct_claims(&self) -> &DirectClaims {
+        &self.0.direct_claims
     }
 
     /// The requests of calls in progress.
@@ -390,6 +403,16 @@ impl App {
 
     pub(crate) fn running_jobs(&self) -> &RunningJobs {
         &self.0.jobs
+    }
+
+    /// The shared poll for unfinished batches and campaigns.
+    pub fn live_work(&self) -> &LiveWorkPoll {
+        &self.0.live_work
+    }
+
+    /// The direct path from new callbacks to this node's deliverer.
+    pub fn handoff(&self) -> &Handoff {
+        &self.0.handoff
     }
 
     /// The subscribers to conversation events.

@@ -4,6 +4,7 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
+use futures_util::FutureExt as _;
 use tokio::sync::Notify;
 use tokio::task::{Id, JoinError, JoinSet};
 use tokio::time::Instant;
@@ -93,7 +94,12 @@ impl Deliverer {
 
     /// Runs until `stopping` is cancelled.
     pub(super) async fn run(mut self, wake: Arc<Notify>, stopping: CancellationToken) {
+        let app = self.app.clone();
         loop {
+            if self.has_backlog {
+                // New callbacks must not overtake those that wait in the outbox.
+                app.handoff().withdraw_all();
+            }
             let wake_at = self.wake_at();
             tokio::select! {
                 biased;
@@ -115,6 +121,14 @@ impl Deliverer {
                 Some(recorded) = self.recording.join_next_with_id() => {
                     self.unrecorded.remove(&recorded.map_or_else(|error| error.id(), |(task, ())| task));
                     if self.unrecorded.len() != MAX_UNRECORDED - 1 {
+                        continue;
+                    }
+                }
+                () = app.handoff().arrived() => {
+                    self.adopt_handed_off().await;
+                    // A steady flow of these must not put off a poll that is due.
+                    let is_woken = wake.notified().now_or_never().is_some();
+                    if !is_woken && !self.has_backlog && Instant::now() < wake_at {
                         continue;
                     }
                 }
@@ -259,6 +273,31 @@ impl Deliverer {
         Ok(())
     }
 
+    /// Sends the deliveries that were claimed as they were inserted, or releases them.
+    async fn adopt_handed_off(&mut self) {
+        let handed_off = self.app.handoff().take();
+        if handed_off.is_empty() {
+            return;
+        }
+        // Another node may have changed the URL or the signing secret just now.
+        let is_current = self.app.refresh_in_cluster().await.is_ok();
+        let is_allowed = |delivery: &Delivery| is_current && self.queues.is_unconstrained(delivery);
+        for claimed in handed_off {
+            self.prefetched.adopt(claimed, is_allowed, Instant::now());
+        }
+        self.send_prefetched().await;
+        self.update_gauges();
+    }
+
+    /// Lets new callbacks skip the poll for as long as their receiver and the database keep up.
+    fn update_offer(&self, endpoint: i64, is_fast: bool) {
+        if !is_fast || self.has_backlog || self.unrecorded.len() >= MAX_UNRECORDED {
+            self.app.handoff().withdraw(endpoint);
+        } else if !self.prefetched.has_waiting(endpoint) {
+            self.app.handoff().offer(endpoint, self.claim_ms, Instant::now());
+        }
+    }
+
     /// Fills free slots with deliveries that are already claimed.
     async fn send_prefetched(&mut self) {
         let stale = self.prefetched.take_stale(Instant::now());
@@ -310,6 +349,7 @@ impl Deliverer {
                     ended.acknowledged.as_ref().map(|record| record.attempt.latency_ms);
                 let is_fast = latency_ms.is_some_and(|ms| ms <= FAST_MS);
                 self.prefetched.record_attempt(endpoint, is_fast, Instant::now());
+                self.update_offer(endpoint, is_fast);
                 if let Some(record) = ended.acknowledged {
                     let app = self.app.clone();
                     let task = self.recording.spawn(async move {
@@ -341,7 +381,11 @@ impl Deliverer {
 
     async fn shut_down(mut self) {
         let until = Instant::now() + millis(self.stop_timeout_ms);
-        let unsent = self.prefetched.take_all();
+        // With a backlog, the attempts that finish below renew no offer.
+        self.has_backlog = true;
+        self.app.handoff().withdraw_all();
+        let mut unsent = self.prefetched.take_all();
+        unsent.extend(self.app.handoff().take().into_iter().flat_map(|claimed| claimed.deliveries));
         let _ = tokio::time::timeout_at(until, self.release(unsent)).await;
         while let Ok(Some(ended)) =
             tokio::time::timeout_at(until, self.running.join_next_with_id()).await

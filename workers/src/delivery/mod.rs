@@ -88,15 +88,16 @@ impl Deliveries {
     ) -> Result<Self, StoreError> {
         let callbacks = &settings.callbacks;
         let guard = AddressGuard::new(callbacks.allow.iter().map(|range| range.0).collect());
-        let sender = Sender::new(guard, callbacks.timeout_ms).map_err(|error| {
-            StoreError::Configuration {
-                detail: format!("failed to create the callback HTTP client: {error}"),
-                expected: "a TLS library that starts",
-            }
+        let per_endpoint = at_least_one(callbacks.max_in_flight_per_endpoint);
+        // Callbacks come in bursts. With fewer connections than slots, each burst would connect again.
+        let sender = Sender::with_idle_connections(guard, callbacks.timeout_ms, per_endpoint);
+        let sender = sender.map_err(|error| StoreError::Configuration {
+            detail: format!("failed to create the callback HTTP client: {error}"),
+            expected: "a TLS library that starts",
         })?;
         let queues = EndpointQueues::new(Limits {
             total: at_least_one(callbacks.max_in_flight),
-            per_endpoint: at_least_one(callbacks.max_in_flight_per_endpoint),
+            per_endpoint,
         });
         let stopping = CancellationToken::new();
         let deliverer =

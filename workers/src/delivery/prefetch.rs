@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use tokio::time::Instant;
+use yunling_app::callbacks::ClaimedCallbacks;
 use yunling_store::deliveries::Delivery;
 
 /// A receiver is fast if it acknowledged its last callback within this time.
@@ -45,14 +46,40 @@ impl PrefetchBuffer {
 
     /// Returns the deliveries in `due` that are worth prefetching.
     pub(super) fn choose(&self, due: impl Iterator<Item = Delivery>) -> Vec<Delivery> {
-        let waiting_count: usize =
-            self.waiting.values().map(|(_, deliveries)| deliveries.len()).sum();
         let fast = due.filter(|delivery| self.fast.contains_key(&delivery.endpoint_id));
-        fast.take(CAPACITY.saturating_sub(waiting_count)).collect()
+        fast.take(self.free_capacity()).collect()
     }
 
     pub(super) fn add(&mut self, delivery: Delivery, now: Instant) {
         self.waiting.entry(delivery.endpoint_id).or_insert((now, Vec::new())).1.push(delivery);
+    }
+
+    /// Adds deliveries that were claimed as they were inserted. Those that would not have been
+    /// prefetched are withdrawn.
+    pub(super) fn adopt(
+        &mut self,
+        claimed: ClaimedCallbacks,
+        is_allowed: impl Fn(&Delivery) -> bool,
+        now: Instant,
+    ) {
+        let ClaimedCallbacks { claimed_at, deliveries } = claimed;
+        let mut free = if now < claimed_at + MAX_AGE { self.free_capacity() } else { 0 };
+        for delivery in deliveries {
+            if free > 0 && self.fast.contains_key(&delivery.endpoint_id) && is_allowed(&delivery) {
+                free -= 1;
+                self.add(delivery, claimed_at);
+            } else {
+                self.withdrawn.push(delivery);
+            }
+        }
+    }
+
+    fn free_capacity(&self) -> usize {
+        CAPACITY.saturating_sub(self.waiting.values().map(|(_, deliveries)| deliveries.len()).sum())
+    }
+
+    pub(super) fn has_waiting(&self, endpoint: i64) -> bool {
+        self.waiting.contains_key(&endpoint)
     }
 
     /// Returns the endpoints that have waiting deliveries.

@@ -25,7 +25,7 @@ const MAX_STORED_BYTES: usize = 512;
 const MAX_READ_BYTES: usize = 4_096;
 /// Limits reading the response body. The status has already decided the outcome.
 const BODY_TIMEOUT: Duration = Duration::from_secs(2);
-/// The number of idle connections kept per receiver.
+/// The default number of idle connections kept per receiver.
 const MAX_IDLE_CONNECTIONS: usize = 4;
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Error prefixes for attempts without a connection. The schedule finds them in the attempt log to
@@ -61,6 +61,15 @@ impl Sender {
     /// # Errors
     /// The TLS library cannot be initialised.
     pub(crate) fn new(guard: AddressGuard, timeout_ms: u32) -> Result<Self, reqwest::Error> {
+        Self::with_idle_connections(guard, timeout_ms, MAX_IDLE_CONNECTIONS)
+    }
+
+    /// Like [`new`](Self::new), but keeps up to `max_idle` connections per receiver.
+    pub(super) fn with_idle_connections(
+        guard: AddressGuard,
+        timeout_ms: u32,
+        max_idle: usize,
+    ) -> Result<Self, reqwest::Error> {
         let guard = Arc::new(guard);
         let mut headers = HeaderMap::new();
         headers.insert(ACCEPT, HeaderValue::from_static("application/json"));
@@ -72,7 +81,7 @@ impl Sender {
             .no_proxy()
             .dns_resolver(Arc::new(GuardedResolver(Arc::clone(&guard))))
             .timeout(Duration::from_millis(timeout_ms.into()))
-            .pool_max_idle_per_host(MAX_IDLE_CONNECTIONS)
+            .pool_max_idle_per_host(max_idle)
             .pool_idle_timeout(IDLE_TIMEOUT)
             .build()?;
         Ok(Self { client, guard, timeout_ms })

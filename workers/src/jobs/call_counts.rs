@@ -1,7 +1,5 @@
 //! Aggregates calls by quarter of an hour for the overview.
 
-use std::time::Duration;
-
 use serde::{Deserialize, Serialize};
 use yunling_app::cdrs;
 use yunling_store::StoreError;
@@ -15,7 +13,6 @@ pub(crate) struct CallCounts {}
 impl Job for CallCounts {
     const QUEUE: &'static str = "call_counts";
     const INTERVAL_S: Option<u32> = Some(60);
-    const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let counted = cdrs::roll_up_counts(context.app()).await?;

@@ -1,8 +1,6 @@
 //! Deletes expired call records and campaigns. Also cancels the unfinished work of deleted
 //! accounts, so that it expires too.
 
-use std::time::Duration;
-
 use serde::{Deserialize, Serialize};
 use yunling_app::outbound::campaigns;
 use yunling_app::{cdrs, system};
@@ -17,7 +15,6 @@ pub(crate) struct CallRecords {}
 impl Job for CallRecords {
     const QUEUE: &'static str = "call_records";
     const INTERVAL_S: Option<u32> = Some(600);
-    const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let cancelled = system::cancel_orphans(context.app()).await?;

@@ -1,8 +1,6 @@
 //! Disables endpoints that have been failing for days, and reports each with an audit row, a
 //! warning, a counter and an email.
 
-use std::time::Duration;
-
 use serde::{Deserialize, Serialize};
 use yunling_app::callbacks::{self, DisableCause};
 use yunling_domain::Micros;
@@ -30,7 +28,6 @@ pub(crate) struct DeadEndpoints {}
 impl Job for DeadEndpoints {
     const QUEUE: &'static str = "dead_endpoints";
     const INTERVAL_S: Option<u32> = Some(3_600);
-    const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let now = context.app().clock().now();

@@ -14,6 +14,7 @@ use yunling_app::{App, jobs};
 use yunling_domain::AccountId;
 use yunling_domain::batch::MAX_QUEUED_PER_ACCOUNT;
 use yunling_store::StoreError;
+use yunling_store::jobs::LiveWork;
 
 use super::context::{JobContext, KeyedJob};
 use super::worker::Job;
@@ -22,7 +23,7 @@ const SLOT_US: i64 = 5_000_000;
 const SWEEP_INTERVAL: Duration = Duration::from_millis(500);
 /// After a round that queued this many numbers, the dispatcher may run dry during a full pause.
 const SPEED_UP_THRESHOLD: usize = MAX_QUEUED_PER_ACCOUNT as usize / 2;
-/// Batch results are added up once in this many rounds.
+/// Batch results are added up, and nearly full queues topped up, once in this many rounds.
 const ROUNDS_PER_TALLY: u32 = 5;
 
 /// A job that feeds one account's work in repeated rounds.
@@ -30,13 +31,15 @@ pub(crate) trait Feed:
     Clone + Default + Serialize + serde::de::DeserializeOwned + Send + Sync + Unpin + 'static
 {
     const NAME: &'static str;
-    /// The time from the start of one round to the next. Each round refills the queue to
+    /// The time from the start of one round to the next. A round refills the queue to
     /// [`MAX_QUEUED_PER_ACCOUNT`].
     const ROUND_INTERVAL: Duration;
 
     fn new(account: AccountId) -> Self;
     /// `None` in a job started by an operator, which covers all accounts.
     fn account(&self) -> Option<&AccountId>;
+    /// Whether `work` may include an account that is not among `started`.
+    fn has_other_accounts(work: &LiveWork, started: &BTreeSet<AccountId>) -> bool;
     fn accounts_due(
         app: &App,
     ) -> impl Future<Output = Result<BTreeSet<AccountId>, StoreError>> + Send;
@@ -66,15 +69,20 @@ impl Feed for FeedBatches {
         self.account.as_ref()
     }
 
+    fn has_other_accounts(work: &LiveWork, started: &BTreeSet<AccountId>) -> bool {
+        work.batches.iter().any(|batch| !started.contains(&batch.account))
+    }
+
     async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> {
         batches::feed::accounts_due(app).await
     }
 
     async fn feed_round(&self, app: &App, round: u32) -> Result<usize, StoreError> {
-        let fed = batches::feed(app, self.account()).await?;
-        if round.is_multiple_of(ROUNDS_PER_TALLY) {
-            batches::feed::add_up_and_finish(app, &fed.batches).await?;
+        if !round.is_multiple_of(ROUNDS_PER_TALLY) {
+            return Ok(batches::feed::feed_if_low(app, self.account()).await?.queued);
         }
+        let fed = batches::feed(app, self.account()).await?;
+        batches::feed::add_up_and_finish(app, &fed.batches).await?;
         Ok(fed.queued)
     }
 }
@@ -97,6 +105,10 @@ impl Feed for FeedCampaigns {
         self.account.as_ref()
     }
 
+    fn has_other_accounts(work: &LiveWork, _: &BTreeSet<AccountId>) -> bool {
+        work.has_campaigns
+    }
+
     async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> {
         campaigns::feed::accounts_due(app).await
     }
@@ -108,7 +120,6 @@ impl Feed for FeedCampaigns {
 
 impl<F: Feed> Job for F {
     const QUEUE: &'static str = F::NAME;
-    const POLL_INTERVAL: Duration = Duration::from_secs(2);
     /// The jobs of all accounts start together, at the start of a slot.
     const BATCH_SIZE: usize = 64;
 
@@ -148,29 +159,52 @@ impl<F: Feed> Job for F {
 /// Starts a job for each account with due work: a submit, a resume, a due retry or a lost job.
 pub(super) async fn sweep<F: Feed>(context: JobContext) {
     // After a restart, the key of the current slot may belong to a job of the previous process.
-    let mut first_key = Some(format!("start-{}", context.app().clock().now().0));
+    let mut key = format!("start-{}", context.app().clock().now().0);
+    // The accounts that already have a job with this key.
+    let mut started = BTreeSet::new();
+    let mut since = Instant::now();
     loop {
-        let key = first_key.take().unwrap_or_else(|| slot(context.app()));
-        match F::accounts_due(context.app()).await {
-            Ok(accounts) => push::<F>(&context, accounts, &key).await,
+        match new_accounts_due::<F>(context.app(), &started, since).await {
+            Ok(accounts) => {
+                if push::<F>(&context, accounts.clone(), &key).await {
+                    started.extend(accounts);
+                }
+            }
             Err(error) => tracing::warn!(queue = F::NAME, %error, "failed to look for due work"),
         }
-        if context.stopping.run_until_cancelled(tokio::time::sleep(SWEEP_INTERVAL)).await.is_none()
-        {
-            return;
+        let tick = context.app().live_work().tick(SWEEP_INTERVAL);
+        let Some(at) = context.stopping.run_until_cancelled(tick).await else { return };
+        since = at;
+        let current = slot(context.app());
+        if current != key {
+            key = current;
+            started.clear();
         }
     }
+}
+
+async fn new_accounts_due<F: Feed>(
+    app: &App,
+    started: &BTreeSet<AccountId>,
+    since: Instant,
+) -> Result<BTreeSet<AccountId>, StoreError> {
+    let work = app.live_work().read(app.store(), since).await?;
+    if !F::has_other_accounts(&work, started) {
+        return Ok(BTreeSet::new());
+    }
+    Ok(&F::accounts_due(app).await? - started)
 }
 
 fn slot(app: &App) -> String {
     (app.clock().now().0 / SLOT_US).to_string()
 }
 
+/// Returns false if the jobs could not be stored.
 async fn push<F: Feed>(
     context: &JobContext,
     accounts: impl IntoIterator<Item = AccountId>,
     key: &str,
-) {
+) -> bool {
     let keyed = |account| KeyedJob {
         key: format!("{key}-{account}"),
         job: F::new(account),
@@ -178,12 +212,14 @@ async fn push<F: Feed>(
     };
     let jobs: Vec<_> = accounts.into_iter().map(keyed).collect();
     if jobs.is_empty() {
-        return;
+        return true;
     }
-    match context.push(jobs).await {
+    let pushed = context.push(jobs).await;
+    match &pushed {
         Ok(()) => context.pushed.notify_one(),
         Err(error) => {
             tracing::warn!(queue = F::NAME, error, "failed to enqueue a job; the sweep will retry")
         }
     }
+    pushed.is_ok()
 }

@@ -1,5 +1,7 @@
 //! The registry of job types.
 
+use std::time::Duration;
+
 use futures_util::future::BoxFuture;
 use serde_json::Value;
 use tokio_util::sync::CancellationToken;
@@ -8,7 +10,7 @@ use super::call_counts::CallCounts;
 use super::call_records::CallRecords;
 use super::context::{JobContext, KeyedJob};
 use super::dead_endpoints::DeadEndpoints;
-use super::exports::Exports;
+use super::exports::{self, Exports};
 use super::feed::{self, Feed, FeedBatches, FeedCampaigns};
 use super::recordings::Recordings;
 use super::retention::Retention;
@@ -28,6 +30,16 @@ pub(crate) enum Role {
     Calls,
 }
 
+impl Role {
+    /// How often the role's queues are checked for jobs.
+    pub(super) fn poll_interval(self) -> Duration {
+        match self {
+            Self::Workers => Duration::from_secs(1),
+            Self::Calls => Duration::from_secs(2),
+        }
+    }
+}
+
 /// A job type's queue and type-erased operations.
 pub(crate) struct JobKind {
     pub(crate) queue: Queue,
@@ -45,7 +57,10 @@ pub(crate) static JOB_KINDS: [JobKind; 10] = [
     JobKind::new::<CallCounts>(),
     JobKind::new::<CallRecords>(),
     JobKind::new::<DeadEndpoints>(),
-    JobKind::new::<Exports>(),
+    JobKind {
+        scheduler: |context, stopping| Box::pin(exports::schedule(context, stopping)),
+        ..JobKind::new::<Exports>()
+    },
     JobKind::feed::<FeedBatches>(),
     JobKind::feed::<FeedCampaigns>(),
     JobKind::new::<Recordings>(),

@@ -29,6 +29,7 @@ mod worker;
 use std::sync::Arc;
 
 pub(crate) use context::JobContext;
+use futures_util::FutureExt as _;
 use kinds::{JOB_KINDS, Role};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
@@ -104,15 +105,19 @@ fn spawn(role: Role, context: &JobContext, stopping: &CancellationToken) -> Join
     let mut tasks = JoinSet::new();
     let mut context = context.clone();
     context.stopping = stopping.clone();
+    let mut workers = Vec::new();
     for kind in JOB_KINDS.iter().filter(|kind| kind.role == role) {
         // An alert on increase() needs the series to exist before the first event.
         metrics::counter!("yunling_jobs_given_up_total", "queue" => kind.queue.name).increment(0);
         metrics::counter!("yunling_job_workers_restarted_total", "queue" => kind.queue.name)
             .increment(0);
         (context.db_lock, context.pushed) = Default::default();
+        workers.push((kind.queue.name, Arc::clone(&context.pushed)));
         tasks.spawn(worker::run_worker(kind.queue, context.clone(), stopping.clone()));
         tasks.spawn((kind.scheduler)(context.clone(), stopping.clone()));
     }
+    let watch = poll_tick::watch_queues(context, role.poll_interval(), workers);
+    tasks.spawn(stopping.clone().run_until_cancelled_owned(watch).map(drop));
     tasks
 }
 

@@ -30,6 +30,8 @@ const PURGE_JOBS: &str = "DELETE FROM apalis.jobs WHERE id IN (\
 const PURGE_WORKERS: &str = "DELETE FROM apalis.workers WHERE last_seen < to_timestamp($1) \
     AND NOT EXISTS (SELECT 1 FROM apalis.jobs WHERE jobs.lock_by = workers.id)";
 
+const ACTIVE_QUEUES: &str = "SELECT DISTINCT job_type FROM apalis.jobs \
+    WHERE status IN ('Pending', 'Queued', 'Running') AND run_at <= now()";
 const WAITING: &str = "SELECT job_type, COUNT(*), \
     CAST(extract(epoch FROM MIN(run_at)) AS BIGINT) FROM apalis.jobs \
     WHERE status = 'Pending' AND run_at <= to_timestamp($1) GROUP BY job_type";
@@ -132,4 +134,9 @@ pub(super) async fn waiting(
 ) -> Result<Vec<(String, i64, i64)>, sqlx::Error> {
     // Use fractional seconds, so that a job pushed a moment ago counts as due.
     sqlx::query_as(WAITING).bind(now.0 as f64 / 1_000_000.0).fetch_all(pool).await
+}
+
+/// Returns the queues that have due or running jobs.
+pub(super) async fn active_queues(pool: &PgPool) -> Result<Vec<String>, sqlx::Error> {
+    sqlx::query_scalar(ACTIVE_QUEUES).fetch_all(pool).await
 }

@@ -1,8 +1,6 @@
 //! Deletes expired recordings from the object store. Each node deletes those on its own disk
 //! ([`recordings::keep`]), because the node that runs this job may not reach them.
 
-use std::time::Duration;
-
 use serde::{Deserialize, Serialize};
 use yunling_app::recordings;
 use yunling_store::StoreError;
@@ -17,7 +15,6 @@ pub(crate) struct Recordings {}
 impl Job for Recordings {
     const QUEUE: &'static str = "recordings";
     const INTERVAL_S: Option<u32> = Some(300);
-    const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let deleted = recordings::expire(context.app(), RecordingLocation::ObjectStore).await?;

@@ -1,7 +1,5 @@
 //! Deletes expired rows and refreshes the query planner's statistics.
 
-use std::time::Duration;
-
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use yunling_app::system::request_log;
@@ -35,7 +33,6 @@ pub(crate) struct Retention {}
 impl Job for Retention {
     const QUEUE: &'static str = "retention";
     const INTERVAL_S: Option<u32> = Some(3_600);
-    const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let now = context.app().clock().now();

@@ -31,7 +31,6 @@ pub(crate) struct RetryDeliveries {
 
 impl Job for RetryDeliveries {
     const QUEUE: &'static str = "wake_delivery";
-    const POLL_INTERVAL: Duration = Duration::from_secs(1);
     const BATCH_SIZE: usize = 64;
 
     fn subject(&self) -> String {

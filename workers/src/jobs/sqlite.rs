@@ -17,6 +17,9 @@ const PURGE_JOBS: &str = "DELETE FROM Jobs WHERE id IN (\
 const PURGE_WORKERS: &str = "DELETE FROM Workers WHERE last_seen < ?1 \
     AND NOT EXISTS (SELECT 1 FROM Jobs WHERE Jobs.lock_by = Workers.id)";
 
+/// The `+` stops SQLite from scanning every job through an index on `job_type`.
+const ACTIVE_QUEUES: &str = "SELECT DISTINCT +job_type FROM Jobs \
+    WHERE status IN ('Pending', 'Queued', 'Running') AND run_at <= unixepoch()";
 const WAITING: &str = "SELECT job_type, COUNT(*), MIN(run_at) FROM Jobs \
     WHERE status = 'Pending' AND run_at <= ?1 GROUP BY job_type";
 
@@ -79,4 +82,9 @@ pub(super) async fn waiting(
     now: Micros,
 ) -> Result<Vec<(String, i64, i64)>, sqlx::Error> {
     sqlx::query_as(WAITING).bind(now.second()).fetch_all(pool).await
+}
+
+/// Returns the queues that have due or running jobs.
+pub(super) async fn active_queues(pool: &SqlitePool) -> Result<Vec<String>, sqlx::Error> {
+    sqlx::query_scalar(ACTIVE_QUEUES).fetch_all(pool).await
 }

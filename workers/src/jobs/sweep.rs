@@ -1,8 +1,6 @@
 //! Finds due deliveries that had no wake-up (another process wrote them, a claim expired or a
 //! wake-up was lost) and reports how overdue the oldest is. Also cleans up after dead processes.
 
-use std::time::Duration;
-
 use serde::{Deserialize, Serialize};
 use yunling_app::jobs;
 use yunling_app::outbound::{batches, campaigns};
@@ -18,7 +16,6 @@ pub(crate) struct Sweep {}
 impl Job for Sweep {
     const QUEUE: &'static str = "sweep";
     const INTERVAL_S: Option<u32> = Some(10);
-    const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let now = context.app().clock().now();

@@ -35,14 +35,18 @@ pub(crate) trait Job:
     const QUEUE: &'static str;
     /// The schedule's interval. `None` if the job runs only when it is pushed.
     const INTERVAL_S: Option<u32> = None;
-    /// How often the worker polls for jobs.
-    const POLL_INTERVAL: Duration;
     /// How many jobs a worker fetches at once.
     const BATCH_SIZE: usize = 1;
 
     /// Identifies the object that the job works on. Failures are counted per subject.
     fn subject(&self) -> String {
         String::new()
+    }
+
+    /// Whether a scheduled run may find work. Each run costs several commits, so a frequent job
+    /// should check first.
+    fn may_have_work(_context: &JobContext) -> impl Future<Output = bool> + Send {
+        async { true }
     }
 
     /// Runs the job. Must be idempotent, because it may run twice.
@@ -57,7 +61,6 @@ type JobResult = Result<(), BoxDynError>;
 pub(crate) struct Queue {
     pub(crate) name: &'static str,
     pub(super) batch_size: usize,
-    poll_interval: Duration,
     run: fn(Value, JobContext) -> BoxFuture<'static, JobResult>,
 }
 
@@ -66,7 +69,6 @@ impl Queue {
         Self {
             name: J::QUEUE,
             batch_size: J::BATCH_SIZE,
-            poll_interval: J::POLL_INTERVAL,
             run: |payload, context| Box::pin(run_job::<J>(payload, context)),
         }
     }
@@ -76,7 +78,7 @@ impl Queue {
 pub(crate) async fn run_worker(queue: Queue, context: JobContext, stopping: CancellationToken) {
     while !stopping.is_cancelled() {
         let builder = WorkerBuilder::new(worker_name(&context, queue.name));
-        let tick = PollTick::new(queue.poll_interval, Arc::clone(&context.pushed));
+        let tick = PollTick::new(Arc::clone(&context.pushed));
         let stop = stopping.clone();
         let stopped = async move {
             stop.cancelled().await;

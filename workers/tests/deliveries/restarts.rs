@@ -1,5 +1,6 @@
 use std::collections::HashSet;
 
+use yunling_app::callbacks::ClaimedCallbacks;
 use yunling_store::deliveries::DeliveryState;
 use yunling_testkit::customer::{CustomerServer, OK, ResponseMode};
 
@@ -70,4 +71,25 @@ async fn attempts_in_flight_may_finish_at_shutdown() {
     until("the attempt is in flight", async || receiver.count() == 1).await;
     deliveries.stop().await;
     assert_eq!(world.delivery("1").await.0.state, DeliveryState::Delivered);
+}
+
+/// The fake clock stands still, so these claims never expire.
+#[tokio::test]
+async fn handed_off_callbacks_are_sent_once_whether_adopted_or_released() {
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
+    world.enqueue(["1", "2"].map(|id| world.event(id, &receiver.cdr_url())).into()).await;
+    let unclaimed = [world.delivery("1").await.0, world.delivery("2").await.0];
+    world.execute("UPDATE delivery SET version = 1, next_at = next_at + 25000000").await;
+    let deliveries = world.start();
+    // The receiver is not yet known to be fast, so the first is released and claimed again.
+    for ((id, final_version), delivery) in [("1", 4), ("2", 2)].into_iter().zip(unclaimed) {
+        let was_slow = world.count("delivery_attempt", "latency_ms > 250").await > 0;
+        let claimed_at = tokio::time::Instant::now();
+        world.app.handoff().send(ClaimedCallbacks { claimed_at, deliveries: vec![delivery] });
+        let (stored, _) = world.wait_for_attempts(id, 1).await;
+        assert_eq!(stored.state, DeliveryState::Delivered);
+        assert!(was_slow || stored.version == final_version, "{stored:?}");
+    }
+    assert_eq!(receiver.count(), 2);
+    deliveries.stop().await;
 }

@@ -8,6 +8,7 @@ use parking_lot::Mutex;
 use yunling_domain::conversation::Party;
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{AccountId, ConversationId, Micros};
+use yunling_store::Urgency;
 
 /// More than the longest notice can produce. Further events are a peer's flood, and are published
 /// but not stored.
@@ -15,6 +16,9 @@ const MAX_EVENTS: usize = 2_000;
 
 /// Subscribers may have seen events that a crash lost, and would drop any with the same numbers.
 const SEQ_GAP: u32 = 1_000;
+
+/// From this many conversations on, a write that waits for a tick is likely to share it.
+const BUSY_CONVERSATIONS: usize = 32;
 
 /// The registry of live event logs, one per conversation on this node.
 #[derive(Clone, Default)]
@@ -48,6 +52,11 @@ impl LiveEventLogs {
         });
         self.0.lock().insert(conversation.clone(), Arc::downgrade(&log));
         LiveEventLog(log)
+    }
+
+    /// Returns the urgency of a live call's write. On a quiet node, waiting would save nothing.
+    pub fn write_urgency(&self) -> Urgency {
+        if self.0.lock().len() < BUSY_CONVERSATIONS { Urgency::Now } else { Urgency::NextTick }
     }
 
     /// Returns the events so far, if the account's conversation is live on this node.

@@ -7,12 +7,14 @@
 
 mod attempt;
 pub(crate) mod failure_policy;
+mod live_work;
 mod recovery;
 
 use std::collections::HashSet;
 
 pub use attempt::{AttemptError, JobError, attempt};
 pub use failure_policy::is_held;
+pub use live_work::LiveWorkPoll;
 use parking_lot::Mutex;
 pub use recovery::{recover_orphaned_runs, recover_previous_runs, release_runs};
 use yunling_store::jobs::{CronSchedule, cron_schedules};

@@ -5,12 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::RwLock;
+use tokio::time::Instant;
 use yunling_app::App;
 use yunling_app::outbound::batches::hours::closed_until;
 use yunling_app::outbound::campaigns::feed::withdrawal_rule;
 use yunling_domain::RequestId;
 use yunling_store::batches::BatchState;
-use yunling_store::{StoreError, batches, campaigns};
+use yunling_store::{StoreError, campaigns};
 
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
 const IDLE_INTERVAL: Duration = Duration::from_millis(500);
@@ -39,23 +40,32 @@ impl HaltedBatches {
 
     /// Must succeed once before the first call is dialled. Returns whether any batch or campaign is live.
     pub(crate) async fn refresh(&self, app: &App) -> Result<bool, StoreError> {
+        self.refresh_since(app, Instant::now()).await
+    }
+
+    async fn refresh_since(&self, app: &App, since: Instant) -> Result<bool, StoreError> {
         let (reader, now) = (app.store().reader(), app.clock().now());
-        let batches = batches::cross_tenant::list_live(reader, None).await?;
-        let campaigns = campaigns::cross_tenant::list_live(reader, None).await?;
+        let work = app.live_work().read(app.store(), since).await?;
+        let batches = &work.batches;
+        let campaigns = if work.has_campaigns {
+            campaigns::cross_tenant::list_live(reader, None).await?
+        } else {
+            Vec::new()
+        };
         let any_live = !batches.is_empty() || !campaigns.is_empty();
-        let waiting: f64 = batches.iter().map(|live| f64::from(live.batch.unqueued)).sum();
+        let waiting: f64 = batches.iter().map(|batch| f64::from(batch.unqueued)).sum();
         metrics::gauge!("yunling_batch_numbers_waiting").set(waiting);
         metrics::gauge!("yunling_campaigns_live").set(campaigns.len() as f64);
-        let batches = batches.into_iter().filter_map(|live| {
-            let halt = match live.batch.state {
+        let batches = batches.iter().filter_map(|batch| {
+            let halt = match batch.state {
                 BatchState::Paused => Halt::Paused,
                 BatchState::Cancelled => Halt::Cancelled,
-                BatchState::Running if closed_until(app, &live.batch.account, now).is_some() => {
+                BatchState::Running if closed_until(app, &batch.account, now).is_some() => {
                     Halt::OutsideHours
                 }
                 BatchState::Loading | BatchState::Running | BatchState::Finished => return None,
             };
-            Some((live.batch.request_id, halt))
+            Some((batch.request_id.clone(), halt))
         });
         let campaigns = campaigns.into_iter().filter_map(|campaign| {
             withdrawal_rule(&campaign).map(|rule| (campaign.id, Halt::Withdrawn(rule)))
@@ -65,12 +75,14 @@ impl HaltedBatches {
     }
 
     pub(crate) async fn watch(self: Arc<Self>, app: App) {
+        let mut since = Instant::now();
         loop {
-            let any_live = self.refresh(&app).await.unwrap_or_else(|error| {
+            let any_live = self.refresh_since(&app, since).await.unwrap_or_else(|error| {
                 tracing::warn!(%error, "failed to read paused batches and campaigns");
                 false
             });
-            tokio::time::sleep(if any_live { REFRESH_INTERVAL } else { IDLE_INTERVAL }).await;
+            since =
+                app.live_work().tick(if any_live { REFRESH_INTERVAL } else { IDLE_INTERVAL }).await;
         }
     }
 }

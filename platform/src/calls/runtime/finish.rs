@@ -42,10 +42,13 @@ impl Task<'_> {
         while self.commands.try_recv().is_ok() {}
         for leg in &mut self.legs {
             leg.grant = None;
+        }
+        // This comes first, so that the recording's write and the legs' writes share a tick.
+        let mut recording = self.wait_for_recording().await;
+        for leg in &mut self.legs {
             // The legs' pending writes must be stored before the end.
             self.context.closing.run_until_cancelled(leg.writer.flush()).await;
         }
-        let mut recording = self.wait_for_recording().await;
         if self.was_interrupted || !self.earlier_recordings.is_empty() {
             // The CDR refers to the first recording.
             let row = &self.row.queued;
@@ -57,6 +60,7 @@ impl Task<'_> {
             .await
             .unwrap_or(recording);
         }
+        let may_have_status_callbacks = self.outbox.has_target() || self.was_interrupted;
         self.outbox.finish().await;
         if outcome.legs.is_empty() {
             finish_undialled(
@@ -88,6 +92,7 @@ impl Task<'_> {
             recording,
             is_masked: self.live.view.lock().masked,
             seq: self.outbox.next_seq(),
+            may_have_status_callbacks,
             notes: self.live.notes.lock().clone(),
             ..ConversationDetails::new(self.row.clone(), outcome.summary, legs.collect())
         };

@@ -9,7 +9,7 @@ use crate::cdrs::calls;
 use crate::cdrs::calls::Cdr;
 use crate::conversations::EndedConversation;
 use crate::db::backend;
-use crate::deliveries::NewDelivery;
+use crate::deliveries::{ClaimOnInsert, Delivery, NewDelivery};
 use crate::entity::attempt::{Column, Entity};
 use crate::{StoreError, conversations, deliveries};
 
@@ -47,6 +47,18 @@ pub async fn finish_attempts(
     tx: &impl ConnectionTrait,
     endings: &[(&AccountId, &AttemptEnding)],
 ) -> Result<Vec<bool>, StoreError> {
+    Ok(finish_attempts_claiming(tx, endings, &|_, _| None).await?.0)
+}
+
+/// Like [`finish_attempts`], but also claims and returns the callbacks that `claim` chooses.
+///
+/// # Errors
+/// [`StoreError::NotFound`] if an attempt does not exist in its account.
+pub async fn finish_attempts_claiming(
+    tx: &impl ConnectionTrait,
+    endings: &[(&AccountId, &AttemptEnding)],
+    claim: &ClaimOnInsert<'_>,
+) -> Result<(Vec<bool>, Vec<Delivery>), StoreError> {
     let (mut rows, mut seen) = (Vec::new(), HashSet::new());
     for (account, ending) in endings {
         if seen.insert(ending.attempt_id) {
@@ -80,8 +92,7 @@ pub async fn finish_attempts(
     }
     calls::insert(tx, &cdrs).await?;
     conversations::insert(tx, &new_conversations).await?;
-    deliveries::insert_all(tx, &events).await?;
-    Ok(newly_ended)
+    Ok((newly_ended, deliveries::insert_all(tx, &events, claim).await?))
 }
 
 /// Ends a conversation's remaining attempts, at `ended_at` or at the time each leg left. Returns

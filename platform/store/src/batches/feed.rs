@@ -1,18 +1,14 @@
 //! Feeds a batch: moves its numbers into the dial queue, as attempts.
 
-use sea_orm::sea_query::Expr;
-use sea_orm::{
-    ColumnTrait, ConnectionTrait, DbBackend, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
-    QueryTrait,
-};
-use yunling_domain::{AccountId, Micros, NodeNumber, RequestId};
+use sea_orm::{ConnectionTrait, DbBackend, EntityTrait, FromQueryResult, IdenStatic, Iterable};
+use yunling_domain::{AccountId, Micros, NodeNumber};
 
-use super::{Batch, BatchNumber, BatchState};
+use super::{Batch, BatchNumber};
 use crate::StoreError;
 use crate::attempts::cross_tenant::release;
 use crate::db::backend;
 use crate::db::backend::with_read_timeout;
-use crate::entity::batches::batch::{Column, Entity};
+use crate::entity::batches::batch::{Column, Model};
 use crate::entity::batches::batch_number;
 
 /// The due time of a paused batch's attempts: never.
@@ -31,24 +27,30 @@ pub async fn list_live(
     connection: &impl ConnectionTrait,
     account: Option<&AccountId>,
 ) -> Result<Vec<LiveBatch>, StoreError> {
-    let find = Entity::find()
-        .apply_if(account, |find, account| {
-            find.filter(crate::db::compare::eq_unindexed(Column::Account, account.as_str()))
-        })
-        // Must match the partial index's condition exactly.
-        .filter(Expr::cust("finished_at IS NULL"))
-        .filter(Column::State.ne(BatchState::Loading.as_str()))
-        .order_by_asc(Column::CreatedAt)
-        .order_by_asc(Column::RequestId);
-    let rows = with_read_timeout(async { Ok(find.all(connection).await?) }).await?;
-    if rows.is_empty() {
-        return Ok(Vec::new());
-    }
-    let queued = crate::campaigns::cross_tenant::queued_counts(connection, account).await?;
-    rows.into_iter()
+    let columns: Vec<_> =
+        Column::iter().map(|column| format!("batch.\"{}\"", column.as_str())).collect();
+    // `|| ''` makes the query use the partial index of unfinished batches.
+    let (attempt_filter, batch_filter) = match account {
+        Some(_) => ("AND account = ?", "AND account || '' = ?"),
+        None => ("", ""),
+    };
+    let sql = format!(
+        "SELECT {}, COALESCE(waiting.attempts, 0) AS queued FROM batch LEFT JOIN (\
+         SELECT request_id, COUNT(*) AS attempts FROM attempt \
+         WHERE state = 0 AND lane = 2 {attempt_filter} GROUP BY request_id) AS waiting \
+         ON waiting.request_id = batch.request_id \
+         WHERE finished_at IS NULL AND state <> 'loading' {batch_filter} \
+         ORDER BY created_at, batch.request_id",
+        columns.join(", ")
+    );
+    let values: Vec<sea_orm::Value> =
+        account.map_or_else(Vec::new, |account| vec![account.as_str().into(); 2]);
+    let statement = backend::statement(connection.get_database_backend(), &sql, values);
+    let rows = with_read_timeout(async { Ok(connection.query_all_raw(statement).await?) }).await?;
+    rows.iter()
         .map(|row| {
-            let queued = queued.get(&RequestId::new(row.request_id.as_str())).copied().unwrap_or(0);
-            Ok(LiveBatch { batch: Batch::try_from(row)?, queued })
+            let queued = u32::try_from(row.try_get::<i64>("", "queued")?).unwrap_or(u32::MAX);
+            Ok(LiveBatch { batch: Model::from_query_result(row, "")?.try_into()?, queued })
         })
         .collect()
 }

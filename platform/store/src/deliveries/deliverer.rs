@@ -115,7 +115,8 @@ async fn endpoints_due(
         ));
         values.extend(query.exclude_accounts.iter().map(|account| account.as_str().into()));
     }
-    sql.push_str(" LIMIT ?");
+    // With a bare parameter as the limit, SQLite plans the statement again on every run.
+    sql.push_str(" LIMIT ? + 0");
     values.push(i64::try_from(query.max_endpoints).unwrap_or(i64::MAX).into());
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
     let rows = EndpointRow::find_by_statement(statement).all(connection).await?;

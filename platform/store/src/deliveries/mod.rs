@@ -162,24 +162,46 @@ pub async fn insert(
     account: &AccountId,
     new: &NewDelivery,
 ) -> Result<(), StoreError> {
-    insert_all(tx, &[(account, new)]).await
+    insert_all(tx, &[(account, new)], &|_, _| None).await.map(drop)
 }
 
-/// [`insert`] for many events.
+/// Given a new event and its receiver's ID, returns the end of the claim to insert it with, if any.
+pub type ClaimOnInsert<'a> = dyn Fn(&NewDelivery, i64) -> Option<Micros> + Sync + 'a;
+
+/// [`insert`] for many events. Returns those that were claimed, as they would have been read before
+/// [`cross_tenant::claim`].
 pub(crate) async fn insert_all(
     tx: &impl ConnectionTrait,
     events: &[(&AccountId, &NewDelivery)],
-) -> Result<(), StoreError> {
-    let (mut receivers, mut rows) = (HashMap::new(), Vec::new());
+    claim: &ClaimOnInsert<'_>,
+) -> Result<Vec<Delivery>, StoreError> {
+    let (mut receivers, mut rows, mut claimed) = (HashMap::new(), Vec::new(), Vec::new());
     for &(account, new) in events {
         let receiver = match receivers.entry((account, new.url.as_str())) {
             Entry::Occupied(entry) => *entry.get(),
             Entry::Vacant(entry) => *entry
                 .insert(endpoints::resolve_receiver(tx, account, &new.url, new.created_at).await?),
         };
-        rows.push(row(account, new, receiver));
+        let mut row = row(account, new, receiver);
+        if let (endpoint_id, true) = receiver
+            && let Some(until) = claim(new, endpoint_id)
+        {
+            (row.next_at, row.version) = (Set(until.0), Set(1));
+            claimed.push(Delivery {
+                event: new.clone(),
+                account: account.clone(),
+                endpoint_id,
+                state: DeliveryState::Pending,
+                next_at: new.created_at,
+                tries: 0,
+                version: 0,
+                delivered_at: None,
+            });
+        }
+        rows.push(row);
     }
-    backend::insert_all(tx, rows).await
+    backend::insert_all(tx, rows).await?;
+    Ok(claimed)
 }
 
 fn row(

@@ -5,6 +5,7 @@
 //! it crashed its process.
 
 mod failures;
+mod pending;
 mod runs;
 mod schedules;
 mod stats;
@@ -12,6 +13,7 @@ mod stats;
 pub use failures::{
     JobFailure, clear, count_dead_letters, find, get_dead_letter, list_dead_letters, put,
 };
+pub use pending::{BatchSummary, LiveWork, has_due_exports, live_work};
 pub use runs::{Run, begin, count_running, end, for_dead_nodes, for_node};
 pub use schedules::{CronKind, CronSchedule, cron_schedules};
 use serde_json::Value;

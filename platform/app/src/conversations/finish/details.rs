@@ -31,6 +31,8 @@ pub struct ConversationDetails {
     pub is_masked: bool,
     /// The sequence number of the conversation's last callback.
     pub seq: u32,
+    /// False if the earlier sequence numbers certainly went unused, for lack of a status URL.
+    pub may_have_status_callbacks: bool,
     /// The dispositions and notes that agents have given so far.
     pub notes: CallNotes,
 }
@@ -47,6 +49,7 @@ impl ConversationDetails {
             survey: None,
             is_masked: false,
             seq: 0,
+            may_have_status_callbacks: true,
             notes: CallNotes::new(),
         }
     }

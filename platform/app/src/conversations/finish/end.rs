@@ -1,11 +1,17 @@
 //! Writes conversation ends, merging many into each statement.
 
-use yunling_store::attempts::{AttemptEnding, NewAttempt, finish_attempts};
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use tokio::time::Instant;
+use yunling_store::attempts::{AttemptEnding, NewAttempt, finish_attempts_claiming};
 use yunling_store::cdrs::inbound_calls::{self, InboundCall};
 use yunling_store::centre::surveys::{self, CallSurvey};
 use yunling_store::centre::visits;
 use yunling_store::conversations::conversation_ends;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
+use yunling_store::deliveries::NewDelivery;
 use yunling_store::deliveries::pending_cdrs::{self, PendingCdr};
 use yunling_store::requests::trace_contexts::cross_tenant::insert;
 use yunling_store::{
@@ -13,9 +19,13 @@ use yunling_store::{
 };
 
 use super::RequestResult;
+use crate::App;
+use crate::callbacks::ClaimedCallbacks;
 
-/// The write that ends one conversation. Its output is false if the end was already written.
+/// The write that ends one conversation.
 pub(super) struct EndWrite {
+    /// Set if the callback may go straight to this app's deliverer.
+    pub(super) hand_off_to: Option<App>,
     pub(super) row: NewAttempt,
     pub(super) ending: AttemptEnding,
     pub(super) pending_cdr: Option<Box<PendingCdr>>,
@@ -26,15 +36,37 @@ pub(super) struct EndWrite {
     pub(super) traceparent: Option<String>,
 }
 
-impl MergeableWrite for EndWrite {
-    type Output = bool;
+pub(super) struct EndOutcome {
+    /// False if the end was already written.
+    pub(super) is_first: bool,
+    /// Whether the end has a callback that the deliverer must poll for.
+    pub(super) has_unclaimed_callback: bool,
+    /// Shared by the merged writes. The first to resume passes on all, so the deliverer wakes once.
+    pub(super) claimed: Arc<Mutex<Option<ClaimedCallbacks>>>,
+}
 
-    async fn write_all(tx: &DatabaseTransaction, ends: &[Self]) -> Result<Vec<bool>, StoreError> {
+impl MergeableWrite for EndWrite {
+    type Output = EndOutcome;
+
+    async fn write_all(
+        tx: &DatabaseTransaction,
+        ends: &[Self],
+    ) -> Result<Vec<EndOutcome>, StoreError> {
         let endings: Vec<_> = ends.iter().map(|end| (&end.row.account, &end.ending)).collect();
-        let is_new = finish_attempts(tx, &endings).await?;
+        let direct: HashMap<&String, &App> = ends
+            .iter()
+            .filter_map(|end| Some((&end.ending.deliveries.first()?.id, end.hand_off_to.as_ref()?)))
+            .collect();
+        let claimed_at = Instant::now();
+        let claim = |callback: &NewDelivery, endpoint| {
+            let app = direct.get(&callback.id)?;
+            Some(app.clock().now().plus_ms(app.handoff().reserve(endpoint, claimed_at)?))
+        };
+        let (is_new, deliveries) = finish_attempts_claiming(tx, &endings, &claim).await?;
         let (mut single_requests, mut batch_results) = (Vec::new(), Vec::new());
         for (end, is_first) in ends.iter().zip(&is_new) {
             let Self {
+                hand_off_to: _,
                 row,
                 ending,
                 pending_cdr,
@@ -80,6 +112,17 @@ impl MergeableWrite for EndWrite {
         }
         requests::finish_all(tx, &single_requests).await?;
         batches::record_results(tx, &batch_results).await?;
-        Ok(is_new)
+        let claimed_ids: HashSet<String> =
+            deliveries.iter().map(|delivery| delivery.event.id.clone()).collect();
+        let claimed =
+            (!deliveries.is_empty()).then_some(ClaimedCallbacks { claimed_at, deliveries });
+        let claimed = Arc::new(Mutex::new(claimed));
+        let is_unclaimed = |callback: &NewDelivery| !claimed_ids.contains(&callback.id);
+        let outcomes = ends.iter().zip(is_new).map(|(end, is_first)| EndOutcome {
+            is_first,
+            has_unclaimed_callback: end.ending.deliveries.iter().any(is_unclaimed),
+            claimed: Arc::clone(&claimed),
+        });
+        Ok(outcomes.collect())
     }
 }

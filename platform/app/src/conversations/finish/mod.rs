@@ -10,7 +10,7 @@ mod notice;
 mod survey;
 
 pub use details::{ConversationDetails, LegRecord, role_of};
-use end::EndWrite;
+use end::{EndOutcome, EndWrite};
 use yunling_domain::batch::BatchOutcome;
 use yunling_domain::callback::duration_s;
 use yunling_domain::campaign::CallResult;
@@ -79,15 +79,22 @@ pub async fn finish(
         }),
         deliveries: if counts_as_call { callbacks } else { Vec::new() },
     };
-    let has_callback = !ending.deliveries.is_empty();
+    // Several callbacks of one conversation get their order from the outbox.
+    let follows_status = details.seq > 0 && details.may_have_status_callbacks;
+    let is_only_callback = !follows_status && ending.deliveries.len() == 1;
     // A user or an agent's desktop may be waiting for the end of a multi-leg conversation.
-    let urgency = if row.is_multi_leg() { Urgency::Now } else { Urgency::NextTick };
+    let urgency = match (row.is_multi_leg(), &row.info) {
+        (true, Some(_)) => app.live_event_logs().write_urgency(),
+        (true, None) => Urgency::Now,
+        (false, _) => Urgency::NextTick,
+    };
     let (conversation_end, traceparent) =
         (conversation_end.filter(|_| counts_as_call), trace_context::current());
     let inbound = details.inbound_call(events).map(Box::new);
     let pending_cdr = pending_cdr.filter(|_| counts_as_call);
     let survey = details.call_survey().map(Box::new);
     let end = EndWrite {
+        hand_off_to: (is_only_callback && !app.is_draining()).then(|| app.clone()),
         row,
         ending,
         pending_cdr,
@@ -97,13 +104,17 @@ pub async fn finish(
         result,
         traceparent,
     };
-    let is_first = app.store().writer().merge(WritePriority::Normal, urgency, end).await?;
+    let EndOutcome { is_first, has_unclaimed_callback, claimed } =
+        app.store().writer().merge(WritePriority::Normal, urgency, end).await?;
+    if let Some(claimed) = claimed.lock().take() {
+        app.handoff().send(claimed);
+    }
     if kind != RequestKind::Batch {
         app.request_cache().forget(&details.attempt.queued);
     }
     if is_first && counts_as_call {
         count_metrics(details, kind);
-        if has_callback {
+        if has_unclaimed_callback {
             app.wake().deliveries();
         }
     }

@@ -136,6 +136,30 @@ async fn undialled_call_is_reported_without_call_id() {
 }
 
 #[tokio::test]
+async fn only_a_lone_callback_to_an_offered_receiver_is_handed_off() {
+    let world = World::open().await;
+    let end_call = async |may_have_status_callbacks, to: &str| {
+        let (accepted, attempt) = submit(&world, json!({ "to": to })).await;
+        let details =
+            ConversationDetails { seq: 3, may_have_status_callbacks, ..answered_call(attempt) };
+        assert!(finish(&world.app, &details, &[]).await.unwrap());
+        let id = format!("msg_{}", accepted.call_id);
+        callbacks::get(&world.app, &world.principal(), &id).await.unwrap().0
+    };
+    let first = end_call(false, "13800100001").await;
+    world.app.handoff().offer(first.endpoint_id, 25_000, tokio::time::Instant::now());
+    let after_status = end_call(true, "13800100002").await;
+    assert_eq!((first.version, after_status.version), (0, 0));
+    assert!(world.app.handoff().take().is_empty());
+
+    let mut stored = end_call(false, "13800100003").await;
+    assert_eq!((stored.version, stored.next_at), (1, world.app.clock().now().plus_ms(25_000)));
+    (stored.version, stored.next_at) = (0, stored.event.created_at);
+    assert_eq!(world.app.handoff().take()[0].deliveries, [stored]);
+    assert_eq!(world.wake.deliveries.load(Ordering::Relaxed), 2, "the third needs no poll");
+}
+
+#[tokio::test]
 async fn no_callback_without_a_url() {
     let world = World::open().await;
     world

@@ -58,6 +58,23 @@ pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> 
 /// # Errors
 /// Database errors. The next pass does the remaining work.
 pub async fn feed(app: &App, account: Option<&AccountId>) -> Result<FeedReport, StoreError> {
+    feed_if(app, account, |_, _| true).await
+}
+
+/// Like [`feed`], but writes nothing while every batch's queue is at least three quarters full.
+///
+/// # Errors
+/// Database errors. The next pass does the remaining work.
+pub async fn feed_if_low(app: &App, account: Option<&AccountId>) -> Result<FeedReport, StoreError> {
+    feed_if(app, account, |backlog, share| backlog.is_cancelled || backlog.queued < 3 * share).await
+}
+
+/// Feeds if `is_needed` holds for any batch and the count of numbers that it would queue.
+async fn feed_if(
+    app: &App,
+    account: Option<&AccountId>,
+    is_needed: fn(&Backlog, u32) -> bool,
+) -> Result<FeedReport, StoreError> {
     let batches = list_live(app.store().reader(), account).await?;
     let pending: Vec<(Batch, Backlog)> = batches
         .iter()
@@ -66,6 +83,7 @@ pub async fn feed(app: &App, account: Option<&AccountId>) -> Result<FeedReport, 
     let backlogs: Vec<Backlog> = pending.iter().map(|(_, backlog)| backlog.clone()).collect();
     let max_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
     let shares = batch::feed_counts(&backlogs, max_rows);
+    let is_needed = backlogs.iter().zip(&shares).any(|(backlog, share)| is_needed(backlog, *share));
     let accounts_to_interleave: BTreeSet<AccountId> = backlogs
         .into_iter()
         .zip(&shares)
@@ -78,7 +96,7 @@ pub async fn feed(app: &App, account: Option<&AccountId>) -> Result<FeedReport, 
         .filter(|(_, share)| *share > 0)
         .map(|((batch, _), share)| (batch, share))
         .collect();
-    if plan.is_empty() {
+    if plan.is_empty() || !is_needed {
         return Ok(FeedReport { batches, queued: 0 });
     }
     let queued = queue(app, plan, accounts_to_interleave).await?;
