@@ -48,5 +48,7 @@ pub use db::open::{Migrate, MigrationBackups, OpenOptions};
 pub use db::store::{JobPool, Store};
 pub use migration::SchemaState;
 pub use requests::kind::RequestKind;
-pub use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction};
-pub use writer::{BULK_ROWS, BulkStopped, MergeableWrite, Urgency, WritePriority, Writer};
+pub use sea_orm::{ConnectionTrait, DatabaseConnection};
+pub use writer::{
+    BULK_ROWS, BulkStopped, DatabaseTransaction, MergeableWrite, Urgency, WritePriority, Writer,
+};

@@ -1,14 +1,36 @@
-use sea_orm::{ConnectionTrait, EntityTrait, FromQueryResult, Statement, Value as SqlValue};
+use sea_orm::ActiveValue::Set;
+use sea_orm::{
+    ConnectionTrait, EntityTrait, FromQueryResult, Statement, TryIntoModel, Value as SqlValue,
+};
 use yunling_domain::{AccountId, CallId, Micros, NodeNumber, RequestId};
 
-use super::{Attempt, Backlog, DialPriority, backlog, from_rows};
+use super::{Attempt, AttemptState, Backlog, DialPriority, NewAttempt, backlog, from_rows};
 use crate::StoreError;
 use crate::db::backend;
 use crate::db::backend::{in_unlocked_rows, values};
-use crate::entity::attempt::Entity;
+use crate::entity::attempt::{ActiveModel, Entity};
 
 /// How long a due row is reserved for the node that it is pinned to.
 const PIN_TIMEOUT_MS: i64 = 1_500;
+
+/// Inserts a due attempt as already claimed by `node`.
+///
+/// # Errors
+/// As [`insert`](super::insert).
+pub async fn insert_claimed(
+    tx: &impl ConnectionTrait,
+    new: &NewAttempt,
+    (node, lease_until): (NodeNumber, Micros),
+) -> Result<Attempt, StoreError> {
+    let mut row = ActiveModel {
+        state: Set(AttemptState::Claimed as i16),
+        node: Set(Some(node.to_string())),
+        lease_until: Set(Some(lease_until.0)),
+        ..super::row(new)
+    };
+    row.id = Set(Entity::insert(row.clone()).exec(tx).await?.last_insert_id);
+    row.try_into_model()?.try_into()
+}
 
 /// Gives a node the first claim on a queued row.
 pub async fn pin(

@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use sea_orm::{ConnectionTrait, DatabaseTransaction, Value};
+use sea_orm::{ConnectionTrait, Value};
 use yunling_domain::{AccountId, Micros, NodeNumber};
 
 use crate::db::backend;
-use crate::{MergeableWrite, StoreError};
+use crate::{DatabaseTransaction, MergeableWrite, StoreError};
 
 /// The record of an INVITE that is about to be sent.
 #[derive(Debug, Clone, PartialEq, Eq)]

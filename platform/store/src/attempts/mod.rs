@@ -19,12 +19,12 @@ pub use active::{
 };
 use backlog::Backlog;
 pub use checkpoint::{CheckpointWrite, read_checkpoint};
-pub use claim::{interleave, pin};
+pub use claim::{insert_claimed, interleave, pin};
 pub use dialling::{
     DialProgress, Invite, mark_all_invited, mark_answered, mark_invited, mark_ringing,
 };
 pub(crate) use finish::end_all;
-pub use finish::{AttemptEnding, finish_attempt, finish_attempts};
+pub use finish::{AttemptEnding, finish_attempt, finish_attempts, finish_attempts_claiming};
 pub use live::in_progress_to;
 pub use progress::{
     discard_undialled, insert_invited, insert_started, insert_undialled, mark_cancelled,

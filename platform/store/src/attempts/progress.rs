@@ -9,6 +9,9 @@ use super::{AttemptState, Invite, NewAttempt};
 use crate::StoreError;
 use crate::entity::attempt::{ActiveModel, Column, Entity};
 
+/// Invited or answered. With parameters, SQLite would replan the statement on every run.
+const IS_DIALLED: &str = "+state IN (2, 3)";
+
 /// Inserts a leg that joins a running conversation, and returns its row ID. The row starts as
 /// invited, so it must be committed before the INVITE, as with
 /// [`mark_invited`](super::mark_invited).
@@ -91,7 +94,7 @@ pub async fn request_hangup(
         .filter(Column::RequestId.eq(request.as_str()))
         .filter(Column::ConversationId.eq(conversation.as_str()))
         .filter(Column::Account.eq(account.as_str()))
-        .filter(Column::State.is_in([AttemptState::Invited as i16, AttemptState::Answered as i16]))
+        .filter(Expr::cust(IS_DIALLED))
         .exec(tx)
         .await?;
     Ok(marked.rows_affected > 0)
@@ -112,7 +115,7 @@ pub async fn mark_left(
     let update = Entity::update_many()
         .col_expr(Column::EndedAt, Expr::value(at.0))
         .col_expr(Column::LeftAs, Expr::value(leg_result))
-        .filter(Column::State.is_in([AttemptState::Invited as i16, AttemptState::Answered as i16]));
+        .filter(Expr::cust(IS_DIALLED));
     update_one(tx, account, id, update, "under way").await
 }
 
@@ -128,7 +131,7 @@ pub async fn mark_confirmed(
 ) -> Result<(), StoreError> {
     let update = Entity::update_many()
         .col_expr(Column::InputKey, Expr::value(key.to_string()))
-        .filter(Column::State.is_in([AttemptState::Invited as i16, AttemptState::Answered as i16]));
+        .filter(Expr::cust(IS_DIALLED));
     update_one(tx, account, id, update, "under way").await
 }
 

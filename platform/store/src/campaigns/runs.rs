@@ -123,7 +123,7 @@ pub async fn end_recurring(
 
 #[derive(FromQueryResult)]
 struct LastCopiedRow {
-    last: Option<i32>,
+    last: Option<i64>,
 }
 
 /// Copies up to `limit` more numbers from a recurring campaign into its new run. Returns the number
@@ -134,7 +134,7 @@ pub async fn copy_entries(
     parent: &RequestId,
     limit: u32,
 ) -> Result<u64, StoreError> {
-    let sql = "SELECT MAX(n) AS last FROM campaign_number WHERE request_id = ?";
+    let sql = "SELECT CAST(MAX(n) AS bigint) AS last FROM campaign_number WHERE request_id = ?";
     let values = vec![run.as_str().into()];
     let statement = backend::statement(tx.get_database_backend(), sql, values);
     let copied = LastCopiedRow::find_by_statement(statement).one(tx).await?;

@@ -29,7 +29,13 @@ pub(crate) async fn with_read_timeout<T>(
     })
 }
 
-/// Options for every write transaction. SQLite uses IMMEDIATE, because a deferred transaction that
+/// Counts a statement, and logs its text at trace level. Parameters are never logged.
+pub(crate) fn record_statement(connection: &'static str, sql: &str) {
+    metrics::counter!("yunling_store_statements_total", "connection" => connection).increment(1);
+    tracing::trace!(target: "yunling_store::sql", connection, sql);
+}
+
+/// Options for a write transaction. SQLite uses IMMEDIATE, because a deferred transaction that
 /// reads before it writes fails at once if another process wrote in between.
 pub(crate) fn write_transaction() -> TransactionOptions {
     TransactionOptions {

@@ -19,8 +19,9 @@ const MAX_UNPACKED_BYTES: u64 = 64 * 1024 * 1024;
 /// [`StoreError::Undecodable`] if the value cannot be serialised as JSON.
 pub(crate) fn pack(table: &'static str, value: &impl Serialize) -> Result<Vec<u8>, StoreError> {
     let mut packed = DeflateEncoder::new(Vec::new(), Compression::fast());
-    serde_json::to_writer(&mut packed, value).map_err(|error| undecodable(table, error))?;
-    let packed = packed.flush().and_then(|()| packed.finish());
+    // Serialising into the encoder would call it once per token.
+    let json = serde_json::to_vec(value).map_err(|error| undecodable(table, error))?;
+    let packed = packed.write_all(&json).and_then(|()| packed.finish());
     packed.map_err(|error| undecodable(table, error))
 }
 

@@ -148,6 +148,10 @@ impl StoreError {
                     from_postgres_code(&code, database.message())
                 }
             }
+            // From `sqlite_error`.
+            sqlx::Error::AnyDriverError(cause) => {
+                cause.downcast_ref().cloned().unwrap_or_else(|| Self::Statement(cause.to_string()))
+            }
             sqlx::Error::RowNotFound => Self::NotFound("row"),
             sqlx::Error::Io(_)
             | sqlx::Error::Tls(_)
@@ -193,6 +197,23 @@ impl From<DbErr> for StoreError {
             _ => Self::Statement(error.to_string()),
         }
     }
+}
+
+impl From<rusqlite::Error> for StoreError {
+    fn from(error: rusqlite::Error) -> Self {
+        let code = error.sqlite_error().map_or(0, |cause| cause.extended_code);
+        from_sqlite_code(code.unsigned_abs(), &error.to_string())
+    }
+}
+
+/// Wraps an error so that it passes through sea-orm.
+pub(crate) fn driver_error(error: sqlx::Error) -> DbErr {
+    DbErr::Exec(RuntimeErr::SqlxError(error.into()))
+}
+
+/// Like [`driver_error`], for a direct SQLite connection.
+pub(crate) fn sqlite_error(error: rusqlite::Error) -> DbErr {
+    driver_error(sqlx::Error::AnyDriverError(StoreError::from(error).into()))
 }
 
 /// Maps an SQLite extended result code (sqlite.org/rescode.html). The low byte is the primary code.

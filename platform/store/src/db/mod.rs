@@ -13,6 +13,7 @@ pub(crate) mod postgres_url;
 pub mod prerequisites;
 pub(crate) mod primary;
 pub mod restore_target;
+pub(crate) mod sqlite;
 pub(crate) mod statistics;
 pub(crate) mod store;
 pub mod test_database;

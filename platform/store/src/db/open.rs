@@ -13,9 +13,9 @@ use yunling_domain::Micros;
 
 use crate::db::backend::with_read_timeout;
 use crate::db::primary::Reconnects;
-use crate::db::{postgres_url, primary};
+use crate::db::{postgres_url, primary, sqlite};
 use crate::writer::Connector;
-use crate::{StoreError, Unavailability};
+use crate::{DatabaseTransaction, StoreError, Unavailability};
 
 /// Options for opening the store. The defaults suit one node.
 #[derive(Debug, Clone)]
@@ -84,6 +84,7 @@ pub(crate) enum DatabaseLocation {
 pub(crate) struct SqliteLocation {
     pub(crate) file: PathBuf,
     options: SqliteConnectOptions,
+    busy_timeout: Duration,
 }
 
 /// Prepared statements cached per connection; more than this crate has.
@@ -130,15 +131,16 @@ impl SqliteLocation {
         if url.contains(":memory:") || url.contains("mode=memory") || file.as_os_str().is_empty() {
             return Err(invalid(format!("url {url:?} names no file")));
         }
+        let busy_timeout = Duration::from_millis(options.busy_timeout_ms);
         let options = parsed
             .journal_mode(SqliteJournalMode::Wal)
             .synchronous(SqliteSynchronous::Full)
-            .busy_timeout(Duration::from_millis(options.busy_timeout_ms))
+            .busy_timeout(busy_timeout)
             .foreign_keys(true)
             .statement_cache_capacity(STATEMENT_CACHE_CAPACITY)
             .pragma("journal_size_limit", WAL_SIZE_LIMIT_BYTES)
             .disable_statement_logging();
-        Ok(Self { file, options })
+        Ok(Self { file, options, busy_timeout })
     }
 
     /// Opens one writable connection, creating the file if it is missing.
@@ -204,6 +206,7 @@ impl SqliteLocation {
         SqlitePoolOptions::new()
             .max_connections(4)
             .acquire_timeout(SQLITE_ACQUIRE_TIMEOUT)
+            .test_before_acquire(false)
             .after_release(|connection, _| Box::pin(roll_back_if_open(connection)))
             .connect_lazy_with(self.options.clone())
     }
@@ -212,8 +215,22 @@ impl SqliteLocation {
         let location = self.clone();
         Connector::new(move || {
             let location = location.clone();
-            Box::pin(async move { location.writer().await })
+            Box::pin(async move { location.direct_writer() })
         })
+    }
+
+    /// Opens the writer's connection. Savepoint journals stay in memory, because every operation is
+    /// bounded.
+    fn direct_writer(&self) -> Result<DatabaseTransaction, StoreError> {
+        let connection = rusqlite::Connection::open(&self.file)?;
+        connection.busy_timeout(self.busy_timeout)?;
+        connection.set_prepared_statement_cache_capacity(STATEMENT_CACHE_CAPACITY);
+        let settings = format!(
+            "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA foreign_keys = ON; \
+             PRAGMA journal_size_limit = {WAL_SIZE_LIMIT_BYTES}; PRAGMA temp_store = MEMORY"
+        );
+        sqlite::execute_script(&connection, &settings)?;
+        Ok(DatabaseTransaction::sqlite(connection))
     }
 }
 
@@ -381,7 +398,10 @@ pub(crate) fn postgres_connector(
                 .idle_timeout(None)
                 .max_lifetime(None)
                 .after_connect(move |connection, _| Box::pin(set_up(connection, setup.clone())));
-            let connection = connect(pool, server).await?;
+            // The pool only retries the connection attempt, for example during a server restart.
+            let pooled = pool.connect_lazy_with(server).acquire().await;
+            let pooled = pooled.map_err(|error| StoreError::from_sqlx(&error))?;
+            let connection = DatabaseTransaction::postgres(pooled.detach());
             with_read_timeout(primary::require_writable(&connection)).await?;
             if is_reconnect {
                 reconnects.record();

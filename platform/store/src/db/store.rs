@@ -12,11 +12,11 @@ use yunling_domain::Micros;
 use crate::db::open::{DatabaseLocation, SqliteLocation};
 use crate::db::prerequisites::UnmetPrerequisites;
 use crate::db::primary::Reconnects;
-use crate::db::{backup, open, prerequisites, primary, statistics};
+use crate::db::{backend, backup, open, prerequisites, primary, statistics};
 use crate::writer::{Queue, WriterTasks};
 use crate::{
-    Migrate, MigrationBackups, OpenOptions, SchemaState, StoreError, WritePriority, Writer,
-    migration, writer,
+    Migrate, MigrationBackups, OpenOptions, SchemaState, StoreError, Unavailability, WritePriority,
+    Writer, migration, writer,
 };
 
 /// The open database. Cheap to clone.
@@ -45,7 +45,7 @@ pub enum JobPool {
 
 impl Store {
     /// Opens `sqlite://path` or `postgres://…`. Creates anything missing, migrates under a lock,
-    /// and starts the writer on the current tokio runtime.
+    /// and starts the writer.
     ///
     /// # Errors
     /// [`StoreError::Configuration`] or [`StoreError::Unavailable`]. [`StoreError::Schema`] if the
@@ -60,7 +60,8 @@ impl Store {
         let limit_ms = options.operation_limit_ms;
         let location = DatabaseLocation::from_url(url, &options)?;
         let reconnects = Reconnects::default();
-        let (reader, connectors, jobs, file) = match &location {
+        let mut express = Arc::clone(&queue);
+        let (mut reader, tasks, jobs, file) = match &location {
             DatabaseLocation::Sqlite(location) => {
                 let setup_connection = location.startup_writer().await?;
                 migrate_if_needed(&setup_connection, Some(location), &options).await?;
@@ -68,7 +69,9 @@ impl Store {
                 let reader = location.readers(options.readers).await?;
                 setup_connection.close().await?;
                 let jobs = JobPool::Sqlite(location.job_pool());
-                (reader, vec![location.connector()], jobs, Some(location.file.clone()))
+                let task = WriterTasks::start_thread(&queue, location.connector())
+                    .map_err(|error| StoreError::unavailable(Unavailability::CannotOpen, error))?;
+                (reader, vec![task], jobs, Some(location.file.clone()))
             }
             DatabaseLocation::Postgres(server) => {
                 let setup_connection = open::postgres_admin(server).await?;
@@ -77,28 +80,19 @@ impl Store {
                 writer::purge_receipts(&setup_connection).await?;
                 setup_connection.close().await?;
                 let reader = open::postgres_readers(server, &options, &reconnects).await?;
-                let connectors = (0..options.writers.max(1))
-                    .map(|_| open::postgres_connector(server, limit_ms, &reconnects))
-                    .collect();
+                let start = |queue: &Arc<Queue>, writers: u32| {
+                    let connectors = (0..writers)
+                        .map(|_| open::postgres_connector(server, limit_ms, &reconnects))
+                        .collect();
+                    WriterTasks::start(queue, connectors, Duration::from_millis(limit_ms))
+                };
+                express = Arc::new(Queue::new(options.live_queue, options.bulk_queue));
+                let tasks = vec![start(&queue, options.writers.max(1)), start(&express, 1)];
                 let jobs = JobPool::Postgres(open::postgres_jobs(server, limit_ms, &reconnects));
-                (reader, connectors, jobs, None)
+                (reader, tasks, jobs, None)
             }
         };
-        let step_timeout = match &location {
-            // No timeout: a write that a slow disk has accepted cannot be recalled.
-            DatabaseLocation::Sqlite(_) => None,
-            DatabaseLocation::Postgres(_) => Some(Duration::from_millis(limit_ms)),
-        };
-        let mut tasks = vec![WriterTasks::start(&queue, connectors, step_timeout)];
-        let express = match &location {
-            DatabaseLocation::Sqlite(_) => Arc::clone(&queue),
-            DatabaseLocation::Postgres(server) => {
-                let express_queue = Arc::new(Queue::new(options.live_queue, options.bulk_queue));
-                let connector = open::postgres_connector(server, limit_ms, &reconnects);
-                tasks.push(WriterTasks::start(&express_queue, vec![connector], step_timeout));
-                express_queue
-            }
-        };
+        reader.set_metric_callback(|info| backend::record_statement("reader", &info.statement.sql));
         let store = Self {
             inner: Arc::new(Inner {
                 reader,

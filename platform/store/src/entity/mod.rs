@@ -8,6 +8,7 @@ pub(crate) mod campaigns;
 pub(crate) mod cdrs;
 pub(crate) mod centre;
 pub(crate) mod cluster_state;
+pub(crate) mod column_types;
 pub(crate) mod commit_receipt;
 pub(crate) mod conversations;
 pub(crate) mod deliveries;

@@ -50,7 +50,8 @@ impl Availability {
     pub(super) async fn watch<T>(&self, work: impl Future<Output = T>) -> T {
         let mut work = pin!(work);
         poll_fn(|context| {
-            self.0.lock().waiting_since = None;
+            // SQLite blocks within the poll.
+            self.0.lock().waiting_since = Some(Instant::now());
             let polled = work.as_mut().poll(context);
             self.0.lock().waiting_since = polled.is_pending().then(Instant::now);
             polled

@@ -4,14 +4,12 @@
 //! periodic moment at which merged writes that can wait are queued together.
 use std::time::Duration;
 
-use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction, TransactionTrait};
 use tokio::time::Instant;
 
 use super::operation::{Executed, Operation};
 use super::queue::{Job, Queue, QueueTicket};
 use super::receipt::Receipt;
-use super::{Urgency, WritePriority};
-use crate::db::backend;
+use super::{DatabaseTransaction, Urgency, WritePriority};
 use crate::{StoreError, Unavailability};
 
 /// The most operations in one transaction.
@@ -19,7 +17,7 @@ const MAX_OPERATIONS: usize = 256;
 /// A transaction accepts operations for this long, so that the first one's reply is not delayed
 /// indefinitely by newer ones.
 const MIN_WINDOW: Duration = Duration::from_millis(2);
-/// With a remote server the window is this many round trips, which is a transaction's fixed cost.
+/// With a remote server the window is this many round trips, twice a transaction's fixed cost.
 const WINDOW_ROUND_TRIPS: u32 = 4;
 const MAX_WINDOW: Duration = Duration::from_millis(20);
 /// A bulk operation yields to other writes for at most this many transactions.
@@ -76,6 +74,8 @@ struct Applied {
 /// The savepoint that a failed operation rolls back to. If it is unexpectedly missing, the
 /// transaction was silently lost.
 enum Savepoint {
+    /// The first operation needs none: its failure rolls back the transaction.
+    Unnecessary,
     /// Not set yet.
     None,
     /// Set, with nothing written since.
@@ -89,6 +89,8 @@ enum Step {
     Applied(Applied),
     /// It failed and was rolled back. Its caller has been notified.
     RolledBack,
+    /// It was the first and failed, so the transaction has ended. Its caller has been notified.
+    Ended,
     /// It was rolled back to resolve a deadlock. The other connection may be waiting for an earlier
     /// operation's lock, so the transaction must commit before the retry.
     Deadlocked,
@@ -104,67 +106,46 @@ impl<'q> BatchRunner<'q> {
 
     /// Runs queued operations in one transaction, within the limits above, then commits and
     /// replies.
-    pub(super) async fn run_one(&mut self, connection: &DatabaseConnection) -> ConnectionState {
+    pub(super) async fn run_one(&mut self, tx: &DatabaseTransaction) -> ConnectionState {
         let started = Instant::now();
         let step_timeout = self.step_timeout;
-        let begin = connection.begin_with_options(backend::write_transaction());
-        let tx = match with_timeout(step_timeout, begin).await {
-            Ok(tx) => tx,
-            Err(error) => return ConnectionState::CannotWrite(error),
-        };
+        if let Err(error) = with_timeout(step_timeout, tx.begin()).await {
+            return ConnectionState::CannotWrite(error);
+        }
         let round_trip = started.elapsed();
         let window = (round_trip * WINDOW_ROUND_TRIPS).clamp(MIN_WINDOW, MAX_WINDOW);
         let closes_at = started + round_trip + window;
-        let mut first = self.queue.pop_non_bulk(|_| true).or_else(|| self.next_bulk_job(true));
-        if let Some(job) = first.take_if(|_| self.queue.is_empty()) {
-            return self.execute_alone(tx, job).await;
-        }
+        let mut first = self.queue.pop_non_bulk(|_| true);
         let (mut taken, mut has_immediate_write) = (0, false);
         let mut applied = Vec::new();
-        let mut savepoint = Savepoint::None;
-        while let Some(job) =
-            first.take().or_else(|| self.next_job(taken, closes_at, has_immediate_write))
+        let mut savepoint = Savepoint::Unnecessary;
+        while let Some(job) = first
+            .take()
+            .or_else(|| self.next_job(taken, closes_at, has_immediate_write))
+            .or_else(|| self.next_bulk_job(!has_immediate_write))
         {
             taken += 1;
             has_immediate_write |= job.ticket.urgency == Urgency::Now;
-            match execute_with_savepoint(self.queue, &tx, &mut savepoint, job, step_timeout).await {
+            let is_last = job.ticket.priority == WritePriority::Bulk;
+            match execute(self.queue, tx, &mut savepoint, job, step_timeout).await {
                 Step::Applied(operation) => applied.push(operation),
                 Step::RolledBack => {}
-                Step::Deadlocked => return self.commit(tx, applied).await,
+                Step::Ended => return ConnectionState::Reusable,
+                Step::Deadlocked => break,
                 Step::TransactionLost(error) => return fail_all(applied, &error),
             }
-        }
-        if let Some(job) = self.next_bulk_job(!has_immediate_write) {
-            match execute_with_savepoint(self.queue, &tx, &mut savepoint, job, step_timeout).await {
-                Step::Applied(operation) => applied.push(operation),
-                Step::RolledBack | Step::Deadlocked => {}
-                Step::TransactionLost(error) => return fail_all(applied, &error),
+            if is_last {
+                break;
             }
         }
         self.commit(tx, applied).await
     }
 
-    /// An operation that is alone in its transaction needs no savepoint.
-    async fn execute_alone(&mut self, tx: DatabaseTransaction, job: Job) -> ConnectionState {
-        let Job { operation, ticket } = job;
-        let done = run(operation, &ticket, &tx).await;
-        let Some(failure) = done.failure.clone() else {
-            return self.commit(tx, vec![Applied { done, ticket }]).await;
-        };
-        let rolled_back = with_timeout(self.step_timeout, tx.rollback()).await;
-        fail(self.queue, done, ticket);
-        if rolled_back.is_ok() && !is_read_only(&failure) {
-            ConnectionState::Reusable
-        } else {
-            fail_all(Vec::new(), &failure)
-        }
-    }
-
-    async fn commit(&mut self, tx: DatabaseTransaction, applied: Vec<Applied>) -> ConnectionState {
+    async fn commit(&mut self, tx: &DatabaseTransaction, applied: Vec<Applied>) -> ConnectionState {
         let step_timeout = self.step_timeout;
         if applied.is_empty() {
-            // Every operation failed, and has been replied to or requeued.
-            let ended = with_timeout(step_timeout, tx.rollback()).await;
+            // Another writer task took the operations.
+            let ended = with_timeout(step_timeout, tx.control(&["ROLLBACK"])).await;
             return if ended.is_ok() {
                 ConnectionState::Reusable
             } else {
@@ -172,12 +153,9 @@ impl<'q> BatchRunner<'q> {
             };
         }
         let started = Instant::now();
-        let receipt =
-            match with_timeout(step_timeout, Receipt::write(&tx, self.receipt.as_ref())).await {
-                Ok(receipt) => receipt,
-                Err(error) => return fail_all(applied, &error),
-            };
-        let committed = with_timeout(step_timeout, tx.commit()).await;
+        let receipt = Receipt::new(tx);
+        let commit = tx.commit(receipt.as_ref(), self.receipt.as_ref());
+        let committed = with_timeout(step_timeout, commit).await;
         match &committed {
             Ok(()) => self.queue.availability.record_commit(),
             Err(error) => self.queue.availability.record_error(error),
@@ -191,8 +169,10 @@ impl<'q> BatchRunner<'q> {
         match (committed, receipt) {
             (Ok(()), receipt) => {
                 self.receipt = receipt;
-                for operation in applied {
-                    operation.done.respond(Ok(()));
+                // Free the queue's capacity first: a caller may write again at once.
+                let done: Vec<_> = applied.into_iter().map(|operation| operation.done).collect();
+                for operation in done {
+                    operation.respond(Ok(()));
                 }
                 ConnectionState::Reusable
             }
@@ -262,12 +242,11 @@ fn fail(queue: &Queue, mut done: Executed, ticket: QueueTicket) {
     done.respond(Ok(()));
 }
 
-/// Runs one of several operations inside a savepoint.
+/// Runs an operation so that its failure undoes nothing else.
 ///
 /// The previous savepoint is released in the same round trip that sets the new one, and the commit
-/// releases the last. A round trip costs more than the statement, because SQLite runs on its own
-/// thread.
-async fn execute_with_savepoint(
+/// releases the last.
+async fn execute(
     queue: &Queue,
     tx: &DatabaseTransaction,
     savepoint: &mut Savepoint,
@@ -275,31 +254,35 @@ async fn execute_with_savepoint(
     step_timeout: Option<Duration>,
 ) -> Step {
     let Job { operation, ticket } = job;
-    let savepoint_sql = match savepoint {
-        Savepoint::None => "SAVEPOINT operation",
-        Savepoint::Used => "RELEASE SAVEPOINT operation; SAVEPOINT operation",
-        Savepoint::Fresh => "",
+    let is_first = matches!(savepoint, Savepoint::Unnecessary);
+    let savepoint_sql: &[&str] = match savepoint {
+        Savepoint::None => &["SAVEPOINT operation"],
+        Savepoint::Used => &["RELEASE SAVEPOINT operation", "SAVEPOINT operation"],
+        Savepoint::Unnecessary | Savepoint::Fresh => &[],
     };
     if !savepoint_sql.is_empty()
-        && let Err(error) = with_timeout(step_timeout, tx.execute_unprepared(savepoint_sql)).await
+        && let Err(error) = with_timeout(step_timeout, tx.control(savepoint_sql)).await
     {
         operation.fail(error.clone());
         return Step::TransactionLost(error);
     }
     let done = run(operation, &ticket, tx).await;
     let Some(failure) = done.failure.clone() else {
-        *savepoint = Savepoint::Used;
+        *savepoint = if is_first { Savepoint::None } else { Savepoint::Used };
         return Step::Applied(Applied { done, ticket });
     };
-    let rollback = tx.execute_unprepared("ROLLBACK TO SAVEPOINT operation");
-    let rolled_back = with_timeout(step_timeout, rollback).await;
+    let rollback = if is_first { "ROLLBACK" } else { "ROLLBACK TO SAVEPOINT operation" };
+    let rolled_back = with_timeout(step_timeout, tx.control(&[rollback])).await;
     fail(queue, done, ticket);
-    match rolled_back {
-        Ok(_) if !is_read_only(&failure) => {
-            *savepoint = Savepoint::Fresh;
-            if failure.is_deadlock() { Step::Deadlocked } else { Step::RolledBack }
-        }
-        _ => Step::TransactionLost(failure),
+    *savepoint = Savepoint::Fresh;
+    if rolled_back.is_err() || is_read_only(&failure) {
+        Step::TransactionLost(failure)
+    } else if is_first {
+        Step::Ended
+    } else if failure.is_deadlock() {
+        Step::Deadlocked
+    } else {
+        Step::RolledBack
     }
 }
 

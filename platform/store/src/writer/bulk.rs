@@ -1,9 +1,8 @@
 use futures_util::future::BoxFuture;
-use sea_orm::DatabaseTransaction;
 use tokio::time::Instant;
 
 use super::{WritePriority, Writer};
-use crate::StoreError;
+use crate::{DatabaseTransaction, StoreError};
 
 /// The most rows in one bulk operation. A live write then waits about 20 ms behind it, against 600
 /// ms measured with 10,000 rows.

@@ -3,12 +3,11 @@ use std::any::type_name;
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
-use sea_orm::DatabaseTransaction;
 use tokio::sync::oneshot;
 
 use super::operation::{Executed, Operation, enclosing_function, run_guarded};
 use super::{WritePriority, Writer};
-use crate::StoreError;
+use crate::{DatabaseTransaction, StoreError};
 
 /// The most writes in one group.
 pub(super) const MAX_GROUP_SIZE: usize = 256;
@@ -31,8 +30,8 @@ pub trait MergeableWrite: Sized + Send + Sync + 'static {
 pub enum Urgency {
     /// At once. It merges only while the writer is busy.
     Now,
-    /// At the next tick of a periodic timer, so that more writes merge: within 50 ms for
-    /// [`WritePriority::Live`], else within 200 ms.
+    /// At the next tick of a periodic timer, so that more writes merge: every 50 ms for
+    /// [`WritePriority::Live`], else every 200 ms. Between requests, a tick may be 40 ms late.
     NextTick,
 }
 

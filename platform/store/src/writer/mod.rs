@@ -10,6 +10,7 @@ mod operation;
 mod queue;
 mod receipt;
 mod task;
+mod transaction;
 
 use std::fmt;
 use std::sync::Arc;
@@ -21,9 +22,9 @@ pub use merge::{MergeableWrite, Urgency};
 use operation::ClosureOperation;
 pub(crate) use queue::Queue;
 pub(crate) use receipt::purge as purge_receipts;
-use sea_orm::DatabaseTransaction;
 use strum::{Display, IntoStaticStr};
 pub(crate) use task::WriterTasks;
+pub use transaction::DatabaseTransaction;
 
 use crate::StoreError;
 
@@ -104,8 +105,29 @@ impl Writer {
             + Send
             + 'static,
     {
+        self.write_with_urgency(priority, Urgency::Now, operation).await
+    }
+
+    /// Like [`write_with_backpressure`](Self::write_with_backpressure), but can wait for a tick, so
+    /// that it shares a transaction.
+    ///
+    /// # Errors
+    /// The same as that method's.
+    pub async fn write_with_urgency<T, F>(
+        &self,
+        priority: WritePriority,
+        urgency: Urgency,
+        operation: F,
+    ) -> Result<T, StoreError>
+    where
+        T: Send + 'static,
+        F: for<'t> FnOnce(&'t DatabaseTransaction) -> BoxFuture<'t, Result<T, StoreError>>
+            + Clone
+            + Send
+            + 'static,
+    {
         let (operation, response) = ClosureOperation::new(operation, self.operation_limit_ms);
-        self.queue.push_with_backpressure(priority, operation).await?;
+        self.queue.push_with_backpressure(priority, urgency, operation).await?;
         response.receive().await
     }
 

@@ -5,10 +5,9 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use sea_orm::DatabaseTransaction;
 use tokio::sync::oneshot;
 
-use crate::StoreError;
+use crate::{DatabaseTransaction, StoreError};
 
 /// A type-erased queued operation.
 pub(super) trait Operation: Any + Send {

@@ -3,7 +3,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
-use parking_lot::Mutex;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, TryAcquireError};
 use tokio::time::Instant;
 
@@ -23,6 +23,10 @@ const LIVE_PER_NORMAL: u32 = 16;
 const NORMAL_BACKLOG: usize = 256;
 /// Replaces [`LIVE_PER_NORMAL`] during such a backlog.
 const LIVE_PER_NORMAL_IN_BACKLOG: u32 = 4;
+
+/// After an immediate live write, a tick waits this long for the next one, whose transaction it can
+/// share. Under a steady load of requests, ticks then cause no syncs of their own.
+const TICK_SLACK: Duration = Duration::from_millis(40);
 
 /// One bounded queue for each write priority, shared by all writer tasks.
 pub(crate) struct Queue {
@@ -44,6 +48,10 @@ struct QueueState {
     bulk: VecDeque<Job>,
     /// Groups that wait for their tick, and when that is.
     awaiting_tick: Vec<(Instant, Job)>,
+    /// No tick starts a transaction before this. See [`TICK_SLACK`].
+    slack_until: Option<Instant>,
+    /// When the writer wakes by itself. Later ticks need not wake it.
+    wakes_at: Option<Instant>,
     /// Live operations since the last normal-priority operation.
     live_streak: u32,
     /// Operations queued so far.
@@ -71,6 +79,9 @@ impl QueueState {
         if job.ticket.priority == WritePriority::Normal && job.ticket.urgency == Urgency::Now {
             self.release(|_, waiting| waiting.ticket.priority == WritePriority::Normal);
         }
+        if job.ticket.priority == WritePriority::Live && job.ticket.urgency == Urgency::Now {
+            self.slack_until = Some(Instant::now() + TICK_SLACK);
+        }
         self.total += 1;
         self.non_bulk_total += u64::from(job.ticket.priority != WritePriority::Bulk);
         (job.ticket.seq, job.ticket.queued_at) = (self.total, Instant::now());
@@ -87,7 +98,12 @@ impl QueueState {
 
     fn release_due(&mut self) {
         let (now, closed) = (Instant::now(), self.closed);
-        self.release(|at, job| closed || at <= now || job.ticket.writes() >= MAX_GROUP_SIZE);
+        self.release(|at, _| closed || at <= now);
+    }
+
+    /// Returns when the writes of a tick get a transaction of their own.
+    fn deadline(&self, tick: Instant) -> Instant {
+        self.slack_until.map_or(tick, |until| until.max(tick))
     }
 
     /// Chooses between the live and normal queues.
@@ -124,7 +140,7 @@ pub(super) struct Job {
 /// An operation's position, and the queue permits (one per write) that it holds until it is replied
 /// to.
 pub(super) struct QueueTicket {
-    priority: WritePriority,
+    pub(super) priority: WritePriority,
     pub(super) urgency: Urgency,
     permits: OwnedSemaphorePermit,
     queued_at: Instant,
@@ -188,7 +204,7 @@ impl Queue {
     ) -> Result<(), StoreError> {
         let limit = self.capacity(priority);
         match Arc::clone(&limit.permits).try_acquire_owned() {
-            Ok(permit) => self.enqueue(priority, operation, permit),
+            Ok(permit) => self.enqueue(operation, QueueTicket::new(priority, Urgency::Now, permit)),
             Err(TryAcquireError::NoPermits) => {
                 metrics::counter!("yunling_store_overloaded_total", "lane" => priority.as_str())
                     .increment(1);
@@ -202,30 +218,41 @@ impl Queue {
     pub(super) async fn push_with_backpressure(
         &self,
         priority: WritePriority,
+        urgency: Urgency,
         operation: Box<dyn Operation>,
     ) -> Result<(), StoreError> {
         let permit = Arc::clone(&self.capacity(priority).permits).acquire_owned().await;
-        self.enqueue(priority, operation, permit.map_err(|_| StoreError::Closed)?)
+        let permit = permit.map_err(|_| StoreError::Closed)?;
+        self.enqueue(operation, QueueTicket::new(priority, urgency, permit))
     }
 
     fn enqueue(
         &self,
-        priority: WritePriority,
         operation: Box<dyn Operation>,
-        permit: OwnedSemaphorePermit,
+        ticket: QueueTicket,
     ) -> Result<(), StoreError> {
-        {
-            let mut state = self.state.lock();
-            if state.closed {
-                return Err(StoreError::Closed);
-            }
-            state.append(Job {
-                operation,
-                ticket: QueueTicket::new(priority, Urgency::Now, permit),
-            });
+        let state = self.state.lock();
+        if state.closed {
+            return Err(StoreError::Closed);
         }
-        self.arrived.notify_one();
+        self.add(state, Job { operation, ticket });
         Ok(())
+    }
+
+    /// Queues a job or holds it for its tick, and wakes the writer unless it will wake in time.
+    fn add(&self, mut state: MutexGuard<'_, QueueState>, job: Job) {
+        match job.ticket.urgency {
+            Urgency::Now => state.append(job),
+            Urgency::NextTick => {
+                let tick = self.next_tick(job.ticket.priority);
+                state.awaiting_tick.push((tick, job));
+                if state.wakes_at.is_some_and(|at| at <= state.deadline(tick)) {
+                    return;
+                }
+            }
+        }
+        drop(state);
+        self.arrived.notify_one();
     }
 
     /// Adds a write to a waiting group of its type, or queues it as a new group. Waits if the queue
@@ -257,21 +284,15 @@ impl Queue {
         if let Some(job) = joined_job {
             job.ticket.permits.merge(permit);
             job.ticket.seq = seq;
-            if job.ticket.writes() < MAX_GROUP_SIZE {
-                return Ok(());
+            if job.ticket.writes() >= MAX_GROUP_SIZE {
+                state.release_due();
+                state.release(|_, job| job.ticket.writes() >= MAX_GROUP_SIZE);
+                self.arrived.notify_one();
             }
         } else {
-            let job = Job {
-                operation: Box::new(group),
-                ticket: QueueTicket::new(priority, urgency, permit),
-            };
-            match urgency {
-                Urgency::Now => state.append(job),
-                Urgency::NextTick => state.awaiting_tick.push((self.next_tick(priority), job)),
-            }
+            let ticket = QueueTicket::new(priority, urgency, permit);
+            self.add(guard, Job { operation: Box::new(group), ticket });
         }
-        state.release_due();
-        self.arrived.notify_one();
         Ok(())
     }
 
@@ -336,16 +357,16 @@ impl Queue {
         self.state.lock().non_bulk_total
     }
 
-    pub(super) fn is_empty(&self) -> bool {
-        self.state.lock().is_empty()
-    }
-
     /// Waits until something is queued. Returns false once the queue is closed and empty.
     pub(super) async fn ready(&self) -> bool {
+        // A transaction's callers often write again, so the writer plans to wake at the next tick.
+        let mut planned_tick = Some(self.next_tick(WritePriority::Live));
         loop {
-            let next_tick = {
-                let mut state = self.state.lock();
-                state.release_due();
+            let wakes_at = {
+                let (mut state, now) = (self.state.lock(), Instant::now());
+                if state.closed || state.slack_until.is_none_or(|until| until <= now) {
+                    state.release_due();
+                }
                 if !state.is_empty() {
                     return true;
                 }
@@ -354,11 +375,14 @@ impl Queue {
                     self.arrived.notify_one();
                     return false;
                 }
-                state.awaiting_tick.iter().map(|(at, _)| *at).min()
+                planned_tick.take_if(|tick| state.deadline(*tick) <= now);
+                let tick = state.awaiting_tick.iter().map(|(at, _)| *at).chain(planned_tick).min();
+                state.wakes_at = tick.map(|tick| state.deadline(tick));
+                state.wakes_at
             };
             // `notify_one` stores a permit if no task is waiting, so nothing queued since the check
             // above is missed.
-            match next_tick {
+            match wakes_at {
                 Some(at) => {
                     tokio::time::timeout_at(at, self.arrived.notified()).await.unwrap_or(())
                 }

@@ -4,14 +4,14 @@
 
 use sea_orm::sea_query::{Expr, LockBehavior, LockType};
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbBackend, EntityTrait,
-    QueryFilter, QuerySelect, QueryTrait,
+    ColumnTrait, ConnectionTrait, DatabaseConnection, DbBackend, EntityTrait, QueryFilter,
+    QuerySelect, QueryTrait,
 };
 
-use crate::StoreError;
 use crate::db::backend;
 use crate::db::backend::values;
 use crate::entity::commit_receipt::{Column, Entity};
+use crate::{DatabaseTransaction, StoreError};
 
 /// The server's time in microseconds.
 const NOW_SQL: &str = "(extract(epoch FROM now()) * 1000000)::bigint";
@@ -23,35 +23,36 @@ const RETENTION_US: i64 = 3_600_000_000;
 pub(super) struct Receipt(String);
 
 impl Receipt {
-    /// Writes the receipt of a transaction that is about to commit, and deletes the writer's
-    /// previous one. Returns `None` on SQLite, where a commit always gets its response.
-    ///
-    /// Fails if the transaction is already aborted, which COMMIT would not report.
-    pub(super) async fn write(
-        tx: &DatabaseTransaction,
-        previous: Option<&Self>,
-    ) -> Result<Option<Self>, StoreError> {
-        if tx.get_database_backend() != DbBackend::Postgres {
-            return Ok(None);
-        }
+    /// Returns a receipt for a transaction that is about to commit, or `None` on SQLite, where a
+    /// commit always gets its response.
+    pub(super) fn new(tx: &DatabaseTransaction) -> Option<Self> {
         // Use a new key each time: repeatedly updating one row gets slow during a long backup.
-        let sql = format!(
-            "WITH previous AS (DELETE FROM commit_receipt WHERE token = ?) \
-             INSERT INTO commit_receipt (token, committed, written_at) \
-             VALUES (gen_random_uuid()::text, 1, {NOW_SQL}) RETURNING token"
-        );
-        let previous = previous.map_or("", |receipt| &receipt.0);
-        let token = backend::query(tx, &sql, values![previous]).await?.pop();
-        token.map(|token| Some(Self(token))).ok_or(StoreError::NotFound("receipt"))
+        (tx.get_database_backend() == DbBackend::Postgres).then(|| {
+            let mut token = [0; 16];
+            aws_lc_rs::rand::fill(&mut token).expect("the system provides random bytes");
+            Self(hex::encode(token))
+        })
+    }
+
+    /// Returns the statement that writes this receipt and deletes the writer's previous one. It has
+    /// no parameters, so that it can share COMMIT's round trip. It fails if the transaction is
+    /// already aborted, which COMMIT would not report.
+    pub(super) fn insert_sql(&self, previous: Option<&Self>) -> String {
+        let (token, previous) = (&self.0, previous.map_or("", |receipt| &receipt.0));
+        format!(
+            "WITH receipt AS (INSERT INTO commit_receipt (token, committed, written_at) \
+             VALUES ('{token}', 1, {NOW_SQL})) DELETE FROM commit_receipt WHERE token = '{previous}'"
+        )
     }
 
     /// Whether the transaction was committed.
     ///
-    /// The check is a write to the same key. It therefore waits for a transaction that is still
-    /// open, and returns only once a synchronous standby has the commit that it found.
+    /// The check is a write to the same key. It therefore waits for a commit in progress, makes one
+    /// that is still in transit fail, and returns only once a synchronous standby has the commit
+    /// that it found.
     pub(super) async fn is_committed(
         &self,
-        connection: &DatabaseConnection,
+        connection: &impl ConnectionTrait,
     ) -> Result<bool, StoreError> {
         let sql = format!(
             "INSERT INTO commit_receipt (token, committed, written_at) VALUES (?, 0, {NOW_SQL}) \

@@ -1,7 +1,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use sea_orm::DatabaseConnection;
+use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -9,7 +9,7 @@ use super::Connector;
 use super::batch::{BatchRunner, CommitInDoubt, ConnectionState};
 use super::queue::Queue;
 use super::receipt::Receipt;
-use crate::{StoreError, Unavailability};
+use crate::{DatabaseTransaction, StoreError, Unavailability};
 
 /// The delay after a failure to connect or to begin a transaction: long enough not to spin, and
 /// short enough for a quick recovery. Doubles with each consecutive failure, up to [`MAX_BACKOFF`].
@@ -34,13 +34,28 @@ impl WriterTasks {
     pub(crate) fn start(
         queue: &Arc<Queue>,
         connectors: Vec<Connector>,
-        step_timeout: Option<Duration>,
+        step_timeout: Duration,
     ) -> Self {
         let handles = connectors
             .into_iter()
-            .map(|connector| tokio::spawn(serve(Arc::clone(queue), connector, step_timeout)))
+            .map(|connector| tokio::spawn(serve(Arc::clone(queue), connector, Some(step_timeout))))
             .collect();
         Self { queue: Arc::clone(queue), handles }
+    }
+
+    /// Starts SQLite's writer on its own thread. Its steps have no timeout: a write that a slow disk
+    /// has accepted cannot be recalled.
+    pub(crate) fn start_thread(queue: &Arc<Queue>, connector: Connector) -> std::io::Result<Self> {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build()?;
+        let serving = serve(Arc::clone(queue), connector, None);
+        let (on_end, ended) = oneshot::channel();
+        std::thread::Builder::new().name("db-writer".to_owned()).spawn(move || {
+            runtime.block_on(serving);
+            // The store may have been dropped without being closed.
+            let _ = on_end.send(());
+        })?;
+        let handle = tokio::spawn(async { ended.await.expect("the writer thread does not panic") });
+        Ok(Self { queue: Arc::clone(queue), handles: vec![handle] })
     }
 
     /// Stops accepting operations, runs the queued ones and waits for the tasks to end.
@@ -63,7 +78,7 @@ impl Drop for WriterTasks {
 
 /// A connection, and whether a transaction has completed on it.
 struct OpenConnection {
-    connection: DatabaseConnection,
+    connection: DatabaseTransaction,
     has_worked: bool,
 }
 
@@ -164,7 +179,7 @@ fn fail_queued(queue: &Queue, error: &StoreError) {
     }
 }
 
-async fn discard(connection: DatabaseConnection) {
+async fn discard(connection: DatabaseTransaction) {
     match timeout(CLOSE_TIMEOUT, connection.close()).await {
         Ok(Ok(())) => {}
         Ok(Err(error)) => tracing::warn!(%error, "failed to close a database connection"),

@@ -139,7 +139,9 @@ async fn check(store: &Store, behaviours: &[Behaviour]) {
 }
 
 /// Keeps the writer busy until released, so that a test can fill the queue behind it.
-fn block_writer(store: &Store) -> (tokio::task::JoinHandle<Result<(), StoreError>>, WriterBlocker) {
+pub(crate) fn block_writer(
+    store: &Store,
+) -> (tokio::task::JoinHandle<Result<(), StoreError>>, WriterBlocker) {
     let (entered_tx, entered) = watch::channel(());
     let (release, mut released) = watch::channel(());
     let store = store.clone();
@@ -158,14 +160,14 @@ fn block_writer(store: &Store) -> (tokio::task::JoinHandle<Result<(), StoreError
     (task, WriterBlocker { entered, _release: release })
 }
 
-struct WriterBlocker {
+pub(crate) struct WriterBlocker {
     entered: watch::Receiver<()>,
     /// Releases the writer when dropped.
     _release: watch::Sender<()>,
 }
 
 impl WriterBlocker {
-    async fn entered(&mut self) {
+    pub(crate) async fn entered(&mut self) {
         self.entered.changed().await.unwrap();
     }
 }

@@ -6,6 +6,7 @@ use yunling_store::attempts::{self, AttemptState, DialProgress, Invite};
 use yunling_store::{DatabaseTransaction, MergeableWrite, StoreError, Urgency, WritePriority};
 
 use crate::database::{TestDatabase, execute, query_i64, write};
+use crate::group_commit::block_writer;
 use crate::rows::{NOON, account, ending, node, queue_and_claim};
 
 /// A write that inserts a number, or panics if it is negative. Its output is the size of its group.
@@ -28,14 +29,17 @@ async fn database() -> TestDatabase {
     database
 }
 
-/// Queues every write before the writer runs, which the single-threaded test runtime ensures.
+/// Queues every write before the writer runs any of them.
 async fn mark_all(
     database: &TestDatabase,
     urgency: Urgency,
     numbers: impl Iterator<Item = i64>,
 ) -> Vec<Result<usize, StoreError>> {
     let writer = database.store.writer();
-    join_all(numbers.map(|n| writer.merge(WritePriority::Normal, urgency, Mark(n)))).await
+    let (_, mut blocker) = block_writer(&database.store);
+    blocker.entered().await;
+    let marks = join_all(numbers.map(|n| writer.merge(WritePriority::Normal, urgency, Mark(n))));
+    tokio::join!(biased; marks, async { drop(blocker) }).0
 }
 
 #[tokio::test]
