@@ -106,12 +106,7 @@ impl Calls {
             adoption: adoption::Adoption::default(),
             closing: closing.clone(),
         });
-        let dispatcher = dispatcher::Dispatcher::new(
-            Arc::clone(&context),
-            wake,
-            draining.clone(),
-            running.clone(),
-        );
+        let (dispatcher_context, dispatched) = (Arc::clone(&context), running.clone());
         let scanned = context.adoption.started.clone();
         let commands_context = Arc::clone(&context);
         let commands = tokio::spawn(async move { commands::watch(&commands_context).await });
@@ -125,7 +120,14 @@ impl Calls {
         let dispatcher = tokio::spawn(async move {
             // Interrupted rows can be distinguished from new claims only before the first claim.
             if dispatcher_draining.run_until_cancelled(scanned.cancelled()).await.is_some() {
-                dispatcher.run().await;
+                dispatcher::Dispatcher::new(
+                    dispatcher_context,
+                    wake,
+                    dispatcher_draining,
+                    dispatched,
+                )
+                .run()
+                .await;
             }
         });
         let feeds = tokio::spawn(yunling_workers::run_feeds(app.clone(), draining.clone()));

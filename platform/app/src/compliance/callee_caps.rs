@@ -31,16 +31,29 @@ pub async fn callee_details(
     to: &Number,
     now: Micros,
 ) -> Result<CalleeDetails, StoreError> {
-    if !kind.is_unsolicited() {
+    let Some(query) = CalleeQuery::new(account, kind, to, now) else {
         return Ok(CalleeDetails::default());
-    }
-    let (to, cap) = (to.stored(), CapCheck::new(account, kind, to));
-    let query = CalleeQuery { account: account.id.clone(), to, cap, now };
-    if kind == RequestKind::Batch {
-        // The writer merges the queries of all calls in one tick (its batching interval).
-        return app.store().writer().merge(WritePriority::Live, Urgency::NextTick, query).await;
-    }
+    };
     Ok(run_queries(app.store().reader(), &[query]).await?.pop().unwrap_or_default())
+}
+
+/// Like [`callee_details`], for a call that is about to be dialled. The writer merges the queries
+/// of all calls in one tick.
+///
+/// # Errors
+/// The database is unavailable.
+pub async fn callee_details_at_tick(
+    app: &App,
+    account: &Account,
+    kind: RequestKind,
+    to: &Number,
+) -> Result<CalleeDetails, StoreError> {
+    match CalleeQuery::new(account, kind, to, app.clock().now()) {
+        Some(query) => {
+            app.store().writer().merge(WritePriority::Live, Urgency::NextTick, query).await
+        }
+        None => Ok(CalleeDetails::default()),
+    }
 }
 
 /// A query for one callee's do-not-call and cap status.
@@ -49,6 +62,17 @@ struct CalleeQuery {
     to: String,
     cap: Option<CapCheck>,
     now: Micros,
+}
+
+impl CalleeQuery {
+    fn new(account: &Account, kind: RequestKind, to: &Number, now: Micros) -> Option<Self> {
+        kind.is_unsolicited().then(|| Self {
+            account: account.id.clone(),
+            to: to.stored(),
+            cap: CapCheck::new(account, kind, to),
+            now,
+        })
+    }
 }
 
 impl MergeableWrite for CalleeQuery {

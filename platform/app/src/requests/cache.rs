@@ -14,19 +14,19 @@ use yunling_store::{RequestKind, StoreError};
 use crate::App;
 
 /// The cache is cleared when it reaches this size.
-const CAPACITY: usize = 1_024;
+const CAPACITY: usize = 8_192;
 
-/// Holds notices, captchas and batches, which do not change once accepted.
+/// Holds requests that do not change once accepted.
 #[derive(Default)]
 pub(crate) struct RequestCache(Mutex<HashMap<(AccountId, RequestId), Arc<OnceCell<NewRequest>>>>);
 
 impl RequestCache {
-    fn cell(&self, row: &NewAttempt) -> Arc<OnceCell<NewRequest>> {
+    fn cell(&self, account: &AccountId, request: &RequestId) -> Arc<OnceCell<NewRequest>> {
         let mut cells = self.0.lock();
         if cells.len() >= CAPACITY {
             cells.clear();
         }
-        Arc::clone(cells.entry((row.account.clone(), row.request_id.clone())).or_default())
+        Arc::clone(cells.entry((account.clone(), request.clone())).or_default())
     }
 
     /// Drops a request that has no further call.
@@ -35,12 +35,18 @@ impl RequestCache {
     }
 }
 
+/// Caches a request that this node has just stored and whose call it will run.
+pub fn remember(app: &App, request: &NewRequest) {
+    // If the cell is already set, it has the same request.
+    let _ = app.request_cache().cell(&request.account, &request.id).set(request.clone());
+}
+
 /// Returns an attempt's request. Concurrent callers share one read.
 ///
 /// # Errors
 /// [`StoreError::NotFound`], or a failed read.
 pub async fn request_of(app: &App, row: &NewAttempt) -> Result<NewRequest, StoreError> {
-    let cell = app.request_cache().cell(row);
+    let cell = app.request_cache().cell(&row.account, &row.request_id);
     let read = || async {
         let found = requests::get(app.store().reader(), &row.account, &row.request_id).await?;
         let request = found.ok_or(StoreError::NotFound("request"))?.accepted;

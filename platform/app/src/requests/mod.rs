@@ -5,6 +5,7 @@ pub(crate) mod capacity;
 pub mod click_to_call_spec;
 pub mod condition;
 pub(crate) mod control;
+pub mod direct_claims;
 pub mod fields;
 pub mod idempotency;
 pub mod json_body;

@@ -1,16 +1,24 @@
 //! Stores a single-call request, its attempt, related rows and idempotent response in one
 //! transaction.
 
+use std::sync::Arc;
+
 use serde::de::DeserializeOwned;
-use yunling_store::attempts::NewAttempt;
+use yunling_domain::error_code::DO_NOT_CALL;
+use yunling_domain::policy::Rule;
+use yunling_domain::{Micros, NodeNumber};
+use yunling_store::attempts::{Attempt, NewAttempt};
+use yunling_store::compliance::do_not_call;
 use yunling_store::conversations::conversation_starts;
 use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::requests::NewRequest;
 use yunling_store::requests::idempotency::{KeyState, StoredResponse, store_response};
 use yunling_store::requests::trace_contexts::cross_tenant::insert;
-use yunling_store::{StoreError, WritePriority, attempts, requests};
+use yunling_store::{
+    DatabaseTransaction, StoreError, Unavailability, WritePriority, attempts, requests,
+};
 
-use super::idempotency;
+use super::{cache, direct_claims, idempotency};
 use crate::{App, AppError};
 
 /// The rows to store for an accepted request.
@@ -25,47 +33,97 @@ pub(crate) struct CallRows {
     pub(crate) idempotent_response: Option<StoredResponse>,
 }
 
-/// Stores the rows. If another request has taken the idempotency key meanwhile, stores nothing and
-/// returns that request's response.
+enum Stored {
+    Queued,
+    Claimed(Box<Attempt>),
+    /// Nothing was stored, because another request has the idempotency key.
+    KeyTaken(KeyState),
+    /// Nothing was stored.
+    DoNotCall,
+}
+
+/// Stores the rows, and notifies the dispatcher. If another request has taken the idempotency key
+/// meanwhile, stores nothing and returns that request's response.
 ///
 /// # Errors
-/// The write failed, or the key belongs to a different request.
+/// The write failed, the key belongs to a different request, or the callee of an unsolicited call
+/// is on the do-not-call list.
 pub(crate) async fn store_call<T: DeserializeOwned>(
     app: &App,
     rows: CallRows,
 ) -> Result<Option<T>, AppError> {
-    let CallRows { request, attempt, conversation_start, traceparent, idempotent_response } = rows;
-    let now = request.created_at;
-    // This node has reserved the click-to-call's first channel, so no other should claim the row.
-    let node_pin =
-        (conversation_start.is_some() && app.conversations().is_some() && app.has_other_nodes())
-            .then(|| (attempt.call_id.clone(), app.settings().node.0.to_string()));
-    let key_state = attempt
-        .priority
-        .writer(app.store())
-        .write(WritePriority::Live, move |tx| {
-            Box::pin(async move {
-                let key_state = store_response(tx, idempotent_response.as_ref(), now).await?;
-                if key_state != KeyState::New {
-                    return Ok(key_state);
-                }
-                requests::insert(tx, &request).await?;
-                if let Some(conversation_start) = &conversation_start {
-                    conversation_starts::insert(tx, conversation_start).await?;
-                }
-                attempts::insert(tx, &[attempt]).await?;
-                if let Some((call, node)) = &node_pin {
-                    attempts::pin(tx, &request.account, call, node).await?;
-                }
-                if let Some(traceparent) = &traceparent {
-                    insert(tx, request.id.as_str(), traceparent, now).await?;
-                }
-                Ok::<_, StoreError>(KeyState::New)
-            })
-        })
-        .await?;
-    match key_state {
+    // Spawned, because a claimed attempt must reach the dispatcher even if the request is dropped.
+    let stored = tokio::spawn(store_and_dispatch(app.clone(), Arc::new(rows))).await;
+    match stored.map_err(|error| StoreError::Panicked(error.to_string()))?? {
         KeyState::New => Ok(None),
         taken => idempotency::competing_response(taken).map(Some),
     }
+}
+
+async fn store_and_dispatch(app: App, rows: Arc<CallRows>) -> Result<KeyState, AppError> {
+    let claim = app.direct_claims().grant(&rows.attempt);
+    let (lease, permit) = claim.map(|claim| (claim.lease, claim.permit)).unzip();
+    // This node has reserved the click-to-call's first channel, so no other should claim the row.
+    let is_pinned =
+        rows.conversation_start.is_some() && app.conversations().is_some() && app.has_other_nodes();
+    let (pin, shared) = (is_pinned.then_some(app.settings().node.0), Arc::clone(&rows));
+    let stored = rows
+        .attempt
+        .priority
+        .writer(app.store())
+        .write(WritePriority::Live, move |tx| {
+            Box::pin(async move { insert_rows(tx, &shared, lease, pin).await })
+        })
+        .await;
+    if let Err(StoreError::Unavailable { reason: Unavailability::CommitUnknown, .. }) = stored
+        && let Some((node, _)) = lease
+    {
+        tokio::spawn(direct_claims::release_if_stored(app.clone(), node, rows.attempt.clone()));
+    }
+    match stored? {
+        Stored::Queued => app.wake().dispatcher(),
+        Stored::Claimed(attempt) => {
+            cache::remember(&app, &rows.request);
+            permit.expect("a lease comes with a permit").send(*attempt);
+        }
+        Stored::KeyTaken(state) => return Ok(state),
+        Stored::DoNotCall => {
+            return Err(AppError::new(DO_NOT_CALL).with_detail(Rule::DoNotCall.en()));
+        }
+    }
+    Ok(KeyState::New)
+}
+
+async fn insert_rows(
+    tx: &DatabaseTransaction,
+    rows: &CallRows,
+    lease: Option<(NodeNumber, Micros)>,
+    pin: Option<NodeNumber>,
+) -> Result<Stored, StoreError> {
+    let CallRows { request, attempt, conversation_start, traceparent, idempotent_response } = rows;
+    let (account, now) = (&request.account, request.created_at);
+    if request.kind.is_unsolicited()
+        && !do_not_call::find_listed(tx, account, &[&attempt.to_number]).await?.is_empty()
+    {
+        return Ok(Stored::DoNotCall);
+    }
+    let key_state = store_response(tx, idempotent_response.as_ref(), now).await?;
+    if key_state != KeyState::New {
+        return Ok(Stored::KeyTaken(key_state));
+    }
+    requests::insert(tx, request).await?;
+    if let Some(conversation_start) = conversation_start {
+        conversation_starts::insert(tx, conversation_start).await?;
+    }
+    if let Some(traceparent) = traceparent {
+        insert(tx, request.id.as_str(), traceparent, now).await?;
+    }
+    if let Some(lease) = lease {
+        return Ok(Stored::Claimed(Box::new(attempts::insert_claimed(tx, attempt, lease).await?)));
+    }
+    attempts::insert(tx, std::slice::from_ref(attempt)).await?;
+    if let Some(node) = pin {
+        attempts::pin(tx, account, &attempt.call_id, &node.to_string()).await?;
+    }
+    Ok(Stored::Queued)
 }

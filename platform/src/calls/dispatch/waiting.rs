@@ -3,6 +3,7 @@
 
 use std::collections::HashMap;
 
+use yunling_app::requests::direct_claims::BusyQueues;
 use yunling_domain::{AccountId, Micros, RequestId};
 use yunling_store::attempts::{Attempt, DialPriority};
 
@@ -114,6 +115,18 @@ impl WaitQueue {
                 if is_batch { self.batch_claims.next_claim_size(now, calls) } else { MAX_CLAIM };
             CAPACITY_PER_PRIORITY.saturating_sub(calls).min(claim)
         })
+    }
+
+    /// Returns the queues whose new calls must wait in the database.
+    pub(crate) fn busy_queues(&self, now: Micros) -> BusyQueues {
+        let rows = self.calls.iter().map(|call| &call.attempt.queued);
+        let capacities = DialPriority::ALL.into_iter().zip(self.claim_capacity(now));
+        BusyQueues {
+            accounts: rows.map(|row| (row.priority, row.account.clone())).collect(),
+            priorities: capacities
+                .filter_map(|(priority, capacity)| (capacity < MAX_CLAIM).then_some(priority))
+                .collect(),
+        }
     }
 
     /// Returns the pairs of priority and account that have reached a quota.

@@ -130,8 +130,7 @@ async fn check_callee(
 ) -> Result<Result<Option<CapCheck>, &'static str>, AppError> {
     let config = app.config();
     let Some(account) = config.account(&row.account) else { return Ok(Ok(None)) };
-    let callee =
-        callee_caps::callee_details(app, account, kind, &grant.to, app.clock().now()).await?;
+    let callee = callee_caps::callee_details_at_tick(app, account, kind, &grant.to).await?;
     Ok(match policy::check_callee(callee) {
         Ok(_) => Ok(CapCheck::new(account, kind, &grant.to)),
         Err((_, rule)) => Err(rule.name()),

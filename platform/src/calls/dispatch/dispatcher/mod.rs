@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt as _;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, mpsc};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -57,6 +57,8 @@ const SKIPPED_RETRY_MS: i64 = 15_000;
 pub(crate) struct Dispatcher {
     context: Arc<CallContext>,
     wake: Arc<Notify>,
+    /// Attempts that were claimed by the transaction that accepted them.
+    direct_claims: mpsc::Receiver<Attempt>,
     /// Cancelled when the node drains, which stops all claims.
     draining: CancellationToken,
     running: TaskTracker,
@@ -87,6 +89,7 @@ impl Dispatcher {
         let (waiting, paused, skipped) = (WaitQueue::default(), Vec::new(), Vec::new());
         let renewed_at = context.app.clock().now();
         Self {
+            direct_claims: context.app.direct_claims().open(context.node, LEASE_MS),
             context,
             wake,
             draining,
@@ -116,6 +119,7 @@ impl Dispatcher {
             tokio::select! {
                 () = self.draining.cancelled() => {}
                 () = self.wake.notified() => self.next_poll_at = Instant::now(),
+                Some(attempt) = self.direct_claims.recv() => self.add_claimed(attempt),
                 // Wake even if no call waits here: a saturated account may have more calls in the
                 // database.
                 () = self.context.admission.released.notified() => {}
@@ -155,10 +159,8 @@ impl Dispatcher {
                 let (rule, fault) = expiry(&attempt);
                 self.end_refused(attempt, log, rule, fault);
             }
-            let now = self.context.app.clock().now();
             for attempt in claimed.due {
-                let log = self.new_event_log(&attempt);
-                self.waiting.push_claimed(WaitingCall::new(attempt, log, None), now);
+                self.add_claimed(attempt);
             }
             // Propagate the error only now, so that the claimed calls stay for the next round.
             caught_up?;
@@ -176,8 +178,9 @@ impl Dispatcher {
     }
 
     async fn refresh_backlog(&mut self) -> Result<(), StoreError> {
-        let app = &self.context.app;
-        self.backlog = read_backlog(app.store().reader(), app.clock().now()).await?;
+        let app = self.context.app.clone();
+        let reading = read_backlog(app.store().reader(), app.clock().now());
+        self.backlog = self.serve_direct_claims_during(reading).await?;
         self.next_poll_at =
             Instant::now() + Duration::from_millis(SWEEP_INTERVAL_MS.unsigned_abs());
         Ok(())
@@ -219,15 +222,14 @@ impl Dispatcher {
         }
         claim.now = self.context.app.clock().now();
         let backlog = self.backlog.clone();
-        let writer = self.context.app.store().express_writer();
-        let (claimed, version) = writer
-            .write(WritePriority::Live, move |tx| {
-                Box::pin(async move {
-                    let claimed = claim_from_backlog(tx, &claim, &backlog).await?;
-                    Ok((claimed, resources::config_version(tx).await?))
-                })
+        let writer = self.context.app.store().express_writer().clone();
+        let claiming = writer.write(WritePriority::Live, move |tx| {
+            Box::pin(async move {
+                let claimed = claim_from_backlog(tx, &claim, &backlog).await?;
+                Ok((claimed, resources::config_version(tx).await?))
             })
-            .await?;
+        });
+        let (claimed, version) = self.serve_direct_claims_during(claiming).await?;
         self.config_version = version;
         Ok(claimed)
     }
@@ -367,6 +369,7 @@ impl Dispatcher {
                 }
             }
         }
+        self.context.app.direct_claims().set_busy(self.waiting.busy_queues(now));
     }
 
     /// Requeues the calls of paused batches, due on resume, and the skipped calls. On failure,

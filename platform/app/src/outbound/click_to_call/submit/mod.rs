@@ -131,10 +131,5 @@ async fn decide_and_store(
         now,
     )?;
     let allowed = accept::AllowedParties { caller: caller_party, callee: callee_party, rule };
-    let accepted =
-        Box::pin(accept::store(app, account, application, checked, allowed, metadata, now)).await?;
-    if !accepted.replayed {
-        app.wake().dispatcher();
-    }
-    Ok(accepted)
+    Box::pin(accept::store(app, account, application, checked, allowed, metadata, now)).await
 }

@@ -122,21 +122,19 @@ async fn decide_and_store(
     let validated = check(account, application)?;
 
     let now = app.clock().now();
-    let callee = compliance::callee_caps::callee_details(
-        app,
-        account,
-        call_kind.kind(),
-        &validated.to.number,
-        now,
-    )
-    .await?;
+    let to = &validated.to.number;
+    let read_callee =
+        || compliance::callee_caps::callee_details(app, account, call_kind.kind(), to, now);
+    // The transaction that stores the call checks the do-not-call list.
+    let callee = if account.callee_caps.is_none() {
+        CalleeDetails::default()
+    } else {
+        read_callee().await?
+    };
     let pool = ("fromPool", validated.from_pool.as_deref());
     let pool_number =
-        caller_id_pools::choose_requested(app, account, application, pool, &validated.to.number)
-            .await?;
-    let to = (&validated.to.number, callee);
-    let approval =
-        check_policy(app, application, to, pool_number.as_ref().or(validated.from.as_ref()), now)?;
+        caller_id_pools::choose_requested(app, account, application, pool, to).await?;
+    let from = pool_number.as_ref().or(validated.from.as_ref());
     let reserve_mode = match metadata.idempotency {
         Some(_) => ReserveMode::OnCommit,
         None => ReserveMode::Immediate,
@@ -144,13 +142,20 @@ async fn decide_and_store(
     // Half the maximum wait: by then, part of the queue has drained.
     let retry_s = (call_kind.max_wait_s(app) / 2).max(1);
     let queue = (&**account, call_kind.priority());
-    let reservation =
-        requests::capacity::reserve(app, queue, (1, reserve_mode), now, retry_s).await?;
+    let admit = |callee| async move {
+        let approval = check_policy(app, application, (to, callee), from, now)?;
+        let reserved = requests::capacity::reserve(app, queue, (1, reserve_mode), now, retry_s);
+        Ok::<_, AppError>((approval, reserved.await?))
+    };
+    let (approval, reservation) = match admit(callee).await {
+        Ok(admitted) => admitted,
+        // The do-not-call list takes precedence over errors that invite a retry.
+        Err(_) => admit(read_callee().await?).await?,
+    };
     let accepted =
         accept::store(app, call_kind, account, application, validated, approval, metadata).await?;
     if !accepted.replayed {
         reservation.commit();
-        app.wake().dispatcher();
     }
     Ok(accepted)
 }

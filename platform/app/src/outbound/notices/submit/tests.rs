@@ -8,6 +8,7 @@ use yunling_store::requests;
 
 use super::*;
 use crate::auth::Operator;
+use crate::requests::direct_claims::BusyQueues;
 use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 
 /// The sample request from the API specification.
@@ -355,4 +356,51 @@ async fn configuration_change_applies_to_the_next_request() {
     let narrowed = TENANT.replace("notice_url:", "destinations: [landline]\n        notice_url:");
     world.apply(&narrowed).await.unwrap();
     assert_eq!(send(&world, &sample()).await.unwrap_err().code.name, "destination_not_allowed");
+}
+
+async fn stored_attempt(world: &World, accepted: AcceptedCall) -> attempts::Attempt {
+    let (reader, account) = (world.app.store().reader(), AccountId::new(ACCOUNT));
+    attempts::for_call(reader, &account, &accepted.call_id).await.unwrap().unwrap()
+}
+
+#[tokio::test]
+async fn a_notice_is_claimed_on_arrival_only_if_the_dispatcher_can_take_it() {
+    let world = World::open().await;
+    let claims = world.app.direct_claims();
+    let mut dispatcher = claims.open(world.app.settings().node.0, 30_000);
+    let accept = async || stored_attempt(&world, send(&world, &sample()).await.unwrap()).await;
+
+    let claimed = accept().await;
+    assert_eq!(claimed.state, attempts::AttemptState::Claimed);
+    assert_eq!(dispatcher.try_recv().unwrap(), claimed);
+
+    let own_queue = (DialPriority::Notice, AccountId::new(ACCOUNT));
+    for busy in [
+        BusyQueues { accounts: [own_queue].into(), ..BusyQueues::default() },
+        BusyQueues { priorities: vec![DialPriority::Notice], ..BusyQueues::default() },
+    ] {
+        claims.set_busy(busy);
+        assert_eq!(accept().await.state, attempts::AttemptState::Queued);
+    }
+    claims.set_busy(BusyQueues::default());
+    dispatcher.close();
+    // The cached length of the queue still includes the claimed notice.
+    world.clock.advance_ms(1_000);
+    assert_eq!(accept().await.state, attempts::AttemptState::Queued);
+    assert_eq!(dispatcher.recv().await, None);
+}
+
+#[tokio::test]
+async fn a_claimed_notice_reaches_the_dispatcher_after_its_request_is_dropped() {
+    let (world, body) = (World::open().await, sample());
+    // This caches the queue's length, so the next request reaches its write in one poll.
+    send(&world, &body).await.unwrap();
+    let mut dispatcher = world.app.direct_claims().open(world.app.settings().node.0, 30_000);
+    tokio::select! {
+        biased;
+        _ = send(&world, &body) => panic!("the request did not wait for its commit"),
+        () = async {} => {}
+    }
+    let claimed = tokio::time::timeout(std::time::Duration::from_secs(10), dispatcher.recv());
+    assert_eq!(claimed.await.unwrap().unwrap().state, attempts::AttemptState::Claimed);
 }
