@@ -122,6 +122,7 @@ const LIBRARY_OWNERS: &[(&str, &[&str])] = &[
     ("poem", &["yunling"]),
     ("poem-openapi", &["yunling"]),
     ("rsipstack", &["yunling-switch"]),
+    ("rusqlite", &["yunling-store"]),
     ("sea-orm", &["yunling-store"]),
     ("sea-orm-migration", &["yunling-store"]),
     ("rtc-srtp", &["yunling-switch"]),

@@ -8,6 +8,12 @@ use crate::StoreError;
 /// and blocks writes meanwhile: two minutes at ten million calls.
 const STABLE_INDEX_ENTRIES: i64 = 100_000;
 
+/// Every call updates these tables by key. Analysed with a few rows, they would be scanned for each
+/// update until the next analysis, however large they grow meanwhile.
+const FAST_GROWING_TABLES: [&str; 3] = ["attempt", "delivery", "request"];
+/// The size from which those tables are first analysed.
+const MIN_ANALYSED_ROWS: u32 = 2_000;
+
 #[derive(FromQueryResult)]
 struct Index {
     name: String,
@@ -42,19 +48,26 @@ pub(crate) async fn refresh_statements(
     let mut tables: Vec<&str> = indexes.iter().map(|index| index.tbl_name.as_str()).collect();
     tables.sort_unstable();
     tables.dedup();
-    let non_empty = tables
-        .iter()
-        .map(|table| format!("SELECT '{table}' AS name WHERE EXISTS (SELECT 1 FROM \"{table}\")"));
-    let non_empty = non_empty.collect::<Vec<_>>().join(" UNION ALL ");
-    if non_empty.is_empty() {
+    if tables.is_empty() {
         return Ok(Vec::new());
     }
-    let non_empty = read::<Table>(reader, &non_empty).await?;
-    indexes.retain(|index| non_empty.iter().any(|table| table.name == index.tbl_name));
+    let ready_sql = tables.into_iter().map(select_if_ready).collect::<Vec<_>>().join(" UNION ALL ");
+    let ready = read::<Table>(reader, &ready_sql).await?;
+    indexes.retain(|index| ready.iter().any(|table| table.name == index.tbl_name));
     Ok(indexes
         .iter()
         .map(|index| with_analysis_limit(&format!("ANALYZE \"{}\"", index.name)))
         .collect())
+}
+
+/// Selects the table's name if it has enough rows, or statistics that would otherwise go stale.
+fn select_if_ready(table: &str) -> String {
+    let skipped = if FAST_GROWING_TABLES.contains(&table) { MIN_ANALYSED_ROWS - 1 } else { 0 };
+    format!(
+        "SELECT '{table}' AS name WHERE EXISTS (SELECT 1 FROM \"{table}\") \
+         AND ((SELECT 1 FROM \"{table}\" LIMIT 1 OFFSET {skipped}) OR EXISTS (\
+         SELECT 1 FROM sqlite_stat1 WHERE tbl = '{table}' AND CAST(stat AS INTEGER) > 0))"
+    )
 }
 
 fn with_analysis_limit(analyze: &str) -> String {

@@ -179,3 +179,19 @@ async fn a_merged_update_reads_only_its_rows_of_a_small_table() {
     });
     assert_eq!(rows_read_by_update.unwrap(), 20);
 }
+
+#[tokio::test]
+async fn a_merged_update_uses_the_key_although_sqlite_was_analysed_after_the_first_call() {
+    let database = TestDatabase::sqlite(yunling_store::OpenOptions::default()).await;
+    let store = &database.store;
+    queue_and_claim(store, "a", "1").await;
+    store.analyze().await.unwrap();
+    let plan = write!(store, |tx| async {
+        let sql = "EXPLAIN QUERY PLAN WITH input_rows (new_id, at) AS (VALUES (1, 1), (2, 2)) \
+                   UPDATE attempt SET ring_at = at FROM input_rows WHERE id = new_id";
+        let steps = tx.query_all_raw(Statement::from_string(DbBackend::Sqlite, sql)).await?;
+        Ok(steps.iter().map(|step| step.try_get("", "detail").unwrap()).collect::<Vec<String>>())
+    });
+    let plan = plan.unwrap();
+    assert!(plan.iter().any(|step| step.starts_with("SEARCH attempt")), "{plan:?}");
+}

@@ -189,6 +189,7 @@ pub(super) async fn finish_click_to_call(world: &World, sid: &str) {
         recording: None,
         is_masked: click.masked,
         seq: 8,
+        may_have_status_callbacks: true,
     };
     assert!(conversations::finish(&world.app, &details, &[]).await.unwrap());
 }
