@@ -14,6 +14,7 @@ pub struct MediaConfig {
     pub ports: RangeInclusive<u16>,
     /// A peer is presumed gone after this long without a packet. Zero disables the check.
     pub silence_timeout: Duration,
-    /// The number of media threads. 0 means one less than the number of cores, but at least one.
+    /// The number of media threads. 0 means one per core, of which the last takes calls only while
+    /// the others are busy.
     pub shards: usize,
 }

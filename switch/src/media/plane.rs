@@ -19,7 +19,7 @@ use super::events::LegEvents;
 use super::handle::{Command, EndGuard, LegKey, LegShared, ShardLink};
 use super::leg::Leg;
 use super::shard::Shard;
-use super::shard::affinity::ShardAffinity;
+use super::shard::affinity::{ShardAffinity, choose_shard};
 use super::shard::poll::Poll;
 use super::transport::ports;
 use super::transport::ports::{PortLease, PortPool};
@@ -166,12 +166,13 @@ impl MediaPlane {
         Ok(MediaLeg::new(key, shard.clone(), shared, local, lease))
     }
 
-    /// The running shard with the fewest legs.
     fn least_loaded_shard(&self) -> Option<usize> {
-        let running = |index: &usize| !self.shards[*index].commands.is_closed();
-        (0..self.shards.len())
-            .filter(running)
-            .min_by_key(|index| self.shards[*index].legs.load(Ordering::Relaxed))
+        let running = self.shards.iter().enumerate().filter(|(_, link)| !link.commands.is_closed());
+        let reserve = (self.config.shards == 0).then(|| self.shards.len() - 1);
+        choose_shard(
+            running.map(|(index, link)| (index, link.legs.load(Ordering::Relaxed))),
+            reserve,
+        )
     }
 
     /// Starts a recording, or changes its legs. Returns false, with no effect, if the shard's queue
@@ -246,7 +247,7 @@ impl Drop for MediaPlane {
 /// Resolves the configured number of shards, where 0 means automatic.
 fn shard_count(configured: usize) -> usize {
     match configured {
-        0 => std::thread::available_parallelism().map_or(1, |cores| (cores.get() - 1).max(1)),
+        0 => std::thread::available_parallelism().map_or(1, |cores| cores.get()),
         count => count,
     }
 }

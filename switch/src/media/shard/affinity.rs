@@ -6,6 +6,21 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use yunling_switch_contract::ConversationHandle;
 
+/// With this many legs, a shard needs between an eighth of a core (prompts) and most of one (WebRTC).
+const BUSY_LEGS: usize = 400;
+
+/// Chooses the shard with the fewest legs, given each one's index and legs. The `reserve` is chosen
+/// only while all others are busy, which normally leaves a core to signalling and the database.
+pub(crate) fn choose_shard(
+    loads: impl Iterator<Item = (usize, usize)>,
+    reserve: Option<usize>,
+) -> Option<usize> {
+    let load = |&(index, legs): &(usize, usize)| {
+        if Some(index) == reserve { legs.max(BUSY_LEGS) } else { legs }
+    };
+    loads.min_by_key(load).map(|(index, _)| index)
+}
+
 /// The shard of each owner that has legs.
 #[derive(Debug, Default)]
 pub(crate) struct ShardAffinity(Mutex<HashMap<ConversationHandle, Assignment>>);
@@ -75,6 +90,17 @@ impl Drop for ShardLease {
 #[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_reserve_takes_calls_only_while_the_other_shards_are_busy() {
+        for (legs, expected) in
+            [([9, 5, 0], 1), ([400, 900, 0], 0), ([401, 900, 0], 2), ([500, 900, 600], 0)]
+        {
+            assert_eq!(choose_shard(legs.into_iter().enumerate(), Some(2)), Some(expected));
+        }
+        assert_eq!(choose_shard([(0, 0)].into_iter(), Some(0)), Some(0));
+        assert_eq!(choose_shard([(0, 1), (1, 0)].into_iter(), None), Some(1));
+    }
 
     #[test]
     fn an_owners_legs_stay_together_until_the_last_has_gone() {
