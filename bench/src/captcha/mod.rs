@@ -87,6 +87,8 @@ impl Captcha {
     async fn measure(self) -> Result<()> {
         let carrier_log = Arc::<Mutex<CarrierLog>>::default();
         let socket = UdpSocket::bind(self.carrier).await.context("cannot bind the carrier")?;
+        // The default buffer drops part of a batch's burst, and a lost INVITE costs 500 ms.
+        socket2::SockRef::from(&socket).set_recv_buffer_size(4 << 20)?;
         tokio::spawn(run_carrier(Arc::new(socket), Arc::clone(&carrier_log)));
         control::emit(&json!({ "at": "ready" }));
         if self.accepting > 0 {
