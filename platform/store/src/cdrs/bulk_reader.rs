@@ -6,12 +6,16 @@ use sea_orm::{
     ConnectionTrait, DatabaseConnection, DbBackend, DbErr, ExecResult, QueryResult, RuntimeErr,
     Statement,
 };
+use tokio::sync::Semaphore;
 
 use super::calls::Cdr;
 use super::columns::{self, CdrSource};
 use crate::db::error::sqlite_error;
 use crate::db::sqlite;
 use crate::{Store, StoreError};
+
+/// The pooled connections that bulk readers use at once. The others stay free for calls.
+static POOL_SHARE: Semaphore = Semaphore::const_new(2);
 
 /// Its futures block, so they must run on a thread of their own, under the runtime's `block_on`.
 /// That thread may have a low priority, because it never holds a connection of the shared pool.
@@ -42,7 +46,7 @@ impl CdrSource for BulkReader {
     async fn read_cdrs(&self, statement: Statement) -> Result<Vec<Cdr>, StoreError> {
         match &self.0 {
             Backend::Sqlite(connection) => columns::read_sqlite(&connection.lock(), &statement),
-            Backend::Postgres(_) => columns::decode_postgres(self.query_all_raw(statement).await?),
+            Backend::Postgres(_) => columns::read_postgres(self, statement).await,
         }
     }
 }
@@ -75,7 +79,10 @@ impl ConnectionTrait for BulkReader {
             }
             Backend::Postgres(pool) => {
                 let pool = pool.clone();
-                let fetch = tokio::spawn(async move { pool.query_all_raw(statement).await });
+                let fetch = tokio::spawn(async move {
+                    let _permit = POOL_SHARE.acquire().await;
+                    pool.query_all_raw(statement).await
+                });
                 fetch
                     .await
                     .map_err(|error| DbErr::Query(RuntimeErr::Internal(error.to_string())))?

@@ -1,13 +1,12 @@
 //! The columns of a search result. They are read by position, because an export reads millions of
 //! rows and reading by name costs a lookup per value.
 
-use rusqlite::types::FromSql;
-use sea_orm::{ConnectionTrait, DatabaseConnection, DbBackend, QueryResult, Statement};
-use sqlx::postgres::PgRow;
-use sqlx::{Decode, Postgres};
+use rusqlite::types::{FromSql, ValueRef};
+use sea_orm::{ConnectionTrait, DatabaseConnection, DbBackend, Statement};
 
 use crate::StoreError;
 use crate::cdrs::calls::Cdr;
+use crate::cdrs::packed_rows;
 use crate::db::sqlite;
 use crate::entity::cdrs::call::Model;
 
@@ -18,6 +17,9 @@ pub(crate) const COLUMNS: &str = "c.call_id, c.conversation_id, c.request_id, c.
     c.ended_at, c.duration_s, c.result, c.reason, c.cause, c.fault, c.sip_code, c.q850, \
     c.input_key, c.rule, c.leg, c.bye_type, c.hangup_reason, c.agent, c.queue, c.role, c.no_media, \
     c.mos, c.announcement";
+
+/// Less than a usual packed row, so that a page's records are not reallocated.
+const PACKED_ROW_BYTES: usize = 400;
 
 /// A connection from which pages of records can be read.
 pub trait CdrSource: ConnectionTrait {
@@ -31,7 +33,7 @@ pub trait CdrSource: ConnectionTrait {
 impl CdrSource for DatabaseConnection {
     async fn read_cdrs(&self, mut statement: Statement) -> Result<Vec<Cdr>, StoreError> {
         if statement.db_backend == DbBackend::Postgres {
-            return decode_postgres(self.query_all_raw(statement).await?);
+            return read_postgres(self, statement).await;
         }
         // The pool copies each value and sends each row to another thread, which costs more than
         // the query. One JSON array avoids both, and preserves the subquery's order.
@@ -59,22 +61,27 @@ pub(super) fn read_sqlite(
     Ok(records)
 }
 
-pub(super) fn decode_postgres(rows: Vec<QueryResult>) -> Result<Vec<Cdr>, StoreError> {
-    let mut records = Vec::with_capacity(rows.len());
-    for row in rows {
-        let row = row.try_as_pg_row().ok_or_else(|| undecodable("not a PostgreSQL row"))?;
-        records.push(decode(row)?);
+pub(super) async fn read_postgres(
+    connection: &impl ConnectionTrait,
+    mut statement: Statement,
+) -> Result<Vec<Cdr>, StoreError> {
+    statement.sql = packed_rows::pack(&statement.sql);
+    let result = connection.query_one_raw(statement).await?;
+    let result = result.as_ref().and_then(|result| result.try_as_pg_row());
+    let result = result.ok_or_else(|| undecodable("no result"))?;
+    let mut bytes: &[u8] = sqlx::Row::try_get(result, 0_usize).map_err(undecodable)?;
+    let (mut row, mut records) = (Vec::new(), Vec::with_capacity(bytes.len() / PACKED_ROW_BYTES));
+    while !bytes.is_empty() {
+        packed_rows::take_row(&mut bytes, &mut row)
+            .ok_or_else(|| undecodable("a malformed row"))?;
+        records.push(decode(&row)?);
     }
     Ok(records)
 }
 
-/// A driver's own row. The ORM's would compare types for each value, and format an error for each
-/// null.
+/// A row whose values are still in the driver's buffer.
 trait DriverRow {
-    fn value<T: FromSql + for<'r> Decode<'r, Postgres>>(
-        &self,
-        index: usize,
-    ) -> Result<T, StoreError>;
+    fn value<T: FromSql>(&self, index: usize) -> Result<T, StoreError>;
 }
 
 impl DriverRow for rusqlite::Row<'_> {
@@ -83,9 +90,10 @@ impl DriverRow for rusqlite::Row<'_> {
     }
 }
 
-impl DriverRow for PgRow {
-    fn value<T: for<'r> Decode<'r, Postgres>>(&self, index: usize) -> Result<T, StoreError> {
-        sqlx::Row::try_get_unchecked(self, index).map_err(undecodable)
+impl DriverRow for Vec<ValueRef<'_>> {
+    fn value<T: FromSql>(&self, index: usize) -> Result<T, StoreError> {
+        let value = self.get(index).ok_or_else(|| undecodable("too few columns"))?;
+        T::column_result(*value).map_err(undecodable)
     }
 }
 

@@ -19,6 +19,7 @@ pub(crate) mod key_list;
 mod notes;
 pub(crate) mod number;
 mod outcome;
+mod packed_rows;
 mod purge;
 mod sql_builder;
 mod user_data;

@@ -1,7 +1,7 @@
 //! Reads an export's records page by page.
 //!
-//! Two low-priority threads take alternate pages. As soon as one has found its rows, it passes the
-//! cursor to the other, then loads the details and encodes the records. Rows are thus decoded, used
+//! Low-priority threads take the pages in turn. As soon as one has found its rows, it passes the
+//! cursor to the next, then loads the details and encodes the records. Rows are thus decoded, used
 //! and freed on one core.
 
 use tokio::runtime::Handle;
@@ -16,6 +16,9 @@ use super::worker::ExportLimits;
 use crate::App;
 use crate::background::{self, BackgroundError};
 use crate::cdrs::compose::{self, Visibility};
+
+/// Enough to keep two cores busy while a thread waits for the database or for its turn.
+const THREADS: usize = 3;
 
 /// A page's records, which are built as they are consumed.
 pub(super) type Records<'a> = &'a mut dyn ExactSizeIterator<Item = CdrObject>;
@@ -32,7 +35,7 @@ pub(super) struct RecordPage<T> {
 /// dropped.
 pub(super) struct PageReader<T> {
     /// Each thread's pages. The first has the next page.
-    queues: [mpsc::Receiver<Result<RecordPage<T>, StoreError>>; 2],
+    queues: Vec<mpsc::Receiver<Result<RecordPage<T>, StoreError>>>,
 }
 
 impl<T: Send + 'static> PageReader<T> {
@@ -45,24 +48,26 @@ impl<T: Send + 'static> PageReader<T> {
         queued_pages: usize,
         encode: impl Fn(Records<'_>) -> T + Clone + Send + 'static,
     ) -> Self {
-        let ((to_first, first), (to_second, second)) = (mpsc::channel(1), mpsc::channel(1));
-        to_first.try_send(Turn { page_number: 1, after }).expect("a new channel has capacity");
-        let queues = [(first, to_second), (second, to_first)].map(|(turns, to_other)| {
+        let (mut senders, receivers): (Vec<_>, Vec<_>) =
+            (0..THREADS).map(|_| mpsc::channel::<Turn>(1)).unzip();
+        senders[0].try_send(Turn { page_number: 1, after }).expect("a new channel has capacity");
+        senders.rotate_left(1);
+        let queues = receivers.into_iter().zip(senders).map(|(turns, to_next)| {
             let (pages, queue) = mpsc::channel(queued_pages);
             let (app, export) = (app.clone(), export.clone());
-            let thread = PageThread { app, export, limits, turns, to_other, pages };
+            let thread = PageThread { app, export, limits, turns, to_next, pages };
             let (runtime, encode) = (Handle::current(), encode.clone());
             // A failure closes the queue, which `next` reports.
             let _ = background::spawn(Box::new(move || runtime.block_on(thread.run(encode))));
             queue
         });
-        Self { queues }
+        Self { queues: queues.collect() }
     }
 
     /// Must not be called after an error, a page without `next`, or the slice's last page.
     pub(super) async fn next(&mut self) -> Result<RecordPage<T>, StoreError> {
         let page = self.queues[0].recv().await;
-        self.queues.swap(0, 1);
+        self.queues.rotate_left(1);
         page.unwrap_or_else(|| Err(StoreError::Panicked(BackgroundError.to_string())))
     }
 }
@@ -79,7 +84,7 @@ struct PageThread<T> {
     export: NewExport,
     limits: ExportLimits,
     turns: mpsc::Receiver<Turn>,
-    to_other: mpsc::Sender<Turn>,
+    to_next: mpsc::Sender<Turn>,
     pages: mpsc::Sender<Result<RecordPage<T>, StoreError>>,
 }
 
@@ -92,7 +97,7 @@ impl<T> PageThread<T> {
     }
 
     async fn read_pages(&mut self, encode: impl Fn(Records<'_>) -> T) -> Result<(), StoreError> {
-        let Self { app, export, limits, turns, to_other, pages } = self;
+        let Self { app, export, limits, turns, to_next, pages } = self;
         let (account, reader) = (&export.account, BulkReader::open(app.store())?);
         let visibility = Visibility {
             numbers: export.sees_numbers,
@@ -108,7 +113,7 @@ impl<T> PageThread<T> {
             let turn = Turn { page_number: page_number + 1, after: next.clone() };
             let continues = next.is_some()
                 && page_number < limits.pages_per_slice
-                && to_other.send(turn).await.is_ok();
+                && to_next.send(turn).await.is_ok();
             let details = compose::load_details(&reader, account, visibility, &rows).await?;
             slot.send(Ok(RecordPage {
                 content: encode(&mut compose::build_records(app, account, &rows, &details)),
