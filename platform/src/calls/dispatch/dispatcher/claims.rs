@@ -16,6 +16,12 @@ impl Dispatcher {
         self.waiting.push_claimed(WaitingCall::new(attempt, log, None), now);
     }
 
+    pub(super) fn add_direct_claim(&mut self, attempt: Attempt) {
+        // Its lease is new, so it must not be dropped with the lapsed ones.
+        self.drop_lapsed_claims(self.context.app.clock().now());
+        self.add_claimed(attempt);
+    }
+
     /// Awaits database work, without making a new verification code wait for it.
     pub(super) async fn serve_direct_claims_during<T>(
         &mut self,
@@ -27,8 +33,7 @@ impl Dispatcher {
             tokio::select! {
                 biased;
                 Some(attempt) = self.direct_claims.recv(), if has_config => {
-                    self.drop_lapsed_claims(self.context.app.clock().now());
-                    self.add_claimed(attempt);
+                    self.add_direct_claim(attempt);
                     self.start_waiting();
                 }
                 output = &mut work => return output,

@@ -119,7 +119,7 @@ impl Dispatcher {
             tokio::select! {
                 () = self.draining.cancelled() => {}
                 () = self.wake.notified() => self.next_poll_at = Instant::now(),
-                Some(attempt) = self.direct_claims.recv() => self.add_claimed(attempt),
+                Some(attempt) = self.direct_claims.recv() => self.add_direct_claim(attempt),
                 // Wake even if no call waits here: a saturated account may have more calls in the
                 // database.
                 () = self.context.admission.released.notified() => {}
