@@ -299,7 +299,7 @@ pub async fn renew_leases(
     node: NodeNumber,
     lease_until: Micros,
 ) -> Result<u64, StoreError> {
-    // Waiting for a row could deadlock with the express (low-latency) writer. A lease outlasts several renewals.
+    // Waiting for a row could deadlock with another writer. A lease outlasts several renewals.
     let select = "SELECT id FROM attempt WHERE state IN (1, 2, 3) AND node = ?";
     let unlocked = backend::in_unlocked_rows(tx.get_database_backend(), "id", select);
     let sql = format!("UPDATE attempt SET lease_until = ? WHERE {unlocked}");

@@ -1,7 +1,5 @@
 use std::path::PathBuf;
 use std::str::FromStr;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
@@ -347,7 +345,7 @@ pub(crate) fn postgres_jobs(
     reconnects: &Reconnects,
 ) -> PgPool {
     pool_on_primary(timeouts_sql(limit_ms) + ADD_EXTENSION_SCHEMAS_SQL, reconnects.clone())
-        .max_connections(4)
+        .max_connections(3)
         .connect_lazy_with(with_application_name(server))
 }
 
@@ -386,11 +384,9 @@ pub(crate) fn postgres_connector(
     limit_ms: u64,
     reconnects: &Reconnects,
 ) -> Connector {
-    let (server, reconnects) = (with_application_name(server), reconnects.clone());
-    let has_tried = Arc::new(AtomicBool::new(false));
+    let server = with_application_name(server);
     Connector::new(move || {
-        let (server, reconnects) = (server.clone(), reconnects.clone());
-        let is_reconnect = has_tried.swap(true, Ordering::Relaxed);
+        let server = server.clone();
         Box::pin(async move {
             let setup = timeouts_sql(limit_ms) + WRITER_PLANNER_SETTINGS;
             let pool = base_pool_options()
@@ -403,10 +399,8 @@ pub(crate) fn postgres_connector(
             let pooled = pooled.map_err(|error| StoreError::from_sqlx(&error))?;
             let connection = DatabaseTransaction::postgres(pooled.detach());
             with_read_timeout(primary::require_writable(&connection)).await?;
-            if is_reconnect {
-                reconnects.record();
-            }
             Ok(connection)
         })
     })
+    .with_reconnects(reconnects.clone())
 }

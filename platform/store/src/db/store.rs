@@ -29,6 +29,7 @@ struct Inner {
     reader: DatabaseConnection,
     writer: Writer,
     express: Writer,
+    claims: Writer,
     tasks: Mutex<Vec<WriterTasks>>,
     jobs: JobPool,
     reconnects: Reconnects,
@@ -56,11 +57,12 @@ impl Store {
     }
 
     async fn connect(url: &str, options: OpenOptions) -> Result<Self, StoreError> {
-        let queue = Arc::new(Queue::new(options.live_queue, options.bulk_queue));
+        let new_queue = || Arc::new(Queue::new(options.live_queue, options.bulk_queue));
+        let queue = new_queue();
         let limit_ms = options.operation_limit_ms;
         let location = DatabaseLocation::from_url(url, &options)?;
         let reconnects = Reconnects::default();
-        let mut express = Arc::clone(&queue);
+        let (mut express, mut claims) = (Arc::clone(&queue), Arc::clone(&queue));
         let (mut reader, tasks, jobs, file) = match &location {
             DatabaseLocation::Sqlite(location) => {
                 let setup_connection = location.startup_writer().await?;
@@ -86,8 +88,12 @@ impl Store {
                         .collect();
                     WriterTasks::start(queue, connectors, Duration::from_millis(limit_ms))
                 };
-                express = Arc::new(Queue::new(options.live_queue, options.bulk_queue));
-                let tasks = vec![start(&queue, options.writers.max(1)), start(&express, 1)];
+                (express, claims) = (new_queue(), new_queue());
+                let tasks = vec![
+                    start(&queue, options.writers.max(1)),
+                    start(&express, 1),
+                    start(&claims, 1),
+                ];
                 let jobs = JobPool::Postgres(open::postgres_jobs(server, limit_ms, &reconnects));
                 (reader, tasks, jobs, None)
             }
@@ -98,6 +104,7 @@ impl Store {
                 reader,
                 writer: Writer::new(queue, limit_ms),
                 express: Writer::new(express, limit_ms),
+                claims: Writer::new(claims, limit_ms),
                 tasks: Mutex::new(tasks),
                 jobs,
                 reconnects,
@@ -179,6 +186,12 @@ impl Store {
     /// SQLite it is the same writer.
     pub fn express_writer(&self) -> &Writer {
         &self.inner.express
+    }
+
+    /// Like [`express_writer`](Self::express_writer), for the dispatcher's claims. A verification
+    /// code that shared a claim's commit would start behind hundreds of batch calls.
+    pub fn claim_writer(&self) -> &Writer {
+        &self.inner.claims
     }
 
     /// Checks that the database is writable by committing a small write.

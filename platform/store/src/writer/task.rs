@@ -89,6 +89,9 @@ async fn serve(queue: Arc<Queue>, connector: Connector, step_timeout: Option<Dur
     let mut open: Option<OpenConnection> = None;
     let mut backoff = MIN_BACKOFF;
     while queue.ready_or_probe().await {
+        if let Some(stale) = open.take_if(|_| connector.is_stale()) {
+            discard(stale.connection).await;
+        }
         let OpenConnection { connection, has_worked } = match open.take() {
             Some(open) => open,
             None => match queue.availability.watch(connector.connect()).await {

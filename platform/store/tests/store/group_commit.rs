@@ -9,10 +9,10 @@ use futures_util::future::BoxFuture;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::Config;
-use sea_orm::ConnectionTrait;
+use sea_orm::{ConnectionTrait, DbBackend, Statement};
 use tokio::sync::{Barrier, watch};
 use yunling_store::{
-    BULK_ROWS, DatabaseTransaction, OpenOptions, Store, StoreError, WritePriority,
+    BULK_ROWS, DatabaseTransaction, OpenOptions, Store, StoreError, WritePriority, Writer,
 };
 
 use crate::database::{TestDatabase, execute, query_i64};
@@ -431,4 +431,36 @@ async fn an_express_write_does_not_wait_for_the_writer() {
     drop(blocker);
     // The blocking write would have timed out if the express write had waited for it.
     blocking_write.await.unwrap().unwrap();
+}
+
+async fn session_of(writer: &Writer) -> i32 {
+    let write = writer.write(WritePriority::Live, |tx| {
+        Box::pin(async move {
+            let query = Statement::from_string(DbBackend::Postgres, "SELECT pg_backend_pid()");
+            Ok(tx.query_one_raw(query).await?.unwrap().try_get_by_index(0)?)
+        })
+    });
+    write.await.unwrap()
+}
+
+#[ignore = "needs PostgreSQL: the suite store_postgres runs it"]
+#[tokio::test]
+async fn one_writers_reconnect_replaces_the_others_sessions_once() {
+    let database = TestDatabase::fresh().await;
+    let store = &database.store;
+    let sessions = async || {
+        let mut sessions = Vec::new();
+        for writer in [store.writer(), store.express_writer(), store.claim_writer()] {
+            sessions.push(session_of(writer).await);
+        }
+        sessions
+    };
+    let before = sessions().await;
+    let terminate = format!("SELECT pg_terminate_backend({})::int::bigint", before[0]);
+    assert_eq!(query_i64(store, &terminate).await, 1);
+    let count = format!("SELECT COUNT(*) FROM pg_stat_activity WHERE pid = {}", before[0]);
+    while query_i64(store, &count).await > 0 {}
+    let after = sessions().await;
+    assert_eq!(before.iter().chain(&after).collect::<BTreeSet<_>>().len(), 6);
+    assert_eq!(sessions().await, after);
 }

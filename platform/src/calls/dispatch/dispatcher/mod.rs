@@ -222,7 +222,7 @@ impl Dispatcher {
         }
         claim.now = self.context.app.clock().now();
         let backlog = self.backlog.clone();
-        let writer = self.context.app.store().express_writer().clone();
+        let writer = self.context.app.store().claim_writer().clone();
         let claiming = writer.write(WritePriority::Live, move |tx| {
             Box::pin(async move {
                 let claimed = claim_from_backlog(tx, &claim, &backlog).await?;
