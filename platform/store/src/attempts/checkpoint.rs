@@ -36,8 +36,8 @@ impl MergeableWrite for CheckpointWrite {
             tx,
             "new_id, new_account, new_node, new_checkpoint",
             rows.collect(),
-            "UPDATE attempt SET checkpoint = new_checkpoint FROM input_rows \
-             WHERE account || '' = new_account AND node || '' = new_node AND +state IN (2, 3)",
+            "UPDATE attempt SET checkpoint = new_checkpoint",
+            "account || '' = new_account AND node || '' = new_node AND +state IN (2, 3)",
         );
         let stored: HashSet<i64> = stored.await?;
         Ok(writes.iter().map(|write| stored.contains(&write.id)).collect())

@@ -72,8 +72,8 @@ pub async fn mark_all_invited(
         "new_id, new_account, new_node, new_at, new_trunk, new_try, new_from, new_rule",
         rows,
         "UPDATE attempt SET state = 2, invited_at = new_at, trunk = new_trunk, try_no = new_try, \
-         from_number = new_from, rule = new_rule FROM input_rows \
-         WHERE account || '' = new_account AND node || '' = new_node \
+         from_number = new_from, rule = new_rule",
+        "account || '' = new_account AND node || '' = new_node \
          AND (+state = 1 AND cancelled_at IS NULL OR +state = 2 AND try_no < new_try)",
     );
     let marked: HashSet<i64> = marked.await?;
@@ -130,8 +130,8 @@ async fn write_progress(
         "UPDATE attempt SET ring_at = COALESCE(ring_at, new_ring_at), \
          state = CASE WHEN new_answered_at IS NULL THEN state ELSE 3 END, \
          answered_at = COALESCE(new_answered_at, answered_at), \
-         dialog = COALESCE(new_dialog, dialog) FROM input_rows \
-         WHERE account || '' = new_account \
+         dialog = COALESCE(new_dialog, dialog)",
+        "account || '' = new_account \
          AND (+state = 2 OR +state = 3 AND new_answered_at IS NULL)",
     );
     let marked: HashSet<i64> = marked.await?;

@@ -71,7 +71,8 @@ pub async fn finish_attempts_claiming(
         "new_id, new_account, new_at",
         rows,
         "UPDATE attempt SET state = 4, ended_at = COALESCE(ended_at, new_at), lease_until = NULL, \
-         checkpoint = NULL FROM input_rows WHERE account || '' = new_account AND +state <> 4",
+         checkpoint = NULL",
+        "account || '' = new_account AND +state <> 4",
     );
     let mut ended: HashSet<i64> = ended.await?;
     let (mut newly_ended, mut cdrs, mut new_conversations, mut events) =

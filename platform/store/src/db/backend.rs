@@ -84,27 +84,36 @@ fn pad(mut values: Vec<Value>, empty: &[Value]) -> (String, Vec<Value>) {
     (vec![row; padded_count].join(", "), values)
 }
 
-/// Runs an `UPDATE … FROM input_rows WHERE …`, where `input_rows` has these `columns` and `rows`,
-/// and returns the `id` of each changed row. The condition that `id` equals the column `new_id` is
-/// added.
+/// Runs `update` once for all `rows`, and returns the `id` of each changed row. A table row changes
+/// if its `id` equals the input column `new_id` and it meets `condition`. Both SQL fragments can
+/// name the input's `columns`.
 pub(crate) async fn update_from<K: TryGetableMany + Eq + Hash, const COLUMNS: usize>(
     tx: &impl ConnectionTrait,
     columns: &str,
     rows: Vec<[Value; COLUMNS]>,
     update: &str,
+    condition: &str,
 ) -> Result<HashSet<K>, StoreError> {
     let Some(first) = rows.first() else { return Ok(HashSet::new()) };
     let empty = first.each_ref().map(Value::as_null);
     let (rows, values) = self::values_list(rows.into_iter(), &empty);
-    let join = match tx.get_database_backend() {
-        // An equality allows a hash join over the whole table. PostgreSQL chooses it while the table is
-        // small, and keeps the plan as the table grows.
-        DbBackend::Postgres => "id BETWEEN new_id AND new_id",
-        _ => "id = new_id",
-    };
-    let sql =
-        format!("WITH input_rows ({columns}) AS (VALUES {rows}) {update} AND {join} RETURNING id");
+    let join = join_by_key(tx.get_database_backend());
+    let sql = format!(
+        "WITH input_rows ({columns}) AS (VALUES {rows}) {update} {join} AND ({condition}) \
+         RETURNING id"
+    );
     Ok(query(tx, &sql, values).await?.into_iter().collect())
+}
+
+/// Joins `input_rows` to the updated table so that each row is looked up by its key.
+fn join_by_key(backend: DbBackend) -> &'static str {
+    match backend {
+        // An equality allows a hash join over the whole table. PostgreSQL chooses it while the
+        // table is small, and keeps the plan as the table grows.
+        DbBackend::Postgres => "FROM input_rows WHERE id BETWEEN new_id AND new_id",
+        // Given 256 rows, SQLite would otherwise index the input and scan the whole table.
+        _ => "FROM input_rows NOT INDEXED WHERE id = new_id",
+    }
 }
 
 /// Inserts rows with few distinct statements, as [`values_list`] does. All rows must set the same
@@ -181,7 +190,33 @@ pub(crate) use values;
 
 #[cfg(test)]
 mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
+    use crate::{OpenOptions, Store, WritePriority};
+
+    #[tokio::test]
+    async fn sqlite_updates_any_number_of_rows_by_key() {
+        let dir = tempfile::tempdir().unwrap();
+        let url = format!("sqlite://{}", dir.path().join("yunling.db").display());
+        let store = Store::open(&url, OpenOptions::default()).await.unwrap();
+        for table in ["attempt", "request", "delivery"] {
+            for count in [1, 4, 16, 64, 256, 1_024] {
+                let rows = (0..count).map(|id| [id.into(), "a".into()]);
+                let (rows, values) = values_list(rows, &[0.into(), "".into()]);
+                let sql = format!(
+                    "EXPLAIN QUERY PLAN WITH input_rows (new_id, new_account) AS (VALUES {rows}) \
+                     UPDATE {table} SET state = 1 {} AND account || '' = new_account",
+                    join_by_key(DbBackend::Sqlite)
+                );
+                let plan = store.writer().write(WritePriority::Live, move |tx| {
+                    Box::pin(async move { query(tx, &sql, values).await })
+                });
+                let plan: Vec<(i64, i64, i64, String)> = plan.await.unwrap();
+                let search = format!("SEARCH {table}");
+                assert!(plan.iter().any(|step| step.3.starts_with(&search)), "{count}: {plan:?}");
+            }
+        }
+    }
 
     #[test]
     fn row_count_is_padded_to_a_power_of_four() {

@@ -39,12 +39,13 @@ pub async fn acknowledge(
         let end = at.plus_ms(ack.attempt.latency_ms.into());
         rows.push([ack.id.as_str().into(), ack.version.into(), at.0.into(), end.0.into()]);
     }
-    // The `+` stops SQLite from scanning every pending row through the `state = 0` index.
     let update = "UPDATE delivery SET state = 1, version = version + 1, tries = tries + 1, \
-                  next_at = new_at, delivered_at = new_end FROM input_rows \
-                  WHERE version = new_version AND +state = 0";
+                  next_at = new_at, delivered_at = new_end";
+    // The `+` stops SQLite from scanning every pending row through the `state = 0` index.
+    let condition = "version = new_version AND +state = 0";
     let _: HashSet<String> =
-        backend::update_from(tx, "new_id, new_version, new_at, new_end", rows, update).await?;
+        backend::update_from(tx, "new_id, new_version, new_at, new_end", rows, update, condition)
+            .await?;
 
     let attempts: Vec<_> = acks.iter().map(|ack| (ack.id.as_str(), &ack.attempt)).collect();
     insert_attempts(tx, &attempts).await?;

@@ -268,10 +268,10 @@ async fn set_due(
     for (id, version, at) in deliveries {
         rows.push([id.into(), version.into(), at.0.into()]);
     }
+    let update = "UPDATE delivery SET version = version + 1, next_at = new_at";
     // The `+` stops SQLite from scanning every pending row through the `state = 0` index.
-    let update = "UPDATE delivery SET version = version + 1, next_at = new_at FROM input_rows \
-                  WHERE version = new_version AND +state = 0";
-    backend::update_from(tx, "new_id, new_version, new_at", rows, update).await
+    let condition = "version = new_version AND +state = 0";
+    backend::update_from(tx, "new_id, new_version, new_at", rows, update, condition).await
 }
 
 /// Undoes the claim on deliveries that were not sent. Pass them as they were read before the claim.

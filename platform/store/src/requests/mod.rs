@@ -173,9 +173,11 @@ pub async fn finish_all(
     for (account, id) in requests {
         rows.push([id.as_str().into(), account.as_str().into()]);
     }
-    let update = "UPDATE request SET state = 'finished' FROM input_rows \
-                  WHERE id = new_id AND account || '' = new_account";
-    backend::update_from::<String, 2>(tx, "new_id, new_account", rows, update).await.map(drop)
+    let update = "UPDATE request SET state = 'finished'";
+    let condition = "account || '' = new_account";
+    backend::update_from::<String, 2>(tx, "new_id, new_account", rows, update, condition)
+        .await
+        .map(drop)
 }
 
 pub async fn get(
