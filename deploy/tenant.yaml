@@ -27,6 +27,7 @@ trunks:
     # username: "line-7"                         # for digest authentication (401, 407)
     # password: "…"                              # stored encrypted and never shown; change it in this file
     # password_file: ./trunk-password            # or password_env: NAME
+    # cost_tariff: standard                      # what the carrier charges; accounts never see it
     # enabled: false                             # disables the trunk; default: true
     #
     # SIP registration. The trunk carries no calls until it is registered.
@@ -69,6 +70,14 @@ trunks:
 #   - { prefix: "0086139", trunks: [carrier-a] }
 #   - { prefix: "+852", trunks: [carrier-b, carrier-a] }
 
+# Tariffs price calls by the longest matching prefix, in yuan per minute (docs/reference/tariffs.md).
+# tariffs:
+#   - name: standard
+#     rates:
+#       - { prefix: "+86", price: 0.10 }
+#       - { prefix: "139", price: 0.08, first_block_s: 60, increment_s: 6, effective_from: 2027-01-01 }
+#       - { prefix: "*", direction: inbound, price: 0.02 }
+
 # Platform operators. They sign in to the console, belong to no account and can switch to any.
 # operators:
 #   - { email: ops@example.com, password_env: YUNLING_OPERATOR_PASSWORD, name: Operations }
@@ -87,6 +96,10 @@ accounts:
     #   - { email: gone@example.com, role: agent, disabled: true }
     # Retention in days of call records, timelines and callbacks. Default: unlimited.
     # cdr_keep_days: 365
+    # Charges calls to a balance (docs/reference/billing.md). Amounts are in yuan. Default: off.
+    # billing: { tariff: standard, credit_limit: 0, daily_limit: 500, monthly_limit: 10000, low_balance: 100 }
+    # Plays only content that the operator has approved (docs/reference/content-review.md).
+    # content_review: true
     # Maximum concurrent calls, calls per second and queued calls, and the daily and weekly limits
     # per callee, in the callee's time zone. The callee limits count notifications, batches and
     # campaigns, but not verification codes or click-to-call. Default: unlimited.

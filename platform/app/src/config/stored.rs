@@ -232,7 +232,7 @@ mod tests {
             row.redacted(),
             json!({"sid": "1", "name": "demo", "webhook_secret": {"set": true, "fingerprint": "0011aabb"}})
         );
-        insta::assert_snapshot!(ResourceKind::VARIANTS.join(" "), @"trunk route account user application caller_id caller_id_pool pronunciation message_template schedule skill pause_reason queue agent flow inbound_number media");
+        insta::assert_snapshot!(ResourceKind::VARIANTS.join(" "), @"tariff trunk route account user application caller_id caller_id_pool pronunciation message_template schedule skill pause_reason queue agent flow inbound_number media");
     }
 
     #[test]

@@ -50,6 +50,11 @@ impl<'a, const N: usize> Table<'a, N> {
         unread.map(|(_, name)| trim(name).to_owned()).filter(|name| !name.is_empty()).collect()
     }
 
+    /// The column's header as the file has it. Empty for a missing column.
+    pub fn header(&self, column: usize) -> &str {
+        self.positions.get(column).copied().flatten().map_or("", |at| trim(&self.header[at]))
+    }
+
     /// Whether the file has this column.
     pub fn has(&self, column: usize) -> bool {
         self.positions.get(column).is_some_and(Option::is_some)
@@ -124,7 +129,7 @@ pub struct RowCounts {
 }
 
 impl RowCounts {
-    pub(super) fn reject(&mut self, line: u32, reason: String) {
+    pub fn reject(&mut self, line: u32, reason: String) {
         self.rejected += 1;
         if self.reasons.len() < 100 {
             self.reasons.push((line, reason));

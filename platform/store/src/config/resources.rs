@@ -78,13 +78,40 @@ pub async fn lock_config_version(tx: &impl ConnectionTrait) -> Result<i64, Store
 
 /// Loads every document, ordered by kind, account and key.
 pub async fn load_all(connection: &impl ConnectionTrait) -> Result<Vec<Resource>, StoreError> {
+    load_all_except(connection, &[]).await
+}
+
+/// Like [`load_all`], without the documents of some kinds.
+pub async fn load_all_except(
+    connection: &impl ConnectionTrait,
+    kinds: &[&str],
+) -> Result<Vec<Resource>, StoreError> {
     let rows = Entity::find()
+        .filter(Column::Kind.is_not_in(kinds.to_vec()))
         .order_by_asc(Column::Kind)
         .order_by_asc(Column::AccountSid)
         .order_by_asc(Column::Key)
         .all(connection)
         .await?;
     Ok(rows.into_iter().map(Resource::from).collect())
+}
+
+/// Returns the key, version and time of an account's documents of one kind, ordered by key.
+pub async fn revisions(
+    connection: &impl ConnectionTrait,
+    kind: &str,
+    account_sid: &str,
+) -> Result<Vec<(String, (i64, Micros))>, StoreError> {
+    let rows: Vec<(String, i64, i64)> = Entity::find()
+        .select_only()
+        .columns([Column::Key, Column::Version, Column::UpdatedAt])
+        .filter(Column::Kind.eq(kind))
+        .filter(Column::AccountSid.eq(account_sid))
+        .order_by_asc(Column::Key)
+        .into_tuple()
+        .all(connection)
+        .await?;
+    Ok(rows.into_iter().map(|(key, version, at)| (key, (version, Micros(at)))).collect())
 }
 
 pub async fn get(
@@ -198,8 +225,9 @@ pub async fn upsert(
 ) -> Result<i64, StoreError> {
     // Bump first, because this row's lock serialises configuration changes.
     bump_config_version(tx).await?;
-    let stored = get(tx, &new.kind, &new.account_sid, &new.key).await?;
-    let version = stored.map_or(0, |resource| resource.version);
+    let stored = Entity::find_by_id((new.kind.clone(), new.account_sid.clone(), new.key.clone()));
+    let version = stored.select_only().column(Column::Version).into_tuple::<i64>().one(tx).await?;
+    let version = version.unwrap_or(0);
     if expected.is_some_and(|expected| expected != version) {
         return Err(StoreError::Conflict(format!(
             "{} {:?} has version {version}: it was changed concurrently",

@@ -4,8 +4,8 @@ use super::schema::document;
 use super::secret_source::{SecretField, SecretSource};
 use super::{
     AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, FlowDoc, InboundNumberDoc,
-    MessageTemplateDoc, PauseReasonDoc, Positive, PronunciationDoc, QueueDoc, ScheduleDoc, Sid,
-    SkillDoc, UserDoc,
+    MessageTemplateDoc, Name, PauseReasonDoc, Positive, PronunciationDoc, QueueDoc, ScheduleDoc,
+    Sid, SkillDoc, UserDoc, Yuan,
 };
 use crate::config::yaml::{Parsed, Text, Zone};
 use crate::secrets::PlainSecret;
@@ -41,6 +41,12 @@ document! {
         /// Retention of call records and conversation data, in days. Default: unlimited. Recordings
         /// have their own retention period.
         pub cdr_keep_days: Option<Positive>,
+        /// Turns billing on. Without it, a sub-account spends its parent's balance. Only the
+        /// operator can change it.
+        pub billing: Option<BillingDoc>,
+        /// Whether the operator must approve content before it is played, in this account and its
+        /// sub-accounts. Only the operator can change it. Default: false.
+        pub content_review: Option<bool>,
         /// Console users.
         #[serde(default, skip_serializing)]
         pub users: Vec<UserDoc>,
@@ -123,6 +129,22 @@ document! {
         /// Maximum characters synthesised per minute on each node. Default: the node's
         /// `speech.chars_per_min`.
         pub speech_chars_per_min: Option<Positive>,
+    }
+}
+
+document! {
+    /// How an account pays for its calls. Amounts are in yuan.
+    pub struct BillingDoc {
+        /// The tariff by which calls are charged.
+        pub tariff: Parsed<Name>,
+        /// How far the balance may fall below zero. Default: 0, which means prepaid.
+        pub credit_limit: Option<Parsed<Yuan>>,
+        /// The most that may be spent per day, in the account's time zone. Default: no limit.
+        pub daily_limit: Option<Parsed<Yuan>>,
+        /// The most that may be spent per calendar month. Default: no limit.
+        pub monthly_limit: Option<Parsed<Yuan>>,
+        /// The threshold of the low-balance callback and email.
+        pub low_balance: Option<Parsed<Yuan>>,
     }
 }
 

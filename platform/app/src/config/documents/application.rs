@@ -63,6 +63,8 @@ document! {
         pub cdr_batch_s: Option<Within<1, 3_600>>,
         /// Receives each change to a call's notes and dispositions. Default: none are sent.
         pub note_url: Option<Parsed<CallbackUrl>>,
+        /// Receives the account's low-balance alerts. Default: none are sent.
+        pub balance_url: Option<Parsed<CallbackUrl>>,
         /// The dispositions for calls outside queues, and for queues that have none. Default: none.
         pub dispositions: Option<Vec<Parsed<Text<64>>>>,
         /// Its media library.

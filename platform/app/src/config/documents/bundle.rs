@@ -19,7 +19,7 @@ use super::{
     AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, DocumentFile,
     Fields, FlowDoc, InboundNumberDoc, MediaDoc, MediaName, MessageTemplateDoc, Name, Origin,
     PauseReasonDoc, PronunciationDoc, QueueDoc, Resource, ResourceKind, Role, RouteDoc,
-    ScheduleDoc, SecretName, Sid, SkillDoc, TrunkDoc, UserDoc,
+    ScheduleDoc, SecretName, Sid, SkillDoc, TariffDoc, TrunkDoc, UserDoc,
 };
 use crate::secrets::{PlainSecret, WebhookSecret};
 
@@ -127,7 +127,7 @@ impl WireResource {
         }
         let is_sid = |text: &str| text.parse::<Sid>().is_ok();
         let is_valid_account = match self.kind {
-            ResourceKind::Trunk | ResourceKind::Route => self.account.is_empty(),
+            kind if kind.is_platform_wide() => self.account.is_empty(),
             ResourceKind::Account => self.account == self.key,
             ResourceKind::User if identified.is_operator => self.account.is_empty(),
             _ => is_sid(&self.account),
@@ -207,6 +207,7 @@ fn identify(
             }
             identified_as(&trunk.name, &trunk)
         }
+        ResourceKind::Tariff => identify_as::<TariffDoc>(doc)?,
         ResourceKind::Route => identify_as::<RouteDoc>(doc)?,
         ResourceKind::Account => {
             let account: AccountDoc = parsed(doc)?;

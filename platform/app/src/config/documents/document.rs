@@ -5,8 +5,8 @@ use super::ResourceKind;
 use super::schema::HasSchema;
 use crate::config::yaml::FieldPath;
 
-/// The kind and key of a resource that a document depends on. Trunks belong to the platform; all
-/// other kinds belong to the same account.
+/// The kind and key of a resource that a document depends on. Trunks and tariffs belong to the
+/// platform; all other kinds belong to the same account.
 pub(crate) type Reference = (ResourceKind, String);
 
 /// A document that is parsed, validated and stored field for field, except for its secrets.

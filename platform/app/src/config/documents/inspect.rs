@@ -5,13 +5,18 @@ use serde_yaml::{Mapping, Value};
 use super::{
     AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, Fields, FlowDoc,
     InboundNumberDoc, MediaDoc, MessageTemplateDoc, PauseReasonDoc, PronunciationDoc, QueueDoc,
-    Reference, ResourceKind, RouteDoc, ScheduleDoc, SkillDoc, TrunkDoc, UserDoc,
+    Reference, ResourceKind, RouteDoc, ScheduleDoc, SkillDoc, TariffDoc, TrunkDoc, UserDoc,
 };
 
 /// Returns a stored document's references. An unreadable document has none.
 pub(crate) fn references(kind: ResourceKind, fields: &Fields) -> Vec<Reference> {
     fn for_type<D: Document>(fields: &Fields) -> Vec<Reference> {
         read::<D>(fields).map(|doc| doc.references()).unwrap_or_default()
+    }
+    fn tariff(name: Option<&serde_json::Value>) -> Vec<Reference> {
+        Vec::from_iter(
+            name.and_then(|name| Some((ResourceKind::Tariff, name.as_str()?.to_owned()))),
+        )
     }
     match kind {
         ResourceKind::Route => for_type::<RouteDoc>(fields),
@@ -25,8 +30,9 @@ pub(crate) fn references(kind: ResourceKind, fields: &Fields) -> Vec<Reference> 
             let caller_id = read::<CallerIdDoc>(fields).ok();
             caller_id.iter().flat_map(CallerIdDoc::references).collect()
         }
-        ResourceKind::Trunk
-        | ResourceKind::Account
+        ResourceKind::Trunk => tariff(fields.get("cost_tariff")),
+        ResourceKind::Account => tariff(fields.get("billing").map(|billing| &billing["tariff"])),
+        ResourceKind::Tariff
         | ResourceKind::User
         | ResourceKind::Application
         | ResourceKind::Skill
@@ -79,6 +85,7 @@ fn read<D: DeserializeOwned>(fields: &Fields) -> Result<D, serde_json::Error> {
 /// This release cannot parse the document.
 pub(crate) fn to_ordered_mapping(kind: ResourceKind, fields: &Fields) -> Result<Mapping, String> {
     match kind {
+        ResourceKind::Tariff => for_type::<TariffDoc>(fields),
         ResourceKind::Trunk => for_type::<TrunkDoc>(fields),
         ResourceKind::Route => for_type::<RouteDoc>(fields),
         ResourceKind::Account => for_type::<AccountDoc>(fields),

@@ -17,8 +17,8 @@ use super::secret_source::{LoadContext, ResolvedSecret, SecretField, SecretSourc
 use super::user::{OperatorDoc, password_problem};
 use super::{
     AccountDoc, AgentDoc, ApplicationDoc, CaCertificates, CallerIdDoc, Document, Fields, MediaDoc,
-    MediaFile, Name, Origin, Resource, ResourceKind, Role, RouteDoc, SecretName, TlsDoc, TrunkDoc,
-    UserDoc,
+    MediaFile, Name, Origin, Resource, ResourceKind, Role, RouteDoc, SecretName, TariffDoc, TlsDoc,
+    TrunkDoc, UserDoc,
 };
 use crate::config::yaml;
 use crate::config::yaml::{FieldPath, FileErrors, Parsed};
@@ -43,6 +43,8 @@ pub struct DocumentFile {
 #[serde(deny_unknown_fields)]
 struct ResourceFile {
     set: Option<Parsed<Name>>,
+    #[serde(default)]
+    tariffs: Vec<TariffDoc>,
     #[serde(default)]
     trunks: Vec<TrunkDoc>,
     #[serde(default)]
@@ -126,6 +128,7 @@ fn read_with_context(
         seen: HashMap::new(),
         errors: FileErrors::default(),
     };
+    loader.add_all(&FieldPath::root(), "", &tenant.tariffs);
     for (index, trunk) in tenant.trunks.iter().enumerate() {
         loader.trunk(&FieldPath::root().key("trunks").index(index), trunk);
     }

@@ -17,10 +17,11 @@ mod route;
 mod scalar;
 pub(crate) mod schema;
 mod secret_source;
+mod tariff;
 mod trunk;
 mod user;
 
-pub use account::{AccountDoc, AccountStatus, Limits};
+pub use account::{AccountDoc, AccountStatus, BillingDoc, Limits};
 pub use application::{ApplicationDoc, DestinationClass, MediaDoc, MediaFile};
 pub use bundle::BundleError;
 pub use caller_id::{CallerIdDoc, PhoneNumber};
@@ -53,6 +54,9 @@ pub use scalar::{
 };
 pub use schema::{Schemas, schemas};
 pub use secret_source::SecretField;
+pub(crate) use tariff::RateKey;
+pub use tariff::scalar::{Price, RatePrefix, Yuan};
+pub use tariff::{DirectionName, MAX_RATES, RateDoc, TariffDoc};
 pub use trunk::session_timer::{RefresherName, SessionIntervals, SessionTimerDoc};
 pub use trunk::tls::{CaCertificates, CertificateFingerprint, TlsDoc};
 pub use trunk::uri::{FromDomain, TrunkTransport, TrunkUri};

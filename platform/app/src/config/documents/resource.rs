@@ -14,6 +14,8 @@ use crate::secrets::PlainSecret;
 #[cfg_attr(test, derive(strum::VariantNames))]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ResourceKind {
+    /// A price list, owned by the platform.
+    Tariff,
     /// A carrier peer, owned by the platform.
     Trunk,
     /// A platform-wide mapping from a number prefix to trunks. Its key is the prefix.
@@ -57,6 +59,7 @@ impl ResourceKind {
     /// Returns the name of this kind's list in a file.
     pub const fn list_name(self) -> &'static str {
         match self {
+            Self::Tariff => "tariffs",
             Self::Trunk => "trunks",
             Self::Route => "routes",
             Self::Account => "accounts",
@@ -75,6 +78,11 @@ impl ResourceKind {
             Self::InboundNumber => "inbound_numbers",
             Self::Media => "media",
         }
+    }
+
+    /// Whether resources of this kind belong to no account.
+    pub(crate) const fn is_platform_wide(self) -> bool {
+        matches!(self, Self::Tariff | Self::Trunk | Self::Route)
     }
 
     /// Parses the kind of a stored row.

@@ -224,6 +224,10 @@ impl serde::Serialize for Positive {
 pub struct Within<const MIN: u32, const MAX: u32>(u32);
 
 impl<const MIN: u32, const MAX: u32> Within<MIN, MAX> {
+    pub(crate) fn new(number: u32) -> Option<Self> {
+        (MIN..=MAX).contains(&number).then_some(Self(number))
+    }
+
     pub const fn get(self) -> u32 {
         self.0
     }
@@ -242,8 +246,7 @@ impl<'de, const MIN: u32, const MAX: u32> serde::Deserialize<'de> for Within<MIN
             fn visit_u64<E: serde::de::Error>(self, number: u64) -> Result<Self::Value, E> {
                 let found = u32::try_from(number).ok();
                 found
-                    .filter(|number| (MIN..=MAX).contains(number))
-                    .map(Within)
+                    .and_then(Within::new)
                     .ok_or_else(|| E::invalid_value(serde::de::Unexpected::Unsigned(number), &self))
             }
         }

@@ -14,9 +14,9 @@ use super::{
     AccountDoc, AgentDoc, AgentNumber, ApplicationDoc, AreaCode, CaCertificates, CallbackUrl,
     CallerIdDoc, CallerIdPoolDoc, CertificateFingerprint, DestinationClass, DtmfKey, Email,
     FlowDoc, FromDomain, InboundNumberDoc, MediaDoc, MediaName, MessageTemplateDoc, Name,
-    PauseReasonDoc, PhoneNumber, Positive, PronunciationDoc, QueueDoc, RegisterUser, RouteDoc,
-    ScheduleDoc, SecretField, Sid, SkillDoc, StreamUrl, TrunkDoc, TrunkUri, UserDoc, WebOrigin,
-    Within,
+    PauseReasonDoc, PhoneNumber, Positive, PronunciationDoc, QueueDoc, RatePrefix, RegisterUser,
+    RouteDoc, ScheduleDoc, SecretField, Sid, SkillDoc, StreamUrl, TariffDoc, TrunkDoc, TrunkUri,
+    UserDoc, WebOrigin, Within, Yuan,
 };
 use crate::config::settings::Cidr;
 use crate::config::yaml::{Parsed, Text, Zone};
@@ -28,6 +28,7 @@ pub type Schemas = BTreeMap<String, Value>;
 pub fn schemas() -> Schemas {
     let mut schemas = Schemas::new();
     for schema in [
+        TariffDoc::schema,
         TrunkDoc::schema,
         RouteDoc::schema,
         AccountDoc::schema,
@@ -231,6 +232,12 @@ impl<const MIN: u32, const MAX: u32> HasSchema for Within<MIN, MAX> {
     }
 }
 
+impl<const MAX: i64> HasSchema for Yuan<MAX> {
+    fn schema(_: &mut Schemas) -> Value {
+        json!({ "anyOf": [{ "type": "string" }, { "type": "number" }] })
+    }
+}
+
 impl HasSchema for SecretField {
     const IS_SECRET: bool = true;
 
@@ -281,6 +288,7 @@ scalars! {
     CertificateFingerprint = { "type": "string" };
     Cidr = { "type": "string" };
     Prefix = { "type": "string" };
+    RatePrefix = { "type": "string" };
     AgentNumber = { "type": "string", "pattern": "^[0-9]{2,12}$" };
     DtmfKey = { "type": "string", "pattern": "^[0-9*#]$" };
     DocumentDate = { "type": "string", "format": "date" };

@@ -49,6 +49,7 @@ pub(crate) struct BuildInputs<'a> {
     /// The default for accounts.
     pub(crate) speech_chars_per_min: u32,
     pub(crate) calendar: &'a Arc<Calendar>,
+    pub(crate) tariffs: &'a super::tariffs::Tariffs,
     pub(crate) revisions: super::centre::Revisions,
 }
 
@@ -56,7 +57,7 @@ pub(crate) fn build(docs: &[StoredDoc], inputs: BuildInputs<'_>) -> ConfigSnapsh
     let mut config = ConfigSnapshot { version: inputs.version, ..ConfigSnapshot::default() };
     config.credentials = inputs.credentials.iter().cloned().collect();
     for stored in docs_of_kind(docs, ResourceKind::Trunk) {
-        if let Some(trunk) = trunk(stored, inputs.keyring) {
+        if let Some(trunk) = trunk(stored, &inputs) {
             config.trunks.insert(Arc::clone(&trunk.name), Arc::new(trunk));
         }
     }
@@ -191,7 +192,8 @@ impl<'a> Children<'a> {
                     });
                     children.media.entry((account, appid)).or_default().extend(doc);
                 }
-                ResourceKind::Trunk
+                ResourceKind::Tariff
+                | ResourceKind::Trunk
                 | ResourceKind::Route
                 | ResourceKind::Account
                 | ResourceKind::User
@@ -220,6 +222,7 @@ fn account(
     trunks: &BTreeMap<Arc<str>, Arc<Trunk>>,
     inputs: &BuildInputs<'_>,
 ) -> Account {
+    let zone = doc.zone.map_or(inputs.zone, |zone| zone.0);
     let limits = doc.limits.clone().unwrap_or_default();
     let caller_ids = children.caller_ids.remove(id.as_str()).unwrap_or_default();
     let applications = children.applications.remove(id.as_str()).unwrap_or_default();
@@ -235,7 +238,9 @@ fn account(
     Account {
         id: id.clone(),
         name: doc.name.as_ref().map_or_else(|| id.to_string(), ToString::to_string),
-        zone: doc.zone.map_or(inputs.zone, |zone| zone.0),
+        zone,
+        billing: doc.billing.as_ref().map(|doc| Arc::new(inputs.tariffs.billing(id, doc, zone))),
+        content_review: doc.content_review.unwrap_or(false),
         suspended: doc.status == Some(AccountStatus::Suspended),
         parent: doc.parent.as_ref().map(|parent| AccountId::new(parent.as_str())),
         queue_max_len: limits.queue_max_len.map_or(inputs.queue_max_len, |limit| limit.get()),
@@ -286,6 +291,7 @@ fn application(
     }
     Application {
         id: ApplicationId::new(sid),
+        account: AccountId::new(stored.account.as_str()),
         name: doc.name.as_ref().map_or_else(|| sid.to_owned(), ToString::to_string),
         notice_url: url(&doc.notice_url),
         status_url: url(&doc.status_url),
@@ -294,6 +300,7 @@ fn application(
         inbound_url: url(&doc.inbound_url),
         agent_url: url(&doc.agent_url),
         note_url: url(&doc.note_url),
+        balance_url: url(&doc.balance_url),
         dispositions: doc.dispositions.iter().flatten().map(ToString::to_string).collect(),
         record_agent_calls: doc.record_agent_calls.unwrap_or(true),
         recording_url: url(&doc.recording_url),
@@ -334,9 +341,9 @@ fn caller_id(
     }
 }
 
-fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
+fn trunk(stored: &StoredDoc, inputs: &BuildInputs<'_>) -> Option<Trunk> {
     let doc: TrunkDoc = parse_doc(stored)?;
-    let password = unseal_secrets(stored, SecretName::Password, keyring).into_iter().next();
+    let password = unseal_secrets(stored, SecretName::Password, inputs.keyring).into_iter().next();
     let login = doc.username.as_ref().zip(password);
     let register = register_as(&doc);
     Some(Trunk {
@@ -360,6 +367,7 @@ fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
         enabled: doc.enabled.unwrap_or(true),
         register,
         probe_s: Some(doc.probe_s.map_or(DEFAULT_PROBE_S, |probe| probe.get())).filter(|s| *s > 0),
+        cost_tariff: doc.cost_tariff.map(|name| inputs.tariffs.rates(name.as_str())),
         tls: doc.tls,
         accept_from: doc.accept_from.iter().flatten().map(|range| range.0).collect(),
         domain: doc.domain.as_ref().map(ToString::to_string),

@@ -9,6 +9,8 @@ mod media_cache;
 mod model;
 mod read;
 pub mod reference_tables;
+pub mod review;
+mod tariffs;
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -19,7 +21,8 @@ pub use media_cache::{Audio, MediaCache};
 pub use model::{
     Account, Application, Credential, CredentialKind, MediaRef, RegisterAs, Trunk, TrunkLogin, User,
 };
-pub(crate) use read::{current_rows, read, stored_version};
+pub(crate) use read::{current_rows, current_rows_with_tariffs, read, stored_version};
+pub use tariffs::Billing;
 use yunling_domain::policy::RouteTable;
 use yunling_domain::{AccountId, ApplicationId, Number};
 use yunling_store::cluster::trunk_states::DrainingTrunk;
@@ -37,9 +40,12 @@ pub struct ConfigSnapshot {
     trunks: BTreeMap<Arc<str>, Arc<Trunk>>,
     draining: BTreeMap<Arc<str>, DrainingTrunk>,
     routes: RouteTable,
+    has_platform_do_not_call: bool,
+    tariffs: tariffs::Tariffs,
     tables: reference_tables::ReferenceTables,
     inbound_numbers: HashMap<Number, (AccountId, InboundNumber)>,
     application_owners: HashMap<String, AccountId>,
+    reviews: HashMap<AccountId, Arc<review::ContentReview>>,
 }
 
 impl ConfigSnapshot {
@@ -126,6 +132,11 @@ impl ConfigSnapshot {
     /// The table that maps called numbers to trunks.
     pub fn routes(&self) -> &RouteTable {
         &self.routes
+    }
+
+    /// Whether the platform's do-not-call list has entries. Calls do not query an empty list.
+    pub(crate) fn has_platform_do_not_call(&self) -> bool {
+        self.has_platform_do_not_call
     }
 
     /// Returns an inbound number and its account.

@@ -3,12 +3,13 @@ use std::fmt;
 use std::sync::Arc;
 
 use yunling_domain::admission::Limits;
+use yunling_domain::billing::Tariff;
 use yunling_domain::campaign::{CallerIdRules, Caps, ContentTemplate};
 use yunling_domain::policy::CallerIdDetails;
 use yunling_domain::speech::Pronunciations;
 use yunling_domain::{AccountId, ApplicationId, NumberClass, NumberFormat};
 
-use super::{AgentPhones, AllowedAddresses};
+use super::{AgentPhones, AllowedAddresses, Billing};
 use crate::config::documents::{
     CodecName, IdentityName, ReliableName, Role, SessionTimerDoc, SrtpName, TlsDoc, TrunkTransport,
 };
@@ -47,6 +48,10 @@ pub struct Account {
     pub agent_phones: AgentPhones,
     /// CDR retention; `None` means for ever.
     pub cdr_keep_days: Option<u32>,
+    /// `None` if calls are not charged. A sub-account without its own has its parent's.
+    pub billing: Option<Arc<Billing>>,
+    /// Whether content needs the operator's approval.
+    pub content_review: bool,
     pub applications: HashMap<ApplicationId, Arc<Application>>,
     /// Flows, queues, agents and schedules.
     pub routing: Arc<yunling_domain::centre::Routing>,
@@ -55,8 +60,8 @@ pub struct Account {
 }
 
 impl Account {
-    /// Applies the parent's suspension and limits to a sub-account, regardless of the sub-account's
-    /// own document.
+    /// Applies the parent's suspension, limits and content review to a sub-account, regardless of
+    /// the sub-account's own document.
     pub(super) fn with_parent_limits(self, parent: &Self) -> Self {
         let stricter =
             |own: Option<u32>, inherited: Option<u32>| own.into_iter().chain(inherited).min();
@@ -69,6 +74,8 @@ impl Account {
             queue_max_len: self.queue_max_len.min(parent.queue_max_len),
             speech_chars_per_min: self.speech_chars_per_min.min(parent.speech_chars_per_min),
             callee_caps: self.callee_caps.stricter(parent.callee_caps),
+            billing: self.billing.or_else(|| parent.billing.clone()),
+            content_review: self.content_review || parent.content_review,
             ..self
         }
     }
@@ -78,6 +85,7 @@ impl Account {
 pub struct Application {
     /// The appid.
     pub id: ApplicationId,
+    pub account: AccountId,
     /// The display name; defaults to the appid.
     pub name: String,
     /// Receives the result callbacks of notices and captchas.
@@ -114,6 +122,7 @@ pub struct Application {
     /// Receives agent events.
     pub agent_url: Option<Arc<str>>,
     pub note_url: Option<Arc<str>>,
+    pub balance_url: Option<Arc<str>>,
     /// For calls outside queues, and for queues that have none.
     pub dispositions: Vec<String>,
     /// Whether to record contact-centre calls outside queues.
@@ -217,6 +226,8 @@ pub struct Trunk {
     pub codecs: Vec<CodecName>,
     /// Additional accepted sources of inbound calls.
     pub accept_from: Vec<Cidr>,
+    /// What the carrier charges.
+    pub cost_tariff: Option<Arc<Tariff>>,
 }
 
 impl Trunk {

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::merge::merge;
 use super::plan::{Action, Plan, Problem, Put, SecretChange, SecretEffect, Step, Write};
 use super::secret_rule::{Fingerprints, SecretAction, decide_secret, secrets_of};
-use super::{consistency, references};
+use super::{consistency, rate_changes, references};
 use crate::accounts::users;
 use crate::config::documents::{DocumentFile, Fields, Origin, Resource, ResourceKind, SecretName};
 use crate::config::stored::{Applied, CONSOLE, Owner, StoredDoc};
@@ -216,6 +216,9 @@ fn compute_step(
         Some(_) if step.has_open_conflict() => Action::Conflict,
         Some(_) => Action::Unchanged,
     };
+    if resource.kind == ResourceKind::Tariff {
+        rate_changes::itemise(&mut step.changes);
+    }
     let base_changed = row.is_none_or(|row| row.applied != updated.applied);
     if matches!(step.action, Action::Create | Action::Change | Action::Adopt) || base_changed {
         step.write = Some(Write::Put(Box::new(Put {

@@ -18,7 +18,7 @@ use crate::accounts::rotate_token::token_credential;
 use crate::accounts::users;
 use crate::auth::Operator;
 use crate::config::documents::{DocumentFile, MediaDoc, ResourceKind, SecretName};
-use crate::config::snapshot::current_rows;
+use crate::config::snapshot::current_rows_with_tariffs;
 use crate::config::snapshot::reference_tables::schedule_warning;
 use crate::config::stored::{SealedSecret, StoredSecret, seal_context};
 use crate::secrets::{ApiKey, PasswordHash, PlainSecret, WebhookSecret};
@@ -67,10 +67,15 @@ pub async fn plan(
     files: &[DocumentFile],
     options: PlanOptions,
 ) -> Result<Plan, StoreError> {
-    let (version, rows) = current_rows(app).await?;
+    let may_change = |tariff: &str| {
+        let mut listed = files.iter().flat_map(|file| &file.resources);
+        options.prune || listed.any(|new| new.kind == ResourceKind::Tariff && new.key == tariff)
+    };
+    let (version, rows) = current_rows_with_tariffs(app, may_change).await?;
     let fingerprint_of = |secret: &PlainSecret| app.keyring().fingerprint(secret);
     let mut plan = compute(version, &rows, files, options, &fingerprint_of);
     plan.problems.extend(super::texts::check_changed_texts(app, &plan.steps));
+    plan.problems.extend(super::retention::check_changed_periods(app, &plan.steps));
     super::references::allow_pending_users(app, &rows, files, &mut plan.problems).await?;
     for step in &mut plan.steps {
         if let Some(Write::Put(put)) = &step.write {
@@ -119,7 +124,8 @@ pub(crate) async fn plan_removal(
     app: &App,
     (kind, account, key): (ResourceKind, &str, &str),
 ) -> Result<Plan, StoreError> {
-    let (version, rows) = current_rows(app).await?;
+    let is_removed = |tariff: &str| kind == ResourceKind::Tariff && tariff == key;
+    let (version, rows) = current_rows_with_tariffs(app, is_removed).await?;
     Ok(compute_removal(version, &rows, (kind, account, key)))
 }
 

@@ -11,8 +11,10 @@ mod execute;
 mod merge;
 mod plan;
 mod print;
+mod rate_changes;
 mod references;
 mod report;
+mod retention;
 mod secret_rule;
 mod texts;
 

@@ -82,7 +82,7 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
             require(ResourceKind::Application, account, sid);
         }
         for (wanted, name) in references(*kind, fields) {
-            let owner = if wanted == ResourceKind::Trunk { "" } else { account };
+            let owner = if wanted.is_platform_wide() { "" } else { account };
             require(wanted, owner, &name);
         }
         // A skill needs no document, but keeps the one that it has while it is in use.
@@ -148,6 +148,7 @@ pub(crate) fn not_found_message(kind: ResourceKind, name: &str) -> String {
         ResourceKind::Trunk => {
             format!("trunk {name:?} not found: add it, or correct the name")
         }
+        ResourceKind::Tariff => format!("tariff {name:?} not found: add it, or correct the name"),
         ResourceKind::Account => format!("account {name:?} not found"),
         ResourceKind::Media => format!("audio file {name:?} not found in the media library"),
         _ => format!("{kind} {name:?} not found in this account"),

@@ -30,7 +30,8 @@ pub(crate) const fn secrets_of(kind: ResourceKind) -> &'static [(SecretName, Sec
             (SecretName::Password, SecretRule::Merged),
             (SecretName::SipPassword, SecretRule::Merged),
         ],
-        ResourceKind::Route
+        ResourceKind::Tariff
+        | ResourceKind::Route
         | ResourceKind::CallerId
         | ResourceKind::CallerIdPool
         | ResourceKind::Skill

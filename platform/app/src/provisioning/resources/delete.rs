@@ -31,7 +31,7 @@ pub async fn delete(
         let row = editor.reader.load_row(app, kind, key).await?;
         let row = row.ok_or_else(|| editor.reader.not_found(kind, key))?;
         condition.check(Some(row.version))?;
-        permissions::check_removal(editor, kind)?;
+        permissions::check_removal(editor, kind, &row.doc)?;
         if let Ok(Owner::Set(set)) = row.owner.parse() {
             return Err(AppError::new(CONFLICT).with_detail(format!(
                 "this {kind} is managed by the file set {set}: remove it from the file and apply with --prune, or detach it first"

@@ -29,7 +29,7 @@ pub async fn detach(
     let row = row.ok_or_else(|| editor.reader.not_found(kind, key))?;
     // Otherwise the operator's file that assigns numbers would report a conflict instead of taking
     // effect.
-    permissions::check_removal(editor, kind)?;
+    permissions::check_removal(editor, kind, &row.doc)?;
     let version = row.version;
     let doc = parse_stored(row)?;
     if kind == ResourceKind::User {

@@ -13,6 +13,7 @@ mod put;
 mod query;
 mod sub_accounts;
 mod submitted;
+pub mod tariffs;
 mod yaml;
 
 use std::sync::Arc;
@@ -48,7 +49,7 @@ pub struct ResourceReader {
 /// The resources that a scope gives access to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum ResourceGroup {
-    /// Accounts, trunks and routes.
+    /// Accounts, tariffs, trunks and routes.
     Platform,
     /// An account's other resources.
     Account,
@@ -64,7 +65,7 @@ impl ResourceGroup {
     const fn contains(self, kind: ResourceKind) -> bool {
         match kind {
             ResourceKind::Account => matches!(self, Self::Platform | Self::SubAccounts),
-            ResourceKind::Trunk | ResourceKind::Route => matches!(self, Self::Platform),
+            _ if kind.is_platform_wide() => matches!(self, Self::Platform),
             ResourceKind::User => matches!(self, Self::Users),
             ResourceKind::Media => matches!(self, Self::Media),
             _ => matches!(self, Self::Account),

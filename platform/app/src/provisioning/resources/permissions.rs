@@ -9,6 +9,7 @@ use yunling_domain::error_code::OPERATORS_SETTING;
 use yunling_domain::policy::voice_destinations;
 use yunling_store::accounts::credentials;
 
+use super::sub_accounts::{BILLING, CONTENT_REVIEW};
 use super::{ResourceEditor, ResourceView, sub_accounts};
 use crate::config::documents::ResourceKind;
 use crate::config::quota::{check_quota, limit_reached};
@@ -19,8 +20,9 @@ use crate::{App, AppError};
 const fn operator_only_fields(kind: ResourceKind) -> &'static [&'static str] {
     match kind {
         ResourceKind::CallerId | ResourceKind::InboundNumber => &["trunks"],
-        ResourceKind::Trunk
-        | ResourceKind::Account
+        ResourceKind::Account => &[BILLING, CONTENT_REVIEW],
+        ResourceKind::Tariff
+        | ResourceKind::Trunk
         | ResourceKind::Route
         | ResourceKind::User
         | ResourceKind::Application
@@ -61,7 +63,7 @@ pub(super) fn check_change(
     if step.kind == ResourceKind::Account
         && let Some(Write::Put(put)) = &step.write
     {
-        return sub_accounts::check_change(app, editor, step, &put.row.fields);
+        sub_accounts::check_change(app, editor, step, &put.row.fields)?;
     }
     for change in &step.changes {
         let top_field = change.field.split('.').next().unwrap_or_default();
@@ -80,11 +82,16 @@ pub(super) fn check_change(
 ///
 /// # Errors
 /// `OPERATORS_SETTING`.
-pub(super) fn check_removal(editor: &ResourceEditor, kind: ResourceKind) -> Result<(), AppError> {
-    if editor.is_operator || !is_operator_assigned(kind) {
-        Ok(())
-    } else {
-        Err(number_assignment_error())
+pub(super) fn check_removal(
+    editor: &ResourceEditor,
+    kind: ResourceKind,
+    document: &Value,
+) -> Result<(), AppError> {
+    match kind {
+        _ if editor.is_operator => Ok(()),
+        ResourceKind::Account => sub_accounts::check_removal(document),
+        _ if is_operator_assigned(kind) => Err(number_assignment_error()),
+        _ => Ok(()),
     }
 }
 

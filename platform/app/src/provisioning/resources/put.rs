@@ -1,7 +1,7 @@
 //! Creates or replaces a resource, or plans doing so.
 
 use serde_json::Value;
-use yunling_domain::error_code::{BAD_PARAMETER, UNKNOWN_REFERENCE};
+use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL, UNKNOWN_REFERENCE};
 use yunling_store::StoreError;
 use yunling_store::config::{media_blobs, resources};
 use yunling_store::requests::idempotency::{KeyState, StoredResponse, lookup};
@@ -18,7 +18,7 @@ use crate::provisioning::apply;
 use crate::provisioning::apply::{Action, ApplyError, Plan, PlanOptions, Step};
 use crate::requests::condition::Precondition;
 use crate::secrets::PlainSecret;
-use crate::{App, AppError, media};
+use crate::{App, AppError, background, media};
 
 /// The result of a PUT.
 #[derive(Debug)]
@@ -130,7 +130,7 @@ pub async fn plan(
             None => None,
         };
         condition.check(stored.as_ref().map(|stored| stored.version))?;
-        let mut file: DocumentFile = submitted.clone().parse(editor, kind, key, stored.as_ref())?;
+        let mut file = parse(submitted.clone(), editor, (kind, key), stored.as_ref()).await?;
         // Held through planning, which imports the audio files.
         let mut upload_permits = Vec::new();
         for resource in &mut file.resources {
@@ -155,6 +155,21 @@ pub async fn plan(
         }
     }
     Err(concurrent_change())
+}
+
+/// A large tariff would hold up the calls on this thread, so it is parsed on another.
+async fn parse(
+    submitted: SubmittedDocument,
+    editor: &ResourceEditor,
+    (kind, key): (ResourceKind, &str),
+    stored: Option<&ResourceView>,
+) -> Result<DocumentFile, AppError> {
+    if kind != ResourceKind::Tariff {
+        return submitted.parse(editor, kind, key, stored);
+    }
+    let (editor, key) = (editor.clone(), key.to_owned());
+    let parsed = background::run(move || submitted.parse(&editor, kind, &key, None));
+    parsed.await.map_err(|_| AppError::new(INTERNAL))?
 }
 
 /// `{set: true}` refers to the stored secret. If there is none, the document came from another

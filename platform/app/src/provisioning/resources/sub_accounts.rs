@@ -17,6 +17,9 @@ use crate::{App, AppError};
 pub(super) const PARENT: &str = "parent";
 /// The field that marks an account as suspended.
 const STATUS: &str = "status";
+const ZONE: &str = "zone";
+pub(super) const BILLING: &str = "billing";
+pub(super) const CONTENT_REVIEW: &str = "content_review";
 
 /// Whether a stored account is a sub-account of `parent`.
 pub(super) fn is_sub_account_of(row: &Resource, parent: &str) -> bool {
@@ -53,8 +56,8 @@ pub(super) async fn list(
 /// Checks that the parent account may create or change a sub-account in this way.
 ///
 /// # Errors
-/// `OPERATORS_SETTING` if the change would remove or replace its parent, lift its suspension, or
-/// exceed the parent's limits.
+/// `OPERATORS_SETTING` if the change would remove or replace its parent, lift its suspension,
+/// move its billing days, or exceed the parent's limits.
 pub(super) fn check_change(
     app: &App,
     editor: &ResourceEditor,
@@ -69,6 +72,12 @@ pub(super) fn check_change(
     if step.changes.iter().any(lifts_suspension) {
         let detail = "the account is suspended, and only the platform operator can reactivate it";
         return Err(AppError::field(OPERATORS_SETTING, STATUS, detail));
+    }
+    // Another zone could start a new day, and so reset the spending limits.
+    let changes = |field: &str| step.changes.iter().any(|change| change.field == field);
+    if changes(ZONE) && fields.contains_key(BILLING) && !changes(BILLING) {
+        let detail = "only the platform operator can change the time zone of an account with its own balance";
+        return Err(AppError::field(OPERATORS_SETTING, ZONE, detail));
     }
     let changes_limits = step.changes.iter().any(|change| change.field.starts_with("limits"));
     if step.action != Action::Create && !changes_limits {
@@ -94,6 +103,20 @@ pub(super) fn check_change(
             let detail = format!("expected at most {max}, the parent account's limit");
             return Err(AppError::field(OPERATORS_SETTING, format!("limits.{name}"), detail));
         }
+    }
+    Ok(())
+}
+
+/// Checks that the parent account may delete or detach a sub-account. Replacing it with a new one
+/// must not shed its debt, its limits or its review.
+///
+/// # Errors
+/// `OPERATORS_SETTING`.
+pub(super) fn check_removal(document: &Value) -> Result<(), AppError> {
+    if document.get(BILLING).is_some() || document[CONTENT_REVIEW] == true {
+        return Err(AppError::new(OPERATORS_SETTING).with_detail(
+            "only the platform operator can delete or detach an account with its own billing or content review",
+        ));
     }
     Ok(())
 }

@@ -89,7 +89,7 @@ fn wrap(
 ) -> (Value, String) {
     let list = kind.list_name();
     match kind {
-        ResourceKind::Trunk | ResourceKind::Route | ResourceKind::Account => {
+        _ if kind.is_platform_wide() || kind == ResourceKind::Account => {
             (json!({ list: [document] }), format!("{list}[0]"))
         }
         ResourceKind::Media => {

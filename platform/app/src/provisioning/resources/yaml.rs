@@ -53,7 +53,7 @@ pub(crate) fn to_file(
         _ => (kind.list_name(), entries),
     };
     let lists = match kind {
-        ResourceKind::Trunk | ResourceKind::Route | ResourceKind::Account => (list, entries),
+        _ if kind.is_platform_wide() || kind == ResourceKind::Account => (list, entries),
         _ => {
             let account =
                 [("sid", account.into()), ("existing", Value::Bool(true)), (list, entries)];

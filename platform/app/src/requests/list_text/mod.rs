@@ -7,10 +7,11 @@ mod workbook;
 
 use std::sync::Arc;
 
-use yunling_domain::campaign::{CampaignContents, Entry, NumberList, read_number_list};
+use yunling_domain::campaign::{CampaignContents, Entry, NumberList, RowRules, read_number_list};
 use yunling_domain::csv::{Column, ImportNotes, Resemblance, Sheet};
 use yunling_domain::error_code::BAD_PARAMETER;
 
+use self::workbook::Precision;
 use super::multipart;
 use crate::AppError;
 
@@ -56,10 +57,27 @@ impl ListFile {
         max_mib: usize,
         resemblance: fn(&Sheet) -> Resemblance,
     ) -> Result<(Sheet, ImportNotes), AppError> {
+        self.open_as(max_mib, Precision::Displayed, resemblance)
+    }
+
+    /// Like [`Self::open`], but a cell's format cannot round a number or hide part of a date.
+    pub(crate) fn open_unrounded(
+        &self,
+        resemblance: fn(&Sheet) -> Resemblance,
+    ) -> Result<(Sheet, ImportNotes), AppError> {
+        self.open_as(MAX_TEXT_MIB, Precision::Stored, resemblance)
+    }
+
+    fn open_as(
+        &self,
+        max_mib: usize,
+        precision: Precision,
+        resemblance: fn(&Sheet) -> Resemblance,
+    ) -> Result<(Sheet, ImportNotes), AppError> {
         let file = multipart::extract_file(&self.bytes)?;
         let mut notes = ImportNotes::default();
         let sheet = if file.starts_with(b"PK\x03\x04") {
-            read_sheets(file, max_mib)
+            read_sheets(file, max_mib, precision)
                 .and_then(|sheets| Sheet::choose(sheets, resemblance, &mut notes))
         } else if file.starts_with(b"\xd0\xcf\x11\xe0") {
             Err("this is an .xls or password-protected workbook: save it as .xlsx or CSV"
@@ -75,11 +93,11 @@ impl ListFile {
     pub(crate) fn number_list(
         &self,
         contents: &CampaignContents,
-        has_media: impl Fn(&str) -> bool,
+        rules: impl RowRules,
         limit: usize,
     ) -> Result<NumberList, AppError> {
         let (sheet, notes) = self.open(NumberList::resemblance)?;
-        read_number_list(&sheet, notes, contents, has_media, limit)
+        read_number_list(&sheet, notes, contents, rules, limit)
             .map_err(|error| bad_file(error.to_string()))
     }
 
@@ -103,8 +121,8 @@ fn text_sheet(text: String) -> Result<Sheet, String> {
     Ok(Sheet { text, ..Sheet::default() })
 }
 
-fn read_sheets(file: &[u8], max_mib: usize) -> Result<Vec<Sheet>, String> {
-    let mut sheets = workbook::read(file, max_mib)?;
+fn read_sheets(file: &[u8], max_mib: usize, precision: Precision) -> Result<Vec<Sheet>, String> {
+    let mut sheets = workbook::read(file, max_mib, precision)?;
     // Declares the separator, so that the CSV reader need not detect it. The prefix adds no line,
     // so line numbers remain row numbers.
     let texts = sheets.iter_mut().flat_map(|sheet| [&mut sheet.text, &mut sheet.plain]);

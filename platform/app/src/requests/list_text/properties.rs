@@ -28,7 +28,7 @@ fn read_list(file: &ListFile) -> NumberList {
         repeat_key: None,
         finish_voice: None,
     };
-    file.number_list(&contents, |_| true, 100_000).unwrap()
+    file.number_list(&contents, |_: &str| true, 100_000).unwrap()
 }
 
 fn encode(text: &str, encoding: &str) -> ListFile {

@@ -189,6 +189,9 @@ collections! {
     "/api/v1/trunk-documents" "trunk" Platform Trunk Trunks false
         "TrunkDocument" "TrunkDocuments" "a trunk document" "trunk documents"
         "A trunk's connection settings and capabilities. For platform operators only.";
+    "/api/v1/tariffs" "tariff" Platform Tariff Billing false
+        "Tariff" "Tariffs" "a tariff" "tariffs"
+        "A tariff is a list of rates by number prefix: an account's prices, or a trunk's costs. For platform operators only.";
     "/api/v1/routes" "prefix" Platform Route Trunks false
         "Route" "Routes" "a route" "routes"
         "A route selects the trunks for numbers with a given prefix. For platform operators only.";

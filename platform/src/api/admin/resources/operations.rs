@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 use yunling_app::auth::{
     ManageAccounts, ManageUsers, ReadMedia, ReadSettings, WriteMedia, WriteSettings,
 };
+use yunling_app::config::documents::{MAX_RATES, ResourceKind};
 use yunling_app::config::snapshot::reference_tables::schedule_warning;
 use yunling_app::provisioning::resources;
 use yunling_app::provisioning::resources::{
@@ -33,6 +34,8 @@ use crate::api::response::REPLAYED_HEADER;
 
 /// Several times the size of a flow with a hundred steps.
 const MAX_DOCUMENT_BYTES: usize = 256 * 1024;
+/// A rate with every field takes under 400 bytes, even as indented JSON.
+const MAX_TARIFF_BYTES: usize = (MAX_RATES * 400).next_power_of_two();
 
 /// Runs a poem-openapi extractor. This is a macro because the compiler cannot prove that a generic
 /// function's future is `Send`.
@@ -150,7 +153,7 @@ pub(super) async fn put(
     let key = key(request, body).await?;
     let condition = precondition(request, body).await?;
     let plan_only = take!(Query<Option<bool>>, request, body, "plan");
-    let document = read_document(request, body).await?;
+    let document = read_document(collection.kind, request, body).await?;
     let (app, kind) = (app(request)?, collection.kind);
     if plan_only.0 == Some(true) {
         let plan = resources::plan(app, &editor, kind, &key, document, condition).await;
@@ -239,9 +242,15 @@ pub(super) async fn detach(
     Ok(json_response(StatusCode::OK, &resource_json(view), Some(version)))
 }
 
-async fn read_document(request: &Request, body: &mut RequestBody) -> Result<SubmittedDocument> {
+async fn read_document(
+    kind: ResourceKind,
+    request: &Request,
+    body: &mut RequestBody,
+) -> Result<SubmittedDocument> {
     let is_yaml = header_has_yaml(request, header::CONTENT_TYPE);
-    let bytes = body::read_json(body.take()?, MAX_DOCUMENT_BYTES).await.map_err(Problem)?;
+    let max_bytes =
+        if kind == ResourceKind::Tariff { MAX_TARIFF_BYTES } else { MAX_DOCUMENT_BYTES };
+    let bytes = body::read_json(body.take()?, max_bytes).await.map_err(Problem)?;
     if !is_yaml {
         return Ok(SubmittedDocument::Json(parse_fields(&bytes)?));
     }

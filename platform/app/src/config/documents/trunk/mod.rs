@@ -87,6 +87,8 @@ document! {
         /// Keeps calls connected after a node fails, with a re-INVITE. Turn it off for a carrier that
         /// mishandles re-INVITEs. Default: true.
         pub rescue_calls: Option<bool>,
+        /// The tariff by which the carrier charges. Accounts never see it. Default: no costs are recorded.
+        pub cost_tariff: Option<Parsed<Name>>,
         /// Whether calls can use the trunk. Default: true.
         pub enabled: Option<bool>,
     }

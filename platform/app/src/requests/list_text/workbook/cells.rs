@@ -6,9 +6,9 @@ use std::rc::Rc;
 use yunling_domain::csv::NO_RESULT;
 
 use super::number_format::{CellText, Epoch, NumberFormat, built_in};
-use super::unreadable;
 use super::worksheet::{Cell, CellType};
 use super::xml::{self, Elements, attributes};
+use super::{Precision, unreadable};
 
 /// Format IDs have 16 bits.
 const MAX_FORMATS: usize = 1 << 16;
@@ -19,6 +19,7 @@ const MAX_USED_STYLES: usize = 1 << 20;
 
 pub(super) struct CellDecoder<'a> {
     epoch: Epoch,
+    precision: Precision,
     strings: Elements<'a>,
     used_strings: HashMap<usize, String>,
     styles: Elements<'a>,
@@ -29,7 +30,12 @@ pub(super) struct CellDecoder<'a> {
 }
 
 impl<'a> CellDecoder<'a> {
-    pub(super) fn new(strings: &'a [u8], styles: &'a [u8], epoch: Epoch) -> Self {
+    pub(super) fn new(
+        strings: &'a [u8],
+        styles: &'a [u8],
+        epoch: Epoch,
+        precision: Precision,
+    ) -> Self {
         let formats = Elements::inside(styles, "numFmts", "numFmt").tags().take(MAX_FORMATS);
         let codes = formats.filter_map(|tag| {
             let [id, code] = attributes(&tag, ["numFmtId", "formatCode"]);
@@ -37,6 +43,7 @@ impl<'a> CellDecoder<'a> {
         });
         Self {
             epoch,
+            precision,
             strings: Elements::new(strings, "si"),
             used_strings: HashMap::new(),
             styles: Elements::inside(styles, "cellXfs", "xf"),
@@ -51,12 +58,15 @@ impl<'a> CellDecoder<'a> {
         let Some(value) = cell.value.as_deref() else {
             return Ok(cell.is_formula.then(|| CellText::unformatted(NO_RESULT)));
         };
-        let (format, epoch) = (self.format(cell.style), self.epoch);
+        let (format, epoch, precision) = (self.format(cell.style), self.epoch, self.precision);
         if self.used_formats.len() > MAX_USED_FORMATS || self.used_styles.len() > MAX_USED_STYLES {
             return Err("the workbook uses too many cell formats: save it as CSV".to_owned());
         }
         let number = |number: Option<f64>| match number.filter(|number| number.is_finite()) {
-            Some(number) => format.number(number, epoch),
+            Some(number) => match precision {
+                Precision::Displayed => format.number(number, epoch),
+                Precision::Stored => format.unrounded(number, epoch),
+            },
             None => CellText::unformatted(single_line(value)),
         };
         let text = match cell.kind {

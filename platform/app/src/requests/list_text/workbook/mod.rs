@@ -23,12 +23,23 @@ use self::worksheet::{Position, Worksheet};
 /// The XML of a workbook may be this many times its text limit.
 const UNPACKED_FACTOR: u64 = 4;
 
+/// How a number or a date is read if its format shows only part of it.
+#[derive(Clone, Copy)]
+pub(super) enum Precision {
+    Displayed,
+    Stored,
+}
+
 /// Returns the worksheets that have data, in order. `max_mib` limits the text of all together.
-pub(super) fn read(file: &[u8], max_mib: usize) -> Result<Vec<Sheet>, String> {
+pub(super) fn read(
+    file: &[u8],
+    max_mib: usize,
+    precision: Precision,
+) -> Result<Vec<Sheet>, String> {
     let mut package = Package::open(file, max_mib as u64 * UNPACKED_FACTOR)?;
     let manifest = package.manifest()?;
     let (strings, styles) = (package.load(&manifest.strings)?, package.load(&manifest.styles)?);
-    let mut decoder = CellDecoder::new(&strings, &styles, manifest.epoch);
+    let mut decoder = CellDecoder::new(&strings, &styles, manifest.epoch, precision);
     let (mut sheets, mut remaining_bytes) = (Vec::new(), max_mib << 20);
     for entry in manifest.sheets {
         // Unknown until a formula gives 0, because finding out takes a second pass.

@@ -98,6 +98,26 @@ impl NumberFormat {
         if spoils_identifier(value, &text.displayed) { general() } else { text.or_plain() }
     }
 
+    /// Returns a whole date, or all of a number's digits with the displayed unit and leading zeros.
+    pub(super) fn unrounded(&self, value: f64, epoch: Epoch) -> CellText {
+        if self.is_date() {
+            let code = if value.fract() == 0.0 { "yyyy-mm-dd" } else { "yyyy-mm-dd hh:mm:ss" };
+            return Self::parse(code).number(value, epoch);
+        }
+        let (shown, exact) = (self.number(value, epoch).displayed, number::general(value));
+        let is_digit = |c: char| c.is_ascii_digit();
+        let digits = shown.find(|c| is_digit(c) || c == '.').zip(shown.rfind(is_digit));
+        CellText::unformatted(match digits.filter(|(first, last)| first <= last && value >= 0.0) {
+            Some((first, last))
+                if shown.contains('%') || shown[first..=last].trim_start_matches('0') == exact =>
+            {
+                shown
+            }
+            Some((first, last)) => format!("{}{exact}{}", &shown[..first], &shown[last + 1..]),
+            None => exact,
+        })
+    }
+
     fn section(&self, value: f64) -> Option<&Section> {
         let count = self.numbers.len();
         let applies = |(index, section): &(usize, &Section)| match (&section.condition, index) {

@@ -12,7 +12,7 @@ use yunling_fuzz::{Limits, Target};
 const RELATIONS: &str = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
 
 fn read(file: &[u8]) -> Result<Vec<Sheet>, String> {
-    super::read(file, crate::requests::list_text::MAX_TEXT_MIB)
+    super::read(file, crate::requests::list_text::MAX_TEXT_MIB, super::Precision::Displayed)
 }
 
 /// The files of a workbook, by path.
@@ -94,6 +94,28 @@ fn cells_preserve_their_position_and_displayed_value() {
     let sheets = read(include_bytes!("../../../../../fixtures/list-workbook.xlsx")).unwrap();
     let text = &sheets[0].plain;
     assert!(text.contains(",1234.5,2026-01-05\n") && text.ends_with(",8,2026-11-30"), "{text}");
+}
+
+#[test]
+fn stored_precision_restores_what_a_format_hides() {
+    use super::number_format::{Epoch, NumberFormat};
+    for (code, value, expected) in [
+        ("0.00", 0.085, "0.085"),
+        ("0.00", 0.1 + 0.2, "0.3"),
+        ("$0.00", 0.085, "$0.085"),
+        ("0.0元/分钟", 0.004, "0.004元/分钟"),
+        ("0.00;(0.00)", -0.004, "-0.004"),
+        ("0%", 0.085, "9%"),
+        ("000", 10.0, "010"),
+        ("+0", 852.0, "+852"),
+        ("#,##0", 86_139.0, "86139"),
+        ("0.00E+00", 0.085, "0.085"),
+        ("m月d日", 46_388.0, "2027-01-01"),
+        ("yyyy年m月", 46_389.0, "2027-01-02"),
+    ] {
+        let text = NumberFormat::parse(code).unrounded(value, Epoch::Year1900).displayed;
+        assert_eq!(text, expected, "{code}");
+    }
 }
 
 #[test]
