@@ -63,7 +63,8 @@ pub(crate) async fn change<S: RunState>(
         return Ok(Some(Transition::Empty));
     }
     let sql = format!(
-        "UPDATE {table} SET state = ?, pause_reason = NULL WHERE request_id = ? AND state = ?"
+        "UPDATE {table} SET state = ?, pause_reason = NULL, unpaid_numbers = NULL \
+         WHERE request_id = ? AND state = ?"
     );
     let values = vec![to.name().into(), id.as_str().into(), state.name().into()];
     match tx.execute_raw(backend::statement(backend, &sql, values)).await?.rows_affected() {
@@ -78,9 +79,31 @@ pub async fn set_pause_reason<S: RunState>(
     account: &AccountId,
     id: &RequestId,
     reason: &str,
+    unpaid_numbers: Option<String>,
 ) -> Result<(), StoreError> {
-    let sql =
-        format!("UPDATE {} SET pause_reason = ? WHERE request_id = ? AND account = ?", S::TABLE);
-    let values = vec![reason.into(), id.as_str().into(), account.as_str().into()];
+    let sql = format!(
+        "UPDATE {} SET pause_reason = ?, unpaid_numbers = ? WHERE request_id = ? AND account = ?",
+        S::TABLE
+    );
+    let values = backend::values![reason, unpaid_numbers, id.as_str(), account.as_str()];
     backend::execute(tx, &sql, values).await.map(drop)
+}
+
+/// Replaces a pause's reason if it is one of `from`, and returns whether it was. A pause without a
+/// reason is a user's.
+pub async fn replace_pause_reason<S: RunState>(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RequestId,
+    from: &[&str],
+    to: Option<&str>,
+) -> Result<bool, StoreError> {
+    let (table, placeholders) = (S::TABLE, vec!["?"; from.len()].join(", "));
+    let sql = format!(
+        "UPDATE {table} SET pause_reason = ? WHERE request_id = ? AND account = ? \
+         AND state = 'paused' AND pause_reason IN ({placeholders})"
+    );
+    let mut values = backend::values![to.map(str::to_owned), id.as_str(), account.as_str()];
+    values.extend(from.iter().map(|reason| sea_orm::Value::from(*reason)));
+    Ok(backend::execute(tx, &sql, values).await? > 0)
 }

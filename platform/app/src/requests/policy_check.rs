@@ -9,7 +9,7 @@ use yunling_domain::error_code::{
     ACCOUNT_AT_LIMIT, ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, TRUNK_AT_LIMIT,
 };
 use yunling_domain::policy::{CalleeDetails, Decision, PolicyInput, decide};
-use yunling_domain::{Micros, Number};
+use yunling_domain::{AccountId, Micros, Number};
 
 use crate::config::snapshot::Application;
 use crate::ports::Busy;
@@ -37,7 +37,7 @@ pub struct PartySpec {
 /// The refusing rule's code, attributed to the party's field or to its caller ID field.
 pub(crate) fn check_party(
     app: &App,
-    application: &Application,
+    (account, application): (&AccountId, &Application),
     (field, to): (&str, &Number),
     (caller_id_field, caller_id): (&str, Option<&Number>),
     now: Micros,
@@ -50,6 +50,7 @@ pub(crate) fn check_party(
         allowed_classes: &application.allowed_classes,
         routes: config.routes(),
         trunks_down: &trunks_down,
+        tariff: config.tariff_of(account),
         // No callee restrictions: one party is waiting for the other.
         callee: CalleeDetails::default(),
     };

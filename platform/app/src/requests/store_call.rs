@@ -15,7 +15,8 @@ use yunling_store::requests::NewRequest;
 use yunling_store::requests::idempotency::{KeyState, StoredResponse, store_response};
 use yunling_store::requests::trace_contexts::cross_tenant::insert;
 use yunling_store::{
-    DatabaseTransaction, StoreError, Unavailability, WritePriority, attempts, requests,
+    ConnectionTrait, DatabaseTransaction, StoreError, Unavailability, WritePriority, attempts,
+    requests,
 };
 
 use super::{cache, direct_claims, idempotency};
@@ -33,34 +34,53 @@ pub(crate) struct CallRows {
     pub(crate) idempotent_response: Option<StoredResponse>,
 }
 
+/// A check that runs in the storing transaction, where a statement costs least.
+pub(crate) trait Precondition: Clone + Send + Sync + 'static {
+    fn refusal(
+        &self,
+        connection: &impl ConnectionTrait,
+    ) -> impl Future<Output = Result<Option<AppError>, StoreError>> + Send;
+}
+
+impl Precondition for () {
+    async fn refusal(&self, _: &impl ConnectionTrait) -> Result<Option<AppError>, StoreError> {
+        Ok(None)
+    }
+}
+
 enum Stored {
     Queued,
     Claimed(Box<Attempt>),
     /// Nothing was stored, because another request has the idempotency key.
     KeyTaken(KeyState),
     /// Nothing was stored.
-    DoNotCall,
+    Refused(AppError),
 }
 
 /// Stores the rows, and notifies the dispatcher. If another request has taken the idempotency key
 /// meanwhile, stores nothing and returns that request's response.
 ///
 /// # Errors
-/// The write failed, the key belongs to a different request, or the callee of an unsolicited call
-/// is on the do-not-call list.
+/// The write failed, the key belongs to a different request, the callee of an unsolicited call is
+/// on the do-not-call list, or the precondition refuses the request.
 pub(crate) async fn store_call<T: DeserializeOwned>(
     app: &App,
     rows: CallRows,
+    precondition: impl Precondition,
 ) -> Result<Option<T>, AppError> {
     // Spawned, because a claimed attempt must reach the dispatcher even if the request is dropped.
-    let stored = tokio::spawn(store_and_dispatch(app.clone(), Arc::new(rows))).await;
+    let stored = tokio::spawn(store_and_dispatch(app.clone(), Arc::new(rows), precondition)).await;
     match stored.map_err(|error| StoreError::Panicked(error.to_string()))?? {
         KeyState::New => Ok(None),
         taken => idempotency::competing_response(taken).map(Some),
     }
 }
 
-async fn store_and_dispatch(app: App, rows: Arc<CallRows>) -> Result<KeyState, AppError> {
+async fn store_and_dispatch(
+    app: App,
+    rows: Arc<CallRows>,
+    precondition: impl Precondition,
+) -> Result<KeyState, AppError> {
     let claim = app.direct_claims().grant(&rows.attempt);
     let (lease, permit) = claim.map(|claim| (claim.lease, claim.permit)).unzip();
     // This node has reserved the click-to-call's first channel, so no other should claim the row.
@@ -72,7 +92,7 @@ async fn store_and_dispatch(app: App, rows: Arc<CallRows>) -> Result<KeyState, A
         .priority
         .writer(app.store())
         .write(WritePriority::Live, move |tx| {
-            Box::pin(async move { insert_rows(tx, &shared, lease, pin).await })
+            Box::pin(async move { insert_rows(tx, &shared, &precondition, lease, pin).await })
         })
         .await;
     if let Err(StoreError::Unavailable { reason: Unavailability::CommitUnknown, .. }) = stored
@@ -87,9 +107,7 @@ async fn store_and_dispatch(app: App, rows: Arc<CallRows>) -> Result<KeyState, A
             permit.expect("a lease comes with a permit").send(*attempt);
         }
         Stored::KeyTaken(state) => return Ok(state),
-        Stored::DoNotCall => {
-            return Err(AppError::new(DO_NOT_CALL).with_detail(Rule::DoNotCall.en()));
-        }
+        Stored::Refused(error) => return Err(error),
     }
     Ok(KeyState::New)
 }
@@ -97,6 +115,7 @@ async fn store_and_dispatch(app: App, rows: Arc<CallRows>) -> Result<KeyState, A
 async fn insert_rows(
     tx: &DatabaseTransaction,
     rows: &CallRows,
+    precondition: &impl Precondition,
     lease: Option<(NodeNumber, Micros)>,
     pin: Option<NodeNumber>,
 ) -> Result<Stored, StoreError> {
@@ -105,7 +124,10 @@ async fn insert_rows(
     if request.kind.is_unsolicited()
         && !do_not_call::find_listed(tx, account, &[&attempt.to_number]).await?.is_empty()
     {
-        return Ok(Stored::DoNotCall);
+        return Ok(Stored::Refused(AppError::new(DO_NOT_CALL).with_detail(Rule::DoNotCall.en())));
+    }
+    if let Some(error) = precondition.refusal(tx).await? {
+        return Ok(Stored::Refused(error));
     }
     let key_state = store_response(tx, idempotent_response.as_ref(), now).await?;
     if key_state != KeyState::New {

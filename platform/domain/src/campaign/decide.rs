@@ -6,7 +6,7 @@ use strum::{EnumString, IntoStaticStr};
 use super::caller_ids::{CallerIdChoice, PoolCallerId};
 use super::caps::{Capped, PastCall};
 use super::{Rules, ScheduleState};
-use crate::{Micros, Number};
+use crate::{Micros, Number, policy};
 
 /// Caps, calling hours and caller ID cool-downs can each defer a call into another's limit. Each
 /// pass advances by at least a day or a cool-down. If none decides, it is checked again
@@ -24,6 +24,8 @@ pub struct DecisionInput<'a> {
     pub do_not_call: bool,
     /// The earliest time that the retry rules allow.
     pub not_before: Micros,
+    /// Set while the number is at one of the operator's per-number limits.
+    pub limited_until: Option<Micros>,
     /// A caller ID to avoid on the next call, in stored form.
     pub avoid: Option<&'a str>,
     /// The account's unsolicited calls to this number, at least since
@@ -81,6 +83,10 @@ pub enum Rule {
     #[serde(rename = "caller_ids_rest")]
     #[strum(serialize = "caller_ids_rest")]
     CallerIdCooldown,
+    /// The operator's per-number limits.
+    NumberLimit,
+    /// The operator's do-not-call list.
+    PlatformDoNotCall,
 }
 
 impl Rule {
@@ -104,6 +110,8 @@ impl Rule {
             Self::WeekCap => "该号码本周呼叫次数已达上限",
             Self::CallingWindow => "不在被叫所在时区的允许呼叫时段内，或为节假日",
             Self::CallerIdCooldown => "所有显示号码均在冷却中",
+            Self::NumberLimit => policy::Rule::NumberLimit.zh(),
+            Self::PlatformDoNotCall => policy::Rule::PlatformDoNotCall.zh(),
         }
     }
 
@@ -120,6 +128,8 @@ impl Rule {
                 "Outside the calling hours in the callee's time zone, or a holiday"
             }
             Self::CallerIdCooldown => "All of the campaign's caller IDs are cooling down",
+            Self::NumberLimit => policy::Rule::NumberLimit.en(),
+            Self::PlatformDoNotCall => policy::Rule::PlatformDoNotCall.en(),
         }
     }
 }
@@ -136,6 +146,9 @@ pub fn decide(rules: &Rules, input: &DecisionInput<'_>, now: Micros) -> Decision
     if input.not_before > at {
         at = input.not_before;
     }
+    if let Some(until) = input.limited_until.filter(|until| *until > at) {
+        (at, rule) = (until, Rule::NumberLimit);
+    }
     for _ in 0..MAX_PASSES {
         match rules.caps.reached(zone, input.past, at) {
             Some(Capped::Week(until)) if until > at => (at, rule) = (until, Rule::WeekCap),
@@ -149,7 +162,7 @@ pub fn decide(rules: &Rules, input: &DecisionInput<'_>, now: Micros) -> Decision
                 rule = match rule {
                     _ if before_start => Rule::NotStarted,
                     // The cap chose the day, and the calling hours only choose the time.
-                    Rule::DayCap | Rule::WeekCap => rule,
+                    Rule::DayCap | Rule::WeekCap | Rule::NumberLimit => rule,
                     _ => Rule::CallingWindow,
                 };
                 // The new time may fall on another day, so check the caps again.
@@ -203,6 +216,7 @@ mod tests {
             area: None,
             do_not_call: false,
             not_before: Micros(0),
+            limited_until: None,
             avoid: None,
             past,
             pool,
@@ -254,6 +268,15 @@ mod tests {
                 basic_rules(),
                 DecisionInput { do_not_call: true, ..input(&to, &none, &available) },
                 Decision::Never { rule: Rule::DoNotCall },
+            ),
+            (
+                "at a per-number limit",
+                basic_rules(),
+                DecisionInput {
+                    limited_until: Some(noon.plus_ms(60_000)),
+                    ..input(&to, &none, &available)
+                },
+                later("2026-11-24T12:01:00+08:00", Rule::NumberLimit),
             ),
             (
                 "a retry later today",
@@ -321,7 +344,7 @@ mod tests {
             assert_eq!(is_policy_rule, rule == Rule::DoNotCall, "{rule:?}");
         }
         let names: Vec<_> = Rule::VARIANTS.iter().map(|rule| rule.name()).collect();
-        insta::assert_snapshot!(names.join(" "), @"do_not_call schedule_over not_started retry_pause day_cap week_cap calling_window caller_ids_rest");
+        insta::assert_snapshot!(names.join(" "), @"do_not_call schedule_over not_started retry_pause day_cap week_cap calling_window caller_ids_rest number_limit platform_do_not_call");
     }
 
     fn any_input() -> impl Strategy<Value = (Vec<i64>, Option<i64>, i64, Option<u32>, Option<u32>)>

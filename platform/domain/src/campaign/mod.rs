@@ -30,7 +30,7 @@ pub use finished::{FinishedCallback, FinishedCallbackInput};
 pub use notation::ForeignPlaceholder;
 pub use number_list::{
     Cells, Entry, NumberList, NumberListError, REJECTED_HEADERS, REJECTED_LABELS, RejectedRow,
-    check_row, read as read_number_list,
+    RowRules, check_row, read as read_number_list,
 };
 pub use result::{CallDetails, CallResult, NumberResult};
 pub use retry::{Retry, RetryCounts, RetryOn, RetryRule};

@@ -189,6 +189,7 @@ fn a_month_of_calls_obeys_every_rule() {
             area: None,
             do_not_call: callee.listed_at.is_some_and(|listed| listed <= now),
             not_before: callee.not_before,
+            limited_until: None,
             avoid: callee.avoid.as_deref(),
             past: &callee.past,
             pool: &pool,

@@ -67,12 +67,16 @@ const PERMANENT_RULES: &[&str] = &[
     "caller_id_for_application",
     "caller_id_default",
     "destination_class",
+    "rated",
+    "platform_do_not_call",
     "trunk_configured",
     "route_trunks",
     // The number cannot be parsed.
     "number_readable",
     "application_exists",
     "contents_renderable",
+    // The row's own values. An unapproved message pauses the campaign instead.
+    "content_approved",
     crate::contents::SPEECH_RULE,
 ];
 

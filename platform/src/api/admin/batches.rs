@@ -31,8 +31,9 @@ struct Batch {
     /// `running`, `paused`, `cancelled` or `finished`. A cancelled batch has ended once `finishedAt` is
     /// set.
     state: String,
-    /// Set while the platform has paused the batch: `speech_unavailable` or `speech_not_set_up`.
-    /// Resume it once the cause is fixed.
+    /// Set while the platform has paused the batch. After `speech_unavailable` or `speech_not_set_up`,
+    /// resume it once the cause is fixed. After `insufficient_funds`, `spending_limit` or
+    /// `content_not_approved`, it resumes automatically.
     pause_reason: Option<String>,
     created_at: String,
     /// When the last number got its result.

@@ -200,25 +200,26 @@ impl ContactCentres {
         let serve = async {
             loop {
                 tokio::select! {
-                    Some(incoming) = invites.recv() => inbound::receive(&context, *incoming),
-                    Ok(()) = changes.changed() => {
-                        for account in centres.centre_accounts() {
-                            centres.state(&account.id);
-                        }
-                        tick.reset_immediately();
-                    }
-                    _ = tick.tick() => {
-                        let accounts = centres.account_ids();
-                        if accounts.is_empty() {
-                            tick.reset_after(IDLE_TICK);
-                        }
-                        for account in accounts {
-                            centres.with_state(&account, |state, now| {
-                                centres.expire_outbound(&account, state, now)
-                            });
-                        }
-                    }
-                }
+                                    Some(incoming) = invites.recv() => inbound::receive(&context, *incoming),
+                                    Ok(()) = changes.changed() => {
+                                        for account in centres.centre_accounts() {
+                                            centres.state(&account.id);
+                                        }
+                                        tick.reset_immediately();
+                                    }
+                                    _ = tick.tick() => {
+                                        let accounts = centres.account_ids();
+                                        if accounts.is_empty() {
+                                            tick.reset_after(IDLE_TICK);
+                                        }
+                                        for account in accounts {
+                                            centres.with_state(&account, |state, now| {
+                                                outbound::watch_funds(&context, &account, state);
+                centres.expire_outbound(&account, state, now)
+                                            });
+                                        }
+                                    }
+                                }
             }
         };
         tokio::join!(

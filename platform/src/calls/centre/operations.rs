@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::centre::agents;
+use yunling_app::centre::agents::{self, AgentDial};
 use yunling_app::ports::{AgentRef, CallCustomer, Centre, OperationFuture, PortFuture};
 use yunling_app::{App, AppError};
 use yunling_domain::centre::Destination;
@@ -125,8 +125,9 @@ impl Centre for ContactCentres {
                     {
                         agents::check_destination(&self.app, agent, "number", to)?;
                     }
-                    if matches!(control, CallControl::Transfer(_) | CallControl::Consult(_)) {
+                    if let CallControl::Transfer(to) | CallControl::Consult(to) = &control {
                         self.confirm_can_dial().await?;
+                        agents::check_legs(&self.app, agent, to, AgentDial::InCall).await?;
                     }
                     self.ready()
                         .await?
@@ -288,6 +289,7 @@ async fn call_out(
         .unwrap_or((dialled.to_owned(), false));
     let to = resolve_destination(&context.app, agent, &dialled)?;
     context.centres.confirm_can_dial().await?;
+    agents::check_legs(&context.app, agent, &to, AgentDial::CallOut).await?;
     let call = CentreCall {
         user_data,
         is_masked,

@@ -3,12 +3,14 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
+use yunling_app::billing::funds::{FundsCheck, dearest_agent};
 use yunling_domain::centre::acd::{DialConditions, QueueTicket};
 use yunling_domain::centre::{Prompt, Routing, acd};
 use yunling_domain::conversation::centre::Origin;
 use yunling_domain::{AccountId, ConversationId, Micros};
+use yunling_store::WritePriority;
 use yunling_store::attempts::DialPriority;
-use yunling_store::centre::queue_calls::QueueCall;
+use yunling_store::centre::queue_calls::{self, QueueCall};
 
 use super::AccountState;
 use crate::calls::ContactCentres;
@@ -174,6 +176,35 @@ impl ContactCentres {
         }
     }
 
+    /// Queues a call again, without using up a try, after another call took the funds for its
+    /// customer's leg. Does nothing for other conversations.
+    pub(crate) async fn keep_unpaid_queue_call(&self, account: &AccountId, id: &ConversationId) {
+        let pending = self.with_state(account, |state, _| {
+            state.outbound.get(id).map(|pending| pending.call.clone())
+        });
+        let Some(old) = pending else { return };
+        // The refused conversation may have used the call's ID.
+        let call = QueueCall {
+            id: super::start::new_conversation_id(&self.app),
+            due_at: self.app.clock().now().plus_ms(CHANNEL_POLL_MS),
+            ..old.clone()
+        };
+        let (owner, stored) = (account.clone(), call.clone());
+        let replaced = self.app.store().writer().write(WritePriority::Live, move |tx| {
+            Box::pin(async move {
+                queue_calls::delete(tx, &owner, &old.id).await?;
+                queue_calls::insert(tx, &owner, &stored).await
+            })
+        });
+        match replaced.await {
+            Ok(()) => self.with_state(account, |state, _| {
+                state.outbound.remove(id);
+                self.queue_outbound(account, state, call, None);
+            }),
+            Err(error) => tracing::warn!(%error, %id, "failed to keep an unpaid queue call"),
+        }
+    }
+
     /// Handles a conversation that could not be stored. Its queue call is requeued without using up
     /// a try, unless another node has taken it.
     pub(super) fn handle_start_failure(
@@ -191,6 +222,17 @@ impl ContactCentres {
     }
 }
 
+/// Keeps the payer's balance known while calls are pending. A call-back that had to wait for it
+/// would lose its agent to the next caller.
+pub(super) fn watch_funds(context: &CallContext, account: &AccountId, state: &AccountState) {
+    if !state.outbound.is_empty()
+        && let Some(account) = context.app.config().account(account)
+        && let Some(billing) = &account.billing
+    {
+        context.halted.balances.watch(&billing.payer);
+    }
+}
+
 pub(super) fn dial(
     context: &Arc<CallContext>,
     account: &AccountId,
@@ -199,7 +241,17 @@ pub(super) fn dial(
 ) {
     let (app, now) = (&context.app, context.app.clock().now());
     let Some(pending) = state.outbound.get_mut(&id) else { return };
-    // An outage or a limit must not use up tries.
+    // An outage, a limit or a lack of funds must not use up tries.
+    let config = app.config();
+    let funds =
+        config.account(account).filter(|account| account.billing.is_some()).and_then(|account| {
+            let agent =
+                dearest_agent(account, &state.acd.agents(), &pending.call.ticket.queue, now);
+            FundsCheck::new(account, agent.iter().chain([&pending.call.to]), now)
+        });
+    if context.halted.balances.check(funds.as_ref()).is_some() {
+        return state.acd.postpone_dial(&id, now.plus_ms(CHANNEL_POLL_MS));
+    }
     let permit = match reserve_channel(context, account, &pending.call, now) {
         _ if app.is_draining() => return state.acd.postpone_dial(&id, now.plus_ms(RETRY_DELAY_MS)),
         AdmissionResult::Wait(blocked) => {
@@ -211,6 +263,7 @@ pub(super) fn dial(
         // The call is refused again when it is dialled, and gets its CDR.
         AdmissionResult::Refuse { .. } | AdmissionResult::Defer { .. } => None,
     };
+    context.halted.balances.promise(funds.as_ref());
     (pending.is_dialling, pending.call.due_at) = (true, now.plus_ms(RETRY_DELAY_MS));
     let queue_call = pending.call.clone();
     let Ok(call) = CentreCall::new(app, account, &queue_call.ticket.application) else {

@@ -13,6 +13,8 @@ use yunling_domain::RequestId;
 use yunling_store::batches::BatchState;
 use yunling_store::{StoreError, campaigns};
 
+use super::funds::RecentBalances;
+
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
 const IDLE_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -31,11 +33,14 @@ pub(crate) enum Halt {
 
 /// Halted batches and campaigns, as of the last refresh.
 #[derive(Debug, Default)]
-pub(crate) struct HaltedBatches(RwLock<HashMap<RequestId, Halt>>);
+pub(crate) struct HaltedBatches {
+    halts: RwLock<HashMap<RequestId, Halt>>,
+    pub(crate) balances: RecentBalances,
+}
 
 impl HaltedBatches {
     pub(crate) fn get(&self, id: &RequestId) -> Option<Halt> {
-        self.0.read().get(id).copied()
+        self.halts.read().get(id).copied()
     }
 
     /// Must succeed once before the first call is dialled. Returns whether any batch or campaign is live.
@@ -52,6 +57,8 @@ impl HaltedBatches {
         } else {
             Vec::new()
         };
+        // After the states, so that a resumed batch does not meet the balance that paused it.
+        self.balances.refresh(app).await?;
         let any_live = !batches.is_empty() || !campaigns.is_empty();
         let waiting: f64 = batches.iter().map(|batch| f64::from(batch.unqueued)).sum();
         metrics::gauge!("yunling_batch_numbers_waiting").set(waiting);
@@ -70,7 +77,7 @@ impl HaltedBatches {
         let campaigns = campaigns.into_iter().filter_map(|campaign| {
             withdrawal_rule(&campaign).map(|rule| (campaign.id, Halt::Withdrawn(rule)))
         });
-        *self.0.write() = batches.chain(campaigns).collect();
+        *self.halts.write() = batches.chain(campaigns).collect();
         Ok(any_live)
     }
 

@@ -4,6 +4,7 @@ pub(super) mod admission;
 pub(super) mod call_admission;
 pub(super) mod dispatcher;
 mod expiry;
+pub(super) mod funds;
 pub(super) mod halted;
 mod leases;
 mod limit_group;

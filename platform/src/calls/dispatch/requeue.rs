@@ -2,15 +2,28 @@
 
 use std::time::Duration;
 
-use yunling_domain::{EndKind, Termination};
+use yunling_app::billing::pause::pause_unpaid;
+use yunling_domain::billing::Shortfall;
+use yunling_domain::{EndKind, Number, Termination};
 use yunling_store::attempts::{self, Attempt};
 use yunling_store::{StoreError, WritePriority};
 
 use crate::calls::context::CallContext;
 use crate::calls::runtime::finish_unsent;
 
-/// The delay before retrying a call that a database failure kept from being dialled.
+/// The delay before retrying a call that could not be dialled.
 const RETRY_DELAY_MS: i64 = 500;
+
+/// Keeps a batch's or campaign's call whose funds could not be reserved. The dispatcher then holds
+/// it back until they can.
+pub(crate) async fn wait_for_funds(context: &CallContext, row: Attempt, shortfall: Shortfall) {
+    if !shortfall.is_temporary
+        && let Ok(to) = Number::parse_dialable(&row.queued.to_number)
+    {
+        pause_unpaid(&context.app, &row.queued, &[to], shortfall).await;
+    }
+    requeue(context, row).await;
+}
 
 pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
     context.traces.discard(&attempt.queued.conversation_id);

@@ -21,7 +21,7 @@ use crate::calls::dispatch::requeue::requeue;
 
 /// A script in which 138… numbers ring for ever, and 139… numbers answer and listen to the whole
 /// notice.
-fn answer_139_only(command: &engine::Command) -> Vec<engine::EventKind> {
+pub(super) fn answer_139_only(command: &engine::Command) -> Vec<engine::EventKind> {
     match command {
         engine::Command::Dial(dial) if dial.to.starts_with("138") => {
             vec![engine::EventKind::Trying]
@@ -34,7 +34,7 @@ fn principal() -> Granted<SendNotices> {
     Operator::authenticated("test").in_account(AccountId::new(ACCOUNT))
 }
 
-async fn submit_batch(rig: &Rig, to: &str) -> RequestId {
+pub(super) async fn submit_batch(rig: &Rig, to: &str) -> RequestId {
     let body = json!({
         "appid": APPLICATION,
         "to": to,

@@ -59,6 +59,7 @@ pub async fn begin(tx: &impl ConnectionTrait, new: &NewBatch) -> Result<(), Stor
         application: Set(new.application.to_string()),
         state: Set(BatchState::Loading.as_str().to_owned()),
         pause_reason: Set(None),
+        unpaid_numbers: Set(None),
         node: Set(node_text(new.node)),
         from_number: Set(new.from_number.clone()),
         from_pool: Set(new.from_pool.clone()),

@@ -67,6 +67,8 @@ pub struct Batch {
     pub state: BatchState,
     /// Set while the platform has paused the batch.
     pub pause_reason: Option<String>,
+    /// In a pause for funds: the comma-separated numbers of the call that could not be paid for.
+    pub unpaid_numbers: Option<String>,
     /// The caller ID, as in [`NewAttempt`](crate::attempts::NewAttempt).
     pub from_number: Option<String>,
     /// The pool that chooses a caller ID for each number.
@@ -89,6 +91,7 @@ impl TryFrom<Model> for Batch {
         Ok(Self {
             state: BatchState::parse(&row.state)?,
             pause_reason: row.pause_reason,
+            unpaid_numbers: row.unpaid_numbers,
             request_id: RequestId::new(row.request_id),
             account: AccountId::new(row.account),
             application: ApplicationId::new(row.application),

@@ -42,6 +42,7 @@ pub(super) fn row(
         name: Set(new.name.clone()),
         state: Set(state.as_str().to_owned()),
         pause_reason: Set(None),
+        unpaid_numbers: Set(None),
         node: Set(String::new()),
         parent: Set(None),
         fires_at: Set(None),

@@ -20,9 +20,6 @@ use crate::db::backend::with_read_timeout;
 use crate::entity::campaigns::campaign::{Column, Entity};
 use crate::entity::campaigns::{campaign_call, campaign_line, campaign_number};
 
-/// The arbitrary PostgreSQL advisory lock key that serialises decisions about unsolicited calls.
-const ADVISORY_LOCK: i64 = 0x0079_756E_6361_6D70;
-
 /// A number that is due to be evaluated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DueNumber {
@@ -141,7 +138,8 @@ pub async fn queued_counts(
 pub async fn lock_callees(tx: &impl ConnectionTrait) -> Result<(), StoreError> {
     // SQLite has only one writer.
     if tx.get_database_backend() == DbBackend::Postgres {
-        tx.execute_unprepared(&format!("SELECT pg_advisory_xact_lock({ADVISORY_LOCK})")).await?;
+        tx.execute_unprepared(&format!("SELECT pg_advisory_xact_lock({})", backend::DIAL_LOCK))
+            .await?;
     }
     Ok(())
 }
@@ -209,6 +207,19 @@ pub async fn upcoming(
     }
     let find = find.order_by_asc(campaign_number::Column::N).limit(limit);
     Ok(find.all(connection).await?.into_iter().map(DueNumber::from).collect())
+}
+
+/// Returns the variables of the list's first row.
+pub async fn first_variables(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RequestId,
+) -> Result<Option<Value>, StoreError> {
+    let sql = "SELECT variables FROM campaign_number WHERE request_id = (\
+               SELECT request_id FROM campaign WHERE request_id = ? AND account = ?) ORDER BY n LIMIT 1";
+    let rows: Vec<Value> =
+        backend::query(connection, sql, backend::values![id.as_str(), account.as_str()]).await?;
+    Ok(rows.into_iter().next())
 }
 
 #[derive(FromQueryResult)]

@@ -20,7 +20,7 @@ mod runs;
 pub use call_results::{CampaignCallEnd, record_result};
 pub use control::{CampaignTransition, cancel, pause, resume, start};
 pub use define::{NewCampaign, insert};
-pub use feed::{DueNumber, upcoming};
+pub use feed::{DueNumber, first_variables, upcoming};
 pub use lists::{
     ListCounts, ListMode, NewEntry, abort_list, add_entries, add_rejected, begin_list,
     complete_list, count_stored_after, drop_entries, listed_numbers, set_columns,
@@ -110,6 +110,8 @@ pub struct Campaign {
     pub state: CampaignState,
     /// Set while the platform has paused the campaign.
     pub pause_reason: Option<String>,
+    /// In a pause for funds: the comma-separated numbers of the call that could not be paid for.
+    pub unpaid_numbers: Option<String>,
     /// The recurring campaign that this run belongs to.
     pub parent: Option<RequestId>,
     /// A recurring campaign's cron expression, in its default time zone.
@@ -178,6 +180,7 @@ impl TryFrom<Model> for Campaign {
         Ok(Self {
             state: CampaignState::parse(&row.state)?,
             pause_reason: row.pause_reason,
+            unpaid_numbers: row.unpaid_numbers,
             id: RequestId::new(row.request_id),
             account: AccountId::new(row.account),
             application: ApplicationId::new(row.application),

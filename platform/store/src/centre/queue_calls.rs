@@ -56,7 +56,7 @@ pub async fn insert(
         id: Set(call.id.to_string()),
         queue: Set(call.ticket.queue.to_string()),
         spec: Set(json!(call)),
-        tries: Set(0),
+        tries: Set(call.tries),
         due_at: Set(call.due_at.0),
         created_at: Set(call.ticket.entered_at.0),
     };

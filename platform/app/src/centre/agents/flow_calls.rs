@@ -13,7 +13,11 @@ use yunling_store::{RequestKind, attempts, requests};
 
 use super::queue_calls::{DialParams, unknown_reference};
 use crate::auth::Dial;
+use crate::billing::funds::Dialling;
+use crate::compliance::request_gate;
+use crate::compliance::safeguards::LegPurpose;
 use crate::compliance::{callee_caps, caller_id_pools};
+use crate::media::review::ContentGate;
 use crate::outbound::notices::submit::check_policy;
 use crate::requests::capacity::{self, ReserveMode};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
@@ -55,6 +59,7 @@ pub async fn submit(
     if !account.routing.flows.contains_key(&spec.flow) {
         return Err(unknown_reference("flow"));
     }
+    ContentGate::new(app, application).check_flow(&spec.flow, &spec.variables)?;
     let userdata = params.text("userData", 256)?;
     let callee = callee_caps::callee_details(app, account, RequestKind::Flow, &to, now).await?;
     let pool = ("fromPool", caller_id_pool.as_deref());
@@ -62,11 +67,12 @@ pub async fn submit(
         caller_id_pools::choose_requested(app, account, application, pool, &to).await?;
     let approval = check_policy(
         app,
-        application,
+        (&account.id, application),
         (&to, callee),
         pool_caller_id.as_ref().or(from.as_ref()),
         now,
     )?;
+    request_gate::check(app, account, &[("to", &to, LegPurpose::Automated)], Dialling::Now).await?;
     let max_wait_s = app.settings().calls.queue_max_wait.notices_s;
     let queue = (&**account, DialPriority::Notice);
     let reservation =

@@ -17,8 +17,8 @@ use yunling_domain::error_code;
 
 pub use self::ice_servers::ice_servers;
 pub use self::operate::{
-    agent_ref, check_destination, get_state, get_wallboard, is_supervisor, number_token,
-    perform_operation, perform_operation_as, read_number_token,
+    AgentDial, agent_ref, check_destination, check_legs, get_state, get_wallboard, is_supervisor,
+    number_token, perform_operation, perform_operation_as, read_number_token,
 };
 use crate::ports::Centre;
 use crate::{App, AppError};

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use serde_json::{Value, json};
-use yunling_domain::centre::Agent;
 use yunling_domain::centre::acd::{AgentView, QueueView};
 use yunling_domain::centre::operation::{Action, BadParam, Operation, Params, Refused};
 use yunling_domain::centre::presence::Unavailable;
+use yunling_domain::centre::{Agent, Destination};
 use yunling_domain::{AccountId, ConversationId, Number, error_code};
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::{StoreError, WritePriority};
@@ -14,6 +14,9 @@ use yunling_store::{StoreError, WritePriority};
 use super::{centre, targets};
 use crate::accounts::sign_in;
 use crate::auth::{Dial, ReadCalls};
+use crate::billing::funds::{Dialling, outside_line};
+use crate::compliance::request_gate;
+use crate::compliance::safeguards::LegPurpose;
 use crate::config::snapshot::Account;
 use crate::ports::AgentRef;
 use crate::requests::policy_check;
@@ -80,7 +83,7 @@ pub fn check_destination(
         .ok_or_else(agent_not_found)?;
     match policy_check::check_party(
         app,
-        application,
+        (&agent.account, application),
         (field, to),
         ("caller_id", config.caller_id.as_ref()),
         app.clock().now(),
@@ -88,13 +91,51 @@ pub fn check_destination(
         // A pool's caller ID, and so its trunks, are chosen when the leg is dialled.
         Err(error)
             if config.caller_id_pool.is_none()
-                || [error_code::EMERGENCY_NUMBER, error_code::DESTINATION_NOT_ALLOWED]
-                    .contains(&error.code) =>
+                || [
+                    error_code::EMERGENCY_NUMBER,
+                    error_code::DESTINATION_NOT_ALLOWED,
+                    error_code::NO_RATE,
+                ]
+                .contains(&error.code) =>
         {
             Err(error)
         }
         _ => Ok(()),
     }
+}
+
+/// The way in which an agent reaches a destination.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum AgentDial {
+    /// The platform rings the agent first.
+    CallOut,
+    DeskPhone,
+    /// A consultation, a transfer or a desk phone's second line.
+    InCall,
+}
+
+/// Checks the operator's safeguards and the funds for the legs that an agent's command would dial.
+pub async fn check_legs(
+    app: &App,
+    agent: &AgentRef,
+    to: &Destination,
+    dial: AgentDial,
+) -> Result<(), AppError> {
+    let config = app.config();
+    let account = config.account(&agent.account).ok_or_else(agent_not_found)?;
+    let line_of = |number: &str| outside_line(&app.centre()?.agent(&account.id, number)?).cloned();
+    let own_line = (dial == AgentDial::CallOut).then(|| line_of(&agent.number)).flatten();
+    let (field, target, purpose) = match to {
+        Destination::Number(to) if dial == AgentDial::InCall => {
+            ("number", Some(to.clone()), LegPurpose::Staff)
+        }
+        Destination::Number(to) => ("userNumber", Some(to.clone()), LegPurpose::Manual),
+        Destination::Agent(colleague) => ("agentNo", line_of(colleague), LegPurpose::Staff),
+        Destination::Queue(_) | Destination::Flow(_) => ("", None, LegPurpose::Staff),
+    };
+    let mut legs = Vec::from_iter(target.as_ref().map(|to| (field, to, purpose)));
+    legs.extend(own_line.as_ref().map(|line| ("pstn_number", line, LegPurpose::Staff)));
+    request_gate::check(app, account, &legs, Dialling::Now).await
 }
 
 /// Performs an operation of an authenticated agent. `actor` is their name in the audit log.

@@ -12,6 +12,9 @@ use yunling_store::{RequestKind, StoreError, WritePriority};
 
 use super::centre;
 use crate::auth::{Dial, ReadCalls};
+use crate::billing::funds::Dialling;
+use crate::compliance::request_gate;
+use crate::compliance::safeguards::LegPurpose;
 use crate::compliance::{callee_caps, number_privacy};
 use crate::config::snapshot::{Account, Application};
 use crate::conversations::ownership;
@@ -96,11 +99,19 @@ pub(crate) async fn prepare<'a>(
         .queues
         .get_key_value(params.required("queue", 64)?.as_str())
         .ok_or_else(|| unknown_reference("queue"))?;
-    policy_check::check_party(app, application, ("to", &to), ("from", from.as_ref()), now)?;
+    policy_check::check_party(
+        app,
+        (&account.id, application),
+        ("to", &to),
+        ("from", from.as_ref()),
+        now,
+    )?;
     if let Some((code, rule)) = callee_refusal(app, account, &to).await? {
         return Err(AppError::field(code, "to", rule.en()));
     }
     app.forward_to_centre(&account.id, None).await?;
+    request_gate::check(app, account, &[("to", &to, LegPurpose::Automated)], Dialling::Later)
+        .await?;
     let centre = centre(app)?;
     if centre
         .queues(&account.id)

@@ -96,7 +96,8 @@ pub async fn call_back(
     let (config, now) = (app.config(), app.clock().now());
     let from = Number::parse_dialable(&missed.hotline).ok().filter(|from| {
         config.application(account, &application).is_some_and(|owner| {
-            policy_check::check_party(app, owner, ("to", &to), ("from", Some(from)), now).is_ok()
+            policy_check::check_party(app, (account, owner), ("to", &to), ("from", Some(from)), now)
+                .is_ok()
         })
     });
     let params = Map::from_iter([

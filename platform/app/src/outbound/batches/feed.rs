@@ -15,8 +15,10 @@ use yunling_store::batches::{Batch, BatchNumber, BatchState};
 use yunling_store::{BULK_ROWS, StoreError, WritePriority, attempts};
 
 use crate::App;
+use crate::billing::pause;
 use crate::compliance::caller_id_pools;
 use crate::outbound::batches;
+use crate::requests::control::PlatformPause;
 
 /// The number of a batch's results that one write adds up.
 const RESULTS_PER_WRITE: u32 = 2_000;
@@ -30,13 +32,15 @@ pub struct FeedReport {
     pub queued: usize,
 }
 
-/// Returns the accounts with a batch that needs feeding, adding up or finishing.
+/// Returns the accounts with a batch that needs resuming, feeding, adding up or finishing.
 ///
 /// # Errors
 /// The database cannot be read.
 pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> {
-    let (reader, mut accounts) = (app.store().reader(), BTreeSet::new());
-    for live in list_live(reader, None).await? {
+    let reader = app.store().reader();
+    let batches = list_live(reader, None).await?;
+    let mut accounts = pause::accounts_due(app, PlatformPause::of_batches(&batches)).await?;
+    for live in batches {
         let is_due = accounts.contains(&live.batch.account) || backlog(app, &live).is_some() || {
             let status = roll_up_status(
                 reader,
@@ -76,6 +80,7 @@ async fn feed_if(
     is_needed: fn(&Backlog, u32) -> bool,
 ) -> Result<FeedReport, StoreError> {
     let batches = list_live(app.store().reader(), account).await?;
+    pause::resume_paid(app, PlatformPause::of_batches(&batches)).await?;
     let pending: Vec<(Batch, Backlog)> = batches
         .iter()
         .filter_map(|batch| Some((batch.batch.clone(), backlog(app, batch)?)))

@@ -22,7 +22,7 @@ pub async fn preview_list(app: &App, file: ListFile) -> Result<(ImportPreview, S
             repeat_key: None,
             finish_voice: None,
         };
-        let mut number_list = file.number_list(&no_message, |_| true, limit)?;
+        let mut number_list = file.number_list(&no_message, |_: &str| true, limit)?;
         // A batch has no values per number.
         for column in number_list.columns.iter_mut().filter(|item| item.role != ColumnRole::Number)
         {

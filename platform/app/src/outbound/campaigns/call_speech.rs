@@ -5,9 +5,9 @@ use yunling_domain::Lang;
 use yunling_domain::campaign::{CampaignContents, Variables};
 use yunling_domain::contents::{Content, NoticeSpec};
 use yunling_domain::error_code::TEXT_REJECTED;
+use yunling_store::RequestKind;
 use yunling_store::attempts::{DialPriority, NewAttempt};
 use yunling_store::campaigns::cross_tenant::dial_details;
-use yunling_store::{RequestKind, batches, campaigns};
 
 use crate::centre::agents::flow_calls::FlowSpec;
 use crate::config::snapshot::Account;
@@ -35,29 +35,10 @@ pub async fn synthesise_call(
     let urgency = if row.priority == DialPriority::Batch { Urgency::Bulk } else { Urgency::Notice };
     match speech::synthesise_for_call(app, &account, &contents, urgency).await {
         Err(error) if row.priority == DialPriority::Batch && error.code != TEXT_REJECTED => {
-            // If pausing fails, the row's next attempt tries again.
-            if let Err(error) = pause(app, row, error.code.name).await {
-                tracing::warn!(%error, request = %row.request_id, "failed to pause a batch or campaign");
-            }
+            control::pause_request(app, row, error.code.name).await;
             Ok(None)
         }
         speech => speech.map(Some),
-    }
-}
-
-async fn pause(app: &App, row: &NewAttempt, reason: &'static str) -> Result<(), AppError> {
-    let (account, id, now) = (row.account.clone(), row.request_id.clone(), app.clock().now());
-    let request = (&row.account, &row.request_id);
-    if request_of(app, row).await?.kind == RequestKind::Campaign {
-        control::pause_for(app, request, reason, move |tx| {
-            Box::pin(async move { campaigns::pause(tx, &account, &id, now).await })
-        })
-        .await
-    } else {
-        control::pause_for(app, request, reason, move |tx| {
-            Box::pin(async move { batches::pause(tx, &account, &id).await })
-        })
-        .await
     }
 }
 

@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use yunling_domain::batch::{self, Backlog};
 use yunling_domain::campaign::{
     ALLOWED_RULE, CANCELLED_RULE, Caps, Decision, DecisionInput, NumberResult, PAUSED_RULE,
-    PastCall, PoolCallerId, Rules, decide,
+    PastCall, PoolCallerId, Rule, Rules, decide,
 };
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number};
@@ -22,6 +22,9 @@ use yunling_store::compliance::do_not_call;
 use yunling_store::{BULK_ROWS, DatabaseTransaction, StoreError, WritePriority};
 
 use super::{call_results, pacing, recur};
+use crate::billing::pause;
+use crate::compliance::safeguards::{self, Refusal};
+use crate::requests::control::PlatformPause;
 use crate::{App, compliance};
 
 /// How far back a callee's sticky caller ID is searched, so that monthly or quarterly calls show
@@ -57,8 +60,10 @@ pub fn withdrawal_rule(campaign: &Campaign) -> Option<&'static str> {
 /// The database cannot be read.
 pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> {
     let (reader, now) = (app.store().reader(), app.clock().now());
-    let mut accounts = BTreeSet::new();
-    for campaign in list_live(reader, None).await? {
+    let campaigns = list_live(reader, None).await?;
+    let mut accounts =
+        pause::accounts_due(app, PlatformPause::of_campaigns(&campaigns, now)).await?;
+    for campaign in campaigns {
         let changes_state = match (campaign.state, &campaign.cron) {
             (CampaignState::Loading | CampaignState::Cancelled, _) => true,
             (CampaignState::Running, Some(_)) => campaign.next_fire_at.is_none_or(|at| at <= now),
@@ -82,7 +87,7 @@ async fn has_numbers_due(app: &App, campaign: &Campaign, now: Micros) -> Result<
         && !effective_rules(app, campaign).schedule.is_waiting_for_calling_hours(now)
         && has_due(app.store().reader(), &campaign.id, due_cutoff(campaign, now)).await?
         && (has_end_passed
-            || pacing::dial_capacity(app, app.store().reader(), campaign).await? > 0))
+            || pacing::dial_capacity(app, app.store().reader(), campaign).await?.calls > 0))
 }
 
 /// Runs one feed pass for the campaigns of one account, or of all accounts.
@@ -98,6 +103,7 @@ pub async fn feed_campaigns(
         // A campaign may use an application or caller ID that another node has just added.
         app.refresh().await?;
     }
+    pause::resume_paid(app, PlatformPause::of_campaigns(&campaigns, app.clock().now())).await?;
     for campaign in &campaigns {
         let advanced = async {
             recur::advance(app, campaign).await?;
@@ -179,7 +185,8 @@ pub(super) async fn queue_due_numbers(
                     return Ok(0);
                 }
                 let numbers = due(tx, &campaign.id, due_cutoff(&campaign, now), limit).await?;
-                let inputs = DecisionInputs::gather(tx, &campaign, &numbers, pool, now).await?;
+                let inputs =
+                    DecisionInputs::gather(&tx_app, tx, &campaign, &numbers, pool, now).await?;
                 apply_decisions(tx, &tx_app, &campaign, numbers, inputs, now).await
             })
         })
@@ -207,6 +214,8 @@ pub(super) fn apply_hours(app: &App, account: &AccountId, rules: &mut Rules) {
 /// The data on which decisions are based.
 pub(super) struct DecisionInputs {
     do_not_call_numbers: HashSet<String>,
+    /// The numbers that the operator's safeguards block.
+    refusals: HashMap<String, Refusal>,
     past_calls: HashMap<String, Vec<PastCall>>,
     /// The campaign's caller IDs.
     pub(super) pool: Vec<PoolCallerId>,
@@ -214,6 +223,7 @@ pub(super) struct DecisionInputs {
 
 impl DecisionInputs {
     pub(super) async fn gather(
+        app: &App,
         connection: &impl yunling_store::ConnectionTrait,
         campaign: &Campaign,
         numbers: &[DueNumber],
@@ -224,6 +234,7 @@ impl DecisionInputs {
         let mut callees: Vec<&str> =
             numbers.iter().map(|number| number.to_number.as_str()).collect();
         let do_not_call_numbers = do_not_call::find_listed(connection, account, &callees).await?;
+        let refusals = safeguards::campaign_refusals(app, connection, &callees, now).await?;
         let mut past_calls = compliance::callee_caps::call_history(
             connection,
             account,
@@ -243,7 +254,7 @@ impl DecisionInputs {
                 );
             }
         }
-        Ok(Self { do_not_call_numbers, past_calls, pool })
+        Ok(Self { do_not_call_numbers, refusals, past_calls, pool })
     }
 
     /// Decides whether and when to call a number.
@@ -255,6 +266,11 @@ impl DecisionInputs {
         number: &DueNumber,
         now: Micros,
     ) -> Decision {
+        let limited_until = match self.refusals.get(&number.to_number) {
+            Some(Refusal::DoNotCall) => return Decision::Never { rule: Rule::PlatformDoNotCall },
+            Some(Refusal::LimitedUntil(until)) => Some(*until),
+            None => None,
+        };
         let past_calls = self.past_calls.get(&number.to_number).map_or(&[][..], Vec::as_slice);
         let area_code =
             rules.caller_ids.local_presence.then(|| app.config().area_code(to)).flatten();
@@ -263,6 +279,7 @@ impl DecisionInputs {
             area: number.area.as_deref().or(area_code.as_deref()),
             do_not_call: self.do_not_call_numbers.contains(&number.to_number),
             not_before: number.due_at,
+            limited_until,
             avoid: number.avoid_caller_id.as_deref(),
             past: past_calls,
             pool: &self.pool,
@@ -329,6 +346,7 @@ async fn apply_decisions(
     let mut use_counts: HashMap<String, u32> = HashMap::new();
     let (mut rows, mut calls) = (Vec::new(), Vec::new());
     let capacity = pacing::dial_capacity(app, tx, campaign).await?;
+    let budget = pacing::AgentBudget::read(app, tx, campaign, now).await?;
     for number in numbers {
         // The same parser accepted this number when the list was uploaded.
         let Ok(to) = Number::parse_dialable(&number.to_number) else {
@@ -340,7 +358,11 @@ async fn apply_decisions(
         };
         match inputs.decide(app, &rules, &to, &number, now) {
             Decision::Call { from, until } => {
-                if rows.len() >= capacity || !mark_dispatched(tx, id, number.n).await? {
+                let ahead = capacity.unconnected + rows.len();
+                if rows.len() >= capacity.calls
+                    || budget.as_ref().is_some_and(|budget| !budget.allows(&to, ahead, now))
+                    || !mark_dispatched(tx, id, number.n).await?
+                {
                     continue;
                 }
                 if let Some(from) = &from {

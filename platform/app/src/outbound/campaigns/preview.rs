@@ -1,6 +1,5 @@
 //! Previews a campaign's list or message without storing anything.
 
-use yunling_assets::preview_wav;
 use yunling_domain::campaign::{Entry, Variables};
 use yunling_domain::contents::Content;
 use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND, UNKNOWN_APPLICATION};
@@ -10,7 +9,7 @@ use yunling_domain::{Lang, RequestId};
 use super::upload_list;
 use crate::auth::{Granted, SendNotices};
 use crate::config::snapshot::Account;
-use crate::media::render::{PlaybackItem, render};
+use crate::media::render::render;
 use crate::media::speech;
 use crate::requests::list_text::{ImportPreview, ListFile};
 use crate::{App, AppError};
@@ -49,11 +48,6 @@ fn content_text(app: &App, account: &Account, content: &Content, lang: Lang) -> 
     tokens.map_or_else(|| content.text().to_owned(), |tokens| tokens_to_text(&tokens, lang))
 }
 
-/// G.711 has one byte per sample, at 8 kHz.
-const BYTES_PER_MS: usize = 8;
-const MAX_BYTES: usize = 5 * 60 * 1_000 * BYTES_PER_MS;
-const ALAW_SILENCE: u8 = 0xd5;
-
 /// Returns a WAV file of one play, cut off after five minutes. `variables` represent a row of the
 /// list.
 ///
@@ -77,16 +71,6 @@ pub async fn preview_message(
         .fill(variables)
         .map_err(|error| AppError::field(BAD_PARAMETER, "variables", error.to_string()))?;
     let speech = speech::synthesise_now(app, account, &spec.contents).await?;
-    let mut alaw = Vec::new();
-    for item in render(app, application, &spec, &speech).await?.contents {
-        match item {
-            PlaybackItem::Audio(audio) => alaw.extend_from_slice(&audio.alaw),
-            PlaybackItem::Silence { ms } => {
-                alaw.resize(alaw.len() + ms as usize * BYTES_PER_MS, ALAW_SILENCE);
-            }
-            PlaybackItem::Mark(_) => {}
-        }
-        alaw.truncate(MAX_BYTES);
-    }
-    Ok(preview_wav(&alaw))
+    let rendered = render(app, application, &spec, &speech).await?;
+    Ok(speech::label::message_wav(app, &rendered.contents))
 }

@@ -4,29 +4,34 @@
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use yunling_domain::billing::{Money, Shortfall};
 use yunling_domain::campaign::{NumberResult, Variables};
-use yunling_domain::centre::acd::{AgentView, QueueView};
+use yunling_domain::centre::PhoneType;
+use yunling_domain::centre::acd::{Activity, AgentView, QueueView};
 use yunling_domain::centre::operation::{Action, Refused};
 use yunling_domain::conversation::centre::{LegInfo, LegRole};
 use yunling_domain::conversation::{ByeType, EndedBy, Ending, Party, Summary};
+use yunling_domain::policy::Rule;
 use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::{AccountId, CallId, ConversationId, Fault};
 use yunling_store::WritePriority;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::attempts::{self, NewAttempt};
+use yunling_store::campaigns::CampaignState;
 use yunling_store::centre::queue_calls::QueueCall;
 use yunling_store::requests::RequestState;
 
 use super::prepare_call::{self, PreparedCall};
 use super::tests::{definition, list_of, open_attempts, run_feed, start_campaign, view_of};
 use super::{CampaignDefinition, create};
+use crate::billing::{funds, pause};
 use crate::conversations::finish::{ConversationDetails, LegRecord};
 use crate::outbound::notices;
 use crate::ports::{AgentRef, Centre, OperationFuture, PortFuture};
 use crate::testing::fakes::{ACCOUNT, TENANT, World};
 use crate::{callbacks, cdrs, conversations};
 
-struct OneQueue(Mutex<QueueView>);
+struct OneQueue(Mutex<QueueView>, Mutex<Vec<AgentView>>);
 
 impl Centre for OneQueue {
     fn take_acd_ownership<'a>(
@@ -74,7 +79,7 @@ impl Centre for OneQueue {
         Err(Refused::NoCall)
     }
     fn agents(&self, _: &AccountId) -> Vec<AgentView> {
-        Vec::new()
+        self.1.lock().clone()
     }
     fn add_queue_call(&self, _: &AccountId, _: QueueCall) {}
     fn cancel_queue_call(&self, _: &AccountId, _: &ConversationId) -> bool {
@@ -101,7 +106,7 @@ async fn open(free: usize, waiting: usize) -> (World, Arc<OneQueue>) {
         on_duty: free,
         free,
     };
-    let centre = Arc::new(OneQueue(Mutex::new(view)));
+    let centre = Arc::new(OneQueue(Mutex::new(view), Mutex::default()));
     world.app.set_centre(centre.clone());
     (world, centre)
 }
@@ -218,5 +223,55 @@ async fn an_unknown_queue_and_keys_are_refused() {
             .err()
             .unwrap();
         assert_eq!(error.field.as_deref(), Some(field));
+    }
+}
+
+#[tokio::test]
+async fn funds_are_kept_for_agents_on_outside_lines() {
+    let (world, centre) = open(5, 0).await;
+    let set_credit = async |yuan: u32| {
+        let account = format!(
+            "name: Demo\n    queues: [{{ name: sales }}]\n    \
+             billing: {{ tariff: flat, credit_limit: {yuan} }}"
+        );
+        let tariffs = "\ntariffs: [{ name: flat, rates: [{ prefix: '*', price: 1 }] }]\n";
+        world.apply(&(TENANT.replace("name: Demo", &account) + tariffs)).await.unwrap();
+    };
+    let agent = serde_json::json!({
+        "number": "1001", "pstn_number": "13900000001", "reached_off_duty": true,
+        "queues": { "sales": 1 },
+    });
+    centre.1.lock().push(AgentView {
+        agent: Arc::new(serde_json::from_value(agent).unwrap()),
+        sign_in: None,
+        activity: Activity::SignedOff,
+        since: world.app.clock().now(),
+        phone: Some(PhoneType::Pstn),
+        is_sip_registered: false,
+        conversation: None,
+        calls_today: 0,
+        is_signing_out: false,
+        wrap_up_extendable_s: 0,
+    });
+    set_credit(5).await;
+    let id = start_campaign(&world, &sales(), &list_of(9)).await;
+    assert_eq!(run_feed(&world).await.queued, 2, "each customer needs two yuan");
+    assert_eq!(run_feed(&world).await.queued, 0);
+
+    let (row, config) = (open_attempts(&world, &id).await.remove(0).queued, world.app.config());
+    let numbers = funds::numbers_to_pay(
+        &world.app,
+        config.account(&row.account).unwrap(),
+        &row.to_number,
+        Some("sales"),
+    );
+    let shortfall = Shortfall { rule: Rule::Funds, needed: Money(2_000_000), is_temporary: false };
+    pause::pause_unpaid(&world.app, &row, &numbers, shortfall).await;
+    // The node that resumes the campaign may not know its agents.
+    centre.1.lock().clear();
+    for (yuan, state) in [(1, CampaignState::Paused), (2, CampaignState::Running)] {
+        set_credit(yuan).await;
+        run_feed(&world).await;
+        assert_eq!(view_of(&world, &id).await.progress.campaign.state, state);
     }
 }

@@ -118,7 +118,8 @@ async fn matching_entries(
             }
             let variables: Variables = serde_json::from_value(row.variables).unwrap_or_default();
             // A finished campaign does not protect its audio files from deletion.
-            check_row(&original.contents, &variables, |name| application.media.contains_key(name))
+            let has_media = |name: &str| application.media.contains_key(name);
+            check_row(&original.contents, &variables, &has_media)
                 .map_err(|reason| AppError::new(CONFLICT).with_detail(reason))?;
             let number = Number::parse_dialable(&row.to_number).map_err(|error| {
                 tracing::error!(%error, request = %campaign.id, "invalid stored number");

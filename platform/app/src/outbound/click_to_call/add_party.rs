@@ -9,7 +9,10 @@ use yunling_store::conversations::conversation_ends;
 
 use super::submit::{ClickToCallRequest, validate};
 use crate::auth::{Dial, Granted};
+use crate::billing::funds::Dialling;
 use crate::compliance::caller_id_pools;
+use crate::compliance::request_gate;
+use crate::compliance::safeguards::LegPurpose;
 use crate::conversations::{find, ownership};
 use crate::ports::{Command, CommandError};
 use crate::requests::click_to_call_spec::AddCallSpec;
@@ -37,7 +40,7 @@ pub async fn add_party(
     let application = config
         .application(account, application)
         .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
-    let checked = validate::validate_add_call(request, application)?;
+    let checked = validate::validate_add_call(app, request, application)?;
     let tenant = config.account(account).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let pool = ("calleeCliPool", checked.callee_pool.as_deref());
     let pool_caller_id =
@@ -48,11 +51,13 @@ pub async fn add_party(
     find::require_local(app, &start).await?;
     let (callee, _) = policy_check::check_party(
         app,
-        application,
+        (account, application),
         ("callee", &checked.callee),
         ("calleeCli", pool_caller_id.as_ref().or(checked.callee_cli.as_ref())),
         app.clock().now(),
     )?;
+    let legs = [("callee", &checked.callee, LegPurpose::Staff)];
+    request_gate::check(app, tenant, &legs, Dialling::Now).await?;
     let addition = AddCallSpec {
         callee,
         voices: checked.voices,

@@ -65,7 +65,7 @@ pub async fn create(
         return Err(bad_field("ttlS", format!("expected 1 to {MAX_TTL_S}, found {ttl_s}")));
     }
     let request = ClickToCallRequest::from_fields(&fields);
-    let checked = validate_click_to_call(&request, (account, settings), principal, None)?;
+    let checked = validate_click_to_call(app, &request, (account, settings), principal, None)?;
     for (field, number) in [("caller", &checked.caller), ("callee", &checked.callee)] {
         fields.insert(field.to_owned(), national(&number.stored()).into());
     }

@@ -3,6 +3,7 @@
 //! Long because one `impl` holds all operations with their descriptions.
 
 mod definition;
+mod estimate;
 mod results;
 mod view;
 

@@ -11,6 +11,7 @@ use yunling_domain::i18n;
 use yunling_store::campaigns::{CampaignProgress, CampaignState, NumberRow, NumberStatus};
 
 use super::definition::NewCampaign;
+use super::estimate::CampaignEstimate;
 use crate::api::admin::conventions::announcement::{Announcement, AnnouncementCount};
 use crate::api::admin::conventions::list_preview::ImportNotes;
 use crate::api::admin::conventions::query::format_time;
@@ -26,8 +27,9 @@ pub(super) struct CampaignSummary {
     /// `draft`, `loading`, `running`, `paused`, `cancelled` or `finished`. A cancelled campaign has
     /// ended once `finishedAt` is set.
     state: String,
-    /// Set while the platform has paused the campaign: `speech_unavailable` or `speech_not_set_up`.
-    /// Resume it once the cause is fixed.
+    /// Set while the platform has paused the campaign. After `speech_unavailable` or `speech_not_set_up`,
+    /// resume it once the cause is fixed. After `insufficient_funds`, `spending_limit` or
+    /// `content_not_approved`, it resumes automatically.
     pause_reason: Option<String>,
     /// For a run, the recurring campaign that it belongs to.
     run_of: Option<String>,
@@ -283,6 +285,8 @@ pub(super) struct CampaignPlan {
     refused: BTreeMap<String, u32>,
     /// Details of the first 200 numbers.
     numbers: Vec<PlannedNumber>,
+    #[oai(skip_serializing_if_is_none)]
+    estimate: Option<CampaignEstimate>,
 }
 
 /// Numbers that become due within one hour.
@@ -357,6 +361,7 @@ impl From<DryRun> for CampaignPlan {
             never: owned_keys(plan.never),
             refused: owned_keys(plan.refused),
             numbers: plan.numbers.into_iter().map(PlannedNumber::from).collect(),
+            estimate: plan.estimate.map(Into::into),
         }
     }
 }

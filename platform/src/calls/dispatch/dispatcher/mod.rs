@@ -2,8 +2,9 @@
 //! conversations. Every call reaches it as an attempt row.
 
 mod claims;
+mod funds;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -260,6 +261,7 @@ impl Dispatcher {
         // Calls in the same group meet the same limits, so one blocked result serves the whole
         // round.
         let mut blocked: HashMap<LimitGroup, Blocked> = HashMap::new();
+        let mut pausing = HashSet::new();
         for mut call in self.waiting.take_sorted() {
             if call.attempt.cancelled_at.is_some() {
                 self.end_cancelled(call.attempt, call.log);
@@ -313,6 +315,17 @@ impl Dispatcher {
                 self.skipped.push(call.attempt.id);
                 continue;
             }
+            let funds = match self.check_funds(account.map(Arc::as_ref), queued, &mut pausing, now)
+            {
+                Ok(funds) => funds,
+                Err(until) => {
+                    call.until = Some(until);
+                    self.waiting.push(call);
+                    continue;
+                }
+            };
+            // A time in the past would keep the dispatcher from sleeping.
+            call.until = None;
             match call.speech.poll_ready(&self.context, queued) {
                 Ok(true) => {}
                 Ok(false) => {
@@ -335,6 +348,7 @@ impl Dispatcher {
             };
             match result {
                 AdmissionResult::Pass(grant) => {
+                    self.context.halted.balances.promise(funds.as_ref());
                     self.waiting.mark_served(&call.attempt.queued.account);
                     self.start(call, grant);
                 }

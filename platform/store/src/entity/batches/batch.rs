@@ -12,6 +12,7 @@ pub(crate) struct Model {
     pub(crate) application: String,
     pub(crate) state: String,
     pub(crate) pause_reason: Option<String>,
+    pub(crate) unpaid_numbers: Option<String>,
     /// The node that loaded the batch.
     pub(crate) node: String,
     pub(crate) from_number: Option<String>,

@@ -14,6 +14,7 @@ pub(crate) struct Model {
     pub(crate) name: String,
     pub(crate) state: String,
     pub(crate) pause_reason: Option<String>,
+    pub(crate) unpaid_numbers: Option<String>,
     /// The node that is loading a list.
     pub(crate) node: String,
     /// The recurring campaign that this run belongs to.

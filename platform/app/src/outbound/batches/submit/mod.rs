@@ -14,14 +14,15 @@ pub use discard::{discard_orphaned, discard_partial_imports};
 use numbers::Numbers;
 use serde::{Deserialize, Serialize};
 use yunling_domain::error_code::{
-    ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, EMERGENCY_NUMBER, INTERNAL, NO_CALLER_ID, QUEUE_FULL,
-    ROUTE_WITHOUT_TRUNK, UNKNOWN_APPLICATION,
+    ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, EMERGENCY_NUMBER, INTERNAL, NO_CALLER_ID, NO_RATE,
+    QUEUE_FULL, ROUTE_WITHOUT_TRUNK, UNKNOWN_APPLICATION,
 };
 use yunling_domain::policy::CalleeDetails;
 use yunling_domain::{Number, RequestId};
 use yunling_store::batches;
 
 use crate::auth::{Granted, SendNotices};
+use crate::billing::funds::{Dialling, FundsCheck};
 use crate::compliance::caller_id_pools;
 use crate::config::snapshot::{Account, Application};
 use crate::outbound::notices;
@@ -52,7 +53,7 @@ pub struct AcceptedBatch {
 ///
 /// # Errors
 /// [`AppError`] as for a notice. For `to`: `-4` if there is no valid number or there are too many,
-/// and `-5` or `-6` if the policy rejects them all.
+/// and `-5` or `-6` if the policy rejects them all or none can be paid for.
 pub async fn submit(
     app: &App,
     principal: &Granted<SendNotices>,
@@ -103,7 +104,13 @@ async fn validate_and_store(
         Some(pool) => Some(caller_id_pools::check(account, application, "fromPool", &pool)?),
         None => request.from.text().and_then(|from| parse_dialable_number("from", from).ok()),
     };
-    let validated = validate_batch(app, account, application, request, from, permit).await?;
+    let (validated, cheapest) =
+        validate_batch(app, account, application, request, from, permit).await?;
+    if let Some(funds) = cheapest
+        && let Some(error) = funds.refusal(app.store().reader(), Dialling::Later).await?
+    {
+        return Err(error);
+    }
     let total = validated.to.total();
     check_pending_limit(app, account, total).await?;
     let context = load::SubmitContext { metadata, permit: permit.clone() };
@@ -114,8 +121,9 @@ async fn validate_and_store(
     Ok(accepted)
 }
 
-/// Validates the fields, and checks numbers against the outbound policy until one passes. Runs on a
-/// background thread, because 100,000 numbers take a while.
+/// Validates the fields, and checks numbers against the outbound policy until one passes. Also
+/// returns what the cheapest allowed number needs. Runs on a background thread, because 100,000
+/// numbers take a while.
 async fn validate_batch(
     app: &App,
     account: &Arc<Account>,
@@ -123,7 +131,7 @@ async fn validate_batch(
     request: NoticeRequest,
     from: Option<Number>,
     permit: &BatchPermit,
-) -> Result<ValidatedNotice<Numbers>, AppError> {
+) -> Result<(ValidatedNotice<Numbers>, Option<FundsCheck>), AppError> {
     let (app, application, permit) = (app.clone(), Arc::clone(application), permit.clone());
     let account = Arc::clone(account);
     let task = background::run(move || {
@@ -131,12 +139,24 @@ async fn validate_batch(
         let limit = app.settings().calls.batch_max_numbers;
         let now = app.clock().now();
         let mut policy_result: Option<Result<PolicyApproval, AppError>> = None;
+        let mut cheapest: Option<FundsCheck> = None;
         let check_number = |to: &Number| {
-            if policy_result.as_ref().is_none_or(depends_on_number) {
+            let funds = FundsCheck::new(&account, [to], now);
+            let is_cheaper =
+                funds.as_ref().map(FundsCheck::needed) < cheapest.as_ref().map(FundsCheck::needed);
+            if is_cheaper || policy_result.as_ref().is_none_or(depends_on_number) {
                 // Per-callee rules are checked when each number is due.
                 let to = (to, CalleeDetails::default());
-                let result =
-                    notices::submit::check_policy(&app, &application, to, from.as_ref(), now);
+                let result = notices::submit::check_policy(
+                    &app,
+                    (&account.id, &application),
+                    to,
+                    from.as_ref(),
+                    now,
+                );
+                if result.is_ok() {
+                    cheapest = funds;
+                }
                 // The first rejection is reported if no later number passes.
                 if policy_result.is_none() || result.is_ok() {
                     policy_result = Some(result);
@@ -146,7 +166,7 @@ async fn validate_batch(
         let parse_numbers = |to: &str| numbers::parse(to, limit, check_number);
         let validated = validate::check(&app, &request, &account, &application, parse_numbers)?;
         policy_result.unwrap_or_else(|| Err(AppError::new(NO_CALLER_ID)))?;
-        Ok(validated)
+        Ok((validated, cheapest))
     });
     task.await.unwrap_or_else(|error| {
         tracing::error!(%error, "failed to read a batch's numbers");
@@ -158,7 +178,7 @@ async fn validate_batch(
 /// numbers.
 fn depends_on_number(result: &Result<PolicyApproval, AppError>) -> bool {
     let per_number =
-        [ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, EMERGENCY_NUMBER, ROUTE_WITHOUT_TRUNK];
+        [ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, EMERGENCY_NUMBER, NO_RATE, ROUTE_WITHOUT_TRUNK];
     result.as_ref().is_err_and(|error| per_number.contains(&error.code))
 }
 

@@ -134,7 +134,7 @@ pub(super) async fn store(
             .idempotency
             .map(|idempotency| idempotency.with_response(&account.id, OPERATION_ID, &accepted)),
     };
-    match requests::store_call::<Accepted>(app, rows).await? {
+    match requests::store_call::<Accepted>(app, rows, ()).await? {
         None => {
             channel.is_stored = true;
             drop(channel);

@@ -12,7 +12,10 @@ use yunling_domain::{ApplicationId, ConversationId, RequestId};
 
 use super::link;
 use crate::auth::{BrowserGrant, Dial, Granted};
+use crate::billing::funds::Dialling;
 use crate::compliance::caller_id_pools;
+use crate::compliance::request_gate;
+use crate::compliance::safeguards::LegPurpose;
 use crate::requests::idempotency::Idempotency;
 use crate::requests::{idempotency, policy_check};
 use crate::{App, AppError};
@@ -97,6 +100,7 @@ async fn decide_and_store(
     });
     let (account, application) = found.ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let checked = validate::validate_click_to_call(
+        app,
         request,
         (account, application),
         principal,
@@ -115,7 +119,7 @@ async fn decide_and_store(
         caller_id_pools::choose_requested(app, account, application, pool, &checked.caller).await?;
     let (caller_party, rule) = policy_check::check_party(
         app,
-        application,
+        (&account.id, application),
         ("caller", &checked.caller),
         ("callerCli", pool_caller_id.as_ref().or(checked.caller_cli.as_ref())),
         now,
@@ -125,11 +129,17 @@ async fn decide_and_store(
         caller_id_pools::choose_requested(app, account, application, pool, &checked.callee).await?;
     let (callee_party, _) = policy_check::check_party(
         app,
-        application,
+        (&account.id, application),
         ("callee", &checked.callee),
         ("calleeCli", pool_caller_id.as_ref().or(checked.callee_cli.as_ref())),
         now,
     )?;
+    let legs = [
+        ("caller", &checked.caller, LegPurpose::Staff),
+        ("callee", &checked.callee, LegPurpose::Manual),
+    ];
+    // Before the channel is reserved, which counts against the trunk's calls per second.
+    request_gate::check(app, account, &legs, Dialling::Now).await?;
     let allowed = accept::AllowedParties { caller: caller_party, callee: callee_party, rule };
     Box::pin(accept::store(app, account, application, checked, allowed, metadata, now)).await
 }

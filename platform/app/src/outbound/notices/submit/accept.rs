@@ -7,6 +7,9 @@ use yunling_store::requests::NewRequest;
 
 use super::validate::{Callee, ValidatedNotice};
 use super::{AcceptedCall, PolicyApproval, RequestMetadata, SingleCallKind};
+use crate::billing::funds::Dialling;
+use crate::compliance::request_gate::RequestGate;
+use crate::compliance::safeguards::LegPurpose;
 use crate::config::snapshot::{Account, Application};
 use crate::{App, AppError, callbacks, requests};
 
@@ -19,6 +22,8 @@ pub(super) async fn store(
     approval: PolicyApproval,
     metadata: RequestMetadata,
 ) -> Result<AcceptedCall, AppError> {
+    let legs = [("to", &validated.to.number, LegPurpose::Automated)];
+    let gate = RequestGate::new(app, account, &legs, Dialling::Now);
     let now = approval.checked_at;
     let accepted = AcceptedCall {
         request_id: RequestId::new(app.ids().generate(IdKind::Request)),
@@ -66,7 +71,7 @@ pub(super) async fn store(
             .idempotency
             .map(|key| key.with_response(&account.id, call_kind.route(), &accepted)),
     };
-    let earlier = requests::store_call::<AcceptedCall>(app, rows).await?;
+    let earlier = requests::store_call::<AcceptedCall>(app, rows, gate).await?;
     Ok(earlier.map_or(accepted, AcceptedCall::into_replayed))
 }
 

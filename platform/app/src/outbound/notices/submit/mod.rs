@@ -15,7 +15,7 @@ pub(crate) use single::SingleCallKind;
 use validate::{Callee, ValidatedNotice};
 use yunling_domain::error_code::{MISSING_APPLICATION, UNKNOWN_APPLICATION};
 use yunling_domain::policy::{CalleeDetails, Decision, PolicyInput, decide};
-use yunling_domain::{ApplicationId, CallId, Micros, Number, RequestId};
+use yunling_domain::{AccountId, ApplicationId, CallId, Micros, Number, RequestId};
 
 use crate::auth::{Granted, SendNotices};
 use crate::compliance::caller_id_pools;
@@ -143,7 +143,7 @@ async fn decide_and_store(
     let retry_s = (call_kind.max_wait_s(app) / 2).max(1);
     let queue = (&**account, call_kind.priority());
     let admit = |callee| async move {
-        let approval = check_policy(app, application, (to, callee), from, now)?;
+        let approval = check_policy(app, (&account.id, application), (to, callee), from, now)?;
         let reserved = requests::capacity::reserve(app, queue, (1, reserve_mode), now, retry_s);
         Ok::<_, AppError>((approval, reserved.await?))
     };
@@ -192,7 +192,7 @@ pub(crate) struct PolicyApproval {
 
 pub(crate) fn check_policy(
     app: &App,
-    application: &Application,
+    (account, application): (&AccountId, &Application),
     (to, callee): (&Number, CalleeDetails),
     from: Option<&Number>,
     now: Micros,
@@ -205,6 +205,7 @@ pub(crate) fn check_policy(
         allowed_classes: &application.allowed_classes,
         routes: config.routes(),
         trunks_down: &trunks_down,
+        tariff: config.tariff_of(account),
         callee,
     };
     match decide(&input, now) {

@@ -2,14 +2,18 @@
 //! policy would reject, assuming that no call is answered. A recurring campaign is evaluated at its
 //! next fire time. Nothing is changed.
 
+mod estimate;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use yunling_domain::campaign::{Decision, Rule, Rules};
 use yunling_domain::policy::{self, CalleeDetails, PolicyInput};
-use yunling_domain::{Micros, Number, RequestId};
+use yunling_domain::{AccountId, Micros, Number, RequestId};
 use yunling_store::campaigns::{self, Campaign, DueNumber};
 
+pub use self::estimate::Estimate;
+use self::estimate::Estimator;
 use super::change::first_fire;
 use super::feed::{DecisionInputs, effective_rules, load_pool};
 use super::{not_found, query};
@@ -70,6 +74,8 @@ pub struct DryRun {
     pub refused: BTreeMap<&'static str, u32>,
     /// The first numbers in detail.
     pub numbers: Vec<DryRunNumber>,
+    /// Set if the account is billed.
+    pub estimate: Option<Estimate>,
 }
 
 /// Evaluates every pending number of a campaign.
@@ -81,8 +87,11 @@ pub async fn plan_campaign(
     principal: &Granted<ReadCalls>,
     id: &RequestId,
 ) -> Result<DryRun, AppError> {
-    let campaign = query::get_campaign(app, principal, id).await?.progress.campaign;
+    let view = query::get_campaign(app, principal, id).await?;
     let config = app.config();
+    let account = config.account(principal.account()).ok_or_else(|| not_found(id))?;
+    let mut estimator = Estimator::new(app, account, &view).await?;
+    let campaign = view.progress.campaign;
     let application = config.application(principal.account(), &campaign.application).cloned();
     let (now, rules) = (plan_time(&campaign, app.clock().now()), effective_rules(app, &campaign));
     let mut plan = DryRun { at: now, ..DryRun::default() };
@@ -90,22 +99,38 @@ pub async fn plan_campaign(
     let mut pool = load_pool(app, &campaign).await?;
     loop {
         let page = campaigns::upcoming(reader, principal.account(), id, after, PAGE_SIZE).await?;
-        let Some(last) = page.last() else { return Ok(plan) };
+        let Some(last) = page.last() else { break };
         after = Some(last.n);
-        let mut inputs = DecisionInputs::gather(reader, &campaign, &page, pool, now).await?;
+        let mut inputs = DecisionInputs::gather(app, reader, &campaign, &page, pool, now).await?;
         for number in page {
             let Ok(to) = Number::parse_dialable(&number.to_number) else {
                 return Err(not_found(id));
             };
-            let outcome =
-                plan_number(app, &rules, application.as_ref(), &mut inputs, &to, &number, now);
+            let outcome = plan_number(
+                app,
+                &rules,
+                (&account.id, application.as_ref()),
+                &mut inputs,
+                &to,
+                &number,
+                now,
+            );
             plan.count(&outcome);
+            if let Some((estimator, at)) = estimator.as_mut().zip(outcome.priced_at(now)) {
+                estimator.add(&to, at);
+            }
             if plan.numbers.len() < MAX_LISTED {
                 plan.numbers.push(DryRunNumber { n: number.n, to: number.to_as_entered, outcome });
             }
         }
         pool = inputs.pool;
     }
+    if let Some(estimator) = estimator {
+        let starts_at =
+            plan.later.keys().next().filter(|_| plan.now == 0).map_or(now, |at| now.max(*at));
+        plan.estimate = Some(estimator.finish(app, starts_at).await?);
+    }
+    Ok(plan)
 }
 
 /// Returns the next fire time of a recurring campaign, or `now` if there is none.
@@ -120,7 +145,7 @@ fn plan_time(campaign: &Campaign, now: Micros) -> Micros {
 fn plan_number(
     app: &App,
     rules: &Rules,
-    application: Option<&Arc<Application>>,
+    (account, application): (&AccountId, Option<&Arc<Application>>),
     inputs: &mut DecisionInputs,
     to: &Number,
     number: &DueNumber,
@@ -149,6 +174,7 @@ fn plan_number(
         allowed_classes: &application.allowed_classes,
         routes: config.routes(),
         trunks_down: &trunks_down,
+        tariff: config.tariff_of(account),
         // The campaign's own decision has already applied these.
         callee: CalleeDetails::default(),
     };
@@ -158,6 +184,19 @@ fn plan_number(
         }
         policy::Decision::Refuse { rule, .. } | policy::Decision::Defer { rule, .. } => {
             DryRunOutcome::Refused { rule }
+        }
+    }
+}
+
+impl DryRunOutcome {
+    /// Returns when the number's rate would be looked up. `None` if another rule excludes it.
+    fn priced_at(&self, now: Micros) -> Option<Micros> {
+        match self {
+            Self::Later { at, .. } => Some(*at),
+            // A call waits for its trunks to come up.
+            Self::Called { .. }
+            | Self::Refused { rule: policy::Rule::Rated | policy::Rule::TrunksDown } => Some(now),
+            Self::Never { .. } | Self::Refused { .. } => None,
         }
     }
 }
