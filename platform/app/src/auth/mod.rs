@@ -18,9 +18,9 @@ use yunling_domain::{AccountId, ApplicationId, Micros};
 
 use crate::AppError;
 pub use crate::config::scope::{
-    Dial, ManageAccounts, ManageKeys, ManageUsers, ReadAudit, ReadCalls, ReadDeliveries, ReadMedia,
-    ReadNumbers, ReadRecordings, ReadSettings, ResendDeliveries, Scope, ScopeKind, SendNotices,
-    UnknownScope, WriteMedia, WriteSettings,
+    Dial, ManageAccounts, ManageKeys, ManageUsers, ReadAudit, ReadBilling, ReadCalls,
+    ReadDeliveries, ReadMedia, ReadNumbers, ReadRecordings, ReadSettings, ResendDeliveries, Scope,
+    ScopeKind, SendNotices, UnknownScope, WriteMedia, WriteSettings,
 };
 
 /// An authenticated client, acting for one account.
@@ -91,12 +91,15 @@ impl Scopes {
 }
 
 impl Scopes {
-    /// Whether these scopes allow everything that `others` do.
+    /// Whether these scopes allow managing users who have `others`. `billing:read` is not needed,
+    /// so that keys that are older than that scope can still manage the same roles.
     pub fn covers(&self, others: &Self) -> bool {
         match (self, others) {
             (Self::All, _) => true,
             (Self::Only(_), Self::All) => false,
-            (Self::Only(own), Self::Only(others)) => others.is_subset(own),
+            (Self::Only(own), Self::Only(others)) => {
+                others.difference(own).all(|scope| *scope == Scope::ReadBilling)
+            }
         }
     }
 }

@@ -105,7 +105,7 @@ impl Operator {
     }
 }
 
-/// Read access, except to unmasked numbers and the audit log.
+/// Read access, except to unmasked numbers, billing and the audit log.
 const READ_SCOPES: [Scope; 5] = [
     Scope::ReadCalls,
     Scope::ReadRecordings,
@@ -122,7 +122,9 @@ impl Role {
                 let all = Scope::ALL.iter().copied();
                 Scopes::Only(all.filter(|scope| *scope != Scope::ManageAccounts).collect())
             }
-            Self::Analyst => Scopes::Only(READ_SCOPES.into()),
+            Self::Analyst => {
+                Scopes::Only(READ_SCOPES.into_iter().chain([Scope::ReadBilling]).collect())
+            }
             Self::Supervisor => Scopes::Only(
                 READ_SCOPES.into_iter().chain([Scope::Dial, Scope::ReadNumbers]).collect(),
             ),

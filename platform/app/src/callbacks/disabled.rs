@@ -3,8 +3,7 @@
 use yunling_domain::AccountId;
 
 use crate::App;
-use crate::config::documents::Role;
-use crate::config::snapshot::ConfigSnapshot;
+use crate::accounts::users::alert_recipients;
 use crate::mail::alerts;
 
 /// Why callbacks to a receiver were stopped.
@@ -16,17 +15,11 @@ pub enum DisableCause {
     Dead,
 }
 
-/// Queues an email to the account's owners and administrators, if mail is configured. A sub-account
-/// without any uses its parent's.
+/// Queues an email to the account's owners and administrators, if mail is configured.
 pub fn mail_disabled(app: &App, account: &AccountId, url: &str, cause: DisableCause) {
     let config = app.config();
     let Some(account) = config.account(account) else { return };
-    let mut recipients = administrators(&config, &account.id);
-    if recipients.is_empty()
-        && let Some(parent) = &account.parent
-    {
-        recipients = administrators(&config, parent);
-    }
+    let recipients = alert_recipients(&config, account);
     // The rest of the URL may hold a secret.
     let receiver =
         url::Url::parse(url).map(|url| url.origin().ascii_serialization()).unwrap_or_default();
@@ -45,12 +38,4 @@ pub fn mail_disabled(app: &App, account: &AccountId, url: &str, cause: DisableCa
          {console}/callbacks\n"
     );
     alerts::raise(app, format!("{} {receiver}", account.id), recipients, &subject, &text);
-}
-
-fn administrators(config: &ConfigSnapshot, account: &AccountId) -> Vec<String> {
-    let users = config.users_in(account).into_iter();
-    let users =
-        users.filter(|user| !user.disabled && matches!(user.role, Role::Owner | Role::Admin));
-    let users = users.filter(|user| crate::accounts::users::login_number(&user.email).is_none());
-    users.map(|user| user.email.to_string()).collect()
 }

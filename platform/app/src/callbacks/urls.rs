@@ -12,6 +12,7 @@ pub fn application_url(application: &Application, source: UrlSource) -> Option<&
         UrlSource::Status => application.status_url.as_deref(),
         UrlSource::Agent => application.agent_url.as_deref(),
         UrlSource::Note => application.note_url.as_deref(),
+        UrlSource::Balance => application.balance_url.as_deref(),
         UrlSource::Cdr => application.cdr_url.as_deref(),
         UrlSource::Recording => application.recording_url.as_deref(),
     }
@@ -23,6 +24,7 @@ fn keys(source: UrlSource) -> (&'static str, &'static str) {
         UrlSource::Notice | UrlSource::Cdr => ("cdr", "cdrInherited"),
         UrlSource::Agent => ("agent", "agentInherited"),
         UrlSource::Note => ("note", "noteInherited"),
+        UrlSource::Balance => ("balance", "balanceInherited"),
         UrlSource::Status => ("status", "statusInherited"),
         UrlSource::Recording => ("recording", "recordingInherited"),
     }

@@ -68,6 +68,8 @@ scopes! {
     ReadAudit "audit:read";
     /// Create and change sub-accounts, and act in them.
     ManageAccounts "accounts:manage";
+    /// Read the balance, the ledger and statements.
+    ReadBilling "billing:read";
 }
 
 impl fmt::Display for Scope {

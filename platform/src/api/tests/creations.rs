@@ -8,7 +8,9 @@ use super::support::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic};
 use crate::api::spec;
 
 /// Operations that return 201 or 202 but take no idempotency key, each with the reason.
-const WITHOUT_KEY: [(&str, &str); 6] = [
+const WITHOUT_KEY: [(&str, &str); 8] = [
+    ("topUpBalance", "its required `reference` identifies a repeat, and never expires"),
+    ("adjustBalance", "its required `reference` identifies a repeat, and never expires"),
     ("signIn", "each sign-in creates a new session, and responses with tokens are never stored"),
     ("acceptLink", "a link can be used only once"),
     ("requestPasswordReset", "a new link replaces earlier ones"),

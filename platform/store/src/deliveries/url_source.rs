@@ -24,6 +24,8 @@ pub enum UrlSource {
     Agent,
     #[strum(serialize = "note_url")]
     Note,
+    #[strum(serialize = "balance_url")]
+    Balance,
 }
 
 impl UrlSource {

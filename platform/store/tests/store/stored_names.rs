@@ -41,6 +41,7 @@ pub(crate) fn assert_unchanged() {
             (UrlSource::Cdr, "cdr_url"),
             (UrlSource::Agent, "agent_url"),
             (UrlSource::Note, "note_url"),
+            (UrlSource::Balance, "balance_url"),
             (UrlSource::Recording, "recording_url"),
         ],
     );

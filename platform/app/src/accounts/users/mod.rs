@@ -13,6 +13,7 @@ mod list;
 mod mail_link;
 mod operators;
 mod permissions;
+mod recipients;
 mod remove;
 mod revocation;
 #[cfg(test)]
@@ -31,5 +32,6 @@ pub use list::{UserState, UserView, list};
 pub use mail_link::mail_link;
 pub use operators::{an_operator_can_sign_in, create_operator, set_operator_password};
 pub(crate) use permissions::is_creator_authorised;
+pub(crate) use recipients::alert_recipients;
 pub use remove::{remove, remove_operators_second_factor, remove_second_factor};
 pub(crate) use revocation::revoke_before_write;

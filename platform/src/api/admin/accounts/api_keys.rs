@@ -68,6 +68,9 @@ enum KeyScope {
     /// Create and change sub-accounts, and act in them.
     #[oai(rename = "accounts:manage")]
     ManageAccounts,
+    /// Read the balance, the ledger and statements.
+    #[oai(rename = "billing:read")]
+    ReadBilling,
 }
 
 impl From<KeyScope> for Scope {
@@ -88,6 +91,7 @@ impl From<KeyScope> for Scope {
             KeyScope::ManageUsers => Self::ManageUsers,
             KeyScope::ReadAudit => Self::ReadAudit,
             KeyScope::ManageAccounts => Self::ManageAccounts,
+            KeyScope::ReadBilling => Self::ReadBilling,
         }
     }
 }

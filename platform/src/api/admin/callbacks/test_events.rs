@@ -37,6 +37,8 @@ enum Target {
     Agent,
     #[oai(rename = "note_url")]
     Note,
+    #[oai(rename = "balance_url")]
+    Balance,
 }
 
 impl Target {
@@ -48,6 +50,7 @@ impl Target {
             Self::Recording => UrlSource::Recording,
             Self::Agent => UrlSource::Agent,
             Self::Note => UrlSource::Note,
+            Self::Balance => UrlSource::Balance,
         }
     }
 }

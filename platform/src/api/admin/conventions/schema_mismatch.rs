@@ -5,6 +5,8 @@ use poem_openapi::registry::{MetaSchema, MetaSchemaRef, Registry};
 use poem_openapi::types::Type;
 use serde_json::Value;
 
+use crate::api::admin::billing::Amount;
+
 /// The first field that does not match the schema.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct SchemaMismatch {
@@ -73,6 +75,10 @@ fn wrong_type(schema: &MetaSchema, value: &Value) -> Option<&'static str> {
     };
     let is_unsigned = schema.format.is_some_and(|format| format.starts_with("uint"));
     let (fits, expected) = match schema.ty {
+        "string" if schema.format == Some(Amount::FORMAT) => (
+            Amount::parse(value).is_some(),
+            "an amount in yuan, such as 12.50, with at most 9 digits before the point and 6 after it",
+        ),
         "string" => (value.is_string(), "a string"),
         "boolean" => (value.is_boolean(), "true or false"),
         "number" => (value.is_number(), "a number"),

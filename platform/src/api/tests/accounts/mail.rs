@@ -26,7 +26,7 @@ accounts:
   - { sid: suspended, existing: true, users: [{ email: agent@example.com, role: agent }] }
 "#;
 
-async fn open() -> (World, MailSink) {
+pub(crate) async fn open() -> (World, MailSink) {
     let sink = MailSink::open().await;
     let settings = format!(
         "mail: {{ server: \"smtp://us:p%40ss@{}\", from: \"云铃 <voice@example.com>\" }}\n",
