@@ -17,6 +17,7 @@ use yunling_store::{WritePriority, attempts};
 use super::timeline::read_event_log;
 use crate::auth::{Dial, Granted, Scope};
 use crate::config::documents::StreamUrl;
+use crate::media::review;
 use crate::ports::{Command, CommandError, StreamRefusal, StreamRequest};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
@@ -25,7 +26,7 @@ use crate::{App, AppError};
 ///
 /// # Errors
 /// `SCOPE_MISSING`; `NOT_FOUND`; `CONFLICT` if the call's state does not allow it; `BAD_PARAMETER`
-/// for an invalid field or an unreachable server.
+/// for an invalid field or an unreachable server; `CONTENT_NOT_APPROVED`.
 pub async fn start(
     app: &App,
     principal: &Granted<Dial>,
@@ -50,6 +51,8 @@ pub async fn start(
         parameters: params.variables("parameters")?,
         wait_s: DEFAULT_CONNECT_TIMEOUT_S,
     };
+    review::check_stream(app, principal.account(), &spec)
+        .map_err(|refusal| refusal.for_field("listenOnly"))?;
     let otherwise = params.nested_destination("otherwise")?;
     check_destination(app, principal, "otherwise", otherwise.as_ref())?;
     let id = app.ids().generate(IdKind::Stream);

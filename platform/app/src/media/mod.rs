@@ -6,6 +6,7 @@ pub mod import;
 mod preload;
 pub(crate) mod query;
 pub mod render;
+pub mod review;
 pub mod speech;
 pub mod upload;
 

@@ -4,14 +4,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::Instant;
-use yunling_assets::{EncodedAudio, phrase, tones};
+use yunling_assets::{AudioOrigin, EncodedAudio, phrase, tones};
 use yunling_domain::centre::Prompt;
 use yunling_domain::contents::{Content, NoticeSpec};
 use yunling_domain::conversation::notice::LAST_CONTENT_MARK;
 use yunling_domain::error_code::{INTERNAL, SPEECH_UNAVAILABLE, UNKNOWN_MEDIA, UNSPEAKABLE};
 use yunling_domain::{Lang, speech};
 
-use super::speech::{SynthesisedTexts, synthesise_by_deadline};
+use super::review::{ContentGate, UsedTemplates};
+use super::speech::{SynthesisedTexts, synthesise_by_deadline, text_item};
 use crate::config::snapshot::{Account, Application, Audio};
 use crate::{App, AppError};
 
@@ -43,14 +44,18 @@ pub struct RenderedNotice {
 /// synthesised texts from `speech`.
 ///
 /// # Errors
-/// `UNKNOWN_MEDIA` if a file was removed after the request was accepted. A platform error if the
-/// database or a prompt pack fails.
+/// `UNKNOWN_MEDIA` if a file was removed after the request was accepted. `CONTENT_NOT_APPROVED`.
+/// A platform error if the database or a prompt pack fails.
 pub async fn render(
     app: &App,
     application: &Application,
     spec: &NoticeSpec,
     speech: &SynthesisedTexts,
 ) -> Result<RenderedNotice, AppError> {
+    ContentGate::new(app, application).check_notice(spec)?;
+    if reviewed_account(app, application).is_some_and(|account| speech.is_stale(&account)) {
+        return Err(AppError::new(SPEECH_UNAVAILABLE));
+    }
     let accepts_dtmf = spec.finish_key.is_some() || spec.repeat_key.is_some();
     let mut rendered = RenderedNotice { accepts_dtmf, ..RenderedNotice::default() };
     let last = spec.contents.len().saturating_sub(1);
@@ -63,7 +68,7 @@ pub async fn render(
         }
         if let Content::Text { text, .. } = content {
             let audio = speech.get(text, *lang).ok_or_else(|| AppError::new(SPEECH_UNAVAILABLE))?;
-            rendered.contents.push(audio_item("text", audio));
+            rendered.contents.push(text_item(audio, *lang));
         } else {
             rendered.contents.extend(render_prerecorded(app, application, content, *lang).await?);
         }
@@ -72,6 +77,12 @@ pub async fn render(
         rendered.finish_voice.push(render_file(app, application, name).await?);
     }
     Ok(rendered)
+}
+
+/// Returns the current state of an account under review, which has only the pronunciations that are
+/// approved now.
+fn reviewed_account(app: &App, application: &Application) -> Option<Arc<Account>> {
+    app.config().account(&application.account).filter(|account| account.content_review).cloned()
 }
 
 /// Prepends the prompt pack's introduction, if it has one, to every play of a captcha.
@@ -130,7 +141,8 @@ async fn render_prerecorded(
 }
 
 fn audio_item(name: &str, audio: Audio) -> PlaybackItem {
-    PlaybackItem::Audio(EncodedAudio { name: Arc::from(name), alaw: audio.alaw, ulaw: audio.ulaw })
+    let (name, origin) = (Arc::from(name), AudioOrigin::Other);
+    PlaybackItem::Audio(EncodedAudio { name, alaw: audio.alaw, ulaw: audio.ulaw, origin })
 }
 
 pub(crate) async fn render_file(
@@ -144,13 +156,14 @@ pub(crate) async fn render_file(
         ))
     };
     let found = application.media.get(name).ok_or_else(missing)?;
+    ContentGate::new(app, application).check_file(name)?;
     let audio = app.media().audio(app.store(), &found.sha256).await?.ok_or_else(missing)?;
     Ok(audio_item(name, audio))
 }
 
 /// Renders a flow's or queue's prompt. An item that fails is skipped and added to the prompt's
-/// problems. A text that is not ready within `speech.live_timeout_ms` is replaced by its fallback,
-/// or a beep.
+/// problems. A text that is not approved, or not ready within `speech.live_timeout_ms`, is replaced
+/// by its fallback or a beep.
 pub async fn render_prompt(
     app: &App,
     account: &Arc<Account>,
@@ -160,10 +173,17 @@ pub async fn render_prompt(
     let mut items = Vec::new();
     let timeout = Duration::from_millis(app.settings().speech.live_timeout_ms.into());
     let deadline = Instant::now() + timeout;
-    for (content, lang) in &prompt.contents {
-        let rendered = if let Content::Text { text, fallback } = content {
+    let reviewed = reviewed_account(app, application);
+    let account = reviewed.as_ref().unwrap_or(account);
+    let (gate, mut used) = (ContentGate::new(app, application), UsedTemplates::new());
+    for item @ (content, lang) in &prompt.contents {
+        let rendered = if let Err(refusal) = gate.check_item(item, &mut used) {
+            prompt.problems.push(refusal.to_string());
+            let Content::Text { fallback, .. } = content else { continue };
+            Ok(vec![render_fallback(app, application, fallback.as_deref()).await])
+        } else if let Content::Text { text, fallback } = content {
             Ok(vec![match synthesise_by_deadline(app, account, (text, *lang), deadline).await {
-                Ok(audio) => audio_item("text", audio),
+                Ok(audio) => text_item(audio, *lang),
                 Err(error) => {
                     metrics::counter!("yunling_speech_fallbacks_total").increment(1);
                     prompt.problems.push(error.detail.clone());

@@ -1,8 +1,8 @@
-//! Lists the prompts of an account's flows and queues, so that they can be synthesised in advance.
+//! Lists the prompts of an account's flows and queues, for synthesis in advance and for review.
 
 use crate::Lang;
 use crate::campaign::{ContentTemplate, Variables};
-use crate::centre::{Flow, PromptTemplate, Routing, Step};
+use crate::centre::{Flow, PromptTemplate, Queue, Routing, Step};
 use crate::contents::{Content, check_text_total};
 
 fn step_items(step: &Step) -> impl Iterator<Item = &ContentTemplate> {
@@ -26,18 +26,29 @@ fn step_items(step: &Step) -> impl Iterator<Item = &ContentTemplate> {
 impl Routing {
     /// Returns every item of every prompt, in no particular order.
     pub fn prompt_items(&self) -> impl Iterator<Item = &ContentTemplate> {
-        let mut all: Vec<&PromptTemplate> = Vec::new();
-        for queue in self.queues.values() {
-            all.extend([&queue.welcome, &queue.agent_hears]);
-            all.extend(queue.announcements.iter().map(|announcement| &announcement.say));
-            all.extend(queue.call_back.iter().map(|offer| &offer.say));
-        }
-        let steps = self.flows.values().flat_map(|flow| flow.steps.values());
-        all.into_iter().flatten().chain(steps.flat_map(step_items))
+        let queues = self.queues.values().flat_map(|queue| queue.prompt_items());
+        queues.chain(self.flows.values().flat_map(|flow| flow.prompt_items()))
+    }
+}
+
+impl Queue {
+    pub fn prompt_items(&self) -> impl Iterator<Item = &ContentTemplate> {
+        let mut all = vec![&self.welcome, &self.agent_hears];
+        all.extend(self.announcements.iter().map(|announcement| &announcement.say));
+        all.extend(self.call_back.iter().map(|offer| &offer.say));
+        all.into_iter().flatten()
     }
 }
 
 impl Flow {
+    pub fn prompt_items(&self) -> impl Iterator<Item = &ContentTemplate> {
+        self.steps.values().flat_map(step_items)
+    }
+
+    pub fn has_two_way_stream(&self) -> bool {
+        self.steps.values().any(|step| matches!(step, Step::Stream { listen_only: false, .. }))
+    }
+
     /// Returns the texts that `variables` can fill, up to the length limit of one message. The
     /// first step's texts come first, and fixed texts last.
     pub fn texts(&self, variables: &Variables) -> Vec<(Content, Lang)> {

@@ -4,6 +4,7 @@ mod extension;
 mod key_rule;
 pub(crate) mod normalise;
 mod notice_spec;
+pub mod review;
 mod spoken;
 
 pub use extension::extension;

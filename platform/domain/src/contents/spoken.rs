@@ -97,10 +97,14 @@ fn voice_name(content: &str) -> Result<String, ContentError> {
 }
 
 /// Joins lines, because some engines write one WAV file for each.
-fn free_text(content: &str) -> Result<String, ContentError> {
+pub(super) fn single_line(content: &str) -> String {
     let visible: String = content.chars().filter(|c| !is_invisible(*c)).collect();
     let words = visible.split(|c: char| c.is_whitespace() || c.is_control());
-    let text = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+    words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ")
+}
+
+fn free_text(content: &str) -> Result<String, ContentError> {
+    let text = single_line(content);
     match text.chars().count() {
         found if found > MAX_TEXT_CHARS => Err(ContentError::TextTooLong { found }),
         _ if !text.chars().any(char::is_alphanumeric) => Err(ContentError::NoWords),

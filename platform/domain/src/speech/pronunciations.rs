@@ -14,6 +14,11 @@ impl Pronunciations {
         }
     }
 
+    /// Returns each text and what is read instead, in no particular order.
+    pub fn rules(&self) -> impl Iterator<Item = &(String, String)> {
+        self.0.values().flatten()
+    }
+
     /// Replaces the longest match at each position, in one pass. A match never starts or ends
     /// inside a Latin word or a number.
     pub fn apply(&self, text: &str) -> String {

@@ -8,21 +8,27 @@ use yunling_app::compliance::callee_caps::{self, CapCheck};
 use yunling_app::compliance::caller_lists;
 use yunling_app::config::snapshot::Application;
 use yunling_app::conversations::status_callbacks::StatusTarget;
+use yunling_app::media::review::ContentGate;
 use yunling_app::media::speech::SynthesisedTexts;
 use yunling_app::outbound::campaigns::prepare_call;
 use yunling_app::outbound::campaigns::prepare_call::PreparedCall;
 use yunling_app::requests::cache::request_of;
 use yunling_app::requests::click_to_call_spec::{ClickToCallSpec, PromptNames};
+use yunling_app::requests::control;
 use yunling_app::requests::policy_check::PartySpec;
 use yunling_app::{App, AppError, media};
+use yunling_domain::billing::Shortfall;
+use yunling_domain::campaign::{CampaignContents, Variables};
 use yunling_domain::centre::caller_list::CallerList;
-use yunling_domain::contents::SPEECH_RULE;
+use yunling_domain::contents::{NoticeSpec, SPEECH_RULE};
 use yunling_domain::conversation::{
     ClickToCallPrompts, Conversation, DialOptions, Ringback, click_to_call, notice,
 };
 use yunling_domain::error_code::{
-    DATABASE_UNAVAILABLE, INTERNAL, OVERLOADED, SHUTTING_DOWN, SPEECH_UNAVAILABLE,
+    CONTENT_NOT_APPROVED, DATABASE_UNAVAILABLE, INTERNAL, OVERLOADED, SHUTTING_DOWN,
+    SPEECH_UNAVAILABLE,
 };
+use yunling_domain::policy::Rule;
 use yunling_domain::{Fault, policy};
 use yunling_store::RequestKind;
 use yunling_store::attempts::{DialPriority, NewAttempt};
@@ -54,6 +60,8 @@ pub(super) enum Aborted {
     Retry,
     /// Refused by the named rule.
     Refused(&'static str, Fault),
+    /// A batch or campaign row that cannot be paid for: it waits.
+    NoFunds(Shortfall),
     /// Another node has taken the conversation.
     TakenOver,
 }
@@ -69,6 +77,7 @@ pub(super) async fn load(
     {
         return Err(Aborted::Retry);
     }
+    let config_version = app.config().version();
     let loaded = async {
         let request = request_of(app, row).await?;
         match request.kind {
@@ -91,6 +100,9 @@ pub(super) async fn load(
     };
     match loaded.await {
         Ok(logic) => logic.map_err(|rule| Aborted::Refused(rule, Fault::Client)),
+        Err(error) if error.code == CONTENT_NOT_APPROVED => {
+            Err(Box::pin(withhold_unapproved(app, row, config_version)).await)
+        }
         // The message was changed or unreadable when its texts were synthesised.
         Err(error) if error.code == SPEECH_UNAVAILABLE => {
             Err(if app.settings().speech.has_provider() || row.priority == DialPriority::Batch {
@@ -112,6 +124,43 @@ pub(super) async fn load(
             Err(Aborted::Refused(rule, error.code.fault))
         }
     }
+}
+
+/// Refuses a single call. A batch or campaign pauses instead, and keeps its numbers.
+async fn withhold_unapproved(app: &App, row: &NewAttempt, config_version: i64) -> Aborted {
+    // Another node may have stored the approval a moment ago.
+    if app.refresh_in_cluster().await.is_err() || app.config().version() != config_version {
+        return Aborted::Retry;
+    }
+    if row.priority != DialPriority::Batch {
+        return Aborted::Refused(Rule::ContentApproved.name(), Fault::Client);
+    }
+    control::pause_request(app, row, CONTENT_NOT_APPROVED.name).await;
+    Aborted::Retry
+}
+
+/// Prepares a campaign's call, and checks its content. A row whose own values are refused is
+/// skipped, because no approval could let it through.
+async fn prepare_campaign_call(
+    app: &App,
+    row: &NewAttempt,
+    application: &Application,
+    request: NewRequest,
+) -> Result<PreparedCall, AppError> {
+    let gate = ContentGate::new(app, application);
+    let message = gate.is_on().then(|| parse_spec::<CampaignContents>(&request)).transpose()?;
+    let call = prepare_call::prepare_call(app, row, request.spec).await?;
+    let Some(message) = message else { return Ok(call) };
+    let is_allowed = match &call {
+        PreparedCall::Skip(_) => true,
+        PreparedCall::Flow { spec, .. } => {
+            gate.check_flow(&spec.flow, &Variables::new())?;
+            gate.check_flow(&spec.flow, &spec.variables).is_ok()
+        }
+        PreparedCall::Notice(NoticeSpec { contents, .. })
+        | PreparedCall::Queue { greeting: contents, .. } => gate.allows_row(&message, contents)?,
+    };
+    Ok(if is_allowed { call } else { PreparedCall::Skip(Rule::ContentApproved.name()) })
 }
 
 pub(super) fn parse_spec<T: DeserializeOwned>(request: &NewRequest) -> Result<T, AppError> {
@@ -151,6 +200,7 @@ async fn flow_logic(
     if !has_flow(app, &row.account, &spec.flow) {
         return Ok(Err("contents_renderable"));
     }
+    ContentGate::new(app, &grant.application).check_flow(&spec.flow, &spec.variables)?;
     let request = Request { accepted: request, state: RequestState::Accepted };
     let status_target = StatusTarget::for_request(app, &request, &row.conversation_id, false);
     let logic =
@@ -168,7 +218,7 @@ async fn notice_logic(
 ) -> Result<Result<CallLogic, &'static str>, AppError> {
     let (kind, mut cap) = (request.kind, None);
     let spec = if kind == RequestKind::Campaign {
-        match prepare_call::prepare_call(app, row, request.spec).await? {
+        match prepare_campaign_call(app, row, &grant.application, request).await? {
             PreparedCall::Notice(spec) => spec,
             PreparedCall::Queue { greeting, .. } if !speech.covers(&greeting) => {
                 return Err(AppError::new(SPEECH_UNAVAILABLE));

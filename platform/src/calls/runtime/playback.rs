@@ -8,6 +8,8 @@ use futures_util::future::BoxFuture;
 use yunling_app::config::snapshot::Application;
 use yunling_app::media::call_prompts;
 use yunling_app::media::render::{PlaybackItem, RenderedNotice, render_prompt};
+use yunling_app::media::review::ContentGate;
+use yunling_app::media::speech::label::Label;
 use yunling_app::requests::click_to_call_spec::PromptNames;
 use yunling_domain::Micros;
 use yunling_domain::centre::PhoneType;
@@ -84,6 +86,7 @@ impl Task<'_> {
         self.pending_prompts.cancel(party);
         let now = self.clock.now();
         self.leg_mut(party).music.pause(now);
+        self.leg_mut(party).speech_label.interrupt(now);
         let leg = self.leg(party).id.clone();
         self.engine.send_or_hang_up(Command::StopPlay { leg, play: PlayId(play) }).await;
     }
@@ -106,17 +109,26 @@ impl Task<'_> {
         loaded: Vec<PlaybackItem>,
     ) -> bool {
         let app = &self.context.app;
+        let mut label = None;
+        let convert = |item: &PlaybackItem| {
+            label = label.take().or_else(|| Label::for_item(app, item));
+            to_play_item(item)
+        };
         let mut items: Vec<PlayItem> = match &self.prompts {
-            _ if !loaded.is_empty() => loaded.iter().map(to_play_item).collect(),
+            _ if kind == PromptKind::EndingSoon => {
+                self.emit(at, Some(party), EventBody::VoiceStarted { what: kind });
+                call_prompts::ending_soon(app).iter().map(convert).collect()
+            }
+            _ if !loaded.is_empty() => loaded.iter().map(convert).collect(),
             _ if kind == PromptKind::Prompt => return false,
             Prompts::Rendered(rendered) if kind == PromptKind::FinishVoice => {
-                rendered.finish_voice.iter().map(to_play_item).collect()
+                rendered.finish_voice.iter().map(convert).collect()
             }
             Prompts::Rendered(rendered) => {
                 // Without a DTMF window, only this gap separates two plays.
                 let ms = app.settings().speech.replay_gap_ms;
                 let gap = (play > 1 && !rendered.accepts_dtmf).then_some(PlayItem::Silence { ms });
-                gap.into_iter().chain(rendered.contents.iter().map(to_play_item)).collect()
+                gap.into_iter().chain(rendered.contents.iter().map(convert)).collect()
             }
             Prompts::Named { application, names, last_minute } => {
                 let playback_items = call_prompts::prompt_audio(
@@ -127,17 +139,21 @@ impl Task<'_> {
                     kind,
                 )
                 .await;
+                let refusal = call_prompts::file_name(names, last_minute.as_deref(), kind)
+                    .and_then(|name| ContentGate::new(app, application).check_file(name).err());
+                if refusal.is_some() || playback_items.is_empty() {
+                    let missing = "the file is not in the media library, and there is no default";
+                    let why = refusal.map_or(missing.to_owned(), |refusal| refusal.to_string());
+                    self.emit(at, Some(party), EventBody::VoiceMissing { what: kind, why });
+                }
                 if playback_items.is_empty() {
-                    let reason =
-                        "the file is not in the media library, and there is no default".to_owned();
-                    self.emit(at, Some(party), EventBody::VoiceMissing { what: kind, why: reason });
                     return false;
                 }
                 // A long wait would fill the timeline with music.
                 if self.centre.is_none() || !kind.repeats() {
                     self.emit(at, Some(party), EventBody::VoiceStarted { what: kind });
                 }
-                playback_items.iter().map(to_play_item).collect()
+                playback_items.iter().map(convert).collect()
             }
         };
         let music = &mut self.leg_mut(party).music;
@@ -149,9 +165,20 @@ impl Task<'_> {
             _ => {}
         }
         let answered_at = self.leg_mut(party).answered_at.take().filter(|_| !kind.repeats());
-        if let ms @ 1.. = self.silence_left_ms(party, answered_at, app.settings().speech.lead_in_ms)
+        let lead_in_ms = self.silence_left_ms(party, answered_at, app.settings().speech.lead_in_ms);
+        let leg = self.leg_mut(party);
+        if mode != PlayMode::Overlay {
+            leg.speech_label.interrupt(at);
+        }
+        // Agents would hear the label before every call that they accept.
+        let is_agent = leg.row.info.as_ref().is_some_and(|info| info.agent.is_some());
+        if let Some(label) = label.filter(|_| !is_agent)
+            && let Some(prefix) = leg.speech_label.start(label, at.plus_ms(lead_in_ms.into()))
         {
-            items.insert(0, PlayItem::Silence { ms });
+            items.splice(..0, prefix.iter().map(to_play_item));
+        }
+        if lead_in_ms > 0 {
+            items.insert(0, PlayItem::Silence { ms: lead_in_ms });
         }
         let play = Play { leg: self.leg(party).id.clone(), play: PlayId(play), items, mode };
         self.engine.send_or_hang_up(Command::Play(Box::new(play))).await;

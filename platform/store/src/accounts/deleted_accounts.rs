@@ -38,16 +38,18 @@ pub mod cross_tenant {
 
     use super::{ConnectionTrait, StoreError, find_orphaned};
     use crate::cdrs::export_schedules;
+    use crate::config::content_decisions;
     use crate::{batches, campaigns};
 
     /// Cancels up to `limit` batches and `limit` campaigns of deleted accounts, and deletes their
-    /// export schedules. Returns the total number affected.
+    /// export schedules and review decisions. Returns the total number affected.
     pub async fn cancel_unfinished(
         tx: &impl ConnectionTrait,
         now: Micros,
         limit: u32,
     ) -> Result<u64, StoreError> {
         let mut cancelled = export_schedules::cross_tenant::delete_orphaned(tx).await?;
+        cancelled += content_decisions::cross_tenant::delete_orphaned(tx).await?;
         for (account, id) in find_orphaned(tx, "batch", limit).await? {
             let changed = batches::cancel(tx, &account, &id, now).await?;
             cancelled += u64::from(changed == Some(batches::BatchTransition::Applied));

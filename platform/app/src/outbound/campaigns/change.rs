@@ -10,6 +10,7 @@ use super::not_found;
 use super::query::{CampaignView, view};
 use super::recur::next_fire_time;
 use crate::auth::{Granted, SendNotices};
+use crate::media::review::ContentGate;
 use crate::requests::control;
 use crate::{App, AppError};
 
@@ -38,7 +39,7 @@ impl CampaignAction {
 /// # Errors
 /// `NOT_FOUND`, also for another account's campaign; `CONFLICT` if its state does not allow the
 /// action; `QUEUE_FULL` if starting would exceed the account's limit on pending numbers;
-/// `BAD_PARAMETER` if its recurrence never fires or its end has passed.
+/// `BAD_PARAMETER` if its recurrence never fires or its end has passed; `CONTENT_NOT_APPROVED`.
 pub async fn change_campaign(
     app: &App,
     principal: &Granted<SendNotices>,
@@ -60,6 +61,9 @@ pub async fn change_campaign(
         }
         CampaignAction::Pause | CampaignAction::Cancel => None,
     };
+    if matches!(action, CampaignAction::Start | CampaignAction::Resume) {
+        check_content(app, principal, &campaign).await?;
+    }
     let missed = missed_fire(&campaign, now).filter(|_| action == CampaignAction::Resume);
     let (account, request) = (principal.account().clone(), id.clone());
     control::apply(app, principal, id, action.audit_action(), move |tx| {
@@ -95,6 +99,23 @@ fn ensure_not_ended(campaign: &Campaign, now: Micros) -> Result<(), AppError> {
             "endsAt",
             "the end time has passed: change it first",
         )),
+        _ => Ok(()),
+    }
+}
+
+/// A campaign whose message is not approved would pause at its first call.
+async fn check_content(
+    app: &App,
+    principal: &Granted<SendNotices>,
+    campaign: &Campaign,
+) -> Result<(), AppError> {
+    let config = app.config();
+    let application = config.application(&campaign.account, &campaign.application);
+    match application.map(|application| ContentGate::new(app, application)) {
+        Some(gate) if gate.is_on() && campaign.state.is_editable() => {
+            let message = view(app, principal, &campaign.id).await?.contents;
+            gate.check_campaign(&message, campaign.rules.flow.as_deref())
+        }
         _ => Ok(()),
     }
 }

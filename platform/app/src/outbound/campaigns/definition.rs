@@ -21,6 +21,7 @@ use yunling_domain::time::{parse_date, parse_zone};
 use yunling_domain::{Lang, Micros};
 
 use crate::config::snapshot::{Account, Application};
+use crate::media::review::ContentGate;
 use crate::media::speech;
 use crate::outbound::notices::submit::validate::parse_lang;
 use crate::requests::fields::{
@@ -152,6 +153,7 @@ pub(super) fn validate(
     rules
         .check((hours.from, hours.to))
         .map_err(|problem| bad_field(problem.field.clone(), problem.problem))?;
+    ContentGate::new(app, application).check_campaign(&contents, rules.flow.as_deref())?;
     let user_data = definition.userdata.as_deref().filter(|text| !text.is_empty());
     let parse_url = |field: &str, text: &Option<String>| {
         let text = text.clone().filter(|text| !text.trim().is_empty());

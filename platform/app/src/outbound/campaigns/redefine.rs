@@ -16,6 +16,7 @@ use super::definition::{self, CampaignDefinition, ValidDefinition};
 use super::not_found;
 use super::query::{CampaignView, view};
 use crate::auth::{Granted, SendNotices};
+use crate::media::review::ContentGate;
 use crate::outbound::notices;
 use crate::requests::fields::FieldText;
 use crate::{App, AppError};
@@ -101,7 +102,8 @@ async fn adapt_list(
 ) -> Result<DraftList, AppError> {
     let (config, reader) = (app.config(), app.store().reader());
     let application = config.application(&campaign.account, &campaign.application);
-    let has_media = |name: &str| application.is_some_and(|found| found.media.contains_key(name));
+    let application = application.ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+    let gate = ContentGate::new(app, application);
     let placeholders = message.placeholders().unwrap_or_default();
     let (all, limit) = (NumberFilter::default(), BULK_ROWS as u64);
     let (mut list, mut after) = (draft_list(campaign), None);
@@ -120,7 +122,7 @@ async fn adapt_list(
                     variables.insert((*name).to_owned(), value.to_owned());
                 }
             }
-            check_row(message, &variables, has_media).map_err(|reason| bad_row(&row, &reason))?;
+            check_row(message, &variables, &gate).map_err(|reason| bad_row(&row, &reason))?;
             if variables.len() > count {
                 let NumberRow { n, to_number, to_as_entered, userdata, area, cells, .. } = row;
                 let variables = serde_json::json!(variables);

@@ -9,6 +9,7 @@ use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use super::not_found;
 use crate::auth::{Granted, SendNotices};
+use crate::media::review::ContentGate;
 use crate::outbound::batches::submit::BatchPermit;
 use crate::requests::list_text::ListFile;
 use crate::{App, AppError, background};
@@ -92,9 +93,12 @@ pub(super) async fn parse_list(
             AppError::new(CONFLICT).with_detail("the campaign's application was deleted")
         })?;
     let limit = usize::try_from(app.settings().calls.batch_max_numbers).unwrap_or(usize::MAX);
+    let app = app.clone();
     let reading = background::run(move || {
-        let has_media = |name: &str| application.media.contains_key(name);
-        let number_list = file.number_list(&view.contents, has_media, limit)?;
+        let gate = ContentGate::new(&app, &application);
+        // Otherwise every row would be rejected for the same reason.
+        gate.check_campaign(&view.contents, None)?;
+        let number_list = file.number_list(&view.contents, gate, limit)?;
         Ok((number_list, view.contents))
     });
     reading.await.unwrap_or_else(|error| {

@@ -8,7 +8,9 @@ use super::cells::{INCOMPLETE, MAX_STORED_COLUMNS};
 use super::header::find_column;
 use super::labels::reason_not_to_call;
 use super::plain_values::PlainValues;
-use super::{Cells, Entry, NumberListError, REJECTED_HEADERS, REJECTED_LABELS, check_row};
+use super::{
+    Cells, Entry, NumberListError, REJECTED_HEADERS, REJECTED_LABELS, RowRules, check_row,
+};
 use crate::Number;
 use crate::campaign::split_amount::SplitAmountDetector;
 use crate::campaign::{CampaignContents, Variables};
@@ -287,7 +289,7 @@ impl Columns {
         fields: &[String],
         detector: Option<&SplitAmountDetector<'_>>,
         contents: &CampaignContents,
-        has_media: &impl Fn(&str) -> bool,
+        rules: &impl RowRules,
     ) -> Result<Entry, String> {
         let is_used = |column: usize| self.role(column) != ColumnRole::Ignored;
         // A split before the number would have moved it out of its column.
@@ -315,7 +317,7 @@ impl Columns {
         if contains_nul(fields) {
             return Err("a field contains NUL".to_owned());
         }
-        check_row(contents, &variables, has_media)?;
+        check_row(contents, &variables, rules)?;
         for (name, column) in &self.extra {
             if field(*column).len() > MAX_VALUE_BYTES {
                 return Err(format!("{name}: expected at most {MAX_VALUE_BYTES} bytes"));

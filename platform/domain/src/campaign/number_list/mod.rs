@@ -15,7 +15,7 @@ use self::header::{Top, without_blanks};
 use self::plain_values::trim_amounts;
 use super::contents::{CampaignContents, Variables};
 use crate::Number;
-use crate::contents::Content;
+use crate::contents::{Content, NoticeSpec};
 use crate::csv::{Column, CsvError, ImportNotes, MAX_TITLE_ROWS, Records, Resemblance, Sheet};
 
 /// The columns added to rejected rows: the reason and the line number. They are ignored on upload,
@@ -161,6 +161,27 @@ pub enum NumberListError {
     TooLong { limit: usize },
 }
 
+/// What an application lets a row play.
+pub trait RowRules {
+    /// Whether its media library has this file.
+    fn has_media(&self, name: &str) -> bool;
+
+    /// Checks a message that a row's values have filled in.
+    ///
+    /// # Errors
+    /// The reason to reject the row.
+    fn check(&self, _: &CampaignContents, _: &Variables, _: &NoticeSpec) -> Result<(), String> {
+        Ok(())
+    }
+}
+
+/// A media library without further rules.
+impl<F: Fn(&str) -> bool> RowRules for F {
+    fn has_media(&self, name: &str) -> bool {
+        self(name)
+    }
+}
+
 /// Checks that the message can be played with a row's values.
 ///
 /// # Errors
@@ -168,7 +189,7 @@ pub enum NumberListError {
 pub fn check_row(
     contents: &CampaignContents,
     variables: &Variables,
-    has_media: impl Fn(&str) -> bool,
+    rules: &impl RowRules,
 ) -> Result<(), String> {
     let names = |index: usize| contents.contents[index].placeholders().unwrap_or_default();
     let is_empty = |name: &&str| variables.get(*name).is_none_or(String::is_empty);
@@ -182,16 +203,16 @@ pub fn check_row(
     })?;
     for (content, _) in &spec.contents {
         if let Content::Voice { name } = content
-            && !has_media(name)
+            && !rules.has_media(name)
         {
             return Err(format!("the application's media library has no file {name:?}"));
         }
     }
-    Ok(())
+    rules.check(contents, variables, &spec)
 }
 
-/// Parses a list. `has_media` checks whether the application's media library has a file. `limit`
-/// counts all visible rows, valid or not. `notes` are those of opening the file.
+/// Parses a list. `limit` counts all visible rows, valid or not. `notes` are those of opening the
+/// file.
 ///
 /// # Errors
 /// [`NumberListError`] if the file as a whole is unusable. Errors in single rows go to
@@ -200,7 +221,7 @@ pub fn read(
     sheet: &Sheet,
     notes: ImportNotes,
     contents: &CampaignContents,
-    has_media: impl Fn(&str) -> bool,
+    rules: impl RowRules,
     limit: usize,
 ) -> Result<NumberList, NumberListError> {
     let records = Records::new(&sheet.text);
@@ -234,7 +255,7 @@ pub fn read(
                 continue;
             }
         };
-        match columns.entry(&record.fields, detector.as_ref(), contents, &has_media) {
+        match columns.entry(&record.fields, detector.as_ref(), contents, &rules) {
             Ok(entry) => {
                 damage_warning = damage_warning.or_else(|| columns.damage_warning(&record));
                 split_warning =

@@ -145,7 +145,8 @@ mod tests {
                 .map(|cell| format!("号码,a\n\n13800100001,1\n13800100002,{cell}"));
             let sheet = Sheet { text, plain, hidden_lines: vec![3], ..Sheet::default() };
             let list =
-                read_number_list(&sheet, ImportNotes::default(), &contents, |_| true, 9).unwrap();
+                read_number_list(&sheet, ImportNotes::default(), &contents, |_: &str| true, 9)
+                    .unwrap();
             let value = list.entries.first().map(|entry| entry.variables["a"].as_str());
             assert_eq!(value, expected, "{displayed} in {kind}");
         }

@@ -326,7 +326,7 @@ fn hidden_and_conflicting_rows_are_skipped_with_their_lines() {
     let text = "号码,金额\n13800100001,1\n13800100001,2\n+86 138 0010 0001,2\n13800100001,3\nx";
     let sheet = Sheet { hidden_lines: vec![2, 6], ..text.into() };
     let contents = CampaignContents { contents: Vec::new(), ..contents() };
-    let list = super::read(&sheet, ImportNotes::default(), &contents, |_| false, 3).unwrap();
+    let list = super::read(&sheet, ImportNotes::default(), &contents, |_: &str| false, 3).unwrap();
     assert_eq!((list.entries[0].cells.complete_value(0), list.duplicates), (Some("2"), 2));
     assert_eq!(Vec::from_iter(list.notes.skipped.iter().map(|(line, _)| *line)), [2, 5, 6]);
     assert!(list.notes.skipped[1].1.contains("line 3") && list.rejected.is_empty());

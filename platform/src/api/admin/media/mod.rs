@@ -1,5 +1,6 @@
 //! The applications' media libraries.
 
+pub(crate) mod review;
 pub(crate) mod speech;
 
 use poem::web::Data;

@@ -8,6 +8,7 @@ mod pipe;
 use std::sync::Arc;
 
 use tokio::sync::{mpsc, oneshot};
+use yunling_app::media::review;
 use yunling_app::ports::{StreamRefusal, StreamRequest};
 use yunling_domain::centre::{Destination, ivr};
 use yunling_domain::conversation::centre::Message;
@@ -61,10 +62,12 @@ struct PendingRequest {
 impl Task<'_> {
     pub(super) fn start_flow_stream(&mut self, at: Micros, spec: StreamSpec) {
         let id = self.context.app.ids().generate(IdKind::Stream);
-        if self.streams.len() < MAX_STREAMS {
-            return self.open_stream(id, spec, None);
-        }
-        let reason = format!("the conversation already has {MAX_STREAMS} streams");
+        let reason = match review::check_stream(&self.context.app, &self.row.queued.account, &spec)
+        {
+            Ok(()) if self.streams.len() < MAX_STREAMS => return self.open_stream(id, spec, None),
+            Ok(()) => format!("the conversation already has {MAX_STREAMS} streams"),
+            Err(refusal) => refusal.to_string(),
+        };
         self.log_end(at, id, Some(reason));
         self.feed_next(at, Message::StreamDone(None));
     }

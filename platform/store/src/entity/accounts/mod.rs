@@ -1,6 +1,7 @@
-//! The tables of users and credentials.
+//! The tables of users, credentials and decisions on accounts.
 
 pub(crate) mod audit;
+pub(crate) mod content_decision;
 pub(crate) mod credential;
 pub(crate) mod invitation;
 pub(crate) mod letter;

@@ -9,15 +9,16 @@ use yunling_domain::requests::click_to_call_parameter::{
 };
 
 use super::request::ClickToCallRequest;
-use crate::AppError;
 use crate::auth::{BrowserGrant, Dial, Granted};
 use crate::compliance::caller_id_pools::read_name;
 use crate::config::snapshot::{Account, Application};
+use crate::media::review::ContentGate;
 use crate::requests::click_to_call_spec::PromptNames;
 use crate::requests::fields::{
     FieldText, bad_field, optional, parameter_error, parse_callback_url, parse_dialable_number,
     require_media, required,
 };
+use crate::{App, AppError};
 
 /// A validated click2call.
 #[derive(Debug)]
@@ -54,6 +55,7 @@ pub(crate) struct CheckedAddCall {
 }
 
 pub(crate) fn validate_click_to_call(
+    app: &App,
     request: &ClickToCallRequest,
     (account, application): (&Account, &Application),
     principal: &Granted<Dial>,
@@ -94,14 +96,12 @@ pub(crate) fn validate_click_to_call(
     if let Some(user) = principal.limited_user() {
         check_agent_restrictions(&checked, account, &user.user.email)?;
     }
-    check_voices_exist(&checked.voices, application)?;
-    if let Some(name) = &checked.last_minute_voice {
-        require_media("lastMinVoice", name, application)?;
-    }
+    check_voices(app, application, &checked.voices, &checked.last_minute_voice)?;
     Ok(checked)
 }
 
 pub(crate) fn validate_add_call(
+    app: &App,
     request: &ClickToCallRequest,
     application: &Application,
 ) -> Result<CheckedAddCall, AppError> {
@@ -117,7 +117,7 @@ pub(crate) fn validate_add_call(
         timeout_s: parse_timeout_s(optional("timeout", &request.timeout)?)
             .map_err(parameter_error)?,
     };
-    check_voices_exist(&checked.voices, application)?;
+    check_voices(app, application, &checked.voices, &None)?;
     Ok(checked)
 }
 
@@ -196,16 +196,26 @@ fn voices(request: &ClickToCallRequest) -> Result<PromptNames, AppError> {
     })
 }
 
-fn check_voices_exist(voices: &PromptNames, application: &Application) -> Result<(), AppError> {
+/// Checks that the prompts exist and may be played.
+fn check_voices(
+    app: &App,
+    application: &Application,
+    voices: &PromptNames,
+    last_minute: &Option<String>,
+) -> Result<(), AppError> {
     let named = [
         ("greetVoice", &voices.greet),
         ("ringbackVoice", &voices.ringback),
         ("failVoice", &voices.fail),
         ("calleeVoice", &voices.callee),
         ("callerVoice", &voices.caller),
+        ("lastMinVoice", last_minute),
     ];
+    let gate = ContentGate::new(app, application);
     named.into_iter().try_for_each(|(field, name)| match name {
-        Some(name) => require_media(field, name, application),
+        Some(name) => {
+            require_media(field, name, application).and(gate.check_field(field, Some(name)))
+        }
         None => Ok(()),
     })
 }

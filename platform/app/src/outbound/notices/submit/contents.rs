@@ -9,6 +9,7 @@ use yunling_domain::error_code::UNSPEAKABLE;
 
 use super::validate::parse_lang;
 use crate::config::snapshot::Account;
+use crate::media::review::ContentGate;
 use crate::media::speech;
 use crate::requests::fields::{FieldText, bad_field, optional, required};
 use crate::{App, AppError};
@@ -16,6 +17,7 @@ use crate::{App, AppError};
 pub(super) fn parse_contents(
     app: &App,
     account: &Account,
+    gate: &ContentGate<'_>,
     value: &Value,
     variables: Option<&Value>,
     default: Lang,
@@ -38,15 +40,20 @@ pub(super) fn parse_contents(
     if items.is_empty() || items.len() > MAX_CONTENTS {
         return Err(expected());
     }
+    let known = || variables.and_then(|value| parse_variables(value).ok()).unwrap_or_default();
     let contents = items.iter().enumerate().map(|(index, value)| {
         let item = parse_item(index, value, default)?;
         if item.kind == "text" {
-            let known = variables.and_then(|value| parse_variables(value).ok()).unwrap_or_default();
-            speech::check_notation(&item, &known, &format!("contents[{index}].content"))?;
+            speech::check_notation(&item, &known(), &format!("contents[{index}].content"))?;
         }
-        fill(index, &speech::resolve(app, account, index, item)?, variables)
+        let item = speech::resolve(app, account, index, item)?;
+        let filled = fill(index, &item, variables)?;
+        if gate.is_on() {
+            gate.check_source(index, &item, &known())?;
+        }
+        Ok(filled)
     });
-    let contents = contents.collect::<Result<Vec<_>, _>>()?;
+    let contents = contents.collect::<Result<Vec<_>, AppError>>()?;
     check_text_total(&contents).map_err(|(index, error)| to_field_error(index, &error))?;
     Ok(contents)
 }

@@ -9,6 +9,7 @@ use yunling_domain::{Lang, Number};
 use super::request::NoticeRequest;
 use crate::compliance::caller_id_pools;
 use crate::config::snapshot::{Account, Application};
+use crate::media::review::ContentGate;
 use crate::requests::fields::{
     FieldText, bad_field, missing_field, optional, parameter_error, parse_callback_url,
     parse_dialable_number, parse_voice_number, require_media, required,
@@ -67,8 +68,8 @@ pub(crate) fn check<T>(
         .transpose()?;
     let lang = optional("lang", &request.lang)?
         .map_or(Ok(Lang::default()), |text| self::parse_lang("lang", text))?;
-    let contents =
-        super::contents::parse_contents(app, account, contents, request.variables.as_ref(), lang)?;
+    let (gate, variables) = (ContentGate::new(app, application), request.variables.as_ref());
+    let contents = super::contents::parse_contents(app, account, &gate, contents, variables, lang)?;
     let userdata = optional("userdata", &request.userdata)?
         .map(validate_userdata)
         .transpose()
@@ -93,6 +94,7 @@ pub(crate) fn check<T>(
         spec,
     };
     check_media_exist(&validated.spec, application)?;
+    gate.check_notice(&validated.spec)?;
     Ok(validated)
 }
 
