@@ -281,6 +281,27 @@ sip_trace:
   # Retention in days.
   keep_days: 14
 
+# The operator's rules for every account. Each is off unless it is set. Use the same values on every
+# node. See docs/operations/safeguards.md.
+# safeguards:
+#   # Calls to one number from all accounts together, in rolling windows: 1 to 1000 each.
+#   number_limits:
+#     per_minute: 1
+#     per_hour: 5
+#     per_day: 20
+#     # automated includes verification codes; all adds the callees of click-to-call and agents.
+#     calls: automated
+#   # No call record or recording is deleted before it is this old.
+#   min_keep_days: 30
+#   # A label before synthetic speech, and AIGC metadata in its files.
+#   speech_label:
+#     # Your name or code, for the metadata.
+#     producer: Example Telecom
+#     # spoken or rhythm.
+#     style: spoken
+#     # false labels only text to speech, and not digits or built-in prompts.
+#     prompt_packs: true
+
 # Clips of unrecognised early media from unanswered calls, which the operator labels in the console.
 # See docs/operations/announcements.md.
 announcements:

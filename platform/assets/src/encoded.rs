@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use yunling_domain::Lang;
+
 use crate::g711;
 
 /// The sample rate of G.711, which has one byte per sample.
@@ -16,6 +18,16 @@ pub struct EncodedAudio {
     pub alaw: Arc<[u8]>,
     /// µ-law, of the same length.
     pub ulaw: Arc<[u8]>,
+    pub origin: AudioOrigin,
+}
+
+/// Where audio comes from, which decides whether it is labelled as synthetic speech.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum AudioOrigin {
+    TextToSpeech(Lang),
+    PromptPack(Lang),
+    /// An uploaded file, a tone or music.
+    Other,
 }
 
 impl EncodedAudio {
@@ -25,6 +37,7 @@ impl EncodedAudio {
             name: name.into(),
             alaw: samples_8k.iter().map(|&sample| g711::alaw(sample)).collect(),
             ulaw: samples_8k.iter().map(|&sample| g711::ulaw(sample)).collect(),
+            origin: AudioOrigin::Other,
         }
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::audio_error::AudioError;
 use crate::decode::{Sink, StreamInfo, decode};
-use crate::encoded::{EncodedAudio, to_i16};
+use crate::encoded::{AudioOrigin, EncodedAudio, to_i16};
 use crate::level::{ClipDetector, silent_ends_ms};
 use crate::loudness::{Loudness, MAX_GAIN_DB, TARGET_LUFS, normalise};
 use crate::mixdown::Mixdown;
@@ -71,6 +71,7 @@ impl ImportedAudio {
             name: name.into(),
             alaw: Arc::clone(&self.alaw),
             ulaw: Arc::clone(&self.ulaw),
+            origin: AudioOrigin::Other,
         }
     }
 }

@@ -31,7 +31,7 @@ mod unit;
 mod wav;
 
 pub use audio_error::{ACCEPTED_FORMATS, AudioError};
-pub use encoded::{EncodedAudio, TELEPHONE_RATE_HZ};
+pub use encoded::{AudioOrigin, EncodedAudio, TELEPHONE_RATE_HZ};
 pub use g711::{decode_alaw, decode_ulaw, encode_alaw};
 pub use import::{
     DEFAULT_MAX_LENGTH_S, ImportOptions, ImportWarning, ImportedAudio, LevelMode, import,
@@ -40,6 +40,6 @@ pub use loudness::Loudness;
 pub use manifest::Gaps;
 pub use pack::{Pack, UnitPosition};
 pub use packs::{PackError, PromptPacks};
-pub use preview::preview_wav;
+pub use preview::{append_wav_chunk, preview_wav};
 pub use sniff::AudioFormat;
 pub use speak::{Piece, UnknownToken, speak};

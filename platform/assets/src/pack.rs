@@ -212,7 +212,7 @@ impl<'a> Loader<'a> {
         if let Source::Embedded(lang) = self.source {
             return Some(Recording::embedded(*lang, name, entry.clone()));
         }
-        match load(self.source, &name, entry) {
+        match load(self.source, self.lang, &name, entry) {
             LoadOutcome::Loaded(audio, warnings) => {
                 self.warnings.extend(warnings);
                 return Some(Recording::decoded(audio));

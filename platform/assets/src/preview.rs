@@ -29,6 +29,17 @@ pub fn preview_wav(alaw: &[u8]) -> Vec<u8> {
     file
 }
 
+/// Appends a RIFF chunk to a file from [`preview_wav`].
+pub fn append_wav_chunk(file: &mut Vec<u8>, id: [u8; 4], data: &[u8]) {
+    let length = |bytes: usize| u32::try_from(bytes).unwrap_or(u32::MAX).to_le_bytes();
+    file.extend_from_slice(&id);
+    file.extend_from_slice(&length(data.len()));
+    file.extend_from_slice(data);
+    file.resize(file.len().next_multiple_of(2), 0);
+    let riff_length = length(file.len() - 8);
+    file[4..8].copy_from_slice(&riff_length);
+}
+
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]

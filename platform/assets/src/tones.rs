@@ -32,6 +32,15 @@ pub fn beep() -> EncodedAudio {
     TONE.clone()
 }
 
+/// The rhythm that marks synthetic speech: short-long, short-short, which is "AI" in Morse code.
+pub fn synthetic_label() -> EncodedAudio {
+    static TONE: LazyLock<EncodedAudio> = LazyLock::new(|| {
+        let periods = [period(100, 100), period(300, 300), period(100, 100), period(100, 0)];
+        EncodedAudio::from_samples("tone/synthetic-label", &to_i16(&periods.concat()))
+    });
+    TONE.clone()
+}
+
 /// Hold music: a quiet pentatonic melody of 19.2 s that loops seamlessly.
 pub fn hold_music() -> EncodedAudio {
     static MUSIC: LazyLock<EncodedAudio> = LazyLock::new(|| melody("tone/hold"));
@@ -44,14 +53,18 @@ fn samples_in(ms: u32) -> usize {
 
 /// Generates an on/off tone. Both lengths hold a whole number of half periods of 450 Hz, so the
 /// tone ends without a click.
-fn cadence(name: &str, on_ms: u32, off_ms: u32, repeats: usize) -> EncodedAudio {
+fn period(on_ms: u32, off_ms: u32) -> Vec<f32> {
     let tone = |n: usize| {
         let at_s = n as f64 / f64::from(TELEPHONE_RATE_HZ);
         (TONE_LEVEL * (TAU * TONE_HZ * at_s).sin()) as f32
     };
     let mut period: Vec<f32> = (0..samples_in(on_ms)).map(tone).collect();
     period.resize(samples_in(on_ms) + samples_in(off_ms), 0.0);
-    EncodedAudio::from_samples(name, &to_i16(&period.repeat(repeats)))
+    period
+}
+
+fn cadence(name: &str, on_ms: u32, off_ms: u32, repeats: usize) -> EncodedAudio {
+    EncodedAudio::from_samples(name, &to_i16(&period(on_ms, off_ms).repeat(repeats)))
 }
 
 /// One note per beat, in semitones above the A below middle C. `None` is a rest.

@@ -5,7 +5,7 @@ use std::sync::{Arc, LazyLock};
 use aws_lc_rs::digest::{SHA256, digest};
 use yunling_domain::Lang;
 
-use crate::encoded::{EncodedAudio, TELEPHONE_RATE_HZ, to_i16};
+use crate::encoded::{AudioOrigin, EncodedAudio, TELEPHONE_RATE_HZ, to_i16};
 use crate::level::{TARGET_DBFS, TOLERANCE_DB, active_dbfs, clipped_ms, trim_silence};
 use crate::manifest::FileEntry;
 use crate::resample::to_telephone_rate;
@@ -28,7 +28,7 @@ impl Recording {
     /// A default pack's recording, which is decoded on first use. A test validates these files, so
     /// start-up does not have to.
     pub(crate) fn embedded(lang: Lang, name: String, entry: FileEntry) -> Self {
-        let decode = move || match load(&Source::Embedded(lang), &name, &entry) {
+        let decode = move || match load(&Source::Embedded(lang), lang, &name, &entry) {
             LoadOutcome::Loaded(audio, _) => audio,
             LoadOutcome::Missing | LoadOutcome::Faulty(_) => unreachable!("{name} is invalid"),
         };
@@ -49,7 +49,7 @@ pub(crate) enum LoadOutcome {
 
 /// Reads, checks, trims, resamples and encodes a recording. The level is checked but not changed,
 /// to preserve a studio's relative levels.
-pub(crate) fn load(source: &Source, name: &str, entry: &FileEntry) -> LoadOutcome {
+pub(crate) fn load(source: &Source, lang: Lang, name: &str, entry: &FileEntry) -> LoadOutcome {
     let file = &entry.file;
     let bytes = match source.read(file) {
         Ok(Some(bytes)) => bytes,
@@ -84,5 +84,6 @@ pub(crate) fn load(source: &Source, name: &str, entry: &FileEntry) -> LoadOutcom
             "{file}: the level is {level:.1} dBFS, expected {TARGET_DBFS:.0} ± {TOLERANCE_DB:.0}"
         ));
     }
-    LoadOutcome::Loaded(EncodedAudio::from_samples(name, &to_i16(&samples)), warnings)
+    let audio = EncodedAudio::from_samples(name, &to_i16(&samples));
+    LoadOutcome::Loaded(EncodedAudio { origin: AudioOrigin::PromptPack(lang), ..audio }, warnings)
 }

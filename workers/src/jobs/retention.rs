@@ -4,6 +4,7 @@ use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use yunling_app::system::request_log;
 use yunling_domain::Micros;
+use yunling_store::compliance::number_dials;
 use yunling_store::conversations::sip_traces;
 use yunling_store::deliveries::endpoints;
 use yunling_store::requests::{idempotency, trace_contexts};
@@ -50,6 +51,11 @@ impl Job for Retention {
             Box::pin(trace_contexts::cross_tenant::purge(tx, before, limit))
         })
         .await?;
+        // The longest window of the per-number limits is a day.
+        let dials = purge_in_batches(&context, now.plus_ms(-DAY_MS), |tx, before, limit| {
+            Box::pin(number_dials::cross_tenant::purge(tx, before, limit))
+        })
+        .await?;
         let requests = request_log::expire(context.app()).await?;
         let jobs = purge_jobs(&context, now).await?;
         // Without statistics, SQLite may scan a table even though it has an index.
@@ -62,6 +68,7 @@ impl Job for Retention {
             endpoints,
             sip_traces,
             contexts,
+            dials,
             requests,
             jobs,
             "retention cleanup finished"

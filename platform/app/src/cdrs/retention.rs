@@ -30,13 +30,15 @@ pub async fn expire(app: &App) -> Result<u64, StoreError> {
 
 /// Returns each account whose records expire, with the time before which they have expired. A
 /// deleted account's records are retained for the node's default recording retention after its
-/// deletion: the operator may have to account for them, or may have deleted it by mistake.
+/// deletion: the operator may have to account for them, or may have deleted it by mistake. No
+/// period is shorter than the operator's minimum.
 ///
 /// # Errors
 /// The database cannot be read.
 pub(crate) async fn cutoffs(app: &App) -> Result<Vec<(AccountId, Micros)>, StoreError> {
     let (config, now) = (app.config(), app.clock().now());
-    let before = |days: u32| now.plus_days(-i64::from(days));
+    let safeguards = &app.settings().safeguards;
+    let before = |days| now.plus_days(-i64::from(safeguards.effective_keep_days(days)));
     let configured =
         config.accounts().filter_map(|account| Some((&account.id, account.cdr_keep_days?)));
     let mut cutoffs: Vec<_> =

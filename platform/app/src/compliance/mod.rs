@@ -1,4 +1,4 @@
-//! Do-not-call lists, caller lists, per-callee caps and number masking.
+//! Do-not-call lists, caller lists, per-callee caps, the operator's safeguards and number masking.
 
 pub mod callee_caps;
 pub mod caller_id_pools;
@@ -7,5 +7,7 @@ pub mod do_not_call;
 pub mod list_upload;
 pub(crate) mod number_privacy;
 pub mod policy;
+pub mod request_gate;
+pub mod safeguards;
 
 pub use policy::get_policy;

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use yunling_domain::error_code::NOT_FOUND;
 
 use crate::auth::{Granted, ReadSettings};
-use crate::config::settings::CampaignHours;
+use crate::config::settings::{CampaignHours, Safeguards};
 use crate::{App, AppError};
 
 /// The source of a rule.
@@ -55,7 +55,8 @@ pub fn get_policy(
     };
     let hours = |range: &CampaignHours| json!(format!("{}-{}", range.from, range.to));
     let batch_hours = calls.batch_hours.as_ref().map(hours);
-    Ok(vec![
+    let min_keep_days = settings.safeguards.min_keep_days;
+    let mut rules = vec![
         overridable_rule("zone", json!(account.zone.name()), json!(settings.zone.0.name())),
         account_rule("max_calls", account.limits.max_calls),
         account_rule("max_cps", account.limits.max_cps),
@@ -67,7 +68,10 @@ pub fn get_policy(
             json!(account.speech_chars_per_min),
             json!(settings.speech.chars_per_min),
         ),
-        account_rule("cdr_keep_days", account.cdr_keep_days),
+        match account.cdr_keep_days.zip(min_keep_days) {
+            Some((days, min)) if days < min => node_rule("cdr_keep_days", json!(min)),
+            _ => account_rule("cdr_keep_days", account.cdr_keep_days),
+        },
         node_rule("ring_ms", json!(calls.ring_ms)),
         node_rule("max_duration_ms", json!(calls.max_duration_ms)),
         node_rule("max_plays", json!(calls.max_plays)),
@@ -83,5 +87,22 @@ pub fn get_policy(
             set_by: if batch_hours.is_some() { SetBy::Node } else { SetBy::Unset },
             value: batch_hours,
         },
-    ])
+    ];
+    rules.extend(
+        safeguards_in_force(&settings.safeguards).map(|(name, value)| node_rule(name, value)),
+    );
+    Ok(rules)
+}
+
+fn safeguards_in_force(safeguards: &Safeguards) -> impl Iterator<Item = (&'static str, Value)> {
+    let limits = safeguards.number_limits;
+    let all = [
+        ("number_limits.per_minute", json!(limits.per_minute)),
+        ("number_limits.per_hour", json!(limits.per_hour)),
+        ("number_limits.per_day", json!(limits.per_day)),
+        ("number_limits.calls", json!(limits.is_on().then_some(limits.calls))),
+        ("min_keep_days", json!(safeguards.min_keep_days)),
+        ("speech_label", json!(safeguards.speech_label.as_ref().map(|label| label.style))),
+    ];
+    all.into_iter().filter(|(_, value)| !value.is_null())
 }

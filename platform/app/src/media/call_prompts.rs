@@ -23,16 +23,7 @@ pub async fn prompt_audio(
     last_minute: Option<&str>,
     kind: PromptKind,
 ) -> Vec<PlaybackItem> {
-    let file_name = match kind {
-        PromptKind::Greeting => names.greet.as_deref(),
-        PromptKind::RingbackVoice => names.ringback.as_deref(),
-        PromptKind::FailVoice => names.fail.as_deref(),
-        PromptKind::CallerVoice => names.caller.as_deref(),
-        PromptKind::CalleeVoice => names.callee.as_deref(),
-        PromptKind::LastMinute => last_minute,
-        _ => None,
-    };
-    if let Some(name) = file_name {
+    if let Some(name) = file_name(names, last_minute, kind) {
         match render_file(app, application, name).await {
             Ok(item) => return vec![item],
             Err(error) => tracing::warn!(
@@ -42,6 +33,28 @@ pub async fn prompt_audio(
         }
     }
     default_audio(app, kind).map(PlaybackItem::Audio).into_iter().collect()
+}
+
+/// Returns the warning that a call is about to end. Callees hear it too, so it gives no reason.
+pub fn ending_soon(app: &App) -> Vec<PlaybackItem> {
+    default_audio(app, PromptKind::EndingSoon).map(PlaybackItem::Audio).into_iter().collect()
+}
+
+/// Returns the audio file that a request names for a prompt.
+pub fn file_name<'a>(
+    names: &'a PromptNames,
+    last_minute: Option<&'a str>,
+    kind: PromptKind,
+) -> Option<&'a str> {
+    match kind {
+        PromptKind::Greeting => names.greet.as_deref(),
+        PromptKind::RingbackVoice => names.ringback.as_deref(),
+        PromptKind::FailVoice => names.fail.as_deref(),
+        PromptKind::CallerVoice => names.caller.as_deref(),
+        PromptKind::CalleeVoice => names.callee.as_deref(),
+        PromptKind::LastMinute => last_minute,
+        _ => None,
+    }
 }
 
 /// Returns a prompt's built-in audio, if it has any.
@@ -66,6 +79,7 @@ pub fn default_audio(app: &App, kind: PromptKind) -> Option<EncodedAudio> {
         PromptKind::NotPossible => pack_phrase(phrase::NOT_POSSIBLE),
         PromptKind::QueueMusic | PromptKind::HoldMusic => Some(tones::hold_music()),
         PromptKind::LastMinute => pack_phrase(phrase::ONE_MINUTE_LEFT),
+        PromptKind::EndingSoon => pack_phrase(phrase::ENDING_SOON),
         PromptKind::Greeting
         | PromptKind::Prompt
         | PromptKind::CallerVoice
@@ -113,6 +127,7 @@ mod tests {
             (PromptKind::HoldMusic, &all, "tone/hold"),
             (PromptKind::LastMinute, &none, "one-minute-left"),
             (PromptKind::Apology, &none, "apology"),
+            (PromptKind::EndingSoon, &none, "ending-soon"),
         ];
         for (kind, names, expected) in cases {
             let items = self::prompt_audio(&world.app, application, names, None, kind).await;

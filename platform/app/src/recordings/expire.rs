@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use yunling_domain::error_code::RECORDING_STORE_UNAVAILABLE;
+use yunling_domain::error_code::{CONFLICT, RECORDING_STORE_UNAVAILABLE};
 use yunling_domain::{AccountId, ApplicationId, Micros, RecordingId};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
@@ -18,7 +18,8 @@ const PAGE_SIZE: u64 = 200;
 /// marked as deleted.
 ///
 /// Retention is the application's setting, or else the node's. Recordings of a deleted application
-/// use the longest retention. Files on another node's disk are left to that node.
+/// use the longest retention. None is shorter than the operator's minimum.
+/// Files on another node's disk are left to that node.
 ///
 /// # Errors
 /// The database cannot be read or written.
@@ -33,7 +34,8 @@ pub async fn expire(app: &App, location: RecordingLocation) -> Result<u64, Store
         }
     }
     let max_days = retentions.iter().map(|(_, _, days)| *days).max().unwrap_or(0).max(default_days);
-    let cutoff = |days: u32| now.plus_days(-i64::from(days));
+    let safeguards = &app.settings().safeguards;
+    let cutoff = |days| now.plus_days(-i64::from(safeguards.effective_keep_days(days)));
     let mut deleted = delete_before(app, location, cutoff(max_days), None).await?;
     for (account, application, days) in retentions.iter().filter(|(_, _, days)| *days < max_days) {
         deleted +=
@@ -122,12 +124,20 @@ async fn record_deletion(
         .await
 }
 
-/// Deletes a recording before it expires.
+/// Deletes a recording before it expires, but not within the operator's minimum retention period.
 pub(crate) async fn delete(
     app: &App,
     recording: &Recording,
     entry: AuditEntry,
 ) -> Result<(), AppError> {
+    if let Some(days) = app.settings().safeguards.min_keep_days
+        && app.clock().now() < recording.initial.created_at.plus_days(days.into())
+    {
+        let detail = format!(
+            "the recording cannot be deleted yet: the platform's minimum retention period is {days} days"
+        );
+        return Err(AppError::new(CONFLICT).with_detail(detail));
+    }
     if !remove_file(app, recording).await {
         if recording.location == RecordingLocation::Disk {
             app.forward_to(&recording.initial.node)?;

@@ -97,7 +97,7 @@ impl World {
 
     /// Opens a second app on the same database with these settings.
     pub(crate) async fn reopen_with_settings(&self, settings: Settings) -> App {
-        self.reopen(settings, keyring()).await.expect("the database reopens")
+        Box::pin(self.reopen(settings, keyring())).await.expect("the database reopens")
     }
 
     async fn reopen(&self, settings: Settings, keyring: Keyring) -> Result<App, AssembleError> {

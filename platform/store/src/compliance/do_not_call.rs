@@ -1,13 +1,15 @@
-//! Do-not-call lists: numbers that an account calls only at their owners' request.
+//! Do-not-call lists: numbers that an account calls only at their owners' request, and the
+//! platform's list of numbers that no account calls.
 
 use std::collections::HashSet;
 
 use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::OnConflict;
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
+use sea_orm::{ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter};
 use yunling_domain::campaign::Rule;
 use yunling_domain::{AccountId, Micros};
 
+use crate::config::resources;
 use crate::db::backend;
 use crate::entity::do_not_call::{ActiveModel, Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, StoreError};
@@ -33,6 +35,36 @@ impl From<Model> for DoNotCallEntry {
     }
 }
 
+/// Returns the owner of the platform's list, which is no account's ID.
+pub fn platform() -> AccountId {
+    AccountId::new("")
+}
+
+/// Whether the platform's list has any entry.
+pub async fn has_platform_entries(connection: &impl ConnectionTrait) -> Result<bool, StoreError> {
+    let first = PageRequest { after: None, limit: 1 };
+    Ok(!list(connection, &platform(), None, &first).await?.rows.is_empty())
+}
+
+/// Runs a change to a list. Configuration snapshots record whether the platform's list is empty,
+/// so a change to that raises the configuration version.
+async fn change_list<T>(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    change: impl Future<Output = Result<T, DbErr>>,
+) -> Result<T, StoreError> {
+    if *account != platform() {
+        return Ok(change.await?);
+    }
+    resources::lock_config_version(tx).await?;
+    let had_entries = has_platform_entries(tx).await?;
+    let changed = change.await?;
+    if has_platform_entries(tx).await? != had_entries {
+        resources::bump_config_version(tx).await?;
+    }
+    Ok(changed)
+}
+
 /// Adds up to [`BULK_ROWS`](crate::BULK_ROWS) numbers, leaving existing entries unchanged. Returns
 /// the number of new entries.
 ///
@@ -56,8 +88,8 @@ pub async fn add(
     });
     let skip_existing =
         OnConflict::columns([Column::Account, Column::Number]).do_nothing().to_owned();
-    let added =
-        Entity::insert_many(rows).on_conflict(skip_existing).exec_without_returning(tx).await?;
+    let insert = Entity::insert_many(rows).on_conflict(skip_existing);
+    let added = change_list(tx, account, insert.exec_without_returning(tx)).await?;
     let placeholders = vec!["?"; entries.len()].join(", ");
     let sql = format!(
         "UPDATE attempt SET deadline_at = ?, rule = ? WHERE account = ? AND state = 0 AND lane = 2 \
@@ -78,12 +110,10 @@ pub async fn remove(
     account: &AccountId,
     number: &str,
 ) -> Result<bool, StoreError> {
-    let removed = Entity::delete_many()
+    let delete = Entity::delete_many()
         .filter(Column::Account.eq(account.as_str()))
-        .filter(Column::Number.eq(number))
-        .exec(tx)
-        .await?;
-    Ok(removed.rows_affected > 0)
+        .filter(Column::Number.eq(number));
+    Ok(change_list(tx, account, delete.exec(tx)).await?.rows_affected > 0)
 }
 
 /// Returns those of `numbers` that are on the list.

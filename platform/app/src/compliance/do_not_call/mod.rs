@@ -1,9 +1,10 @@
-//! An account's do-not-call list. Its notices, batches and campaigns skip listed numbers.
+//! Do-not-call lists. An account's list stops its notices, batches and campaigns; the platform's
+//! stops every call.
 
 pub mod upload;
 
 use yunling_domain::error_code::NOT_FOUND;
-use yunling_domain::{Lang, Number};
+use yunling_domain::{AccountId, Lang, Number};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::compliance::do_not_call;
@@ -11,10 +12,24 @@ use yunling_store::compliance::do_not_call::DoNotCallEntry;
 use yunling_store::{MAX_PAGE_SIZE, Page, PageRequest, StoreError, WritePriority};
 
 use super::list_upload::clean_note;
-use crate::auth::{Granted, ReadCalls, SendNotices};
+use crate::auth::{Granted, Operator, ReadCalls, ScopeKind, SendNotices};
 use crate::requests::fields::parse_dialable_number;
 use crate::requests::xlsx::{Cell, Spreadsheet, XlsxDocument};
 use crate::{App, AppError};
+
+/// Returns the principal with which this module's functions act on the platform's list.
+pub fn platform_list<S: ScopeKind>(operator: &Operator) -> Granted<S> {
+    operator.in_account(do_not_call::platform())
+}
+
+/// Makes a committed change take effect on this node.
+async fn activate(app: &App, owner: &AccountId) -> Result<(), StoreError> {
+    if *owner == do_not_call::platform() {
+        Box::pin(app.refresh()).await?;
+    }
+    app.wake().dispatcher();
+    Ok(())
+}
 
 /// Parses a number into its stored form.
 ///
@@ -48,9 +63,13 @@ pub async fn export_numbers(
     principal: &Granted<ReadCalls>,
     lang: Lang,
 ) -> Result<XlsxDocument, AppError> {
-    let zone = app.config().account(principal.account()).map(|account| account.zone);
-    let zone = zone.ok_or_else(|| AppError::new(NOT_FOUND))?;
-    let (mut book, title) = (Spreadsheet::new(lang, zone), ("免打扰名单", "Do not call"));
+    let (zone, title) = if *principal.account() == do_not_call::platform() {
+        (app.settings().zone.0, ("平台禁呼名单", "Platform do not call"))
+    } else {
+        let zone = app.config().account(principal.account()).map(|account| account.zone);
+        (zone.ok_or_else(|| AppError::new(NOT_FOUND))?, ("免打扰名单", "Do not call"))
+    };
+    let mut book = Spreadsheet::new(lang, zone);
     let name = format!("{}_{}", book.t(title.0, title.1), app.clock().now().date(zone));
     book.sheet(title, &[("号码", "Number"), ("备注", "Note"), ("添加时间", "Added")]);
     let mut request = PageRequest { after: None, limit: MAX_PAGE_SIZE };
@@ -109,7 +128,7 @@ pub async fn add_number(
             })
         })
         .await?;
-    app.wake().dispatcher();
+    activate(app, principal.account()).await?;
     Ok(added > 0)
 }
 
@@ -146,7 +165,7 @@ pub async fn remove_number(
         })
         .await?;
     if removed {
-        return Ok(());
+        return Ok(activate(app, principal.account()).await?);
     }
     Err(AppError::new(NOT_FOUND).with_detail("the number is not on the list"))
 }

@@ -1,4 +1,4 @@
-//! Adds the numbers of a CSV, text or .xlsx file to the account's do-not-call list.
+//! Adds the numbers of a CSV, text or .xlsx file to a do-not-call list.
 
 use yunling_domain::csv::do_not_call::ListKind;
 use yunling_store::compliance::do_not_call;
@@ -42,7 +42,7 @@ pub async fn upload_numbers(
         report.known += count - added;
     }
     report.audit(app, principal, "do_not_call.upload", "do_not_call").await?;
-    app.wake().dispatcher();
+    super::activate(app, principal.account()).await?;
     Ok(report)
 }
 

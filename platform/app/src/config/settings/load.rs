@@ -89,7 +89,8 @@ impl Settings {
             let (key, problem) = problem;
             return Some((field("telemetry", key), problem));
         }
-        if let Some(found) = self.phones.first_problem() {
+        if let Some(found) = self.phones.first_problem().or_else(|| self.safeguards.first_problem())
+        {
             return Some(found);
         }
         if let Some((key, problem)) = self.speech.first_problem() {
@@ -296,5 +297,19 @@ resources: ["./tenant.yaml", "/etc/yunling/more.yaml"]
         let error_path = |to, workday| with(to, workday).unwrap_err().path;
         assert_eq!(error_path("2026-09-07", "2026-10-10"), "calls.national_calendar.holidays");
         assert_eq!(error_path("2026-10-07", "2026-10-03"), "calls.national_calendar.workdays");
+    }
+
+    #[test]
+    fn invalid_safeguards_are_named() {
+        for (section, expected) in [
+            ("number_limits: { per_hour: 0 }", "per_hour: expected 1 to 1000, found 0"),
+            ("number_limits: { per_week: 1 }", "per_week"),
+            ("min_keep_days: 0", "min_keep_days: expected 1 to 36500"),
+            ("speech_label: { style: rhythm }", "producer"),
+            ("speech_label: { producer: ' ' }", "producer: expected 1 to 100 characters"),
+        ] {
+            let error = read(&format!("{SAMPLE}safeguards: {{ {section} }}")).unwrap_err();
+            assert!(error.to_string().contains(expected), "{error}");
+        }
     }
 }

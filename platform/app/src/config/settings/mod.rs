@@ -13,6 +13,7 @@ mod oidc;
 mod phones;
 mod recordings;
 mod request_log;
+mod safeguards;
 mod sip_trace;
 mod speech;
 mod telemetry;
@@ -30,6 +31,7 @@ pub use oidc::OidcProvider;
 pub use phones::{IceServer, Phones};
 pub use recordings::{ObjectStore, Recordings, StoreKind};
 pub use request_log::RequestLogRule;
+pub use safeguards::{LabelStyle, LimitedCalls, NumberLimits, Safeguards, SpeechLabel};
 use serde::Deserialize;
 pub use sip_trace::{KeepPolicy, SipTraceRule};
 pub use speech::Speech;
@@ -69,6 +71,9 @@ pub struct Settings {
     /// Timers and limits of calls.
     #[serde(default)]
     pub calls: Calls,
+    /// The operator's rules for every account.
+    #[serde(default)]
+    pub safeguards: Safeguards,
     /// Text to speech.
     #[serde(default)]
     pub speech: Speech,

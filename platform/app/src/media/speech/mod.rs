@@ -1,6 +1,7 @@
 //! Text to speech: prepares texts for the provider and returns their audio to calls.
 
 mod health;
+pub mod label;
 mod limits;
 mod prefetch;
 mod synthesis;
@@ -15,7 +16,7 @@ pub use limits::Urgency;
 pub use prefetch::prefetch_prompts;
 pub use synthesis::{Synthesis, decode, test_text};
 use tokio::time::Instant;
-use yunling_assets::preview_wav;
+use yunling_assets::{AudioOrigin, EncodedAudio};
 use yunling_domain::campaign::{ContentTemplate, Variables};
 use yunling_domain::contents::Content;
 use yunling_domain::error_code::{
@@ -24,6 +25,7 @@ use yunling_domain::error_code::{
 };
 use yunling_domain::{Lang, speech};
 
+use super::render::PlaybackItem;
 use crate::auth::{Granted, WriteMedia};
 use crate::config::snapshot::{Account, Audio};
 use crate::{App, AppError};
@@ -34,17 +36,38 @@ const MAX_BACKOFF: Duration = Duration::from_secs(15);
 
 /// The audio of a message's texts. The call holds it, so cache eviction cannot remove it.
 #[derive(Debug, Default)]
-pub struct SynthesisedTexts(HashMap<(String, Lang), Audio>);
+pub struct SynthesisedTexts {
+    audio: HashMap<(String, Lang), Audio>,
+    /// The account whose pronunciations were applied, as it was then.
+    account: Option<Arc<Account>>,
+}
 
 impl SynthesisedTexts {
     pub(super) fn get(&self, text: &str, lang: Lang) -> Option<Audio> {
-        self.0.get(&(text.to_owned(), lang)).cloned()
+        self.audio.get(&(text.to_owned(), lang)).cloned()
+    }
+
+    fn for_account(account: &Arc<Account>) -> Self {
+        Self { audio: HashMap::new(), account: Some(Arc::clone(account)) }
+    }
+
+    /// Whether the account's pronunciations would now change the words of a text.
+    pub(super) fn is_stale(&self, current: &Account) -> bool {
+        let Some(Account { pronunciations, .. }) = self.account.as_deref() else { return false };
+        let mut texts = self.audio.keys();
+        texts.any(|(text, _)| pronunciations.apply(text) != current.pronunciations.apply(text))
     }
 
     /// Whether there is audio for every text in `contents`.
     pub fn covers(&self, contents: &[(Content, Lang)]) -> bool {
         texts(contents).all(|(text, lang)| self.get(text, lang).is_some())
     }
+}
+
+/// Wraps the provider's audio for playback.
+pub(super) fn text_item(Audio { alaw, ulaw, .. }: Audio, lang: Lang) -> PlaybackItem {
+    let origin = AudioOrigin::TextToSpeech(lang);
+    PlaybackItem::Audio(EncodedAudio { name: Arc::from("text"), alaw, ulaw, origin })
 }
 
 fn texts(contents: &[(Content, Lang)]) -> impl Iterator<Item = (&str, Lang)> {
@@ -117,10 +140,10 @@ pub async fn synthesise_for_call(
     contents: &[(Content, Lang)],
     urgency: Urgency,
 ) -> Result<SynthesisedTexts, AppError> {
-    let mut speech = SynthesisedTexts::default();
+    let mut speech = SynthesisedTexts::for_account(account);
     for (text, lang) in texts(contents) {
         let audio = synthesise_with_retries(app, account, (text, lang), urgency).await?;
-        speech.0.insert((text.to_owned(), lang), audio);
+        speech.audio.insert((text.to_owned(), lang), audio);
     }
     Ok(speech)
 }
@@ -191,10 +214,10 @@ pub(crate) async fn synthesise_now(
 ) -> Result<SynthesisedTexts, AppError> {
     // One timeout to wait for a slot, and one for the provider.
     let timeout = 2 * Duration::from_secs(app.settings().speech.timeout_s.into());
-    let (deadline, mut speech) = (Instant::now() + timeout, SynthesisedTexts::default());
+    let (deadline, mut speech) = (Instant::now() + timeout, SynthesisedTexts::for_account(account));
     for (text, lang) in texts(contents) {
         let audio = synthesise_by_deadline(app, account, (text, lang), deadline).await?;
-        speech.0.insert((text.to_owned(), lang), audio);
+        speech.audio.insert((text.to_owned(), lang), audio);
     }
     Ok(speech)
 }
@@ -215,7 +238,8 @@ pub async fn preview(
     let account = app.config().account(principal.account()).cloned();
     let speech =
         synthesise_now(app, &account.ok_or_else(|| AppError::new(NOT_FOUND))?, &item).await?;
-    Ok(speech.0.values().flat_map(|audio| preview_wav(&audio.alaw)).collect())
+    let items: Vec<_> = speech.audio.into_values().map(|audio| text_item(audio, lang)).collect();
+    Ok(label::message_wav(app, &items))
 }
 
 /// Returns the words that the provider would receive for a text.

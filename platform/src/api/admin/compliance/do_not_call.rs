@@ -9,6 +9,7 @@ use yunling_app::auth::{ReadCalls, SendNotices};
 use yunling_app::compliance::do_not_call::{self, upload};
 use yunling_app::compliance::list_upload::UploadReport;
 use yunling_domain::Number;
+use yunling_store::Page;
 use yunling_store::compliance::do_not_call::DoNotCallEntry;
 
 use crate::api::admin::Problem;
@@ -22,12 +23,12 @@ use crate::api::tags::Tags;
 
 /// The number to add to the do-not-call list.
 #[derive(Debug, Object)]
-struct NewDoNotCall {
+pub(super) struct NewDoNotCall {
     /// The phone number, in any format.
-    number: String,
+    pub(super) number: String,
     /// A note, such as the reason.
     #[oai(default, validator(max_length = 200))]
-    note: String,
+    pub(super) note: String,
 }
 
 /// A do-not-call entry.
@@ -57,18 +58,27 @@ impl From<DoNotCallEntry> for DoNotCall {
 /// A page of the do-not-call list.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
-struct DoNotCallPage {
+pub(super) struct DoNotCallPage {
     /// Newest first.
     numbers: Vec<DoNotCall>,
     /// The cursor for the next page. Absent on the last page.
     next_cursor: Option<String>,
 }
 
+impl From<Page<DoNotCallEntry>> for DoNotCallPage {
+    fn from(entries: Page<DoNotCallEntry>) -> Self {
+        Self {
+            numbers: entries.rows.into_iter().map(DoNotCall::from).collect(),
+            next_cursor: entries.next.map(|cursor| cursor.encode()),
+        }
+    }
+}
+
 /// The result of adding a number.
 #[derive(Debug, Object)]
-struct AddedDoNotCall {
+pub(super) struct AddedDoNotCall {
     /// False if the number was already listed.
-    added: bool,
+    pub(super) added: bool,
 }
 
 /// The result of an upload to the do-not-call list or a caller list.
@@ -136,10 +146,7 @@ impl DoNotCallApi {
         let page = parse_page(limit.0, cursor.0.as_deref())?;
         let entries =
             do_not_call::list_numbers(&app, &principal.0, number.0.as_deref(), &page).await?;
-        Ok(Json(DoNotCallPage {
-            numbers: entries.rows.into_iter().map(DoNotCall::from).collect(),
-            next_cursor: entries.next.map(|cursor| cursor.encode()),
-        }))
+        Ok(Json(entries.into()))
     }
 
     /// Download the do-not-call list as XLSX

@@ -2,4 +2,5 @@
 
 pub(crate) mod caller_lists;
 pub(crate) mod do_not_call;
+pub(crate) mod platform_do_not_call;
 pub(crate) mod policy;
