@@ -226,7 +226,7 @@ fn check_values<'a>(
     long.map_or(Ok(()), |name| Err(Refusal::Value(name.to_owned())))
 }
 
-/// Refuses a two-way stream under review, because nobody can hear its audio in advance.
+/// Refuses a two-way stream under review, because its audio cannot be heard in advance.
 pub fn check_stream(app: &App, account: &AccountId, spec: &StreamSpec) -> Result<(), Refusal> {
     let is_allowed = spec.listen_only || app.config().review_of(account).is_none();
     if is_allowed { Ok(()) } else { Err(Refusal::TwoWayStream) }
