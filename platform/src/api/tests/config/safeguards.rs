@@ -3,6 +3,8 @@
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_app::compliance::safeguards::{self, NumberCheck};
+use yunling_app::provisioning::apply::PlanOptions;
+use yunling_app::testing::shared_fakes::apply_text;
 use yunling_app::{cdrs, recordings};
 use yunling_domain::conversation::Party;
 use yunling_store::WritePriority;
@@ -105,9 +107,9 @@ async fn records_outlive_deletions_and_a_short_default_until_the_minimum() {
     let path = format!("/api/v1/voicemails/{}", leave_voicemail(&world).await.recording);
     let refused = as_tenant(&world, Method::DELETE, &path, Value::Null).await;
     assert_eq!(refused.status, StatusCode::CONFLICT);
-    let path = format!("/api/v1/accounts/{ACCOUNT}");
-    let deleted = as_operator(&world, Method::DELETE, &path, "").await;
-    assert!(deleted.status.is_success(), "{}", deleted.text);
+    let file = world.folder.path().join("tenants.yaml");
+    let prune = PlanOptions { prune: true, force: false };
+    apply_text(&world.app, &file, "set: tenants.yaml\naccounts: []\n", prune).await;
     for (days, expired) in [(29, 0), (2, 1)] {
         world.clock.shift_ms(days * DAY_MS);
         assert_eq!(cdrs::expire(&world.app).await.unwrap(), expired);
