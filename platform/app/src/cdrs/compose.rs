@@ -101,21 +101,8 @@ pub(crate) fn build_records(
         let conversation = &row.conversation_id;
         let legs = details.legs.get(conversation).map_or(std::slice::from_ref(row), Vec::as_slice);
         let unmasked_call = details.caller_call_if_masked.get(conversation);
-        let numbers: Vec<(String, String)> = legs
-            .iter()
-            .map(|leg| {
-                let is_hidden = unmasked_call.is_some_and(|caller| *caller != leg.call_id);
-                let to = match is_hidden {
-                    true => number_privacy::mask_stored(&leg.to_number),
-                    false => national(&leg.to_number),
-                };
-                let from = match unmasked_call.is_some() && leg.is_inbound() {
-                    true => number_privacy::mask_stored(&leg.from_number),
-                    false => national(&leg.from_number),
-                };
-                (from, to)
-            })
-            .collect();
+        let numbers: Vec<_> =
+            legs.iter().map(|leg| displayed_numbers(leg, unmasked_call)).collect();
         let recording = details
             .recordings
             .get(conversation)
@@ -180,6 +167,32 @@ pub(crate) fn build_records(
     rows.iter().map(compose)
 }
 
+/// Returns the caller's call of each of these conversations that is masked.
+pub(super) async fn caller_calls_if_masked(
+    reader: &impl CdrSource,
+    account: &AccountId,
+    conversations: &BTreeSet<ConversationId>,
+) -> Result<HashMap<ConversationId, CallId>, StoreError> {
+    let masked = conversation_starts::list_masked(reader, account, conversations).await?;
+    Ok(masked.into_iter().map(|start| (start.conversation, start.caller_call)).collect())
+}
+
+/// Returns a leg's `from` and `to` for its reader.
+pub(super) fn displayed_numbers(
+    leg: &Cdr,
+    caller_call_if_masked: Option<&CallId>,
+) -> (String, String) {
+    let from = match caller_call_if_masked.is_some() && leg.is_inbound() {
+        true => number_privacy::mask_stored(&leg.from_number),
+        false => national(&leg.from_number),
+    };
+    let to = match caller_call_if_masked.is_some_and(|caller| *caller != leg.call_id) {
+        true => number_privacy::mask_stored(&leg.to_number),
+        false => national(&leg.to_number),
+    };
+    (from, to)
+}
+
 /// Whether the callee answered, which decides a multi-leg conversation's result
 /// (docs/spec/RESOLUTIONS.md, byeType).
 pub(crate) const fn callee_answered(bye_type: ByeType) -> bool {
@@ -222,6 +235,7 @@ pub(crate) fn leg_input<'a>(
         queue: leg.queue.as_deref(),
         no_media: leg.no_media,
         mos: leg.mos,
+        charge: leg.charge,
         disposition: note.map(|note| note.disposition.as_str()).filter(|text| !text.is_empty()),
         note: note.map(|note| note.text.as_str()).filter(|text| !text.is_empty()),
     }
@@ -304,9 +318,7 @@ pub(crate) async fn load_details(
             grouped.into_iter().filter_map(|(id, all)| Some((id, linked(all)?))).collect();
     }
     if !visibility.numbers {
-        let masked = conversation_starts::list_masked(reader, account, &multi_leg).await?;
-        details.caller_call_if_masked =
-            masked.into_iter().map(|start| (start.conversation, start.caller_call)).collect();
+        details.caller_call_if_masked = caller_calls_if_masked(reader, account, &multi_leg).await?;
         for (conversation, notes) in &mut details.notes {
             if details.caller_call_if_masked.contains_key(conversation) {
                 notes.values_mut().for_each(AgentNote::mask);

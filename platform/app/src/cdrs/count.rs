@@ -1,6 +1,7 @@
-//! Adds ended calls to the overview's counts, and deletes old counts.
+//! Adds ended calls to the overview's counts and the revenue totals, and deletes old counts.
 
 use yunling_store::cdrs::call_counts::cross_tenant::{purge, roll_up};
+use yunling_store::cdrs::revenue;
 use yunling_store::{BULK_ROWS, StoreError, WritePriority};
 
 use crate::App;
@@ -16,13 +17,16 @@ pub async fn roll_up_counts(app: &App) -> Result<u64, StoreError> {
     let writer = app.store().writer();
     let mut counted = 0;
     loop {
-        let added = writer
+        let (added, revenue_added) = writer
             .write_with_backpressure(WritePriority::Bulk, move |tx| {
-                Box::pin(async move { roll_up(tx, max_rows).await })
+                Box::pin(async move {
+                    let added = roll_up(tx, max_rows).await?;
+                    Ok((added, revenue::cross_tenant::roll_up(tx, max_rows).await?))
+                })
             })
             .await?;
         counted += added;
-        if added < u64::from(max_rows) {
+        if added.max(revenue_added) < u64::from(max_rows) {
             break;
         }
     }

@@ -8,6 +8,7 @@ pub mod push;
 mod query;
 pub mod retention;
 pub mod search;
+pub mod statement_workbook;
 pub mod summary;
 
 pub(crate) use compose::compose;

@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use crate::Micros;
 use crate::announcement::AnnouncementClass;
+use crate::billing::Charge;
 use crate::callback::duration_s;
 use crate::conversation::Ending;
 use crate::records::call_outcome::CallOutcome;
@@ -97,6 +98,8 @@ pub struct CdrLegInput<'a> {
     pub note: Option<&'a str>,
     /// `announcement`.
     pub announcement: Option<AnnouncementClass>,
+    /// `charge`, `billedDuration` and the rate's fields.
+    pub charge: Option<Charge>,
 }
 
 /// A call detail record.
@@ -137,6 +140,9 @@ pub struct CdrObject {
     pub inbound_outcome: Option<InboundOutcome>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub survey: Option<Box<SurveyObject>>,
+    /// The sum of the legs' charges; left out if no leg is billed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub total_charge: Option<String>,
     /// For people, so it is not pushed.
     #[serde(skip)]
     pub summary: Option<Box<CdrSummary>>,
@@ -210,6 +216,19 @@ pub struct CdrLegObject {
     /// The note of this leg's agent; left out if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
+    /// In yuan. This and the following fields are left out if the leg is not billed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub charge: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub billed_duration: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rate_price: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rate_connection_fee: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rate_first_block: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rate_increment: Option<String>,
 }
 
 impl CdrObject {
@@ -218,6 +237,7 @@ impl CdrObject {
             Some(ending) => (ending.bye_type.to_string(), ending.by, ending.hangup_reason),
             None => (String::new(), "", ""),
         };
+        let charges = input.legs.iter().filter_map(|leg| Some(leg.charge?.amount));
         Self {
             account_sid: input.account.to_owned(),
             app_sid: input.application.to_owned(),
@@ -237,6 +257,7 @@ impl CdrObject {
             outcome: None,
             inbound_outcome: None,
             survey: None,
+            total_charge: charges.reduce(|sum, amount| sum + amount).map(|sum| sum.to_string()),
             summary: None,
         }
     }
@@ -271,6 +292,12 @@ impl CdrLegObject {
             disposition: leg.disposition.map(str::to_owned),
             note: leg.note.map(str::to_owned),
             announcement: leg.announcement.map(|class| class.as_str().to_owned()),
+            charge: leg.charge.map(|charge| charge.amount.to_string()),
+            billed_duration: leg.charge.map(|charge| charge.billed_s.to_string()),
+            rate_price: leg.charge.map(|charge| charge.rate.price.to_string()),
+            rate_connection_fee: leg.charge.map(|charge| charge.rate.connection_fee.to_string()),
+            rate_first_block: leg.charge.map(|charge| charge.rate.first_block_s.to_string()),
+            rate_increment: leg.charge.map(|charge| charge.rate.increment_s.to_string()),
         }
     }
 }
@@ -309,6 +336,7 @@ mod tests {
             disposition: None,
             note: None,
             announcement: None,
+            charge: None,
         }
     }
 

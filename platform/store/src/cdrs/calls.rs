@@ -1,15 +1,16 @@
 //! Call detail records: exactly one for each leg, written when its attempt ends.
-use sea_orm::ActiveValue::Set;
+use sea_orm::ActiveValue::{NotSet, Set};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use serde_json::Value;
 use yunling_domain::announcement::AnnouncementClass;
+use yunling_domain::billing::{Charge, Money};
 use yunling_domain::campaign::PastCall;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::records::call_quality::Mos;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
-use crate::cdrs::{CdrSource, call_counts, columns, key_list, number};
+use crate::cdrs::{CdrSource, call_counts, columns, key_list, number, rating, revenue};
 use crate::db::{backend, compare};
 use crate::entity::cdrs::call::{ActiveModel, Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange};
@@ -72,12 +73,20 @@ pub struct Cdr {
     pub mos: Option<Mos>,
     /// The carrier's announcement, if the call was not answered and one was recognised.
     pub announcement: Option<AnnouncementClass>,
+    /// What the tenant pays, if the leg is billed.
+    pub charge: Option<Charge>,
+    /// What the operator pays, if the trunk has a cost rate for the leg. Never show it to a tenant.
+    pub cost: Option<Money>,
 }
 
 impl Cdr {
     /// Whether this is a customer's incoming leg, whose `from_number` is the caller.
     pub fn is_inbound(&self) -> bool {
         self.kind == RequestKind::Inbound && self.leg == 0
+    }
+
+    pub(super) const fn is_rated(&self) -> bool {
+        self.charge.is_some() || self.cost.is_some()
     }
 
     /// Whether a phone or trunk was tried. SIP phones and WebPhones have no trunk.
@@ -132,6 +141,7 @@ impl TryFrom<Model> for Cdr {
     type Error = StoreError;
 
     fn try_from(row: Model) -> Result<Self, StoreError> {
+        let charge = row.charge.zip(row.rating.as_deref());
         Ok(Self {
             kind: RequestKind::parse(&row.kind, "call")?,
             call_id: CallId::new(row.call_id),
@@ -164,6 +174,8 @@ impl TryFrom<Model> for Cdr {
             no_media: row.no_media.unwrap_or(false),
             mos: row.mos.map(|mos| narrow(mos.into(), "mos").map(Mos)).transpose()?,
             announcement: row.announcement.as_deref().and_then(AnnouncementClass::parse),
+            charge: charge.map(|(amount, text)| rating::decode(amount, text)).transpose()?,
+            cost: row.cost.map(Money),
         })
     }
 }
@@ -186,7 +198,16 @@ pub(crate) async fn insert(
     tx: &impl ConnectionTrait,
     records: &[(&AccountId, &Cdr)],
 ) -> Result<(), StoreError> {
-    let rows = records.iter().map(|(account, record)| row(account, record)).collect();
+    let mut rows: Vec<_> = records.iter().map(|(account, record)| row(account, record)).collect();
+    // Without billing, its columns are left out of the statement.
+    if records.iter().any(|(_, record)| record.is_rated()) {
+        for (row, (_, record)) in rows.iter_mut().zip(records) {
+            row.charge = Set(record.charge.map(|charge| charge.amount.0));
+            row.rating = Set(record.charge.as_ref().map(rating::encode));
+            row.cost = Set(record.cost.map(|cost| cost.0));
+        }
+        revenue::add_cdrs(tx, records).await?;
+    }
     backend::insert_all(tx, rows).await?;
     call_counts::add_cdrs(tx, records).await
 }
@@ -226,6 +247,9 @@ fn row(account: &AccountId, record: &Cdr) -> ActiveModel {
         no_media: Set(Some(record.no_media)),
         mos: Set(record.mos.map(|mos| mos.0.cast_signed())),
         announcement: Set(record.announcement.map(|class| class.as_str().to_owned())),
+        charge: NotSet,
+        rating: NotSet,
+        cost: NotSet,
     }
 }
 
@@ -240,6 +264,22 @@ pub async fn get(
         .await?
         .map(Cdr::try_from)
         .transpose()
+}
+
+/// Returns those of the calls that exist, unordered and without media statistics.
+pub async fn get_many(
+    connection: &impl CdrSource,
+    account: &AccountId,
+    calls: &[&str],
+) -> Result<Vec<Cdr>, StoreError> {
+    let database = connection.get_database_backend();
+    let (is_among, ids) = key_list::is_among(database, calls.iter().copied());
+    let sql = format!(
+        "SELECT {} FROM \"call\" AS c WHERE c.call_id {is_among} AND c.account || '' = ?",
+        columns::COLUMNS,
+    );
+    let values = vec![ids, account.as_str().into()];
+    connection.read_cdrs(backend::statement(database, &sql, values)).await
 }
 
 /// Returns a conversation's calls in dialling order.

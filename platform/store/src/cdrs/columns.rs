@@ -11,12 +11,12 @@ use crate::db::sqlite;
 use crate::entity::cdrs::call::Model;
 
 /// Columns of `"call" AS c`, in the order of [`Model`]'s fields. The media statistics are omitted
-/// to avoid parsing their JSON.
+/// to avoid parsing their JSON, and the cost because tenants may not read it.
 pub(crate) const COLUMNS: &str = "c.call_id, c.conversation_id, c.request_id, c.application, \
     c.kind, c.from_number, c.to_number, c.trunk, c.started_at, c.ring_at, c.answered_at, \
     c.ended_at, c.duration_s, c.result, c.reason, c.cause, c.fault, c.sip_code, c.q850, \
     c.input_key, c.rule, c.leg, c.bye_type, c.hangup_reason, c.agent, c.queue, c.role, c.no_media, \
-    c.mos, c.announcement";
+    c.mos, c.announcement, c.charge, c.rating";
 
 /// Less than a usual packed row, so that a page's records are not reallocated.
 const PACKED_ROW_BYTES: usize = 400;
@@ -134,6 +134,9 @@ fn decode(row: &impl DriverRow) -> Result<Cdr, StoreError> {
         no_media: row.value(27)?,
         mos: row.value(28)?,
         announcement: row.value(29)?,
+        charge: row.value(30)?,
+        rating: row.value(31)?,
+        cost: None,
         account: String::new(),
         figures: None,
     })

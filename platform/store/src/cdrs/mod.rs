@@ -21,6 +21,8 @@ pub(crate) mod number;
 mod outcome;
 mod packed_rows;
 mod purge;
+mod rating;
+pub mod revenue;
 mod sql_builder;
 mod user_data;
 

@@ -73,7 +73,7 @@ pub(super) async fn write_slice(
         return Ok(SliceOutcome::LeaseLost);
     }
     let path = path(app, export);
-    let (mut open_file, reading, mut progress) = resume(export, &path).await?;
+    let (mut open_file, reading, mut progress) = resume(app, export, &path).await?;
     if let ReadPosition::From(after) = reading {
         let (format, queued_pages) = (open_file.writer.clone(), open_file.writer.queued_pages());
         let mut pages =
@@ -131,17 +131,20 @@ pub(super) async fn write_slice(
 
 /// Opens the file at its checkpoint, or creates it.
 async fn resume(
+    app: &App,
     export: &Export,
     path: &Path,
 ) -> Result<(OpenFile, ReadPosition, Progress), SliceError> {
     let (format, progress) = (export.request.format, export.progress.clone());
     let path = path.to_owned();
-    let opened = background::run(move || open(format, &progress, &path));
+    let is_billed = app.config().tariff_of(&export.request.account).is_some();
+    let opened = background::run(move || open(format, is_billed, &progress, &path));
     opened.await.map_err(|error| StoreError::Panicked(error.to_string()))?
 }
 
 fn open(
     format: ExportFormat,
+    is_billed: bool,
     progress: &Progress,
     path: &Path,
 ) -> Result<(OpenFile, ReadPosition, Progress), SliceError> {
@@ -155,7 +158,7 @@ fn open(
     }
     let no_file = || std::io::Error::other("an empty file cannot be opened");
     let mut out = OutputFile::open(path, 0)?.ok_or_else(no_file)?;
-    let writer = FormatWriter::begin(format, &mut out)?;
+    let writer = FormatWriter::begin(format, is_billed, &mut out)?;
     let writer = writer.ok_or_else(|| std::io::Error::other("a push export has no file"))?;
     Ok((OpenFile { out, writer }, ReadPosition::From(None), Progress::default()))
 }

@@ -20,7 +20,10 @@ mod schedule;
 mod stalls;
 mod worker;
 
+use std::sync::Arc;
+
 pub use expire::expire;
+pub(super) use format::charge_headers;
 pub use link::{check_link, link_for};
 pub use open::{Download, find_by_link, open, open_for_principal};
 pub(crate) use push::{MAX_RECORDS, batch_callback, by_application, push_url};
@@ -35,11 +38,14 @@ pub use worker::{ExportLimits, ExportLimits as ExportPace, QUEUE, write_due};
 
 /// Limit on the exports that a node writes at once, which leaves disk and CPU for calls.
 const MAX_CONCURRENT: usize = 1;
+/// The same for statements, which are built in memory.
+const MAX_CONCURRENT_STATEMENTS: usize = 2;
 
 /// This node's export state.
 pub(crate) struct ExportContext {
     /// A worker that gets no permit leaves the work to the holder.
     write_permits: Semaphore,
+    pub(super) statement_permits: Arc<Semaphore>,
     stalls: StallTracker,
     requested: Notify,
 }
@@ -48,6 +54,7 @@ impl Default for ExportContext {
     fn default() -> Self {
         Self {
             write_permits: Semaphore::new(MAX_CONCURRENT),
+            statement_permits: Arc::new(Semaphore::new(MAX_CONCURRENT_STATEMENTS)),
             stalls: StallTracker::default(),
             requested: Notify::new(),
         }

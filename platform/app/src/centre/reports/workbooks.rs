@@ -265,7 +265,7 @@ impl SurveyReport {
 impl MonthlyUsage {
     pub fn to_xlsx(&self, app: &App, account: &AccountId, lang: Lang) -> XlsxDocument {
         let (mut book, month, config) =
-            (Spreadsheet::new(lang, self.zone), self.month(), app.config());
+            (Spreadsheet::new(lang, self.month.zone), self.month.to_string(), app.config());
         let other = book.t("其他", "Other");
         book.sheet(TOTALS, &headers(&[("月份", "Month")], USAGE_COLUMNS));
         book.row(cells(&[month.as_str().into()], USAGE_COLUMNS, &self.total));

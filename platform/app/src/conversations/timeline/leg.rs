@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 use yunling_domain::announcement::AnnouncementClass;
+use yunling_domain::billing::Charge;
 use yunling_domain::i18n::{FailedCall, LocalisedText, describe_failure};
 use yunling_domain::records::call_quality::Mos;
 use yunling_domain::{CallId, Micros};
@@ -51,6 +52,8 @@ pub struct Leg {
     pub quality: Option<Quality>,
     /// The estimated audio quality, once the leg has ended.
     pub mos: Option<Mos>,
+    /// Known for a billed leg once the conversation has ended.
+    pub charge: Option<Charge>,
 }
 
 /// A leg's media quality, as measured here and as reported by the peer.
@@ -99,6 +102,7 @@ impl Leg {
             announcement: record.announcement,
             quality: record.media_stats.as_ref().and_then(Quality::from_stats),
             mos: record.mos,
+            charge: record.charge,
         }
     }
 
@@ -127,6 +131,7 @@ impl Leg {
             announcement: None,
             quality: None,
             mos: None,
+            charge: None,
         }
     }
 

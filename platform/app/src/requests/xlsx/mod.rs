@@ -7,7 +7,8 @@ use std::io::{Cursor, Write as _};
 
 use chrono::{DateTime, NaiveDate};
 use chrono_tz::Tz;
-use parts::{MAX_ROWS, Style};
+use parts::{MAX_ROWS, Style, StyleSet};
+use yunling_domain::billing::Money;
 use yunling_domain::{Lang, Micros};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
@@ -18,12 +19,15 @@ const IN_MEMORY: &str = "an archive in memory can be written";
 const FROZEN_HEADER: &str = "<sheetViews><sheetView workbookViewId=\"0\"><pane ySplit=\"1\" \
     topLeftCell=\"A2\" activePane=\"bottomLeft\" state=\"frozen\"/></sheetView></sheetViews>";
 
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub enum Cell {
+    #[default]
     Empty,
     Text(String),
     Int(i64),
     Decimal(f64),
+    /// Shown in yuan, with two to six decimals.
+    Money(Money),
     /// A ratio from 0 to 1.
     Percent(f64),
     DurationMs(i64),
@@ -42,6 +46,7 @@ macro_rules! cell_from {
     )*};
 }
 cell_from!(&str => Text, String => Text, i64 => Int, u32 => Int, Micros => Time, NaiveDate => Date);
+cell_from!(Money => Money);
 
 impl<T: Into<Cell>> From<Option<T>> for Cell {
     fn from(value: Option<T>) -> Self {
@@ -116,7 +121,7 @@ impl Spreadsheet {
     /// Completes the workbook. `name` has no extension.
     pub fn finish(mut self, name: &str) -> XlsxDocument {
         self.end_sheet();
-        for (path, text) in parts::package_files(&self.names, true) {
+        for (path, text) in parts::package_files(&self.names, Some(StyleSet::WithMoney)) {
             self.begin_entry(path, &text);
         }
         let name = name.replace(|ch: char| ch.is_control() || "\\/:*?\"<>|".contains(ch), "_");
@@ -198,6 +203,11 @@ fn push_cell(to: &mut String, cell: &Cell, text_style: Style, zone: Tz) -> usize
             parts::push_text(to, text);
             to.push_str("</t></is></c>");
             return text.chars().map(|ch| if ch.is_ascii() { 1 } else { 2 }).sum();
+        }
+        Cell::Money(amount) => {
+            let yuan = amount.to_string();
+            parts::push_number(to, Style::Money, &yuan);
+            return yuan.len();
         }
         Cell::Int(number) => (Style::General, *number as f64, 10),
         Cell::Decimal(number) if number.is_finite() => (Style::General, *number, 10),

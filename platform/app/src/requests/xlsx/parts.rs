@@ -15,28 +15,45 @@ const PACKAGE_NS: &str = "http://schemas.openxmlformats.org/package/2006";
 
 /// 1970-01-01 as a spreadsheet serial date.
 const UNIX_EPOCH_DAY: f64 = 25_569.0;
+
 /// The cell formats of [`Style`]. Excel requires the other default entries.
-const STYLES: &str = "<numFmts count=\"4\">\
-    <numFmt numFmtId=\"164\" formatCode=\"yyyy\\-mm\\-dd\\ hh:mm:ss\"/>\
-    <numFmt numFmtId=\"165\" formatCode=\"yyyy\\-mm\\-dd\"/>\
-    <numFmt numFmtId=\"166\" formatCode=\"0.0%\"/>\
-    <numFmt numFmtId=\"167\" formatCode=\"[h]:mm:ss\"/></numFmts>\
-    <fonts count=\"2\"><font><sz val=\"11\"/><name val=\"Calibri\"/></font>\
-    <font><b/><sz val=\"11\"/><name val=\"Calibri\"/></font></fonts>\
-    <fills count=\"2\"><fill><patternFill patternType=\"none\"/></fill>\
-    <fill><patternFill patternType=\"gray125\"/></fill></fills>\
-    <borders count=\"1\"><border><left/><right/><top/><bottom/><diagonal/></border></borders>\
-    <cellStyleXfs count=\"1\">\
-    <xf numFmtId=\"0\" fontId=\"0\" fillId=\"0\" borderId=\"0\"/></cellStyleXfs>\
-    <cellXfs count=\"7\"><xf numFmtId=\"0\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\"/>\
-    <xf numFmtId=\"164\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\"/>\
-    <xf numFmtId=\"165\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\"/>\
-    <xf numFmtId=\"166\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\"/>\
-    <xf numFmtId=\"167\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\"/>\
-    <xf numFmtId=\"49\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\"/>\
-    <xf numFmtId=\"0\" fontId=\"1\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyFont=\"1\"/>\
-    </cellXfs>\
-    <cellStyles count=\"1\"><cellStyle name=\"Normal\" xfId=\"0\" builtinId=\"0\"/></cellStyles>";
+fn styles(set: StyleSet) -> String {
+    let (formats, cells, money_format, money_cell) = match set {
+        StyleSet::Basic => (4, 7, "", ""),
+        StyleSet::WithMoney => (
+            5,
+            8,
+            "<numFmt numFmtId=\"168\" formatCode=\"0.00####\"/>",
+            "<xf numFmtId=\"168\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" \
+             applyNumberFormat=\"1\"/>",
+        ),
+    };
+    format!(
+        "{XML_DECLARATION}<styleSheet xmlns=\"{MAIN_NS}\"><numFmts count=\"{formats}\">\
+         <numFmt numFmtId=\"164\" formatCode=\"yyyy\\-mm\\-dd\\ hh:mm:ss\"/>\
+         <numFmt numFmtId=\"165\" formatCode=\"yyyy\\-mm\\-dd\"/>\
+         <numFmt numFmtId=\"166\" formatCode=\"0.0%\"/>\
+         <numFmt numFmtId=\"167\" formatCode=\"[h]:mm:ss\"/>{money_format}</numFmts>\
+         <fonts count=\"2\"><font><sz val=\"11\"/><name val=\"Calibri\"/></font>\
+         <font><b/><sz val=\"11\"/><name val=\"Calibri\"/></font></fonts>\
+         <fills count=\"2\"><fill><patternFill patternType=\"none\"/></fill>\
+         <fill><patternFill patternType=\"gray125\"/></fill></fills>\
+         <borders count=\"1\"><border><left/><right/><top/><bottom/><diagonal/></border></borders>\
+         <cellStyleXfs count=\"1\">\
+         <xf numFmtId=\"0\" fontId=\"0\" fillId=\"0\" borderId=\"0\"/></cellStyleXfs>\
+         <cellXfs count=\"{cells}\">\
+         <xf numFmtId=\"0\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\"/>\
+         <xf numFmtId=\"164\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\"/>\
+         <xf numFmtId=\"165\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\"/>\
+         <xf numFmtId=\"166\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\"/>\
+         <xf numFmtId=\"167\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\"/>\
+         <xf numFmtId=\"49\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\"/>\
+         <xf numFmtId=\"0\" fontId=\"1\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyFont=\"1\"/>\
+    {money_cell}</cellXfs>\
+         <cellStyles count=\"1\"><cellStyle name=\"Normal\" xfId=\"0\" builtinId=\"0\"/></cellStyles>\
+         </styleSheet>"
+    )
+}
 
 /// A cell format, in the order of `cellXfs`.
 #[derive(Debug, Clone, Copy)]
@@ -48,6 +65,14 @@ pub(crate) enum Style {
     Duration,
     Text,
     Header,
+    Money,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum StyleSet {
+    /// Without [`Style::Money`], so that CDR exports are identical across releases.
+    Basic,
+    WithMoney,
 }
 
 pub(crate) fn worksheet_start() -> String {
@@ -55,7 +80,10 @@ pub(crate) fn worksheet_start() -> String {
 }
 
 /// Every file of a workbook except its worksheets, by path.
-pub(crate) fn package_files(sheets: &[String], has_styles: bool) -> Vec<(&'static str, String)> {
+pub(crate) fn package_files(
+    sheets: &[String],
+    style_set: Option<StyleSet>,
+) -> Vec<(&'static str, String)> {
     let per_worksheet =
         |render: fn(usize) -> String| (1..=sheets.len()).map(render).collect::<String>();
     let mut names = String::new();
@@ -77,7 +105,7 @@ pub(crate) fn package_files(sheets: &[String], has_styles: bool) -> Vec<(&'stati
         )
     });
     let mut files = Vec::new();
-    if has_styles {
+    if let Some(set) = style_set {
         parts.push_str(
             "<Override PartName=\"/xl/styles.xml\" ContentType=\"application/vnd.\
              openxmlformats-officedocument.spreadsheetml.styles+xml\"/>",
@@ -85,9 +113,7 @@ pub(crate) fn package_files(sheets: &[String], has_styles: bool) -> Vec<(&'stati
         relations.push_str(&format!(
             "<Relationship Id=\"styles\" Type=\"{RELATIONSHIPS_NS}/styles\" Target=\"styles.xml\"/>"
         ));
-        let styles =
-            format!("{XML_DECLARATION}<styleSheet xmlns=\"{MAIN_NS}\">{STYLES}</styleSheet>");
-        files.push(("xl/styles.xml", styles));
+        files.push(("xl/styles.xml", styles(set)));
     }
     files.extend([
         (
@@ -132,7 +158,7 @@ pub(crate) fn serial_date(time: NaiveDateTime) -> f64 {
 }
 
 /// Appends a number cell.
-pub(crate) fn push_number(to: &mut String, style: Style, value: f64) {
+pub(crate) fn push_number(to: &mut String, style: Style, value: impl std::fmt::Display) {
     to.push_str(&format!("<c s=\"{}\"><v>{value}</v></c>", style as u8));
 }
 

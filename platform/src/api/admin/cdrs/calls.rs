@@ -16,6 +16,7 @@ use yunling_domain::{ApplicationId, CallId, ConversationId, RequestId};
 use yunling_store::attempts::Attempt;
 use yunling_store::cdrs::calls::{CallFilter, Cdr};
 
+use super::charge::CallCharge;
 use super::conditions::{CallType, parse_number};
 use crate::api::admin::Problem;
 use crate::api::admin::conventions::announcement::Announcement;
@@ -77,6 +78,7 @@ struct Call {
     queue: Option<String>,
     /// The carrier's announcement, if the call was not answered and one was recognised.
     announcement: Option<Announcement>,
+    charge: Option<CallCharge>,
 }
 
 impl From<Cdr> for Call {
@@ -109,6 +111,7 @@ impl From<Cdr> for Call {
             role: record.role,
             agent_no: record.agent,
             queue: record.queue,
+            charge: record.charge.map(Into::into),
         }
     }
 }
@@ -143,6 +146,7 @@ impl From<Attempt> for Call {
             rule: queued.rule,
             figures: None,
             mos: None,
+            charge: None,
             role: info.map(|info| info.role.name().to_owned()),
             agent_no: info.and_then(|info| info.agent.as_deref()).map(str::to_owned),
             queue: info.and_then(|info| info.queue.as_deref()).map(str::to_owned),

@@ -1,9 +1,11 @@
 //! Searches, reads and resends call detail records, of which each conversation has one.
 
 pub(crate) mod calls;
+pub(crate) mod charge;
 pub(crate) mod conditions;
 pub(crate) mod export_format;
 pub(crate) mod exports;
+mod record;
 
 use conditions::{
     AgentResult, CallType, Cause, Conditions, Direction, InboundResult, Outcome, Quality, VisitEnd,
@@ -13,11 +15,12 @@ use poem::web::Data;
 use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
+use record::CallDetailRecord;
+pub(crate) use record::CallSummary;
 use yunling_app::auth::{ReadCalls, ResendDeliveries};
 use yunling_app::cdrs::exports::ExportRequest;
 use yunling_app::{App, AppError, cdrs};
 use yunling_domain::error_code::{BAD_PARAMETER, MISSING_PARAMETER};
-use yunling_domain::records::cdr::{CdrLegObject, CdrObject, CdrSummary};
 use yunling_store::PageRequest;
 use yunling_store::cdrs::exports::ExportFormat;
 
@@ -26,141 +29,10 @@ use super::conventions::body::JsonBody;
 use super::conventions::idempotent::{IdempotentResponse, request_key};
 use super::conventions::principal::ScopedPrincipal;
 use super::conventions::query::{format_time, parse_page};
-use super::reports::surveys::{CallSurvey, SurveyResult};
+use super::reports::surveys::SurveyResult;
 use crate::api::admin::conventions::announcement::Announcement;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
-
-/// A call detail record (CDR). All call types use the format of the click-to-call CDR callback. Every
-/// value is a string, and a missing value is `""`. Timestamps have 14 digits, in the account's time
-/// zone.
-#[derive(Debug, Object)]
-#[oai(rename = "CallDetailRecord", rename_all = "camelCase", skip_serializing_if_is_none)]
-struct CallDetailRecord {
-    account_sid: String,
-    app_sid: String,
-    conversation_sid: String,
-    /// An expiring link. Requires the `recordings:read` scope.
-    recording_url: String,
-    /// The recording's duration, in seconds.
-    recording_duration: String,
-    user_data: String,
-    /// The click-to-call hang-up reason, `0` to `5`.
-    bye_type: String,
-    /// The legs, newest first.
-    cdrs: Vec<CallDetailLeg>,
-    /// Who or what ended a click-to-call conversation.
-    ended_by: String,
-    hangup_reason: String,
-    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
-    call_type: String,
-    request_id: String,
-    /// `0` if the callee answered, otherwise `1`.
-    result: String,
-    /// For a notification or verification code: `1` for a ring timeout, `2` for any other failure.
-    reason: String,
-    /// The confirmation key that was pressed.
-    input_key: String,
-    /// Absent from the callback that is sent when a call ends.
-    outcome: Option<Outcome>,
-    /// For inbound calls. Absent from the callback that is sent when a call ends.
-    inbound_outcome: Option<InboundResult>,
-    survey: Option<CallSurvey>,
-    /// Only in a search with `summary=true`.
-    summary: Option<CallSummary>,
-}
-
-/// A conversation as one row, for display. Several names are joined by arrows, in order.
-#[derive(Debug, Object)]
-#[oai(rename_all = "camelCase", remote = "CdrSummary")]
-pub(crate) struct CallSummary {
-    call_type: String,
-    start_time: String,
-    /// Empty if the number was withheld. In an internal call, what the agent dialled.
-    customer: String,
-    /// The number that the customer dialled or saw.
-    hotline: String,
-    /// The display names of the queues that connected the call, and of its last queue.
-    queues: String,
-    /// The names and numbers of those who placed the call or talked to the customer.
-    agents: String,
-    /// Talk time in seconds, without the time in flows and queues before a person answered.
-    talk_duration: String,
-    /// An inbound call's time in queues, in seconds.
-    wait_duration: String,
-    /// The display name of an inbound call's last flow step.
-    last_step: String,
-    survey_status: String,
-    survey_score: String,
-    survey_label: String,
-    dispositions: String,
-    notes: String,
-}
-
-/// A leg of a call detail record.
-#[derive(Debug, Object)]
-#[oai(rename_all = "camelCase", remote = "CdrLegObject", skip_serializing_if_is_none)]
-struct CallDetailLeg {
-    /// The leg's position, from `0`. In click-to-call, `0` is the caller and `1` the callee.
-    call_seq: String,
-    call_sid: String,
-    /// The caller ID.
-    from: String,
-    to: String,
-    start_time: String,
-    ring_time: String,
-    answer_time: String,
-    stop_time: String,
-    /// Talk time in seconds, from answer to hang-up.
-    duration: String,
-    /// `completed`, `no-answer`, `time-out` or `failed`.
-    cause: String,
-    hangup_reason: String,
-    /// The final SIP status.
-    sip_code: String,
-    /// The number of the agent whose phone was called.
-    agent_no: String,
-    /// The queue that the call came through. Notifications, verification codes and click-to-call have
-    /// none.
-    queue: String,
-    /// `1` if the call was answered but no media arrived from this party; otherwise left out.
-    no_media: Option<String>,
-    /// The estimated mean opinion score (ITU-T G.107), from `1.00` to `4.50`. Left out if the leg was
-    /// not answered or not measured.
-    mos: Option<String>,
-    /// The disposition that this leg's agent chose. Left out if there is none.
-    disposition: Option<String>,
-    /// The carrier's announcement, if the call was not answered and one was recognised.
-    announcement: Option<String>,
-    /// The note of this leg's agent. Left out if there is none.
-    note: Option<String>,
-}
-
-impl From<CdrObject> for CallDetailRecord {
-    fn from(record: CdrObject) -> Self {
-        Self {
-            account_sid: record.account_sid,
-            app_sid: record.app_sid,
-            conversation_sid: record.conversation_sid,
-            recording_url: record.recording_url,
-            recording_duration: record.recording_duration,
-            user_data: record.user_data,
-            bye_type: record.bye_type,
-            cdrs: record.cdrs.into_iter().map(CallDetailLeg::from).collect(),
-            ended_by: record.ended_by,
-            hangup_reason: record.hangup_reason,
-            call_type: record.call_type,
-            request_id: record.request_id,
-            result: record.result,
-            reason: record.reason,
-            input_key: record.input_key,
-            outcome: record.outcome.map(Outcome::from),
-            inbound_outcome: record.inbound_outcome.map(InboundResult::from),
-            survey: record.survey.map(|survey| (*survey).into()),
-            summary: None,
-        }
-    }
-}
 
 /// A page of call detail records.
 #[derive(Debug, Object)]
@@ -343,10 +215,7 @@ impl CdrsApi {
         let filter = conditions.into_filter()?;
         let (page, skip) = page_and_offset(limit.0, cursor.0.as_deref(), page_no.0, page_size.0)?;
         let results = cdrs::search(&app, &principal.0, &filter, &page, skip).await?;
-        let present = |mut record: CdrObject| {
-            let summary = record.summary.take().filter(|_| summary.0 == Some(true));
-            CallDetailRecord { summary: summary.map(|summary| (*summary).into()), ..record.into() }
-        };
+        let present = |record| CallDetailRecord::new(record, summary.0 == Some(true));
         Ok(Json(CdrPage {
             cdrs: results.records.into_iter().map(present).collect(),
             next_cursor: results.next.map(|cursor| cursor.encode()),
@@ -372,7 +241,7 @@ impl CdrsApi {
         #[oai(name = "cdrId")]
         cdr_id: Path<String>,
     ) -> Result<Json<CallDetailRecord>, Problem> {
-        Ok(Json(cdrs::get(&app, &principal.0, &cdr_id.0).await?.into()))
+        Ok(Json(CallDetailRecord::new(cdrs::get(&app, &principal.0, &cdr_id.0).await?, false)))
     }
 
     /// Resend a CDR

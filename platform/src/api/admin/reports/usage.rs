@@ -129,8 +129,8 @@ impl UsageApi {
         let by_call_type =
             |(call_type, usage): (String, Usage)| CallTypeUsage { call_type, usage: usage.into() };
         Ok(Json(MonthlyUsage {
-            month: report.month(),
-            zone: report.zone.name().to_owned(),
+            month: report.month.to_string(),
+            zone: report.month.zone.name().to_owned(),
             total: report.total.into(),
             days: report.days.into_iter().map(by_day).collect(),
             applications: report.applications.into_iter().map(by_application).collect(),

@@ -56,6 +56,13 @@ pub(crate) struct Model {
     pub(crate) mos: Option<i16>,
     /// An `AnnouncementClass`.
     pub(crate) announcement: Option<String>,
+    /// What the tenant pays, in millionths of a yuan.
+    pub(crate) charge: Option<i64>,
+    /// The charge's billed seconds and rate; see `cdrs::rating`.
+    pub(crate) rating: Option<String>,
+    /// What the operator pays the carrier.
+    #[serde(skip)]
+    pub(crate) cost: Option<i64>,
 }
 
 fn sqlite_boolean<'de, D: Deserializer<'de>>(value: D) -> Result<Option<bool>, D::Error> {

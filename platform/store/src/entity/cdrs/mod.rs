@@ -6,3 +6,5 @@ pub(crate) mod call_tally;
 pub(crate) mod cdr_export;
 pub(crate) mod cdr_export_schedule;
 pub(crate) mod inbound_call;
+pub(crate) mod revenue_tally;
+pub(crate) mod revenue_total;

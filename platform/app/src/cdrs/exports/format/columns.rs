@@ -40,8 +40,9 @@ pub(super) const NAMES: [&str; COLUMN_COUNT] = [
     "note",
 ];
 
-/// Only localised tables have these, because programs depend on the API's columns.
-const EXTRA: [&str; 13] = [
+/// Only localised tables and those of billed accounts have any of these, because programs depend
+/// on the API's columns.
+const EXTRA: [&str; 20] = [
     "mos",
     "customer",
     "hotline",
@@ -55,11 +56,25 @@ const EXTRA: [&str; 13] = [
     "lastAnnouncement",
     "surveyScore",
     "survey",
+    "charge",
+    "billedDuration",
+    "ratePrice",
+    "rateConnectionFee",
+    "rateFirstBlock",
+    "rateIncrement",
+    "totalCharge",
 ];
 
 fn extra<'a>(record: &'a CdrObject, leg: &'a CdrLegObject, index: usize) -> Option<&'a str> {
     match EXTRA[index] {
         "mos" => leg.mos.as_deref(),
+        "charge" => leg.charge.as_deref(),
+        "billedDuration" => leg.billed_duration.as_deref(),
+        "ratePrice" => leg.rate_price.as_deref(),
+        "rateConnectionFee" => leg.rate_connection_fee.as_deref(),
+        "rateFirstBlock" => leg.rate_first_block.as_deref(),
+        "rateIncrement" => leg.rate_increment.as_deref(),
+        "totalCharge" => record.total_charge.as_deref(),
         "lastAnnouncement" => {
             // The row names the customer, so it must not show the state of an agent's phone.
             let customer = &record.summary.as_ref()?.customer;
@@ -83,6 +98,11 @@ fn extra<'a>(record: &'a CdrObject, leg: &'a CdrLegObject, index: usize) -> Opti
     }
 }
 
+fn source(name: &'static str) -> (usize, &'static str) {
+    let position = NAMES.iter().chain(&EXTRA).position(|known| *known == name);
+    (position.expect("localised columns are known"), name)
+}
+
 /// The columns of one file: the API's, or a selection with localised headers and values.
 pub(super) struct Layout {
     pub(super) headers: Vec<&'static str>,
@@ -90,20 +110,30 @@ pub(super) struct Layout {
     sources: Vec<(usize, &'static str)>,
     language: Option<Lang>,
     per_conversation: bool,
+    /// The position from which all columns describe the charge.
+    charges_from: usize,
 }
 
 impl Layout {
     pub(super) fn new(language: Option<Lang>, per_conversation: bool) -> Self {
-        let (sources, headers) = match language {
+        let (sources, headers): (_, Vec<_>) = match language {
             None => NAMES.into_iter().enumerate().zip(NAMES).unzip(),
             Some(language) => localised::headers(language, per_conversation)
-                .map(|(name, header)| {
-                    let source = NAMES.iter().chain(&EXTRA).position(|known| *known == name);
-                    ((source.expect("localised columns are known"), name), header)
-                })
+                .map(|(name, header)| (source(name), header))
                 .unzip(),
         };
-        Self { headers, sources, language, per_conversation }
+        Self { charges_from: headers.len(), headers, sources, language, per_conversation }
+    }
+
+    /// Appends the charge's columns if the account is billed.
+    pub(super) fn with_charges(mut self, is_billed: bool) -> Self {
+        if is_billed {
+            for (name, header) in localised::charge_headers(self.language, self.per_conversation) {
+                self.sources.push(source(name));
+                self.headers.push(header);
+            }
+        }
+        self
     }
 
     fn name(&self, column: usize) -> &'static str {
@@ -112,16 +142,17 @@ impl Layout {
 
     /// Whether the column is numeric, so that a spreadsheet can sum it.
     pub(super) fn is_number(&self, column: usize) -> bool {
-        matches!(
-            self.name(column),
-            "callSeq"
-                | "duration"
-                | "recordingDuration"
-                | "mos"
-                | "surveyScore"
-                | "talkDuration"
-                | "waitDuration"
-        )
+        column >= self.charges_from
+            || matches!(
+                self.name(column),
+                "callSeq"
+                    | "duration"
+                    | "recordingDuration"
+                    | "mos"
+                    | "surveyScore"
+                    | "talkDuration"
+                    | "waitDuration"
+            )
     }
 
     /// Whether the column holds 14-digit times.

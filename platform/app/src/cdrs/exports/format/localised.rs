@@ -60,6 +60,28 @@ const SUMMARY_HEADERS: [(&str, &str, &str); 19] = [
     ("notes", "通话备注", "Note"),
 ];
 
+/// The columns that follow in a billed account's tables.
+const CHARGE_HEADERS: [(&str, &str, &str); 6] = [
+    ("charge", "费用（元）", "Charge (yuan)"),
+    ("billedDuration", "计费时长（秒）", "Billed time (s)"),
+    ("ratePrice", "单价（元/分钟）", "Price (yuan/min)"),
+    ("rateConnectionFee", "接通费（元）", "Connection fee (yuan)"),
+    ("rateFirstBlock", "首段时长（秒）", "First block (s)"),
+    ("rateIncrement", "计费步长（秒）", "Increment (s)"),
+];
+const TOTAL_CHARGE_HEADER: (&str, &str, &str) = ("totalCharge", "费用（元）", "Charge (yuan)");
+
+/// Returns the API name and header of each column of the charge.
+pub(in crate::cdrs) fn charge_headers(
+    language: Option<Lang>,
+    per_conversation: bool,
+) -> impl Iterator<Item = (&'static str, &'static str)> {
+    let headers: &[_] = if per_conversation { &[TOTAL_CHARGE_HEADER] } else { &CHARGE_HEADERS };
+    headers
+        .iter()
+        .map(move |&(name, zh, en)| (name, language.map_or(name, |lang| pick((zh, en), lang))))
+}
+
 /// Returns each column's API name and header.
 pub(super) fn headers(
     language: Lang,

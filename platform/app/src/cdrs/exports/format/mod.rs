@@ -11,6 +11,7 @@ mod zip;
 use std::io;
 
 use columns::Layout;
+pub(in crate::cdrs) use localised::charge_headers;
 pub(super) use output_file::OutputFile;
 use serde::{Deserialize, Serialize};
 use workbook::{TimeFormat, Workbook};
@@ -33,6 +34,8 @@ pub(super) enum FormatWriter {
     Csv,
     /// CSV with localised headers and values.
     LocalisedCsv(Lang),
+    /// Either of the above, with the charge's columns.
+    BilledCsv(Option<Lang>),
     /// One JSON object per line.
     Lines,
     /// An Excel workbook.
@@ -51,14 +54,22 @@ impl FormatWriter {
     ///
     /// # Errors
     /// The disk write fails.
-    pub(super) fn begin(format: ExportFormat, out: &mut OutputFile) -> io::Result<Option<Self>> {
+    pub(super) fn begin(
+        format: ExportFormat,
+        is_billed: bool,
+        out: &mut OutputFile,
+    ) -> io::Result<Option<Self>> {
         let language = format.language();
         Ok(match format.base_format() {
             BaseFormat::Csv => {
                 let mut header = BYTE_ORDER_MARK.to_owned();
-                csv::push_record(&mut header, Layout::new(language, false).headers);
+                let layout = Layout::new(language, false).with_charges(is_billed);
+                csv::push_record(&mut header, layout.headers);
                 out.append(header.as_bytes())?;
-                Some(language.map_or(Self::Csv, Self::LocalisedCsv))
+                Some(match is_billed {
+                    true => Self::BilledCsv(language),
+                    false => language.map_or(Self::Csv, Self::LocalisedCsv),
+                })
             }
             BaseFormat::Lines => Some(Self::Lines),
             BaseFormat::Workbook => {
@@ -69,6 +80,7 @@ impl FormatWriter {
                     time_format,
                     language,
                     format.is_per_conversation(),
+                    is_billed,
                 )?))
             }
             BaseFormat::Push => None,
@@ -79,7 +91,7 @@ impl FormatWriter {
     pub(super) const fn queued_pages(&self) -> usize {
         match self {
             // Enough to keep reading while a checkpoint is synced.
-            Self::Csv | Self::LocalisedCsv(_) | Self::Lines => 4,
+            Self::Csv | Self::LocalisedCsv(_) | Self::BilledCsv(_) | Self::Lines => 4,
             // Writing is the slowest step, so more would only take memory.
             Self::Workbook(_) => 1,
         }
@@ -97,8 +109,15 @@ impl FormatWriter {
                     }
                 }
             }
-            Self::LocalisedCsv(language) => {
-                let layout = Layout::new(Some(*language), false);
+            Self::BilledCsv(None) => {
+                let layout = Layout::new(None, false).with_charges(true);
+                for record in records {
+                    layout.rows(&record).for_each(|row| csv::push_record(&mut text, row));
+                }
+            }
+            Self::LocalisedCsv(language) | Self::BilledCsv(Some(language)) => {
+                let is_billed = matches!(self, Self::BilledCsv(_));
+                let layout = Layout::new(Some(*language), false).with_charges(is_billed);
                 records.for_each(|record| push_localised(&mut text, &layout, &record));
             }
             Self::Lines => {
@@ -121,9 +140,10 @@ impl FormatWriter {
             (Self::Workbook(workbook), EncodedPage::Records(records)) => {
                 workbook.write(out, &records)
             }
-            (Self::Csv | Self::LocalisedCsv(_) | Self::Lines, EncodedPage::Text(text)) => {
-                out.append(text.as_bytes())
-            }
+            (
+                Self::Csv | Self::LocalisedCsv(_) | Self::BilledCsv(_) | Self::Lines,
+                EncodedPage::Text(text),
+            ) => out.append(text.as_bytes()),
             _ => Err(io::Error::other("a page was encoded for another format")),
         }
     }
@@ -134,7 +154,7 @@ impl FormatWriter {
     /// The disk write fails.
     pub(super) fn finish(&mut self, out: &mut OutputFile) -> io::Result<()> {
         match self {
-            Self::Csv | Self::LocalisedCsv(_) | Self::Lines => Ok(()),
+            Self::Csv | Self::LocalisedCsv(_) | Self::BilledCsv(_) | Self::Lines => Ok(()),
             Self::Workbook(workbook) => workbook.finish(out),
         }
     }

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use yunling_domain::Micros;
 use yunling_domain::announcement::AnnouncementClass;
+use yunling_domain::billing::{Charge, Money, Rate};
 use yunling_domain::records::cdr::{CdrInput, CdrLegInput, CdrSummary};
 
 use super::*;
@@ -18,6 +19,10 @@ const FORMATS: [ExportFormat; 6] = [
 ];
 
 fn record(n: u32) -> CdrObject {
+    charged_record(n, None)
+}
+
+fn charged_record(n: u32, charge: Option<Charge>) -> CdrObject {
     let (conversation, call) = (format!("CV{n}"), format!("CA{n}"));
     let at = Micros(1_795_500_000_000_000).plus_ms(i64::from(n) * 1_000);
     CdrObject::new(&CdrInput {
@@ -52,6 +57,7 @@ fn record(n: u32) -> CdrObject {
             mos: Some(yunling_domain::records::call_quality::Mos(438)),
             disposition: None,
             note: None,
+            charge,
         }],
         zone: chrono_tz::Asia::Shanghai,
     })
@@ -68,11 +74,21 @@ fn append(writer: &mut FormatWriter, out: &mut OutputFile, records: &[CdrObject]
 /// Writes ten records in chunks of two. After `crash_after` chunks, simulates a crash: writes past
 /// the checkpoint, then resumes from the stored state.
 fn write_file(format: ExportFormat, crash_after: Option<usize>) -> Vec<u8> {
+    write_charged_file(format, crash_after, None)
+}
+
+/// Every record but the first has `charge`.
+fn write_charged_file(
+    format: ExportFormat,
+    crash_after: Option<usize>,
+    charge: Option<Charge>,
+) -> Vec<u8> {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("export");
-    let records: Vec<CdrObject> = (0..10).map(record).collect();
+    let records: Vec<CdrObject> =
+        (0..10).map(|n| charged_record(n, charge.filter(|_| n > 0))).collect();
     let mut out = open(&path, 0);
-    let mut writer = FormatWriter::begin(format, &mut out).unwrap().unwrap();
+    let mut writer = FormatWriter::begin(format, charge.is_some(), &mut out).unwrap().unwrap();
     for (n, chunk) in records.chunks(2).enumerate() {
         if Some(n) == crash_after {
             let (stored, size) = (serde_json::to_value(&writer).unwrap(), out.size());
@@ -262,5 +278,32 @@ fn a_conversation_row_has_the_rating_or_why_there_is_none() {
             CdrSummary { survey_status, survey_score, survey_label, ..CdrSummary::default() };
         let record = CdrObject { summary: Some(Box::new(summary)), ..record(0) };
         assert_eq!(layout.rows(&record).next().unwrap()[column..column + 2], expected);
+    }
+}
+
+#[test]
+fn a_billed_accounts_tables_end_with_the_charge_also_after_a_crash() {
+    use calamine::{Data, Reader as _, Xlsx};
+
+    let (price, connection_fee) = (Money(120_000), Money(5_000));
+    let rate = Rate { price, connection_fee, first_block_s: 6, increment_s: 4 };
+    let charge = Charge { amount: Money(25_000), billed_s: 10, rate };
+    let billed = |format| write_charged_file(format, Some(2), Some(charge));
+    for (format, header) in [(ExportFormat::Csv, ",charge,"), (ExportFormat::CsvZh, ",费用（元）,")]
+    {
+        let [before, after] =
+            [write_file(format, None), billed(format)].map(|file| String::from_utf8(file).unwrap());
+        let lines = before.lines().zip(after.lines());
+        let added: Vec<_> = lines.map(|(old, new)| new.strip_prefix(old).unwrap()).collect();
+        assert!(added[0].starts_with(header), "{added:?}");
+        assert_eq!([added[1], added[10]], [",,,,,,", ",0.025,10,0.12,0.005,6,4"]);
+    }
+    let numbers = [0.025, 10.0, 0.12, 0.005, 6.0, 4.0].map(Data::Float);
+    for (format, count) in
+        [(ExportFormat::Workbook, 6), (ExportFormat::WorkbookEn, 6), (ExportFormat::SummaryZh, 1)]
+    {
+        let mut book = Xlsx::new(std::io::Cursor::new(billed(format))).unwrap();
+        let sheet = book.worksheet_range("CDR 1").unwrap();
+        assert!(sheet.rows().nth(10).unwrap().ends_with(&numbers[..count]), "{format:?}");
     }
 }

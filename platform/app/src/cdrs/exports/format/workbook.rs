@@ -10,7 +10,7 @@ use yunling_domain::records::cdr::CdrObject;
 use super::OutputFile;
 use super::columns::{self, Layout};
 use super::zip::Zip;
-use crate::requests::xlsx::parts::{self, MAX_ROWS, Style};
+use crate::requests::xlsx::parts::{self, MAX_ROWS, Style, StyleSet};
 
 /// A worksheet is also full at this size, because a ZIP entry is limited to 4 GiB.
 const MAX_BYTES: u32 = 3 << 30;
@@ -38,6 +38,8 @@ pub(in crate::cdrs::exports) struct Workbook {
     language: Option<Lang>,
     #[serde(default)]
     per_conversation: bool,
+    #[serde(default)]
+    is_billed: bool,
 }
 
 impl Workbook {
@@ -46,15 +48,17 @@ impl Workbook {
         times: TimeFormat,
         language: Option<Lang>,
         per_conversation: bool,
+        is_billed: bool,
     ) -> io::Result<Self> {
+        let zip = Zip::default();
         let mut workbook =
-            Self { zip: Zip::default(), sheets: 0, rows: 0, times, language, per_conversation };
+            Self { zip, sheets: 0, rows: 0, times, language, per_conversation, is_billed };
         workbook.begin_worksheet(out)?;
         Ok(workbook)
     }
 
     pub(super) fn write(&mut self, out: &mut OutputFile, records: &[CdrObject]) -> io::Result<()> {
-        let (mut text, layout) = (String::new(), Layout::new(self.language, self.per_conversation));
+        let (mut text, layout) = (String::new(), self.layout());
         let has_dates = self.times == TimeFormat::Dates;
         for row in records.iter().flat_map(|record| layout.rows(record)) {
             let is_full = self.rows >= MAX_ROWS
@@ -75,7 +79,8 @@ impl Workbook {
     pub(super) fn finish(&mut self, out: &mut OutputFile) -> io::Result<()> {
         self.end_worksheet(out)?;
         let names: Vec<String> = (1..=self.sheets).map(|n| format!("CDR {n}")).collect();
-        for (name, text) in parts::package_files(&names, self.times == TimeFormat::Dates) {
+        let styles = (self.times == TimeFormat::Dates).then_some(StyleSet::Basic);
+        for (name, text) in parts::package_files(&names, styles) {
             self.zip.begin_entry(out, name)?;
             self.zip.write(out, text.as_bytes())?;
             self.zip.end_entry(out)?;
@@ -83,12 +88,16 @@ impl Workbook {
         self.zip.finish(out)
     }
 
+    fn layout(&self) -> Layout {
+        Layout::new(self.language, self.per_conversation).with_charges(self.is_billed)
+    }
+
     fn begin_worksheet(&mut self, out: &mut OutputFile) -> io::Result<()> {
         self.sheets += 1;
         self.rows = 1;
         self.zip.begin_entry(out, &format!("xl/worksheets/sheet{}.xml", self.sheets))?;
         let mut text = parts::worksheet_start();
-        let layout = Layout::new(self.language, self.per_conversation);
+        let layout = self.layout();
         if self.times == TimeFormat::Dates {
             // A date in a column of the default width is shown as ####.
             text.push_str("<cols>");

@@ -12,6 +12,7 @@ use super::super::recordings::Recording;
 use super::live::CallPosition;
 use crate::api::admin::callbacks::deliveries::CallbackDelivery;
 use crate::api::admin::cdrs::CallSummary;
+use crate::api::admin::cdrs::charge::CallCharge;
 use crate::api::admin::cdrs::conditions::InboundResult;
 use crate::api::admin::conventions::announcement::Announcement;
 use crate::api::admin::conventions::bilingual::Bilingual;
@@ -58,6 +59,8 @@ struct TimelineHead {
     inbound_outcome: Option<InboundResult>,
     summary: Option<CallSummary>,
     position: Option<CallPosition>,
+    /// The sum of the legs' charges, in yuan. Left out if no leg is billed.
+    total_charge: Option<String>,
 }
 
 /// A timeline event.
@@ -121,6 +124,7 @@ struct TimelineLeg {
     is_poor_quality: Option<bool>,
     /// The carrier's announcement, if the call was not answered and one was recognised.
     announcement: Option<Announcement>,
+    charge: Option<CallCharge>,
 }
 
 /// Reception statistics for a leg (RFC 3550).
@@ -161,6 +165,10 @@ impl ConversationTimeline {
                     .as_ref()
                     .and_then(|record| record.inbound_outcome)
                     .map(Into::into),
+                total_charge: timeline
+                    .record
+                    .as_ref()
+                    .and_then(|record| record.total_charge.clone()),
                 summary: timeline.record.and_then(|record| record.summary).map(|row| (*row).into()),
                 position: timeline.position.map(CallPosition::from),
             },
@@ -222,6 +230,7 @@ impl From<Leg> for TimelineLeg {
             quality: leg.quality.map(MediaQuality::from),
             mos: leg.mos.map(Mos::value),
             is_poor_quality: leg.mos.map(Mos::is_poor),
+            charge: leg.charge.map(Into::into),
         }
     }
 }
