@@ -143,6 +143,8 @@ pub(crate) fn ending(attempt: &Attempt) -> AttemptEnding {
             no_media: false,
             announcement: None,
             mos: None,
+            charge: None,
+            cost: None,
         }],
         conversation: Some(EndedConversation {
             id: queued.conversation_id.clone(),
