@@ -4,6 +4,7 @@ use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
+    Select,
 };
 use yunling_domain::billing::Money;
 use yunling_domain::{AccountId, Micros};
@@ -80,6 +81,7 @@ pub struct LedgerFilter {
 }
 
 impl LedgerFilter {
+    /// Leaves out the reference.
     fn condition(&self, payer: &AccountId) -> Condition {
         let kind = self.kind.map(|kind| match kind {
             // Nearly every entry is a charge, so reading in time order beats sorting them all.
@@ -94,17 +96,10 @@ impl LedgerFilter {
                 Column::SubAccount.eq(account.as_str())
             }
         });
-        // The index of references starts with the kind.
-        let reference = self.reference.as_deref().map(|reference| {
-            Condition::all()
-                .add(Column::Kind.is_in(EntryKind::ALL.map(EntryKind::as_str)))
-                .add(Column::Reference.eq(reference))
-        });
         compare::within(Column::At, self.at)
             .add(Column::Account.eq(payer.as_str()))
             .add_option(kind)
             .add_option(account)
-            .add_option(reference)
     }
 }
 
@@ -116,14 +111,11 @@ pub async fn list(
     page: &PageRequest,
 ) -> Result<Page<LedgerEntry>, StoreError> {
     let older = page.after.as_ref().map(|cursor| Column::At.lt(cursor.at.0));
-    // To save sorting three rows, the planner might otherwise scan the ledger in time order.
-    let order = if filter.reference.is_some() { "+at" } else { "at" };
-    let rows = Entity::find()
-        .filter(filter.condition(payer).add_option(older))
-        .order_by_desc(Expr::cust(order))
-        .limit(page.page_size() + 1)
-        .all(connection)
-        .await?;
+    let query = Entity::find().filter(filter.condition(payer).add_option(older));
+    let rows = match &filter.reference {
+        Some(reference) => with_reference(connection, query, &EntryKind::ALL, reference).await?,
+        None => query.order_by_desc(Column::At).limit(page.page_size() + 1).all(connection).await?,
+    };
     let rows = rows.into_iter().map(LedgerEntry::try_from).collect::<Result<Vec<_>, _>>()?;
     Ok(Page::from_rows(rows, page, |entry| Cursor { at: entry.at, id: String::new() }))
 }
@@ -134,15 +126,26 @@ pub async fn find_posting(
     payer: &AccountId,
     reference: &str,
 ) -> Result<Option<LedgerEntry>, StoreError> {
-    let row = Entity::find()
-        .filter(Column::Account.eq(payer.as_str()))
-        .filter(
-            Column::Kind.is_in([EntryKind::TopUp, EntryKind::Adjustment].map(EntryKind::as_str)),
-        )
-        .filter(Column::Reference.eq(reference))
-        .one(connection)
-        .await?;
-    row.map(LedgerEntry::try_from).transpose()
+    let query = Entity::find().filter(Column::Account.eq(payer.as_str()));
+    let kinds = [EntryKind::TopUp, EntryKind::Adjustment];
+    let mut rows = with_reference(connection, query, &kinds, reference).await?;
+    rows.pop().map(LedgerEntry::try_from).transpose()
+}
+
+/// Returns the rows newest first. Each kind is looked up by the whole unique key: with `IN`, SQLite
+/// scans the ledger if its statistics date from when the table was small.
+async fn with_reference(
+    connection: &impl ConnectionTrait,
+    query: Select<Entity>,
+    kinds: &[EntryKind],
+    reference: &str,
+) -> Result<Vec<Model>, StoreError> {
+    let (query, mut rows) = (query.filter(Column::Reference.eq(reference)), Vec::new());
+    for kind in kinds {
+        rows.extend(query.clone().filter(Column::Kind.eq(kind.as_str())).one(connection).await?);
+    }
+    rows.sort_by_key(|row: &Model| std::cmp::Reverse(row.at));
+    Ok(rows)
 }
 
 /// Appends entries. Their balances must be saved in the same transaction.

@@ -36,10 +36,11 @@ async fn put(world: &World, path: &str, document: Value) {
 
 /// Creates `shop`, which pays 0.10 a minute on these terms, and its sub-account `branch`.
 async fn add_shop(world: &World, mut billing: Value) {
-    put(world, "tariffs/retail", json!({ "rates": [{ "prefix": "*", "price": "0.1" }] })).await;
+    let rates = json!([{ "prefix": "*", "price": "0.1" }]);
+    put(world, "tariffs/retail", json!({ "name": "retail", "rates": rates })).await;
     billing["tariff"] = json!("retail");
-    put(world, "accounts/shop", json!({ "billing": billing })).await;
-    put(world, "accounts/branch", json!({ "parent": "shop" })).await;
+    put(world, "accounts/shop", json!({ "sid": "shop", "billing": billing })).await;
+    put(world, "accounts/branch", json!({ "sid": "branch", "parent": "shop" })).await;
 }
 
 /// Enters a charge in the ledger of `shop`.
@@ -109,7 +110,7 @@ async fn a_bad_entry_names_its_field() {
         ("adjustments", "amount", json!("-0.00")),
         ("top-ups", "reference", json!(" ")),
         ("top-ups", "reference", json!("x".repeat(65))),
-        ("adjustments", "note", json!("a\0b")),
+        ("adjustments", "note", json!("x".repeat(201))),
     ] {
         let mut body = json!({ "amount": 1, "reference": "r" });
         body[field] = value;
