@@ -200,7 +200,8 @@ pub enum PlayMode {
     /// Loops until stopped or interrupted, replacing all other audio. Its marks are reported on
     /// every pass.
     Repeated,
-    /// Plays once, mixed over the leg's other audio. Interrupts any previous overlay.
+    /// Plays once, mixed over the leg's audio sources. Pauses any other play, and interrupts any
+    /// previous overlay.
     Overlay,
 }
 

@@ -315,8 +315,9 @@ impl Leg {
 
         let mut filled = 0;
         let mut finished_play = None;
-        // On hold, the play is paused and passes no mark.
-        let can_advance = |playout: &&mut Playout| session.params.send || playout.is_finished();
+        // On hold or under an overlay, the play is paused and passes no mark.
+        let is_audible = session.params.send && self.overlay.is_none();
+        let can_advance = |playout: &&mut Playout| is_audible || playout.is_finished();
         if let Some(playout) = self.playout.as_mut().filter(can_advance) {
             let play = playout.play();
             filled = playout.fill(payload, codec, |mark| self.events.play_mark(play, mark));
@@ -329,7 +330,10 @@ impl Leg {
         let mut finished_overlay = None;
         let mut is_mixing = false;
         match background {
-            Some(mix) if !is_playing && session.is_answered() => {
+            Some(mix) if (!is_playing || self.overlay.is_some()) && session.is_answered() => {
+                if is_playing {
+                    mix.fill(0);
+                }
                 is_mixing = true;
                 finished_overlay =
                     add_overlay(&mut self.overlay, codec, payload, mix, &self.events);

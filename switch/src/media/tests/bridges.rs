@@ -299,6 +299,19 @@ fn an_announcement_is_heard_over_the_other_party() {
     });
 }
 
+#[test]
+fn an_announcement_pauses_music() {
+    let rig = Rig::new(2);
+    let (a, mut peer) = rig.connected("a");
+    let (music, announcement) = (alaw_code(4_000), alaw_code(2_000));
+    a.play(PlayId(1), vec![constant_prompt(music, 4_000)], PlayMode::Repeated);
+    a.play(PlayId(2), vec![constant_prompt(announcement, 4_000)], PlayMode::Overlay);
+    for code in [announcement, music] {
+        send_until(&mut [(&mut peer, 1)], |received| received.payload == [code; 160]);
+    }
+    rig.expect_finished(PlayId(2), PlayEnd::Completed);
+}
+
 /// The other party is relayed packet by packet until the announcement starts.
 #[test]
 fn an_announcement_over_a_bridge_is_heard_whole() {
