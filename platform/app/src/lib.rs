@@ -11,6 +11,7 @@
 
 pub mod accounts;
 pub mod auth;
+pub mod billing;
 pub mod callbacks;
 pub mod cdrs;
 pub mod centre;

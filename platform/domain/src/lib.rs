@@ -7,6 +7,7 @@
 pub mod admission;
 pub mod announcement;
 pub mod batch;
+pub mod billing;
 pub mod callback;
 pub mod campaign;
 pub mod centre;

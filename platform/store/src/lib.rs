@@ -29,6 +29,7 @@ mod writer;
 pub mod accounts;
 pub mod attempts;
 pub mod batches;
+pub mod billing;
 pub mod campaigns;
 pub mod cdrs;
 pub mod centre;

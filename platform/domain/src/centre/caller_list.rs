@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::Number;
+use crate::conversation::HangUpReason;
 
 /// The name by which a `choose` step tests the customer's list.
 pub const VARIABLE: &str = "caller_list";
@@ -35,8 +36,8 @@ impl CallerList {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Screening {
     pub list: Option<CallerList>,
-    /// Whether to reject the inbound call unanswered.
-    pub is_refused: bool,
+    /// The reason to reject the inbound call unanswered.
+    pub refusal: Option<HangUpReason>,
 }
 
 /// Returns the form in which a caller is listed, or `None` for a withheld number.

@@ -118,7 +118,7 @@ impl From<HangUpReason> for FailReason {
             HangUpReason::NoReply => Self::NoRoute,
             HangUpReason::MediaLost => Self::NoAudio,
             HangUpReason::PlatformFault => Self::Error,
-            HangUpReason::Blocked => Self::Blocked,
+            HangUpReason::Blocked | HangUpReason::OutOfFunds => Self::Blocked,
             HangUpReason::AnsweredElsewhere => Self::AnsweredElsewhere,
             HangUpReason::Normal
             | HangUpReason::MaxDuration

@@ -28,6 +28,7 @@ fn sample() -> CdrInput<'static> {
         no_media: false,
         announcement: None,
         mos: None,
+        charge: None,
         disposition: None,
         note: None,
     };

@@ -59,10 +59,28 @@ impl Core {
             Input::Timer(timer) => Event::Timer(timer),
             Input::Add(addition) => return Some(Event::Add(addition)),
             Input::Centre(_) | Input::Restore(_) => return None,
+            Input::FundsLow(party) | Input::OutOfFunds(party) if !self.is_up(party) => return None,
+            Input::FundsLow(party) => {
+                let leaving = if self.has_spare_party() { vec![party] } else { self.up_parties() };
+                for party in leaving {
+                    self.with_leg(party, Leg::warn_of_ending);
+                }
+                return None;
+            }
+            Input::OutOfFunds(party) if self.has_spare_party() => {
+                self.hang_up(party, HangUpReason::OutOfFunds);
+                Event::Leg(party, LegEvent::Left)
+            }
+            Input::OutOfFunds(_) => Event::Stop(HangUpReason::OutOfFunds),
             Input::Cancel => Event::Stop(HangUpReason::Requested),
             Input::Shutdown => Event::Stop(HangUpReason::PlatformFault),
         };
         (!self.is_ending()).then_some(event)
+    }
+
+    /// Whether two parties would remain if one left. Their legs may be free, or still paid for.
+    fn has_spare_party(&self) -> bool {
+        self.up_parties().len() > 2
     }
 
     /// Returns false if the conversation has already started.

@@ -19,6 +19,10 @@ pub enum Input {
     Cancel,
     /// The node is shutting down and its grace period has passed, so end now.
     Shutdown,
+    /// The paid time of a party's leg is about to end.
+    FundsLow(Party),
+    /// The paid time of a party's leg has ended.
+    OutOfFunds(Party),
     /// For contact-centre calls only.
     Centre(Box<super::centre::Message>),
 }

@@ -16,6 +16,8 @@ const CONFIRM_KEY: char = '1';
 /// How long a party has to press the confirm key after picking up.
 const CONFIRM_MS: u32 = 10_000;
 const CONFIRM_PROMPT_GAP_MS: u32 = 2_000;
+/// Two legs may run out of funds together, which needs only one warning.
+const WARNING_GAP_MS: i64 = 10_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DialOptions {
@@ -52,6 +54,7 @@ pub(super) struct Leg {
     announcement: Option<AnnouncementClass>,
     audio_sources: Vec<Party>,
     plays: u32,
+    warned_at: Option<Micros>,
     playing: Option<(u32, PromptKind)>,
 }
 
@@ -146,6 +149,7 @@ impl Leg {
             audio_sources: Vec::new(),
             plays: 0,
             playing: None,
+            warned_at: None,
         }
     }
 
@@ -325,6 +329,13 @@ impl Leg {
         }
     }
 
+    pub(super) fn warn_of_ending(&mut self, effects: &mut Effects) {
+        if self.warned_at.is_none_or(|at| effects.now.ms_since(at) >= WARNING_GAP_MS) {
+            self.warned_at = Some(effects.now);
+            effects.push(Output::Announce { party: self.party, kind: PromptKind::EndingSoon });
+        }
+    }
+
     /// Stops the current play, if any.
     pub(super) fn stop_play(&mut self, effects: &mut Effects) {
         if let Some((play, _)) = self.playing.take() {
@@ -378,7 +389,7 @@ impl Leg {
         });
         match (self.answered_at, self.hung_up) {
             // The call logic has already treated the party as gone.
-            (Some(_), Some(HangUpReason::MediaLost)) => None,
+            (Some(_), Some(HangUpReason::MediaLost | HangUpReason::OutOfFunds)) => None,
             (Some(_), _) => Some(LegEvent::Left),
             (None, _) => Some(LegEvent::Failed),
         }

@@ -120,6 +120,8 @@ pub enum PromptKind {
     PressToAccept,
     /// The call was interrupted, and is being reconnected.
     Apology,
+    /// The funds for the call are about to run out.
+    EndingSoon,
     // The results of feature codes.
     SignedIn,
     SignedOut,
@@ -205,6 +207,8 @@ pub enum HangUpReason {
     Announcement,
     /// The caller is blocked, or withheld their number from a hotline that requires it.
     Blocked,
+    /// The account cannot pay for the leg.
+    OutOfFunds,
 }
 
 impl HangUpReason {

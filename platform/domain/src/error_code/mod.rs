@@ -499,6 +499,26 @@ error_codes! {
         "The daily or weekly call limit for this number has been reached"
         "次日或下周再呼叫"
         "Retry the next day or week";
+    20010 NO_RATE "no_rate" -5 403 TenantConfiguration
+        "资费中没有该被叫号码的费率"
+        "The account's tariff has no rate for this number"
+        "请平台运营方添加费率"
+        "Ask the platform operator to add a rate";
+    20011 PLATFORM_DO_NOT_CALL "platform_do_not_call" -5 403 Client
+        "号码在平台禁呼名单中"
+        "The number is on the platform's do-not-call list"
+        "去掉该号码，或联系平台运营方"
+        "Remove the number, or contact the platform operator";
+    20012 NUMBER_AT_LIMIT "number_at_limit" -5 429 Client
+        "该号码的呼叫频次已达平台上限"
+        "The platform's call limit for this number has been reached"
+        "按 Retry-After 稍后重试"
+        "Retry after the delay in Retry-After";
+    20013 CONTENT_NOT_APPROVED "content_not_approved" -5 403 TenantConfiguration
+        "播报内容尚未通过审核"
+        "The content has not been approved"
+        "改用已通过审核的语音文件或模板，或等待平台运营方审核"
+        "Use an approved audio file or template, or wait for the platform operator's review";
 
     // 21xxx: refused by a limit
     21001 ACCOUNT_AT_LIMIT "account_at_limit" -5 429 TenantConfiguration
@@ -541,6 +561,16 @@ error_codes! {
         "The account's text-to-speech limit has been reached"
         "按 Retry-After 稍后重试，或申请提高上限"
         "Retry after the delay in Retry-After, or request a higher limit";
+    21030 INSUFFICIENT_FUNDS "insufficient_funds" -5 402 TenantConfiguration
+        "账号可用余额不足"
+        "The account's available balance is too low"
+        "请联系平台运营方充值"
+        "Ask the platform operator for a top-up";
+    21031 SPENDING_LIMIT "spending_limit" -5 402 TenantConfiguration
+        "账号已达当日或当月消费限额"
+        "The account's daily or monthly spending limit has been reached"
+        "次日或次月再呼叫，或申请提高限额"
+        "Retry the next day or month, or request a higher limit";
 
     // 22xxx: refused because of a conversation's state
     22001 NOT_BRIDGED "not_bridged" -5 409 Client

@@ -203,9 +203,12 @@ pub fn event_title(body: &EventBody, names: &Routing) -> LocalisedText {
             let (zh, en) = describe_prompt(*kind);
             LocalisedText::new(format!("播放{zh}"), format!("playing {en}"))
         }
-        EventBody::VoiceMissing { what: kind, .. } => {
+        EventBody::VoiceMissing { what: kind, why: reason } => {
             let (zh, en) = describe_prompt(*kind);
-            LocalisedText::new(format!("{zh}无法播放"), format!("{en} cannot be played"))
+            LocalisedText::new(
+                format!("{zh}无法播放：{}", LocalisedText::from_message(reason).zh),
+                format!("{en} cannot be played: {reason}"),
+            )
         }
         EventBody::EarlyAudio { .. } => {
             LocalisedText::new("透传对端早期媒体", "relaying early media")
@@ -324,6 +327,7 @@ const fn describe_hang_up(reason: HangUpReason) -> (&'static str, &'static str) 
         HangUpReason::Requested => ("按请求挂机", "requested"),
         HangUpReason::OtherPartyLeft => ("另一方已挂机", "the other party left"),
         HangUpReason::AnsweredElsewhere => ("其他坐席已接听", "another agent answered"),
+        HangUpReason::OutOfFunds => ("余额或消费限额不足", "out of funds"),
         HangUpReason::Blocked => ("来电已拦截", "caller blocked"),
         HangUpReason::Announcement => ("已识别运营商提示音", "carrier announcement recognised"),
         HangUpReason::MediaLost => ("无媒体流", "media timeout"),
@@ -347,6 +351,7 @@ const fn describe_prompt(kind: PromptKind) -> (&'static str, &'static str) {
         PromptKind::Beep => ("提示声", "beep"),
         PromptKind::AgentsBusy => ("坐席全忙提示", "agents busy message"),
         PromptKind::Closed => ("非工作时间提示", "after-hours message"),
+        PromptKind::EndingSoon => ("通话即将结束提示", "warning that the call will end"),
         PromptKind::Apology => ("通话中断致歉语", "apology for the interruption"),
         PromptKind::CallBackPromised => ("回呼确认提示", "call-back confirmation"),
         PromptKind::PressToAccept => ("按键接听提示", "request for the confirm key"),

@@ -5,10 +5,11 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr, VariantArray};
 
+use crate::billing::{Direction, Tariff};
 use crate::error_code::{
     ALL_TRUNKS_DOWN, CALLEE_AT_LIMIT, CALLER_ID_NOT_FOR_APPLICATION, CALLER_ID_NOT_OWNED,
-    DESTINATION_NOT_ALLOWED, DO_NOT_CALL, EMERGENCY_NUMBER, ErrorCode, NO_CALLER_ID, NO_TRUNK,
-    ROUTE_WITHOUT_TRUNK,
+    DESTINATION_NOT_ALLOWED, DO_NOT_CALL, EMERGENCY_NUMBER, ErrorCode, NO_CALLER_ID, NO_RATE,
+    NO_TRUNK, ROUTE_WITHOUT_TRUNK,
 };
 use crate::numbers::Prefix;
 use crate::{Micros, Number, NumberClass};
@@ -31,6 +32,8 @@ pub struct PolicyInput<'a> {
     /// The names of trunks that are down or draining.
     pub trunks_down: &'a BTreeSet<String>,
     pub callee: CalleeDetails,
+    /// The selling tariff, if the account is billed.
+    pub tariff: Option<&'a Tariff>,
 }
 
 /// A callee's do-not-call and frequency cap status. Both are false for calls that the callee
@@ -92,6 +95,8 @@ pub enum Rule {
     CallerIdDefault,
     /// The destination's class is allowed.
     DestinationClass,
+    /// A billed account's tariff has a rate for the destination.
+    Rated,
     /// The number is not on the account's do-not-call list.
     DoNotCall,
     /// The number is below its daily and weekly call caps.
@@ -102,6 +107,18 @@ pub enum Rule {
     RouteTrunks,
     /// At least one eligible trunk is neither known to be down nor draining.
     TrunksDown,
+    /// The operator has approved the message, if the account needs review.
+    ContentApproved,
+    /// The number is not on the platform's do-not-call list.
+    PlatformDoNotCall,
+    /// The number is below the platform's limits per minute, hour and day.
+    NumberLimit,
+    /// The balance and credit limit cover the leg's first minute.
+    Funds,
+    /// The monthly spending limit covers it.
+    MonthlySpend,
+    /// The daily spending limit covers it.
+    DailySpend,
     /// All rules passed.
     Passed,
 }
@@ -127,11 +144,18 @@ impl Rule {
             Self::CallerIdForApplication => "指定的显示号码未对该应用开放",
             Self::CallerIdDefault => "该应用没有可用的显示号码",
             Self::DestinationClass => "此类目的号码未开通",
+            Self::Rated => "资费中没有该被叫号码的费率",
             Self::DoNotCall => "号码在该账号的免打扰名单中",
             Self::CalleeCap => "该号码当日或本周的呼叫次数已达账号上限",
             Self::TrunkConfigured => "显示号码没有配置线路",
             Self::RouteTrunks => "被叫号码的路由中没有该显示号码可用的线路",
             Self::TrunksDown => "所有可用线路均已中断或停止新呼叫",
+            Self::ContentApproved => "播报内容未通过审核",
+            Self::PlatformDoNotCall => "号码在平台禁呼名单中",
+            Self::NumberLimit => "该号码的呼叫频次已达平台上限",
+            Self::Funds => "账号可用余额不足",
+            Self::MonthlySpend => "账号已达当月消费限额",
+            Self::DailySpend => "账号已达当日消费限额",
             Self::Passed => "规则校验通过",
         }
     }
@@ -144,11 +168,18 @@ impl Rule {
             Self::CallerIdForApplication => "The application is not allowed to use the caller ID",
             Self::CallerIdDefault => "The application has no available caller ID",
             Self::DestinationClass => "Calls to this destination class are not allowed",
+            Self::Rated => "The account's tariff has no rate for this number",
             Self::DoNotCall => "The number is on the account's do-not-call list",
             Self::CalleeCap => "The number's daily or weekly call limit has been reached",
             Self::TrunkConfigured => "The caller ID has no trunk",
             Self::RouteTrunks => "No trunk on the destination's route supports the caller ID",
             Self::TrunksDown => "All eligible trunks are down or draining",
+            Self::ContentApproved => "The message has not been approved",
+            Self::PlatformDoNotCall => "The number is on the platform's do-not-call list",
+            Self::NumberLimit => "The platform's call limit for this number has been reached",
+            Self::Funds => "The account's available balance is too low",
+            Self::MonthlySpend => "The account's monthly spending limit has been reached",
+            Self::DailySpend => "The account's daily spending limit has been reached",
             Self::Passed => "Policy check passed",
         }
     }
@@ -160,10 +191,10 @@ pub fn voice_destinations() -> BTreeSet<NumberClass> {
     BTreeSet::from([NumberClass::Mobile, NumberClass::Landline])
 }
 
-/// Evaluates the rules in order; the first failure decides. `_now` is unused, because the only
-/// time-based rules apply to campaigns ([`campaign::decide`](crate::campaign::decide)).
-pub fn decide(input: &PolicyInput<'_>, _now: Micros) -> Decision {
-    match check_rules(input) {
+/// Evaluates the rules in order; the first failure decides. The rules after `TrunksDown` need
+/// the message or a lock, so they are checked just before the INVITE.
+pub fn decide(input: &PolicyInput<'_>, now: Micros) -> Decision {
+    match check_rules(input, now) {
         Ok(routing) => Decision::Allow {
             trunks: routing.trunks,
             skipped_trunks: routing.skipped_trunks,
@@ -183,13 +214,17 @@ struct Routing {
     route: Option<Prefix>,
 }
 
-fn check_rules(input: &PolicyInput<'_>) -> Result<Routing, (ErrorCode, Rule)> {
+fn check_rules(input: &PolicyInput<'_>, now: Micros) -> Result<Routing, (ErrorCode, Rule)> {
     if input.to.class() == NumberClass::Emergency {
         return Err((EMERGENCY_NUMBER, Rule::Emergency));
     }
     let caller_id = choose_caller_id(input)?;
     if !input.allowed_classes.contains(&input.to.class()) {
         return Err((DESTINATION_NOT_ALLOWED, Rule::DestinationClass));
+    }
+    if input.tariff.is_some_and(|tariff| tariff.find(Direction::Outbound, input.to, now).is_none())
+    {
+        return Err((NO_RATE, Rule::Rated));
     }
     check_callee(input.callee)?;
     if caller_id.trunks.is_empty() {

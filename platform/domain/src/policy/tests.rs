@@ -188,6 +188,7 @@ fn the_first_failing_rule_decides() {
             routes: &RouteTable::default(),
             trunks_down: &case.trunks_down.iter().map(|name| (*name).to_owned()).collect(),
             callee: CalleeDetails::default(),
+            tariff: None,
         };
         let expected = match case.expected {
             Ok((trunks, from)) => Decision::Allow {
@@ -244,6 +245,7 @@ fn the_longest_prefix_chooses_the_trunks() {
             routes: &routes,
             trunks_down: &trunks_down.iter().map(|name| (*name).to_owned()).collect(),
             callee: CalleeDetails::default(),
+            tariff: None,
         };
         let expected = match expected {
             Ok((route, trunks)) => Decision::Allow {
@@ -272,6 +274,7 @@ fn refuses_an_application_without_a_caller_id() {
             routes: &RouteTable::default(),
             trunks_down: &BTreeSet::new(),
             callee: CalleeDetails::default(),
+            tariff: None,
         };
         let refusal = Decision::Refuse { code: NO_CALLER_ID, rule: Rule::CallerIdDefault };
         assert_eq!(decide(&input, Micros(0)), refusal);
@@ -300,6 +303,7 @@ fn refuses_do_not_call_and_capped_callees() {
             routes: &RouteTable::default(),
             trunks_down: &no_trunks,
             callee,
+            tariff: None,
         };
         let refusal = match decide(&input, Micros(0)) {
             Decision::Refuse { code, rule } => Some((code, rule)),
@@ -312,7 +316,7 @@ fn refuses_do_not_call_and_capped_callees() {
 #[test]
 fn rules_have_stable_names_and_texts() {
     let names: Vec<_> = Rule::ALL.iter().map(|rule| rule.name()).collect();
-    insta::assert_snapshot!(names.join(" "), @"emergency caller_id_owned caller_id_for_application caller_id_default destination_class do_not_call callee_cap trunk_configured route_trunks trunks_down passed");
+    insta::assert_snapshot!(names.join(" "), @"emergency caller_id_owned caller_id_for_application caller_id_default destination_class rated do_not_call callee_cap trunk_configured route_trunks trunks_down content_approved platform_do_not_call number_limit funds monthly_spend daily_spend passed");
     for &rule in Rule::ALL {
         assert_eq!(Rule::by_name(rule.name()), Some(rule));
         assert_eq!(serde_json::to_value(rule).unwrap(), rule.name());

@@ -3,13 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::centre::agents;
+use yunling_app::AppError;
+use yunling_app::centre::agents::{self, AgentDial};
 use yunling_app::config::documents::IdentityName;
 use yunling_app::config::snapshot::{Account, ConfigSnapshot, InboundNumber, Trunk};
-use yunling_app::ports::Centre;
+use yunling_app::ports::{AgentRef, Centre};
 use yunling_domain::centre::acd::Assignment;
 use yunling_domain::centre::feature_code::FeatureCode;
-use yunling_domain::centre::{PhoneType, acd};
+use yunling_domain::centre::{Agent, Destination, PhoneType, acd};
 use yunling_domain::conversation::centre::{Command, Message, Origin};
 use yunling_domain::numbers::from_trunk;
 use yunling_domain::{AccountId, Number, error_code};
@@ -51,13 +52,13 @@ pub(super) fn receive(context: &Arc<CallContext>, incoming: Incoming) {
                 receive(&context, incoming);
             });
         }
-        Err(code) => {
-            let code = if code == TRYING { 503 } else { code };
-            metrics::counter!("yunling_inbound_refused_total", "code" => code.to_string())
-                .increment(1);
-            context.engine.refuse(incoming.id, code);
-        }
+        Err(code) => refuse(context, &incoming, if code == TRYING { 503 } else { code }),
     }
+}
+
+fn refuse(context: &CallContext, incoming: &Incoming, code: Status) {
+    metrics::counter!("yunling_inbound_refused_total", "code" => code.to_string()).increment(1);
+    context.engine.refuse(incoming.id, code);
 }
 
 fn is_agent_awaiting_handover(context: &CallContext, phone: &PhoneId) -> bool {
@@ -198,17 +199,44 @@ fn accept_from_phone(
     if !app.store().writer().is_available() {
         return Err(503);
     }
-    let to = super::operations::resolve_destination(app, &agent, &incoming.request_user).map_err(
-        |error| match error.code {
-            code if code == error_code::BAD_NUMBER => 404_u16,
-            code if code == error_code::ALL_TRUNKS_DOWN => 503,
-            _ => 403,
-        },
-    )?;
+    let to = super::operations::resolve_destination(app, &agent, &incoming.request_user)
+        .map_err(|error| refusal_status(&error))?;
+    let dial = if view.conversation.is_some() { AgentDial::InCall } else { AgentDial::DeskPhone };
+    let task_context = Arc::clone(context);
+    context.running.spawn(async move {
+        let context = &task_context;
+        let started = match agents::check_legs(&context.app, &agent, &to, dial).await {
+            Ok(()) => start_from_phone(context, agent, view.agent, to, incoming.clone()),
+            Err(error) => Err(refusal_status(&error)),
+        };
+        started.unwrap_or_else(|code| refuse(context, &incoming, code));
+    });
+    Ok(())
+}
+
+fn refusal_status(error: &AppError) -> Status {
+    match error.code {
+        code if code == error_code::BAD_NUMBER => 404,
+        code if [error_code::INSUFFICIENT_FUNDS, error_code::SPENDING_LIMIT].contains(&code) => 402,
+        code if [error_code::ALL_TRUNKS_DOWN, error_code::DATABASE_UNAVAILABLE].contains(&code) => {
+            503
+        }
+        _ => 403,
+    }
+}
+
+fn start_from_phone(
+    context: &Arc<CallContext>,
+    agent: AgentRef,
+    settings: Arc<Agent>,
+    to: Destination,
+    incoming: Incoming,
+) -> Result<(), Status> {
+    let app = &context.app;
     let (incoming_id, invite) = (incoming.id, Some(Box::new(Invite { incoming, trunk: None })));
     let call = CentreCall::new(app, &agent.account, &agent.application).or(Err(403_u16))?;
     let id = new_conversation_id(app);
-    let current = context.centres.with_state(&account.id, |state, now| {
+    let current = context.centres.with_state(&agent.account, |state, now| {
         let current = state.acd.agent(&agent.number)?.conversation;
         if current.is_none() {
             state.acd.request(&id, acd::AcdRequest::Occupy(Arc::clone(&agent.number)), now);
@@ -230,7 +258,7 @@ fn accept_from_phone(
         });
     } else {
         let origin = Origin::Agent {
-            assignment: Assignment { agent: view.agent, phone: PhoneType::Sip },
+            assignment: Assignment { agent: settings, phone: PhoneType::Sip },
             to,
             is_dialled_from_phone: true,
         };

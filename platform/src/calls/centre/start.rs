@@ -6,10 +6,12 @@ use std::time::Duration;
 
 use serde_json::json;
 use tokio::sync::{Semaphore, oneshot};
+use yunling_app::billing::reserve::{FundsRequest, reserve};
 use yunling_app::centre::agents;
 use yunling_app::conversations::status_callbacks::StatusTarget;
 use yunling_app::requests::cache;
 use yunling_app::{App, AppError};
+use yunling_domain::billing::Direction;
 use yunling_domain::centre::acd::Assignment;
 use yunling_domain::centre::caller_list::listed_form;
 use yunling_domain::centre::{Destination, PhoneType, acd};
@@ -97,6 +99,7 @@ impl CallStart {
         let write = self.start_write(context, request.clone(), first);
         let (StoredCall { row, list_entries }, held) = self.store_or_hold(context, &write).await?;
         self.call.list_entries = list_entries;
+        self.call.lacks_funds = write.funds.is_some() && row.reservation.is_none();
         cache::remember(app, &request);
         let log = EventLog::new(&row.queued, app.clone());
         if let Some((code, rule)) = refusal {
@@ -284,7 +287,20 @@ impl CallStart {
         let hotline = self.call.caller_id.as_ref().filter(|_| request.kind == RequestKind::Inbound);
         let caller =
             hotline.and_then(|hotline| listed_form(&self.call.customer, hotline.national()));
-        StartWrite { node: context.node, request, start, first, queue_call, trunk, dialog, caller }
+        let funds = hotline.and_then(|hotline| {
+            FundsRequest::new(&self.call.account, Direction::Inbound, hotline, request.created_at)
+        });
+        StartWrite {
+            node: context.node,
+            request,
+            start,
+            first,
+            queue_call,
+            trunk,
+            dialog,
+            caller,
+            funds,
+        }
     }
 }
 
@@ -300,6 +316,8 @@ struct StartWrite {
     dialog: Option<serde_json::Value>,
     /// An inbound caller to look up in the caller lists. That costs less here than on a reader.
     caller: Option<String>,
+    /// For an inbound leg. Other legs reserve funds when they are dialled.
+    funds: Option<FundsRequest>,
 }
 
 struct StoredCall {
@@ -309,7 +327,7 @@ struct StoredCall {
 
 impl StartWrite {
     async fn run(self, tx: &DatabaseTransaction, now: Micros) -> Result<StoredCall, StoreError> {
-        let Self { node, request, start, first, queue_call, trunk, dialog, caller } = self;
+        let Self { node, request, start, first, queue_call, trunk, dialog, caller, funds } = self;
         let account = &request.account;
         if let Some(call) = &queue_call
             && !queue_calls::claim(tx, account, call, call.due_at).await?
@@ -327,7 +345,13 @@ impl StartWrite {
         requests::insert(tx, &request).await?;
         conversation_starts::insert(tx, &start).await?;
         let lease = (node, now.plus_ms(LEASE_MS));
-        let row = attempts::insert_started(tx, &first, lease, trunk, dialog).await?;
+        let mut row = attempts::insert_started(tx, &first, lease, trunk, dialog).await?;
+        if let Some(funds) = funds
+            && reserve(tx, &[(Some(&funds), now)]).await? == [None]
+        {
+            attempts::set_reservation(tx, account, row.id, node, &funds.reservation).await?;
+            row.reservation = Some(Box::new(funds.reservation));
+        }
         Ok(StoredCall { row, list_entries })
     }
 }

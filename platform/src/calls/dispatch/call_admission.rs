@@ -4,8 +4,10 @@
 use std::iter;
 use std::sync::Arc;
 
+use yunling_app::billing::reserve::FundsRequest;
 use yunling_app::config::snapshot::{Account, Application, Trunk};
 use yunling_app::{App, ConfigSnapshot};
+use yunling_domain::billing::Direction;
 use yunling_domain::numbers::Prefix;
 use yunling_domain::policy::{self, CalleeDetails, Decision, PolicyInput, Rule};
 use yunling_domain::{AccountId, ApplicationId, ErrorCode, Micros, Number, error_code};
@@ -66,6 +68,8 @@ pub(crate) struct DialGrant {
     pub(crate) rule: Rule,
     /// The route that chose the trunks, if any.
     pub(crate) route: Option<Prefix>,
+    /// Reserved when the leg is committed as invited.
+    pub(crate) funds: Option<FundsRequest>,
 }
 
 /// The decision of the outbound policy and the limits.
@@ -120,6 +124,7 @@ impl CallAdmission {
             // The callee is checked just before dialling (`runtime::call_logic`), because the
             // do-not-call list can grow while calls wait.
             callee: CalleeDetails::default(),
+            tariff: config.tariff_of(request.account),
         };
         match policy::decide(&input, now) {
             // The request was already accepted, so it waits for a trunk to come up.
@@ -150,6 +155,7 @@ impl CallAdmission {
                             application: Arc::clone(application),
                             trunks: trunks[first..].to_vec(),
                             permit,
+                            funds: FundsRequest::new(account, Direction::Outbound, &to, now),
                             to,
                             from,
                             rule,

@@ -106,7 +106,9 @@ pub(crate) fn hang_up_reason(reason: HangUpReason) -> engine::HangUpReason {
         HangUpReason::NoReply => engine::HangUpReason::NoReply,
         HangUpReason::MaxDuration => engine::HangUpReason::MaxDuration,
         HangUpReason::AnsweredElsewhere => engine::HangUpReason::AnsweredElsewhere,
-        HangUpReason::Requested | HangUpReason::Blocked => engine::HangUpReason::Requested,
+        HangUpReason::Requested | HangUpReason::Blocked | HangUpReason::OutOfFunds => {
+            engine::HangUpReason::Requested
+        }
         HangUpReason::OtherPartyLeft => engine::HangUpReason::OtherPartyLeft,
         // Signal a normal end: the peer may still have heard everything.
         HangUpReason::MediaLost => engine::HangUpReason::Normal,

@@ -1,11 +1,13 @@
 //! Dials every outgoing leg, through [`Task::dial_leg`].
 //!
-//! A leg to a number passes the outbound policy, acquires a trunk channel, is committed as invited,
-//! and then sends its INVITE. A leg to an agent's SIP phone or WebPhone is stored and then rung.
+//! A leg to a number passes the outbound policy, acquires a trunk channel, is committed as invited
+//! with its funds, and then sends its INVITE. A leg to an agent's SIP phone or WebPhone is stored
+//! and then rung.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use yunling_app::compliance::safeguards::NumberCheck;
 use yunling_app::requests::trace_context;
 use yunling_domain::centre::PhoneType;
 use yunling_domain::conversation::centre::LegInfo;
@@ -18,7 +20,8 @@ use yunling_store::attempts::DialPriority;
 use yunling_switch_contract::{Command, Dial, DialPhone, PhoneId};
 
 use super::call_logic::Aborted;
-use super::invitation::InviteError;
+use super::funds::LegFunds;
+use super::invitation::Refusal;
 use super::leg::{LegStage, TrunkRoute};
 use super::task::{Alarm, Task};
 use crate::calls::dispatch::admission::WaitsFor;
@@ -121,14 +124,19 @@ impl Task<'_> {
             AdmissionResult::Refuse { code, rule } => (rule.to_owned(), code.fault),
             AdmissionResult::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
         };
-        tracing::info!(%party, rule, "a leg was rejected by the outbound policy or a limit");
-        (leg.row.rule, leg.refusal_fault) = (Some(rule.clone()), Some(fault));
-        self.live.log.emit_refusal(at, party, rule.clone());
+        self.record_refusal(at, party, &rule, fault);
         ChannelResult::Failed(EndKind::Refused, rule)
     }
 
+    fn record_refusal(&mut self, at: Micros, party: Party, rule: &str, fault: Fault) {
+        tracing::info!(%party, rule, "a leg was rejected by the outbound policy or a limit");
+        let leg = self.leg_mut(party);
+        (leg.row.rule, leg.refusal_fault, leg.route) = (Some(rule.to_owned()), Some(fault), None);
+        self.live.log.emit_refusal(at, party, rule.to_owned());
+    }
+
     fn apply_grant(&mut self, at: Micros, party: Party, grant: DialGrant) -> ChannelResult {
-        let DialGrant { application: _, trunks, permit, to, from, rule, route } = grant;
+        let DialGrant { application: _, trunks, permit, to, from, rule, route, funds } = grant;
         let event = EventBody::PolicyDecided {
             rule: rule.name().to_owned(),
             allowed: true,
@@ -138,7 +146,9 @@ impl Task<'_> {
         };
         self.emit(at, Some(party), event);
         self.feed(at, Input::Leg(party, LegInput::Routed { trunks: trunks.len() }));
-        let leg = self.leg_mut(party);
+        let (app, leg) = (&self.context.app, self.leg_mut(party));
+        let checks = leg.checks.get_or_insert_default();
+        (checks.number, checks.funds) = (NumberCheck::new(app, &leg.row, party), funds);
         leg.row.from_number = Some(from.stored());
         leg.row.rule.get_or_insert_with(|| rule.name().to_owned());
         leg.route = Some(TrunkRoute { trunks, current: 0, to, from });
@@ -188,12 +198,15 @@ impl Task<'_> {
         let route = leg.route.as_ref().expect("a leg with a channel has a route");
         let (trunk, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
         let committing_at = self.context.app.clock().now();
-        match leg.writer.mark_invited(at, &leg.row, &trunk.name, attempt).await {
-            Ok(()) => {}
-            Err(InviteError::Capped) => {
-                return Err(Aborted::Refused(Rule::CalleeCap.name(), Fault::Client));
+        let checks = leg.checks.clone().unwrap_or_default();
+        match Box::pin(leg.writer.mark_invited(at, &leg.row, &trunk.name, attempt, checks)).await {
+            Ok(None) => {
+                if let Some(funds) = leg.checks.take().and_then(|checks| checks.funds) {
+                    leg.funds = Some(LegFunds::new(&funds.reservation));
+                }
             }
-            Err(InviteError::Store(error)) => {
+            Ok(Some(refusal)) => return Box::pin(self.on_refused(at, party, refusal)).await,
+            Err(error) => {
                 if (party, attempt) == (Party::FIRST, 0) && self.row.invited_at.is_none() {
                     tracing::warn!(%error, leg = %leg.id, "failed to mark a leg as invited; it is not dialled");
                     return Err(Aborted::Retry);
@@ -214,6 +227,35 @@ impl Task<'_> {
             }
             None => self.send_invite(at, party).await,
         }
+        Ok(())
+    }
+
+    async fn on_refused(
+        &mut self,
+        at: Micros,
+        party: Party,
+        refusal: Refusal,
+    ) -> Result<(), Aborted> {
+        let row = &self.leg(party).row;
+        let (rule, fault) = match refusal {
+            Refusal::Callee(rule) => (rule, Fault::Client),
+            Refusal::NoFunds(shortfall) if row.priority == DialPriority::Batch => {
+                return Err(Aborted::NoFunds(shortfall));
+            }
+            Refusal::NoFunds(shortfall) => {
+                if self.centre.is_some() && party == Party::FIRST {
+                    let centres = &self.context.centres;
+                    centres.keep_unpaid_queue_call(&row.account, &row.conversation_id).await;
+                }
+                (shortfall.rule, shortfall.code().fault)
+            }
+        };
+        // Only a first leg has another priority, and no one has seen that call start.
+        if row.priority != DialPriority::Interactive {
+            return Err(Aborted::Refused(rule.name(), fault));
+        }
+        self.record_refusal(at, party, rule.name(), fault);
+        self.fail_leg(at, party, EndKind::Refused, rule.name());
         Ok(())
     }
 

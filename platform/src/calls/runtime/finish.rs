@@ -49,6 +49,7 @@ impl Task<'_> {
             // The legs' pending writes must be stored before the end.
             self.context.closing.run_until_cancelled(leg.writer.flush()).await;
         }
+        self.flush_renewals().await;
         if self.was_interrupted || !self.earlier_recordings.is_empty() {
             // The CDR refers to the first recording.
             let row = &self.row.queued;
@@ -80,6 +81,7 @@ impl Task<'_> {
             let trunk = leg.trunk().or(leg.fixed_trunk.as_ref()).map(|trunk| trunk.name.clone());
             let stats = (leg.stats != MediaStats::default()).then(|| stats_json(&leg.stats));
             LegRecord {
+                reservation: leg.funds.as_ref().map(|funds| funds.reservation.clone()),
                 media_stats: stats,
                 no_media: leg.stats.no_media,
                 mos: outcome.answered_at.and_then(|_| estimate_mos(&leg.stats)),

@@ -7,6 +7,7 @@ use tracing::Span;
 use yunling_app::config::snapshot::Trunk;
 use yunling_app::conversations::finish::role_of;
 use yunling_app::conversations::status_callbacks::LegStatus;
+use yunling_app::media::speech::label::LabelProgress;
 use yunling_domain::centre::Name;
 use yunling_domain::conversation::{LegOutcome, Party, Role};
 use yunling_domain::{Fault, Number};
@@ -14,6 +15,8 @@ use yunling_store::attempts::NewAttempt;
 use yunling_switch_contract::{LegId, MediaStats};
 
 use super::early_media::EarlyMedia;
+use super::funds::LegFunds;
+use super::invitation::DialChecks;
 use super::leg_writer::LegWriter;
 use super::music::Music;
 use crate::calls::centre::loops::Forward;
@@ -31,6 +34,9 @@ pub(super) struct Leg {
     pub(super) grant: Option<Box<DialGrant>>,
     pub(super) route: Option<TrunkRoute>,
     pub(super) permit: Option<Permit>,
+    /// Set until the leg is first committed as invited.
+    pub(super) checks: Option<Box<DialChecks>>,
+    pub(super) funds: Option<Box<LegFunds>>,
     pub(super) attempt: u8,
     /// The end of the leg's wait for a channel.
     pub(super) deadline: Instant,
@@ -44,6 +50,7 @@ pub(super) struct Leg {
     /// When a play last finished.
     pub(super) played_at: Option<Instant>,
     pub(super) announcements: u32,
+    pub(super) speech_label: LabelProgress,
     /// The `initiated` status, held back until the row is stored, because recovery can only
     /// complete a stored leg.
     pub(super) initiated: Option<LegStatus>,
@@ -100,6 +107,8 @@ impl Leg {
             grant,
             route: None,
             permit: None,
+            checks: None,
+            funds: None,
             attempt: 0,
             deadline: Instant::now(),
             refusal_fault: None,
@@ -108,6 +117,7 @@ impl Leg {
             early_media: EarlyMedia::Absent,
             answered_at: None,
             played_at: None,
+            speech_label: LabelProgress::default(),
             announcements: 0,
             initiated: None,
             span: Span::none(),

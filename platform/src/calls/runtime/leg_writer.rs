@@ -8,16 +8,18 @@ use std::time::Duration;
 use serde_json::Value;
 use tokio::task::{JoinHandle, JoinSet};
 use yunling_app::App;
-use yunling_app::compliance::callee_caps::CapCheck;
+use yunling_app::billing::reserve;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::conversation::{LegOutcome, Party};
 use yunling_domain::{AccountId, CallId, Micros, NodeNumber};
 use yunling_store::attempts::{self, Attempt, DialPriority, DialProgress, Invite, NewAttempt};
-use yunling_store::{DatabaseTransaction, Store, StoreError, Urgency, WritePriority};
+use yunling_store::{
+    DatabaseTransaction, MergeableWrite, Store, StoreError, Urgency, WritePriority,
+};
 use yunling_switch_contract::{Command, DialogState, LegId};
 
 use super::answer_spool::{self, SpooledAnswer};
-use super::invitation::{Invitation, InviteError};
+use super::invitation::{DialChecks, Invitation, InvitedRow, Refusal};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 use crate::calls::engine::client::EngineClient;
@@ -31,6 +33,9 @@ const ACK_TIMEOUT: Duration = Duration::from_millis(350);
 
 type WriteFuture<'t, T = ()> = Pin<Box<dyn Future<Output = Result<T, StoreError>> + Send + 't>>;
 
+/// A row ID, unless the leg was refused.
+type Inserted = Result<i64, Refusal>;
+
 /// Writes the progress of one leg.
 pub(crate) struct LegWriter {
     app: App,
@@ -39,9 +44,7 @@ pub(crate) struct LegWriter {
     /// The row ID. An added leg gets one when it is first dialled.
     id: Option<i64>,
     /// The insert of an added leg, if an outage has delayed it.
-    pending_insert: Option<JoinHandle<Result<i64, StoreError>>>,
-    /// The callee cap to check before the INVITE.
-    cap: Option<CapCheck>,
+    pending_insert: Option<JoinHandle<Result<Inserted, StoreError>>>,
     /// The urgency of the ringing and answer writes.
     urgency: Urgency,
     /// The urgency of the other updates. It never changes, which keeps them in order.
@@ -52,12 +55,7 @@ pub(crate) struct LegWriter {
 }
 
 impl LegWriter {
-    pub(crate) fn new(
-        context: &CallContext,
-        row: &NewAttempt,
-        id: Option<i64>,
-        cap: Option<CapCheck>,
-    ) -> Self {
+    pub(crate) fn new(context: &CallContext, row: &NewAttempt, id: Option<i64>) -> Self {
         let (app, node) = (context.app.clone(), context.node);
         let urgency = if row.is_multi_leg() { Urgency::Now } else { Urgency::NextTick };
         Self {
@@ -66,7 +64,6 @@ impl LegWriter {
             account: row.account.clone(),
             id,
             pending_insert: None,
-            cap,
             urgency,
             update_urgency: Urgency::Now,
             insert_urgency: Urgency::Now,
@@ -84,18 +81,19 @@ impl LegWriter {
         }
     }
 
-    /// Commits that an INVITE is about to be sent. After this, the row is never dialled again.
+    /// Commits that an INVITE is about to be sent, unless a check refuses it. After this, the row is
+    /// never dialled again.
     ///
     /// # Errors
     /// The write was not committed, so the leg must not be dialled.
-    pub(crate) async fn mark_invited(
+    pub(super) async fn mark_invited(
         &mut self,
         at: Micros,
         row: &NewAttempt,
         trunk: &Arc<str>,
         attempt: u8,
-    ) -> Result<(), InviteError> {
-        let account = self.account.clone();
+        checks: Box<DialChecks>,
+    ) -> Result<Option<Refusal>, StoreError> {
         let invite = Invite {
             node: self.node,
             trunk: trunk.to_string(),
@@ -103,28 +101,31 @@ impl LegWriter {
             from_number: row.from_number.clone().unwrap_or_default(),
             rule: row.rule.clone(),
             at,
+            reservation: checks.funds.as_ref().map(|funds| funds.reservation.clone()),
         };
         let writer = row.priority.writer(self.app.store());
         match self.id {
             Some(id) => {
-                // Check the cap only once: failing over to another trunk is not a new call.
-                let cap = self.cap.take();
                 let urgency = match row.priority {
                     DialPriority::Batch | DialPriority::Notice => self.urgency,
                     DialPriority::Interactive | DialPriority::Captcha => Urgency::Now,
                 };
-                writer
-                    .merge(WritePriority::Live, urgency, Invitation { account, id, invite, cap })
-                    .await?
+                let invitation = Invitation {
+                    row: InvitedRow::Stored(self.account.clone(), id),
+                    invite,
+                    checks,
+                };
+                Ok(writer.merge(WritePriority::Live, urgency, invitation).await??.err())
             }
             None => {
-                let (new, lease_until) = (row.clone(), at.plus_ms(LEASE_MS));
-                let inserted = self.insert(row, move |tx| {
-                    Box::pin(async move {
-                        attempts::insert_invited(tx, &new, &invite, lease_until).await
-                    })
-                });
-                Ok(inserted.await?)
+                let invitation =
+                    Invitation { row: InvitedRow::New(Box::new(row.clone())), invite, checks };
+                self.insert(row, move |tx| {
+                    Box::pin(
+                        async move { Invitation::write_all(tx, &[invitation]).await?.remove(0) },
+                    )
+                })
+                .await
             }
         }
     }
@@ -240,7 +241,10 @@ impl LegWriter {
             let id = match (id, pending_insert) {
                 (Some(id), _) => id,
                 // Only the end of a leg can precede its row.
-                (None, Some(insert)) => insert.await.unwrap_or(Err(StoreError::Closed))?,
+                (None, Some(insert)) => match insert.await.unwrap_or(Err(StoreError::Closed))? {
+                    Ok(id) => id,
+                    Err(_refused) => return Ok(()),
+                },
                 (None, None) => return Ok(()),
             };
             retry_transient(|| {
@@ -277,10 +281,11 @@ impl LegWriter {
         let (lease, new) = ((self.node, row.created_at.plus_ms(LEASE_MS)), row.clone());
         self.insert(row, move |tx| {
             Box::pin(async move {
-                Ok(attempts::insert_started(tx, &new, lease, None, dialog).await?.id)
+                Ok(Ok(attempts::insert_started(tx, &new, lease, None, dialog).await?.id))
             })
         })
         .await
+        .map(drop)
     }
 
     /// Inserts the leg's row. During an outage this returns an error, so that the conversation is not
@@ -288,12 +293,12 @@ impl LegWriter {
     async fn insert(
         &mut self,
         row: &NewAttempt,
-        write: impl for<'t> FnOnce(&'t DatabaseTransaction) -> WriteFuture<'t, i64>
+        write: impl for<'t> FnOnce(&'t DatabaseTransaction) -> WriteFuture<'t, Inserted>
         + Clone
         + Send
         + Sync
         + 'static,
-    ) -> Result<(), StoreError> {
+    ) -> Result<Option<Refusal>, StoreError> {
         let insert = self.pending_insert.get_or_insert_with(|| {
             let (store, row, urgency) =
                 (self.app.store().clone(), row.clone(), self.insert_urgency);
@@ -301,14 +306,15 @@ impl LegWriter {
                 let insert = || {
                     store.writer().write_with_urgency(WritePriority::Live, urgency, write.clone())
                 };
-                insert_with_retries(&store, &row, insert, |row| row.id).await
+                insert_with_retries(&store, &row, insert, |row| Ok(row.id)).await
             }))
         });
         let waiting = async { Ok::<_, StoreError>(insert.await) };
         let inserted = self.app.store().writer().unless_unavailable(waiting).await?;
         self.pending_insert = None;
-        self.id = Some(inserted.unwrap_or(Err(StoreError::Closed))?);
-        Ok(())
+        let inserted = inserted.unwrap_or(Err(StoreError::Closed))?;
+        self.id = inserted.ok();
+        Ok(inserted.err())
     }
 
     pub(crate) fn is_waiting_for_database(&self) -> bool {
@@ -327,7 +333,10 @@ impl LegWriter {
     pub(crate) fn discard_if_still_ours(&mut self) {
         let node = self.node;
         self.write_in_background(move |tx, account, id| {
-            Box::pin(async move { attempts::discard_undialled(tx, &account, id, node).await })
+            Box::pin(async move {
+                let unused = attempts::discard_undialled(tx, &account, id, node).await?;
+                reserve::release(tx, &unused).await
+            })
         });
     }
 

@@ -8,6 +8,7 @@ mod dial;
 mod early_media;
 pub(super) mod event_log;
 mod finish;
+mod funds;
 mod invitation;
 mod leg;
 mod leg_writer;

@@ -141,6 +141,9 @@ impl Task<'_> {
     /// Reports a leg's status to the live view and the status callbacks.
     pub(super) async fn set_status(&mut self, at: Micros, party: Party, status: CallStatus) {
         self.update_agent_state(party, status);
+        if status == CallStatus::Completed {
+            self.stop_meter(party);
+        }
         let has_others = self.legs.len() > 1;
         let leg = &mut self.legs[usize::from(party.0)];
         let outcome = self.machine.leg_outcome(party).map(|outcome| leg.with_fault(outcome));

@@ -27,7 +27,7 @@ use super::registry::{LiveConversation, Registration};
 use super::task::Task;
 use crate::calls::context::CallContext;
 use crate::calls::dispatch::call_admission::DialGrant;
-use crate::calls::dispatch::requeue::requeue;
+use crate::calls::dispatch::requeue::{requeue, wait_for_funds};
 use crate::calls::engine::event_router::Route;
 
 /// How long the legs may take to end after a panic.
@@ -69,6 +69,10 @@ pub(crate) async fn supervise(
             Ok(Err(Aborted::Retry)) => {
                 context.conversations.unregister_for_requeue(&row.queued.conversation_id, &live);
                 Box::pin(requeue(&context, row.clone())).await;
+            }
+            Ok(Err(Aborted::NoFunds(shortfall))) => {
+                context.conversations.unregister_for_requeue(&row.queued.conversation_id, &live);
+                Box::pin(wait_for_funds(&context, row.clone(), shortfall)).await;
             }
             Ok(Err(Aborted::Refused(rule, fault))) => {
                 let reason = UndialledReason::Refused(rule.to_owned(), fault);

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tokio::sync::mpsc;
+use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use yunling_app::requests::policy_check::PartySpec;
 use yunling_domain::conversation::centre::{LegInfo, Message};
@@ -20,6 +21,8 @@ use yunling_switch_contract::{Command, Event, EventKind, MAX_FORWARDS, PlayEnd};
 
 use super::call_logic::{self, Aborted, CallLogic};
 use super::clock::ConversationClock;
+use super::funds::{LegFunds, Renewed};
+use super::invitation::DialChecks;
 use super::leg::{Leg, LegStage};
 use super::leg_writer::LegWriter;
 use super::pending_prompts::PendingPrompts;
@@ -52,6 +55,9 @@ pub(super) enum Alarm {
     Invite(Party),
     /// The silence after the leg's last prompt has ended.
     HangUp(Party, HangUpReason),
+    /// Extend the leg's reservation.
+    Renewal(Party),
+    OutOfFunds(Party),
     Checkpoint,
 }
 
@@ -66,6 +72,7 @@ pub(super) struct Task<'a> {
     pub(super) legs: Vec<Leg>,
     pub(super) engine: EngineClient,
     pub(super) timers: Timers<Alarm>,
+    pub(super) renewals: JoinSet<Renewed>,
     pub(super) clock: ConversationClock,
     pub(super) outbox: StatusOutbox,
     pub(super) live: Arc<LiveConversation>,
@@ -129,19 +136,26 @@ impl<'a> Task<'a> {
         let may_delay_writes = centre.is_some()
             && status_target.is_none()
             && app.live_event_logs().write_urgency() == Urgency::NextTick;
-        let mut writer = LegWriter::new(context, &row.queued, Some(row.id), cap);
+        let mut writer = LegWriter::new(context, &row.queued, Some(row.id));
         if may_delay_writes {
             writer.write_at_ticks(Party::FIRST);
         }
+        let first = Leg {
+            checks: cap.is_some().then(|| Box::new(DialChecks { cap, ..DialChecks::default() })),
+            // An inbound leg has reserved its funds already.
+            funds: row.reservation.as_deref().map(LegFunds::new),
+            ..Leg::new(Party::FIRST, row.queued.clone(), writer, grant)
+        };
         let mut task = Self {
             context,
             row,
             route,
             prompts,
             pending_prompts: PendingPrompts::default(),
-            legs: vec![Leg::new(Party::FIRST, row.queued.clone(), writer, grant)],
+            legs: vec![first],
             engine: context.engine_client(),
             timers: Timers::default(),
+            renewals: JoinSet::new(),
             outbox: StatusOutbox::start(
                 app.clone(),
                 status_target,
@@ -260,7 +274,7 @@ impl<'a> Task<'a> {
             created_at: now,
             ..self.row.queued.clone()
         };
-        let mut writer = LegWriter::new(self.context, &row, None, None);
+        let mut writer = LegWriter::new(self.context, &row, None);
         if self.may_delay_writes {
             writer.write_at_ticks(party);
         }
@@ -277,6 +291,7 @@ impl<'a> Task<'a> {
             event = self.route.next() => self.on_engine_event(event).await,
             alarm = self.timers.next() => self.on_alarm(alarm).await?,
             (party, play, loaded) = self.pending_prompts.next() => self.play_pending(party, play, loaded).await,
+            Some(Ok(renewed)) = self.renewals.join_next(), if !self.renewals.is_empty() => self.on_renewed(renewed),
             registration = self.recorder.wait_for_registration() => self.on_recording_registered(registration).await,
             Some(message) = self.commands.recv() => match *message {
                 TaskMessage::AddParty(command) => self.propose_party(command),
@@ -297,6 +312,8 @@ impl<'a> Task<'a> {
             Alarm::Commit(party) => Box::pin(self.retry_commit(now, party)).await?,
             Alarm::Invite(party) => self.send_invite(now, party).await,
             Alarm::HangUp(party, reason) => self.hang_up(now, party, reason).await,
+            Alarm::Renewal(party) => self.on_renewal_due(now, party),
+            Alarm::OutOfFunds(party) => self.feed(now, Input::OutOfFunds(party)),
             Alarm::Checkpoint => self.store_checkpoint(),
         }
         Ok(())
@@ -343,6 +360,7 @@ impl<'a> Task<'a> {
                 tracing::debug!(leg = %leg.id, ?media, "media negotiated");
                 (leg.is_answered, leg.answered_at, leg.forward) = (true, Some(event.at), None);
                 leg.writer.mark_answered(at, dialog, &self.engine, &leg.id);
+                self.start_meter(party, at);
             }
             EventKind::DialogChanged { dialog } => leg.writer.update_dialog(dialog),
             EventKind::PlayFinished { end: PlayEnd::Completed, .. } => {

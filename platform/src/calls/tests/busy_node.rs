@@ -15,7 +15,7 @@ use super::rig::{self, ACCOUNT, APPLICATION, Rig, Script};
 const HOTLINE: &str = "01080001001";
 const AGENT: &str = "1001";
 
-fn add_hotline(tenant: &mut Value) {
+pub(super) fn add_hotline(tenant: &mut Value) {
     let account = &mut tenant["accounts"][0];
     account["applications"] = json!([{ "sid": APPLICATION, "record_agent_calls": false }]);
     account["queues"] = json!([{ "name": "support", "application": APPLICATION }]);
@@ -27,7 +27,7 @@ fn add_hotline(tenant: &mut Value) {
     }]);
 }
 
-fn invite() -> Incoming {
+pub(super) fn invite() -> Incoming {
     let EventKind::Answered { dialog, .. } = rig::answered() else { unreachable!() };
     Incoming {
         id: IncomingId(1),

@@ -1,11 +1,14 @@
 //! Tests of the `calls` role with a real store, a real app and a scripted engine. Behaviour that
 //! needs SIP is tested end to end.
 
+mod billing;
 mod busy_node;
 mod click_to_call;
 mod click_to_call_endings;
 mod click_to_call_faults;
+mod content_review;
 mod exchange;
+mod funds;
 mod rig;
 mod suspension_and_takeover;
 

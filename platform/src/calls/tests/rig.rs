@@ -108,6 +108,10 @@ impl Script {
 
     /// Emits an event for a live leg.
     pub(super) fn emit(&self, leg: &LegId, kind: EventKind) {
+        self.emit_earlier(leg, kind, Duration::ZERO);
+    }
+
+    pub(super) fn emit_earlier(&self, leg: &LegId, kind: EventKind, ago: Duration) {
         let owner = {
             let mut live_legs = self.live_legs.lock();
             let owner = live_legs.get(leg).copied();
@@ -118,7 +122,7 @@ impl Script {
         };
         let sink = self.sink.lock().clone().expect("the rig has started");
         let owner = owner.unwrap_or_else(|| panic!("{leg} is not up for {kind:?}"));
-        sink.deliver(Event { owner, leg: leg.clone(), at: Instant::now(), kind });
+        sink.deliver(Event { owner, leg: leg.clone(), at: Instant::now() - ago, kind });
     }
 
     /// Emits an event for a leg that may have ended.
@@ -250,7 +254,7 @@ impl Rig {
     }
 
     /// Applies an edited copy of the default tenant configuration.
-    pub(super) async fn edit_config(&self, edit: fn(&mut Value)) {
+    pub(super) async fn edit_config(&self, edit: impl FnOnce(&mut Value)) {
         let mut tenant = tenant(&Limits::default());
         edit(&mut tenant);
         apply_text(&self.app, &tenant.to_string()).await;

@@ -6,8 +6,10 @@
 use std::collections::{BTreeMap, HashSet};
 
 use sea_orm::{ConnectionTrait, Value};
+use yunling_domain::billing::Reservation;
 use yunling_domain::{AccountId, Micros, NodeNumber};
 
+use super::reservation;
 use crate::db::backend;
 use crate::{DatabaseTransaction, MergeableWrite, StoreError};
 
@@ -23,6 +25,8 @@ pub struct Invite {
     /// The outbound policy rule that allowed the call.
     pub rule: Option<String>,
     pub at: Micros,
+    /// The funds that this transaction has reserved. A later try keeps the first try's.
+    pub reservation: Option<Reservation>,
 }
 
 /// Marks an attempt as invited. This must be committed before the INVITE is sent: after a crash, a
@@ -61,6 +65,7 @@ pub async fn mark_all_invited(
                 i16::from(invite.try_no).into(),
                 invite.from_number.as_str().into(),
                 invite.rule.clone().into(),
+                invite.reservation.as_ref().map(reservation::encode).into(),
             ]);
         }
     }
@@ -69,10 +74,10 @@ pub async fn mark_all_invited(
     // row again.
     let marked = backend::update_from(
         tx,
-        "new_id, new_account, new_node, new_at, new_trunk, new_try, new_from, new_rule",
+        "new_id, new_account, new_node, new_at, new_trunk, new_try, new_from, new_rule, new_funds",
         rows,
         "UPDATE attempt SET state = 2, invited_at = new_at, trunk = new_trunk, try_no = new_try, \
-         from_number = new_from, rule = new_rule",
+         from_number = new_from, rule = new_rule, reservation = COALESCE(reservation, new_funds)",
         "account || '' = new_account AND node || '' = new_node \
          AND (+state = 1 AND cancelled_at IS NULL OR +state = 2 AND try_no < new_try)",
     );

@@ -1,10 +1,10 @@
 use std::collections::HashSet;
 
-use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, Value};
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, Value};
+use yunling_domain::billing::Reservation;
 use yunling_domain::{AccountId, ConversationId, Micros, RequestId};
 
-use super::AttemptState;
+use super::reservation;
 use crate::cdrs::calls;
 use crate::cdrs::calls::Cdr;
 use crate::conversations::EndedConversation;
@@ -24,6 +24,14 @@ pub struct AttemptEnding {
     pub conversation: Option<EndedConversation>,
     /// The callbacks to queue.
     pub deliveries: Vec<NewDelivery>,
+}
+
+pub struct FinishedAttempts {
+    /// For each ending, false if the attempt had already ended.
+    pub is_new: Vec<bool>,
+    pub claimed: Vec<Delivery>,
+    /// The newly ended attempts' reservations, which the same transaction must settle.
+    pub released: Vec<Reservation>,
 }
 
 /// Ends an attempt exactly once, writing its CDRs, conversation and callbacks in the same
@@ -47,7 +55,7 @@ pub async fn finish_attempts(
     tx: &impl ConnectionTrait,
     endings: &[(&AccountId, &AttemptEnding)],
 ) -> Result<Vec<bool>, StoreError> {
-    Ok(finish_attempts_claiming(tx, endings, &|_, _| None).await?.0)
+    Ok(finish_attempts_claiming(tx, endings, &|_, _| None).await?.is_new)
 }
 
 /// Like [`finish_attempts`], but also claims and returns the callbacks that `claim` chooses.
@@ -58,7 +66,7 @@ pub async fn finish_attempts_claiming(
     tx: &impl ConnectionTrait,
     endings: &[(&AccountId, &AttemptEnding)],
     claim: &ClaimOnInsert<'_>,
-) -> Result<(Vec<bool>, Vec<Delivery>), StoreError> {
+) -> Result<FinishedAttempts, StoreError> {
     let (mut rows, mut seen) = (Vec::new(), HashSet::new());
     for (account, ending) in endings {
         if seen.insert(ending.attempt_id) {
@@ -66,15 +74,16 @@ pub async fn finish_attempts_claiming(
             rows.push([id, account.as_str().into(), ending.ended_at.0.into()]);
         }
     }
-    let ended = backend::update_from(
+    let ended = backend::update_from_returning::<(i64, Option<String>), 3>(
         tx,
         "new_id, new_account, new_at",
         rows,
         "UPDATE attempt SET state = 4, ended_at = COALESCE(ended_at, new_at), lease_until = NULL, \
          checkpoint = NULL",
         "account || '' = new_account AND +state <> 4",
+        "id, reservation",
     );
-    let mut ended: HashSet<i64> = ended.await?;
+    let (mut ended, reservations): (HashSet<i64>, Vec<_>) = ended.await?.into_iter().unzip();
     let (mut newly_ended, mut cdrs, mut new_conversations, mut events) =
         (Vec::new(), Vec::new(), Vec::new(), Vec::new());
     for &(account, ending) in endings {
@@ -93,27 +102,26 @@ pub async fn finish_attempts_claiming(
     }
     calls::insert(tx, &cdrs).await?;
     conversations::insert(tx, &new_conversations).await?;
-    Ok((newly_ended, deliveries::insert_all(tx, &events, claim).await?))
+    Ok(FinishedAttempts {
+        is_new: newly_ended,
+        claimed: deliveries::insert_all(tx, &events, claim).await?,
+        released: reservation::decode_all(reservations)?,
+    })
 }
 
 /// Ends a conversation's remaining attempts, at `ended_at` or at the time each leg left. Returns
-/// the number ended. The rows are looked up by `request`.
+/// their reservations. The rows are looked up by `request`.
 pub(crate) async fn end_all(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     request: &RequestId,
     conversation: &ConversationId,
     ended_at: Micros,
-) -> Result<u64, StoreError> {
-    let ended = Entity::update_many()
-        .col_expr(Column::State, Expr::value(AttemptState::Ended as i16))
-        .col_expr(Column::EndedAt, Expr::col(Column::EndedAt).if_null(ended_at.0))
-        .col_expr(Column::LeaseUntil, Expr::value(Option::<i64>::None))
-        .filter(Column::RequestId.eq(request.as_str()))
-        .filter(Column::ConversationId.eq(conversation.as_str()))
-        .filter(Column::Account.eq(account.as_str()))
-        .filter(Column::State.ne(AttemptState::Ended as i16))
-        .exec(tx)
-        .await?;
-    Ok(ended.rows_affected)
+) -> Result<Vec<Reservation>, StoreError> {
+    let sql = "UPDATE attempt SET state = 4, ended_at = COALESCE(ended_at, ?), lease_until = NULL \
+               WHERE request_id = ? AND conversation_id = ? AND account = ? AND +state <> 4 \
+               RETURNING reservation";
+    let values =
+        backend::values![ended_at.0, request.as_str(), conversation.as_str(), account.as_str()];
+    reservation::decode_all(backend::query(tx, sql, values).await?)
 }

@@ -12,6 +12,7 @@ mod finish;
 mod live;
 mod progress;
 mod recover;
+mod reservation;
 
 pub use active::{
     AccountLoad, account_load, for_conversation, for_live_conversation, list_active,
@@ -24,15 +25,19 @@ pub use dialling::{
     DialProgress, Invite, mark_all_invited, mark_answered, mark_invited, mark_ringing,
 };
 pub(crate) use finish::end_all;
-pub use finish::{AttemptEnding, finish_attempt, finish_attempts, finish_attempts_claiming};
+pub use finish::{
+    AttemptEnding, FinishedAttempts, finish_attempt, finish_attempts, finish_attempts_claiming,
+};
 pub use live::in_progress_to;
 pub use progress::{
     discard_undialled, insert_invited, insert_started, insert_undialled, mark_cancelled,
     mark_confirmed, mark_left, request_hangup, set_dialog, set_info,
 };
+pub use reservation::set_reservation;
 use sea_orm::ActiveValue::{NotSet, Set};
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use serde_json::Value;
+use yunling_domain::billing::Reservation;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
@@ -159,6 +164,7 @@ pub struct Attempt {
     pub leg_result: Option<Value>,
     /// When the attempt was cancelled, or its conversation was asked to end.
     pub cancelled_at: Option<Micros>,
+    pub reservation: Option<Box<Reservation>>,
 }
 
 impl NewAttempt {
@@ -218,6 +224,12 @@ impl TryFrom<Model> for Attempt {
             input_key: row.input_key.and_then(|key| key.chars().next()),
             leg_result: row.left_as,
             cancelled_at: row.cancelled_at.map(Micros),
+            reservation: row
+                .reservation
+                .as_deref()
+                .map(reservation::decode)
+                .transpose()?
+                .map(Box::new),
         })
     }
 }
@@ -264,6 +276,7 @@ fn row(new: &NewAttempt) -> ActiveModel {
         left_as: Set(None),
         info: Set(new.info.as_ref().map(|info| serde_json::json!(info))),
         cancelled_at: Set(None),
+        reservation: Set(None),
     }
 }
 

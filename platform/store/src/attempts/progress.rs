@@ -2,11 +2,13 @@ use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, UpdateMany};
 use serde_json::Value;
+use yunling_domain::billing::Reservation;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, ConversationId, Micros, NodeNumber, RequestId};
 
-use super::{AttemptState, Invite, NewAttempt};
+use super::{AttemptState, Invite, NewAttempt, reservation};
 use crate::StoreError;
+use crate::db::backend;
 use crate::entity::attempt::{ActiveModel, Column, Entity};
 
 /// Invited or answered. With parameters, SQLite would replan the statement on every run.
@@ -33,6 +35,7 @@ pub async fn insert_invited(
         try_no: Set(i16::from(invite.try_no)),
         from_number: Set(Some(invite.from_number.clone())),
         rule: Set(invite.rule.clone()),
+        reservation: Set(invite.reservation.as_ref().map(reservation::encode)),
         ..super::row(new)
     };
     Ok(Entity::insert(row).exec(tx).await?.last_insert_id)
@@ -209,19 +212,15 @@ pub async fn set_dialog(
 }
 
 /// Deletes a leg that `node` committed but must not dial. Does nothing if another node has it.
+/// Returns its reservation, which the same transaction must release.
 pub async fn discard_undialled(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: i64,
     node: NodeNumber,
-) -> Result<(), StoreError> {
-    Entity::delete_many()
-        .filter(Column::Id.eq(id))
-        .filter(Column::Account.eq(account.as_str()))
-        .filter(Column::Node.eq(node.to_string()))
-        .filter(Column::State.eq(AttemptState::Invited as i16))
-        .filter(Column::EndedAt.is_null())
-        .exec(tx)
-        .await?;
-    Ok(())
+) -> Result<Vec<Reservation>, StoreError> {
+    let sql = "DELETE FROM attempt WHERE id = ? AND account = ? AND node = ? AND +state = 2 \
+               AND ended_at IS NULL RETURNING reservation";
+    let values = backend::values![id, account.as_str(), node.to_string()];
+    reservation::decode_all(backend::query(tx, sql, values).await?)
 }

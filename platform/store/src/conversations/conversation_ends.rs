@@ -1,6 +1,7 @@
 //! How multi-leg conversations ended (the `talk` table). Each leg also has its own CDR.
 use sea_orm::ActiveValue::Set;
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
+use yunling_domain::billing::Reservation;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros, RecordingId, RequestId};
 
@@ -29,15 +30,16 @@ pub struct ConversationEnd {
 }
 
 /// Stores how a multi-leg conversation ended, and ends the attempts of its other legs. Call this in
-/// the transaction of [`attempts::finish_attempt`].
+/// the transaction of [`attempts::finish_attempt`], and settle the reservations that it returns.
 pub async fn finish(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     end: &ConversationEnd,
-) -> Result<(), StoreError> {
-    attempts::end_all(tx, account, &end.request, &end.conversation, end.ended_at).await?;
+) -> Result<Vec<Reservation>, StoreError> {
+    let released =
+        attempts::end_all(tx, account, &end.request, &end.conversation, end.ended_at).await?;
     Entity::insert(row(account, end)).exec_without_returning(tx).await?;
-    Ok(())
+    Ok(released)
 }
 
 fn row(account: &AccountId, end: &ConversationEnd) -> ActiveModel {

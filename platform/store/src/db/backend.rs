@@ -15,6 +15,9 @@ use crate::{StoreError, Unavailability};
 /// silently.
 const READ_TIMEOUT: Duration = Duration::from_secs(12);
 
+/// The arbitrary PostgreSQL advisory lock key that serialises decisions about callees and funds.
+pub(crate) const DIAL_LOCK: i64 = 0x0079_756E_6361_6D70;
+
 /// Rows per `INSERT`. SQLite allows 32,766 parameters.
 const INSERT_ROWS: usize = 256;
 
@@ -94,15 +97,28 @@ pub(crate) async fn update_from<K: TryGetableMany + Eq + Hash, const COLUMNS: us
     update: &str,
     condition: &str,
 ) -> Result<HashSet<K>, StoreError> {
-    let Some(first) = rows.first() else { return Ok(HashSet::new()) };
+    let ids = update_from_returning(tx, columns, rows, update, condition, "id").await?;
+    Ok(ids.into_iter().collect())
+}
+
+/// Like [`update_from`], but returns the given columns of each changed row.
+pub(crate) async fn update_from_returning<T: TryGetableMany, const COLUMNS: usize>(
+    tx: &impl ConnectionTrait,
+    columns: &str,
+    rows: Vec<[Value; COLUMNS]>,
+    update: &str,
+    condition: &str,
+    returning: &str,
+) -> Result<Vec<T>, StoreError> {
+    let Some(first) = rows.first() else { return Ok(Vec::new()) };
     let empty = first.each_ref().map(Value::as_null);
     let (rows, values) = self::values_list(rows.into_iter(), &empty);
     let join = join_by_key(tx.get_database_backend());
     let sql = format!(
         "WITH input_rows ({columns}) AS (VALUES {rows}) {update} {join} AND ({condition}) \
-         RETURNING id"
+         RETURNING {returning}"
     );
-    Ok(query(tx, &sql, values).await?.into_iter().collect())
+    query(tx, &sql, values).await
 }
 
 /// Joins `input_rows` to the updated table so that each row is looked up by its key.

@@ -13,17 +13,18 @@ pub const JOB_SCHEMA: &str = "apalis";
 /// Yunling's other tables. A restore touches nothing else in their schema.
 #[rustfmt::skip]
 pub const TABLES: &[&str] = &[
-    "agent_period", "announcement_sample", "api_request", "attempt", "audit", "batch",
+    "agent_period", "announcement_sample", "api_request", "attempt", "audit", "balance", "batch",
     "batch_number", "batch_result", "call", "call_count", "call_disposition", "call_note",
     "call_survey", "call_tally", "campaign", "campaign_call", "campaign_line", "campaign_number",
     "campaign_rejected", "cdr_export", "cdr_export_schedule", "click", "cluster_state",
-    "commit_receipt", "conversation", "credential", "delivery", "delivery_attempt", "do_not_call",
-    "endpoint", "flow_version", "id_mark", "idempotency", "inbound_call", "invitation",
-    "job_failure", "job_figure", "job_run", "letter", "listed_caller", "media_blob", "meta",
-    "node_lease", "pending_cdr", "queue_call", "queue_visit", "recording", "reference_table",
-    "registration", "request", "resource", "seaql_migrations", "session", "signing_key",
-    "sip_trace", "talk", "trace_context", "trunk_state", "user_fact", "user_identity",
-    "visit_share", "voicemail",
+    "commit_receipt", "content_decision", "conversation", "credential", "delivery",
+    "delivery_attempt", "do_not_call", "endpoint", "flow_version", "id_mark", "idempotency",
+    "inbound_call", "invitation", "job_failure", "job_figure", "job_run", "ledger_entry", "letter",
+    "listed_caller", "media_blob", "meta", "node_lease", "number_dial", "pending_cdr", "queue_call",
+    "queue_visit", "recording", "reference_table", "registration", "request", "resource",
+    "revenue_tally", "revenue_total", "seaql_migrations", "session", "signing_key", "sip_trace",
+    "talk", "trace_context", "trunk_state", "user_fact", "user_identity", "visit_share",
+    "voicemail",
 ];
 
 /// The SQL comment on each of [`TABLES`], which lets a restore recognise the tables of a later

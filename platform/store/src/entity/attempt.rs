@@ -49,6 +49,9 @@ pub(crate) struct Model {
     pub(crate) cancelled_at: Option<i64>,
     /// The `LegInfo` of a contact-centre leg.
     pub(crate) info: Option<Json>,
+    /// The `Reservation` of a billed leg, as JSON.
+    #[sea_orm(column_type = "Text", nullable)]
+    pub(crate) reservation: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

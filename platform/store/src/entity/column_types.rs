@@ -10,6 +10,7 @@ type Columns = HashMap<&'static str, ColumnType>;
 static TABLES: LazyLock<HashMap<&'static str, Columns>> = LazyLock::new(|| {
     HashMap::from([
         table(super::accounts::audit::Entity),
+        table(super::accounts::content_decision::Entity),
         table(super::accounts::credential::Entity),
         table(super::accounts::invitation::Entity),
         table(super::accounts::letter::Entity),
@@ -22,6 +23,8 @@ static TABLES: LazyLock<HashMap<&'static str, Columns>> = LazyLock::new(|| {
         table(super::batches::batch::Entity),
         table(super::batches::batch_number::Entity),
         table(super::batches::batch_result::Entity),
+        table(super::billing::balance::Entity),
+        table(super::billing::ledger_entry::Entity),
         table(super::campaigns::campaign::Entity),
         table(super::campaigns::campaign_call::Entity),
         table(super::campaigns::campaign_line::Entity),
@@ -33,6 +36,8 @@ static TABLES: LazyLock<HashMap<&'static str, Columns>> = LazyLock::new(|| {
         table(super::cdrs::cdr_export::Entity),
         table(super::cdrs::cdr_export_schedule::Entity),
         table(super::cdrs::inbound_call::Entity),
+        table(super::cdrs::revenue_tally::Entity),
+        table(super::cdrs::revenue_total::Entity),
         table(super::centre::agent_period::Entity),
         table(super::centre::call_disposition::Entity),
         table(super::centre::call_note::Entity),

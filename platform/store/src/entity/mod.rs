@@ -4,6 +4,7 @@ pub(crate) mod accounts;
 pub(crate) mod announcement_sample;
 pub(crate) mod attempt;
 pub(crate) mod batches;
+pub(crate) mod billing;
 pub(crate) mod campaigns;
 pub(crate) mod cdrs;
 pub(crate) mod centre;

@@ -48,6 +48,11 @@ mod m20261228_000044_surveys;
 mod m20261228_000045_caller_lists;
 mod m20261228_000046_cdr_batches;
 mod m20261229_000047_checkpoints;
+mod m20261230_000048_balances;
+mod m20261230_000049_call_charges;
+mod m20261230_000050_funds_pauses;
+mod m20261230_000051_content_reviews;
+mod m20261230_000052_safeguards;
 mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.
@@ -100,6 +105,11 @@ impl MigratorTrait for Migrator {
             Box::new(m20261228_000045_caller_lists::Migration),
             Box::new(m20261228_000046_cdr_batches::Migration),
             Box::new(m20261229_000047_checkpoints::Migration),
+            Box::new(m20261230_000048_balances::Migration),
+            Box::new(m20261230_000049_call_charges::Migration),
+            Box::new(m20261230_000050_funds_pauses::Migration),
+            Box::new(m20261230_000051_content_reviews::Migration),
+            Box::new(m20261230_000052_safeguards::Migration),
         ]
     }
 }

@@ -23,6 +23,7 @@ fn invite(node_number: u32) -> Invite {
         from_number: "01080001001".to_owned(),
         rule: Some("allowed".to_owned()),
         at: NOON.plus_ms(10),
+        reservation: None,
     }
 }
 

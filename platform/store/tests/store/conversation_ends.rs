@@ -19,6 +19,7 @@ fn invite() -> Invite {
         from_number: "01080001001".to_owned(),
         rule: Some("passed".to_owned()),
         at: NOON.plus_ms(10),
+        reservation: None,
     }
 }
 

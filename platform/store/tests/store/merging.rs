@@ -109,6 +109,7 @@ async fn each_attempt_of_a_statement_has_its_own_outcome() {
             from_number: "01080001001".to_owned(),
             rule: None,
             at: NOON,
+            reservation: None,
         };
         let other_node_invite = Invite { node: node(10_001), ..own_invite.clone() };
         let invites = [

@@ -63,6 +63,7 @@ async fn live_calls_are_found_by_account_and_conversation() {
         try_no: 1,
         rule: None,
         at: NOON,
+        reservation: None,
     };
     let (tenant, id) = (account("a"), claimed_attempt.id);
     write!(store, |tx| attempts::mark_invited(tx, &tenant, id, &invite)).unwrap();

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use yunling_domain::billing::{Charge, Reservation};
+use yunling_domain::callback::duration_s;
 use yunling_domain::centre::PhoneType;
 use yunling_domain::conversation::centre::{LegInfo, LegRole};
 use yunling_domain::conversation::{LegOutcome, Party, Role, Summary};
@@ -116,9 +118,20 @@ pub struct LegRecord {
     pub rule: Option<String>,
     /// Present on contact-centre legs.
     pub info: Option<LegInfo>,
+    /// Present on billed legs.
+    pub reservation: Option<Reservation>,
+}
+
+/// Returns a leg's duration as its CDR shows it, or `None` if it was not answered.
+pub fn talk_s(answered_at: Option<Micros>, ended_at: Micros) -> Option<u32> {
+    answered_at.map(|_| u32::try_from(duration_s(answered_at, ended_at)).unwrap_or(u32::MAX))
 }
 
 impl LegRecord {
+    pub(super) fn charge(&self) -> Option<Charge> {
+        Some(self.reservation.as_ref()?.charge(talk_s(self.answered_at, self.ended_at)))
+    }
+
     /// Creates the record of a leg that ended at `at` without being dialled.
     pub fn undialled(row: &NewAttempt, party: Party, at: Micros, fault: Fault) -> Self {
         Self {
@@ -143,6 +156,7 @@ impl LegRecord {
             mos: None,
             rule: row.rule.clone(),
             info: row.info.clone(),
+            reservation: None,
         }
     }
 

@@ -1,11 +1,13 @@
 //! Writes conversation ends, merging many into each statement.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
 use tokio::time::Instant;
-use yunling_store::attempts::{AttemptEnding, NewAttempt, finish_attempts_claiming};
+use yunling_store::attempts::{
+    AttemptEnding, FinishedAttempts, NewAttempt, finish_attempts_claiming,
+};
 use yunling_store::cdrs::inbound_calls::{self, InboundCall};
 use yunling_store::centre::surveys::{self, CallSurvey};
 use yunling_store::centre::visits;
@@ -20,12 +22,16 @@ use yunling_store::{
 
 use super::RequestResult;
 use crate::App;
+use crate::billing::alerts::LowBalance;
+use crate::billing::settle::{LegCharge, settle};
 use crate::callbacks::ClaimedCallbacks;
 
 /// The write that ends one conversation.
 pub(super) struct EndWrite {
-    /// Set if the callback may go straight to this app's deliverer.
-    pub(super) hand_off_to: Option<App>,
+    pub(super) app: App,
+    /// Whether the callback may go straight to this node's deliverer.
+    pub(super) may_hand_off: bool,
+    pub(super) charges: Vec<LegCharge>,
     pub(super) row: NewAttempt,
     pub(super) ending: AttemptEnding,
     pub(super) pending_cdr: Option<Box<PendingCdr>>,
@@ -41,6 +47,8 @@ pub(super) struct EndOutcome {
     pub(super) is_first: bool,
     /// Whether the end has a callback that the deliverer must poll for.
     pub(super) has_unclaimed_callback: bool,
+    /// The alerts of all the merged writes, given to the first.
+    pub(super) alerts: Vec<LowBalance>,
     /// Shared by the merged writes. The first to resume passes on all, so the deliverer wakes once.
     pub(super) claimed: Arc<Mutex<Option<ClaimedCallbacks>>>,
 }
@@ -52,33 +60,33 @@ impl MergeableWrite for EndWrite {
         tx: &DatabaseTransaction,
         ends: &[Self],
     ) -> Result<Vec<EndOutcome>, StoreError> {
+        let Some(Self { app, .. }) = ends.first() else { return Ok(Vec::new()) };
         let endings: Vec<_> = ends.iter().map(|end| (&end.row.account, &end.ending)).collect();
-        let direct: HashMap<&String, &App> = ends
+        let direct: HashSet<&String> = ends
             .iter()
-            .filter_map(|end| Some((&end.ending.deliveries.first()?.id, end.hand_off_to.as_ref()?)))
+            .filter(|end| end.may_hand_off)
+            .filter_map(|end| Some(&end.ending.deliveries.first()?.id))
             .collect();
         let claimed_at = Instant::now();
         let claim = |callback: &NewDelivery, endpoint| {
-            let app = direct.get(&callback.id)?;
+            direct.get(&callback.id)?;
             Some(app.clock().now().plus_ms(app.handoff().reserve(endpoint, claimed_at)?))
         };
-        let (is_new, deliveries) = finish_attempts_claiming(tx, &endings, &claim).await?;
-        let (mut single_requests, mut batch_results) = (Vec::new(), Vec::new());
-        for (end, is_first) in ends.iter().zip(&is_new) {
-            let Self {
-                hand_off_to: _,
-                row,
-                ending,
-                pending_cdr,
-                conversation_end,
-                inbound,
-                survey,
-                result,
-                traceparent,
-            } = end;
-            if !is_first {
-                continue;
+        let FinishedAttempts { is_new, claimed: deliveries, mut released } =
+            finish_attempts_claiming(tx, &endings, &claim).await?;
+        let new_ends: Vec<_> =
+            ends.iter().zip(&is_new).filter_map(|(end, is_new)| is_new.then_some(end)).collect();
+        for end in &new_ends {
+            if let Some(ending) = &end.conversation_end {
+                released.extend(conversation_ends::finish(tx, &end.row.account, ending).await?);
             }
+        }
+        // This precedes the campaign results, because a campaign's feed locks in the same order.
+        let charges: Vec<_> = new_ends.iter().flat_map(|end| &end.charges).collect();
+        let mut alerts = settle(tx, app, &released, &charges).await?;
+        let (mut single_requests, mut batch_results) = (Vec::new(), Vec::new());
+        for Self { row, ending, pending_cdr, inbound, survey, result, traceparent, .. } in new_ends
+        {
             let at = ending.ended_at;
             if let (Some(callback), Some(traceparent)) = (ending.deliveries.first(), traceparent) {
                 insert(tx, &callback.id, traceparent, at).await?;
@@ -88,9 +96,6 @@ impl MergeableWrite for EndWrite {
             }
             if row.info.is_some() {
                 visits::close(tx, &row.account, &row.conversation_id, at).await?;
-            }
-            if let Some(conversation_end) = conversation_end {
-                conversation_ends::finish(tx, &row.account, conversation_end).await?;
             }
             if let Some(inbound) = inbound {
                 inbound_calls::insert(tx, &row.account, inbound).await?;
@@ -121,6 +126,7 @@ impl MergeableWrite for EndWrite {
         let outcomes = ends.iter().zip(is_new).map(|(end, is_first)| EndOutcome {
             is_first,
             has_unclaimed_callback: end.ending.deliveries.iter().any(is_unclaimed),
+            alerts: std::mem::take(&mut alerts),
             claimed: Arc::clone(&claimed),
         });
         Ok(outcomes.collect())

@@ -9,10 +9,11 @@ mod multi_leg;
 mod notice;
 mod survey;
 
-pub use details::{ConversationDetails, LegRecord, role_of};
+pub use details::{ConversationDetails, LegRecord, role_of, talk_s};
 use end::{EndOutcome, EndWrite};
+use yunling_domain::Number;
 use yunling_domain::batch::BatchOutcome;
-use yunling_domain::callback::duration_s;
+use yunling_domain::billing::{Direction, Money};
 use yunling_domain::campaign::CallResult;
 use yunling_domain::conversation::Summary;
 use yunling_domain::event::ConversationEvent;
@@ -25,6 +26,7 @@ use yunling_store::deliveries::pending_cdrs::PendingCdr;
 use yunling_store::{RequestKind, StoreError, Urgency, WritePriority, campaigns, requests};
 
 use crate::App;
+use crate::billing::settle::LegCharge;
 use crate::requests::cache::request_of;
 use crate::requests::trace_context;
 
@@ -94,7 +96,9 @@ pub async fn finish(
     let pending_cdr = pending_cdr.filter(|_| counts_as_call);
     let survey = details.call_survey().map(Box::new);
     let end = EndWrite {
-        hand_off_to: (is_only_callback && !app.is_draining()).then(|| app.clone()),
+        app: app.clone(),
+        may_hand_off: is_only_callback && !app.is_draining(),
+        charges: details.legs.iter().filter_map(|leg| leg_charge(&row, leg)).collect(),
         row,
         ending,
         pending_cdr,
@@ -104,10 +108,13 @@ pub async fn finish(
         result,
         traceparent,
     };
-    let EndOutcome { is_first, has_unclaimed_callback, claimed } =
+    let EndOutcome { is_first, has_unclaimed_callback, alerts, claimed } =
         app.store().writer().merge(WritePriority::Normal, urgency, end).await?;
     if let Some(claimed) = claimed.lock().take() {
         app.handoff().send(claimed);
+    }
+    for alert in alerts {
+        alert.notify(app);
     }
     if kind != RequestKind::Batch {
         app.request_cache().forget(&details.attempt.queued);
@@ -151,7 +158,7 @@ async fn records(
 }
 
 /// Builds the fields of a leg's CDR that do not depend on the program.
-fn base_cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
+fn base_cdr(app: &App, row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
     let termination = leg.termination.as_ref();
     Cdr {
         call_id: leg.call.clone(),
@@ -170,7 +177,7 @@ fn base_cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
         ring_at: leg.ring_at,
         answered_at: leg.answered_at,
         ended_at: leg.ended_at,
-        duration_s: u32::try_from(duration_s(leg.answered_at, leg.ended_at)).unwrap_or(u32::MAX),
+        duration_s: talk_s(leg.answered_at, leg.ended_at).unwrap_or(0),
         result: u8::from(leg.answered_at.is_none()),
         reason: leg.cause.reason(),
         cause: leg.cause.as_str().to_owned(),
@@ -189,7 +196,28 @@ fn base_cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
         agent: leg.info.as_ref().and_then(|info| info.agent.as_deref()).map(str::to_owned),
         queue: leg.info.as_ref().and_then(|info| info.queue.as_deref()).map(str::to_owned),
         role: leg.info.as_ref().map(|info| info.role.name().to_owned()),
+        charge: leg.charge(),
+        cost: cost(app, leg),
     }
+}
+
+/// Returns what the carrier charges for an answered leg, if its trunk has a rate for it.
+fn cost(app: &App, leg: &LegRecord) -> Option<Money> {
+    let (talk_s, config) = (talk_s(leg.answered_at, leg.ended_at)?, app.config());
+    let tariff = config.trunk(leg.trunk.as_deref()?)?.cost_tariff.as_ref()?;
+    let is_inbound = leg.info.as_ref().is_some_and(|info| info.is_inbound);
+    let direction = if is_inbound { Direction::Inbound } else { Direction::Outbound };
+    let called = Number::parse_dialable(&leg.number).ok()?;
+    Some(tariff.find(direction, &called, leg.started_at)?.amount(talk_s))
+}
+
+fn leg_charge(row: &NewAttempt, leg: &LegRecord) -> Option<LegCharge> {
+    Some(LegCharge {
+        amount: leg.charge().filter(|charge| charge.amount > Money::ZERO)?.amount,
+        payer: leg.reservation.as_ref()?.payer.clone(),
+        account: row.account.clone(),
+        call: leg.call.clone(),
+    })
 }
 
 fn count_metrics(details: &ConversationDetails, kind: RequestKind) {

@@ -30,7 +30,7 @@ pub(super) fn records(
     let call = |leg: &LegRecord| {
         // Naming the agent would reveal a masked number.
         let phones = account.filter(|_| !is_leg_masked(leg)).map(|account| &account.agent_phones);
-        let call = base_cdr(row, leg, request.kind);
+        let call = base_cdr(app, row, leg, request.kind);
         Cdr {
             bye_type: Some(ending.bye_type),
             hangup_reason: Some(leg.hangup_reason.to_owned()),

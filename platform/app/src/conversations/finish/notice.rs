@@ -21,7 +21,8 @@ pub(super) async fn records(
     input_key: Option<char>,
 ) -> Result<Records, StoreError> {
     let (row, leg) = (&details.attempt.queued, &details.legs[0]);
-    let call = Cdr { input_key: input_key.map(String::from), ..base_cdr(row, leg, request.kind) };
+    let call =
+        Cdr { input_key: input_key.map(String::from), ..base_cdr(app, row, leg, request.kind) };
     let result = match request.kind {
         RequestKind::Campaign => {
             let mut ended = campaign_result(details, &call);

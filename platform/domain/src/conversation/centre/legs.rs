@@ -3,7 +3,7 @@
 use super::{Centre, Effect, LegInfo, Origin, Target};
 use crate::centre::Destination;
 use crate::conversation::core::Core;
-use crate::conversation::{DialOptions, EndedBy, HangUpReason, Party};
+use crate::conversation::{DialOptions, EndedBy, Party};
 
 /// The switch needs 2 s to give up on an unresponsive phone and call the agent's next one.
 const PHONE_NO_REPLY_MS: u32 = 2_500;
@@ -36,10 +36,10 @@ impl Centre {
     }
 
     pub(super) fn route_inbound(&mut self, to: Option<Destination>, core: &mut Core) {
+        if let Some(reason) = self.context.screening.refusal {
+            return self.end(EndedBy::Platform, reason, core);
+        }
         match to {
-            _ if self.context.screening.is_refused => {
-                self.end(EndedBy::Platform, HangUpReason::Blocked, core)
-            }
             Some(to) => self.route_to(to, None, core),
             None => self.request_route(core),
         }

@@ -82,10 +82,10 @@ impl Centre {
     }
 
     fn end_restored(&mut self, customer: &RestoredLeg, core: &mut Core) {
+        if let Some(reason) = self.context.screening.refusal {
+            return self.end(EndedBy::Platform, reason, core);
+        }
         match (customer.outcome.hung_up, self.last_handler()) {
-            _ if self.context.screening.is_refused => {
-                self.end(EndedBy::Platform, HangUpReason::Blocked, core)
-            }
             (None, _) => self.end_after(self.customer(), core),
             (Some(HangUpReason::OtherPartyLeft), Some(agent)) => self.end_after(agent, core),
             (Some(reason), _) => self.end(EndedBy::Platform, reason, core),

@@ -247,7 +247,9 @@ impl Observer {
         };
         prop_assert!(expected, "{bye_type:?} of {:?}", outcome.legs);
         let hit_time_limit = bye_type == ByeType::TimeLimit;
-        prop_assert!(!hit_time_limit || self.plan.max_duration_s.is_some());
+        let was_cut_off =
+            outcome.legs.iter().any(|leg| leg.hung_up == Some(HangUpReason::OutOfFunds));
+        prop_assert!(!hit_time_limit || self.plan.max_duration_s.is_some() || was_cut_off);
         self.outcome = Some(outcome);
         Ok(())
     }
@@ -351,6 +353,7 @@ fn inputs() -> impl Strategy<Value = Input> {
         40 => (0..5_u16, leg_inputs()).prop_map(|(party, input)| Input::Leg(Party(party), input)),
         10 => timers().prop_map(Input::Timer),
         4 => add_calls,
+        1 => (0..5_u16).prop_map(|party| Input::OutOfFunds(Party(party))),
         1 => prop::sample::select(vec![Input::Cancel, Input::Shutdown, Input::Start]),
     ]
 }

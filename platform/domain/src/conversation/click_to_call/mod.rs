@@ -54,6 +54,7 @@ pub(super) struct ClickToCall {
     plan: Plan,
     stage: Stage,
     last_left: Option<Party>,
+    is_out_of_funds: bool,
     /// The first reason for ending wins.
     ending: Option<Ending>,
 }
@@ -70,7 +71,13 @@ enum Stage {
 
 impl ClickToCall {
     pub(super) fn new(plan: Plan) -> Self {
-        Self { plan, stage: Stage::CallingCaller, last_left: None, ending: None }
+        Self {
+            plan,
+            stage: Stage::CallingCaller,
+            last_left: None,
+            is_out_of_funds: false,
+            ending: None,
+        }
     }
 
     pub(super) fn phase(&self) -> ConversationPhase {
@@ -90,6 +97,7 @@ impl ClickToCall {
         let hangup_reason = match ending.by {
             EndedBy::Api => HangUpReason::Requested.name(),
             EndedBy::TimeLimit => HangUpReason::MaxDuration.name(),
+            EndedBy::Platform if self.is_out_of_funds => HangUpReason::OutOfFunds.name(),
             EndedBy::Platform => HangUpReason::PlatformFault.name(),
             EndedBy::Caller => reason_of(legs.first()),
             EndedBy::Callee => reason_of(legs.get(1)),
@@ -132,12 +140,17 @@ impl ClickToCall {
                 }
             }
             Event::Stop(reason) => {
+                self.is_out_of_funds = reason == HangUpReason::OutOfFunds;
                 let by = if reason == HangUpReason::Requested {
                     EndedBy::Api
                 } else {
                     EndedBy::Platform
                 };
-                self.end(self.bye_type_of_caller(), by, reason, core);
+                let bye_type = match self.bye_type_of_caller() {
+                    ByeType::CallerHungUp if self.is_out_of_funds => ByeType::TimeLimit,
+                    bye_type => bye_type,
+                };
+                self.end(bye_type, by, reason, core);
             }
         }
     }

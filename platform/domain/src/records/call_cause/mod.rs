@@ -76,6 +76,7 @@ pub fn classify(termination: &Termination, leg: &LegDetails) -> Classification {
         Some(HangUpReason::Announcement) => (CallCause::NoAnswer, Fault::Callee),
         Some(HangUpReason::NoReply) => (CallCause::Failed, Fault::Trunk),
         Some(HangUpReason::PlatformFault) => (CallCause::Failed, Fault::Platform),
+        Some(HangUpReason::OutOfFunds) => (CallCause::Failed, Fault::TenantConfiguration),
         Some(_) => (CallCause::Failed, Fault::Client),
         None => classify_unrequested(termination, leg.saw_18x),
     };
@@ -153,6 +154,7 @@ fn fault_after_answer(termination: &Termination, leg: &LegDetails) -> Fault {
         (EndKind::SessionExpired, _) => Fault::Trunk,
         (_, Some(HangUpReason::PlatformFault)) => Fault::Platform,
         (_, Some(HangUpReason::MediaLost)) => Fault::Trunk,
+        (_, Some(HangUpReason::OutOfFunds)) => Fault::TenantConfiguration,
         _ => Fault::None,
     }
 }

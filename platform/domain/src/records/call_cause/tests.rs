@@ -125,7 +125,7 @@ fn causes_follow_the_order_of_precedence() {
     }
     // These names are stored.
     insta::assert_snapshot!(EndKind::VARIANTS.join(" "), @"rejected no_reply cancelled cancelled_after_answer local_bye remote_bye no_common_media unreachable connection_lost session_expired refused no_room engine_fault remote_cancel media_failed");
-    insta::assert_snapshot!(HangUpReason::VARIANTS.join(" "), @"normal ring_timeout no_reply max_duration requested other_party_left media_lost platform_fault answered_elsewhere announcement blocked");
+    insta::assert_snapshot!(HangUpReason::VARIANTS.join(" "), @"normal ring_timeout no_reply max_duration requested other_party_left media_lost platform_fault answered_elsewhere announcement blocked out_of_funds");
 }
 
 #[test]

@@ -172,6 +172,7 @@ pub(super) async fn finish_click_to_call(world: &World, sid: &str) {
         mos: None,
         rule: None,
         info: None,
+        reservation: None,
     };
     let details = ConversationDetails {
         attempt: attempt.clone(),

@@ -376,6 +376,7 @@ async fn a_conversation_of_another_node_is_listed_and_cancelled_by_its_row() {
                     from_number: "+861080001001".to_owned(),
                     rule: None,
                     at: now,
+                    reservation: None,
                 };
                 attempts::mark_invited(tx, &account, id, &invite).await
             })

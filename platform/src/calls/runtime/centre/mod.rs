@@ -19,7 +19,7 @@ use yunling_domain::centre::operation::Refused;
 use yunling_domain::centre::{Destination, Name, Prompt};
 use yunling_domain::contents::Content;
 use yunling_domain::conversation::centre::{Origin, Plan};
-use yunling_domain::conversation::{Conversation, DialOptions, Party};
+use yunling_domain::conversation::{Conversation, DialOptions, HangUpReason, Party};
 use yunling_domain::{AccountId, ApplicationId, Lang, Number, error_code};
 use yunling_store::attempts::NewAttempt;
 use yunling_store::centre::voicemails::VoicemailOrigin;
@@ -56,6 +56,8 @@ pub(crate) struct CentreCall {
     pub(crate) permit: Option<Permit>,
     /// The customer's entries in the caller lists, if they were read when the call was stored.
     pub(crate) list_entries: Option<Vec<ListedCaller>>,
+    /// Whether the account cannot pay for this inbound call.
+    pub(crate) lacks_funds: bool,
     pub(crate) pending: Pending,
     /// The leg that replaced the customer's, if an agent's second line outlasted the customer's
     /// call.
@@ -92,6 +94,7 @@ impl CentreCall {
             invite: None,
             permit: None,
             list_entries: None,
+            lacks_funds: false,
             pending: Pending::default(),
             new_customer_leg: None,
         })
@@ -165,12 +168,13 @@ async fn screen(app: &App, call: &CentreCall, origin: &Origin) -> Screening {
         }
     };
     let config = app.config();
-    let is_refused =
+    let is_blocked =
         hotline.and_then(|number| config.inbound_number(number)).is_some_and(|(_, rules)| {
             (list == Some(CallerList::Blocked) && !rules.admit_blocked)
                 || (customer.is_empty() && rules.block_withheld)
         });
-    Screening { list, is_refused }
+    let unpaid = call.lacks_funds.then_some(HangUpReason::OutOfFunds);
+    Screening { list, refusal: is_blocked.then_some(HangUpReason::Blocked).or(unpaid) }
 }
 
 /// Builds the state of a call admitted by the dispatcher.

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use yunling_app::media::call_prompts;
 use yunling_app::media::render::PlaybackItem;
+use yunling_app::media::speech::label::Label;
 use yunling_domain::conversation::{
     Checkpoint, HangUpReason, LegOutcome, Party, PromptKind, Restore, RestoredLeg, RestoredState,
 };
@@ -160,7 +161,9 @@ impl<'a> HeldCaller<'a> {
 
     async fn play(&mut self, play: PlayId, kind: PromptKind, mode: PlayMode) {
         let audio = call_prompts::default_audio(&self.context.app, kind).map(PlaybackItem::Audio);
-        let items = audio.iter().map(to_play_item).collect();
+        let label = audio.as_ref().and_then(|item| Label::for_item(&self.context.app, item));
+        let label = label.map(Label::into_items);
+        let items = label.iter().flatten().chain(&audio).map(to_play_item).collect();
         let play = Play { leg: self.leg.clone(), play, items, mode };
         if self.end.is_none() {
             self.context.engine_client().send_or_hang_up(Command::Play(Box::new(play))).await;

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use yunling_app::conversations::finish::{ConversationDetails, LegRecord};
+use yunling_app::conversations::finish::{ConversationDetails, LegRecord, talk_s};
 use yunling_app::conversations::status_callbacks::{LegStatus, StatusTarget};
 use yunling_app::recordings::{self, RecordingSummary};
 use yunling_app::requests::click_to_call_spec::ClickToCallSpec;
@@ -73,10 +73,16 @@ pub(crate) async fn finish_unsent(
 pub(super) async fn finish(
     context: &CallContext,
     row: Attempt,
-    stored: StoredConversation,
+    mut stored: StoredConversation,
     cleanup: &OrphanOutcomes,
     interrupted_at: Micros,
 ) {
+    // A notice's dialog may have outlived the process, but the tenant does not pay for silence.
+    for Attempt { reservation, answered_at, .. } in &mut stored.rows {
+        if let Some(reservation) = reservation {
+            reservation.covered_s = reservation.covered_s.min(talk_s(*answered_at, interrupted_at));
+        }
+    }
     let log = EventLog::new(&row.queued, context.app.clone());
     let ended_at = match (row.answered_at, cleanup.get(&row.queued.call_id)) {
         _ if row.queued.is_multi_leg() => interrupted_at,
@@ -306,6 +312,7 @@ pub(super) fn leg_outcome(row: &Attempt, party: Party, ended_at: Micros) -> LegO
 fn leg_record(row: &Attempt, party: Party, cleanup: &OrphanOutcomes, at: Micros) -> LegRecord {
     let trunk = row.trunk.clone().map(Into::into);
     let mut record = LegRecord::ended(&row.queued, &leg_outcome(row, party, at), trunk);
+    record.reservation = row.reservation.as_deref().cloned();
     if stored_outcome(row).is_none() {
         let ended = cleanup.get(&row.queued.call_id);
         record.termination = ended.map(|ended| ended.termination.clone());

@@ -149,7 +149,7 @@ impl<'a> Orphans<'a> {
     /// Stores the CSeq of a re-INVITE, in case this process dies too.
     fn on_dialog_changed(&mut self, call: &CallId, dialog: DialogState) {
         if let Some((row, _)) = self.legs.iter().find(|(row, _)| row.queued.call_id == *call) {
-            LegWriter::new(self.context, &row.queued, Some(row.id), None).update_dialog(&dialog);
+            LegWriter::new(self.context, &row.queued, Some(row.id)).update_dialog(&dialog);
         }
         if let Some(resumed) = self.resumed.get_mut(call) {
             *resumed = dialog;

@@ -214,6 +214,7 @@ fn blank_row(first: &Attempt, call: &CallId) -> Attempt {
         answered_at: None,
         ended_at: first.invited_at,
         leg_result: None,
+        reservation: None,
         ..first.clone()
     }
 }

@@ -17,6 +17,7 @@ use crate::calls::centre::OfferSuspension;
 use crate::calls::dispatch::admission::Permit;
 use crate::calls::runtime::call_logic::Aborted;
 use crate::calls::runtime::centre::agent_at_phone;
+use crate::calls::runtime::funds::LegFunds;
 use crate::calls::runtime::leg::{Leg, LegStage};
 use crate::calls::runtime::leg_writer::LegWriter;
 use crate::calls::runtime::task::Task;
@@ -62,12 +63,18 @@ impl Task<'_> {
         // A click-to-call has its callee's leg even before it is dialled.
         self.legs.splice(..legs.len().min(self.legs.len()), legs);
         self.report_missing_statuses(&rows, &restore.legs, next_seq);
+        for RestoredLeg { state, outcome, .. } in &restore.legs {
+            if let (RestoredState::Up, Some(answered_at)) = (state, outcome.answered_at) {
+                self.start_meter(outcome.party, answered_at);
+            }
+        }
 
         let states: Vec<_> =
             restore.legs.iter().map(|leg| (leg.outcome.party, leg.state)).collect();
         let outcome = self.handle(at, Input::Restore(Box::new(restore))).await?;
         for (party, state) in states {
             self.restore_agent_state(party, state);
+            self.stop_meter(party);
         }
         self.schedule_checkpoint();
         drop(suspension);
@@ -80,9 +87,10 @@ impl Task<'_> {
         RestoredLeg { state, outcome, .. }: &RestoredLeg,
         live: Option<LiveDialog>,
     ) -> Leg {
-        let mut writer = LegWriter::new(self.context, &row.queued, Some(row.id), None);
+        let mut writer = LegWriter::new(self.context, &row.queued, Some(row.id));
         writer.ring_at = row.ring_at;
         let mut leg = Leg::new(outcome.party, row.queued.clone(), writer, None);
+        leg.funds = row.reservation.as_deref().map(LegFunds::new);
         let config = self.context.app.config();
         leg.fixed_trunk = row.trunk.as_deref().and_then(|name| config.trunk(name)).cloned();
         (leg.stage, leg.is_answered) = (LegStage::Ended, outcome.answered_at.is_some());

@@ -14,7 +14,7 @@ impl Rig {
 fn a_blocked_caller_is_never_answered_or_routed() {
     for to in ["q", "a"] {
         let mut rig = Rig::queue(json!({}), json!({"a": {}}));
-        rig.screening.is_refused = true;
+        rig.screening.refusal = Some(HangUpReason::Blocked);
         rig.call(to).rings("").exits(0, &[]);
         assert_eq!(rig.phones[0].hung_up, Some(HangUpReason::Blocked));
         let answer = Output::Centre(Box::new(Effect::Answer(Party::FIRST)));

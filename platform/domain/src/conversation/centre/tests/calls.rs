@@ -262,3 +262,25 @@ fn refer_from_a_trunk_is_refused() {
         rig.emitted(Effect::ReferResult(party, 403)).rings("");
     }
 }
+
+#[test]
+fn a_third_party_without_funds_leaves_alone() {
+    let mut rig = consulting();
+    let party = rig.phone("b").party;
+    rig.input(0, Input::OutOfFunds(party));
+    rig.hears("c0=a, a=c0");
+}
+
+#[test]
+fn two_parties_are_warned_once_and_end_together() {
+    let mut rig = Rig::talking(json!({}));
+    let agent = rig.phone("a").party;
+    for input in [Input::FundsLow(agent), Input::FundsLow(Party::FIRST), Input::OutOfFunds(agent)] {
+        rig.input(0, input);
+    }
+    for party in [Party::FIRST, agent] {
+        let warning = Output::Announce { party, kind: crate::conversation::PromptKind::EndingSoon };
+        assert_eq!(rig.calls[0].outputs.iter().filter(|output| **output == warning).count(), 1);
+    }
+    assert_eq!(rig.ended(4).phones[0].hung_up, Some(HangUpReason::OutOfFunds));
+}

@@ -117,6 +117,7 @@ fn step(rig: &mut Rig, (kind, selector, choice): (u8, u8, u8)) {
             };
             rig.input(call, Input::Centre(Message::Refer(party, Some(control)).into()));
         }
+        13 if choice % 11 == 0 => rig.input(call, Input::OutOfFunds(party)),
         13..=14 => {
             let input = match choice % 6 {
                 0 if choice % 4 == 0

@@ -1,0 +1,2 @@
+pub(crate) mod balance;
+pub(crate) mod ledger_entry;
