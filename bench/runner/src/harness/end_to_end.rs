@@ -1,11 +1,13 @@
 //! The notice benchmarks that need the whole product: (b) cost from request to callback, (c) rate,
-//! and (f) requests accepted while dialling is blocked.
+//! (f) requests accepted while dialling is blocked, and (h) the cost of billing.
 
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 
+use super::billing::Side;
+use super::child::ChildProcess;
 use super::cost::{Cost, Snapshot};
 use super::engine_only::{EngineBench, Load, RING_S, on_time_share, unresponsive_address};
 use super::far_end::FarEnd;
@@ -57,11 +59,7 @@ impl EndToEndBench<'_, '_> {
         let mut testbed = Testbed::start_cluster(self.tools, &setup, nodes)?;
         let snapshot = Snapshot::take(&testbed.first)?;
         let before = testbed.usages()?;
-        let (request_stats, callback_stats) = run_load(&mut testbed, load, "13800")?;
-        ensure!(
-            callback_stats["delivered"] == load.calls,
-            "calls were not delivered: {request_stats} {callback_stats}"
-        );
+        let (request_stats, callback_stats) = deliver_all(&mut testbed.customer, load)?;
         let after = testbed.usages()?;
         if let Some(counts) = counts {
             counts.add_round(&snapshot, &Snapshot::take(&testbed.first)?, load.calls);
@@ -77,6 +75,21 @@ impl EndToEndBench<'_, '_> {
             "sipp": sipp.stop()?.to_json(),
         });
         Ok((1_000.0 * cpu_s.iter().sum::<f64>() / f64::from(load.calls), detail))
+    }
+
+    /// (h) Measures one side of the billing comparison on a new node.
+    pub(crate) fn billing_cost(&mut self, load: Load, side: &mut Side<'_>) -> Result<()> {
+        let sipp = self.callees.answer(load.calls)?;
+        let setup = NodeSetup {
+            database: None,
+            trunk: sipp.address,
+            trunk_calls: None,
+            prompt_s: load.prompt_s,
+        };
+        let mut testbed = Testbed::start(self.tools, &setup)?;
+        let place_calls = || deliver_all(&mut testbed.customer, load).map(drop);
+        side.measure(&testbed.first, load.calls, place_calls)?;
+        sipp.stop().map(drop)
     }
 
     /// Starts a node with a 1 s prompt, on SQLite if there is no `database`.
@@ -97,7 +110,7 @@ impl EndToEndBench<'_, '_> {
         let before = session.testbed.usage()?;
         session.attempts += 1;
         let (request_stats, callback_stats) =
-            run_load(&mut session.testbed, load, &format!("138{:02}", session.attempts))?;
+            run_load(&mut session.testbed.customer, load, &format!("138{:02}", session.attempts))?;
         let cpu = session.testbed.usage()? - before;
         let media_stats = self.callees.media_stats()?;
         let total = session.sipp.stats()?.retransmissions;
@@ -160,9 +173,19 @@ pub(crate) fn measure_accept_rate(tools: &Tools, length: RunLength) -> Result<Ro
 }
 
 /// Sends the requests of a load. Returns the stats of the responses and of the callbacks.
-fn run_load(testbed: &mut Testbed, load: Load, prefix: &str) -> Result<(Value, Value)> {
-    testbed.customer.send_line(&format!("{} {} {prefix} callbacks", load.calls, load.per_s))?;
-    let request_stats = testbed.customer.wait_for("requested", TIMEOUT)?;
-    let callback_stats = testbed.customer.wait_for("done", TIMEOUT)?;
+fn run_load(customer: &mut ChildProcess, load: Load, prefix: &str) -> Result<(Value, Value)> {
+    customer.send_line(&format!("{} {} {prefix} callbacks", load.calls, load.per_s))?;
+    let request_stats = customer.wait_for("requested", TIMEOUT)?;
+    let callback_stats = customer.wait_for("done", TIMEOUT)?;
+    Ok((request_stats, callback_stats))
+}
+
+/// Like `run_load`, but fails unless every call is delivered.
+fn deliver_all(customer: &mut ChildProcess, load: Load) -> Result<(Value, Value)> {
+    let (request_stats, callback_stats) = run_load(customer, load, "13800")?;
+    ensure!(
+        callback_stats["delivered"] == load.calls,
+        "calls were not delivered: {request_stats} {callback_stats}"
+    );
     Ok((request_stats, callback_stats))
 }

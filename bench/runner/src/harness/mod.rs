@@ -2,6 +2,7 @@
 //! reference engine and the results table.
 
 pub(crate) mod api_client;
+pub(crate) mod billing;
 pub(crate) mod centre;
 pub(crate) mod child;
 pub(crate) mod cost;

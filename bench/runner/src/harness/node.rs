@@ -91,7 +91,7 @@ impl NodeProcess {
         let ip = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 10 + index));
         let (http, sip) = (free_tcp(ip)?, free_udp(ip)?);
         let mut settings: serde_json::Value =
-            serde_json::from_slice(&std::fs::read(self.folder.join(CONFIG_FILE))?)?;
+            serde_json::from_slice(&std::fs::read(self.config_file())?)?;
         settings["node"] = format!("10{index:03}").into();
         settings["http"]["listen"] = http.to_string().into();
         settings["sip"]["listen"] = json!([format!("udp:{sip}")]);
@@ -107,6 +107,10 @@ impl NodeProcess {
     /// Returns the node's resource usage so far.
     pub(crate) fn usage(&self) -> Result<Usage> {
         self.process.usage()
+    }
+
+    pub(crate) fn config_file(&self) -> PathBuf {
+        self.folder.join(CONFIG_FILE)
     }
 
     pub(crate) fn pid(&self) -> u32 {

@@ -1,4 +1,4 @@
-//! `bench database`: a batch on PostgreSQL, with and without network latency.
+//! `bench database`: a batch on PostgreSQL, with and without network latency and billing.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
@@ -15,12 +15,13 @@ use crate::harness::node::{
 };
 use crate::harness::relay::Relay;
 use crate::harness::table::{Row, Target};
-use crate::harness::{Tools, log_progress};
+use crate::harness::{Tools, billing, log_progress};
 
 // The values of `--only`.
 const BATCH_RATE: char = 'a';
 const CAPTCHA_LATENCY: char = 'b';
 const ROUND_TRIPS: char = 'c';
+const BILLING: char = 'd';
 
 const CARRIER_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 2));
 const LATENCY: Duration = Duration::from_millis(2);
@@ -49,6 +50,14 @@ pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> 
             RelayedNode::start(tools, FEW_CHANNELS)?.run_batch(numbers / 10, Duration::ZERO, 0)?;
         let label = format!("round trips per call on {FEW_CHANNELS} channels, polling included");
         rows.push(row('c', &label, "round_trips_per_call", &result).target(Target::AtMost(4.0)));
+    }
+    if options.includes_part(BILLING) {
+        let (numbers, rounds) = (numbers / 2, options.run_length().full_or_quick(8, 1));
+        rows.extend(billing::compare(tools, BILLING, rounds, |side| {
+            let relayed = RelayedNode::start(tools, CHANNELS)?;
+            let run_batch = || relayed.run_batch(numbers, Duration::ZERO, 0).map(drop);
+            side.measure(&relayed.node, numbers, run_batch)
+        })?);
     }
     Ok(())
 }

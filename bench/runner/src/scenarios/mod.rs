@@ -49,7 +49,8 @@ enum Subject {
     Announcements(announcements::Announcements),
     /// Call records: searches, deep pages and exports on a large table
     Cdr(cdr::Cdrs),
-    /// PostgreSQL: round trips per call, and batches and captchas with 2 ms of latency
+    /// PostgreSQL: round trips per call, batches and captchas with 2 ms of latency, and billing
+    #[command(mut_arg("only", |only| only.value_parser(["a", "b", "c", "d"])))]
     Database(Options),
     /// Callbacks: signed deliveries per second, compared with a bare HTTP client
     Deliveries(deliveries::Callbacks),

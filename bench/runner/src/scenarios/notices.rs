@@ -13,9 +13,9 @@ use crate::harness::reference_engine::{PeerOption, ReferenceEngine};
 use crate::harness::rounds::Series;
 use crate::harness::search::{RateSearch, find_highest_rate};
 use crate::harness::table::{Row, Target};
-use crate::harness::{NODE_AND_TOOLS, RunLength, Tools, finish, log_progress};
+use crate::harness::{NODE_AND_TOOLS, RunLength, Tools, billing, finish, log_progress};
 
-const PARTS: &[char] = &['a', 'b', 'c', 'd', 'e', 'f', 'g'];
+const PARTS: &[char] = &['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 
 /// Options of `bench notices`.
 #[derive(clap::Args)]
@@ -25,10 +25,10 @@ pub(super) struct Notices {
     /// One round, with fewer calls and fewer steps
     #[arg(long)]
     quick: bool,
-    /// The number of rounds for (a), (b) and (g) [default: 3]
+    /// The number of rounds for (a), (b) and (g) [default: 3], and for (h) [default: 4]
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
     rounds: Option<u32>,
-    /// Only these parts: a, b, c, d, e, f, g. (b) includes (a), and (a) includes (g)
+    /// Only these parts: a, b, c, d, e, f, g, h. (b) includes (a), and (a) includes (g)
     #[arg(long, value_delimiter = ',', value_name = "PART,…")]
     only: Vec<char>,
     /// An empty PostgreSQL database to also measure (c) on; by default a temporary server is
@@ -43,7 +43,7 @@ pub(super) struct Notices {
 impl Notices {
     pub(super) fn run(self, workspace: &Workspace) -> Result<()> {
         if let Some(unknown) = self.only.iter().find(|part| !PARTS.contains(part)) {
-            bail!("--only: there is no part `{unknown}`; expected some of a,b,c,d,e,f,g");
+            bail!("--only: there is no part `{unknown}`; expected some of a,b,c,d,e,f,g,h");
         }
         provision::ensure(provision::BUILD)?;
         provision::ensure(provision::BENCH)?;
@@ -90,6 +90,14 @@ impl Notices {
         if self.has_any("f") {
             log_progress("(f) requests accepted");
             rows.push(end_to_end::measure_accept_rate(tools, self.run_length())?);
+        }
+        if self.has_any("h") {
+            let load = Load::steady(300.0, 8.0, self.run_length().full_or_quick(500, 100));
+            let rounds = self.rounds.unwrap_or(self.run_length().full_or_quick(4, 1));
+            let mut bench = EndToEndBench { tools, callees: &mut callees };
+            rows.extend(billing::compare(tools, 'h', rounds, |side| {
+                bench.billing_cost(load, side)
+            })?);
         }
         Ok(())
     }
