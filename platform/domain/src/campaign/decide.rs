@@ -339,9 +339,10 @@ mod tests {
     fn rule_names_are_distinct() {
         for &rule in Rule::VARIANTS {
             assert_eq!(Rule::by_name(rule.name()), Some(rule));
-            // Only the do-not-call rule is shared with the outbound policy.
+            // Only these rules are shared with the outbound policy.
+            let shared = [Rule::DoNotCall, Rule::PlatformDoNotCall, Rule::NumberLimit];
             let is_policy_rule = crate::policy::Rule::by_name(rule.name()).is_some();
-            assert_eq!(is_policy_rule, rule == Rule::DoNotCall, "{rule:?}");
+            assert_eq!(is_policy_rule, shared.contains(&rule), "{rule:?}");
         }
         let names: Vec<_> = Rule::VARIANTS.iter().map(|rule| rule.name()).collect();
         insta::assert_snapshot!(names.join(" "), @"do_not_call schedule_over not_started retry_pause day_cap week_cap calling_window caller_ids_rest number_limit platform_do_not_call");

@@ -319,13 +319,18 @@ mod tests {
     #[test]
     fn every_policy_rule_is_classified() {
         for &rule in policy::Rule::ALL {
-            // The campaign's own rules check the do-not-call list and caps again.
+            // The campaign's own rules check the do-not-call list, caps and limits again, and it
+            // waits for funds.
             let is_temporary = matches!(
                 rule,
                 policy::Rule::TrunksDown
                     | policy::Rule::Passed
                     | policy::Rule::DoNotCall
                     | policy::Rule::CalleeCap
+                    | policy::Rule::NumberLimit
+                    | policy::Rule::Funds
+                    | policy::Rule::DailySpend
+                    | policy::Rule::MonthlySpend
             );
             assert_eq!(PERMANENT_RULES.contains(&rule.name()), !is_temporary, "{rule:?}");
         }
