@@ -53,6 +53,8 @@ mod sip_phones;
 #[path = "centre/streams.rs"]
 mod streams;
 
+#[path = "cluster/cluster_billing.rs"]
+mod cluster_billing;
 #[path = "cluster/cluster_centre.rs"]
 mod cluster_centre;
 #[path = "cluster/cluster_config.rs"]

@@ -1,6 +1,6 @@
 //! A client of a node's operator API.
 
-use reqwest::Method;
+use reqwest::{Method, RequestBuilder};
 use serde_json::Value;
 
 use super::api::Api;
@@ -34,8 +34,17 @@ impl Operator {
 
     /// Posts a file, which must be accepted.
     pub(crate) async fn upload(&self, path: &str, file: Vec<u8>) {
-        let request = self.api.client.post(format!("{}{path}", self.api.base));
-        let response = request.bearer_auth(&self.token).body(file).send().await.unwrap();
+        self.post_with(path, |request| request.body(file)).await;
+    }
+
+    /// Posts JSON, which must be accepted.
+    pub(crate) async fn post(&self, path: &str, body: &Value) {
+        self.post_with(path, |request| request.json(body)).await;
+    }
+
+    async fn post_with(&self, path: &str, add_body: impl FnOnce(RequestBuilder) -> RequestBuilder) {
+        let request = add_body(self.api.client.post(format!("{}{path}", self.api.base)));
+        let response = request.bearer_auth(&self.token).send().await.unwrap();
         assert!(response.status().is_success(), "{:?}", response.text().await);
     }
 
