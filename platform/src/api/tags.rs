@@ -51,6 +51,8 @@ pub(super) enum Tags {
     ContactCentre,
     /// Admin API: tenants and their limits.
     Accounts,
+    /// Admin API: tariffs, balances, the ledger and statements.
+    Billing,
     /// Admin API: configuration as code. For platform operators only.
     Configuration,
     /// Admin API: node, database and disk status. For platform operators only.

@@ -14,10 +14,10 @@ const CRATES: &[Layers] = &[
         root: "platform/app/src/",
         order: &[
             "secrets", "config", "auth", "requests", "mail", "jobs", "accounts", "callbacks",
-            "trunks", "compliance", "media", "provisioning", "recordings", "cdrs", "conversations",
-            "outbound::notices", "outbound::click_to_call", "centre::agents", "outbound::batches",
-            "outbound::campaigns", "centre::ivr", "centre::voicemail", "centre::reports", "system",
-            "testing",
+            "trunks", "billing", "compliance", "media", "provisioning", "recordings", "cdrs",
+            "conversations", "outbound::notices", "outbound::click_to_call", "centre::agents",
+            "outbound::batches", "outbound::campaigns", "centre::ivr", "centre::voicemail",
+            "centre::reports", "system", "testing",
         ],
     },
     Layers {

@@ -4,6 +4,7 @@
 pub(crate) mod accounts;
 mod agents;
 mod batches;
+pub(crate) mod billing;
 pub(crate) mod callbacks;
 mod campaigns;
 mod cdrs;
@@ -30,6 +31,7 @@ pub(super) fn operations() -> impl OpenApi {
             campaigns::CampaignResultsApi,
             compliance::do_not_call::DoNotCallApi,
             compliance::caller_lists::CallerListsApi,
+            compliance::platform_do_not_call::PlatformDoNotCallApi,
         ),
         (
             cdrs::calls::CallsApi,
@@ -50,6 +52,7 @@ pub(super) fn operations() -> impl OpenApi {
         (system::audit::AuditApi, system::requests::RequestsApi, media::speech::SpeechApi),
         (
             media::MediaApi,
+            media::review::ReviewApi,
             flows::FlowsApi,
             voicemails::VoicemailsApi,
             reports::ReportsApi,
@@ -81,6 +84,6 @@ pub(super) fn operations() -> impl OpenApi {
             accounts::password_resets::PasswordResetsApi,
         ),
         (resources::apply::ApplyApi, resources::ResourcesApi, compliance::policy::PolicyApi),
-        trunks::TrunksApi,
+        (trunks::TrunksApi, billing::operations()),
     )
 }

@@ -59,7 +59,7 @@ according to Standard Webhooks and delivered at least once. Any 2xx response ack
 The OpenAPI document for generating clients is at [/openapi.json](/openapi.json).";
 
 /// The sections of the reference, starting with those that a new user needs.
-const TAG_ORDER: [&str; 24] = [
+const TAG_ORDER: [&str; 25] = [
     "Voice notices",
     "Voice captchas",
     "Click to call",
@@ -79,6 +79,7 @@ const TAG_ORDER: [&str; 24] = [
     "Browser tokens",
     "Secrets",
     "Audit",
+    "Billing",
     "Accounts",
     "Configuration",
     "Trunks",

@@ -41,7 +41,13 @@ pub(super) fn complete_schemas(document: &mut Value) {
         }
     }
     // poem-openapi does not describe `deny_unknown_fields`.
-    for name in ["MissedCallReturn", "MissedCallUpdate", "NewListedCaller", "VoicemailUpdate"] {
+    for name in [
+        "MissedCallReturn",
+        "MissedCallUpdate",
+        "NewLedgerEntry",
+        "NewListedCaller",
+        "VoicemailUpdate",
+    ] {
         document["components"]["schemas"][name]["additionalProperties"] = false.into();
     }
     bound_numbers(document);

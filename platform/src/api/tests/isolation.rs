@@ -245,6 +245,9 @@ async fn every_operation_rejects_unauthorised_credentials() {
             ("prefix", "139"),
             ("year", "2027"),
             ("sampleId", "0"),
+            ("tariff", "standard"),
+            ("sid", ACCOUNT),
+            ("hash", "0"),
         ];
         let path_in = |account: &'static str| {
             let mut values = vec![("accountSid", account)];
@@ -347,8 +350,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             let response = world
                 .request(Method::GET, &path_in(OTHER), &other_authorization, Value::Null)
                 .await;
-            let rows =
-                response.body.as_object().unwrap().values().find_map(Value::as_array).unwrap();
+            let rows = response.body.as_object().unwrap().values().find_map(Value::as_array);
             // The other account has its own application, and its own user in a different email
             // domain.
             let is_empty = match operation.id.as_str() {
@@ -361,7 +363,9 @@ async fn every_operation_rejects_unauthorised_credentials() {
                 // Its log has entries for its own documents, but only the first account has created
                 // keys.
                 "listAudit" => !response.text.contains("api_key.mint"),
-                _ => rows.iter().all(|row| row["key"] == OTHER_APPID),
+                "getBalance" => response.body["accountSid"] == OTHER,
+                "getStatement" => response.body["legs"] == 0 && !response.text.contains(ACCOUNT),
+                _ => rows.unwrap().iter().all(|row| row["key"] == OTHER_APPID),
             };
             assert!(is_empty, "{} shows another account's rows: {}", operation.id, response.text);
         }

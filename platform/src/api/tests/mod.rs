@@ -4,6 +4,7 @@
 
 pub(crate) mod accounts;
 mod admin;
+mod billing;
 mod campaigns;
 mod cdrs;
 pub(crate) mod centre;
